@@ -40,3 +40,11 @@ groups:
         annotations:
           summary: Some revisions of {{ $labels.job }} cannot be restored.
           description: They were compacted before their upload, or the store lost them. quorate backup list shows the gap.
+      - alert: QuorateDataLoss
+        # The window bridges a change of the leader.
+        expr: max by (job) (max_over_time(quorate_backup_data_loss[3m])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} has lost data: its backup holds writes that it lacks."
+          description: Run quorate doctor. Restore the backup, or run quorate backup acknowledge if the loss is intended.

@@ -70,6 +70,18 @@ export const sequences: Readonly<Record<string, Sequence>> = {
     await script.rest(second).then(() => script.puts(second, 2));
     assert.equal(await timelineCount(script), 2);
   },
+  "a cluster starts empty, and the lost one comes back": async (script) => {
+    const first = await backedUp(script);
+    await script.puts(first, 5).then(() => script.rest(first));
+    script.killWriters(first);
+    const empty = await backedUp(script);
+    await script.run(6000);
+    assert.equal(empty.writers[0]!.status.dataLosses, 1);
+    script.killWriters(empty);
+    const { status } = script.startWriter(first);
+    await script.rest(first).then(() => script.run(6000));
+    assert.deepEqual([status.dataLosses, await timelineCount(script)], [0, 2]);
+  },
   "two writers start together": async (script) => {
     const cluster = await script.found();
     for (const isCommand of [true, true, false]) script.startWriter(cluster, { isCommand });

@@ -29,8 +29,8 @@ export interface TimelineReport {
   /** The revision at which its oldest object was written, and the highest that it names. */
   readonly firstRevision: number;
   readonly lastRevision: number;
-  /** Its cluster lacks writes that it holds, and nobody has acknowledged that. Set by `inspectTimelines`. */
-  readonly isLost?: boolean;
+  /** The id of a cluster that lacks its writes, while that is unacknowledged. Set by `inspectTimelines`. */
+  readonly lostBy?: string | undefined;
   /** Why the cluster is unknown: a damaged object, or a missing key. */
   readonly unreadable: string | undefined;
 }
@@ -47,10 +47,12 @@ export async function inspectTimelines(
   archive: Archive,
   timelines: Iterable<Timeline> | AsyncIterable<Timeline>,
 ): Promise<TimelineReport[]> {
-  const lost = new Set((await readDataLosses(archive)).map(({ timeline }) => timeline));
+  const lost = new Map(
+    (await readDataLosses(archive)).map(({ timeline, clusterId }) => [timeline, clusterId]),
+  );
   const reports: TimelineReport[] = [];
   for await (const timeline of timelines)
-    reports.push({ ...(await inspectTimeline(archive, timeline)), isLost: lost.has(timeline.id) });
+    reports.push({ ...(await inspectTimeline(archive, timeline)), lostBy: lost.get(timeline.id) });
   return reports;
 }
 
@@ -94,7 +96,7 @@ export async function inspectTimeline(
  * a lower revision. A restored cluster has a new id, and begins where the backup ended.
  */
 export const follows = (later: TimelineReport, earlier: TimelineReport): boolean =>
-  earlier.isLost !== true &&
+  earlier.lostBy === undefined &&
   earlier.clusterId !== undefined &&
   earlier.lastWriteMs <= later.firstWriteMs + jitterMs &&
   (earlier.clusterId === later.clusterId
@@ -107,10 +109,10 @@ export function irreplaceable(reports: readonly TimelineReport[]): Map<string, s
   const newest = new Map(restorable.map((report) => [report.clusterId, report]));
   const reasons = new Map<string, string>();
   for (const report of restorable) {
-    const { id, clusterId, isLost, unreadable } = report;
+    const { id, clusterId, lostBy, unreadable } = report;
     if (clusterId === undefined)
       reasons.set(id, `may hold the only backup of a cluster: ${unreadable}`);
-    else if (isLost) reasons.set(id, "holds writes that its cluster has lost");
+    else if (lostBy !== undefined) reasons.set(id, "holds writes that its cluster has lost");
     else if (newest.get(clusterId) === report)
       reasons.set(id, `holds the newest backup of ${timelineText(report)}`);
   }

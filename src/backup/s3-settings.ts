@@ -1,5 +1,7 @@
 // Reads the flags and Amazon's variables that describe an S3 store.
+import { createSecureContext, rootCertificates, type SecureContext } from "node:tls";
 import { isDiskError } from "../io/host/index.ts";
+import { systemPool } from "../io/http/index.ts";
 import { readDuration, readLines, refuse, type Settings } from "./flag-values.ts";
 import {
   amazonUrl,
@@ -11,7 +13,8 @@ import {
   webIdentity,
 } from "./store/role-credentials.ts";
 import {
-  configuredRegion,
+  type AwsEnvironment,
+  configured,
   type CredentialProvider,
   givenKeys,
   sharedKeys,
@@ -25,7 +28,7 @@ const amazonHost =
 /** Checks the flags and reads the files that they name. It sends no request. */
 export function readS3Options(settings: Settings): S3Options {
   const { text, host } = settings;
-  const [bucket, folder, caFile] = [text("s3-bucket"), text("s3-folder"), text("s3-endpoint-ca")];
+  const [bucket, folder] = [text("s3-bucket"), text("s3-folder")];
   if (!/^\w[\w.-]*$/.test(bucket)) refuse(settings, "s3-bucket", "the name of a bucket");
   if (/(^|\/)\.\.?(\/|$)/.test(folder))
     refuse(settings, "s3-folder", 'a path without "." and ".."');
@@ -39,7 +42,7 @@ export function readS3Options(settings: Settings): S3Options {
     amazonHost.exec(given?.hostname ?? "")?.[1] ||
     aws.variable("AWS_REGION") ||
     aws.variable("AWS_DEFAULT_REGION") ||
-    configuredRegion(aws) ||
+    configured(aws, "region") ||
     undefined;
   if (region !== undefined && !regionPattern.test(region))
     throw new Error(`${JSON.stringify(region)} is not the name of a region`);
@@ -47,24 +50,60 @@ export function readS3Options(settings: Settings): S3Options {
   if (given === undefined && region === undefined) throw badEndpoint(settings);
   const endpoint = given ?? new URL(amazonUrl("s3", region));
   const suitsDns = /\.amazonaws\.com(\.cn)?$/.test(endpoint.hostname) && /^[a-z\d-]+$/.test(bucket);
+  const timeoutMs = readDuration(settings, "s3-timeout");
+  const tls = tlsOf(settings, aws, endpoint);
   return {
     endpoint,
     bucket,
     folder,
     isBucketInHost: lookup === "dns" || (lookup === "auto" && suitsDns),
     region: region ?? "us-east-1",
-    credentials: chooseCredentials(settings, aws, region),
+    credentials: chooseCredentials(settings, { ...aws, timeoutMs, tls: tls.ofRole }, region),
     uploadHeaders: encryptionHeaders(settings),
     clock: host.clock,
-    timeoutMs: aws.timeoutMs,
-    tls: {
-      rejectUnauthorized: text("s3-skip-ssl-verify") !== "true",
-      ...(caFile !== "" && { ca: readLines(settings, caFile).join("\n") }),
-    },
+    timeoutMs,
+    tls: tls.ofStore,
   };
 }
 
-function awsEnvironment(settings: Settings): RoleOptions {
+/**
+ * Both the store and the token service are checked against the system's CAs and `AWS_CA_BUNDLE`. A CA file of
+ * the store replaces those for the store. It counts for the token service too, which MinIO and Ceph include.
+ */
+function tlsOf(
+  settings: Settings,
+  { variable, exists }: AwsEnvironment,
+  endpoint: URL,
+): { ofStore: S3Options["tls"]; ofRole: RoleOptions["tls"] } {
+  const read = (file: string): string[] =>
+    file === "" ? [] : [readLines(settings, file).join("\n")];
+  const [own, bundle] = [read(settings.text("s3-endpoint-ca")), read(variable("AWS_CA_BUNDLE"))];
+  // Node trusts these by default, and only warns if the file is missing.
+  const extra = variable("NODE_EXTRA_CA_CERTS");
+  const nodeRoots = (): string[] => [
+    ...rootCertificates,
+    ...read(extra && exists(extra) ? extra : ""),
+  ];
+  // Parsing all roots is slow, so it waits for the first request, which a member makes on another thread.
+  let [all, pinned]: (SecureContext | undefined)[] = [];
+  const allRoots = (): SecureContext =>
+    (all ??= createSecureContext({
+      ca: [...new Set([...own, ...bundle, ...systemPool(), ...nodeRoots()])],
+    }));
+  const verifies = settings.text("s3-skip-ssl-verify") !== "true";
+  return {
+    ofStore: () => ({
+      secureContext: own.length === 0 ? allRoots() : (pinned ??= createSecureContext({ ca: own })),
+      rejectUnauthorized: verifies,
+    }),
+    ofRole: (url) => () => ({
+      secureContext: allRoots(),
+      rejectUnauthorized: verifies || new URL(url).host !== endpoint.host,
+    }),
+  };
+}
+
+function awsEnvironment(settings: Settings): AwsEnvironment {
   const { environment, host } = settings;
   const exists = (path: string): boolean => {
     try {
@@ -77,7 +116,6 @@ function awsEnvironment(settings: Settings): RoleOptions {
   };
   return {
     clock: host.clock,
-    timeoutMs: readDuration(settings, "s3-timeout"),
     variable: (name) => environment[name]?.trim() ?? "",
     readLines: (path) => readLines(settings, path),
     exists,
@@ -119,10 +157,13 @@ function encryptionHeaders(settings: Settings): Record<string, string> {
   };
 }
 
-function readEndpoint(settings: Settings, { variable }: RoleOptions): URL | undefined {
-  const { text } = settings;
+function readEndpoint(settings: Settings, aws: AwsEnvironment): URL | undefined {
+  const [{ text }, { variable }] = [settings, aws];
   const given =
-    text("s3-endpoint") || variable("AWS_ENDPOINT_URL_S3") || variable("AWS_ENDPOINT_URL");
+    text("s3-endpoint") ||
+    variable("AWS_ENDPOINT_URL_S3") ||
+    variable("AWS_ENDPOINT_URL") ||
+    configured(aws, "endpoint_url");
   if (given === "") return undefined;
   const url = given.includes("://")
     ? given

@@ -1,13 +1,20 @@
 // Regions, headers and credentials, against one mock on the loopback. Every address is set to that mock.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, type IncomingHttpHeaders } from "node:http";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer, type IncomingHttpHeaders, type RequestListener } from "node:http";
+import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { promisify } from "node:util";
+import { projectRoot } from "../../test/project-root.ts";
+import { silentLog } from "../io/host/index.ts";
+import { selfSignedTls } from "../io/http/index.ts";
+import { TransientError } from "./store/object-store.ts";
 import { nodeHost } from "../io/host/node/index.ts";
 import type { Settings } from "./flag-values.ts";
 import { storeFlags } from "./flags/index.ts";
@@ -49,23 +56,41 @@ const settingsOf = (flags: Values, environment: Values): Settings => ({
   host: nodeHost,
 });
 
-async function startMock(answer: (seen: Seen) => Answer | undefined = () => undefined) {
+async function startMock(
+  answer: (seen: Seen) => Answer | undefined = () => undefined,
+  { isSecure = false } = {},
+) {
   const home = mkdtempSync(join(tmpdir(), "quorate-aws-"));
   const seen: Seen[] = [];
-  const server = createServer((request, response) => {
+  const listener: RequestListener = (request, response) => {
     void request.toArray().then((chunks) => {
       const { method, url, headers } = request;
       seen.push({ line: `${method} ${url}`, headers, body: Buffer.concat(chunks).toString() });
       const [status, body, extra] = answer(seen.at(-1)!) ?? [200, ""];
       response.writeHead(status, extra).end(body);
     });
-  });
+  };
+  const identity = {
+    directory: home,
+    hosts: ["127.0.0.1"],
+    validityYears: 1,
+    nowMs: Date.now(),
+    log: silentLog,
+  };
+  const tls = isSecure ? await selfSignedTls(identity) : undefined;
+  const server = tls
+    ? createSecureServer(
+        { cert: readFileSync(tls.certFile), key: readFileSync(tls.keyFile) },
+        listener,
+      )
+    : createServer(listener);
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const url = `http${tls ? "s" : ""}://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const addresses = { AWS_ENDPOINT_URL_STS: `${url}/sts`, AWS_EC2_METADATA_SERVICE_ENDPOINT: url };
   return {
     url,
     home,
+    caFile: tls?.certFile ?? "",
     seen,
     file(name: string, content: string): string {
       writeFileSync(join(home, name), content);
@@ -255,4 +280,80 @@ test("a role's credentials are renewed early, and outlast a failed renewal", asy
   isDown = true;
   assert.equal(await keyAt(115), "2");
   await assert.rejects(keyAt(117), /down/);
+});
+
+const stsAnswer = (): Answer => [
+  200,
+  "<R><AssumeRoleWithWebIdentityResult><Credentials><AccessKeyId>role</AccessKeyId>" +
+    "<SecretAccessKey>secret</SecretAccessKey></Credentials></AssumeRoleWithWebIdentityResult></R>",
+];
+
+test("a private CA counts for the store and for the token service on its host", async () => {
+  using mock = await startMock(({ line }) => (line === "POST /sts" ? stsAnswer() : undefined), {
+    isSecure: true,
+  });
+  const role = { AWS_WEB_IDENTITY_TOKEN_FILE: mock.file("token", "t"), AWS_ROLE_ARN: "arn" };
+  await assert.rejects(put(mock.open({}, keys)), /self-signed/);
+  await assert.rejects(put(mock.open({}, role)), /cannot get credentials.*self-signed/);
+  await put(mock.open({}, { ...role, AWS_CA_BUNDLE: mock.caFile }));
+  await put(mock.open({}, { ...role, NODE_EXTRA_CA_CERTS: mock.caFile }));
+  await put(mock.open({ "s3-endpoint-ca": mock.caFile }, role));
+  await put(mock.open({ "s3-skip-ssl-verify": "true" }, role));
+  assert.throws(() => mock.open({}, { ...keys, AWS_CA_BUNDLE: `${mock.home}/none` }), /none/);
+  // The system's pool is read once in a process.
+  const list = promisify(execFile)(
+    join(projectRoot, "bin/quorate"),
+    ["backup", "list", "--s3-bucket=b", `--s3-endpoint=${mock.url}`],
+    { env: { PATH: process.env["PATH"], HOME: mock.home, ...keys, SSL_CERT_FILE: mock.caFile } },
+  );
+  await assert.rejects(list, /does not answer like an S3 store/);
+});
+
+test("the shell's session token goes only with the shell's secret key", async () => {
+  using mock = await startMock();
+  const shell = { ...keys, AWS_SESSION_TOKEN: "shell" };
+  await put(mock.open({ "s3-access-key": "flag", "s3-secret-key": "flag" }, shell));
+  await put(mock.open({ "s3-access-key": "flag" }, shell));
+  assert.deepEqual(
+    mock.seen.map(({ headers }) => headers["x-amz-security-token"]),
+    [undefined, "shell"],
+  );
+});
+
+test("a busy token service may be asked again, and one that denies access may not", async () => {
+  let code = "";
+  using mock = await startMock(() => [400, `<R><Error><Code>${code}</Code></Error></R>`]);
+  const store = mock.open(
+    {},
+    { AWS_WEB_IDENTITY_TOKEN_FILE: mock.file("token", "t"), AWS_ROLE_ARN: "arn" },
+  );
+  for (code of ["Throttling", "InvalidIdentityToken", "AccessDenied"])
+    await assert.rejects(
+      put(store),
+      (error) => error instanceof TransientError === (code !== "AccessDenied"),
+    );
+});
+
+test("a store whose clock differs gets requests with its own time", async () => {
+  const date = new Date(Date.UTC(2001, 0, 1)).toUTCString();
+  using mock = await startMock(({ headers }) =>
+    String(headers["x-amz-date"]).startsWith("2001")
+      ? undefined
+      : [403, "<Error><Code>RequestTimeTooSkewed</Code></Error>", { date }],
+  );
+  const store = mock.open({}, keys);
+  await put(store).then(() => put(store));
+  assert.equal(mock.seen.length, 3);
+});
+
+test("a profile's endpoint is used with its region", async () => {
+  using mock = await startMock();
+  const AWS_CONFIG_FILE = mock.file(
+    "config",
+    `[default]\nregion = r-1\nendpoint_url = ${mock.url}`,
+  );
+  assert.equal(
+    readS3Options(settingsOf({}, { ...keys, AWS_CONFIG_FILE })).endpoint.origin,
+    mock.url,
+  );
 });

@@ -3,6 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { immediateIo, newCluster, restoreContext } from "../../sim/backup/restore-checks.ts";
 import { SimDisk } from "../../sim/disk/disk.ts";
+import { newTimeline, snapshotName } from "../../src/backup/archive/names.ts";
+import { pruneSaved } from "../../src/backup/record/save.ts";
+import { memoryStore } from "../../src/backup/store/memory-store.fixture.ts";
+import { repeatableRandom } from "../../src/io/host/index.ts";
 import { basesInUse } from "../../src/backup/archive/retention.ts";
 import {
   findDamage,
@@ -98,6 +102,30 @@ test("a writer's share of a timeline does not grow with its runs and snapshots",
   assert.deepEqual([recent.newestRestorable()!.revision, recent.holes()], [6001, []]);
 });
 
+test("a year of hourly saves, each in a timeline of its own, restores the newest and is pruned to its count", async () => {
+  const context = restoreContext({ keys: [] }, memoryStore());
+  const { archive } = context;
+  const [hours, random] = [365 * 24, repeatableRandom(1)];
+  for (let hour = 1; hour <= hours; hour++) {
+    const point = { revision: 10 * hour, timeMs: startMs + (hour * dayMs) / 24, sequence: 0 };
+    const run = {
+      ...point,
+      timeline: newTimeline(point.timeMs, random),
+      id: hour.toString(16),
+      parent: "0",
+    };
+    const snapshot = { ...point, run, period: 0, parts: 0 };
+    await archive.write(snapshotName(snapshot), [Buffer.from('{"clusterId":"1"}')]);
+  }
+  const { target, timeline: newest } = await planOf(context);
+  assert.equal(target.revision, 10 * hours);
+  await pruneSaved(archive, newest.id, { count: 5, nowMs: startMs + 365 * dayMs });
+  assert.deepEqual(
+    (await archive.timelines()).map((each) => hours - each.newest.revision / 10),
+    [4, 3, 2, 1, 0],
+  );
+});
+
 const churn: History = { ...year, batches: 240, batchesPerSnapshot: 240, valueBytes: MiB };
 
 test("a restore needs room for its result, even if the cluster compacted only at the end", async () => {
@@ -123,5 +151,19 @@ test("a restore that cannot fit says how much room is missing, before it reads t
   await assert.rejects(
     restored(restoreContext({ keys: [] }, store), {}, 40.1 * MiB),
     /needs up to 369 MB/,
+  );
+});
+
+test("verify compares a recorded hash before it compacts the history that the hash covers", async () => {
+  const history = { ...churn, batches: 100, compactsAt: (sequence: number) => sequence === 97 };
+  // No database has this hash.
+  const hash = { revision: 1, compactRevision: -1, hash: 1 };
+  const context = restoreContext(
+    { keys: [] },
+    (await oldStore({ ...history, snapshotHash: hash })).store,
+  );
+  await assert.rejects(
+    verifyBackup(context, await planOf(context)),
+    /HashKV at revision 1 is \d+ in the backup, but 1/,
   );
 });

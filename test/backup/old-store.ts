@@ -31,6 +31,7 @@ export interface History {
   readonly batchesPerSnapshot: number;
   readonly batchesPerRun: number;
   readonly valueBytes: number;
+  readonly snapshotHash?: object;
   /** The batches after which the cluster compacted all but its last revision. */
   readonly compactsAt?: (sequence: number) => boolean;
 }
@@ -97,7 +98,8 @@ export async function oldStore(
       const compacted = history.compactsAt?.(object.first) ? revision : undefined;
       return writer.close({ ...mark, revision, timeMs, sequence: object.first, compacted });
     }
-    if (object.ending === "") return [Buffer.from(JSON.stringify({ ...mark, revision }))];
+    if (object.ending === "")
+      return [Buffer.from(JSON.stringify({ ...mark, revision, hash: history.snapshotHash }))];
     const disk = new SimDisk(immediateIo);
     writeWholeFile(disk, "/db", empty);
     const [backend, record] = [await openBackend({ disk, path: "/db" }), recordOf(revision)];

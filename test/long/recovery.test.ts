@@ -1,4 +1,5 @@
-// The runbook docs/recovery.md, followed through one loss after the other on a cluster of three. Every block
+// The runbook docs/recovery.md, followed through one loss after the other on a cluster of three with auth
+// and mTLS. Every block
 // of the page runs as it is written. After each loss the cluster must hold every write, and the doctor must
 // agree.
 import assert from "node:assert/strict";
@@ -32,12 +33,19 @@ ip link set lo up
 printf '127.0.0.1 localhost\n127.0.1.1 m1\n127.0.1.2 m2\n127.0.1.3 m3\n' > hosts
 mount --bind hosts /etc/hosts
 mount -t tmpfs none /mnt
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=drill -keyout client.key \
+  -addext subjectAltName=DNS:m1,DNS:m2,DNS:m3,IP:127.0.0.1,IP:127.0.1.1,IP:127.0.1.2,IP:127.0.1.3 -out client.crt
+cp client.crt ca.crt
+export ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=client.crt ETCDCTL_KEY=client.key
+password=secret
 on() {
   name=m$1 dir=m$1.etcd
   flags="--name $name --data-dir $dir --quorate-backup-dir /mnt/backups --quota-backend-bytes 8000000
-    --listen-peer-urls http://127.0.1.$1:2380 --initial-advertise-peer-urls http://$name:2380
-    --listen-client-urls http://127.0.1.$1:2379 --advertise-client-urls http://$name:2379
-    --initial-cluster m1=http://m1:2380,m2=http://m2:2380,m3=http://m3:2380"
+    --listen-peer-urls https://127.0.1.$1:2380 --initial-advertise-peer-urls https://$name:2380
+    --listen-client-urls https://127.0.1.$1:2379 --advertise-client-urls https://$name:2379
+    --cert-file client.crt --key-file client.key --trusted-ca-file ca.crt --client-cert-auth --bcrypt-cost 4
+    --peer-cert-file client.crt --peer-key-file client.key --peer-trusted-ca-file ca.crt --peer-client-cert-auth
+    --initial-cluster m1=https://m1:2380,m2=https://m2:2380,m3=https://m3:2380"
 }
 etcd() { command etcd "$@" >> $name.log 2>&1 & echo $! > $name.pid; }
 start() { for n in "$@"; do on $n; etcd $flags; done; }
@@ -67,7 +75,7 @@ ends() {
 }
 addThird() {
   ETCDCTL_ENDPOINTS=m2:2379 retry etcdctl endpoint health
-  etcdctl member add m3 --peer-urls http://m3:2380
+  etcdctl member add m3 --peer-urls https://m3:2380
   on 3; etcd $flags --initial-cluster-state=existing
 }
 `;
@@ -75,6 +83,8 @@ addThird() {
 const drill = `${machines}
 start 1 2 3
 ETCDCTL_ENDPOINTS=m1:2379,m2:2379,m3:2379 retry etcdctl endpoint health
+ETCDCTL_ENDPOINTS=m1:2379 etcdctl user add root:$password
+ETCDCTL_ENDPOINTS=m1:2379 etcdctl auth enable
 retry quorate backup verify --dir /mnt/backups
 { ${block("Recovery 1")} } || [ $? = 1 ]
 ends founded
@@ -107,12 +117,14 @@ retry quorate backup verify
 ${block("The backup 2")}
 ends backup
 
-lose 2 3; on 1
-${block("The quorum 1")}
+lose 2 3; on 1; sleep 3
+{ ${block("The quorum 1")} } > quorum.log
+grep 'm1:2379 runs without a leader, as a voter' quorum.log
 stop 1
 ${block("The quorum 2")}
-write alone; on 2
 ${block("The quorum 3")}
+write alone; on 2
+${block("The quorum 4")}
 addThird
 ends quorum
 
@@ -128,12 +140,21 @@ stop 2 3; on 2; name=m-side
 ${block("Members hold different data 1")}
 test -s saved.ndjson
 stop -side; rm -r m1.etcd.copy m2.etcd m3.etcd; on 1
-${block("The quorum 2")}
-ETCDCTL_ENDPOINTS=m1:2379 retry etcdctl endpoint health; on 2
 ${block("The quorum 3")}
+ETCDCTL_ENDPOINTS=m1:2379 retry etcdctl endpoint health; on 2
+${block("The quorum 4")}
 addThird
 ${block("Members hold different data 2")}
 ends split
+
+retry quorate backup verify --live
+lose 1 2 3; start 1 2 3; : > written; write empty
+hasLost() { quorate doctor > doctor.log 2>&1; grep 'has lost data' doctor.log; }
+retry hasLost
+for timeline in $(grep -o 'acknowledge [0-9][0-9A-Za-z-]*' doctor.log | cut -d' ' -f2); do
+${block("The cluster has lost data 1")}
+done
+ends acknowledged
 `;
 
 const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "--", "bash", "-c"];
@@ -148,7 +169,7 @@ test("the runbook brings a cluster through every kind of loss", { skip }, (conte
   const { status } = spawnSync("unshare", [...alone, `exec > drill.out 2>&1\n${drill}`], {
     cwd: home,
     encoding: "utf8",
-    timeout: 10 * waitMsMax,
+    timeout: 15 * waitMsMax,
     killSignal: "SIGKILL",
     env: {
       HOME: home,

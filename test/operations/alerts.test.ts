@@ -52,6 +52,7 @@ const sound: Series = {
         etcd_debugging_mvcc_current_revision: member === "c" ? "90+600x120" : "390+600x120",
         etcd_server_leader_changes_seen_total: "1x120",
         etcd_mvcc_db_total_size_in_bytes: "10x120",
+        'quorate_disk_free_bytes,directory="data"': "1000000000x120",
         etcd_server_quota_backend_bytes: "100x120",
         'quorate_alarms,alarm="NOSPACE"': "0x120",
         'quorate_repair_stage,stage="found"': "0x120",
@@ -123,6 +124,21 @@ const scenarios: Record<string, [Series, Record<number, string[]>]> = {
   "a missing backup and a cluster that is gone still fire after two days": [
     ending(/^(?!. up)/),
     { 2880: ["BackupMissing", "ClusterDown"] },
+  ],
+  "a loss of data fires until it is acknowledged": [
+    { "a quorate_backup_data_loss": "0x9 1x90 0x20" },
+    { 9: [], 11: ["DataLoss"], 100: ["DataLoss"], 110: [] },
+  ],
+  "a disk has no room for a copy of the database": [
+    {
+      "b etcd_mvcc_db_total_size_in_bytes": "10x9 900000000x110",
+      "b etcd_server_quota_backend_bytes": "2000000000x120",
+    },
+    { 12: [], 16: ["DiskNearlyFull"] },
+  ],
+  "the disk of a log is nearly full": [
+    { 'b quorate_disk_free_bytes,directory="wal"': "2000000x120" },
+    { 6: ["DiskNearlyFull"] },
   ],
   "a snapshot is late": [
     { "a quorate_backup_snapshot_due_timestamp_seconds": "600x120" },

@@ -79,3 +79,23 @@ void suite("doctor", { concurrency: 3 }, () => {
     assert.match(out, /^note: the store holds no backup/m);
   });
 });
+
+test("it names the survivors and their positions when a login lacks its quorum", async () => {
+  await using cluster = await TestCluster.start(["quorate", "etcd", "etcd"], {
+    flags: ["--bcrypt-cost=4"],
+  });
+  await cluster.ctl("put", "a", "b");
+  await cluster.ctl("user", "add", "root:pw");
+  await cluster.ctl("auth", "enable");
+  const doctor = (...login: string[]) =>
+    quorate({ endpoints: [cluster.endpoints] }, "doctor", "--command-timeout=2s", ...login);
+  await Promise.all(cluster.members.slice(1).map((member) => member.kill()));
+  await until(
+    "the leader is missed",
+    async () => (await doctor()).out.includes("there is no leader") || undefined,
+  );
+  const { status, out } = await doctor("--user=root:pw");
+  assert.equal(status, 2);
+  assert.match(out, /^note: \S+ runs without a leader, as a voter at index \d+ and revision 2$/m);
+  assert.equal(out.match(/^critical: \S+ does not answer/gm)?.length, 2, out);
+});

@@ -77,6 +77,7 @@ test("compacted history is said to be gone, with the oldest revision left", asyn
       new RegExp(`oldest revision left is ${revision}\n`),
     );
   }
+  assert.match(await refusalOf(etcd, "revert", "old", "--to", 2), /add --from-backup/);
   assert.match(await outputOf(etcd, "top", "old"), /│ +old │ +1 │ +2 │/);
 });
 

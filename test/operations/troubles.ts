@@ -74,16 +74,19 @@ async function expectFindings(
 
 /** An election on a busy machine is a true finding, so only a report about the data fails at once. */
 async function expectHealthy({ cluster }: Site): Promise<void> {
+  let last = "";
   await until("the doctor finds nothing", async () => {
     const { text, checks } = await doctor(cluster.endpoints);
+    last = text;
     assert.doesNotMatch(text, /different data|logs differ/);
-    if (text !== "") return undefined;
+    // Round trips count from the start of a member, so one busy moment would stay a finding for ever.
+    if (text.replace(/^warning: round trips .*/m, "").trim() !== "") return undefined;
     assert.match(
       checks.find(({ name }) => name === "data")!.detail,
       /HashKV of m0, m1, m2 at revision/,
     );
     return true;
-  });
+  }).catch((error: unknown) => assert.fail(`${String(error)}; the doctor says:\n${last}`));
 }
 
 const put = (member: ServerProcess, key: string, value = "v"): Promise<true> =>

@@ -1,7 +1,7 @@
 // Reads and writes the objects of a store, with their compression, checksums and encryption.
 import { type ObjectStore, repeat, type RetryPolicy } from "../store/object-store.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
-import { DamageError, unseal } from "./envelope.ts";
+import { DamageError, idOf, unseal } from "./envelope.ts";
 import type { ListOptions } from "./listing.ts";
 import { type Changes, changesName, type Snapshot, snapshotName } from "./names.ts";
 import { localCalls, storeCalls, type StoreCalls, type StoreMethod } from "./store-calls.ts";
@@ -31,6 +31,12 @@ export class Archive {
 
   get isEncrypted(): boolean {
     return this.#options.keys.length > 0;
+  }
+
+  /** The id of the key that encrypts, in hex; empty without one. */
+  get keyId(): string {
+    const [key] = this.#options.keys;
+    return key === undefined ? "" : idOf(key).toString("hex");
   }
 
   /** The same archive, with failed calls repeated. */

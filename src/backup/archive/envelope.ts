@@ -41,7 +41,8 @@ export function parseKeys(lines: readonly string[], file: string): Uint8Array[] 
 
 const keyIds = new WeakMap<Uint8Array, Buffer>();
 
-function idOf(key: Uint8Array): Buffer {
+/** Names a key without giving it away. Every encrypted object carries it. */
+export function idOf(key: Uint8Array): Buffer {
   if (!keyIds.has(key))
     keyIds.set(key, Buffer.from(hkdfSync("sha256", key, "", "quorate backup key id", keyIdBytes)));
   return keyIds.get(key)!;

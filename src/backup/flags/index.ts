@@ -40,13 +40,13 @@ export const storeFlags: readonly BackupFlag[] = [
   bool("s3-instance-role", "Without other credentials, use the role of the EC2 instance."),
   text("s3-sse", "Server-side encryption: AES256, aws:kms or aws:kms:dsse."),
   text("s3-sse-kms-key-id", "KMS key for server-side encryption; it implies aws:kms."),
-  text("s3-endpoint-ca", "File with the certificate authority of the store."),
+  text("s3-endpoint-ca", "CA file of the store; the system's CAs and AWS_CA_BUNDLE by default."),
   bool("s3-skip-ssl-verify", "Do not verify the certificate of the store."),
   bool("s3-insecure", "Use HTTP for an endpoint that names no scheme."),
   text("s3-timeout", "How long a request to the store may make no progress.", "30s"),
   text("encryption-key-file", "File with keys of 32 bytes, one a line; the first encrypts."),
   text("compression", "How new objects are compressed: brotli or none.", "brotli"),
-  text("scratch-dir", "Folder with room for one copy of the database."),
+  text("scratch-dir", "Folder with room for one copy of the database; two for a restore."),
 ];
 
 /** How long backups are kept. */

@@ -5,7 +5,7 @@ import { assert, equalBytes } from "../../base/index.ts";
 import { firstAuthVersion } from "../archive/auth-image.ts";
 import type { Mark } from "../archive/batch.ts";
 import type { Change } from "../archive/change.ts";
-import { acknowledgeDataLoss, recordDataLoss } from "../archive/data-loss.ts";
+import { acknowledgeDataLoss, readDataLosses, recordDataLoss } from "../archive/data-loss.ts";
 import { DamageError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
 import { changesUpTo, findFork } from "../archive/forks.ts";
 import { type Manifest, readManifest } from "../archive/manifest.ts";
@@ -58,7 +58,8 @@ interface Stored {
 type Verdict =
   | { readonly is: "same"; readonly stored: Stored; readonly revision: number }
   /** "restored": the cluster has the stored keys, but a new log. "locked": our keys do not open it. */
-  | { readonly is: "different" | "unknown" | "restored" | "locked" | "another cluster" };
+  | { readonly is: "different" | "unknown" | "restored" | "locked" }
+  | { readonly is: "another cluster"; readonly members: readonly string[] | undefined };
 
 /**
  * Chooses a timeline or begins one, and stores the manifest of the new run. `intervalMs` is absent for a
@@ -95,33 +96,13 @@ async function chooseBeginning(
   ids: readonly string[],
   intervalMs: number | undefined,
 ): Promise<Beginning> {
-  const { archive, source, host, writer, status } = context;
+  const { source, host, writer, status } = context;
   const own = { members: await source.memberNames(), writer, intervalMs, keepsHead: true };
   const run = { id: randomId(host.random), parent: noParent, sequence: 0 };
   const unlinked = { authVersion: 0, base: undefined, unproved: undefined, hasData: false };
-  /** The last written timeline of this cluster id that holds data. */
-  let newest: { timeline: Timeline; verdict: Verdict } | undefined;
-  let compared = 0;
-  for (const id of ids) {
-    const timeline = await archive.recent(id);
-    if (timeline === undefined) continue;
-    // Asked after the listing, so that no other writer of this history can have stored a later state.
-    const position = await positionOf(context);
-    const live = { ...position, authVersion: (await source.authStatus()).version };
-    const verdict = await compareTimeline(context, timeline, live);
-    if (verdict.is === "another cluster") continue;
-    const hasData = timeline.objects.length > timeline.manifests.length;
-    if (newest === undefined && hasData) {
-      newest = { timeline, verdict };
-      if (verdict.is === "different") await reportDataLoss(context, timeline, live);
-    }
-    if (verdict.is !== "same") {
-      if (++compared === comparedTimelinesMax) break;
-      continue;
-    }
-    // The cluster has this history again, as when its volume has come back.
-    await acknowledgeDataLoss(archive, id).catch((error: unknown) => reportFailure(context, error));
-    const { stored, revision } = verdict;
+  const { timeline, verdict, live } = (await findOwnTimeline(context, ids, own.members)) ?? {};
+  if (timeline && live && verdict?.is === "same") {
+    const [{ stored, revision }, { authVersion: _, ...position }] = [verdict, live];
     assert(revision <= position.revision, "a continued timeline is not ahead of its cluster");
     const hash = stored.marks.findLast((mark) => mark.hash?.revision === revision)?.hash;
     const manifest = {
@@ -130,18 +111,11 @@ async function chooseBeginning(
       lastGapMs: Math.max(status.lastGapMs, stored.manifest?.lastGapMs ?? 0),
       holes: stored.manifest?.holes ?? [],
     };
-    const joined = { ...run, timeline: timeline.id, revision };
-    const beginning = {
-      ...unlinked,
-      position,
-      hasData,
-      run: joined,
-      manifest,
-      authKnownUntil: revision,
-    };
+    const joined = { run: { ...run, timeline: timeline.id, revision }, hasData: hasData(timeline) };
+    const beginning = { ...unlinked, ...joined, position, manifest, authKnownUntil: revision };
     return intervalMs === undefined ? beginning : continuing(beginning, stored);
   }
-  const isGap = newest?.verdict.is === "unknown" && newest.timeline.changes.length > 0;
+  const isGap = verdict?.is === "unknown" && timeline!.changes.length > 0;
   const position = await positionOf(context);
   const { revision } = position;
   return {
@@ -149,7 +123,7 @@ async function chooseBeginning(
     position,
     run: { ...run, timeline: newTimeline(host.clock.wallMs(), host.random), revision },
     authKnownUntil: revision,
-    unproved: isGap ? newest?.timeline : undefined,
+    unproved: isGap ? timeline : undefined,
     manifest: {
       ...own,
       // The hash lets a second writer join before there is a snapshot.
@@ -160,27 +134,91 @@ async function chooseBeginning(
   };
 }
 
+const hasData = ({ objects, manifests }: Timeline): boolean => objects.length > manifests.length;
+
+interface Compared {
+  readonly timeline: Timeline;
+  readonly verdict: Verdict;
+  readonly live: Mark;
+}
+
+/**
+ * The timeline that the cluster continues, or else the last written one of its id. It records a loss of data
+ * on the way.
+ */
+async function findOwnTimeline(
+  context: Context,
+  ids: readonly string[],
+  members: readonly string[],
+): Promise<Compared | undefined> {
+  let newest: Compared | undefined;
+  /** Members that were restored have another id, and return to this one when they start on empty disks. */
+  let restored: Timeline | undefined;
+  let count = 0;
+  for (const id of new Set([...(await regainedTimelines(context)), ...ids])) {
+    const timeline = await context.archive.recent(id);
+    if (timeline === undefined) continue;
+    // Asked after the listing, so that no other writer of this history can have stored a later state.
+    const live = await liveMarkOf(context);
+    const verdict = await compareTimeline(context, timeline, live);
+    if (verdict.is === "another cluster") {
+      const isAhead = timeline.newest.revision > live.revision;
+      if (isAhead && verdict.members?.join() === members.join()) restored ??= timeline;
+      continue;
+    }
+    if (newest === undefined && hasData(timeline)) {
+      newest = { timeline, verdict, live };
+      if (verdict.is === "different" || timeline.newest.revision === 1)
+        await reportDataLoss(context, restored ?? timeline, live);
+    }
+    if (verdict.is === "same") return { timeline, verdict, live };
+    if (++count === comparedTimelinesMax) break;
+  }
+  return newest;
+}
+
 const positionOf = async ({ source }: Context): Promise<Position> => ({
   ...(await source.position()),
   raftIndex: await source.raftIndex(),
 });
 
-/** It is recorded before the new timeline begins, after which no writer would find it again. */
-async function reportDataLoss(
-  { archive, log }: Context,
-  timeline: Timeline,
-  live: Mark,
-): Promise<void> {
-  const end = timeline.newestRestorable();
-  if (end === undefined || end.revision === 1) return;
-  await recordDataLoss(archive, { clusterId: live.clusterId, timeline: timeline.id });
-  log.warn("the cluster has lost data: its backup holds writes that it lacks", {
-    timeline: timeline.id,
-    "backup-revision": end.revision,
-    "cluster-revision": live.revision,
-    advice: `restore that timeline, or run: quorate backup acknowledge ${timeline.id}`,
-  });
+const liveMarkOf = async (context: Context): Promise<Mark> => ({
+  ...(await positionOf(context)),
+  authVersion: (await context.source.authStatus()).version,
+});
+
+/** The lost timelines that the cluster has again, as when its volume has come back. Warns of the others. */
+async function regainedTimelines(context: Context): Promise<string[]> {
+  const { archive } = context;
+  const regained: string[] = [];
+  for (const loss of await readDataLosses(archive)) {
+    const [timeline, live] = [await archive.recent(loss.timeline), await liveMarkOf(context)];
+    if (timeline === undefined) continue;
+    const { is } = await compareTimeline(context, timeline, live);
+    if (is === "same" || is === "restored") {
+      regained.push(timeline.id);
+      await acknowledgeDataLoss(archive, timeline.id).catch((error: unknown) =>
+        reportFailure(context, error),
+      );
+    } else if (loss.clusterId === live.clusterId) warnOfLoss(context, timeline, live);
+  }
+  return regained;
 }
+
+/** It is recorded before the new timeline begins, after which no writer would find it again. */
+async function reportDataLoss(context: Context, timeline: Timeline, live: Mark): Promise<void> {
+  if ((timeline.newestRestorable()?.revision ?? 1) === 1) return;
+  await recordDataLoss(context.archive, { clusterId: live.clusterId, timeline: timeline.id });
+  warnOfLoss(context, timeline, live);
+}
+
+const warnOfLoss = ({ log }: Context, { id, newest }: Timeline, live: Mark): void =>
+  log.warn("the cluster has lost data: its backup holds writes that it lacks", {
+    timeline: id,
+    "backup-revision": newest.revision,
+    "cluster-revision": live.revision,
+    advice: `restore that timeline, or run: quorate backup acknowledge ${id}`,
+  });
 
 /** Links the run to the last stored batch, if the comparison covered that batch's revision. */
 function continuing(beginning: Beginning, { timeline, marks }: Stored): Beginning {
@@ -227,7 +265,8 @@ async function readStored({ archive }: Context, timeline: Timeline): Promise<Sto
 
 async function compare(context: Context, stored: Stored, live: Mark): Promise<Verdict> {
   const { timeline, marks } = stored;
-  if (marks.at(-1)?.clusterId !== live.clusterId) return { is: "another cluster" };
+  if (marks.at(-1)?.clusterId !== live.clusterId)
+    return { is: "another cluster", members: stored.manifest?.members };
   if (live.revision < timeline.newest.revision) return { is: "different" };
   if ((await findFork(context.archive, timeline)) !== undefined) return { is: "different" };
   const verdict = await compareData(context, stored, live);

@@ -40,7 +40,7 @@ export async function saveSnapshot(
  * A cluster that compacts between two saves begins a timeline with each. The count therefore runs through its
  * earlier timelines, as far back as each follows the one before it.
  */
-async function pruneSaved(archive: Archive, current: string, rules: Rules): Promise<void> {
+export async function pruneSaved(archive: Archive, current: string, rules: Rules): Promise<void> {
   const timelines = await archive.timelines({ withoutChanges: true });
   const reports = await inspectTimelines(archive, timelines);
   let oldest = reports.find(({ id }) => id === current);

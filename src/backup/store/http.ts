@@ -1,7 +1,9 @@
 // One HTTP request with a limit on its time and on its answer. Redirects are not followed.
 import * as http from "node:http";
 import * as https from "node:https";
-import { BytePieces, formatDuration } from "../../base/index.ts";
+import type { ConnectionOptions } from "node:tls";
+import { BytePieces, errorText, formatDuration } from "../../base/index.ts";
+import { TransientError } from "./object-store.ts";
 
 export interface HttpRequest {
   readonly method: string;
@@ -10,6 +12,8 @@ export interface HttpRequest {
   /** How long the request may make no progress. */
   readonly timeoutMs: number;
   readonly answerBytesMax: number;
+  /** Asked only for HTTPS. */
+  readonly tls: () => Pick<ConnectionOptions, "secureContext" | "rejectUnauthorized">;
   /** Default: a connection of its own. */
   readonly agent?: http.Agent;
 }
@@ -26,8 +30,11 @@ export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnsw
   const length = body.reduce((sum, piece) => sum + piece.length, 0);
   const headers = { ...options.headers, "content-length": String(length) };
   return new Promise((resolve, reject) => {
-    const protocol = new URL(url).protocol === "https:" ? https : http;
-    const request = protocol.request(url, { method, headers, timeout, agent });
+    const plain = { method, headers, timeout, agent };
+    const isSecure = new URL(url).protocol === "https:";
+    const request = isSecure
+      ? https.request(url, { ...plain, ...options.tls() })
+      : http.request(url, plain);
     request.on("error", reject);
     request.on("timeout", () =>
       request.destroy(new Error(`no progress for ${formatDuration(timeout)}`)),
@@ -39,6 +46,12 @@ export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnsw
     for (const piece of body) request.write(piece);
     request.end();
   });
+}
+
+/** The error for a request without an answer. A refused certificate does not pass by itself. */
+export function requestFailure(what: string, error: NodeJS.ErrnoException): Error {
+  const Failure = /CERT|UNABLE_TO_VERIFY|EPROTO/.test(error.code ?? "") ? Error : TransientError;
+  return new Failure(`${what}: ${errorText(error) || error.code}`);
 }
 
 async function readAnswer(response: http.IncomingMessage, bytesMax: number): Promise<HttpAnswer> {

@@ -1,7 +1,7 @@
 // Temporary credentials of a role: by web identity, from a container's agent, or from the instance.
-import { errorText, quoteText } from "../../base/index.ts";
+import { quoteText } from "../../base/index.ts";
 import type { Clock } from "../../io/host/index.ts";
-import { type HttpRequest, sendRequest } from "./http.ts";
+import { type HttpRequest, requestFailure, sendRequest } from "./http.ts";
 import { TransientError } from "./object-store.ts";
 import type { AwsEnvironment, S3Credentials } from "./s3-credentials.ts";
 import { textOf, xmlOf } from "./xml.ts";
@@ -11,6 +11,14 @@ const credentialBytesMax = 64 * 1024;
 const renewalMs = 300_000;
 /** A renewal is tried no more often than this while the old credentials are valid. */
 const renewalPauseMs = 10_000;
+/** Amazon's tools retry these. A token that was just issued may be unknown to STS for a moment. */
+const transientCodes = new Set([
+  "IDPCommunicationError",
+  "InvalidIdentityToken",
+  "Throttling",
+  "ThrottlingException",
+  "RequestLimitExceeded",
+]);
 const containerOrigin = "http://169.254.170.2";
 /** The agents of ECS and EKS, and the loopback. The token goes to no other host without TLS. */
 const plainContainerHost =
@@ -28,6 +36,7 @@ interface Temporary extends S3Credentials {
 
 export interface RoleOptions extends AwsEnvironment {
   readonly timeoutMs: number;
+  readonly tls: (url: string) => HttpRequest["tls"];
 }
 
 /** Undefined unless the variables name a token file and a role, as EKS does for a service account. */
@@ -166,22 +175,23 @@ function urlIn({ variable }: AwsEnvironment, name: string): string | undefined {
 
 /** Messages name only the origin: the path of a container's agent is a secret. */
 async function ask(
-  { timeoutMs }: RoleOptions,
+  { timeoutMs, tls }: RoleOptions,
   url: string,
   request: Pick<HttpRequest, "method" | "headers" | "body">,
 ): Promise<Buffer> {
   const failed = `cannot get credentials from ${new URL(url).origin}`;
   const { status, body } = await sendRequest(url, {
     ...request,
+    tls: tls(url),
     timeoutMs,
     answerBytesMax: credentialBytesMax,
   }).catch((error: NodeJS.ErrnoException) => {
-    throw new TransientError(`${failed}: ${errorText(error) || error.code}`);
+    throw requestFailure(failed, error);
   });
   if (status === 200) return body;
   const [code, message] = ["Code", "Message"].map((name) => textOf(xmlOf(body), "Error", name));
   const reason = code && ` ${quoteText(`${code}: ${message}`.slice(0, 300))}`;
-  const isTransient = status >= 500 || status === 429 || code === "IDPCommunicationError";
+  const isTransient = status >= 500 || status === 429 || transientCodes.has(code!);
   throw new (isTransient ? TransientError : Error)(`${failed}: HTTP ${status}${reason}`);
 }
 

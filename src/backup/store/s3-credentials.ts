@@ -32,7 +32,10 @@ export function givenKeys(text: FlagText, aws: AwsEnvironment): CredentialProvid
   const secretAccessKey = text("s3-secret-key") || aws.variable("AWS_SECRET_ACCESS_KEY");
   if (secretAccessKey === "")
     throw new Error("the S3 store needs credentials: the access key has no secret key");
-  const sessionToken = text("s3-session-token") || aws.variable("AWS_SESSION_TOKEN");
+  // A token belongs to its secret key. That of the shell must not go to a store with keys of its own.
+  const isFromShell = text("s3-secret-key") === "";
+  const sessionToken =
+    text("s3-session-token") || (isFromShell ? aws.variable("AWS_SESSION_TOKEN") : "");
   return { get: () => Promise.resolve({ accessKeyId, secretAccessKey, sessionToken }) };
 }
 
@@ -44,10 +47,10 @@ export function sharedKeys(aws: AwsEnvironment): CredentialProvider | undefined 
   return file && profileIn(aws, file).has("aws_access_key_id") ? keysInFile(aws, file) : undefined;
 }
 
-/** The region of the profile in Amazon's configuration file; empty when there is none. */
-export function configuredRegion(aws: AwsEnvironment): string {
+/** A setting of the profile in Amazon's configuration file; empty when there is none. */
+export function configured(aws: AwsEnvironment, name: "region" | "endpoint_url"): string {
   const file = aws.variable("AWS_CONFIG_FILE") || fileAtHome(aws, "config");
-  return file && aws.exists(file) ? (profileIn(aws, file).get("region") ?? "") : "";
+  return file && aws.exists(file) ? (profileIn(aws, file).get(name) ?? "") : "";
 }
 
 function fileAtHome({ variable, exists }: AwsEnvironment, name: string): string | undefined {

@@ -4,7 +4,7 @@ import * as http from "node:http";
 import * as https from "node:https";
 import { AwsV4Signer } from "aws4fetch";
 import type { Clock } from "../../io/host/index.ts";
-import { type HttpAnswer, sendRequest } from "./http.ts";
+import { type HttpAnswer, type HttpRequest, sendRequest } from "./http.ts";
 import type { S3Credentials } from "./s3-credentials.ts";
 
 /** An object holds at least one whole revision, which may delete every key. */
@@ -14,7 +14,7 @@ export interface S3Connection {
   readonly clock: Clock;
   /** How long a request may make no progress. */
   readonly timeoutMs: number;
-  readonly tls: Pick<https.AgentOptions, "ca" | "rejectUnauthorized">;
+  readonly tls: HttpRequest["tls"];
   /** Sent with every upload, such as those that ask for server-side encryption. */
   readonly uploadHeaders: Readonly<Record<string, string>>;
 }
@@ -28,6 +28,8 @@ export interface S3Request {
 }
 
 export class S3Requests {
+  /** How far the store's clock is ahead of ours. A signature must carry the store's time. */
+  clockOffsetMs = 0;
   readonly #connection: S3Connection;
   readonly #agent: http.Agent;
   /** Caches the signing key, which depends on the date and the secret. */
@@ -36,19 +38,20 @@ export class S3Requests {
   constructor(endpoint: URL, connection: S3Connection) {
     this.#connection = connection;
     const { Agent } = endpoint.protocol === "https:" ? https : http;
-    this.#agent = new Agent({ keepAlive: true, ...connection.tls });
+    this.#agent = new Agent({ keepAlive: true });
   }
 
   /** Rejects when no whole answer arrives. */
   async send(request: S3Request): Promise<HttpAnswer> {
     const { method, url, body } = request;
-    const { timeoutMs } = this.#connection;
+    const { timeoutMs, tls } = this.#connection;
     const headers = await this.#signedHeaders(request);
     return await sendRequest(url, {
       method,
       headers,
       body,
       timeoutMs,
+      tls,
       answerBytesMax,
       agent: this.#agent,
     });
@@ -87,7 +90,9 @@ export class S3Requests {
         "x-amz-content-sha256": sha256.digest("hex"),
         ...(md5 && { ...uploadHeaders, "content-md5": md5.digest("base64") }),
       },
-      datetime: new Date(clock.wallMs()).toISOString().replaceAll(/[:-]|\.\d+/g, ""),
+      datetime: new Date(clock.wallMs() + this.clockOffsetMs)
+        .toISOString()
+        .replaceAll(/[:-]|\.\d+/g, ""),
       cache: this.#signingKeys,
     }).sign();
     return Object.fromEntries(headers);

@@ -1,8 +1,8 @@
 // Backups as objects in an S3-compatible store. It needs PutObject, GetObject, DeleteObject and
 // ListObjectsV2.
 import type { XmlElement } from "@rgrove/parse-xml";
-import { errorText, quoteText } from "../../base/index.ts";
-import type { HttpAnswer } from "./http.ts";
+import { quoteText } from "../../base/index.ts";
+import { type HttpAnswer, requestFailure } from "./http.ts";
 import { type Listed, type ObjectStore, repeat, TransientError } from "./object-store.ts";
 import type { CredentialProvider } from "./s3-credentials.ts";
 import { type S3Connection, S3Requests } from "./s3-requests.ts";
@@ -123,7 +123,7 @@ export class S3Store implements ObjectStore {
     return `/${(this.#prefix + name).split("/").map(escaped).join("/")}`;
   }
 
-  /** Repeats a request once if the store names another region, or finds a role's credentials stale. */
+  /** Repeats a request once if the store names another region or time, or finds a role's credentials stale. */
   async #send(method: string, path: string, body: readonly Uint8Array[] = []): Promise<HttpAnswer> {
     const { credentials } = this.#options;
     const signedFor = this.#region;
@@ -131,7 +131,10 @@ export class S3Store implements ObjectStore {
     if (answer.status < 300) return answer;
     const refusal = xmlOf(answer.body);
     const region = String(answer.headers["x-amz-bucket-region"] ?? textOf(refusal, "Region"));
+    const storeMs = Date.parse(answer.headers.date ?? "");
     if (region !== signedFor && regionPattern.test(region)) this.#region = region;
+    else if (textOf(refusal, "Code") === "RequestTimeTooSkewed" && !Number.isNaN(storeMs))
+      this.#requests.clockOffsetMs = storeMs - this.#options.clock.wallMs();
     else if (credentials.forget && staleCredentialCodes.has(textOf(refusal, "Code")))
       credentials.forget();
     else return answer;
@@ -149,10 +152,7 @@ export class S3Store implements ObjectStore {
       credentials,
     };
     return await this.#requests.send(request).catch((error: NodeJS.ErrnoException) => {
-      const Failure = /CERT|UNABLE_TO_VERIFY|EPROTO/.test(error.code ?? "")
-        ? Error
-        : TransientError;
-      throw new Failure(`a request to ${this.location} failed: ${errorText(error) || error.code}`);
+      throw requestFailure(`a request to ${this.location} failed`, error);
     });
   }
 

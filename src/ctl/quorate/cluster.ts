@@ -19,7 +19,13 @@ export async function withEtcd(
     return await work(etcd, settings).catch(async (error: unknown) => {
       if (!isCompacted(error)) throw error;
       const oldest = await etcd.maintenance.oldestRevision(call.arguments.at(-1));
-      throw new ExitError(1, `that history is compacted; the oldest revision left is ${oldest}`);
+      const hint = call.flags.get("from-backup")
+        ? "\nTo take the keys from a backup, add --from-backup"
+        : "";
+      throw new ExitError(
+        1,
+        `that history is compacted; the oldest revision left is ${oldest}${hint}`,
+      );
     });
   } catch (error) {
     if (error instanceof OperationError) throw new ExitError(1, error.message);

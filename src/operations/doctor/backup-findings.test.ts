@@ -3,22 +3,31 @@ import { test } from "node:test";
 import { addBackupMetrics, BackupStatus } from "../../backup/index.ts";
 import { MetricsRegistry } from "../../server/metrics/index.ts";
 import { Metrics } from "../metrics/index.ts";
-import { backupFindings } from "./backup-findings.ts";
+import { backupFindings, eventFindings } from "./backup-findings.ts";
 
 const nowMs = Date.UTC(2026, 0, 1);
 
-function metricsOf(status: Partial<BackupStatus> = {}): string {
+function metricsOf(
+  status: Partial<BackupStatus> = {},
+  { location = "/b", key = "k", up = 1 } = {},
+): string {
   const registry = new MetricsRegistry();
   addBackupMetrics(
     registry,
     Object.assign(new BackupStatus(), { safeUntilMs: nowMs, snapshotDueMs: nowMs }, status),
   );
-  return registry.text("prometheus");
+  const store = `quorate_backup_store_info{location="${location}",key="${key}"} 1\nquorate_backup_store_up ${up}\n`;
+  return registry.text("prometheus") + store;
 }
+
+const allFindings: typeof backupFindings = (pages) => [
+  ...backupFindings(pages),
+  ...eventFindings(pages),
+];
 
 /** The first member leads. */
 const found = (...texts: string[]): string =>
-  backupFindings(
+  allFindings(
     texts.map((text, at) => ({
       name: `m${at}`,
       isLeader: at === 0,
@@ -50,4 +59,14 @@ test("a backup with a long interval is late only after that interval", () => {
   const intervalMs = 120_000;
   assert.equal(found(metricsOf({ intervalMs, safeUntilMs: nowMs - 150_000 })), "");
   assert.match(found(metricsOf({ intervalMs, safeUntilMs: nowMs - 200_000 })), /^warning/);
+});
+
+test("a follower with another folder, another key or no access is named", () => {
+  const follower = (store: object): string => found(metricsOf(), metricsOf({}, store));
+  assert.equal(
+    follower({ location: "/c" }),
+    "warning m1 backs up to /c when it leads, but m0 to /b",
+  );
+  assert.equal(follower({ key: "" }), "warning m1 has no encryption key for the backup, unlike m0");
+  assert.match(follower({ up: 0 }), /^warning m1 cannot use the backup store/);
 });

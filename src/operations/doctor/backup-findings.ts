@@ -1,6 +1,6 @@
 // Judges the backup that the cluster writes itself, by the members' metrics.
-import { formatDuration } from "../../base/index.ts";
-import type { Finding } from "./finding.ts";
+import { escapeForTerminal, formatDuration } from "../../base/index.ts";
+import { type Finding, unchecked } from "./finding.ts";
 import type { MemberMetrics } from "./pages.ts";
 
 /** These count from the end of the upload interval. */
@@ -8,6 +8,10 @@ const lateSeconds = 60;
 const veryLateSeconds = 900;
 const snapshotLateSeconds = 3600;
 const readTheLog = 'its log names the cause in the lines "backup failed and will try again"';
+const sameFlags = "give every member the same --quorate-backup-* flags";
+export const lossAdvice =
+  "stop the programs that write; then restore, or run `quorate backup acknowledge TIMELINE` if the loss is " +
+  'intended (docs/recovery.md, "The cluster has lost data")';
 
 const valueOf = ({ metrics }: MemberMetrics, name: string): number | undefined =>
   metrics.value(`quorate_backup_${name}`);
@@ -28,28 +32,82 @@ export function lateness(
 /** Finds nothing where no member has backup flags. A backup from outside shows only in its store. */
 export function backupFindings(members: readonly MemberMetrics[]): Finding[] {
   if (!members.some(writesBackup)) return [];
+  const leader = members.find(({ isLeader }) => isLeader);
   return members.flatMap((metrics): Finding[] => {
     const { name: member, isLeader } = metrics;
-    if (writesBackup(metrics)) return isLeader ? writerFindings(metrics) : [];
+    if (writesBackup(metrics))
+      return isLeader ? writerFindings(metrics) : followerFindings(metrics, leader);
     return [
       {
         severity: isLeader ? "critical" : "warning",
         member,
         what: `has no backup flags, so nothing is backed up ${isLeader ? "now that" : "when"} it leads`,
-        advice:
-          "give every member the same --quorate-backup-* flags, or run `quorate backup` beside the cluster",
+        advice: `${sameFlags}, or run \`quorate backup\` beside the cluster`,
       },
     ];
   });
 }
+
+function followerFindings(follower: MemberMetrics, leader: MemberMetrics | undefined): Finding[] {
+  const warn = (what: string, advice = sameFlags): Finding[] => [
+    { severity: "warning", member: follower.name, what: escapeForTerminal(what), advice },
+  ];
+  const [own, leaders] = [follower, leader].map(
+    (member) => member?.metrics.labelsOf("quorate_backup_store_info")[0],
+  );
+  const isUp = valueOf(follower, "store_up");
+  if (own === undefined || isUp === undefined)
+    return [
+      unchecked(
+        `${follower.name} does not tell whether it can use the backup store`,
+        "compare its flags yourself",
+        "note",
+      ),
+    ];
+  if (leaders !== undefined && own["location"] !== leaders["location"])
+    return warn(
+      `backs up to ${own["location"]} when it leads, but ${leader!.name} to ${leaders["location"]}`,
+    );
+  if (leaders !== undefined && own["key"] !== leaders["key"])
+    return warn(
+      `has ${own["key"] ? "another" : "no"} encryption key for the backup, unlike ${leader!.name}`,
+    );
+  if (isUp === 1) return [];
+  return warn(
+    `cannot use the backup store ${own["location"]}, which it needs when it leads`,
+    'its log names the cause in the line "backup store cannot be used"',
+  );
+}
+
+/** What the writer has found in the store. The store itself tells the same in more detail. */
+export function eventFindings(members: readonly MemberMetrics[]): Finding[] {
+  const writer = members.find(({ isLeader }) => isLeader);
+  if (writer === undefined) return [];
+  const found: Finding[] = [];
+  if ((valueOf(writer, "data_loss") ?? 0) > 0) {
+    const what =
+      "the cluster has lost data: its backup holds writes that it lacks, as `quorate backup list` shows";
+    found.push({ severity: "critical", what, advice: lossAdvice });
+  }
+  if (valueOf(writer, "gaps_total") || valueOf(writer, "last_gap_timestamp_seconds")) {
+    const severity = secondsSince(writer, "last_gap") < 86_400 ? "warning" : "note";
+    const advice = "`quorate backup list` shows it; keep more history when you compact";
+    found.push({ severity, member: writer.name, what: "has left a gap in the backup", advice });
+  }
+  return found;
+}
+
+const secondsSince = (writer: MemberMetrics, name: string): number =>
+  Math.round(
+    (writer.clockMs ?? writer.askedMs) / 1000 - (valueOf(writer, `${name}_timestamp_seconds`) ?? 0),
+  );
 
 function writerFindings(writer: MemberMetrics): Finding[] {
   const found: Finding[] = [];
   const add = (severity: Finding["severity"], what: string, advice = readTheLog): void =>
     void found.push({ severity, member: writer.name, what, advice });
   const value = (name: string): number => valueOf(writer, name) ?? 0;
-  const since = (name: string): number =>
-    Math.round((writer.clockMs ?? writer.askedMs) / 1000 - value(`${name}_timestamp_seconds`));
+  const since = (name: string): number => secondsSince(writer, name);
   if (value("last_success_timestamp_seconds") === 0) {
     if (value("failures_total") > 0) add("critical", "leads, and its backup has not succeeded yet");
     else add("note", "is starting its backup", "ask again when the first snapshot is stored");
@@ -62,12 +120,5 @@ function writerFindings(writer: MemberMetrics): Finding[] {
   const overdue = value("next_snapshot_timestamp_seconds") > 0 ? since("next_snapshot") : 0;
   if (overdue > snapshotLateSeconds)
     add("warning", `is ${formatDuration(overdue * 1000)} late with its snapshot`);
-  if (value("gaps_total") > 0 || value("last_gap_timestamp_seconds") > 0) {
-    add(
-      since("last_gap") < 86_400 ? "warning" : "note",
-      "has left a gap in the backup",
-      "`quorate backup list` shows it; keep more history when you compact",
-    );
-  }
   return found;
 }

@@ -88,12 +88,36 @@ export const endpointFindings = (others: readonly EndpointAnswer[]): Finding[] =
         },
   );
 
+export const noLeader: Finding = {
+  severity: "critical",
+  what: "there is no leader: nothing can be written",
+  advice:
+    "start members until more than half run, and check that they reach each other; if they are gone for " +
+    'good, follow "The quorum" in docs/recovery.md',
+};
+
+/** Gives what an operator needs to choose the member that continues. */
+export const leaderless = (
+  member: string,
+  { index, revision, isLearner }: { index: number; revision: number; isLearner: boolean },
+): Finding => ({
+  severity: "note",
+  member,
+  what: `runs without a leader, as a ${isLearner ? "learner" : "voter"} at index ${index} and revision ${revision}`,
+  advice: "leave it running: a member that is started without a quorum answers no client",
+});
+
+/** How far each member has come, while there is no leader. */
+export const positionFindings = (members: readonly SeenMember[]): Finding[] =>
+  members.some(({ isLeader }) => isLeader)
+    ? []
+    : answering(members).map(({ member, status }) =>
+        leaderless(nameOf(member), { ...status, index: status.raftIndex }),
+      );
+
 export function leaderFindings(members: readonly SeenMember[]): Finding[] {
   const leader = members.find(({ isLeader }) => isLeader);
-  if (leader === undefined) {
-    const advice = "start members until more than half run, and check that they reach each other";
-    return [{ severity: "critical", what: "there is no leader: nothing can be written", advice }];
-  }
+  if (leader === undefined) return [noLeader];
   const found = answering(members)
     .filter((seen) => !followsLeader(seen, members))
     .map(({ member, status }): Finding => {

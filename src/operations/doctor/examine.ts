@@ -10,22 +10,24 @@ import {
   surveyMembers,
 } from "../members/index.ts";
 import { checkAutopilot } from "./autopilot-findings.ts";
-import { backupFindings, writesBackup } from "./backup-findings.ts";
+import { backupFindings, eventFindings, writesBackup } from "./backup-findings.ts";
 import { checkCertificates } from "./certificate-findings.ts";
 import {
   endpointFindings,
   leaderFindings,
   memberFindings,
+  positionFindings,
   spaceFindings,
   versionFindings,
 } from "./cluster-findings.ts";
 import { checkData } from "./data-findings.ts";
 import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
 import { checkFlags } from "./flag-findings.ts";
-import { clockFindings, diskFindings } from "./member-findings.ts";
+import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
 import { answering, type Observation, observe } from "./observation.ts";
 import { type MemberMetrics, readMetrics } from "./pages.ts";
 import { checkProgress } from "./progress-findings.ts";
+import { quorumFindings } from "./quorum-findings.ts";
 import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
 import { checkStore, describeStore, type ReadStore } from "./store-findings.ts";
@@ -75,14 +77,34 @@ async function checksWithoutCluster(
   { access, readStore }: ExamineOptions,
   problem: string,
 ): Promise<Checks> {
-  const advice =
-    "check that members run, and check --endpoints, --user and the TLS flags; " +
-    "a member that was started without a quorum answers no client";
-  const finding = unchecked(`no member can be asked: ${problem}`, advice, "critical");
+  // The metrics need no login, and a login needs a quorum.
+  const answers = await Promise.all(
+    access.endpoints.map(async (url) => {
+      const name = escapeForTerminal(url);
+      return { name, page: await readMetrics({ name, isLeader: false }, url, access) };
+    }),
+  );
+  const pages = answers.flatMap(({ page }) => (typeof page === "string" ? [] : page));
+  const quorum = quorumFindings(answers);
+  const advice = quorum
+    ? "with auth on, a login needs a quorum; run the doctor again when there is one"
+    : pages.length > 0
+      ? "members run, so check --user and its password, or --cert and --key"
+      : "check that members run, and check --endpoints, --user and the TLS flags; " +
+        "a member that was started without a quorum answers no client";
+  const finding = unchecked(
+    `no member can be asked: ${problem}`,
+    advice,
+    quorum ? "note" : "critical",
+  );
   const outcome = (): Outcome => ({ detail: "", findings: [finding] });
-  const repairs = await Promise.all(access.endpoints.map((url) => repairAt(url, url, access)));
   return {
     ...(Object.fromEntries(checkNames.map((name) => [name, outcome])) as Checks),
+    ...(quorum && {
+      members: () => ({ detail: "by their metrics", findings: quorum.members }),
+      leader: () => ({ detail: "by the metrics", findings: [quorum.leader] }),
+    }),
+    space: () => ({ detail: "", findings: [finding, ...freeSpaceOf(pages).findings] }),
     certificates: () => checkCertificates([], access),
     autopilot: async () => {
       const { detail, findings } = await checkAutopilot([], access.endpoints, access);
@@ -90,29 +112,19 @@ async function checksWithoutCluster(
     },
     "backup-store": async () => ({
       detail: "",
-      findings: readStore === undefined ? [finding] : [finding, await describeStore(readStore)],
+      findings:
+        readStore === undefined ? [finding] : [finding, ...(await describeStore(readStore))],
     }),
-    repairs: () => ({ detail: "", findings: [finding, ...repairs.flatMap((one) => one ?? [])] }),
+    repairs: () => ({
+      detail: "",
+      findings: [finding, ...pages.flatMap((page) => repairUnderWay(page) ?? [])],
+    }),
   };
-}
-
-/** The repair that keeps the member at `endpoint` from answering, if there is one. */
-async function repairAt(
-  name: string,
-  endpoint: string,
-  access: ClusterAccess,
-): Promise<Finding | undefined> {
-  const page = await readMetrics(
-    { name: escapeForTerminal(name), isLeader: false },
-    endpoint,
-    access,
-  );
-  return typeof page === "string" ? undefined : repairUnderWay(page);
 }
 
 async function clusterChecks(
   etcd: Etcd,
-  { access, readStore }: ExamineOptions,
+  { access, readStore, skip }: ExamineOptions,
   observation: Observation,
   otherEndpoints: readonly EndpointAnswer[],
 ): Promise<Checks> {
@@ -121,6 +133,7 @@ async function clusterChecks(
     readAllMetrics(members, access),
     repairsUnderWay(members, access),
   ]);
+  const readsStore = readStore !== undefined && skip?.includes("backup-store") !== true;
   const present = namesOf(answering(members));
   const pageNames = pages
     .map(({ name }) => name)
@@ -137,10 +150,19 @@ async function clusterChecks(
       detail: `${answering(members).length} of ${members.length} answer`,
       findings: [...memberFindings(members, repairs), ...endpointFindings(otherEndpoints)],
     }),
-    leader: () => ({ detail: `as seen by ${present}`, findings: leaderFindings(members) }),
+    leader: () => ({
+      detail: `as seen by ${present}`,
+      findings: [...leaderFindings(members), ...positionFindings(members)],
+    }),
     progress: () => checkProgress(etcd, observation, access.commandTimeoutMs),
     data: () => checkData(etcd, observation, pages, access),
-    space: () => ({ detail: `alarms and quotas of ${present}`, findings: spaceFindings(members) }),
+    space: () => {
+      const { detail, findings } = freeSpaceOf(pages);
+      return {
+        detail: `alarms and quotas of ${present}; ${detail}`,
+        findings: [...spaceFindings(members), ...findings],
+      };
+    },
     versions: () => ({ detail: present, findings: versionFindings(members) }),
     certificates: () => checkCertificates(members, access),
     clocks: () => byMetrics(pages.flatMap(clockFindings)),
@@ -158,7 +180,7 @@ async function clusterChecks(
       unless(
         !pages.some(writesBackup),
         "no member has backup flags",
-        byMetrics(backupFindings(pages)),
+        byMetrics([...backupFindings(pages), ...(readsStore ? [] : eventFindings(pages))]),
       ),
     "backup-store": () =>
       readStore === undefined
@@ -212,7 +234,8 @@ async function repairsUnderWay(
   await Promise.all(
     members.map(async ({ member, endpoint, status }) => {
       if (status !== undefined || endpoint === undefined) return;
-      const repair = await repairAt(member.name, endpoint, access);
+      const page = await readMetrics({ name: nameOf(member), isLeader: false }, endpoint, access);
+      const repair = typeof page === "string" ? undefined : repairUnderWay(page);
       if (repair !== undefined) repairs.set(member.id, repair);
     }),
   );

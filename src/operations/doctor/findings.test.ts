@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Metrics } from "../metrics/index.ts";
 import { flagFindings } from "./flag-findings.ts";
-import { clockFindings, diskFindings } from "./member-findings.ts";
+import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
 
 const histogram = (name: string, seconds: number, count = 1000): string =>
   `${name}_bucket{le="0.001"} 0\n${name}_bucket{le="${seconds}"} ${count}\n` +
@@ -63,4 +63,39 @@ test("a history that nobody compacts is noted", () => {
   const metrics =
     "etcd_debugging_mvcc_current_revision 2e+06\netcd_debugging_mvcc_compact_revision 0\n";
   assert.deepEqual(ofFlags("etcd", metrics), ["2000000 revisions of history are kept"]);
+});
+
+test("slow round trips give one finding, whose advice has an upper limit", () => {
+  const advice = (...seconds: number[]): string[] =>
+    flagFindings(
+      seconds.map((each, at) => ({
+        name: `m${at}`,
+        commandLine: ["etcd"],
+        metrics: new Metrics(histogram("etcd_network_peer_round_trip_time_seconds", each)),
+      })),
+    ).map((finding) => finding.advice);
+  assert.match(
+    advice(0.2048, 0.4096, 0.001).join("\n"),
+    /^check the CPU .*=450 --election-timeout=4500$/,
+  );
+  assert.match(
+    advice(3.2768, 1.6384).join("\n"),
+    /^check the CPU .*no election timeout makes up.*$/,
+  );
+});
+
+test("a disk is nearly full when a copy of the database no longer fits", () => {
+  const found = (free: number): string[] => {
+    const text = `quorate_disk_free_bytes{directory="data"} ${free}\netcd_mvcc_db_total_size_in_bytes 1e9`;
+    const page = {
+      name: "m",
+      isLeader: true,
+      metrics: new Metrics(text),
+      clockMs: 0,
+      askedMs: 0,
+      answeredMs: 0,
+    };
+    return freeSpaceOf([page]).findings.map(({ severity }) => severity);
+  };
+  assert.deepEqual([2e9, 1e9, 2e6].map(found), [[], ["warning"], ["critical"]]);
 });

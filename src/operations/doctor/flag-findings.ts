@@ -30,6 +30,8 @@ const risks: readonly Risk[] = [
 ];
 
 const sharedFlags = ["heartbeat-interval", "election-timeout", "max-request-bytes", "max-txn-ops"];
+/** With a longer election timeout, each failover stops writes for too long. */
+const advisedElectionMsMax = 5000;
 const longHistory = 1_000_000;
 
 export async function checkFlags(
@@ -66,7 +68,7 @@ export function flagFindings(members: readonly ConfiguredMember[]): Finding[] {
   const all = members.map((member) => ({ ...member, flags: flagsOf(member.commandLine) }));
   return [
     ...all.flatMap(({ name, flags }) => riskFindings(name, flags)),
-    ...all.flatMap(({ name, flags, metrics }) => timeoutFindings(name, flags, metrics)),
+    ...timeoutFindings(all),
     ...sharedFlags.flatMap((flag): Finding[] => {
       const values = new Set(all.flatMap(({ flags }) => flags.get(flag) ?? []));
       const what = `members differ in --${flag}: ${[...values].join(", ")}`;
@@ -97,20 +99,33 @@ const riskFindings = (member: string, flags: Flags): Finding[] =>
     return { severity: "warning", member, what, advice: "remove the flag and restart it" };
   });
 
-/** etcd's tuning guide asks for an election timeout of ten round trips. */
-function timeoutFindings(member: string, flags: Flags, metrics: Metrics): Finding[] {
+/** etcd's tuning guide asks for an election timeout of ten round trips. All members share one value. */
+function timeoutFindings(members: readonly (ConfiguredMember & { flags: Flags })[]): Finding[] {
   const histogram = "etcd_network_peer_round_trip_time_seconds";
-  // Among few probes, one slow connect would decide the 99th percentile.
-  const isFew = (metrics.value(`${histogram}_bucket`, 'le="+Inf"') ?? 0) < 100;
-  const seconds = metrics.quantile(histogram, isFew ? 0.5 : 0.99) ?? 0;
-  const tripMs = Math.ceil(seconds * 1000);
-  const given = flags.get("election-timeout");
-  if (10 * tripMs <= Number(given ?? 1000)) return [];
+  const slow = members.flatMap(({ name, flags, metrics }) => {
+    // Among few probes, one slow connect would decide the 99th percentile.
+    const isFew = (metrics.value(`${histogram}_bucket`, 'le="+Inf"') ?? 0) < 100;
+    const tripMs = Math.ceil((metrics.quantile(histogram, isFew ? 0.5 : 0.99) ?? 0) * 1000);
+    const given = flags.get("election-timeout");
+    return 10 * tripMs > Number(given ?? 1000) ? { name, tripMs, given } : [];
+  });
+  const [worst] = slow.toSorted((a, b) => b.tripMs - a.tripMs);
+  if (worst === undefined) return [];
+  const { tripMs, given } = worst;
   const timeout =
     given === undefined ? "the default election timeout" : `--election-timeout=${given}`;
-  const what = `has round trips of up to ${tripMs} ms, too long for ${timeout}`;
-  const advice = `run all members with --heartbeat-interval=${tripMs} --election-timeout=${10 * tripMs}`;
-  return [{ severity: "warning", member, what, advice }];
+  const names = slow
+    .map(({ name }) => name)
+    .toSorted()
+    .join(", ");
+  const what = `round trips of ${names} have taken up to ${tripMs} ms, too long for ${timeout}`;
+  const electionMs = Math.ceil(tripMs / 50) * 500;
+  const remedy =
+    electionMs > advisedElectionMsMax
+      ? "no election timeout makes up for round trips this long"
+      : `if the network is that slow, run all members with --heartbeat-interval=${electionMs / 10} --election-timeout=${electionMs}`;
+  const advice = `check the CPU first, because a starved member looks like a slow network; ${remedy}`;
+  return [{ severity: "warning", what, advice }];
 }
 
 function historyFindings(metrics: Metrics | undefined): Finding[] {

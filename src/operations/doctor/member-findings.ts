@@ -1,10 +1,16 @@
 // Judges a member's clock and disk by its metrics.
-import { type Finding, unchecked } from "./finding.ts";
+import { humanSize } from "../../base/index.ts";
+import { type Finding, type Outcome, unchecked } from "./finding.ts";
 import type { MemberMetrics } from "./pages.ts";
 
 const clockDifferenceMsMax = 1000;
 /** With fewer samples, one slow start would decide the 99th percentile. The median is judged instead. */
 const samplesMin = 100;
+
+/** The log grows by files of this size. */
+const walSegmentBytes = 64_000_000;
+/** A defragmentation or a snapshot needs this much beside a copy of the database. */
+const spareBytes = 256 << 20;
 
 const syncs = [
   {
@@ -45,3 +51,22 @@ export const diskFindings = ({ name, metrics }: MemberMetrics): Finding[] =>
     const what = `waits up to ${Math.round(seconds * 1000)} ms for ${which} ${subject}`;
     return { severity: "warning", member: name, what, advice };
   });
+
+/** Go's etcd does not show its free space. */
+export function freeSpaceOf(pages: readonly MemberMetrics[]): Outcome {
+  const metric = "quorate_disk_free_bytes";
+  const known = pages.filter(({ metrics }) => metrics.value(metric) !== undefined);
+  const findings = known.flatMap(({ name: member, metrics }) =>
+    ["data", "wal"].flatMap((directory): Finding[] => {
+      const free = metrics.value(metric, `directory="${directory}"`) ?? Infinity;
+      const copy =
+        directory === "data" ? (metrics.value("etcd_mvcc_db_total_size_in_bytes") ?? 0) : 0;
+      if (free >= copy + spareBytes) return [];
+      const what = `has only ${humanSize(free)} free on the disk of its ${directory} directory`;
+      const advice = `free ${humanSize(copy + spareBytes - free)} more, or enlarge the volume: a full disk stops its writes`;
+      return [{ severity: free < walSegmentBytes ? "critical" : "warning", member, what, advice }];
+    }),
+  );
+  const names = known.map(({ name }) => name).toSorted();
+  return { detail: `free disk space of ${names.join(", ") || "no member"}`, findings };
+}

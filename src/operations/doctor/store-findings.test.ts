@@ -64,11 +64,16 @@ test("holes and timelines that cannot be read are named", () => {
   assert.match(found(locked), /cannot be read: no key/);
 });
 
-test("a new timeline names the one that it follows, and a gap counts for a day", () => {
+test("one event gives one finding: a loss until it is acknowledged, and a gap for a day", () => {
   const next = timeline(10, nowMs, { id: "t2", firstWriteMs: minutesAgo(1) });
   assert.match(
-    found(timeline(99, minutesAgo(2)), next),
-    /^warning: the backup has just left timeline t1 \(up to revision 99 .*begun t2$/,
+    found(timeline(99, minutesAgo(9000), { lostBy: "c1" }), next),
+    /^critical: the cluster has lost data: .* timeline t1 \(up to revision 99 .*\)$/,
+  );
+  assert.equal(found(timeline(99, minutesAgo(9000), { lostBy: "c2" }), next), "");
+  assert.match(
+    found(timeline(5, minutesAgo(2)), { ...next, lastGapMs: nowMs }),
+    /^warning: a writer found a gap.*$/,
   );
   assert.match(found({ ...next, lastGapMs: minutesAgo(60) }), /^warning: a writer found a gap/);
   assert.equal(found({ ...next, lastGapMs: minutesAgo(25 * 60) }), "");
@@ -76,7 +81,7 @@ test("a new timeline names the one that it follows, and a gap counts for a day",
 
 test("without a cluster, the store's last moment is named", async () => {
   const findingsText = async (...timelines: TimelineReport[]): Promise<string> =>
-    (await describeStore(() => Promise.resolve(timelines))).what;
+    (await describeStore(() => Promise.resolve(timelines)))[0]!.what;
   assert.match(await findingsText(), /holds no backup/);
   assert.match(await findingsText(timeline(7, nowMs)), /t1 \(up to revision 7 of 2026-01-01/);
   assert.match(

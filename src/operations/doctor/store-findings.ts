@@ -3,7 +3,7 @@ import type { TimelineReport } from "../../backup/index.ts";
 import { formatDuration, id64Hex } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { nextPoll, refreshMembers, type SeenMember } from "../members/index.ts";
-import { lateness } from "./backup-findings.ts";
+import { lateness, lossAdvice } from "./backup-findings.ts";
 import { type Finding, type Outcome, unchecked } from "./finding.ts";
 import { answering } from "./observation.ts";
 
@@ -82,6 +82,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
         "pass --encryption-key-file, or run `quorate backup verify`",
       ),
     );
+  findings.unshift(...lossFindings(timelines.filter(({ lostBy }) => lostBy === clusterId)));
   const restorable = timeline?.newestRestorable;
   if (timeline === undefined || restorable === undefined) {
     const others =
@@ -104,16 +105,13 @@ export function judgeStore(facts: StoreFacts): Outcome {
       `${written.length} timelines of this cluster id are in use; ` +
       `only ${timeline.id} was checked`;
     findings.push(unchecked(what, "give clusters with equal founding flags a store each"));
-  } else if (earlier !== undefined) {
-    findings.push({
-      severity: "warning",
-      what: `the backup has just left timeline ${endText(earlier)}, and begun ${timeline.id}`,
-      advice:
-        "after a new founding or --force-new-cluster, the old timeline may hold writes that the " +
-        "cluster lacks; if a twin cluster writes to it, give each a store",
-    });
   }
-  if (timeline.lastGapMs > 0 && nowMs - timeline.lastGapMs < gapAgeMsMax) {
+  // A hole is the same event as its gap.
+  if (
+    timeline.holes.length === 0 &&
+    timeline.lastGapMs > 0 &&
+    nowMs - timeline.lastGapMs < gapAgeMsMax
+  ) {
     findings.push({
       severity: "warning",
       what: `a writer found a gap in the backup at ${new Date(timeline.lastGapMs).toISOString()}`,
@@ -135,15 +133,23 @@ export function judgeStore(facts: StoreFacts): Outcome {
   };
 }
 
+const lossFindings = (lost: readonly TimelineReport[]): Finding[] =>
+  lost.map((timeline) => ({
+    severity: "critical",
+    what: `the cluster has lost data: it lacks writes of timeline ${endText(timeline)}`,
+    advice: lossAdvice.replace("TIMELINE", timeline.id),
+  }));
+
 /** Without a cluster to compare it with, the store's last moment tells what a restore would give. */
-export async function describeStore(readStore: ReadStore): Promise<Finding> {
+export async function describeStore(readStore: ReadStore): Promise<Finding[]> {
   const timelines = await readStore();
   const last = timelines.at(-1);
   const what =
     last === undefined
       ? "the store holds no backup"
       : `the store's last timeline of ${timelines.length} is ${endText(last)}`;
-  return unchecked(what, "`quorate backup list` shows what can be restored", "note");
+  const note = unchecked(what, "`quorate backup list` shows what can be restored", "note");
+  return [note, ...lossFindings(timelines.filter(({ lostBy }) => lostBy !== undefined))];
 }
 
 const endText = ({ id, newestRestorable: end }: TimelineReport): string =>

@@ -7,11 +7,12 @@ import {
   readPolicy,
   type Settings,
 } from "../../backup/index.ts";
-import type { Log } from "../../io/host/index.ts";
+import type { Cancel, Log } from "../../io/host/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import type { MetricsRegistry } from "../metrics/index.ts";
 import { LeaderBackup } from "./leader-backup.ts";
 import type { Methods } from "./local-wire.ts";
+import { probeStore } from "./store-probe.ts";
 
 export interface MemberBackup {
   start(server: EtcdMember, methods: Methods, registry: MetricsRegistry): void;
@@ -31,11 +32,16 @@ export function memberBackup(
   const store = openStore(settings, { inThread: true });
   status.intervalMs = policy.intervalMs;
   const scratchStem = `${text("scratch-dir") || `${dataDirectory}/member`}/backup`;
-  const close = (): void => store[Symbol.dispose]();
+  let stopProbe: Cancel | undefined;
+  const close = (): void => {
+    stopProbe?.();
+    store[Symbol.dispose]();
+  };
   let leaderBackup: LeaderBackup | undefined;
   return {
     start(server, methods, registry) {
       addBackupMetrics(registry, status);
+      stopProbe = probeStore(store.archive, registry, { clock: host.clock, log });
       leaderBackup = new LeaderBackup({
         server,
         methods,

@@ -2,7 +2,7 @@
 import { bytesFromLatin1, decodeUtf8, id64Hex } from "../../base/index.ts";
 import type { GrpcStats, MethodCounts, ServerCall } from "../../io/grpc/index.ts";
 import { type Log, redactArguments, type StallMonitor } from "../../io/host/index.ts";
-import { nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
+import { nodeClock, nodeHost, nodeProcessStats } from "../../io/host/node/index.ts";
 import type { RequestListener } from "../../io/http/index.ts";
 import type { Autopilot } from "../autopilot/index.ts";
 import type { Healer } from "../healing/index.ts";
@@ -59,6 +59,7 @@ export class ServerMetrics {
     addGrpcMetrics(registry, this.methods);
     addProcessMetrics(registry, stats, scrapes);
     this.disk.feed(registry);
+    addFreeSpace(registry, config);
     this.listener = metricsListener(registry, scrapes, log);
     this.variables = {
       commandLine: redactArguments(process.argv.slice(1)),
@@ -117,6 +118,24 @@ export class ServerMetrics {
       build: [quorateVersion(), gitSha],
     });
   }
+}
+
+function addFreeSpace(registry: MetricsRegistry, { dataDirectory, walDirectory }: Config): void {
+  const [name, help] = [
+    "quorate_disk_free_bytes",
+    "Free space for the data directory, and for --wal-dir.",
+  ];
+  registry.add([{ name, kind: "gauge", help, labels: ["directory"], bounds: [] }]);
+  registry.feed(name, () =>
+    Object.entries({ data: dataDirectory, wal: walDirectory }).flatMap(([directory, path]) => {
+      try {
+        return path ? { labels: [directory], value: nodeHost.disk.freeBytes(path) } : [];
+      } catch {
+        // A failing disk must not cost the other metrics.
+        return [];
+      }
+    }),
+  );
 }
 
 const gatesOf = (gates: FeatureGates): Record<string, { isOn: boolean; stage: string }> =>

@@ -27,6 +27,9 @@ const rows: Readonly<Record<string, Field>> = {
 const roundTripBounds = exponentialBounds(0.0001, 2, 16);
 const snapshotBounds = exponentialBounds(0.1, 2, 10);
 
+/** Beyond this many, the members that were heard of longest ago lose their histograms. They were removed. */
+const peersMax = 64;
+
 /** Histograms by member. */
 class PeerSeconds {
   readonly #bounds: readonly number[];
@@ -38,11 +41,10 @@ class PeerSeconds {
 
   observe(id: Id64, seconds: number): void {
     const hex = id64Hex(id);
-    let histogram = this.#byPeer.get(hex);
-    if (histogram === undefined) {
-      histogram = new Histogram(this.#bounds);
-      this.#byPeer.set(hex, histogram);
-    }
+    const histogram = this.#byPeer.get(hex) ?? new Histogram(this.#bounds);
+    this.#byPeer.delete(hex);
+    this.#byPeer.set(hex, histogram);
+    if (this.#byPeer.size > peersMax) this.#byPeer.delete(this.#byPeer.keys().next().value!);
     histogram.observe(seconds);
   }
 

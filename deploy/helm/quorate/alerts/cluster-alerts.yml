@@ -71,6 +71,17 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has used more than 80 % of its quota."
           description: quorate space shows what fills it.
+      - alert: QuorateDiskNearlyFull
+        # A defragmentation or a snapshot needs room for a copy of the database.
+        expr: |
+          quorate_disk_free_bytes{directory="data"} < on (job, instance) etcd_mvcc_db_total_size_in_bytes + 2^28
+          or quorate_disk_free_bytes < 2^28
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has little free space for its {{ $labels.directory }} directory."
+          description: Free space or enlarge the volume. A full disk stops its writes.
       - alert: QuorateFrequentElections
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total[15m])) > 4
         for: 5m

@@ -41,7 +41,7 @@ const summaryOf = (
   lastWriter: report.lastWriter,
   lastWriteTime: timeText(report.lastWriteMs),
   holes: report.holes,
-  dataLoss: report.isLost || undefined,
+  dataLoss: report.lostBy !== undefined,
   snapshots: timeline.longestSpans().map(({ snapshot, end }) => ({
     time: timeText(snapshot.timeMs),
     revision: snapshot.revision,
@@ -76,7 +76,7 @@ export const list = (call: Call): Promise<void> =>
       call.out(
         `timeline ${timeline.id}, ${humanSize(summary.bytes)}, ${timelineText(report)}\n${table}\n`,
       );
-      if (report.isLost) call.out(`the cluster has lost writes that this timeline holds\n`);
+      if (summary.dataLoss) call.out(`the cluster has lost writes that this timeline holds\n`);
       for (const line of holesText(timeline)) call.out(`${line}\n`);
     }
   });

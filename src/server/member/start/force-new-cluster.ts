@@ -31,6 +31,12 @@ export function forceNewCluster(
   const committed = Math.max(log.hardState.commit, consistentIndex);
   const kept = log.entries.filter(({ index }) => index <= committed);
   const ids = membersAt(base, kept);
+  // Go's etcd writes the removals and then panics at every start, because no voter is left.
+  if (ids.get(self) === "learner")
+    throw new Error(
+      "--force-new-cluster needs a voter, and this member is a learner. Use a voter's data directory, or " +
+        "make a new one with: etcdutl snapshot restore DATA-DIR/member/snap/db --skip-hash-check",
+    );
   const added: Entry[] = [];
   const append = (change: Uint8Array): void => {
     const entry = newEntry(EntryType.EntryConfChange, change);
@@ -40,7 +46,7 @@ export function forceNewCluster(
   };
   // Raft must never be without a voter, so this member comes first.
   if (!ids.has(self)) append(encodeConfChange(additionOf(self)));
-  for (const id of [...ids].toSorted(compareId64)) {
+  for (const id of [...ids.keys()].toSorted(compareId64)) {
     if (id === self) continue;
     const type = ConfChangeType.ConfChangeRemoveNode;
     append(encodeConfChange(makeConfChange({ type, nodeId: id })));
@@ -57,13 +63,20 @@ function additionOf(id: Id64): ReturnType<typeof makeConfChange> {
 }
 
 /** Everybody in the configuration after these entries. */
-function membersAt(base: ConfState | undefined, entries: readonly Entry[]): Set<Id64> {
-  const ids = new Set([...(base?.voters ?? []), ...(base?.learners ?? [])]);
+function membersAt(
+  base: ConfState | undefined,
+  entries: readonly Entry[],
+): Map<Id64, "voter" | "learner"> {
+  const ids = new Map<Id64, "voter" | "learner">();
+  for (const id of base?.voters ?? []) ids.set(id, "voter");
+  for (const id of base?.learners ?? []) ids.set(id, "learner");
   for (const { type, data } of entries) {
     if (type !== EntryType.EntryConfChange) continue;
     const change = decodeConfChange(data);
     if (change.type === ConfChangeType.ConfChangeRemoveNode) ids.delete(change.nodeId);
-    else if (change.type !== ConfChangeType.ConfChangeUpdateNode) ids.add(change.nodeId);
+    else if (change.type === ConfChangeType.ConfChangeAddNode) ids.set(change.nodeId, "voter");
+    else if (change.type === ConfChangeType.ConfChangeAddLearnerNode && !ids.has(change.nodeId))
+      ids.set(change.nodeId, "learner");
   }
   return ids;
 }

@@ -1,0 +1,90 @@
+// Scripts that save and restore, and a cluster that has lost its data, with real members.
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { test } from "node:test";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { quorate } from "../operations/quorate.ts";
+import { untilTrue } from "../until.ts";
+import { clientOf, metricAt, quick, Site } from "./site.ts";
+
+async function putAndCompact(server: ServerProcess, count: number): Promise<void> {
+  await using etcd = clientOf(server);
+  let revision = 0;
+  for (let at = 0; at < count; at++) ({ revision } = await etcd.put("key", `${at}`));
+  await etcd.compact(revision - 1);
+}
+
+async function loseData(server: ServerProcess): Promise<void> {
+  await server.end("SIGTERM");
+  rmSync(server.dataDirectory, { recursive: true });
+  await server.restart();
+}
+
+const savedRevisions = async (site: Site): Promise<number[]> =>
+  (await site.list()).flatMap(({ snapshots }) => snapshots.map(({ revision }) => revision));
+
+test("a job that saves keeps its count and restores the newest, until the cluster goes back", async () => {
+  await using site = new Site();
+  await using server = await ServerProcess.start({ kind: "quorate", flags: quick });
+  const save = async (puts: number): Promise<string> => {
+    await putAndCompact(server, puts);
+    return await site.run(
+      "backup",
+      "save",
+      `--endpoints=${server.endpoint}`,
+      "--snapshot-retention=2",
+    );
+  };
+  for (let run = 0; run < 4; run++) assert.match(await save(3), /^saved revision .*\n$/);
+  assert.deepEqual(await savedRevisions(site), [10, 13]);
+  assert.match(await site.run("restore", `--data-dir=${site.home}/r`), /^restored revision 13 /);
+
+  await loseData(server);
+  assert.match(await save(3), /^saved revision 4 /m);
+  // The history from before the loss stays, although the new one has overtaken it.
+  for (let run = 0; run < 2; run++) await save(20);
+  assert.deepEqual(await savedRevisions(site), [10, 13, 24, 44]);
+  await site.refuses(/several timelines fit/, "restore", `--data-dir=${site.home}/s`);
+});
+
+test("a cluster that has lost its data is told so, until that is acknowledged", async () => {
+  await using site = new Site();
+  const flags = [...quick, `--quorate-backup-dir=${site.folder}`];
+  await using server = await ServerProcess.start({ kind: "quorate", flags });
+  const losses = (count: number) =>
+    untilTrue(
+      `${count} losses`,
+      async () => (await metricAt(server.endpoint, "data_loss")) === count,
+    );
+  const doctor = async (...more: string[]): Promise<string[]> =>
+    (await quorate({ endpoints: [server.endpoint] }, "doctor", ...more)).out.match(
+      /^critical.*/gm,
+    ) ?? [];
+  await putAndCompact(server, 20);
+  await site.reaches(21);
+  const { timeline } = (await site.list())[0]!;
+  await loseData(server);
+  await losses(1);
+  assert.match(server.log, /the cluster has lost data.*"backup-revision":21/);
+
+  await putAndCompact(server, 30);
+  await site.reaches(31);
+  await server.end("SIGTERM").then(() => server.restart());
+  await losses(1);
+  assert.match((await doctor()).join("\n"), /^critical: the cluster has lost data.*$/);
+  assert.match(
+    (await doctor(`--dir=${site.folder}`)).join("\n"),
+    new RegExp(`^.* lost data.*${timeline}.*$`),
+  );
+  await site.refuses(/has lost writes/, "backup", "verify", `--endpoints=${server.endpoint}`);
+  await site.refuses(/several timelines fit/, "restore", `--data-dir=${site.home}/r`);
+
+  await site.run("backup", "acknowledge", timeline);
+  await site.refuses(/records no data loss/, "backup", "acknowledge", timeline);
+  await losses(0);
+  assert.deepEqual(await doctor(`--dir=${site.folder}`), []);
+  assert.match(
+    await site.run("restore", `--data-dir=${site.home}/r`, `--timeline=${timeline}`),
+    /revision 21 /,
+  );
+});
