@@ -18,9 +18,12 @@ const sparesBytesMax = 24 << 20;
 const spares: Uint8Array[] = [];
 let sparesBytes = 0;
 
-function largeBuffer(bytes: number): Uint8Array {
-  const at = spares.findIndex(({ length }) => length >= bytes);
-  return at < 0 ? new Uint8Array(bytes) : takeSpare(at);
+/** A spare of more than `bytesMax` would hold memory that its user is not charged for. */
+function largeBuffer(bytes: number, bytesMax = Infinity): Uint8Array {
+  const at = spares.findIndex(({ length }) => length >= bytes && length <= bytesMax);
+  if (at >= 0) return takeSpare(at);
+  // Messages of nearly the same length then fit each other's buffers.
+  return new Uint8Array(bytes <= poolBytes ? bytes : Math.ceil(bytes / poolBytes) * poolBytes);
 }
 
 function takeSpare(at: number): Uint8Array {
@@ -32,12 +35,7 @@ function takeSpare(at: number): Uint8Array {
 function giveBack(buffer: Uint8Array): void {
   const { length } = buffer;
   if (length <= poolBytes || length > spareBytesMax) return;
-  // Evict the smallest buffers first, because a larger one fits more messages.
-  while (sparesBytes + length > sparesBytesMax) {
-    const least = spares.reduce((small, one) => (one.length < small.length ? one : small));
-    if (least.length >= length) return;
-    takeSpare(spares.indexOf(least));
-  }
+  while (sparesBytes + length > sparesBytesMax) takeSpare(0);
   spares.push(buffer);
   sparesBytes += length;
 }
@@ -67,7 +65,7 @@ export class ByteWriter {
     const bytes = headroomBytes + bytesExpected;
     const isPooled = bytes <= pooledBytesMax;
     const origin = isPooled ? takeFromPool(bytes) : 0;
-    this.buffer = isPooled ? pool : largeBuffer(bytes);
+    this.buffer = isPooled ? pool : largeBuffer(bytes, 2 * bytes + poolBytes);
     this.start = origin + headroomBytes;
     this.at = this.start;
     this.#end = origin + bytes;
