@@ -168,7 +168,10 @@ class Run {
     const world = this.#world;
     for (const member of world.members.slice(1)) world.loop.pause(member.process!, Infinity);
     const link = this.#connect();
-    const writes = Array.from({ length: 2500 }, () => link.open("KV/Put", put("late", 1)));
+    // Two prefixes, so that they share the log and most have to queue.
+    const writes = Array.from({ length: 2500 }, (_, at) =>
+      link.open("KV/Put", put(`late${at % 2}/`, 1)),
+    );
     const timeoutMs = this.#server.member.settings.requestTimeoutMs + timeoutSlackMs;
     const isOverdue = ({ outcome, sentMs = Infinity }: Call): boolean =>
       outcome === undefined && this.#server.clock.nowMs() - sentMs > timeoutMs;

@@ -39,7 +39,7 @@ const quantumShare = 1 / 8;
 
 /** A limit, with a fair queue before it. */
 export class Gate {
-  readonly limit: number;
+  limit: number;
   /** What the admitted steps have taken, and not given back. */
   used = 0;
   readonly #host: GateHost;

@@ -36,12 +36,10 @@ class Rig {
 
   /** Starts a write. Its function in `underWay` completes it. */
   write(name: string, usage: CallUsage, bytes: number, underWay: (() => void)[]): void {
-    const {
-      ran,
-      scheduler: { writes },
-    } = this;
+    const { ran, scheduler } = this;
+    const { writes } = scheduler;
     this.start(usage, function* (call) {
-      if (!writes.admits(call)) yield writes.enqueue;
+      if (!scheduler.admitsWrite(call)) yield writes.enqueue;
       writes.take(bytes);
       ran.push(name);
       underWay.push(() => writes.release(bytes));
@@ -122,6 +120,7 @@ test("a job whose call is cancelled, or that throws, gives back what it holds at
 test("heavy writers wait for room in the log and in the database, and a light one does not", () => {
   const [rig, heavy] = [new Rig(), anonymousUsage()];
   const underWay: (() => void)[] = [];
+  rig.scheduler.admitsWrite({ usage: anonymousUsage() });
   for (let at = 0; at < 10; at++) rig.write("heavy", heavy, MiB, underWay);
   rig.write("light", anonymousUsage(), 100, underWay);
   assert.deepEqual(rig.ran, ["heavy", "heavy", "heavy", "heavy", "light"]);
@@ -132,6 +131,12 @@ test("heavy writers wait for room in the log and in the database, and a light on
   rig.isNearBacklog = false;
   rig.clock.advance(100);
   assert.equal(rig.ran.length, 7);
+});
+
+test("a client that writes alone gets all that Raft takes", () => {
+  const [rig, heavy] = [new Rig(), anonymousUsage()];
+  for (let at = 0; at < 40; at++) rig.write("heavy", heavy, MiB, []);
+  assert.equal(rig.ran.length, 32);
 });
 
 test("writers that keep overtaking cannot starve one that has queued", () => {

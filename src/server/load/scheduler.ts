@@ -12,6 +12,12 @@ export const stepMs = 0.5;
  * twice this.
  */
 const writeBytesMax = 2 * 1024 * 1024;
+/**
+ * A client that writes alone gets Raft's own limit, because on a slow disk or network the first caps its
+ * rate. It is alone when no other client, method or prefix has written for this long.
+ */
+const aloneWriteBytesMax = 16 * 1024 * 1024;
+const aloneAfterMs = 10_000;
 /** Half as many as bcrypt keeps busy, because each login also waits for the log. */
 const loginsMax = 4;
 /** Hashes delay compaction, so a few run at a time and finish. */
@@ -45,6 +51,8 @@ export class Scheduler {
   readonly #time: Gate;
   readonly #deps: SchedulerDeps;
   readonly #host: TaskHost;
+  #lastWriter: object | undefined;
+  #sharedUntilMs = -Infinity;
   #eventsMs = 0;
   #isRoundDue = false;
   #isPollDue = false;
@@ -74,6 +82,17 @@ export class Scheduler {
   /** Whether this round still takes watch events. */
   get takesEvents(): boolean {
     return this.#eventsMs < eventsMsMax;
+  }
+
+  /** Whether a write may go into the log without queueing at `writes`. */
+  admitsWrite(call: Step["call"]): boolean {
+    const nowMs = this.#deps.clock.nowMs();
+    // The member's own writes, such as those of a lock, have no usage.
+    const writer = call.usage?.group ?? this;
+    if (writer !== (this.#lastWriter ?? writer)) this.#sharedUntilMs = nowMs + aloneAfterMs;
+    this.#lastWriter = writer;
+    this.writes.limit = nowMs < this.#sharedUntilMs ? writeBytesMax : aloneWriteBytesMax;
+    return this.writes.admits(call);
   }
 
   /** Runs a job's first step now, or at its turn. Returns its task unless it is done already. */

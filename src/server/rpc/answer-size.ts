@@ -10,7 +10,7 @@ import {
   SortTarget,
   type TxnRequest,
 } from "../../core/proto/index.ts";
-import type { EtcdMember } from "../member/index.ts";
+import type { RpcContext } from "./context.ts";
 import { wholeBytesMax } from "./large-answer.ts";
 
 /** A write's answer holds no more than this (`cachedBytesDefault`). */
@@ -101,16 +101,16 @@ function longSortBytes(store: Store, range: RangeRequest): number {
 
 /**
  * Estimates the bytes of a writing transaction's response. Short ones may count as nothing, unless memory
- * `isScarce`.
+ * is scarce.
  */
 export function txnAnswerBytes(
-  { store, member }: EtcdMember,
+  { server: { store, member }, account: { isScarce }, scheduler }: RpcContext,
   txn: TxnRequest,
-  isScarce: boolean,
 ): number {
   const updated = isScarce ? undefined : currentUpdateOf(store, txn);
   if (updated !== undefined) return updated.value.length > wholeBytesMax ? updated.value.length : 0;
-  const isBusy = isScarce || member.pendingProposals > uncheckedProposalsMax;
+  const isBusy =
+    isScarce || member.pendingProposals + scheduler.writes.waiting > uncheckedProposalsMax;
   const bytesOf = (operations: readonly RequestOp[], isNested: boolean): number => {
     const checksKeys = isBusy || isNested || operations.length > uncheckedKeysMax;
     let bytes = 0;

@@ -47,7 +47,7 @@ export const txns = (context: RpcContext, quotas: Quotas | undefined): WriteKind
   decode: decodeTxnRequest,
   reads: {
     operation: (value) => ({ case: "requestTxn", value }),
-    answerBytes: (_, request) => txnAnswerBytes(context.server, request, context.account.isScarce),
+    answerBytes: (_, request) => txnAnswerBytes(context, request),
     isSlow: hasLongComparisons,
   },
   propose: (write, settle) =>

@@ -63,14 +63,15 @@ function* proposing<Request>(
   kind: WriteKind<Request>,
   write: Write<Request>,
 ): Job {
-  const { writes } = context.scheduler;
+  const { scheduler } = context;
+  const { writes } = scheduler;
   const { reads } = kind;
   const mayRead = reads !== undefined && mayReadRecords(reads.operation(write.request));
   const answerBytes = mayRead ? yield* measuring(context, reads, write) : 0;
   const isSlow = reads?.isSlow?.(context.server.store, write.request) === true;
   // The answer is made when the write is applied, and cannot wait then.
-  for (let hasTurn = writes.admits(call); ; hasTurn = writes.admits(call)) {
-    if (!hasTurn) yield writes.enqueue;
+  for (;;) {
+    if (!scheduler.admitsWrite(call)) yield writes.enqueue;
     if (fits(context, call, answerBytes)) break;
     yield memory(call, answerBytes);
   }

@@ -341,9 +341,9 @@ test("a failed assertion in a handler is not answered, but thrown on to stop the
 test("a write that has to wait keeps its own copy of the request", () => {
   const test = leadingServer();
   const all = serving(test);
-  all.scheduler.writes.take(2 * all.scheduler.writes.limit);
+  all.scheduler.writes.take(2 ** 30);
   const waiting = call(all, "/etcdserverpb.KV/Put", put);
-  all.scheduler.writes.release(2 * all.scheduler.writes.limit);
+  all.scheduler.writes.release(2 ** 30);
   test.clock.settle();
   const { store } = test.server;
   assert.deepEqual(waiting.status, ok);
