@@ -16,10 +16,10 @@ const timerFiles: Readonly<Record<string, string>> = {
   "src/offline/database-file.ts": "a constant",
   "src/server/debugging/pprof/profiler.ts": "300 s at most",
   "src/server/embed/discovery/discovery.ts": "256 s at most",
-  "src/server/embed/open-backend.ts": "a constant",
-  "src/server/embed/repair.ts": "a constant",
-  "src/server/embed/resolve-host.ts": "a constant",
-  "src/server/embed/start.ts": "a constant",
+  "src/server/embed/start/open-backend.ts": "a constant",
+  "src/server/embed/start/repair.ts": "a constant",
+  "src/server/embed/start/resolve-host.ts": "a constant",
+  "src/server/embed/start/start.ts": "a constant",
   "src/server/tracing/call-tracing.ts": "a constant",
 };
 

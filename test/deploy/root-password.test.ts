@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { connect } from "../../src/client/index.ts";
-import { readRootPassword } from "../../src/server/embed/root-password.ts";
+import { readRootPassword } from "../../src/server/embed/features/root-password.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { until } from "../until.ts";

@@ -1,6 +1,7 @@
 // server/embed: the composition root. It creates the real disk, sockets and clock, and runs the
-// process: flags, log, signals and exit codes.
-import type * as start from "./start.ts";
+// process: flags, log, signals and exit codes. `start` and `stop` hold the order of those, `listen` the
+// ports, and `features` connects the other modules to a member.
+import type * as start from "./start/start.ts";
 
 export {
   type Config,
@@ -13,9 +14,9 @@ export {
   flagsText,
 } from "../config/index.ts";
 export { type TerminalOutput, runServer } from "./run.ts";
-export type { StartOptions } from "./start.ts";
-export type { RunningServer as RunningMember } from "./supervisor.ts";
+export type { StartOptions } from "./start/start.ts";
+export type { RunningServer as RunningMember } from "./start/supervisor.ts";
 export { etcdVersion, gitSha, quorateVersion, versionText } from "./version.ts";
 
 /** Loads the member's code lazily, because --version and a refused flag need none of it. */
-export const loadStart = (): Promise<typeof start> => import("./start.ts");
+export const loadStart = (): Promise<typeof start> => import("./start/start.ts");

@@ -19,10 +19,10 @@ import {
   flagsText,
   usageText,
 } from "../config/index.ts";
-import { logDirectory, withFallbackDirectory } from "./data-directory.ts";
-import { withDefaultHost } from "./default-host.ts";
+import { logDirectory, withFallbackDirectory } from "./start/data-directory.ts";
+import { withDefaultHost } from "./start/default-host.ts";
 import { DiscoveryError } from "./discovery/discovery.ts";
-import type { RunningServer } from "./supervisor.ts";
+import type { RunningServer } from "./start/supervisor.ts";
 import { versionText } from "./version.ts";
 
 const logFlags = ["log-level", "log-format", "log-outputs", "config-file"] as const;
@@ -75,7 +75,7 @@ export async function runServer(
     logDirectory(config.dataDirectory, nodeDisk, log);
     const shutdown = endOnSignal(log);
     // Loaded lazily, because --version and a refused flag need none of it.
-    const { startServer } = await import("./start.ts");
+    const { startServer } = await import("./start/start.ts");
     let end = (): void => process.exit(0);
     const running = await startServer(await withMembersByDns(config, log), log, {
       fail: (error) => die(log, "the member stopped", error),
@@ -87,7 +87,7 @@ export async function runServer(
     notifyReady(log);
     const hasConsole = config.console === undefined ? offersConsole : config.console !== "off";
     const consoleUrl = hasConsole
-      ? await (await import("./console.ts")).serveConsole(config, log)
+      ? await (await import("./features/console.ts")).serveConsole(config, log)
       : undefined;
     terminal?.ready(config, consoleUrl);
   } catch (error) {
@@ -100,7 +100,7 @@ export async function runServer(
 /** Runs DNS discovery, if the member has no log yet or is joining (embed.StartEtcd). */
 async function withMembersByDns(config: Config, log: Log): Promise<Config> {
   if (config.dns.domain === "") return config;
-  const { isInitialized } = await import("./cluster.ts");
+  const { isInitialized } = await import("./start/cluster.ts");
   if (isInitialized(config, nodeDisk) && config.initialClusterState !== "existing") return config;
   const { membersByDns } = await import("./discovery/index.ts");
   const initialCluster = await membersByDns(config, log);

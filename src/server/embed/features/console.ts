@@ -1,0 +1,26 @@
+// A member's console. It runs in a thread of its own, so its work and its failures do not reach the member.
+import { once } from "node:events";
+import { Worker } from "node:worker_threads";
+import type { Log } from "../../../io/host/index.ts";
+import type { Config } from "../../config/index.ts";
+
+const consoleHeapMegabytesMax = 1024;
+
+/** Returns the console's URL, or logs why there is none. */
+export async function serveConsole(config: Config, log: Log): Promise<string | undefined> {
+  // The console must not open a way around the member's TLS or the permissions of its socket file.
+  const endpoint = config.listenClientUrls.find(({ scheme }) => scheme === "http")?.text;
+  const address = typeof config.console === "object" ? config.console : undefined;
+  if (endpoint === undefined) {
+    log.warn("the console needs an http client URL; for TLS or a socket file, run quorate console");
+    return undefined;
+  }
+  const worker = new Worker(new URL("console-worker.ts", import.meta.url), {
+    workerData: { endpoint, address, auditLogs: config.audit && [config.audit.path] },
+    resourceLimits: { maxOldGenerationSizeMb: consoleHeapMegabytesMax },
+  });
+  worker.on("error", (error) => log.error("the console failed", { error })).unref();
+  const [url] = (await once(worker, "message").catch(() => [])) as [string?];
+  if (url !== undefined) log.info("serving the console", { url });
+  return url;
+}

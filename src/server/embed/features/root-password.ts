@@ -1,0 +1,91 @@
+// --quorate-root-password-file: gives root its password and enables auth, before any client is served.
+import { readFileSync, statSync } from "node:fs";
+import { errorText } from "../../../base/index.ts";
+import {
+  encodeAuthRoleAddRequest,
+  encodeAuthUserDeleteRequest,
+  encodeAuthUserGrantRoleRequest,
+  makeAuthRoleAddRequest,
+  makeAuthUserAddRequest,
+  makeAuthUserChangePasswordRequest,
+  makeAuthUserDeleteRequest,
+  makeAuthUserGrantRoleRequest,
+} from "../../../core/proto/index.ts";
+import type { EtcdMember, Settled } from "../../member/index.ts";
+
+const root = "root";
+/** The limit of bcrypt. */
+const passwordBytesMax = 72;
+const retryMs = 500;
+
+/**
+ * The password in the file, without a final line break. Undefined when no file is named.
+ * @throws when the file cannot be read, or does not hold one password.
+ */
+export function readRootPassword(path: string): string | undefined {
+  if (path === "") return undefined;
+  try {
+    if (!statSync(path).isFile()) throw new Error(`${path} is not a file`);
+    const text = new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path));
+    const password = text.replace(/\r?\n$/, "");
+    if (
+      password === "" ||
+      password.includes("\n") ||
+      Buffer.byteLength(password) > passwordBytesMax
+    )
+      throw new Error(`${path} must hold one line of 1 to ${passwordBytesMax} bytes`);
+    return password;
+  } catch (error) {
+    throw new Error(`--quorate-root-password-file: ${errorText(error)}`, { cause: error });
+  }
+}
+
+/**
+ * Calls `ready` when auth is enabled, or at once without a password. A cluster that has auth keeps its
+ * password. Several members may do this together, and one that is killed midway begins again.
+ */
+export function enableAuth(
+  server: EtcdMember,
+  password: string | undefined,
+  ready: () => void,
+): void {
+  if (password === undefined) return ready();
+  const steps = stepsOf(server, password);
+  const take = (at: number): void => {
+    if (server.member.isStopped) return;
+    if (server.auth.isEnabled) return ready();
+    // After the last step, somebody has disabled auth again.
+    steps[at % steps.length]!((outcome) => {
+      if (!(outcome instanceof Error) || server.auth.isEnabled) return take(at + 1);
+      if (outcome.message.endsWith("name already exists")) return take(at + 1);
+      server.log.warn("failed to enable authentication; trying again", { error: outcome });
+      server.clock.after(retryMs, () => take(0));
+    });
+  };
+  take(0);
+}
+
+type Step = (settle: (outcome: Settled | Error | undefined) => void) => void;
+
+function stepsOf({ auth, authenticator, member }: EtcdMember, password: string): Step[] {
+  const user = { name: root, password };
+  const role = encodeAuthRoleAddRequest(makeAuthRoleAddRequest({ name: root }));
+  const grant = encodeAuthUserGrantRoleRequest(
+    makeAuthUserGrantRoleRequest({ user: root, role: root }),
+  );
+  const deletion = encodeAuthUserDeleteRequest(makeAuthUserDeleteRequest({ name: root }));
+  return [
+    // A user that was made without a password cannot be given one.
+    (settle) =>
+      auth.passwordOf(root)?.isGiven === false
+        ? member.propose("authUserDelete", deletion, settle)
+        : settle(undefined),
+    (settle) => authenticator.addUser(makeAuthUserAddRequest(user), undefined, settle),
+    // While auth was off, anybody could have made a root with another password.
+    (settle) =>
+      authenticator.changePassword(makeAuthUserChangePasswordRequest(user), undefined, settle),
+    (settle) => member.propose("authRoleAdd", role, settle),
+    (settle) => member.propose("authUserGrantRole", grant, settle),
+    (settle) => member.propose("authEnable", new Uint8Array(0), settle),
+  ];
+}

@@ -1,0 +1,136 @@
+// Wires a member's traffic accounting to the clock, the metrics and the file of limits.
+import { errorText } from "../../../base/index.ts";
+import type { TrafficRow } from "../../../core/proto/index.ts";
+import type { ByteAccount } from "../../../io/byte-account/index.ts";
+import { type Cancel, every, type Host, type Log, readWholeFile } from "../../../io/host/index.ts";
+import { threadCpuMs } from "../../../io/host/node/index.ts";
+import { type Config, UsageError } from "../../config/index.ts";
+import type { EtcdMember } from "../../member/index.ts";
+import { counter, gauge } from "../../metrics/index.ts";
+import { parseLimits, Traffic, trafficTickMs } from "../../traffic/index.ts";
+import type { MemberRun } from "../start/member-run.ts";
+import type { ServerMetrics } from "./metrics.ts";
+
+const reloadMs = 2000;
+const limitsFileBytesMax = 1024 * 1024;
+/** This many of the heaviest clients have metrics of their own. */
+const labelledClientsMax = 5;
+
+export interface TrafficHost {
+  readonly config: Config;
+  readonly host: Host;
+  readonly log: Log;
+  readonly metrics: ServerMetrics;
+  readonly run: MemberRun;
+}
+
+/** @throws if --quorate-limits-file names a file that cannot be used */
+export async function openTraffic(
+  deps: TrafficHost,
+  server: EtcdMember,
+  account: ByteAccount,
+): Promise<{ readonly traffic: Traffic; readonly close: () => void }> {
+  const traffic = new Traffic({
+    server,
+    cpuMs: threadCpuMs,
+    activeMs: () => performance.eventLoopUtilization().active,
+    account,
+  });
+  const file = deps.config.limitsFile === "" ? undefined : await followLimits(deps, traffic);
+  const rejected = gauge(
+    "quorate_limits_file_rejected",
+    "1 while the limits file cannot be used. The member would not start with it.",
+  );
+  deps.metrics.registry.add([rejected]);
+  deps.metrics.registry.feedValue(rejected.name, () => file?.isRejected() === true);
+  const stopTicks = every(deps.host.clock, trafficTickMs, () => traffic.tick());
+  addMetrics(deps.metrics, traffic, server);
+  addMemoryMetrics(deps.metrics, account);
+  const close = (): void => {
+    stopTicks();
+    file?.stop();
+    traffic.quotas.set([]);
+  };
+  return { traffic, close };
+}
+
+function addMemoryMetrics({ registry }: ServerMetrics, account: ByteAccount): void {
+  const held = gauge("quorate_request_memory_bytes", "Memory that clients' calls hold.");
+  const resets = counter(
+    "quorate_request_memory_resets_total",
+    "Stalled calls that were reset to free memory.",
+  );
+  registry.add([held, resets]);
+  registry.feedValue(held.name, () => account.bytes + account.cachedBytes);
+  registry.feedValue(resets.name, () => account.evictedCalls);
+}
+
+function addMetrics({ registry }: ServerMetrics, traffic: Traffic, server: EtcdMember): void {
+  const overloaded = gauge("quorate_traffic_overloaded", "Whether clients overload this member.");
+  const waits = counter("quorate_traffic_wait_seconds_total", "Time that calls waited their turn.");
+  registry.add([overloaded, waits]);
+  registry.feedValue(overloaded.name, () => traffic.isOverloaded);
+  registry.feedValue(waits.name, () => traffic.waitMs / 1000);
+  const rates: Record<string, [help: string, amount: (row: TrafficRow) => number]> = {
+    calls_per_second: ["Calls", (row) => row.calls],
+    bytes_per_second: ["Bytes received and sent", (row) => row.receivedBytes + row.sentBytes],
+    cpu_cores: ["Estimated processor time", (row) => row.cpuUs / 1e6],
+  };
+  for (const [unit, [help, amount]] of Object.entries(rates)) {
+    const name = `quorate_traffic_client_${unit}`;
+    registry.add([gauge(name, `${help} of the heaviest clients.`, { labels: ["client"] })]);
+    registry.feed(name, () => {
+      // Anybody may read metrics, and only root may see who calls.
+      const rows = server.auth.isEnabled ? [] : traffic.rows(["client"]);
+      const values = new Map<string, number>();
+      for (const row of rows.slice(0, labelledClientsMax)) {
+        const client = row.user || row.host;
+        values.set(client, (values.get(client) ?? 0) + (1000 * amount(row)) / traffic.windowMs);
+      }
+      return Array.from(values, ([client, value]) => ({ labels: [client], value }));
+    });
+  }
+}
+
+/** Reads the file now, and again whenever it has changed. A bad change leaves the limits as they are. */
+async function followLimits(
+  { config, host, log }: TrafficHost,
+  traffic: Traffic,
+): Promise<{ readonly stop: Cancel; isRejected(): boolean }> {
+  const { parse } = await import("yaml");
+  const path = config.limitsFile;
+  let applied: string | undefined;
+  const load = (): void => {
+    const bytes = readWholeFile(host.disk, path);
+    if (bytes.length > limitsFileBytesMax) throw new Error("it is larger than 1 MiB");
+    const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+    if (text === applied) return;
+    // An editor empties a file before it writes it.
+    if (text.trim() === "") throw new Error("it is empty; write {} for no limits");
+    const limits = parseLimits(parse(text, { schema: "failsafe", logLevel: "error" }));
+    traffic.setLimits(limits);
+    applied = text;
+    const counts = { prefixes: limits.prefixes.length, users: limits.callsPerSecond.size };
+    log.info("applied limits", { path, ...counts });
+    for (const { prefix } of limits.prefixes.filter((one) => one.prefix.endsWith("*"))) {
+      log.warn("a prefix in the limits file ends in *, which is no wildcard", { path, prefix });
+    }
+  };
+  try {
+    load();
+  } catch (error) {
+    throw new UsageError(`--quorate-limits-file ${path}: ${errorText(error)}`, 1);
+  }
+  let problem: string | undefined;
+  const reload = (): void => {
+    try {
+      load();
+      problem = undefined;
+    } catch (error) {
+      if (problem !== errorText(error))
+        log.warn("failed to reload limits; keeping the old ones", { path, error });
+      problem = errorText(error);
+    }
+  };
+  return { stop: every(host.clock, reloadMs, reload), isRejected: () => problem !== undefined };
+}

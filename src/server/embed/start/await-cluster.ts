@@ -1,0 +1,130 @@
+// The part of a start before the member opens its files: a repair, and the autopilot's wait for a cluster.
+import { join } from "node:path";
+import { id64Hex } from "../../../base/index.ts";
+import type { Log } from "../../../io/host/index.ts";
+import type { RequestListener } from "../../../io/http/index.ts";
+import { type Admission, Autopilot, drainPath, reportPath } from "../../autopilot/index.ts";
+import { RemovedError } from "../../healing/index.ts";
+import { isProbeUrl, repairingHttp } from "../../http/index.ts";
+import type { EtcdMember } from "../../member/index.ts";
+import { addAutopilotMetrics, metricsListener, MetricsRegistry } from "../../metrics/index.ts";
+import type { ClientDrain } from "../stop/client-drain.ts";
+import { type LinkDeps, type PeerLink, sha1, walDirectoryOf } from "./cluster.ts";
+import { makeDirectories } from "./data-directory.ts";
+import type { ListenContext } from "../listen/listen-context.ts";
+import { type Interceptor, listenForPeers, type PeerListeners } from "../listen/listeners.ts";
+import type { MemberRun } from "./member-run.ts";
+import { lockDataDirectory } from "./open-backend.ts";
+import { linkOfRun, prepareRepair, probesDuringRefill, servingProbes } from "./repair.ts";
+
+/** The optional fields are the autopilot's. */
+export interface Admitted {
+  readonly peers: PeerListeners;
+  /** Answers probes until the member is ready. */
+  readonly earlyProbes: Interceptor;
+  readonly autopilot?: Autopilot;
+  readonly admission?: Admission | undefined;
+  /** Takes the place of the program's own reaction to a removal. */
+  readonly removed?: () => void;
+  readonly stop?: () => void;
+}
+
+/** The parts of the member, once they exist. */
+interface Running {
+  readonly server: () => EtcdMember | undefined;
+  readonly drain: () => ClientDrain | undefined;
+}
+
+/** Opens the peer addresses. Resolves when the member may open its files. */
+export async function awaitCluster(
+  run: MemberRun,
+  listening: ListenContext,
+  dialer: LinkDeps["dialer"],
+  { server, drain }: Running,
+): Promise<Admitted> {
+  const { config, log } = listening;
+  const duringRefill = probesDuringRefill(run.healer, log);
+  if (config.autopilot === undefined) {
+    await prepareRepair(run, listening, dialer);
+    const peers = run.owned(await listenForPeers(listening, server));
+    return { peers, earlyProbes: duringRefill };
+  }
+  const link = linkOfRun(run, listening, dialer);
+  const autopilot = makeAutopilot(run, listening, link);
+  makeDirectories(config.dataDirectory, run.host.disk, log);
+  const lock = await lockDataDirectory(config.dataDirectory, run.host.disk, log);
+  if (!autopilot.open()) {
+    run.restart();
+    throw new Error("the member starts again on its emptied data directory");
+  }
+  await prepareRepair(run, listening, dialer).catch((error: unknown) => {
+    if (error instanceof RemovedError) autopilot.leave("it was removed while it was damaged");
+    throw error;
+  });
+  const peers = run.owned(
+    await listenForPeers(listening, server, autopilotRoutes(autopilot, { server, drain })),
+  );
+  const probes = waitingProbes(autopilot, log);
+  const admission = await servingProbes<Admission | undefined>(run, listening, probes, (done) =>
+    autopilot.awaitAdmission(done),
+  );
+  lock.release();
+  // A member that is not ready may lack a quorum, and a restart would not help it.
+  const earlyProbes: Interceptor = (request, response) => {
+    if (!isProbeUrl(request.url)) return false;
+    if (!duringRefill(request, response)) probes(request, response);
+    return true;
+  };
+  const stop = (): void => {
+    autopilot.stop();
+    link.dialer.close();
+  };
+  return { peers, earlyProbes, autopilot, admission, removed: () => autopilot.removed(), stop };
+}
+
+function makeAutopilot(run: MemberRun, { config, log }: ListenContext, link: PeerLink): Autopilot {
+  const options = {
+    ...config,
+    ...config.autopilot!,
+    ...run.host,
+    log,
+    sha1,
+    directory: join(config.dataDirectory, "member"),
+    walDirectory: walDirectoryOf(config),
+    peerUrls: config.advertisePeerUrls.map(({ text }) => text).toSorted(),
+    token: config.initialClusterToken,
+    isInChart: process.env["QUORATE_HELM_CHART"] === "true",
+    mayFound: config.initialClusterState === "new",
+  };
+  return new Autopilot(options, { ask: link.ask, restart: run.restart, fail: run.fail });
+}
+
+const autopilotRoutes =
+  (autopilot: Autopilot, running: Running): Interceptor =>
+  ({ url, method, headers }, response) => {
+    if (url === drainPath && method === "POST") {
+      const drain = running.drain();
+      if (drain === undefined || headers["x-raft-to"] !== id64Hex(running.server()!.memberId)) {
+        response.writeHead(412).end();
+      } else {
+        autopilot.expectRemoval();
+        void drain.begin("the member is being removed").then(() => response.writeHead(204).end());
+      }
+      return true;
+    }
+    const callerUrls = String(headers["x-peerurls"] ?? "");
+    if (url !== reportPath || method !== "GET") {
+      autopilot.noteCaller(callerUrls);
+      return false;
+    }
+    response.setHeader("Content-Type", "application/json");
+    response.end(autopilot.answer(String(headers["x-server-from"]), callerUrls));
+    return true;
+  };
+
+function waitingProbes(autopilot: Autopilot, log: Log): RequestListener {
+  const registry = new MetricsRegistry();
+  addAutopilotMetrics(registry, () => autopilot.status);
+  const reason = (): string => autopilot.status.waits[0]?.what ?? "this member is starting";
+  return repairingHttp(metricsListener(registry, { ok: 0, failed: 0 }, log), reason);
+}

@@ -1,0 +1,280 @@
+// Bootstraps a member into its cluster, and creates its peer transport.
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import { ClusterRecords } from "../../../core/apply/index.ts";
+import type { Clock, Disk, Failpoint, Host, Log } from "../../../io/host/index.ts";
+import { type ClientTls, PeerClient, type PeerDialer } from "../../../io/http/index.ts";
+import {
+  type AskPeer,
+  peerAsker,
+  type RaftPort,
+  Transport,
+  type TransportOptions,
+} from "../../../io/rafthttp/index.ts";
+import type { NetworkMeters } from "../../metrics/index.ts";
+import { id64Hex, errorText } from "../../../base/index.ts";
+import type { Snapshotter } from "../../../io/snap/index.ts";
+import { walExists, type WalMeter } from "../../../io/wal/index.ts";
+import {
+  type Booted,
+  bootstrap,
+  checkAdvertised,
+  DamageError,
+  isAlreadyBootstrapped,
+  isLessMinor,
+  joinCluster,
+  type JoinedCluster,
+  memberIdOf,
+  minorOf,
+  minorText,
+  namedMembers,
+  requestTimeoutMs,
+} from "../../member/index.ts";
+import { type Admission, bootstrapOptionsOf } from "../../autopilot/index.ts";
+import { type Config, discovers } from "../../config/index.ts";
+import type { Healer } from "../../healing/index.ts";
+import { localAddressOf } from "./local-address.ts";
+import type { OpenedBackend } from "./open-backend.ts";
+import { hostResolver } from "./resolve-host.ts";
+import { etcdVersion } from "../version.ts";
+
+export const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
+
+/** How this member calls others. */
+export interface PeerLink {
+  readonly dialer: PeerDialer;
+  readonly ask: AskPeer;
+}
+
+export interface LinkDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly dialer?: ((dialer: PeerDialer) => PeerDialer) | undefined;
+}
+
+export function peerLink(
+  config: Config,
+  tls: ClientTls,
+  { clock, log, dialer: between }: LinkDeps,
+): PeerLink {
+  const localAddress = localAddressOf(config, log);
+  // etcd waits one second plus the election timeout.
+  const dialTimeoutMs = 1000 + config.electionMs;
+  const options = { dialTimeoutMs, tls, ...(localAddress && { localAddress }) };
+  // Separate connection pools keep raft's messages from waiting behind lease renewals.
+  const client = (): PeerDialer => {
+    const made = new PeerClient(options);
+    return between?.(made) ?? made;
+  };
+  const [raft, questions] = [client(), client()];
+  const close = (): void => {
+    raft.close();
+    questions.close();
+  };
+  const dialer: PeerDialer = { open: (request, events) => raft.open(request, events), close };
+  return { dialer, ask: peerAsker(questions, clock) };
+}
+
+export const walDirectoryOf = (config: Config): string =>
+  config.walDirectory || join(config.dataDirectory, "member", "wal");
+
+/** Whether the member has a log from an earlier start, and so knows its cluster. */
+export const isInitialized = (config: Config, disk: Disk): boolean =>
+  walExists(disk, walDirectoryOf(config));
+
+export interface BootDeps {
+  readonly config: Config;
+  readonly host: Host;
+  readonly log: Log;
+  readonly backend: OpenedBackend;
+  readonly snapshotter: Snapshotter;
+  readonly failpoint: Failpoint | undefined;
+  readonly walMeter: WalMeter;
+  readonly healer: Healer;
+  /** The cluster that the autopilot has found for a member without data. */
+  readonly admission: Admission | undefined;
+  /** --force-new-cluster, unless the autopilot ignores it. */
+  readonly forceNewCluster: boolean;
+}
+
+/** Founds a cluster, joins one, or restarts from the data directory. */
+export async function bootMember(deps: BootDeps, ask: AskPeer): Promise<Booted> {
+  try {
+    const { healer, backend } = deps;
+    healer.checkLogExists();
+    const booted = await begin(deps, ask);
+    return healer.checkBooted(booted, new ClusterRecords(backend.host.backend).consistentIndex());
+  } catch (error) {
+    deps.log.error("bootstrap failed", { error });
+    throw error;
+  }
+}
+
+async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
+  const { config, host, log, backend, snapshotter, failpoint, walMeter, healer, admission } = deps;
+  requireKnownStorage(backend, log);
+  const walDirectory = walDirectoryOf(config);
+  const isNew = !walExists(host.disk, walDirectory);
+  const startsByFlags = isNew && config.autopilot === undefined;
+  const founding = startsByFlags ? await foundersOf(config, log) : config;
+  const joined = startsByFlags ? await joinIfExisting(founding, log, ask) : undefined;
+  if (joined !== undefined && (await hasLostItsData(joined, ask))) healer.checkNewcomer(joined);
+  if (!isNew && discovers(config.discovery)) {
+    const warning =
+      "discovery token is ignored since cluster already initialized; valid logs are found";
+    log.warn(warning, { "wal-dir": walDirectory });
+  }
+  return bootstrap({
+    disk: host.disk,
+    clock: host.clock,
+    log,
+    failpoint,
+    sha1,
+    walDirectory,
+    walMeter,
+    name: config.name,
+    initialCluster: founding.initialCluster,
+    initialClusterState: config.initialClusterState,
+    token: config.initialClusterToken,
+    unsafeNoFsync: config.unsafeNoFsync,
+    syncing: "adaptive",
+    joined,
+    ...(config.autopilot && bootstrapOptionsOf(admission)),
+    forceNewCluster: deps.forceNewCluster,
+    recoverDatabase: (logBegins) => recoverDatabase(log, backend, snapshotter, logBegins),
+  });
+}
+
+/** Whether the joining member has published itself before, and no other process answers in its name. */
+async function hasLostItsData({ local, remotes }: JoinedCluster, ask: AskPeer): Promise<boolean> {
+  if (!remotes.some(({ id, clientUrls }) => id === local.id && clientUrls.length > 0)) return false;
+  const isServed = (url: string): Promise<boolean> =>
+    new Promise((resolve) => {
+      ask({ method: "GET", url: `${url}/members`, timeoutMs: 5000 }, (answer) =>
+        resolve(!(answer instanceof Error) && answer.status === 200),
+      );
+    });
+  if (!(await Promise.all(local.peerUrls.map(isServed))).includes(true)) return true;
+  throw new Error(`member ${id64Hex(local.id)} is already running at ${local.peerUrls.join(",")}`);
+}
+
+/** With --discovery-endpoints the first members are those that register there. */
+async function foundersOf(config: Config, log: Log): Promise<Config> {
+  if (!discovers(config.discovery)) return config;
+  if (config.initialClusterState === "existing") {
+    throw new Error("discovery URL should not be set when joining existing initial cluster");
+  }
+  log.info("Bootstrapping cluster using v3 discovery.");
+  const urls = config.advertisePeerUrls.map(({ text }) => text).toSorted();
+  const id = memberIdOf(urls, config.initialClusterToken, sha1);
+  const own = urls.map((url) => `${config.name}=${url}`).join(",");
+  // Loaded lazily, because few members need it.
+  const { discover } = await import("../discovery/index.ts");
+  return { ...config, initialCluster: await discover(config.discovery, id, own, log) };
+}
+
+async function joinIfExisting(
+  config: Config,
+  log: Log,
+  ask: AskPeer,
+): Promise<JoinedCluster | undefined> {
+  const options = {
+    ask,
+    log,
+    resolve: hostResolver(log),
+    sha1,
+    name: config.name,
+    initialCluster: config.initialCluster,
+    token: config.initialClusterToken,
+    serverVersion: etcdVersion,
+    maxLearners: config.maxLearners,
+    requestTimeoutMs: requestTimeoutMs(config.electionMs),
+  };
+  if (config.initialClusterState === "existing") return joinCluster(options);
+  const { local } = namedMembers(options, sha1);
+  const peerUrls = config.advertisePeerUrls.map(({ text }) => text);
+  await checkAdvertised({ name: config.name, peerUrls }, local.peerUrls, options.resolve);
+  const known = await isAlreadyBootstrapped(options);
+  if (known === undefined) return undefined;
+  const advice = "if its disk was lost, start it with --initial-cluster-state=existing";
+  if (config.heals) log.warn("this member has run before, but it has no data", { advice });
+  throw new Error(`member ${id64Hex(known)} has already been bootstrapped`);
+}
+
+/** Installs a received database if a crash came after the snapshot's record in the log. */
+function recoverDatabase(
+  log: Log,
+  backend: OpenedBackend,
+  snapshotter: Snapshotter,
+  logBegins: number,
+): number {
+  const standsAt = (): number => new ClusterRecords(backend.host.backend).consistentIndex();
+  const consistentIndex = standsAt();
+  const fields = { "consistent-index": consistentIndex, "snapshot-index": logBegins };
+  if (logBegins <= consistentIndex) {
+    log.info("Skipping snapshot backend", fields);
+    return consistentIndex;
+  }
+  log.info("Recovering from snapshot backend", fields);
+  try {
+    backend.replace(snapshotter.databasePath(logBegins));
+  } catch (error) {
+    const why = errorText(error);
+    throw new DamageError(
+      "database",
+      `failed to find database snapshot file (${why}): the log begins at ${logBegins}, ` +
+        `the database ends at ${consistentIndex}`,
+    );
+  }
+  requireKnownStorage(backend, log);
+  return standsAt();
+}
+
+/** Refuses data of a newer etcd, which this version would lose (storage/schema, Validate). */
+function requireKnownStorage(backend: OpenedBackend, log: Log): void {
+  const version = new ClusterRecords(backend.host.backend).storageVersion();
+  if (version === undefined || !isLessMinor(etcdVersion, version)) return;
+  const isMajor = minorOf(version)?.major !== minorOf(etcdVersion)?.major;
+  const error = isMajor
+    ? "changing major storage version is not supported"
+    : `version "${minorText(version)}" is not supported`;
+  log.error("Failed to validate schema", { error });
+  throw new Error(error);
+}
+
+export interface TransportDeps {
+  readonly config: Config;
+  readonly host: Host;
+  readonly log: Log;
+  readonly booted: Booted;
+  /** Receives database snapshots from peers. */
+  readonly snapshotter: Snapshotter;
+  readonly link: PeerLink;
+  readonly metrics: { readonly network: NetworkMeters };
+}
+
+/** The options that all transports of this member share. */
+export const transportOptions = (
+  { config, host, log, link }: Pick<TransportDeps, "config" | "host" | "log" | "link">,
+  { id, clusterId }: Pick<Booted, "id" | "clusterId">,
+): Omit<TransportOptions, "raft" | "snapshots"> => ({
+  id,
+  clusterId,
+  urls: config.advertisePeerUrls.map(({ text }) => text),
+  dialer: link.dialer,
+  clock: host.clock,
+  log,
+  serverVersion: etcdVersion,
+  limits: { readTimeoutMs: config.raftReadTimeoutMs, writeTimeoutMs: config.raftWriteTimeoutMs },
+});
+
+/** The transport of this member. */
+export const transportOf =
+  (deps: TransportDeps) =>
+  (raft: RaftPort): Transport => {
+    const { booted, snapshotter: snapshots, metrics } = deps;
+    const options = transportOptions(deps, booted);
+    const transport = new Transport({ ...options, raft, snapshots, observer: metrics.network });
+    metrics.network.attach(transport.counters);
+    return transport;
+  };

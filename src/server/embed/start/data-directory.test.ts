@@ -1,0 +1,89 @@
+import assert from "node:assert/strict";
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test, type TestContext } from "node:test";
+import { type LogFields, silentLog } from "../../../io/host/index.ts";
+import { nodeDisk } from "../../../io/host/node/index.ts";
+import { configFrom, parseFlags } from "../../config/index.ts";
+import { logDirectory, makeDirectories, withFallbackDirectory } from "./data-directory.ts";
+
+function folderOf(t: TestContext): string {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-directory-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+function recordingLog(): {
+  readonly lines: (readonly [string, LogFields])[];
+  readonly log: typeof silentLog;
+} {
+  const lines: (readonly [string, LogFields])[] = [];
+  const keep = (message: string, fields: LogFields = {}): void =>
+    void lines.push([message, fields]);
+  return { lines, log: { ...silentLog, info: keep, warn: keep, error: keep } };
+}
+
+test("a directory that cannot be listed is not taken for an empty one", (t) => {
+  const path = join(folderOf(t), "data");
+  writeFileSync(path, "");
+  const { lines, log } = recordingLog();
+  assert.throws(() => logDirectory(path, nodeDisk, log), {
+    message: `open ${path}: not a directory`,
+  });
+  assert.deepEqual(
+    lines.map(([message]) => message),
+    ["failed to list data directory"],
+  );
+});
+
+test("the data directory's parents need not be readable or syncable", (t) => {
+  const above = join(folderOf(t), "above");
+  mkdirSync(above);
+  const nobody = 65534;
+  const isRoot = process.getuid?.() === 0;
+  if (isRoot) {
+    chmodSync(join(above, ".."), 0o711);
+    chownSync(above, nobody, nobody);
+  }
+  chmodSync(above, 0o311);
+  if (isRoot) process.seteuid!(nobody);
+  try {
+    makeDirectories(join(above, "new/data"), nodeDisk, silentLog);
+  } finally {
+    if (isRoot) process.seteuid!(0);
+    chmodSync(above, 0o700);
+  }
+  assert.ok(existsSync(join(above, "new/data/member/snap")));
+});
+
+test("a member at the top of the volume is used, and a second one in NAME.etcd is reported", (t) => {
+  const directory = folderOf(t);
+  const dataDirectory = join(directory, "default.etcd");
+  const { lines, log } = recordingLog();
+  const chosen = (...flags: string[]): string[] =>
+    [false, true].map((hasConfigFile) => {
+      const config = { ...configFrom(parseFlags(flags, {})), dataDirectory };
+      return withFallbackDirectory(config, { directory, hasConfigFile }, nodeDisk, log)
+        .dataDirectory;
+    });
+  assert.deepEqual(chosen(), [dataDirectory, dataDirectory]);
+  mkdirSync(join(directory, "member"));
+  assert.deepEqual(chosen(), [directory, directory]);
+  assert.deepEqual(chosen("--data-dir", dataDirectory), [dataDirectory, dataDirectory]);
+  assert.equal(lines.length, 0);
+  mkdirSync(join(dataDirectory, "member"), { recursive: true });
+  assert.deepEqual(chosen(), [directory, dataDirectory]);
+  assert.deepEqual(
+    lines.map(([, fields]) => fields["unused-data-dir"]),
+    [dataDirectory, directory],
+  );
+});

@@ -1,0 +1,203 @@
+// Opens member/snap/db, waiting for its lock.
+import { dirname, join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { formatDuration } from "../../../base/index.ts";
+import { type BackendOptions, FileBackend, IndexFile } from "../../../io/backend/index.ts";
+import {
+  type Clock,
+  type Disk,
+  DiskError,
+  type DiskLock,
+  type Host,
+  isDiskError,
+  type Log,
+} from "../../../io/host/index.ts";
+import type { BackendHost, ReceivedReader } from "../../member/index.ts";
+import type { Config } from "../../config/index.ts";
+
+// etcd retries the lock every 50 ms, and logs the wait after ten seconds (etcdserver/storage OpenBackend).
+const lockRetryMs = 50;
+const lockWarningMs = 10_000;
+// How long a replaced database stays open for ranges that still read from it.
+const retireMs = 60_000;
+const retireStepMs = 50;
+
+/** Opens a database. One received with a snapshot gets its checksums when it is installed. */
+type Open = (origin: "own" | "received", path?: string) => FileBackend;
+
+/** The member's database: the file at this path, or the one that replaced it. */
+export class OpenedBackend {
+  readonly #path: string;
+  readonly #disk: Disk;
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #open: Open;
+  readonly #indexFile: IndexFile;
+  #file: FileBackend;
+  #host: BackendHost;
+  #beforeCommit: () => void = () => {};
+
+  constructor(path: string, { disk, clock }: Host, log: Log, open: Open, file: FileBackend) {
+    this.#indexFile = new IndexFile(disk, join(dirname(dirname(path)), "db.index"));
+    this.#path = path;
+    this.#disk = disk;
+    this.#clock = clock;
+    this.#log = log;
+    this.#open = open;
+    this.#file = file;
+    // Another program has written to the database, or made it: the stored index may not match it.
+    if (!file.isKnown) this.#indexFile.remove();
+    this.#host = this.#hostOf(file);
+  }
+
+  get host(): BackendHost {
+    return this.#host;
+  }
+
+  setBeforeCommit(hook: () => void): void {
+    this.#beforeCommit = hook;
+    this.#file.setBeforeCommit(hook);
+  }
+
+  /** Opens the file `received` at its temporary path. It must be closed before it is installed. */
+  openReceived(received: string): ReceivedReader {
+    const backend = this.#open("received", received);
+    return { backend, prefetcher: backend.prefetcher(), close: () => backend.close() };
+  }
+
+  /** Replaces the database with the file `received`. The old one closes when its readers are done. */
+  replace(received: string): BackendHost {
+    const old = this.#file;
+    this.#indexFile.remove();
+    this.#disk.rename(received, this.#path);
+    old.detachSums();
+    this.#file = this.#open("own");
+    this.#file.setBeforeCommit(this.#beforeCommit);
+    this.#host = this.#hostOf(this.#file);
+    old.setBeforeCommit(() => {});
+    this.#retire(old, this.#clock.nowMs());
+    return this.#host;
+  }
+
+  #retire(old: FileBackend, sinceMs: number): void {
+    const nowMs = this.#clock.nowMs();
+    const again = (): void => this.#retire(old, sinceMs);
+    // The last commit may have megabytes, so run it in steps.
+    if (old.maybeCommit(nowMs)) return this.#clock.later(again);
+    if (old.openReaders > 0 || nowMs - sinceMs < retireMs) {
+      this.#clock.after(retireStepMs, again);
+      return;
+    }
+    this.#log.info("closing old backend file");
+    old.close();
+    this.#log.info("closed old backend file");
+  }
+
+  #hostOf(file: FileBackend): BackendHost {
+    const path = this.#path;
+    return {
+      backend: file,
+      path,
+      sizeBytes: () => file.sizeBytes(),
+      inUseBytes: () => file.inUseBytes(),
+      isDiskFull: diskFullCheck(file, path, { disk: this.#disk, clock: this.#clock }),
+      openReaders: () => file.openReaders,
+      durable: file,
+      checkpoints: this.#indexFile,
+    };
+  }
+}
+
+export async function openBackend(
+  path: string,
+  { config, host, log }: { readonly config: Config; readonly host: Host; readonly log: Log },
+  hooks: Pick<BackendOptions, "meter" | "wake" | "onFailure" | "failpoint">,
+): Promise<OpenedBackend> {
+  const { clock, disk } = host;
+  const startedMs = clock.nowMs();
+  const sumsPath = join(dirname(dirname(path)), "db.sum");
+  const open: Open = (origin, at = path) =>
+    FileBackend.open({
+      disk,
+      path: at,
+      batchIntervalMs: config.backendBatchMs,
+      batchLimit: config.backendBatchLimit,
+      noSync: config.unsafeNoFsync,
+      cacheBytesMax: config.pageCacheBytes,
+      quotaBytes: config.quotaBackendBytes,
+      sumsPath: origin === "own" ? sumsPath : undefined,
+      ...hooks,
+    });
+  const file = await whenUnlocked(() => open("own"), path, log);
+  if (file.pendingOperations > 0) await commitBuckets(file, clock);
+  log.info("opened backend db", { path, took: formatDuration(clock.nowMs() - startedMs) });
+  return new OpenedBackend(path, host, log, open, file);
+}
+
+/**
+ * Commits the empty buckets first, so that no tool finds a database without them (etcd's mvcc.NewStore).
+ */
+async function commitBuckets(file: FileBackend, clock: Clock): Promise<void> {
+  let isDone = false;
+  let failure: Error | undefined;
+  file.commit((error) => {
+    isDone = true;
+    failure = error;
+  });
+  for (;;) {
+    while (file.maybeCommit(clock.nowMs()));
+    if (isDone) break;
+    await pause(1);
+  }
+  if (failure !== undefined) throw failure;
+}
+
+/** Writes are refused below this free space. It is reserved for the member's own records. */
+const reservedBytes = 16 * 1024 * 1024;
+const freeSpaceAgeMsMax = 200;
+
+/** Returns a check for a full disk, which caches the file system's answer briefly. */
+function diskFullCheck(
+  file: FileBackend,
+  path: string,
+  { disk, clock }: Pick<Host, "disk" | "clock">,
+): () => boolean {
+  let askedMs = Number.NEGATIVE_INFINITY;
+  let isLow = false;
+  return () => {
+    const nowMs = clock.nowMs();
+    if (nowMs - askedMs > freeSpaceAgeMsMax) {
+      askedMs = nowMs;
+      isLow = disk.freeBytes(path) < reservedBytes;
+    }
+    return isLow || file.fullError !== undefined;
+  };
+}
+
+/**
+ * Waits for the lock of the data directory. The database's own lock is not enough: its file does not
+ * exist at the first start, and a snapshot from the leader replaces it.
+ */
+export function lockDataDirectory(directory: string, disk: Disk, log: Log): Promise<DiskLock> {
+  const lock = (): DiskLock => {
+    const taken = disk.tryLock(directory);
+    if (taken === undefined) throw new DiskError("flock", directory, "EWOULDBLOCK");
+    return taken;
+  };
+  return whenUnlocked(lock, join(directory, "member/snap/db"), log);
+}
+
+async function whenUnlocked<Opened>(open: () => Opened, path: string, log: Log): Promise<Opened> {
+  for (let waitedMs = 0; ; waitedMs += lockRetryMs) {
+    try {
+      return open();
+    } catch (error) {
+      if (!isDiskError(error, "EWOULDBLOCK")) throw error;
+    }
+    if (waitedMs === 0) log.warn("another process uses the data; waiting for the lock", { path });
+    if (waitedMs === lockWarningMs) {
+      log.info("db file is flocked by another process, or taking too long", { path });
+    }
+    await pause(lockRetryMs);
+  }
+}

@@ -1,0 +1,300 @@
+// Starts a member: opens its files and listeners, and connects them.
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import type { ServerCall, Status } from "../../../io/grpc/index.ts";
+import type { PeerDialer } from "../../../io/http/index.ts";
+import { type DiskLock, type Host, type Log, StallMonitor } from "../../../io/host/index.ts";
+import { nodeClock, nodeHost, threadCpuMs } from "../../../io/host/node/index.ts";
+import { Snapshotter } from "../../../io/snap/index.ts";
+import {
+  type Digest,
+  EtcdMember,
+  recoverSpace,
+  type MemberDeps,
+  watchSpace,
+} from "../../member/index.ts";
+import { RevisionTimes } from "../../revision-times/index.ts";
+import { monitorLeader, type Services } from "../../rpc/index.ts";
+import { openCredentials, type TokenClock } from "../features/auth-token.ts";
+import { awaitCluster } from "./await-cluster.ts";
+import { makeDirectories } from "./data-directory.ts";
+import { defragmentAtStart } from "./bootstrap-defrag.ts";
+import { ClientDrain } from "../stop/client-drain.ts";
+import { openClientPorts } from "../listen/client-ports.ts";
+import { bootMember, sha1, type TransportDeps, transportOf } from "./cluster.ts";
+import type { MemberBackup } from "../../backup/index.ts";
+import type { Config } from "../../config/index.ts";
+import { type Failpoints, loadFailpoints, type MemberHold } from "../../debugging/index.ts";
+import {
+  listenContext,
+  listenForClients,
+  listenForMetrics,
+  type PeerListeners,
+} from "../listen/listeners.ts";
+import type { MemberRun } from "./member-run.ts";
+import { ServerMetrics } from "../features/metrics.ts";
+import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
+import { checkFounding, linkOfRun, refuseWhileInDoubt } from "./repair.ts";
+import { enableAuth, readRootPassword } from "../features/root-password.ts";
+import { logClientTls } from "../listen/security.ts";
+import { openMethods } from "../features/methods.ts";
+import { type Serving, servingOf } from "../listen/serving.ts";
+import { logServing, logStarting } from "./start-log.ts";
+import { stopMember } from "../stop/stop.ts";
+import { type RunningServer, Supervisor } from "./supervisor.ts";
+import { etcdVersion } from "../version.ts";
+
+export interface StartOptions {
+  /** Called when the member stops after a disk failure or a broken invariant. */
+  readonly fail: (error: Error) => void;
+  /** The member is no longer in its cluster. With the autopilot it waits instead. */
+  readonly removed: () => void;
+  /** Gives up a start that is not ready yet. The start then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+  /** The disk, clock and randomness. Default: Node's. */
+  readonly host?: Host;
+  /** The clock by which tokens expire. Default: the host's. */
+  readonly tokenClock?: TokenClock;
+  /** Wraps the dialer for calls to peers. */
+  readonly dialer?: ((dialer: PeerDialer) => PeerDialer) | undefined;
+  /** Runs before each client call. A returned status ends the call. */
+  readonly intercept?: ((call: ServerCall) => Status | undefined) | undefined;
+}
+
+/** Starts a member and serves clients; resolves when it is ready. */
+export async function startServer(
+  config: Config,
+  log: Log,
+  options: StartOptions,
+): Promise<RunningServer> {
+  const { fail, signal, host = nodeHost } = options;
+  logStarting(config, log, host.disk);
+  const failpoints = await loadFailpoints(process.env, host.clock);
+  const supervisor = new Supervisor({ config, log, host, fail }, (run) =>
+    startRun(run, { config, log, ...options, ...failpoints }),
+  );
+  signal?.throwIfAborted();
+  const abort = (): void => supervisor.abortStart();
+  signal?.addEventListener("abort", abort);
+  await supervisor.start().finally(() => signal?.removeEventListener("abort", abort));
+  signal?.throwIfAborted();
+  return supervisor;
+}
+
+type RunOptions = StartOptions & Failpoints & { readonly config: Config; readonly log: Log };
+
+/** Whatever is opened here without `host` must be given to `run`, which closes it for a repair. */
+async function startRun(run: MemberRun, options: RunOptions): Promise<RunningServer> {
+  const { config, log, dialer, failpoint, hold, watchFailpoints } = options;
+  const { host, healer, fail } = run;
+  const rootPassword = readRootPassword(config.rootPasswordFile ?? "");
+  const backup = await loadBackup(config, run, log);
+  let server: EtcdMember | undefined = undefined;
+  let drain: ClientDrain | undefined = undefined;
+  const listening = await listenContext(config, log);
+  const admitted = await awaitCluster(run, listening, dialer, {
+    server: () => server,
+    drain: () => drain,
+  });
+  const { peers, autopilot, admission, earlyProbes, removed = options.removed } = admitted;
+  const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();
+  const ports = await openClientPorts({ config, run, ready, server: () => server }, () =>
+    listenForClients(listening, ready, earlyProbes),
+  );
+  let flush = (): void => {};
+  const metrics = new ServerMetrics(config, log, listening, healer, autopilot);
+  const wake = (): void => server?.member.wake();
+  const files = await openFiles({ config, host, log, meter: metrics.disk, wake, fail, failpoint });
+  const { backend, snapshotter, directoryLock } = files;
+  const login = run.owned(openCredentials(config, options.tokenClock ?? host.clock, log));
+  const link = linkOfRun(run, listening, dialer);
+  const boot = { config, host, log, ...files, failpoint, walMeter: metrics.disk, healer };
+  const forceNewCluster = autopilot?.forces ?? config.forceNewCluster;
+  const booted = await bootMember({ ...boot, admission, forceNewCluster }, link.ask);
+  const deps = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
+  const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
+  const times = openRevisionTimes(deps);
+  server = makeServer({ ...deps, times }, hooks);
+  backend.setBeforeCommit(() => server!.beforeCommit());
+  await checkFounding(healer, server, link);
+  if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
+  const extras = { sha256, watchFailpoints, timeline: times.timeline };
+  const { served, closeMethods, ...forClients } = await openMethods(deps, server, extras);
+  const intercept = refuseWhileInDoubt(healer, options.intercept);
+  const serving = servingOf({ config, log, server, metrics, intercept, served, ...forClients });
+  run.owned(serving.grpc);
+  flush = () => serving.grpc.flush();
+  logServing(config, log, server);
+  defragmentAtStart(backend.host, config.bootstrapDefragMegabytes, { ...host, log });
+  const serve = (): void => enableAuth(server, rootPassword, () => becomeReady(serving));
+  server.unreadyReason = "the member is starting";
+  autopilot?.run(server, booted);
+  healer.start(server, booted, { ask: link.ask, fail, ready: serve });
+  const background = startBackground(config, log, server, { served, metrics });
+  run.own(background.stop, () => clearInterval(background.alive));
+  logClientTls(log, listening.security);
+  const probes = run.owned(await listenForMetrics(listening, serving.metricsHttp));
+  await ready;
+  // A forced member records its fork before any client can write.
+  autopilot?.ready();
+  const clients = await ports.opened;
+  drain = new ClientDrain({ server, served, grpc: serving.grpc, clients });
+  server.unreadyReason = undefined;
+  clients.logReady();
+  backup?.start(server, served.methods, metrics.registry);
+  const opened = [peers, probes, login, times];
+  const parts = {
+    server,
+    admitted,
+    background,
+    drain,
+    backup,
+    opened,
+    closeMethods,
+    directoryLock,
+  };
+  return { server, stalls: background.stalls, stop: (how) => stopMember(listening, parts, how) };
+}
+
+interface FileDeps
+  extends Pick<ServerDeps, "config" | "host" | "log">, Pick<Hooks, "fail" | "failpoint"> {
+  readonly meter: ServerMetrics["disk"];
+  readonly wake: () => void;
+}
+
+type Files = Pick<ServerDeps, "backend" | "snapshotter"> & { readonly directoryLock: DiskLock };
+
+async function openFiles(deps: FileDeps): Promise<Files> {
+  const { config, host, log, meter, wake, fail, failpoint } = deps;
+  makeDirectories(config.dataDirectory, host.disk, log);
+  const directoryLock = await lockDataDirectory(config.dataDirectory, host.disk, log);
+  const directory = join(config.dataDirectory, "member", "snap");
+  const hooks = { meter, wake, onFailure: fail, failpoint };
+  const backend = await openBackend(join(directory, "db"), deps, hooks);
+  const snapshotter = new Snapshotter({ ...host, log, directory, failpoint, meter });
+  snapshotter.removeTemporary();
+  return { backend, snapshotter, directoryLock };
+}
+
+/** The backup's code is loaded only if a flag enables it. */
+async function loadBackup(
+  { backup, dataDirectory }: Config,
+  run: MemberRun,
+  log: Log,
+): Promise<MemberBackup | undefined> {
+  if (backup === undefined) return undefined;
+  const { memberBackup } = await import("../../backup/index.ts");
+  const text = (name: string): string => backup[name]!;
+  return run.owned(
+    memberBackup({ text, environment: process.env, host: run.host, log, dataDirectory }),
+  );
+}
+
+/** The feature gate InitialCorruptCheck. Throws if a peer holds other data (embed/etcd.go StartEtcd). */
+async function checkInitially(server: EtcdMember, log: Log): Promise<void> {
+  const error = await new Promise<Error | undefined>((done) => {
+    server.duties.corruption.initialCheck(done);
+  });
+  if (error === undefined) return;
+  log.error("checkInitialHashKV failed", { error });
+  throw error;
+}
+
+/** Opens the member's record of when its revisions were made. */
+const openRevisionTimes = ({ config, host, log, booted }: TransportDeps): RevisionTimes =>
+  new RevisionTimes({
+    path: join(config.dataDirectory, "member", "db.times"),
+    clusterId: booted.clusterId,
+    electionMs: config.electionMs,
+    termAt: (index) => booted.storage.term(index),
+    clock: host.clock,
+    disk: host.disk,
+    log,
+  });
+
+const sha256 = (): Digest => createHash("sha256");
+
+interface Background {
+  readonly alive: NodeJS.Timeout;
+  readonly stalls: StallMonitor;
+  readonly stop: () => void;
+}
+
+/** Starts the tasks that run as long as the member serves. */
+function startBackground(
+  config: Config,
+  log: Log,
+  server: EtcdMember,
+  { served, metrics }: { served: Services; metrics: ServerMetrics },
+): Background {
+  const stalls = new StallMonitor(nodeClock, log, threadCpuMs);
+  stalls.start();
+  metrics.feedStalls(stalls);
+  const stopLeaderMonitor = monitorLeader(server, served);
+  const stopSpaceWatch = config.clearsNoSpaceAlarm ? watchSpace(server) : () => {};
+  const { spaceRecovery } = config;
+  const stopSpaceRecovery = spaceRecovery && recoverSpace(server, spaceRecovery.keepRevisions);
+  return {
+    // The clock's timers do not keep a process alive; a member that is running does.
+    alive: setInterval(() => {}, 2 ** 30),
+    stalls,
+    stop: () => {
+      stopLeaderMonitor();
+      stopSpaceWatch();
+      stopSpaceRecovery?.();
+      stalls.stop();
+    },
+  };
+}
+
+interface ServerDeps extends TransportDeps {
+  readonly backend: OpenedBackend;
+  readonly peers: PeerListeners;
+  readonly times: RevisionTimes;
+  readonly run: MemberRun;
+}
+
+type Hooks = Pick<MemberDeps, "credentials" | "endTurn" | "fail" | "failpoint" | "removed"> & {
+  readonly hold: MemberHold | undefined;
+};
+
+function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
+  const { config, host, log, booted, backend, snapshotter, link, peers, times, run } = deps;
+  const connect = transportOf(deps);
+  const server: EtcdMember = new EtcdMember({
+    options: {
+      ...config,
+      clientUrls: config.advertiseClientUrls.map((url) => url.text),
+      autoCompaction: {
+        mode: config.autoCompactionMode,
+        retention: config.autoCompactionRetention,
+      },
+      serverVersion: etcdVersion,
+    },
+    booted,
+    backend: backend.host,
+    snapshotter,
+    clock: hooks.hold === undefined ? host.clock : run.fence.clock(hooks.hold),
+    random: host.random,
+    log,
+    sha1,
+    ask: link.ask,
+    connect: (port) => {
+      const transport = connect(port);
+      run.own(() => transport.stop());
+      peers.serve((request, response) => transport.handle(request, response));
+      return transport;
+    },
+    installDatabase: (index) => backend.replace(snapshotter.databasePath(index)),
+    openReceived: (index) => backend.openReceived(snapshotter.databasePath(index)),
+    send: () => {},
+    ...hooks,
+    onMessage: (message) => times.onMessage(message),
+    endTurn: () => {
+      times.turned(server.store.currentRevision, server.member);
+      hooks.endTurn();
+    },
+  });
+  run.own(() => server.member.stop());
+  return server;
+}

@@ -1,0 +1,54 @@
+// Sends a member's clients away before it stops or is removed (docs/adr/0035-orderly-stop.md).
+import { setImmediate as nextRound } from "node:timers/promises";
+import type { GrpcServer } from "../../../io/grpc/index.ts";
+import { nodeClock } from "../../../io/host/node/index.ts";
+import type { EtcdMember } from "../../member/index.ts";
+import type { Services } from "../../rpc/index.ts";
+import type { Listeners } from "../listen/listeners.ts";
+
+/** The grace period for running calls, and the extra time for writes that Raft has not answered by then. */
+const graceMs = 1000;
+const writeGraceMs = 1000;
+
+interface Parts {
+  readonly server: EtcdMember;
+  readonly served: Services;
+  readonly grpc: GrpcServer;
+  readonly clients: Listeners;
+}
+
+export class ClientDrain {
+  readonly #parts: Parts;
+  #drained: Promise<void> | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Turns the member unready, and tells clients to go elsewhere. Resolves when their calls and the clean-up
+   * of those have ended, or after the grace period. Calls that are left go on until `close`.
+   */
+  begin(reason: string): Promise<void> {
+    return (this.#drained ??= new Promise((resolve) => {
+      const { server, served, grpc, clients } = this.#parts;
+      server.unreadyReason = reason;
+      served.health.shutdown();
+      served.openCalls.drain();
+      nodeClock.after(graceMs, () => {
+        nodeClock.after(server.member.pendingProposals > 0 ? writeGraceMs : 0, resolve);
+      });
+      const closed = Promise.all([clients.drain(), grpc.drain(Infinity)]);
+      void closed.then(() => served.openCalls.afterScripts(resolve));
+    }));
+  }
+
+  /** Call this when Raft has stopped. It sends the last answers, and closes the connections. */
+  async close(): Promise<void> {
+    const { served, grpc, clients } = this.#parts;
+    served.openCalls.close();
+    await grpc.drain(0);
+    await nextRound();
+    await clients.close();
+  }
+}

@@ -1,0 +1,43 @@
+// The order in which a member stops (docs/adr/0035-orderly-stop.md).
+import type { DiskLock } from "../../../io/host/index.ts";
+import type { EtcdMember } from "../../member/index.ts";
+import type { Admitted } from "../start/await-cluster.ts";
+import type { ClientDrain } from "./client-drain.ts";
+import type { ListenContext } from "../listen/listen-context.ts";
+import { closingFields } from "../start/start-log.ts";
+
+interface Parts {
+  readonly server: EtcdMember;
+  readonly admitted: Admitted;
+  readonly background: { readonly alive: NodeJS.Timeout; stop(): void };
+  readonly drain: ClientDrain;
+  readonly backup: { stop(): Promise<unknown> } | undefined;
+  /** What stays open until Raft has stopped. */
+  readonly opened: readonly { close(): unknown }[];
+  readonly closeMethods: () => Promise<unknown>;
+  readonly directoryLock: DiskLock;
+}
+
+/** See `RunningServer.stop`. */
+export async function stopMember(
+  { config, log }: ListenContext,
+  { server, admitted, background, drain, backup, opened, closeMethods, directoryLock }: Parts,
+  how: "in order" | "at once" = "in order",
+): Promise<void> {
+  const isOrderly = how === "in order";
+  const { autopilot } = admitted;
+  if (isOrderly && autopilot) await new Promise<void>((done) => autopilot.awaitStop(done));
+  const fields = closingFields(config);
+  log.info("closing etcd server", fields);
+  admitted.stop?.();
+  background.stop();
+  await (isOrderly ? drain.begin("the member is stopping") : drain.close());
+  await backup?.stop();
+  if (isOrderly) await new Promise<void>((done) => server.duties.leadership.handOver(done));
+  await new Promise<void>((done) => server.stop(() => done()));
+  await Promise.all([drain, ...opened].map(async (each) => each.close()));
+  await closeMethods();
+  directoryLock.release();
+  clearInterval(background.alive);
+  log.info("closed etcd server", fields);
+}
