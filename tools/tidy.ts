@@ -15,6 +15,7 @@ const timerFiles: Readonly<Record<string, string>> = {
   "src/io/http/tls/": "limits of limits.ts",
   "src/offline/database-file.ts": "a constant",
   "src/server/debugging/pprof/profiler.ts": "300 s at most",
+  "src/io/http/mux.ts": "a constant",
   "src/server/embed/discovery/discovery.ts": "256 s at most",
   "src/server/embed/start/open-backend.ts": "a constant",
   "src/server/embed/start/repair.ts": "a constant",
