@@ -169,7 +169,7 @@ const daysOf = (objects: Timeline["objects"]): number[] => [
   ...new Set(objects.map(({ revision }) => revision)),
 ];
 
-test("retention by age keeps the base of its oldest moment, and a wrong clock removes nothing early", async () => {
+test("retention by age keeps the base of its oldest moment, even with a wrong clock", async () => {
   const days = [1, 2, 3, 4, 5, 6, 7, 8];
   const expiredAt = async (
     today: number,

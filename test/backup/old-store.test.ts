@@ -102,7 +102,7 @@ test("a writer's share of a timeline does not grow with its runs and snapshots",
   assert.deepEqual([recent.newestRestorable()!.revision, recent.holes()], [6001, []]);
 });
 
-test("a year of hourly saves, each in a timeline of its own, restores the newest and is pruned to its count", async () => {
+test("a year of hourly saves restores the newest and is pruned to its count", async () => {
   const context = restoreContext({ keys: [] }, memoryStore());
   const { archive } = context;
   const [hours, random] = [365 * 24, repeatableRandom(1)];

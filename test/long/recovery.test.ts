@@ -33,8 +33,9 @@ ip link set lo up
 printf '127.0.0.1 localhost\n127.0.1.1 m1\n127.0.1.2 m2\n127.0.1.3 m3\n' > hosts
 mount --bind hosts /etc/hosts
 mount -t tmpfs none /mnt
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=drill -keyout client.key \
-  -addext subjectAltName=DNS:m1,DNS:m2,DNS:m3,IP:127.0.0.1,IP:127.0.1.1,IP:127.0.1.2,IP:127.0.1.3 -out client.crt
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 \
+  -subj /CN=drill -keyout client.key -out client.crt \
+  -addext subjectAltName=DNS:m1,DNS:m2,DNS:m3,IP:127.0.0.1,IP:127.0.1.1,IP:127.0.1.2,IP:127.0.1.3
 cp client.crt ca.crt
 export ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=client.crt ETCDCTL_KEY=client.key
 password=secret
@@ -44,7 +45,8 @@ on() {
     --listen-peer-urls https://127.0.1.$1:2380 --initial-advertise-peer-urls https://$name:2380
     --listen-client-urls https://127.0.1.$1:2379 --advertise-client-urls https://$name:2379
     --cert-file client.crt --key-file client.key --trusted-ca-file ca.crt --client-cert-auth --bcrypt-cost 4
-    --peer-cert-file client.crt --peer-key-file client.key --peer-trusted-ca-file ca.crt --peer-client-cert-auth
+    --peer-cert-file client.crt --peer-key-file client.key --peer-trusted-ca-file ca.crt
+    --peer-client-cert-auth
     --initial-cluster m1=https://m1:2380,m2=https://m2:2380,m3=https://m3:2380"
 }
 etcd() { command etcd "$@" >> $name.log 2>&1 & echo $! > $name.pid; }

@@ -1,4 +1,5 @@
-// What grows with time has a bound. Each test simulates a year; test/backup/old-store.test.ts has the backups.
+// What grows with time has a bound. Each test simulates a year.
+// test/backup/old-store.test.ts has the backups.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
@@ -102,7 +103,7 @@ test("the labels of peers stop growing, and those of a lasting member stay", () 
   );
 });
 
-test("the traffic report has only the last callers, with new prefixes and connections every week", async () => {
+test("the traffic report has only the last callers, though they change every week", async () => {
   await using server = await startTestEtcd();
   for (let week = 0; week < 52; week++) {
     await server.advance({ seconds: 7 * 86_400 });

@@ -138,8 +138,10 @@ export type Stored = Named &
   };
 
 const runPattern = /^(\d{8}T\d{6}Z-[\da-f]{6})\/(?:\.head-)?(\d+)-(\d+)-([\da-f]+)-([\da-f]+)[/-]/;
-const filePattern =
-  /^(?:(manifest|changes|snapshot)-)?(\d{1,16})-(\d{1,16})(?:-(\d{1,16}))?(?:-(\d{1,16}))?(?:-(\d{1,6}))?((?:\.\d+)?(?:\.partial)?)$/;
+const numbersPattern = /(\d{1,16})-(\d{1,16})(?:-(\d{1,16}))?(?:-(\d{1,16}))?(?:-(\d{1,6}))?/;
+const filePattern = new RegExp(
+  String.raw`^(?:(manifest|changes|snapshot)-)?${numbersPattern.source}((?:\.\d+)?(?:\.partial)?)$`,
+);
 
 /**
  * Returns a parser for one listing, which gives undefined for a name that is not ours. Neighbouring objects

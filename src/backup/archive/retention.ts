@@ -138,7 +138,7 @@ export async function prune(
   return { listed, removed: removed + unused.length };
 }
 
-/** What `backup save` removes from the timelines of one history: its own snapshots that the rules do not keep. */
+/** What `backup save` removes from the timelines of one history: the saved snapshots that have expired. */
 export function expiredOnDemand(timelines: readonly Timeline[], rules: Rules): Stored[] {
   const saved = timelines.flatMap(({ snapshots }) =>
     snapshots.filter(({ period }) => period === onDemand),

@@ -75,7 +75,8 @@ export async function compact(
 export function lackOfRoom(folder: string, freeBytes: number, resultBytesMax: number): Error {
   const neededBytes = Math.max(2 * resultBytesMax, freeBytes) + spareBytes;
   return new Error(
-    `the restore needs up to ${humanSize(neededBytes)} in ${folder}, which has ${humanSize(freeBytes)} free: ` +
+    `the restore needs up to ${humanSize(neededBytes)} in ${folder}, ` +
+      `which has ${humanSize(freeBytes)} free: ` +
       `free ${humanSize(neededBytes - freeBytes)} more, or name another folder with --scratch-dir`,
   );
 }

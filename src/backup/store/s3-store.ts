@@ -123,7 +123,7 @@ export class S3Store implements ObjectStore {
     return `/${(this.#prefix + name).split("/").map(escaped).join("/")}`;
   }
 
-  /** Repeats a request once if the store names another region or time, or finds a role's credentials stale. */
+  /** Repeats a request once if the store names another region or time, or finds the credentials stale. */
   async #send(method: string, path: string, body: readonly Uint8Array[] = []): Promise<HttpAnswer> {
     const { credentials } = this.#options;
     const signedFor = this.#region;

@@ -16,7 +16,9 @@ function metricsOf(
     registry,
     Object.assign(new BackupStatus(), { safeUntilMs: nowMs, snapshotDueMs: nowMs }, status),
   );
-  const store = `quorate_backup_store_info{location="${location}",key="${key}"} 1\nquorate_backup_store_up ${up}\n`;
+  const store =
+    `quorate_backup_store_info{location="${location}",key="${key}"} 1\n` +
+    `quorate_backup_store_up ${up}\n`;
   return registry.text("prometheus") + store;
 }
 

@@ -103,7 +103,9 @@ export const leaderless = (
 ): Finding => ({
   severity: "note",
   member,
-  what: `runs without a leader, as a ${isLearner ? "learner" : "voter"} at index ${index} and revision ${revision}`,
+  what:
+    `runs without a leader, as a ${isLearner ? "learner" : "voter"} ` +
+    `at index ${index} and revision ${revision}`,
   advice: "leave it running: a member that is started without a quorum answers no client",
 });
 

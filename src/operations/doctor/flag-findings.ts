@@ -123,7 +123,8 @@ function timeoutFindings(members: readonly (ConfiguredMember & { flags: Flags })
   const remedy =
     electionMs > advisedElectionMsMax
       ? "no election timeout makes up for round trips this long"
-      : `if the network is that slow, run all members with --heartbeat-interval=${electionMs / 10} --election-timeout=${electionMs}`;
+      : "if the network is that slow, run all members with " +
+        `--heartbeat-interval=${electionMs / 10} --election-timeout=${electionMs}`;
   const advice = `check the CPU first, because a starved member looks like a slow network; ${remedy}`;
   return [{ severity: "warning", what, advice }];
 }

@@ -63,7 +63,9 @@ export function freeSpaceOf(pages: readonly MemberMetrics[]): Outcome {
         directory === "data" ? (metrics.value("etcd_mvcc_db_total_size_in_bytes") ?? 0) : 0;
       if (free >= copy + spareBytes) return [];
       const what = `has only ${humanSize(free)} free on the disk of its ${directory} directory`;
-      const advice = `free ${humanSize(copy + spareBytes - free)} more, or enlarge the volume: a full disk stops its writes`;
+      const advice =
+        `free ${humanSize(copy + spareBytes - free)} more, or enlarge the volume: ` +
+        "a full disk stops its writes";
       return [{ severity: free < walSegmentBytes ? "critical" : "warning", member, what, advice }];
     }),
   );

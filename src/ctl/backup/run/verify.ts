@@ -68,7 +68,8 @@ export const verify = (call: Call): Promise<void> =>
         .filter(({ clusterId }) => isNewest && clusterId === position?.clusterId)
         .map(
           ({ timeline }) =>
-            `the cluster has lost writes that timeline ${timeline} holds: restore it, or run quorate backup acknowledge ${timeline}`,
+            `the cluster has lost writes that timeline ${timeline} holds: ` +
+            `restore it, or run quorate backup acknowledge ${timeline}`,
         ),
     ];
     if (damage.length > 0) throw new Error(damage.join("\n"));
