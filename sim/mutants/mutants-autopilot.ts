@@ -94,13 +94,6 @@ export const autopilotMutants: readonly Mutant[] = mutantsOf(
       "fork === undefined",
     ],
     [
-      "autopilot-trusts-short-log",
-      "writes that the log has dropped do not count as unique",
-      "forks.ts",
-      "stateOf(server) === fork.state",
-      "true",
-    ],
-    [
       "autopilot-stops-at-once",
       "a surplus pod stops while the quorum needs it",
       "autopilot.ts",

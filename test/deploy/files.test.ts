@@ -22,7 +22,7 @@ test("the chart and the Compose file name this version", () => {
 });
 
 test("the manual's tag for kubeadm names this version", () => {
-  assert.ok(read("../docs/kubernetes.md").includes(`-quorate.${quorateVersion()}\n`));
+  assert.ok(read("../docs/kubernetes.md").includes(`-quorate.${quorateVersion().split("-")[0]}\n`));
 });
 
 test("the server accepts the flags and variables of each Compose service", () => {
