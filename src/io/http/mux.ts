@@ -134,7 +134,8 @@ export class Mux {
    */
   async drain(): Promise<void> {
     // The kernel resets the connections that wait in its queue when the listener closes.
-    for (let seen = -1, rounds = 0; seen < this.#accepted && rounds < 100; rounds++) {
+    // They get only a few rounds, so that a steady flow of new ones cannot delay the drain.
+    for (let seen = -1, rounds = 0; seen < this.#accepted && rounds < 3; rounds++) {
       seen = this.#accepted;
       await nextRound();
     }
