@@ -39,7 +39,10 @@ const quantumShare = 1 / 8;
 
 /** A limit, with a fair queue before it. */
 export class Gate {
+  /** Queued steps run until this much is used. */
   limit: number;
+  /** Nothing is queued before this much is used. */
+  burstLimit: number;
   /** What the admitted steps have taken, and not given back. */
   used = 0;
   readonly #host: GateHost;
@@ -51,6 +54,7 @@ export class Gate {
 
   constructor(limit: number, host: GateHost) {
     this.limit = limit;
+    this.burstLimit = 2 * limit;
     this.#host = host;
     this.#queue = new FairQueue(limit * quantumShare);
   }
@@ -60,11 +64,11 @@ export class Gate {
   }
 
   /**
-   * Whether a call may go on without queueing. A method and prefix that has nothing queued may use the
-   * limit a second time. So a light client passes a flood, and a short burst is not queued at all.
+   * Whether a call may go on without queueing. A method and prefix that has nothing queued may overtake
+   * the others, and use the limit a second time.
    */
   admits({ usage = own }: Step["call"]): boolean {
-    if (this.#queue.size === 0) return this.used < 2 * this.limit;
+    if (this.#queue.size === 0) return this.used < this.burstLimit;
     return this.#passed < this.limit && !this.#queue.has(usage.group);
   }
 

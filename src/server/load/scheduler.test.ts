@@ -15,6 +15,11 @@ class Rig {
     fail: (_call, error) => void this.failures.push(error),
   });
 
+  /** Somebody else has just called, so nobody is alone. */
+  constructor() {
+    this.start(anonymousUsage(), function* () {});
+  }
+
   start(usage: CallUsage, job: (call: ServerCall) => Job): InProcessCall {
     const peer = { address: "", commonName: undefined };
     const call = new InProcessCall({ path: "", peer, onMessage: () => true, onEnd: () => {} });
@@ -39,7 +44,7 @@ class Rig {
     const { ran, scheduler } = this;
     const { writes } = scheduler;
     this.start(usage, function* (call) {
-      if (!scheduler.admitsWrite(call)) yield writes.enqueue;
+      if (!writes.admits(call)) yield writes.enqueue;
       writes.take(bytes);
       ran.push(name);
       underWay.push(() => writes.release(bytes));
@@ -120,7 +125,6 @@ test("a job whose call is cancelled, or that throws, gives back what it holds at
 test("heavy writers wait for room in the log and in the database, and a light one does not", () => {
   const [rig, heavy] = [new Rig(), anonymousUsage()];
   const underWay: (() => void)[] = [];
-  rig.scheduler.admitsWrite({ usage: anonymousUsage() });
   for (let at = 0; at < 10; at++) rig.write("heavy", heavy, MiB, underWay);
   rig.write("light", anonymousUsage(), 100, underWay);
   assert.deepEqual(rig.ran, ["heavy", "heavy", "heavy", "heavy", "light"]);
@@ -133,10 +137,16 @@ test("heavy writers wait for room in the log and in the database, and a light on
   assert.equal(rig.ran.length, 7);
 });
 
-test("a client that writes alone gets all that Raft takes", () => {
+test("a client that has been alone for ten seconds gets all that Raft takes", () => {
   const [rig, heavy] = [new Rig(), anonymousUsage()];
+  for (const ms of [0, 10_000]) {
+    rig.clock.advance(ms);
+    rig.work("", heavy, 2);
+    rig.clock.settle();
+  }
+  rig.ran.length = 0;
   for (let at = 0; at < 40; at++) rig.write("heavy", heavy, MiB, []);
-  assert.equal(rig.ran.length, 32);
+  assert.equal(rig.ran.length, 16);
 });
 
 test("writers that keep overtaking cannot starve one that has queued", () => {

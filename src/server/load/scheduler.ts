@@ -13,11 +13,12 @@ export const stepMs = 0.5;
  */
 const writeBytesMax = 2 * 1024 * 1024;
 /**
- * A client that writes alone gets Raft's own limit, because on a slow disk or network the first caps its
- * rate. It is alone when no other client, method or prefix has written for this long.
+ * Fairness has a price: queueing takes time, and on a slow disk the limit on writes caps their rate. So
+ * while only one method and prefix of one client has called for this long, its bursts and its writes may
+ * be four times as large.
  */
-const aloneWriteBytesMax = 16 * 1024 * 1024;
 const aloneAfterMs = 10_000;
+const aloneFactor = 4;
 /** Half as many as bcrypt keeps busy, because each login also waits for the log. */
 const loginsMax = 4;
 /** Hashes delay compaction, so a few run at a time and finish. */
@@ -51,7 +52,7 @@ export class Scheduler {
   readonly #time: Gate;
   readonly #deps: SchedulerDeps;
   readonly #host: TaskHost;
-  #lastWriter: object | undefined;
+  #lastGroup: object | undefined;
   #sharedUntilMs = -Infinity;
   #eventsMs = 0;
   #isRoundDue = false;
@@ -64,6 +65,7 @@ export class Scheduler {
     const time = new Gate(roundMs, host);
     this.#time = time;
     this.writes = new Gate(writeBytesMax, host);
+    this.#setLimits(aloneFactor);
     this.logins = new Gate(loginsMax, host);
     this.hashes = new Gate(hashesMax, host);
     this.#host = {
@@ -84,21 +86,13 @@ export class Scheduler {
     return this.#eventsMs < eventsMsMax;
   }
 
-  /** Whether a write may go into the log without queueing at `writes`. */
-  admitsWrite(call: Step["call"]): boolean {
-    const nowMs = this.#deps.clock.nowMs();
-    // The member's own writes, such as those of a lock, have no usage.
-    const writer = call.usage?.group ?? this;
-    if (writer !== (this.#lastWriter ?? writer)) this.#sharedUntilMs = nowMs + aloneAfterMs;
-    this.#lastWriter = writer;
-    this.writes.limit = nowMs < this.#sharedUntilMs ? writeBytesMax : aloneWriteBytesMax;
-    return this.writes.admits(call);
-  }
-
   /** Runs a job's first step now, or at its turn. Returns its task unless it is done already. */
-  start(call: ServerCall, job: Job, isNow = this.#time.admits(call)): Task | undefined {
+  start(call: ServerCall, job: Job, isUrgent = false): Task | undefined {
+    // The member's own calls, such as those of a lock, have no usage.
+    const group = call.usage?.group ?? this;
+    if (group !== this.#lastGroup) this.#noteGroup(group);
     const task = new Task(this.#host, call, job);
-    if (isNow) task.run();
+    if (isUrgent || this.#time.admits(call)) task.run();
     else this.#time.enqueue(task);
     if (task.isDone) return undefined;
     call.onCancel = () => task.close();
@@ -124,6 +118,20 @@ export class Scheduler {
   countEvents(bytes: number): void {
     this.#eventsMs += msPerStep + bytes * msPerSentByte;
     if (this.#eventsMs >= roundMs) this.#askForRound();
+  }
+
+  #noteGroup(group: object): void {
+    if (this.#lastGroup !== undefined) {
+      this.#sharedUntilMs = this.#deps.clock.nowMs() + aloneAfterMs;
+      this.#setLimits(1);
+    }
+    this.#lastGroup = group;
+  }
+
+  #setLimits(factor: number): void {
+    this.#time.burstLimit = 2 * factor * roundMs;
+    this.writes.limit = factor * writeBytesMax;
+    this.writes.burstLimit = 2 * factor * writeBytesMax;
   }
 
   /** Only the difference between two of these means something. */
@@ -152,6 +160,7 @@ export class Scheduler {
   #runRound(): void {
     const nowMs = this.#deps.clock.nowMs();
     const time = this.#time;
+    if (nowMs >= this.#sharedUntilMs) this.#setLimits(aloneFactor);
     this.#eventsMs = 0;
     time.release(time.used);
     time.drain(nowMs);

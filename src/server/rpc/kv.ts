@@ -57,8 +57,9 @@ const rangeStream = (context: RpcContext, { maxRequestBytes }: KvOptions): Metho
   serverStream(context, (call, bytes) => {
     const request = ownRange(decodeRangeRequest(bytes));
     checkRangeStreamRequest(request);
-    const job = streaming(context, call, request, maxRequestBytes);
-    whenReadable(context, call, job, request.serializable);
+    whenReadable(context, call, request.serializable, () =>
+      streaming(context, call, request, maxRequestBytes),
+    );
   });
 
 const put = (
@@ -109,20 +110,21 @@ function read(
   isSerializable: boolean,
 ): void {
   const startedMs = context.server.clock.nowMs();
-  const job = reading(context, call, { operation, startedMs, readFromMs: startedMs });
-  whenReadable(context, call, job, isSerializable);
+  whenReadable(context, call, isSerializable, () =>
+    reading(context, call, { operation, startedMs, readFromMs: 0 }),
+  );
 }
 
 /** Starts a read when this member's state is fresh enough for it. */
 function whenReadable(
   context: RpcContext,
   call: ServerCall,
-  job: Job,
   isSerializable: boolean,
+  makeJob: () => Job,
 ): void {
   const { member } = context.server;
   const start = (error?: EtcdError): void => {
-    if (error === undefined) context.scheduler.start(call, job);
+    if (error === undefined) context.scheduler.start(call, makeJob());
     else fail(context, call, error);
   };
   if (isSerializable) member.current.read(start);

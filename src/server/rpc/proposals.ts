@@ -63,15 +63,14 @@ function* proposing<Request>(
   kind: WriteKind<Request>,
   write: Write<Request>,
 ): Job {
-  const { scheduler } = context;
-  const { writes } = scheduler;
+  const { writes } = context.scheduler;
   const { reads } = kind;
   const mayRead = reads !== undefined && mayReadRecords(reads.operation(write.request));
   const answerBytes = mayRead ? yield* measuring(context, reads, write) : 0;
   const isSlow = reads?.isSlow?.(context.server.store, write.request) === true;
   // The answer is made when the write is applied, and cannot wait then.
   for (;;) {
-    if (!scheduler.admitsWrite(call)) yield writes.enqueue;
+    if (!writes.admits(call)) yield writes.enqueue;
     if (fits(context, call, answerBytes)) break;
     yield memory(call, answerBytes);
   }

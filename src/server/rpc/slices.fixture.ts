@@ -10,6 +10,7 @@ import {
   type WatchCreateRequest,
 } from "../../core/proto/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
+import { anonymousUsage } from "../load/index.ts";
 import { leadingServer, type TestServer } from "../member/member.fixture.ts";
 import { invoke } from "./call.fixture.ts";
 import { type Services, services } from "./index.ts";
@@ -54,6 +55,9 @@ export class Turns {
       this.#reading(writer, () => writeRecordsAt(range, tag, writer, most));
     const options = { maxTxnOps: 128, maxRequestBytes: 8 * MiB };
     this.all = services(server, { ...options, sha256: () => createHash("sha256") });
+    // Another client has just called, so that nobody counts as alone.
+    const other = Object.assign(this.call("", []), { usage: anonymousUsage() });
+    this.all.scheduler.start(other, (function* () {})());
   }
 
   #reading<Result>(writer: ByteWriter, read: () => Result): Result {

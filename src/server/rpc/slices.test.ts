@@ -343,7 +343,6 @@ test("an unread answer has no time limit, and releases the store when its client
 function together(turns: Turns, requests: [method: string, request: Uint8Array][]): number[] {
   const answered: number[] = [];
   const heavy = anonymousUsage();
-  turns.all.scheduler.admitsWrite({ usage: anonymousUsage() });
   for (const [at, [method, request]] of requests.entries()) {
     const path = `/etcdserverpb.KV/${method}`;
     const handler = turns.all.methods.get(path)!;
