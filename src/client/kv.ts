@@ -55,7 +55,10 @@ export interface DeleteGuard {
 
 /** The options of `put` and `update`. */
 export interface PutOptions extends WriteOptions, CallOptions {
-  /** The key is deleted after this time, unless it is written again. It gets a lease of its own, unless `lease` is given. */
+  /**
+   * The key is deleted after this time, unless it is written again. It gets a lease of its own, unless
+   * `lease` is given.
+   */
   readonly ttlSeconds?: number | undefined;
 }
 

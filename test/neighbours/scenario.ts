@@ -135,5 +135,6 @@ export function textOf(scenario: Scenario): string {
   const { count, method, keys, valueBytes, bytesPerSecond, route, slowPart, budget } = scenario;
   const slow = bytesPerSecond === 0 ? "frozen" : `${bytesPerSecond / kB} kB/s`;
   const pace = bytesPerSecond === Infinity ? "fast" : slow;
-  return `${count} × ${method} of ${keys || 1} × ${valueBytes} bytes, ${pace} ${slowPart}, by ${route}, ${budget} budget`;
+  const calls = `${count} × ${method} of ${keys || 1} × ${valueBytes} bytes`;
+  return `${calls}, ${pace} ${slowPart}, by ${route}, ${budget} budget`;
 }

@@ -38,7 +38,7 @@ export interface WireCallOptions {
    * another member, and a stream ends with Unavailable. Default for unary calls: the wire's option.
    */
   readonly failover?: boolean | undefined;
-  /** With `failover`, a stream may go to a member that does not answer, and stays. Its owner opens another. */
+  /** With `failover`, a stream may go to a member that does not answer. Its owner then opens another. */
   readonly isPinned?: boolean | undefined;
   /** Retries a write even if an earlier attempt may have been applied. */
   readonly idempotent?: boolean | undefined;

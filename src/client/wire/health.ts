@@ -61,7 +61,10 @@ export class Health {
   #cancelPing: Cancel | undefined;
   #isClosed = false;
 
-  /** `replaced` is a connection that was given up as silent. It may only have been slow, so this one waits twice as long. */
+  /**
+   * `replaced` is a connection that was given up as silent. It may only have been slow, so this one waits
+   * twice as long.
+   */
   constructor(connection: Connection, deps: HealthDeps, replaced?: Health) {
     this.connection = connection;
     this.#deps = deps;

@@ -3,7 +3,7 @@ import { OperationError } from "../connection/index.ts";
 import { batchesOf, isTooLarge, isTooManyOperations } from "./batches.ts";
 import { checkLimits, tooLargeError } from "./check-limits.ts";
 import { splitText } from "./notes.ts";
-import type { Change, Plan } from "./plan.ts";
+import type { Change, Plan, Report } from "./plan.ts";
 
 export interface ApplyOptions {
   /**
@@ -16,22 +16,6 @@ export interface ApplyOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called after each transaction with the changes that it made. */
   readonly onProgress?: ((changes: readonly Change[]) => void) | undefined;
-}
-
-/** Each change of the plan is in exactly one of `done`, `conflicts`, `uncertain` and `remaining`. */
-export interface Report {
-  readonly isComplete: boolean;
-  readonly done: readonly Change[];
-  /** Not written, because somebody else changed the key. */
-  readonly conflicts: readonly Change[];
-  /** Sent in a transaction that got no answer. Either all of them were written or none. */
-  readonly uncertain: readonly Change[];
-  /** Not written, because the work stopped. */
-  readonly remaining: readonly Change[];
-  /** The revision of each transaction that was made. */
-  readonly revisions: readonly number[];
-  /** The refusal, failure or abort reason that stopped the work, if one did. */
-  readonly error: Error | undefined;
 }
 
 /** After an error with one of these codes, the transaction was certainly not applied. */

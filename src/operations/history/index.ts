@@ -1,7 +1,8 @@
 // operations/history: reads the history of keys and undoes changes, on any etcd. Each kind of undo makes a
 // `Plan`, which is plain data for a preview. `applyPlan` writes it without overwriting a concurrent
 // change, and reports what is done and what remains.
-export { applyPlan, type ApplyOptions, type Report } from "./apply-plan.ts";
+export { applyPlan, type ApplyOptions } from "./apply-plan.ts";
+export type { Report } from "./plan.ts";
 export { batchesOf } from "./batches.ts";
 export { checkLimits } from "./check-limits.ts";
 export { changesBetween, type Difference } from "./differences.ts";

@@ -99,3 +99,19 @@ export interface WantedKey {
   readonly lease?: bigint | undefined;
   readonly origin?: string | undefined;
 }
+
+/** Each change of the plan is in exactly one of `done`, `conflicts`, `uncertain` and `remaining`. */
+export interface Report {
+  readonly isComplete: boolean;
+  readonly done: readonly Change[];
+  /** Not written, because somebody else changed the key. */
+  readonly conflicts: readonly Change[];
+  /** Sent in a transaction that got no answer. Either all of them were written or none. */
+  readonly uncertain: readonly Change[];
+  /** Not written, because the work stopped. */
+  readonly remaining: readonly Change[];
+  /** The revision of each transaction that was made. */
+  readonly revisions: readonly number[];
+  /** The refusal, failure or abort reason that stopped the work, if one did. */
+  readonly error: Error | undefined;
+}
