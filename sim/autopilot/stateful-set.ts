@@ -7,7 +7,7 @@ const names = "abcde";
 export const stopTimeoutMs = 120_000;
 
 /** Acts as Kubernetes does with podManagementPolicy Parallel. Claims are kept. */
-export class StatefulSet {
+class StatefulSet {
   replicas = 0;
   /** Pods from this ordinal on stay Pending. */
   capacity = names.length;

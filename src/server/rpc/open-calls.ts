@@ -9,12 +9,13 @@ import { KeepAliveStream } from "./keep-alive.ts";
 const finitePaths = ["/etcdserverpb.Maintenance/Snapshot", "/etcdserverpb.KV/RangeStream"];
 /** A stream that has just opened gets this long to bring its request, such as a single renewal. */
 const lingerMs = 50;
-const sweepMs = 1000;
+const sweepSizeMin = 64;
 
 export class OpenCalls {
   readonly #clock: Clock;
-  /** Streams that have ended stay here until the next sweep. */
+  /** Streams that have ended stay here until the map has doubled in size. */
   readonly #streams = new Map<ServerCall, RequestSink>();
+  #sweepAtSize = sweepSizeMin;
   #scripts = 0;
   #isDraining = false;
   #onIdle: (() => void) | undefined;
@@ -28,7 +29,7 @@ export class OpenCalls {
     if (handler.kind === "unary") return handler;
     const open = (call: ServerCall): RequestSink => {
       const sink = handler.open(call);
-      if (this.#streams.size === 0) this.#clock.after(sweepMs, () => this.#sweep());
+      if (this.#streams.size >= this.#sweepAtSize) this.#sweep();
       this.#streams.set(call, sink);
       if (this.#isDraining) this.#endSoon([[call, sink]]);
       return sink;
@@ -73,7 +74,7 @@ export class OpenCalls {
 
   #sweep(): void {
     for (const call of this.#streams.keys()) if (call.ended) this.#streams.delete(call);
-    if (this.#streams.size > 0) this.#clock.after(sweepMs, () => this.#sweep());
+    this.#sweepAtSize = Math.max(sweepSizeMin, 2 * this.#streams.size);
   }
 }
 
