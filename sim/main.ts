@@ -86,6 +86,10 @@ async function run(): Promise<boolean> {
     const seeds = values.seed === undefined ? (number(values.seeds) ?? 20) : 1;
     return runAutopilotSeeds({ from, seeds, trace: values.trace }, print);
   }
+  return runClusters();
+}
+
+async function runClusters(): Promise<boolean> {
   const { runSeeds, replay } = await import("./command.ts");
   const common = {
     trace: values.trace,

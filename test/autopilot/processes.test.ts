@@ -88,7 +88,15 @@ test("clientv3 notices nothing when a running member is removed", async () => {
     await fleet.roll("ab", "ab");
     await fleet.at("c").waitsFor(/was taken off the list/);
   });
-  assert.deepEqual({ errors, lost, twice }, { errors: {}, lost: 0, twice: 0 });
+  const events = fleet
+    .linesOf("abc", /autopilot|leader|signal|ready to serve|stood still/)
+    .join("\n");
+  const noticed = { errors, lost, twice };
+  assert.deepEqual(
+    noticed,
+    { errors: {}, lost: 0, twice: 0 },
+    `${JSON.stringify(noticed)}\n${events}`,
+  );
   assert.match(fleet.at("c").log, /autopilot drains the clients/);
 });
 

@@ -143,16 +143,8 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   clients.logReady();
   backup?.start(server, served.methods, metrics.registry);
   const opened = [peers, probes, login, times];
-  const parts = {
-    server,
-    admitted,
-    background,
-    drain,
-    backup,
-    opened,
-    closeMethods,
-    directoryLock,
-  };
+  const running = { server, admitted, background, drain, backup };
+  const parts = { ...running, opened, closeMethods, directoryLock };
   return { server, stalls: background.stalls, stop: (how) => stopMember(listening, parts, how) };
 }
 
