@@ -178,6 +178,30 @@ test("a refused token and a failing credentials function are errors that say so"
   await assert.rejects(broken.view("a"), /the credentials function failed: sealed/);
 });
 
+test("a credentials function that hangs is called again, and a slow one is still heard", async () => {
+  await using server = await startWithLogin();
+  for (const answered of [1, 0]) {
+    const clock = new ManualClock();
+    const network = nodeHost({ dialTimeoutMs: waitMsMax, receiveBytesMax: 1 << 20 });
+    const answers: ((login: { username: string; password: string }) => void)[] = [];
+    const failures: string[] = [];
+    await using etcd = connect({
+      endpoints: server.endpoint,
+      timeoutMs: Infinity,
+      host: { ...network, nowMs: () => clock.now, after: clock.after.bind(clock) },
+      credentials: () => new Promise((resolve) => answers.push(resolve)),
+      onAttemptFailed: ({ message }) => void failures.push(message),
+    });
+    const read = etcd.get("a");
+    await untilTrue("the function is called", () => answers.length === 1);
+    clock.advance(10_000);
+    await untilTrue("it is called again", () => answers.length === 2);
+    assert.match(failures.join(), /no token in 10 s/);
+    answers[answered]!({ username: "root", password: "first" });
+    assert.equal(await read, undefined);
+  }
+});
+
 test("a lease that cannot be renewed is lost with the cause, and a check reads the clock", async () => {
   await using server = await startTestEtcd();
   const clock = new ManualClock();

@@ -3,6 +3,7 @@ import { errorText } from "../../base/index.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import { CallError } from "./call-error.ts";
 import { requireLeader } from "./health.ts";
+import type { Cancel, Host } from "./host.ts";
 import { isStaleToken } from "./retry.ts";
 
 /** A user's name and password, or a token from elsewhere. */
@@ -23,9 +24,12 @@ type Authenticate = (name: string, password: string) => Promise<string>;
 /** clientv3's minor version. Servers count calls by it. */
 const apiVersion = "3.7";
 
+/** How long callers wait for one call of the credentials function. */
+const loginWaitMs = 10_000;
+
 /** The credentials of the call that gets a token. */
-export const noCredentials = (): Credentials =>
-  new Credentials({}, () => Promise.reject(new Error("there is no user")));
+export const noCredentials = (host: Host): Credentials =>
+  new Credentials(host, {}, () => Promise.reject(new Error("there is no user")));
 
 export class Credentials {
   /** Undefined until the first login. Empty where none is needed. */
@@ -35,6 +39,7 @@ export class Credentials {
   leaderMetadata: Metadata = {};
   /** True once a call has succeeded. */
   wasAccepted = false;
+  readonly #host: Host;
   readonly #source: CredentialOptions["credentials"];
   readonly #authenticate: Authenticate;
   readonly #onSourceFailed: (error: CallError) => void;
@@ -42,8 +47,10 @@ export class Credentials {
   readonly #canRotate: boolean;
   #isFromLogin = false;
   #pending: Promise<void> | undefined;
+  #endWait: (() => void) | undefined;
 
   constructor(
+    host: Host,
     options: CredentialOptions,
     authenticate: Authenticate,
     onSourceFailed: (error: CallError) => void = () => {},
@@ -60,6 +67,7 @@ export class Credentials {
     }
     const hasUser = username !== "" && password !== "";
     this.#source = hasUser ? () => ({ username, password }) : credentials;
+    this.#host = host;
     this.#authenticate = authenticate;
     this.#onSourceFailed = onSourceFailed;
     this.#canRotate = credentials !== undefined;
@@ -88,10 +96,27 @@ export class Credentials {
   /** Gets a new token, unless `used` was already replaced. Concurrent callers share one login. */
   renew(used: string | undefined): Promise<void> {
     if (this.#source === undefined || this.token !== used) return Promise.resolve();
-    this.#pending ??= this.#newToken(this.#source)
-      .then((token) => this.#setToken(token))
-      .finally(() => (this.#pending = undefined));
+    this.#pending ??= this.#logIn(this.#source).finally(() => (this.#pending = undefined));
     return this.#pending;
+  }
+
+  /**
+   * The user's function may never return, so the wait for it ends, and the callers that are left ask again.
+   * A token that comes later is still taken, because the function may only be slow.
+   */
+  #logIn(source: () => Login | Promise<Login>): Promise<void> {
+    let cancel: Cancel | undefined;
+    return new Promise<void>((resolve, reject) => {
+      this.#endWait = resolve;
+      this.#newToken(source).then((token) => this.#setToken(token), reject);
+      if (!this.#canRotate) return;
+      const overdue = (): void => {
+        const message = `the credentials function has led to no token in ${loginWaitMs / 1000} s`;
+        this.#onSourceFailed(new CallError(Code.Unavailable, message));
+        resolve();
+      };
+      cancel = this.#host.after(loginWaitMs, overdue, { ref: false });
+    }).finally(() => cancel?.());
   }
 
   async #newToken(source: () => Login | Promise<Login>): Promise<string> {
@@ -113,6 +138,7 @@ export class Credentials {
     this.token = token;
     this.metadata = { "client-api-version": apiVersion, ...(token ? { token } : {}) };
     this.leaderMetadata = { ...this.metadata, ...requireLeader };
+    this.#endWait?.();
   }
 }
 

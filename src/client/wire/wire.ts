@@ -68,11 +68,11 @@ export class Wire implements AsyncDisposable {
     const balancerDeps = { host: this.host, metadata, onChange: () => this.#notify() };
     this.#balancer = new Balancer(balancerDeps, parseAll(options.endpoints));
     const authenticate = async (name: string, password: string): Promise<string> => {
-      const deps = { ...this.#depsFor(undefined), credentials: noCredentials() };
+      const deps = { ...this.#depsFor(undefined), credentials: noCredentials(this.host) };
       const { dialTimeoutMs: timeoutMs } = connection;
       return (await unary(deps, methods.authenticate, { name, password }, { timeoutMs })).token;
     };
-    const credentials = new Credentials(options, authenticate, ({ code, message }) => {
+    const credentials = new Credentials(this.host, options, authenticate, ({ code, message }) => {
       const { path } = methods.authenticate;
       notify(onAttemptFailed, { path, attempt: 0, endpoint: undefined, code, message });
     });
