@@ -76,6 +76,7 @@ onEach("a parameter that would be read back as another key is refused", async (f
   const entries = etcd.keyspace("/p/{a}/{b}", text);
   await assert.rejects(entries.put({ a: "x/y", b: "z" }, ""), /a has a "\/" in it/);
   await assert.rejects(entries.put({ a: "", b: "z" }, ""), /a is empty/);
+  assert.throws(() => entries.key({ a: "x", b: undefined as unknown as string }), /needs b$/);
   await entries.put({ a: "x", b: "y/z" }, "");
   assert.deepEqual((await take(entries.list({ a: "x" }), 1))[0]?.parameters, {
     a: "x",
@@ -184,6 +185,8 @@ onEach("a value that JSON would spoil is not written", async (fixture) => {
     [z.map(z.string(), z.number()), new Map([["a", 1]])],
     [z.object({ at: z.date() }), { at: new Date(0) }],
     [v.number(), Infinity],
+    [v.nullable(v.number()), Infinity],
+    [z.record(z.string(), z.unknown()), { hosts: new Set(["a"]) }],
     [type("Date"), new Date(0)],
   ];
   for (const [schema, value] of spoiled)
@@ -192,6 +195,9 @@ onEach("a value that JSON would spoil is not written", async (fixture) => {
       /could not be read back/,
     );
   assert.equal(await etcd.get("/spoiled"), undefined);
+  const stripped = etcd.keyspace("/stripped", z.object({ port: z.number() }));
+  const withMore = { port: 1, cache: new Map() };
+  await stripped.put({}, withMore);
   const dates = etcd.keyspace("/date", z.coerce.date());
   await dates.put({}, new Date(5));
   assert.deepEqual((await dates.get({}))?.value, new Date(5));

@@ -1,4 +1,5 @@
 // Codecs convert a keyspace's typed values to bytes and back.
+import { isDeepStrictEqual } from "node:util";
 import { Code } from "../../core/errors/index.ts";
 import { type Bytes, toBytes } from "../keys.ts";
 import { textOf } from "../pair.ts";
@@ -29,6 +30,14 @@ export const json = <Value>(): Codec<Value> => ({
   decode: (stored) => JSON.parse(textOf(stored, "the value")) as Value,
 });
 
+const notReadBack = "the value could not be read back from its JSON";
+
+/** JSON writes these as {} or null, which a schema may accept. */
+const isLostInJson = (part: unknown): boolean =>
+  part instanceof Set ||
+  part instanceof Map ||
+  (typeof part === "number" && !Number.isFinite(part));
+
 /**
  * Returns a codec for JSON that a validator checks, when it is written and when it is read. It also refuses
  * a value that would be invalid after its way through JSON. The `EtcdError`'s `cause` has the issues.
@@ -37,11 +46,21 @@ export const validated = <Input, Output>(
   schema: StandardSchema<Input, Output>,
 ): Codec<Output, Input> => ({
   encode: async (value) => {
-    await validate(schema, value);
+    const meant = await validate(schema, value);
+    let isLossy = false;
     // Store the schema's input, so that it validates again when read.
-    const stored = JSON.stringify(value) ?? "null";
-    // JSON turns a Set into {}, a Date into text, and Infinity into null.
-    await validate(schema, JSON.parse(stored), "the value could not be read back from its JSON");
+    const stored =
+      JSON.stringify(value, (_, part: unknown) => {
+        isLossy ||= isLostInJson(part);
+        return part;
+      }) ?? "null";
+    const read = await validate(schema, JSON.parse(stored), notReadBack);
+    // Only then are the outputs compared, because a default may be random or the time.
+    if (isLossy && !isDeepStrictEqual(read, meant))
+      throw new CallError(
+        Code.InvalidArgument,
+        `${notReadBack}: it has a Set, a Map, NaN or Infinity`,
+      );
     return stored;
   },
   decode: (stored) => validate(schema, JSON.parse(textOf(stored, "the value"))),

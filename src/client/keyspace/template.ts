@@ -42,7 +42,8 @@ export class Template<Text extends string> {
   key(parameters: Parameters<Text>): string {
     const { key, isWhole } = this.#fill(parameters);
     if (isWhole) return key;
-    const missing = this.#parts.find(({ name }) => !(name in parameters))?.name;
+    const given: Partial<Record<string, string>> = parameters;
+    const missing = this.#parts.find(({ name }) => given[name] === undefined)?.name;
     throw invalid(`the key ${this.#text} needs ${missing}`);
   }
 
