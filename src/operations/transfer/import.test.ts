@@ -104,6 +104,8 @@ test("a wrong or ambiguous file is refused with its line and the expected form",
     ["a/b: 1\na:\n  b: 2", /^f:3: the key "a\/b" is also in line 1/],
     ['{"data":[{"key":"a","value":"1"}]}', /"data" holds records/],
     ["- key: a\n\tvalue: 1", /^f:2: .*a tab/],
+    ["db:\n\u00a0\u00a0host: x", /^f:2: .*no-break/],
+    ["db:\n\u3000host: x", /^f:2: .*wide space/],
     ["```json\n{}\n```", /Markdown/],
     ["{retries:3,delay:250}", /^f:1: "retries:3" would be one name/],
     ["{a: 1,\n// why\nb: 2}", /^f:2: "\/\/ why b" would be one name/],
@@ -125,6 +127,8 @@ test("where readers disagree, a note names the line", () => {
     ["b=x#y", "x#y", /^f:1: the # in "b" is stored/],
     ["key,value,version,mod_revision\nb,D:\\new,,", "D:\new", /^f:2: .* in 1 of the cells/],
     ['key,value\r\nb,"1\r\n2\n3"\r\n', "1\r\n2\n3", /^f:2: CRLF/],
+    ["b: [0.5, .5]", '[0.5,".5"]', /^f:1: .* becomes text/m],
+    ["'\u00a0a': 1\nb: [1]", "[1]", /^f:2: a list/],
     ["{b: 1, //app: 2}", "1", /^f:1: this is not JSON/],
   ];
   for (const [text, value, note] of cases) {

@@ -27,7 +27,7 @@ export function readNested(
         tree.line,
         `${quoted(key)} is null, which etcd cannot store. Write "" for an empty value, or "null"`,
       );
-    file.add(tree.line, key, tree.kind === "scalar" ? tree.text : jsonOf(tree));
+    file.add(tree.line, key, tree.kind === "scalar" ? tree.text : jsonOf(file, tree));
   };
   for (const tree of trees) {
     if (tree.kind !== "map")
@@ -44,13 +44,20 @@ export function readNested(
   }
 }
 
-function jsonOf(tree: Tree): string {
-  if (tree.kind === "list") return `[${tree.items.map(jsonOf).join(",")}]`;
-  if (tree.kind === "map")
-    return `{${tree.entries.map(([name, inner]) => `${JSON.stringify(name)}:${jsonOf(inner)}`).join(",")}}`;
+function jsonOf(file: ImportFile, tree: Tree): string {
+  if (tree.kind === "list") return `[${tree.items.map((item) => jsonOf(file, item)).join(",")}]`;
+  if (tree.kind === "map") {
+    const members = tree.entries.map(
+      ([name, inner]) => `${JSON.stringify(name)}:${jsonOf(file, inner)}`,
+    );
+    return `{${members.join(",")}}`;
+  }
   if (tree.style === "string") return JSON.stringify(tree.text);
   // YAML has more ways than JSON to write null and the booleans.
   if (/^(?:|~|Null|NULL)$/.test(tree.text)) return "null";
   if (/^(?:True|TRUE|False|FALSE)$/.test(tree.text)) return tree.text.toLowerCase();
-  return jsonLiteral.test(tree.text) ? tree.text : JSON.stringify(tree.text);
+  if (jsonLiteral.test(tree.text)) return tree.text;
+  if (!Number.isNaN(Number(tree.text)))
+    file.note(tree.line, "in a list, a number such as .5 or 010 becomes text");
+  return JSON.stringify(tree.text);
 }

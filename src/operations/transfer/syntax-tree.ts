@@ -176,6 +176,12 @@ function mappingOf(
   const merged: Tree[] = [];
   for (const [name, value] of pairs) {
     if (name.kind !== "scalar") file.refuse(name.line, "a name must be text, not a list or a map");
+    // YAML takes such a space for a part of the name, so the entry would lose its parent.
+    if (name.style === "plain" && /^\s/.test(name.text))
+      file.refuse(
+        name.line,
+        "this line is indented with a no-break or wide space. Use plain spaces",
+      );
     if (name.text !== "<<" || name.style !== "plain") entries.push([name.text, value]);
     else merged.push(...(value.kind === "list" ? value.items : [value]));
   }
