@@ -1,5 +1,5 @@
 // Watches calls and lease expiries, and writes one line when each has ended.
-import { emptyBytes, type Id64, ownBytes } from "../../base/index.ts";
+import { concatBytes, emptyBytes, type Id64, ownBytes } from "../../base/index.ts";
 import { Code, EtcdError, errors } from "../../core/errors/index.ts";
 import { AlarmType, decodeCompactionResponse, MalformedError } from "../../core/proto/index.ts";
 import {
@@ -129,6 +129,9 @@ interface KeptAnswer {
   answer?: Uint8Array;
 }
 
+/** Enough for `leadingFields`. They may come in several parts. */
+const leadingBytesMax = 160;
+
 /** A complete response can be borrowed, because the call ends within `reply`. */
 function keepAnswer(call: ServerCall): KeptAnswer {
   const kept: KeptAnswer = {};
@@ -139,8 +142,12 @@ function keepAnswer(call: ServerCall): KeptAnswer {
   };
   const sendPart = call.sendPart?.bind(call);
   if (sendPart === undefined) return kept;
+  let start: Uint8Array = emptyBytes;
   call.sendPart = (part, total) => {
-    kept.answer ??= leadingFields(part);
+    if (start.length < leadingBytesMax) {
+      start = concatBytes([start, part.subarray(0, leadingBytesMax)]);
+      kept.answer = leadingFields(start);
+    }
     return sendPart(part, total);
   };
   return kept;
@@ -155,5 +162,5 @@ function leadingFields(part: Uint8Array): Uint8Array {
   let end = 2 + part[1]!;
   if (part[end] === secondVarintTag)
     end = 1 + part.findIndex((byte, at) => at > end && byte < 0x80);
-  return ownBytes(part.subarray(0, end));
+  return part.subarray(0, end);
 }
