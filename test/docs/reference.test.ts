@@ -53,7 +53,10 @@ test("each variable that the source names is on a page", () => {
     // The launcher passes these to the program that it starts.
     "QUORATE_SIGNALS_IGNORED",
     "QUORATE_EXTRA_CA_CERTS",
-    // This is the code of a warning.
+    // The chart sets this, so that advice names its steps.
+    "QUORATE_HELM_CHART",
+    // These are the codes of warnings.
+    "QUORATE_REGISTRATION_FAILED",
     "QUORATE_INCOMPLETE_LOGIN",
   ];
   const names = namedInSource("*", /\b(?:AWS|ETCD|GOFAIL|QUORATE|SSL_CERT|XDG)_[A-Z_0-9]+\b/g);
@@ -66,6 +69,7 @@ test("each variable that the source names is on a page", () => {
 /** Declarations that the examples in doc comments assume. */
 const givens = `import { createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
+import { z } from "zod";
 import { connect, type Election, type Etcd, json, type Lock, op, type Pair, type View, when } from "CLIENT";
 import { startTestCluster, startTestEtcd, type TestCluster, type TestEtcd } from "TESTING";
 import { startServer } from "SERVER";
