@@ -70,10 +70,35 @@ test("one waiting call overdraws at a time, and the shortest is resumed first wh
   assert.ok(waiters[0]!.isResumed, "it overdraws next");
 });
 
+test("a call keeps the overdraft for its answer, though it holds nothing for a moment", () => {
+  const { clock, holding } = setUp();
+  holding(64 * MiB);
+  const [first, second] = [holding(1).wait(0), holding(1).wait(0)];
+  clock.settle();
+  first.holder.setUnread(0);
+  first.holder.setUnread(MiB);
+  clock.settle();
+  assert.deepEqual([first.isResumed, second.isResumed], [true, false]);
+  first.holder.close();
+  clock.settle();
+  assert.ok(second.isResumed);
+});
+
+test("slow calls that overdraw hold up no others, up to a number and until the budget is used up", () => {
+  const resumedBeside = (heldMiB: number): number => {
+    const { clock, holding } = setUp();
+    holding(heldMiB * MiB).progress = undefined;
+    const waiters = Array.from({ length: 40 }, () => holding(1).wait(MiB));
+    clock.advance(20_000);
+    return waiters.filter(({ isResumed }) => isResumed).length;
+  };
+  assert.deepEqual([48, 64].map(resumedBeside), [16, 1]);
+});
+
 test("only stalled calls give way to one that waits, the largest first, and no more than must", () => {
   const { clock, holding, evictions } = setUp();
   const [small, large, reading] = [holding(4 * MiB), holding(10 * MiB), holding(14 * MiB)];
-  holding(1).wait(MiB);
+  for (let overdrafts = 0; overdrafts < 16; overdrafts++) holding(1).wait(MiB - 1);
   const waiter = holding(1).wait(MiB);
   const run = (seconds: number): void => {
     for (let left = seconds; left > 0; left--, reading.progress!++) clock.advance(1000);

@@ -11,6 +11,8 @@ const scarceShare = 1 / 4;
 const halfwayBytes = 128 * 1024;
 /** Stalls are counted in checks, so that a stall of our own process is not held against a client. */
 const checkMs = 250;
+/** Until the budget is used up, each check lets one more call overdraw, so that a slow one blocks nobody. */
+const overdraftsMax = 16;
 /** A stalled call gives way after this long if another call needs its memory. */
 const stalledMsMax = 5000;
 /** It gives way after this long if memory is scarce, because nobody can buffer ahead meanwhile. */
@@ -62,8 +64,11 @@ export class ByteAccount {
   readonly #waiters = new Set<Waiter>();
   /** The same, shortest first. It also has some that wait no longer. */
   readonly #shortest = new MinHeap<Waiter>((a, b) => a.bytes < b.bytes);
-  /** The one holder for which everything fits, until it holds nothing or stalls. */
-  #overdrawn: Holder | undefined;
+  /**
+   * Everything fits for these holders while their value is true. It turns false when one holds nothing,
+   * which it may do for a moment between its request and its answer. So it keeps its place a little longer.
+   */
+  readonly #overdrawn = new Map<Holder, boolean>();
   #overdrafts = 0;
   /** Bytes freed since waiters were last resumed. Theirs come later, so only this much is resumed. */
   #freedBytes = 0;
@@ -73,7 +78,7 @@ export class ByteAccount {
     charge: (holder, change) => this.#charge(holder, change, change),
     chargeCache: (holder, change) => this.#chargeCache(holder, change),
     chargeShared: (holder, shared, change) => this.#chargeShared(holder, shared, change),
-    fits: (holder, bytes) => this.#fits(bytes) || holder === this.#overdrawn,
+    fits: (holder, bytes) => this.#fits(bytes) || this.#overdrawn.get(holder) === true,
     isCharged: (shared) => this.#shared.has(shared),
     wait: (holder, bytes, resume) => this.#wait({ holder, bytes, resume }),
   };
@@ -122,7 +127,7 @@ export class ByteAccount {
     if (holder.bytes === 0) {
       this.#holders.delete(holder);
       holder.idleChecks = 0;
-      if (holder === this.#overdrawn) this.#overdrawn = undefined;
+      if (this.#overdrawn.has(holder)) this.#overdrawn.set(holder, false);
       assert(this.#holders.size > 0 || this.bytes === 0, "an account without holders is at zero");
     }
     if (change > 0) {
@@ -178,12 +183,15 @@ export class ByteAccount {
     this.#isResumeDue = true;
     this.#options.clock.later(() => {
       this.#isResumeDue = false;
-      this.#resume(this.#freedBytes);
+      this.#resume(this.#freedBytes, 1);
     });
   }
 
-  /** Resumes the shortest waiters that fit, up to `bytesMax` in all, and lets one more overdraw. */
-  #resume(bytesMax: number): void {
+  /**
+   * Resumes the shortest waiters that fit, up to `bytesMax` in all. One more may overdraw, if fewer than
+   * `overdrawnMax` do.
+   */
+  #resume(bytesMax: number, overdrawnMax: number): void {
     this.#freedBytes = 0;
     for (let left = bytesMax; left > 0;) {
       const waiter = this.#shortestWaiter();
@@ -192,11 +200,18 @@ export class ByteAccount {
       this.#waiters.delete(waiter);
       waiter.resume();
     }
-    if (this.#overdrawn !== undefined || this.#waiters.size === 0) return;
+    const overdrawn = this.#overdrawn;
+    const before = overdrawn.size;
+    for (const [holder, isActive] of overdrawn) {
+      if (!isActive && holder.bytes === 0) overdrawn.delete(holder);
+    }
+    // One that has finished is replaced at once, so that fast clients keep their pace beside slow ones.
+    const hasPlace = overdrawn.size < overdrawnMax || (overdrawn.size < before && !this.isFull);
+    if (!hasPlace || this.#waiters.size === 0) return;
     // The oldest and the shortest take turns, so that neither waits for ever.
     const [oldest] = this.#waiters;
     const waiter = this.#overdrafts++ % 2 === 0 ? this.#shortestWaiter()! : oldest!;
-    this.#overdrawn = waiter.holder;
+    overdrawn.set(waiter.holder, true);
     this.#waiters.delete(waiter);
     waiter.resume();
   }
@@ -220,11 +235,12 @@ export class ByteAccount {
       holder.progress = progress;
       if (holder.idleChecks * checkMs >= stalledMsMax) stalled.push(holder);
     }
-    const overdrawn = this.#overdrawn;
-    if (overdrawn?.bytes === 0 || (overdrawn?.idleChecks ?? 0) > 1) this.#overdrawn = undefined;
+    for (const holder of this.#overdrawn.keys()) {
+      if (holder.bytes === 0 || holder.idleChecks > 1) this.#overdrawn.delete(holder);
+    }
     this.#evict(stalled.sort((a, b) => b.bytes - a.bytes));
     this.#shortest.keep((waiter) => this.#waiters.has(waiter));
-    this.#resume(Math.max(1, this.budgetBytes - this.bytes));
+    this.#resume(Math.max(1, this.budgetBytes - this.bytes), this.isFull ? 1 : overdraftsMax);
   }
 
   /** Resets stalled calls for as long as their memory is needed. */

@@ -219,7 +219,8 @@ test("unread responses are buffered up to a limit, and arrive when they are read
     askForMany(client, count);
     await client.until(({ receivedBytes }) => receivedBytes > 30 * 10);
     const { stats } = await server.report();
-    assert.ok(stats.bytesQueued <= budgetBytes + 2 * MiB, `${stats.bytesQueued} bytes`);
+    // Two a second overdraw, until the first are reset after five seconds.
+    assert.ok(stats.bytesQueued <= budgetBytes + 13 * MiB, `${stats.bytesQueued} bytes`);
     assert.ok(stats.bytesQueued >= budgetBytes - 2 * MiB, `${stats.bytesQueued} bytes`);
   }, waitingRssMax);
   client.send(settingsFrame([setting.initialWindowSize, 0x7fff_ffff]));
