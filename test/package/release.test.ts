@@ -7,11 +7,13 @@ import {
   existsSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import manifest from "../../package.json" with { type: "json" };
 import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
@@ -57,6 +59,34 @@ test("the archive's server runs where there is no Node, and its sums are right",
     });
   assert.equal(call("put", "a", "1"), "OK\n");
   assert.equal(call("get", "a"), "a\n1\n");
+});
+
+test("each file has a bill of materials with its libraries, its Node and its Debian packages", () => {
+  const urlsOf = (end: string): string[] => {
+    const text = readFileSync(`${made(end)}.cdx.json`, "utf8");
+    return (JSON.parse(text) as { components: { purl: string }[] }).components.map(
+      ({ purl }) => purl,
+    );
+  };
+  const libraries = urlsOf(".tgz");
+  const { devDependencies: pinned } = manifest;
+  // The commands bundle the first, and the console's page the second.
+  assert.ok(libraries.includes(`pkg:npm/yaml@${pinned.yaml}`));
+  assert.ok(libraries.includes(`pkg:npm/%40codemirror/view@${pinned["@codemirror/view"]}`));
+  assert.ok(!libraries.some((url) => url.includes("typescript")), "build tools are not shipped");
+  const addedTo = (end: string): string[] => {
+    const urls = urlsOf(end);
+    assert.deepEqual(
+      urls.filter((url) => url.startsWith("pkg:npm/")),
+      libraries,
+    );
+    return urls.flatMap((url) => /^pkg:(?:deb\/debian|generic)\/(.+)@\d/.exec(url)?.[1] ?? []);
+  };
+  assert.deepEqual(addedTo(".tar.gz"), ["libatomic1", "node"]);
+  assert.deepEqual(
+    [...new Set(addedTo(".oci.tar"))],
+    ["busybox-static", "libatomic1", "libc6", "libgcc-s1", "libstdc%2B%2B6", "node"],
+  );
 });
 
 const withContainers = { skip: !canRunContainers() && "containers need root, umoci and runc" };

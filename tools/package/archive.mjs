@@ -13,6 +13,7 @@ import {
 import { dirname, join } from "node:path";
 import { nodeFile, nodePackages, npmCommand, root } from "../runtime.mjs";
 import { debianArchitectures, run, unpackDebianPackages } from "./commands.mjs";
+import { debianComponent, debianFormat, nodeComponent } from "./sbom.mjs";
 
 const commonPaths = [
   "LICENSE",
@@ -23,8 +24,13 @@ const commonPaths = [
 ];
 const ownSystem = `${process.platform}-${process.arch}`;
 const nodeFolderOf = (system) => `runtime/node_modules/${nodePackages[system]}`;
+const lock = JSON.parse(readFileSync(join(root, "runtime/package-lock.json"), "utf8"));
+const lockedNode = (system) => lock.packages[`node_modules/${nodePackages[system]}`];
 
-/** The programs are at the top level, as in etcd's own release. `system` is, for example, "linux-x64". */
+/**
+ * The programs are at the top level, as in etcd's own release. `system` is, for example, "linux-x64".
+ * Returns the components that the archive has beyond those of the npm package.
+ */
 export function writeArchiveFiles(folder, system, manifest, npmPackage) {
   const [platform, arch] = system.split("-");
   const copy = (path) => cpSync(join(root, path), join(folder, path), { recursive: true });
@@ -42,21 +48,21 @@ export function writeArchiveFiles(folder, system, manifest, npmPackage) {
     `${JSON.stringify({ name, version, type, license })}\n`,
   );
   copyNode(folder, system);
+  const node = nodeComponent(lockedNode(system).version);
   const programs = Object.keys(manifest.bin);
   if (platform === "win32") {
-    const node = `${nodeFolderOf(system)}/${nodeFile(system)}`.replaceAll("/", "\\");
+    const path = `${nodeFolderOf(system)}/${nodeFile(system)}`.replaceAll("/", "\\");
     for (const program of programs) {
-      const script = `@"%~dp0${node}" "%~dp0dist\\${program}.js" %*\r\n`;
+      const script = `@"%~dp0${path}" "%~dp0dist\\${program}.js" %*\r\n`;
       writeFileSync(join(folder, `${program}.cmd`), script);
     }
-    return;
+    return [node];
   }
   copy("bin");
   for (const program of programs) symlinkSync(`bin/${program}`, join(folder, program));
-  if (platform === "linux") {
-    copy("deploy/etcd.service");
-    copyLibatomic(folder, arch);
-  }
+  if (platform !== "linux") return [node];
+  copy("deploy/etcd.service");
+  return [node, copyLibatomic(folder, arch)];
 }
 
 function copyNode(folder, system) {
@@ -73,8 +79,7 @@ function copyNode(folder, system) {
 /** Downloads another system's Node into .cache, and checks it against runtime/package-lock.json. */
 function fetchNode(system) {
   const name = nodePackages[system];
-  const lock = JSON.parse(readFileSync(join(root, "runtime/package-lock.json"), "utf8"));
-  const { version, integrity } = lock.packages[`node_modules/${name}`];
+  const { version, integrity } = lockedNode(system);
   const cache = join(root, ".cache/nodes");
   const archive = join(cache, `${name}-${version}.tgz`);
   mkdirSync(cache, { recursive: true });
@@ -84,16 +89,24 @@ function fetchNode(system) {
   return archive;
 }
 
-/** Node needs a library of GCC's that a bare Debian does not have. */
+/** Node needs a library of GCC's that a bare Debian does not have. Returns its component. */
 function copyLibatomic(folder, arch) {
   const triplet = arch === "x64" ? "x86_64-linux-gnu" : "aarch64-linux-gnu";
   const lib = join(folder, "lib");
   mkdirSync(lib);
   copyFileSync("/usr/share/doc/libatomic1/copyright", join(lib, "libatomic.copyright"));
   const installed = `/usr/lib/${triplet}/libatomic.so.1`;
-  if (existsSync(installed)) return copyFileSync(installed, join(lib, "libatomic.so.1"));
+  if (existsSync(installed)) {
+    copyFileSync(installed, join(lib, "libatomic.so.1"));
+    const name = `libatomic1:${debianArchitectures[arch]}`;
+    return debianComponent(run("dpkg-query", [debianFormat, "--show", name], folder));
+  }
   const unpacked = join(lib, "unpacked");
-  unpackDebianPackages([`libatomic1-${debianArchitectures[arch]}-cross`], unpacked);
+  const [component] = unpackDebianPackages(
+    [`libatomic1-${debianArchitectures[arch]}-cross`],
+    unpacked,
+  );
   copyFileSync(join(unpacked, "usr", triplet, "lib/libatomic.so.1"), join(lib, "libatomic.so.1"));
   rmSync(unpacked, { recursive: true });
+  return component;
 }

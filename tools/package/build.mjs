@@ -2,7 +2,15 @@
 // from src/ into dist/, or into FOLDER/dist. `--types` adds type declarations. This is plain JavaScript,
 // because an install from git runs it on the user's Node.
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { root } from "../runtime.mjs";
@@ -12,8 +20,9 @@ import { embeddable } from "./embeddable.mjs";
 import { oneScript } from "./one-script.mjs";
 import { replaceFolder } from "./replace-folder.mjs";
 import { logCallers } from "./log-callers.mjs";
-import { licenceTexts } from "./licences.mjs";
+import { bundledLibraries, licenceTexts } from "./licences.mjs";
 import { writePages } from "./pages.mjs";
+import { npmComponent, sbomText } from "./sbom.mjs";
 
 const { values: flags } = parseArgs({
   options: { types: { type: "boolean" }, into: { type: "string", default: root } },
@@ -52,7 +61,7 @@ const shared = await bundle(
 );
 
 // Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0029).
-const etcdctlScript = oneScript(await bundle([["main", "src/cli/etcdctl/main.ts"]]));
+const etcdctlChunks = await bundle([["main", "src/cli/etcdctl/main.ts"]]);
 
 // Build in a temporary folder and swap it in, because a program may start during the build.
 const made = join(flags.into, `.dist-${process.pid}`);
@@ -88,9 +97,12 @@ function write(directory, chunks, pageChunks) {
   cpSync(join(root, "src/io/host/node/addon"), join(directory, "addon"), { recursive: true });
   put("commit.txt", commit());
   put("client.js", facadeOf(client));
-  put("etcdctl-script.js", etcdctlScript);
+  put("etcdctl-script.js", oneScript(etcdctlChunks));
   put("log-callers.json", JSON.stringify(logCallers(chunks)));
-  put("third-party-licences.txt", licenceTexts(root, [...chunks, ...pageChunks]));
+  const bundled = bundledLibraries([...executables, ...chunks, ...etcdctlChunks, ...pageChunks]);
+  const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  put("third-party-licences.txt", licenceTexts(bundled));
+  put("sbom.cdx.json", sbomText(manifest, bundled.map(npmComponent)));
   if (flags.types) {
     writeDeclarations(root, Object.values(libraries), directory);
   }

@@ -1,9 +1,10 @@
-// The external programs that packing and releasing run.
+// The external programs that packing and releasing run, and what makes their output reproducible.
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { chmodSync, lstatSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { root } from "../runtime.mjs";
+import { debianComponent, debianFormat } from "./sbom.mjs";
 
 /** Runs a command and returns its output. Throws if it fails. */
 export function run(command, args, cwd) {
@@ -12,20 +13,38 @@ export function run(command, args, cwd) {
   throw new Error(`${command} failed: ${done.error?.message ?? `exit ${done.status}`}`);
 }
 
-/** Writes a reproducible archive: all files get the last commit's timestamp. Needs GNU tar. */
+/** Gives everything in `folder` the usual modes. Those of a clone depend on the umask of its owner. */
+export function resetModes(folder) {
+  for (const name of ["", ...readdirSync(folder, { recursive: true })]) {
+    const stats = lstatSync(join(folder, name));
+    if (!stats.isSymbolicLink()) chmodSync(join(folder, name), stats.mode & 0o100 ? 0o755 : 0o644);
+  }
+}
+
+/**
+ * Writes a reproducible archive: all files get the last commit's timestamp. A name that ends in .gz is
+ * compressed. Needs GNU tar.
+ */
 export function tar(archive, directory, names, group = 0) {
   const commit = spawnSync("git", ["log", "-1", "--format=%ct"], { cwd: root, encoding: "utf8" });
   const owned = ["--owner=0", `--group=${group}`, "--numeric-owner"];
   const same = [...owned, "--sort=name", `--mtime=@${commit.stdout?.trim() || 0}`];
-  run("tar", [...same, "--use-compress-program=gzip -n -4", "-cf", archive, ...names], directory);
+  const compression = archive.endsWith(".gz") ? ["--use-compress-program=gzip -n -4"] : [];
+  run("tar", [...same, ...compression, "-cf", archive, ...names], directory);
 }
 
-/** Downloads Debian packages and unpacks them into `tree`. Throws if apt does not have them. */
+/**
+ * Downloads Debian packages, unpacks them into `tree`, and returns them as components of a bill of
+ * materials. Throws if apt does not have them.
+ */
 export function unpackDebianPackages(names, tree) {
   const folder = mkdtempSync(join(tmpdir(), "quorate-debian-"));
   try {
     run("apt-get", ["download", "-q", "-o", "APT::Sandbox::User=root", ...names], folder);
-    for (const file of readdirSync(folder)) run("dpkg-deb", ["-x", file, tree], folder);
+    return readdirSync(folder).map((file) => {
+      run("dpkg-deb", ["-x", file, tree], folder);
+      return debianComponent(run("dpkg-deb", [debianFormat, "--show", file], folder));
+    });
   } finally {
     rmSync(folder, { recursive: true });
   }

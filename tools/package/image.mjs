@@ -15,7 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { debianArchitectures, run, tar, unpackDebianPackages } from "./commands.mjs";
+import { debianArchitectures, tar, unpackDebianPackages } from "./commands.mjs";
 
 /** BusyBox is the shell that bin/launch.sh needs. */
 const packages = ["libc6", "libgcc-s1", "libstdc++6", "libatomic1", "busybox-static"];
@@ -33,13 +33,13 @@ export function canBuildImage(arch) {
   return known.includes(debianArchitectures[arch]);
 }
 
-/** Writes the image of the release archive's `files` to `archive`. */
+/** Writes the image of the release archive's `files` to `archive`. Returns the components that it adds. */
 export function writeImage({ files, arch, manifest, archive }) {
   const work = mkdtempSync(join(tmpdir(), "quorate-image-"));
   try {
     const tree = join(work, "root");
     const names = packages.map((name) => `${name}:${debianArchitectures[arch]}`);
-    unpackDebianPackages(names, tree);
+    const components = unpackDebianPackages(names, tree);
     fillTree(tree, files, Object.keys(manifest.bin));
     const layers = [join(work, "files.tar.gz"), join(work, "data.tar.gz")];
     tar(layers[0], tree, ["."]);
@@ -50,7 +50,8 @@ export function writeImage({ files, arch, manifest, archive }) {
     tar(layers[1], work, [dataFolder], user.id);
     const layout = join(work, "layout");
     writeLayout(layout, layers, { arch, manifest });
-    run("tar", ["--sort=name", "-cf", archive, "."], layout);
+    tar(archive, layout, ["."]);
+    return components;
   } finally {
     rmSync(work, { recursive: true });
   }

@@ -1,23 +1,29 @@
-// The licences of the libraries that dist/ contains.
+// The libraries that dist/ contains, and their licences.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 const compare = (one, other) => (one < other ? -1 : 1);
 const modulePath = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/;
 
-export function licenceTexts(root, chunks) {
+/** The manifest of each library that is bundled into the chunks, with its `folder`. */
+export function bundledLibraries(chunks) {
   const ids = chunks.flatMap(({ moduleIds }) => moduleIds).map((id) => id.replaceAll("\\", "/"));
   const folders = new Set(
     ids.map((id) => modulePath.exec(id)?.[0]).filter((path) => path !== undefined),
   );
-  return [...folders]
+  return [...folders].map((folder) => ({
+    ...JSON.parse(readFileSync(join(folder, "package.json"), "utf8")),
+    folder,
+  }));
+}
+
+export const licenceTexts = (libraries) =>
+  libraries
     .map(licenceOf)
     .toSorted(compare)
     .join(`\n${"-".repeat(80)}\n\n`);
-}
 
-function licenceOf(folder) {
-  const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+function licenceOf({ name, version, license, folder }) {
   const file = readdirSync(folder).find((each) => /^licen[cs]e(\.(md|txt))?$/i.test(each));
   const text = file === undefined ? "" : readFileSync(join(folder, file), "utf8").trim();
   return `${name} ${version} (${license})\n\n${text}\n`;

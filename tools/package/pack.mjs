@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { npmCommand, root } from "../runtime.mjs";
-import { run } from "./commands.mjs";
+import { resetModes, run } from "./commands.mjs";
 
 const target = resolve(process.argv[2] ?? join(root, "release"));
 const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
@@ -22,6 +22,7 @@ try {
     cpSync(join(root, path), join(staged, path), { recursive: true });
   }
   writeFileSync(join(staged, "package.json"), `${JSON.stringify(rest, undefined, 2)}\n`);
+  resetModes(staged);
   mkdirSync(target, { recursive: true });
   run(...npmCommand("pack", "--silent", "--pack-destination", target), staged);
   console.log(join(target, `${manifest.name}-${manifest.version}.tgz`));

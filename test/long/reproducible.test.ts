@@ -1,0 +1,24 @@
+// Two builds of the last commit give the same release. Edits that are not committed are not part of it.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { skipBecause } from "../missing.ts";
+import { newFolder, run } from "../package/packed.ts";
+import { projectRoot } from "../project-root.ts";
+
+test("clones with other paths, umasks, time zones and locales give the same release", (context) => {
+  if (spawnSync("apt-cache", ["show", "busybox-static"]).status !== 0)
+    skipBecause("a release needs Debian, after `apt-get update`");
+  const folder = newFolder();
+  context.after(() => rmSync(folder, { recursive: true, force: true }));
+  const sumsOf = (path: string, settings: string): string => {
+    const script = `${settings} && git clone -q "$1" "$2" && cd "$2" && npm run release -- release $3`;
+    run("sh", ["-c", script, "sh", projectRoot, path, process.arch], { cwd: folder });
+    return readFileSync(join(folder, path, "release/SHA256SUMS"), "utf8");
+  };
+  const first = sumsOf("a", "umask 022 && export TZ=UTC LC_ALL=C");
+  assert.match(first, /\.oci\.tar\n[^]*\.tar\.gz\n[^]*\.tgz\n/);
+  assert.equal(sumsOf("far/away/b", "umask 077 && export TZ=Asia/Tokyo LC_ALL=C.UTF-8"), first);
+});
