@@ -129,6 +129,8 @@ test("where readers disagree, a note names the line", () => {
     ['key,value\r\nb,"1\r\n2\n3"\r\n', "1\r\n2\n3", /^f:2: CRLF/],
     ["b: [0.5, .5]", '[0.5,".5"]', /^f:1: .* becomes text/m],
     ["'\u00a0a': 1\nb: [1]", "[1]", /^f:2: a list/],
+    ["b:\n- x: 1\n  x: 2", '[{"x":1,"x":2}]', /^f:3: a map in a list has "x" twice/m],
+    ['{"b":[{"y":{"x":1,\n"x":2}}]}', '[{"y":{"x":1,"x":2}}]', /^f:2: .* "x" twice/m],
     ["{b: 1, //app: 2}", "1", /^f:1: this is not JSON/],
   ];
   for (const [text, value, note] of cases) {
@@ -178,6 +180,16 @@ test("YAML's nulls, booleans and tags keep their meaning", () => {
     b: "hi",
     c: "null",
   });
+  assert.deepEqual(read("a: !!float 1.50\nb: !!int '010'\nc: !!bool true"), {
+    a: "1.50",
+    b: "010",
+    c: "true",
+  });
+  assert.deepEqual(read(`a: [!!float 1, !!float "2.5", !!bool 'True', !!null '']`), {
+    a: "[1,2.5,true,null]",
+  });
+  assert.throws(() => read("a: 1\nb: !!null null"), { message: /^f:2: "b" is null/ });
+  assert.throws(() => read("a: 1\nb: !secret x"), { message: /^f:2: .*!secret/ });
   assert.throws(() => read("a: 1\nb: !!binary /w=="), { message: /^f:2: .*!!binary/ });
 });
 

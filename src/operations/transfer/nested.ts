@@ -47,9 +47,13 @@ export function readNested(
 function jsonOf(file: ImportFile, tree: Tree): string {
   if (tree.kind === "list") return `[${tree.items.map((item) => jsonOf(file, item)).join(",")}]`;
   if (tree.kind === "map") {
-    const members = tree.entries.map(
-      ([name, inner]) => `${JSON.stringify(name)}:${jsonOf(file, inner)}`,
-    );
+    const names = new Set<string>();
+    const members = tree.entries.map(([name, inner]) => {
+      if (names.has(name))
+        file.note(inner.line, `a map in a list has ${quoted(name)} twice. Both are stored`);
+      names.add(name);
+      return `${JSON.stringify(name)}:${jsonOf(file, inner)}`;
+    });
     return `{${members.join(",")}}`;
   }
   if (tree.style === "string") return JSON.stringify(tree.text);
