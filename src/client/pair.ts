@@ -22,6 +22,10 @@ function throwNotText(what: string): never {
 export const textOf = (bytes: Uint8Array, what: string): string =>
   decodeText(bytes) ?? throwNotText(what);
 
+/** Ignores a byte order mark, as RFC 8259 allows. Editors on Windows save files with one. */
+export const parseJson = (text: string): unknown =>
+  JSON.parse(text.startsWith("\uFEFF") ? text.slice(1) : text);
+
 // These are not enumerable, so that binary pairs can be compared, spread and cloned, too.
 const binaryKey: PropertyDescriptor = { get: () => throwNotText("the key") };
 const binaryText: PropertyDescriptor = { get: () => throwNotText("the value") };
@@ -88,7 +92,7 @@ export class Pair extends Keyed {
    * @throws {SyntaxError} If the value is not JSON.
    */
   json(): unknown {
-    return JSON.parse(this.text);
+    return parseJson(this.text);
   }
 
   /** Returns a form for logs. Bytes that are not UTF-8 are replaced, and the lease is hexadecimal. */

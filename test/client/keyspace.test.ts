@@ -202,3 +202,24 @@ onEach("a value that JSON would spoil is not written", async (fixture) => {
   await dates.put({}, new Date(5));
   assert.deepEqual((await dates.get({}))?.value, new Date(5));
 });
+
+onEach("JSON with a byte order mark is read like JSON without it", async (fixture) => {
+  const etcd = fixture.connect();
+  const stored = '\uFEFF{"port":80}\r\n';
+  await etcd.put("/bom/api", stored);
+  for (const codec of [json<Service>(), service])
+    assert.deepEqual((await etcd.keyspace("/bom/{name}", codec).get({ name: "api" }))?.value, {
+      port: 80,
+    });
+  assert.deepEqual((await etcd.get("/bom/api"))?.json(), { port: 80 });
+  assert.equal((await etcd.keyspace("/bom/{name}", text).get({ name: "api" }))?.value, stored);
+});
+
+onEach("a filter that the key lacks is an error, not an empty or a whole list", async (fixture) => {
+  const services = fixture.connect().keyspace("/filter/{env}/{name}", text);
+  await services.put({ env: "prod", name: "api" }, "1");
+  const wrong = { name: "api", environment: "test" };
+  await assert.rejects(take(services.list(wrong), 1), /^TypeError: .* no parameter environment/);
+  const absent = { name: "api", environment: undefined };
+  assert.equal((await take(services.list(absent), 1))[0]?.value, "1");
+});

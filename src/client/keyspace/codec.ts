@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { Code } from "../../core/errors/index.ts";
 import { type Bytes, toBytes } from "../keys.ts";
-import { textOf } from "../pair.ts";
+import { parseJson, textOf } from "../pair.ts";
 import { CallError } from "../wire/index.ts";
 import { issuesText, type StandardSchema } from "./standard-schema.ts";
 
@@ -27,7 +27,7 @@ export const bytes: Codec<Uint8Array> = { encode: (value) => value, decode: (val
  */
 export const json = <Value>(): Codec<Value> => ({
   encode: (value) => JSON.stringify(value),
-  decode: (stored) => JSON.parse(textOf(stored, "the value")) as Value,
+  decode: (stored) => parseJson(textOf(stored, "the value")) as Value,
 });
 
 const notReadBack = "the value could not be read back from its JSON";
@@ -63,7 +63,7 @@ export const validated = <Input, Output>(
       );
     return stored;
   },
-  decode: (stored) => validate(schema, JSON.parse(textOf(stored, "the value"))),
+  decode: (stored) => validate(schema, parseJson(textOf(stored, "the value"))),
 });
 
 async function validate<Input, Output>(
