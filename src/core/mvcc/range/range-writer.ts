@@ -274,8 +274,8 @@ export class RangeWriter {
         // The first keys' sizes are a fair guess at the others'.
         if (outcome.written === guessKeys) {
           const each = (writer.length - started) / guessKeys;
-          const bytes = Math.ceil(each * expected * 1.05) + 64;
-          writer.ensure(Math.min(bytes, expectedBytesMax, lengthMax));
+          const bytes = Math.ceil(each * (expected - guessKeys) * 1.05) + 64;
+          writer.ensure(Math.min(bytes, expectedBytesMax, lengthMax - writer.length));
           if (each > gatheredBytesMax) gathered = undefined;
         }
         continue;

@@ -169,7 +169,8 @@ export class PiecedWriter {
   #read(piece: LatePiece): ByteWriter {
     const cached = this.cache.get(piece);
     if (cached !== undefined) return cached;
-    const writer = new ByteWriter(piece.length);
+    // A source asks for a little more room than it uses, which would double the buffer.
+    const writer = new ByteWriter(piece.length + (piece.length >> 4) + 128);
     piece.write(writer);
     assert(writer.length === piece.length, "what is written once more is as long as it was");
     this.cache.set(piece, writer);
