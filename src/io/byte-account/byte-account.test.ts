@@ -85,20 +85,24 @@ test("a call keeps the overdraft for its answer, though it holds nothing for a m
 });
 
 test("slow calls that overdraw hold up no others, up to a number and until the budget is used up", () => {
-  const resumedBeside = (heldMiB: number): number => {
+  const resumedBeside = (heldMiB: number, isSlow = true): number => {
     const { clock, holding } = setUp();
     holding(heldMiB * MiB).progress = undefined;
     const waiters = Array.from({ length: 40 }, () => holding(1).wait(MiB));
-    clock.advance(20_000);
+    for (let check = 1; check < 80; check++) {
+      for (const waiter of waiters) if (waiter.isResumed && isSlow) waiter.progress = check;
+      clock.advance(250);
+    }
     return waiters.filter(({ isResumed }) => isResumed).length;
   };
-  assert.deepEqual([48, 64].map(resumedBeside), [16, 1]);
+  assert.deepEqual([resumedBeside(48), resumedBeside(64)], [16, 1]);
+  assert.equal(resumedBeside(48, false), 1, "it is the member that is slow");
 });
 
 test("only stalled calls give way to one that waits, the largest first, and no more than must", () => {
   const { clock, holding, evictions } = setUp();
   const [small, large, reading] = [holding(4 * MiB), holding(10 * MiB), holding(14 * MiB)];
-  for (let overdrafts = 0; overdrafts < 16; overdrafts++) holding(1).wait(MiB - 1);
+  holding(1).wait(MiB);
   const waiter = holding(1).wait(MiB);
   const run = (seconds: number): void => {
     for (let left = seconds; left > 0; left--, reading.progress!++) clock.advance(1000);

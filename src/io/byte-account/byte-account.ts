@@ -11,7 +11,7 @@ const scarceShare = 1 / 4;
 const halfwayBytes = 128 * 1024;
 /** Stalls are counted in checks, so that a stall of our own process is not held against a client. */
 const checkMs = 250;
-/** Until the budget is used up, each check lets one more call overdraw, so that a slow one blocks nobody. */
+/** An upload that overdraws is charged only as it arrives, so their number needs a limit. */
 const overdraftsMax = 16;
 /** A stalled call gives way after this long if another call needs its memory. */
 const stalledMsMax = 5000;
@@ -45,6 +45,13 @@ interface Waiter {
   readonly resume: () => void;
 }
 
+interface Overdraft {
+  /** It has held nothing. That may be only the moment between request and answer, so it keeps its place. */
+  isUsed: boolean;
+  /** A check has found it waiting for its client. */
+  isSlow: boolean;
+}
+
 /** The memory that all calls of a server hold. */
 export class ByteAccount {
   readonly budgetBytes: number;
@@ -64,11 +71,8 @@ export class ByteAccount {
   readonly #waiters = new Set<Waiter>();
   /** The same, shortest first. It also has some that wait no longer. */
   readonly #shortest = new MinHeap<Waiter>((a, b) => a.bytes < b.bytes);
-  /**
-   * Everything fits for these holders while their value is true. It turns false when one holds nothing,
-   * which it may do for a moment between its request and its answer. So it keeps its place a little longer.
-   */
-  readonly #overdrawn = new Map<Holder, boolean>();
+  /** The holders for which everything fits, until they hold nothing or stall. */
+  readonly #overdrawn = new Map<Holder, Overdraft>();
   #overdrafts = 0;
   /** Bytes freed since waiters were last resumed. Theirs come later, so only this much is resumed. */
   #freedBytes = 0;
@@ -78,7 +82,7 @@ export class ByteAccount {
     charge: (holder, change) => this.#charge(holder, change, change),
     chargeCache: (holder, change) => this.#chargeCache(holder, change),
     chargeShared: (holder, shared, change) => this.#chargeShared(holder, shared, change),
-    fits: (holder, bytes) => this.#fits(bytes) || this.#overdrawn.get(holder) === true,
+    fits: (holder, bytes) => this.#fits(bytes) || this.#overdrawn.get(holder)?.isUsed === false,
     isCharged: (shared) => this.#shared.has(shared),
     wait: (holder, bytes, resume) => this.#wait({ holder, bytes, resume }),
   };
@@ -127,7 +131,8 @@ export class ByteAccount {
     if (holder.bytes === 0) {
       this.#holders.delete(holder);
       holder.idleChecks = 0;
-      if (this.#overdrawn.has(holder)) this.#overdrawn.set(holder, false);
+      const overdraft = this.#overdrawn.get(holder);
+      if (overdraft !== undefined) overdraft.isUsed = true;
       assert(this.#holders.size > 0 || this.bytes === 0, "an account without holders is at zero");
     }
     if (change > 0) {
@@ -183,15 +188,12 @@ export class ByteAccount {
     this.#isResumeDue = true;
     this.#options.clock.later(() => {
       this.#isResumeDue = false;
-      this.#resume(this.#freedBytes, 1);
+      this.#resume(this.#freedBytes);
     });
   }
 
-  /**
-   * Resumes the shortest waiters that fit, up to `bytesMax` in all. One more may overdraw, if fewer than
-   * `overdrawnMax` do.
-   */
-  #resume(bytesMax: number, overdrawnMax: number): void {
+  /** Resumes the shortest waiters that fit, up to `bytesMax` in all, and lets one more overdraw. */
+  #resume(bytesMax: number): void {
     this.#freedBytes = 0;
     for (let left = bytesMax; left > 0;) {
       const waiter = this.#shortestWaiter();
@@ -200,20 +202,23 @@ export class ByteAccount {
       this.#waiters.delete(waiter);
       waiter.resume();
     }
-    const overdrawn = this.#overdrawn;
-    const before = overdrawn.size;
-    for (const [holder, isActive] of overdrawn) {
-      if (!isActive && holder.bytes === 0) overdrawn.delete(holder);
-    }
-    // One that has finished is replaced at once, so that fast clients keep their pace beside slow ones.
-    const hasPlace = overdrawn.size < overdrawnMax || (overdrawn.size < before && !this.isFull);
-    if (!hasPlace || this.#waiters.size === 0) return;
+    if (this.#waiters.size === 0 || !this.#mayOverdraw()) return;
     // The oldest and the shortest take turns, so that neither waits for ever.
     const [oldest] = this.#waiters;
     const waiter = this.#overdrafts++ % 2 === 0 ? this.#shortestWaiter()! : oldest!;
-    overdrawn.set(waiter.holder, true);
+    this.#overdrawn.set(waiter.holder, { isUsed: false, isSlow: false });
     this.#waiters.delete(waiter);
     waiter.resume();
+  }
+
+  /** One call overdraws at a time. Those with slow clients do not count, until the budget is used up. */
+  #mayOverdraw(): boolean {
+    const overdrawn = this.#overdrawn;
+    for (const [holder, { isUsed, isSlow }] of overdrawn) {
+      if (isUsed && holder.bytes === 0) overdrawn.delete(holder);
+      else if (!isSlow || this.isFull) return false;
+    }
+    return overdrawn.size < overdraftsMax;
   }
 
   #checkLater(): void {
@@ -235,12 +240,13 @@ export class ByteAccount {
       holder.progress = progress;
       if (holder.idleChecks * checkMs >= stalledMsMax) stalled.push(holder);
     }
-    for (const holder of this.#overdrawn.keys()) {
+    for (const [holder, overdraft] of this.#overdrawn) {
+      overdraft.isSlow ||= holder.progress !== undefined;
       if (holder.bytes === 0 || holder.idleChecks > 1) this.#overdrawn.delete(holder);
     }
     this.#evict(stalled.sort((a, b) => b.bytes - a.bytes));
     this.#shortest.keep((waiter) => this.#waiters.has(waiter));
-    this.#resume(Math.max(1, this.budgetBytes - this.bytes), this.isFull ? 1 : overdraftsMax);
+    this.#resume(Math.max(1, this.budgetBytes - this.bytes));
   }
 
   /** Resets stalled calls for as long as their memory is needed. */
