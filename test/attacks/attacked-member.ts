@@ -14,7 +14,8 @@ const growthMax = 64 * MiB;
 const growthMeanwhileMax = 96 * MiB;
 /** A p99 below this always passes, because test machines are busy. */
 const latencyFloorMs = 250;
-const semiSpaceBytes = 16 * MiB;
+/** V8 grows its two semi-spaces to this under any steady load. */
+const youngGenerationBytes = 32 * MiB;
 /** Where latency is not judged, the other client need not keep a core busy. */
 const bystanderPauseMs = 20;
 const attemptsMax = 4;
@@ -122,9 +123,10 @@ export class AttackedMember implements Arena {
     }
     assert.match(said, answer, id);
     assert.equal(this.#server.pid, this.#pid, id);
-    const grown = most - before;
+    const settled = before + (growsHeap ? youngGenerationBytes : 0);
+    const grown = most - settled;
     assert.ok(grown <= growthMeanwhileMax, `${id}: ${(grown / MiB).toFixed(1)} MiB meanwhile`);
-    await this.#settled(id, before + (growsHeap ? semiSpaceBytes : 0));
+    await this.#settled(id, settled);
     assert.equal(await this.#raftTerm(), this.#term, `${id}: an election`);
     return percentile99(latencies);
   }

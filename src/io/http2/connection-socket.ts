@@ -8,6 +8,11 @@ import type { Http2Stream } from "./stream.ts";
 
 /** With this multiple of the sender's limit behind a blocked socket, we stop reading requests. */
 const blockedFactor = 4;
+/**
+ * A connection that has opened this many streams is read no further in that iteration of the event loop.
+ * Their work runs first, and so frees their memory.
+ */
+const streamsPerIterationMax = 1024;
 /** After a GOAWAY, the peer has this long to read it before the socket is closed. */
 const lingerMs = 1_000;
 
@@ -38,6 +43,8 @@ export class ConnectionSocket implements ConnectionHost {
   #isQueuedSoon = false;
   #isPaused = false;
   #isClosed = false;
+  /** The streams opened since the last flush. */
+  #newStreams = 0;
   #endedMs: number | undefined;
   #writesIssued = 0;
   #writesDone = 0;
@@ -65,6 +72,10 @@ export class ConnectionSocket implements ConnectionHost {
     head: RequestHead,
     isEnd: boolean,
   ): Http2Stream {
+    if (++this.#newStreams === streamsPerIterationMax) {
+      this.#setPaused(true);
+      this.wake();
+    }
     return this.#owner.openStream(connection, id, head, isEnd);
   }
 
@@ -88,9 +99,12 @@ export class ConnectionSocket implements ConnectionHost {
 
   flush(): void {
     this.#isQueued = false;
-    if (this.#blocked !== undefined) return this.#throttle();
-    if (this.#isClosed || this.#endedMs !== undefined) return;
+    this.#newStreams = 0;
+    if (this.#isClosed) return;
     const { sender } = this.connection;
+    const isBlocked = this.#blocked !== undefined;
+    this.#setPaused(isBlocked && sender.output.bytes >= blockedFactor * sender.outputBytesMax);
+    if (isBlocked || this.#endedMs !== undefined) return;
     sender.pump();
     if (sender.output.bytes > 0) this.#write(sender.output.take());
     if (this.#blocked === undefined) this.#afterWrite();
@@ -148,19 +162,14 @@ export class ConnectionSocket implements ConnectionHost {
     if (this.#blocked === undefined || this.#writesDone < this.#writesIssued) return;
     if (this.#recycles) recycleChunks(this.#blocked.outgoing.chunks);
     this.#unblock();
-    if (this.#isClosed) return;
-    if (this.#isPaused) {
-      this.#isPaused = false;
-      this.#duplex.resume();
-    }
     this.flush();
   }
 
-  #throttle(): void {
-    const { output, outputBytesMax } = this.connection.sender;
-    if (this.#isPaused || output.bytes < blockedFactor * outputBytesMax) return;
-    this.#isPaused = true;
-    this.#duplex.pause();
+  #setPaused(isPaused: boolean): void {
+    if (isPaused === this.#isPaused) return;
+    this.#isPaused = isPaused;
+    if (isPaused) this.#duplex.pause();
+    else this.#duplex.resume();
   }
 
   #afterWrite(): void {

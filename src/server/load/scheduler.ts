@@ -92,7 +92,7 @@ export class Scheduler {
     const group = call.usage?.group ?? this;
     if (group !== this.#lastGroup) this.#noteGroup(group);
     const task = new Task(this.#host, call, job);
-    if (isUrgent || call.ended || this.#time.admits(call)) task.run();
+    if (isUrgent || this.#time.admits(call)) task.run();
     else this.#time.enqueue(task);
     if (task.isDone) return undefined;
     call.onCancel = () => task.close();

@@ -123,9 +123,13 @@ function whenReadable(
   makeJob: () => Job,
 ): void {
   const { member } = context.server;
+  // Without a quorum the wait is long, and must not keep calls whose clients have given up.
+  let waiting: { call: ServerCall; makeJob: () => Job } | undefined = { call, makeJob };
+  call.onCancel = () => (waiting = undefined);
   const start = (error?: EtcdError): void => {
-    if (error === undefined) context.scheduler.start(call, makeJob());
-    else fail(context, call, error);
+    if (waiting === undefined) return;
+    if (error === undefined) context.scheduler.start(waiting.call, waiting.makeJob());
+    else fail(context, waiting.call, error);
   };
   if (isSerializable) member.current.read(start);
   else member.readIndex(start);

@@ -13,8 +13,11 @@ const sweepSizeMin = 64;
 
 export class OpenCalls {
   readonly #clock: Clock;
-  /** Streams that have ended stay here until the map has doubled in size. */
-  readonly #streams = new Map<ServerCall, RequestSink>();
+  /**
+   * Streams that have ended stay here until the list has doubled in length. A Map's outgrown tables would keep
+   * them all until a full collection.
+   */
+  #streams: [ServerCall, RequestSink][] = [];
   #sweepAtSize = sweepSizeMin;
   #scripts = 0;
   #isDraining = false;
@@ -29,8 +32,8 @@ export class OpenCalls {
     if (handler.kind === "unary") return handler;
     const open = (call: ServerCall): RequestSink => {
       const sink = handler.open(call);
-      if (this.#streams.size >= this.#sweepAtSize) this.#sweep();
-      this.#streams.set(call, sink);
+      if (this.#streams.length >= this.#sweepAtSize) this.#sweep();
+      this.#streams.push([call, sink]);
       if (this.#isDraining) this.#endSoon([[call, sink]]);
       return sink;
     };
@@ -60,7 +63,7 @@ export class OpenCalls {
 
   /** Ends all streams now. */
   close(): void {
-    for (const call of this.#streams.keys()) endStream(call, errors.stopped());
+    for (const [call] of this.#streams) endStream(call, errors.stopped());
   }
 
   #endSoon(streams: readonly [ServerCall, RequestSink][]): void {
@@ -73,8 +76,8 @@ export class OpenCalls {
   }
 
   #sweep(): void {
-    for (const call of this.#streams.keys()) if (call.ended) this.#streams.delete(call);
-    this.#sweepAtSize = Math.max(sweepSizeMin, 2 * this.#streams.size);
+    this.#streams = this.#streams.filter(([call]) => !call.ended);
+    this.#sweepAtSize = Math.max(sweepSizeMin, 2 * this.#streams.length);
   }
 }
 
