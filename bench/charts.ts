@@ -17,10 +17,14 @@ interface ChartSpec extends Omit<Chart, "rows"> {
   readonly unit?: number;
 }
 
-/**
- * The charts, by file name. The first five belong to the Kubernetes bench, the others to the load bench.
- */
+/** The charts, by file name. A name begins with the bench that has the figure. */
 const specs: Readonly<Record<string, ChartSpec>> = {
+  "everyday-cpu": {
+    figure: "CPU ms/s",
+    title: "Processor time of three members with TLS, in ms a second",
+    better: "less",
+    isScaledByRow: true,
+  },
   "kubernetes-nodes": {
     figure: "nodes",
     title: "Modelled Kubernetes nodes that are served",

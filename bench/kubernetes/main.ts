@@ -5,7 +5,7 @@ import { parseArgs } from "node:util";
 import type { Kind } from "../../test/e2e/server-process.ts";
 import { writeCharts } from "../charts.ts";
 import { chosen, type Figures, type Row, sideBySide } from "../side-by-side.ts";
-import { type Outcome, runLoad } from "./run.ts";
+import { failuresOf, runLoad, worstP99Of } from "./run.ts";
 import { mostNodes } from "./search.ts";
 
 const { values: options } = parseArgs({
@@ -34,11 +34,6 @@ const watchLagMsMax = 1000;
 const [seconds, pods] = options.small ? [1, 200] : [positive("seconds"), positive("pods")];
 const common = [`-length=${seconds}s`, `-warm-up=${seconds / 2}s`, `-pods=${pods}`];
 const searched = options.small ? { first: 1000, most: 1000 } : { first: 10_000, most: 500_000 };
-
-const failuresOf = ({ failures }: Outcome): number =>
-  Object.values(failures).reduce((sum, count) => sum + count, 0);
-const worstP99Of = ({ p99Milliseconds }: Outcome): number =>
-  Object.keys(p99Milliseconds).length > 0 ? Math.max(...Object.values(p99Milliseconds)) : Infinity;
 
 async function nodesHeld(kind: Kind, members: number): Promise<Figures> {
   const nodes = await mostNodes(searched, async (count) => {

@@ -1,10 +1,10 @@
-// One run of test/peers/kubeload against new members that demand client certificates.
+// Starts members with mutual TLS, and runs test/peers/kubeload against them.
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../test/e2e/command.ts";
 import { freePorts, type Kind } from "../../test/e2e/server-process.ts";
 import { TestCluster } from "../../test/e2e/test-cluster.ts";
-import { CertificateFolder } from "../../test/integration/tls/certificates.ts";
+import { CertificateFolder, type Issued } from "../../test/integration/tls/certificates.ts";
 import { peer } from "../../test/peers/peers.ts";
 import { tlsListenFlags } from "../load/operator-rows.ts";
 import { workFolder } from "../results.ts";
@@ -28,15 +28,28 @@ export interface Outcome extends Report {
 
 const quotaBytes = 32 * 2 ** 30;
 
-/** Starts the members, runs kubeload with these flags, and removes them. Throws if kubeload fails. */
-export async function runLoad(
+/** New members that demand client certificates. */
+export interface Members extends AsyncDisposable {
+  readonly cluster: TestCluster;
+  /** Runs kubeload with these flags. Throws if kubeload fails. */
+  load(flags: readonly string[]): Promise<Report>;
+}
+
+const tlsFlags = (prefix: "" | "peer-", own: Issued, ca: Issued): string[] => [
+  `--${prefix}cert-file=${own.certFile}`,
+  `--${prefix}key-file=${own.keyFile}`,
+  `--${prefix}trusted-ca-file=${ca.certFile}`,
+  `--${prefix}client-cert-auth`,
+];
+
+export async function startMembers(
   kind: Kind,
-  members: number,
-  flags: readonly string[],
-): Promise<Outcome> {
-  using folder = new CertificateFolder();
+  { count, hasPeerTls }: { count: number; hasPeerTls: boolean },
+): Promise<Members> {
+  await using owned = new AsyncDisposableStack();
+  const folder = owned.use(new CertificateFolder());
   const ca = await folder.authority("ca");
-  // Go's etcd presents its own certificate when its gateway calls its gRPC port.
+  // A member presents its own certificate to its peers, and Go's gateway to its gRPC port.
   const usages = ["serverAuth", "clientAuth"] as const;
   const server = await folder.issue("server", { hosts: ["127.0.0.1"], usages }, ca);
   const client = await folder.issue(
@@ -44,19 +57,18 @@ export async function runLoad(
     { commonName: "kube-apiserver", usages: ["clientAuth"] },
     ca,
   );
-  const ports = await freePorts(2 * members);
+  const ports = await freePorts(2 * count);
   const endpoints: string[] = [];
-  await using cluster = await TestCluster.start(
-    Array.from({ length: members }, () => kind),
+  const cluster = await TestCluster.start(
+    Array.from({ length: count }, () => kind),
     {
-      parents: Array.from({ length: members }, workFolder),
+      parents: Array.from({ length: count }, workFolder),
       flags: [
         `--quota-backend-bytes=${quotaBytes}`,
-        `--cert-file=${server.certFile}`,
-        `--key-file=${server.keyFile}`,
-        `--trusted-ca-file=${ca.certFile}`,
-        "--client-cert-auth",
+        ...tlsFlags("", server, ca),
+        ...(hasPeerTls ? tlsFlags("peer-", server, ca) : []),
       ],
+      advertise: (_name, url) => Promise.resolve(hasPeerTls ? url.replace("http", "https") : url),
       flagsAt: (plainUrl) => {
         const [tlsUrl, httpUrl] = [
           `https://127.0.0.1:${ports.pop()}`,
@@ -67,22 +79,44 @@ export async function runLoad(
       },
     },
   );
-  const args = [
-    `-endpoints=${endpoints.join(",")}`,
-    `-cacert=${ca.certFile}`,
-    `-cert=${client.certFile}`,
-    `-key=${client.keyFile}`,
-    `-pids=${cluster.members.map(({ pid }) => pid).join(",")}`,
-    ...flags,
-  ];
-  const done = await run(peer("kubeload"), args, { waitMillisecondsMax: 900_000 });
-  if (done.code !== 0) throw new Error(`kubeload on ${kind}: ${done.stderr}`);
-  const sizes = cluster.members.map(
-    (one) => statSync(join(one.dataDirectory, "member/snap/db")).size,
-  );
+  owned.use(cluster);
+  const load = async (flags: readonly string[]): Promise<Report> => {
+    const args = [
+      `-endpoints=${endpoints.join(",")}`,
+      `-cacert=${ca.certFile}`,
+      `-cert=${client.certFile}`,
+      `-key=${client.keyFile}`,
+      `-pids=${cluster.members.map(({ pid }) => pid).join(",")}`,
+      ...flags,
+    ];
+    const done = await run(peer("kubeload"), args, { waitMillisecondsMax: 900_000 });
+    if (done.code !== 0) throw new Error(`kubeload on ${kind}: ${done.stderr}`);
+    return JSON.parse(done.stdout) as Report;
+  };
+  const kept = owned.move();
+  return { cluster, load, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
+
+/** Starts the members, runs kubeload with these flags, and removes them. Throws if kubeload fails. */
+export async function runLoad(
+  kind: Kind,
+  count: number,
+  flags: readonly string[],
+): Promise<Outcome> {
+  await using started = await startMembers(kind, { count, hasPeerTls: false });
+  const report = await started.load(flags);
+  const { members } = started.cluster;
+  const sizes = members.map((one) => statSync(join(one.dataDirectory, "member/snap/db")).size);
   return {
-    ...(JSON.parse(done.stdout) as Report),
+    ...report,
     fileBytes: Math.max(...sizes),
-    residentPeakBytes: Math.max(...cluster.members.map((one) => one.usage().residentPeakBytes)),
+    residentPeakBytes: Math.max(...members.map((one) => one.usage().residentPeakBytes)),
   };
 }
+
+export const failuresOf = ({ failures }: Report): number =>
+  Object.values(failures).reduce((sum, count) => sum + count, 0);
+
+/** The p99 of the slowest kind of write. */
+export const worstP99Of = ({ p99Milliseconds }: Report): number =>
+  Object.keys(p99Milliseconds).length > 0 ? Math.max(...Object.values(p99Milliseconds)) : Infinity;
