@@ -200,7 +200,6 @@ export class Machine {
       initialCluster: this.list,
       token: "",
       unsafeNoFsync: false,
-      syncing: "background",
       walSizes: { segmentBytes: 16_384, zeroAheadBytes: 0, largeWriteBytes: 1024 },
       forceNewCluster: autopilot.forces,
       recoverDatabase: (logBegins) => database.recover(logBegins),

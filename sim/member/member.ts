@@ -296,7 +296,6 @@ export class SimMember implements Endpoint {
       // A member that joined never bootstraps a new cluster, however early it first crashed.
       initialClusterState: this.#joining.kind === "learner" ? "existing" : "new",
       unsafeNoFsync: false,
-      syncing: "background",
       walSizes: { segmentBytes, zeroAheadBytes, largeWriteBytes },
       recoverDatabase: (logBegins) => database.recover(logBegins),
     });

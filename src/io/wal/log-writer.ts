@@ -8,7 +8,6 @@ import { segmentBytesDefault } from "./record.ts";
 import type { SegmentName } from "./segment-name.ts";
 import { SpareSegment } from "./spare-segment.ts";
 import { removeSyncedMark, SyncedMark } from "./synced-mark.ts";
-import { SyncPolicy } from "./sync-policy.ts";
 import { WalError } from "./wal-error.ts";
 import type { WalOptions } from "./wal-options.ts";
 import { writePieces, writePiecesInBackground } from "./write-pieces.ts";
@@ -44,7 +43,7 @@ export class LogWriter {
   readonly encoder: RecordEncoder;
   readonly #options: WalOptions;
   readonly #segmentBytes: number;
-  readonly #policy: SyncPolicy;
+  readonly #isInline: boolean;
   readonly #group: GroupCommit;
   readonly #spare: SpareSegment;
   readonly #largeWriteBytes: number;
@@ -69,13 +68,12 @@ export class LogWriter {
   constructor(options: WalOptions, tail: { file: DiskFile; offset: number; crc: number }) {
     this.#options = options;
     this.#segmentBytes = options.segmentBytes ?? segmentBytesDefault;
-    this.#policy = new SyncPolicy(options.syncing ?? "background");
+    this.#isInline = options.syncing === "inline";
     this.#group = new GroupCommit(options.clock, () => this.flush());
     this.#spare = new SpareSegment(options.disk, options.directory, this.#segmentBytes);
     this.#file = tail.file;
     this.#offset = tail.offset;
-    const isInline = options.syncing === "inline";
-    this.#largeWriteBytes = isInline
+    this.#largeWriteBytes = this.#isInline
       ? Infinity
       : (options.largeWriteBytes ?? largeWriteBytesDefault);
     this.encoder = new RecordEncoder(tail.crc, tail.offset, this.#largeWriteBytes);
@@ -135,14 +133,14 @@ export class LogWriter {
     return sealed;
   }
 
-  /** Calls each `done`. If answers are deferred, that happens after the running call has returned. */
+  /** Calls each `done`. Unless syncs are inline, that happens after the running call has returned. */
   answer(waiting: readonly Synced[], error: Error | undefined): void {
     if (waiting.length === 0) return;
     const call = (): void => {
       for (const done of waiting) done(error);
     };
-    if (this.#policy.deferred) this.#options.clock.soon(call);
-    else call();
+    if (this.#isInline) call();
+    else this.#options.clock.soon(call);
   }
 
   close(done: Synced): void {
@@ -267,12 +265,11 @@ export class LogWriter {
 
   #sync(done: Synced): void {
     if (this.#options.unsafeNoFsync) {
-      if (this.#policy.deferred) this.#options.clock.soon(() => done(undefined));
-      else done(undefined);
+      this.answer([done], undefined);
       return;
     }
     const before = this.#options.clock.nowMs();
-    if (!this.#policy.inline) {
+    if (!this.#isInline) {
       this.#file.sync((error) => {
         this.#timed(before);
         done(error);
@@ -291,8 +288,7 @@ export class LogWriter {
 
   #timed(before: number): void {
     const took = this.#options.clock.nowMs() - before;
-    this.#policy.took(took);
-    if (this.#policy.deferred) this.#group.syncEnded(took);
+    if (!this.#isInline) this.#group.syncEnded(took);
     this.#options.meter?.synced(took / 1000);
     if (took > slowSyncMs) {
       this.#options.log?.warn("slow fdatasync", {
@@ -335,13 +331,13 @@ export class LogWriter {
       const file = disk.open(unnamed.path, { recordLock: true });
       this.#file.close();
       this.#file = file;
-      if (this.#policy.inline && !unsafeNoFsync) disk.syncDirectoryNow(directory);
+      if (this.#isInline && !unsafeNoFsync) disk.syncDirectoryNow(directory);
     } catch (error) {
       this.#fail(error, waiting);
       return;
     }
     this.#startZeroAhead();
-    if (this.#policy.inline || unsafeNoFsync) named(undefined);
+    if (this.#isInline || unsafeNoFsync) named(undefined);
     else disk.syncDirectory(directory, named);
   }
 
@@ -396,7 +392,7 @@ export class LogWriter {
 
   #startZeroAhead(): void {
     const aheadBytes = this.#options.zeroAheadBytes ?? zeroAheadBytesDefault;
-    if (aheadBytes === 0 || this.#options.syncing === "inline") return;
+    if (aheadBytes === 0 || this.#isInline) return;
     this.#zeroAhead = new ZeroAhead({
       disk: this.#options.disk,
       path: this.#file.path,

@@ -33,10 +33,9 @@ export interface WalOptions {
    */
   readonly waitsForSpace?: boolean;
   /**
-   * Where syncs run. `background`: on another thread; `done` comes after `save` returned.
-   * `inline`: on the calling thread; everything is done when `save` returns (tools, enumeration).
-   * `adaptive`: on the calling thread while the disk answers faster than a thread could be woken
-   * twice, and in the background after the first slow answer; `done` comes after `save` returned.
+   * Where syncs run. `background`, the default: on another thread; `done` comes after `save` returned.
+   * `inline`: on the calling thread; everything is done when `save` returns. A member never uses
+   * it, because a hung sync would stop its heartbeats and its clients' leases.
    */
-  readonly syncing?: "background" | "inline" | "adaptive";
+  readonly syncing?: "background" | "inline";
 }

@@ -376,8 +376,8 @@ test("bytes behind a zero length are cleared before anything is appended", () =>
   assert.equal(wal.offset, end);
 });
 
-test("an adaptive log answers in order, and never before the call has returned", () => {
-  const made = makeWal({ syncing: "adaptive", segmentBytes: 1 << 20 });
+test("a log answers in order, and never before the call has returned", () => {
+  const made = makeWal({ segmentBytes: 1 << 20 });
   const answers: number[] = [];
   for (let index = 1; index <= 300; index++) {
     let returned = false;
@@ -394,6 +394,19 @@ test("an adaptive log answers in order, and never before the call has returned",
     answers,
     Array.from({ length: 300 }, (_, at) => at + 1),
   );
+});
+
+test("a sync stays off the calling thread, however fast the earlier ones were", () => {
+  let syncs = 0;
+  const meter = { wrote: () => {}, synced: () => syncs++ };
+  const made = makeWal({ segmentBytes: 1 << 20, meter });
+  for (let index = 1; index <= 300; index++) {
+    const before = syncs;
+    made.wal.save(undefined, [entry(index)], () => {});
+    assert.equal(syncs, before, "the sync has not ended when the call returns");
+    made.host.settle();
+    assert.equal(syncs, before + 1);
+  }
 });
 
 test("failpoints surround the sync, and fail the log when they throw", () => {

@@ -63,7 +63,7 @@ export function beginLog(
 ): void {
   const { disk, clock, walDirectory: directory, segmentBytes } = options;
   const wal = createWal(
-    { disk, clock, directory, syncing: "background", ...(segmentBytes && { segmentBytes }) },
+    { disk, clock, directory, ...(segmentBytes && { segmentBytes }) },
     encodeMetadata(makeMetadata({ nodeID: roster.id, clusterID: roster.clusterId })),
   );
   wal.save({ term: forgottenTerm + 1, vote: zeroId, commit: 0 }, [], (error) => {

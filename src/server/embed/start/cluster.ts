@@ -137,7 +137,6 @@ async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
     initialClusterState: config.initialClusterState,
     token: config.initialClusterToken,
     unsafeNoFsync: config.unsafeNoFsync,
-    syncing: "adaptive",
     joined,
     ...(config.autopilot && bootstrapOptionsOf(admission)),
     forceNewCluster: deps.forceNewCluster,

@@ -41,8 +41,6 @@ export interface BootstrapOptions {
   readonly initialClusterState: "new" | "existing";
   readonly token: string;
   readonly unsafeNoFsync: boolean;
-  /** How syncs run. The simulator uses "background", so that its disk decides when they complete. */
-  readonly syncing: "adaptive" | "background";
   /** Sizes of the log's files where they are not etcd's: a simulator cuts segments early. */
   readonly walSizes?: Pick<WalOptions, "segmentBytes" | "zeroAheadBytes" | "largeWriteBytes">;
   /** The cluster that is joined; without it `initialClusterState` must be "new". */
@@ -85,7 +83,6 @@ export function bootstrap(options: BootstrapOptions): Booted {
     log: options.log,
     failpoint: options.failpoint,
     unsafeNoFsync: options.unsafeNoFsync,
-    syncing: options.syncing,
     keepsMark: true,
     waitsForSpace: true,
     ...options.walSizes,
