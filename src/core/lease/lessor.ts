@@ -366,6 +366,13 @@ export class Lessor {
     this.#standstillMs += ms;
   }
 
+  /** Whether `expired` or `checkpointsDue` has anything to look at. */
+  hasDue(nowMs: number): boolean {
+    const expiryMs = this.#expiries.peek()?.atMs ?? Infinity;
+    const checkpointMs = this.#checkpoints.peek()?.atMs ?? Infinity;
+    return Math.min(expiryMs, checkpointMs) <= this.#own(nowMs);
+  }
+
   /**
    * Returns up to `limit` expired leases for the leader to revoke. Each is returned again after
    * `retryMs`.

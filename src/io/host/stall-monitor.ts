@@ -1,14 +1,9 @@
-// Measures the event loop's delay with a timer that fires every few milliseconds. The delay shows long
+// Measures the event loop's delay by how late the member's heartbeats are. The delay shows long
 // synchronous work, and an overloaded machine too.
 import { Histogram } from "../../base/index.ts";
-import type { Cancel, Clock } from "./clock.ts";
+import type { Clock } from "./clock.ts";
 import type { Log } from "./log.ts";
 
-const everyMs = 20;
-/** A thread that was idle for a second is sampled less often, because sampling was most of its work. */
-const idleEveryMs = 100;
-const idleShare = 0.05;
-const idleSamplesMax = 50;
 /** A stall of this length is logged, because by default a heartbeat is due every 100 ms. */
 const warnFromMs = 150;
 /** Shortest interval between two warnings. */
@@ -23,57 +18,32 @@ export class StallMonitor {
   readonly delays = new Histogram(stallBoundsSeconds);
   /** The thread's CPU seconds between two samples. No synchronous task took longer. */
   readonly busy = new Histogram(stallBoundsSeconds);
-  /** The longest stall since the start, in milliseconds. */
-  longestMs = 0;
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, "nowMs">;
   readonly #log: Log;
   readonly #threadCpuMs: () => number;
-  #spentMs = 0;
-  /** Consecutive samples that found the thread idle. */
-  #idleSamples = 0;
-  #cancel: Cancel = () => {};
-  #dueMs = 0;
+  #spentMs: number;
+  #sampledMs: number;
   #warnedMs = -Infinity;
 
   /** `threadCpuMs` returns the thread's CPU time so far. */
-  constructor(clock: Clock, log: Log, threadCpuMs: () => number = () => 0) {
+  constructor(clock: Pick<Clock, "nowMs">, log: Log, threadCpuMs: () => number) {
     this.#clock = clock;
     this.#log = log;
     this.#threadCpuMs = threadCpuMs;
+    this.#spentMs = threadCpuMs();
+    this.#sampledMs = clock.nowMs();
   }
 
-  start(): void {
-    this.#spentMs = this.#threadCpuMs();
-    this.#schedule();
-  }
-
-  #schedule(): void {
-    const waitMs = this.#idleSamples < idleSamplesMax ? everyMs : idleEveryMs;
-    this.#dueMs = this.#clock.nowMs() + waitMs;
-    this.#cancel = this.#clock.after(waitMs, () => {
-      const nowMs = this.#clock.nowMs();
-      const spentMs = this.#record(Math.max(0, nowMs - this.#dueMs), nowMs);
-      this.#idleSamples = spentMs < waitMs * idleShare ? this.#idleSamples + 1 : 0;
-      this.#schedule();
-    });
-  }
-
-  stop(): void {
-    this.#cancel();
-  }
-
-  /** Returns the thread's CPU time since the last sample. */
-  #record(lateMs: number, nowMs: number): number {
+  /** Call it from a timer that is due every `intervalMs`. */
+  sample(intervalMs: number): void {
+    const [nowMs, spentMs] = [this.#clock.nowMs(), this.#threadCpuMs()];
+    const lateMs = Math.max(0, nowMs - this.#sampledMs - intervalMs);
     this.delays.observe(lateMs / 1000);
-    const allMs = this.#threadCpuMs();
-    const spentMs = Math.max(0, allMs - this.#spentMs);
-    this.busy.observe(spentMs / 1000);
-    this.#spentMs = allMs;
-    if (lateMs > this.longestMs) this.longestMs = lateMs;
-    if (lateMs >= warnFromMs && nowMs - this.#warnedMs >= warnEveryMs) {
-      this.#warnedMs = nowMs;
-      this.#log.warn("the event loop stood still", { took: `${Math.round(lateMs)}ms` });
-    }
-    return spentMs;
+    this.busy.observe(Math.max(0, spentMs - this.#spentMs) / 1000);
+    this.#sampledMs = nowMs;
+    this.#spentMs = spentMs;
+    if (lateMs < warnFromMs || nowMs - this.#warnedMs < warnEveryMs) return;
+    this.#warnedMs = nowMs;
+    this.#log.warn("the event loop stood still", { took: `${Math.round(lateMs)}ms` });
   }
 }

@@ -29,6 +29,7 @@ export class Probe {
   #call: PeerCall | undefined;
   #cancelProbe: Cancel = () => {};
   #cancelReport: Cancel = () => {};
+  #probedMs = 0;
   #smoothedMs = 0;
   #driftMs = 0;
   #isHealthy = false;
@@ -68,14 +69,21 @@ export class Probe {
   #probeLater(): void {
     const { clock } = this.#context.options;
     this.#cancelProbe = clock.after(this.#context.limits.probeIntervalMs, () => {
-      if (this.#call === undefined) this.#probe();
+      if (this.#call === undefined && this.#isDue()) this.#probe();
       this.#probeLater();
     });
+  }
+
+  /** A new connection costs a TLS handshake. While that works, one probe for each report is enough. */
+  #isDue(): boolean {
+    if (this.#kind === "pooled" || !this.#isHealthy) return true;
+    return this.#context.options.clock.nowMs() - this.#probedMs >= statusIntervalMs;
   }
 
   #probe(): void {
     const { clock } = this.#context.options;
     const startMs = clock.nowMs();
+    this.#probedMs = startMs;
     const url = this.#urls[this.#pinned]! + probingPath;
     this.#call = ask(
       this.#context,

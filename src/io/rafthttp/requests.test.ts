@@ -213,6 +213,27 @@ test("probes measure round-trip time and clock drift, and change the URL after a
   assert.match(textOf(response.bytes), /^\{"OK":true,"Now":"\d{4}-.*Z"\}\n$/);
 });
 
+test("a healthy peer is probed on a new connection only twice a minute", () => {
+  const fake = fakeTransport();
+  fake.transport.addPeer(peerId, [url]);
+  const probes = (): FakeCall[] => fake.dialer.to("/raft/probing");
+  /** Answers the probes of a minute, and returns how many of them dialled. */
+  const dialsInMinute = (status: number): number => {
+    const before = probes().length;
+    for (let round = 0; round < 15; round++) {
+      const answered = probes().length;
+      fake.clock.advance(4_000);
+      const body = `{"OK":true,"Now":"${new Date(fake.clock.wallMs()).toISOString()}"}`;
+      for (const probe of probes().slice(answered)) probe.answer(status, body);
+    }
+    return probes()
+      .slice(before)
+      .filter(({ request }) => request.connection === "own").length;
+  };
+  assert.equal(dialsInMinute(200), 2);
+  assert.equal(dialsInMinute(503), 14, "after a failure, every four seconds");
+});
+
 test("counters of names that anyone may claim are bounded", () => {
   const counters = new TransportCounters();
   for (let at = 0; at < 5_000; at++) counters.of(`10.0.0.1:${at}`).receivedFailures++;

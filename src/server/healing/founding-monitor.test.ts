@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { test, type TestContext } from "node:test";
+import { test } from "node:test";
+import { ManualClock } from "../../../test/manual-clock.ts";
 import { id64Hex } from "../../base/index.ts";
 import { memberJson } from "../../core/membership/index.ts";
-import { nodeHost } from "../../io/host/node/index.ts";
+import { every } from "../../io/host/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import { FoundingMonitor } from "./founding-monitor.ts";
 
@@ -18,16 +19,25 @@ const membersWith = (published: readonly bigint[]) =>
   }));
 
 /** Runs member 1 for ten election timeouts. No peer confirms a linearizable read. */
-function run(context: TestContext, { lead = 1n, running = [2n, 3n], published = [2n, 3n] } = {}) {
-  context.mock.timers.enable({ apis: ["setTimeout"] });
+function run({ lead = 1n, running = [2n, 3n], published = [2n, 3n] } = {}) {
   const events: string[] = [];
-  let nowMs = 0;
-  const member = { lead, isLeader: lead === 1n, term: 3, committedIndex: 9, isStopped: false };
+  const clock = new ManualClock();
+  const ticker = {
+    every: (ms: number, task: () => void) => every(clock, ms, () => member.isStopped || task()),
+  };
+  const member = {
+    lead,
+    isLeader: lead === 1n,
+    term: 3,
+    committedIndex: 9,
+    isStopped: false,
+    ticker,
+  };
   const server = {
     member,
     memberId: 1n,
     clusterId: 1n,
-    clock: { after: nodeHost.clock.after.bind(nodeHost.clock), nowMs: () => nowMs },
+    clock,
     options: { heartbeatMs: 100, electionMs: 1000 },
     cluster: { members: () => membersWith(ids) },
     log: { warn() {}, error: () => events.push("logs") },
@@ -50,22 +60,22 @@ function run(context: TestContext, { lead = 1n, running = [2n, 3n], published = 
       events.push(name);
     },
   );
-  for (; nowMs < 10_000; nowMs += 100) context.mock.timers.tick(100);
+  clock.advance(10_000);
   return events;
 }
 
-test("a leader that commits nothing ends when a quorum has no record of it", (context) => {
-  assert.deepEqual(run(context), ["FoundedAnewError"]);
+test("a leader that commits nothing ends when a quorum has no record of it", () => {
+  assert.deepEqual(run(), ["FoundedAnewError"]);
 });
 
-test("a follower of such peers waits for their proof, and does not publish itself", (context) => {
-  assert.deepEqual(run(context, { lead: 2n }), ["logs"]);
+test("a follower of such peers waits for their proof, and does not publish itself", () => {
+  assert.deepEqual(run({ lead: 2n }), ["logs"]);
 });
 
-test("a leader only logs while such peers are no quorum", (context) => {
-  assert.deepEqual(run(context, { running: [2n] }), ["publishes", "logs"]);
+test("a leader only logs while such peers are no quorum", () => {
+  assert.deepEqual(run({ running: [2n] }), ["publishes", "logs"]);
 });
 
-test("a leader stays for empty peers, which are waiting for its data", (context) => {
-  assert.deepEqual(run(context, { published: [] }), ["publishes"]);
+test("a leader stays for empty peers, which are waiting for its data", () => {
+  assert.deepEqual(run({ published: [] }), ["publishes"]);
 });

@@ -1,6 +1,6 @@
 // Runs the check of founding.ts before a member joins Raft, under each new leader, and on each snapshot.
 import type { Member } from "../../core/membership/index.ts";
-import { every, type Synced } from "../../io/host/index.ts";
+import type { Synced } from "../../io/host/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { askMembersByHttp, askStaleMembersByHttp } from "./ask-members.ts";
@@ -52,10 +52,9 @@ export class FoundingMonitor {
   /** Delays `publish` until the peers have answered, because publishing would erase the evidence. */
   start(publish: () => void, fail: (error: Error) => void): void {
     if (this.#isConfirmed) return this.#publish(publish, fail);
-    const { clock, log, member, options } = this.#server;
+    const { log, member, options } = this.#server;
     let unansweredMs = 0;
-    const cancel = every(clock, options.heartbeatMs, () => {
-      if (member.isStopped) return cancel();
+    const cancel = member.ticker.every(options.heartbeatMs, () => {
       if (member.lead !== 0n) unansweredMs += options.heartbeatMs;
       if (this.#isAsking) return;
       this.#check((founding) => {
@@ -73,10 +72,9 @@ export class FoundingMonitor {
 
   /** From now on the peers can be replaced only while this member is cut off, and so loses its leader. */
   #publish(publish: () => void, fail: (error: Error) => void): void {
-    const { clock, member, options } = this.#server;
+    const { member, options } = this.#server;
     let checkedLeader = member.lead;
-    const cancel = every(clock, options.heartbeatMs, () => {
-      if (member.isStopped) return cancel();
+    member.ticker.every(options.heartbeatMs, () => {
       if (this.#isAsking || (member.lead === checkedLeader && this.#unaware.length === 0)) return;
       checkedLeader = member.lead;
       if (checkedLeader === 0n) return;

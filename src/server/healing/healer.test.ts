@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { Synced } from "../../io/host/index.ts";
+import { every, type Synced } from "../../io/host/index.ts";
 import { nodeHost } from "../../io/host/node/index.ts";
 import { Healer } from "./healer.ts";
 import type { Repair } from "./records.ts";
@@ -23,11 +23,11 @@ test("a refill ends once, also when a second snapshot cuts its commit short", (c
   const directory = mkdtempSync(join(tmpdir(), "quorate-healer-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const commits: Synced[] = [];
+  const ticker = { every: (ms: number, task: () => void) => every(nodeHost.clock, ms, task) };
   const server = {
-    clock: nodeHost.clock,
     options: { heartbeatMs: 100 },
     raft: { abstains: false },
-    member: { appliedIndex: 9, isStopped: false },
+    member: { appliedIndex: 9, isStopped: false, ticker },
     store: { currentRevision: 1 },
     cluster: { members: () => [] },
     backend: { durable: { commit: (done: Synced) => commits.push(done) } },

@@ -2,7 +2,7 @@
 import { assert } from "../../base/index.ts";
 import { AlarmType } from "../../core/proto/index.ts";
 import { LostEntriesError } from "../../core/raft/index.ts";
-import { DiskError, every, existsOn, type Synced } from "../../io/host/index.ts";
+import { DiskError, existsOn, type Synced } from "../../io/host/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import { walExists } from "../../io/wal/index.ts";
 import {
@@ -301,11 +301,7 @@ export class Healer {
 
 /** Calls `callback` at each heartbeat until the member stops. */
 function repeat(server: EtcdMember, hooks: Hooks, callback: () => void): () => void {
-  const cancel = every(server.clock, server.options.heartbeatMs, () => {
-    if (server.member.isStopped) cancel();
-    else orFail(hooks, callback);
-  });
-  return cancel;
+  return server.member.ticker.every(server.options.heartbeatMs, () => orFail(hooks, callback));
 }
 
 function orFail({ fail }: Hooks, run: () => void): void {

@@ -4,6 +4,7 @@ import { Checkpoints } from "./snapshot/checkpoints.ts";
 import { CorruptionDuty } from "./upkeep/corruption-duty.ts";
 import { ElectionAdvance } from "./cluster/election-advance.ts";
 import { HungDisk } from "./cluster/hung-disk.ts";
+import type { Cancel } from "../../io/host/index.ts";
 import type { Sha1 } from "../../io/initial-cluster/index.ts";
 import { forwardingOf } from "./cluster/leader-forwarding.ts";
 import { Leadership } from "./cluster/leadership.ts";
@@ -13,6 +14,10 @@ import { PromotionForwarding } from "./cluster/promotion-forwarding.ts";
 import type { MemberState } from "./member-state.ts";
 import type { MemberDeps } from "./member-deps.ts";
 import { VersionMonitor } from "./cluster/version-monitor.ts";
+
+const versionIntervalMs = 4000;
+const downgradeIntervalMs = 5000;
+const checkpointIntervalMs = 5000;
 
 export class ClusterDuties {
   readonly leadership: Leadership;
@@ -24,6 +29,7 @@ export class ClusterDuties {
   readonly #advance: ElectionAdvance;
   readonly #hungDisk: HungDisk;
   readonly #state: MemberState;
+  #cancels: Cancel[] = [];
 
   constructor(state: MemberState, deps: Pick<MemberDeps, "ask" | "sha1" | "random">) {
     const { ask, sha1 = noSha1 } = deps;
@@ -72,20 +78,21 @@ export class ClusterDuties {
   }
 
   start(members: readonly ClusterMember[]): void {
-    const { peers } = this.#state;
+    const { peers, member, options } = this.#state;
     if (peers !== undefined) this.#advance.start(peers, members);
-    this.versions.start();
-    this.versions.startDowngradeCheck();
     this.corruption.start();
-    this.checkpoints.start();
-    this.#hungDisk.start();
+    this.#cancels = [
+      member.ticker.every(versionIntervalMs, () => this.versions.check()),
+      member.ticker.every(downgradeIntervalMs, () => this.versions.cancelDowngradeWhenDone()),
+      member.ticker.every(checkpointIntervalMs, () => this.checkpoints.consider()),
+      member.ticker.every(options.electionMs / 2, () => this.#hungDisk.check()),
+    ];
   }
 
   stop(): void {
-    this.versions.stop();
+    for (const cancel of this.#cancels) cancel();
     this.corruption.stop();
     this.checkpoints.stop();
-    this.#hungDisk.stop();
     this.#advance.stop();
     this.lostLeader.stop();
   }

@@ -59,7 +59,7 @@ const others: readonly Family[] = [
   {
     ...histogram(
       "quorate_event_loop_delay_seconds",
-      "How late the event loop was, sampled 50 times a second.",
+      "How late the event loop was, sampled at each heartbeat.",
     ),
     bounds: stallBoundsSeconds,
   },

@@ -228,6 +228,7 @@ test("a learner serves only its status, serializable reads and snapshots", () =>
 
 test("streams that require a leader end after three checks without one, and not before", () => {
   const test = testServer({ electionMs: 1000 }, { peerIds: [testMemberId, 2n, 3n] });
+  test.server.member.ticker.start();
   let ends = 0;
   const stop = monitorLeader(test.server, { endStreamsRequiringLeader: () => ends++ });
   test.clock.advance(2999);

@@ -6,20 +6,13 @@ import type { EtcdMember } from "../member/index.ts";
 const checksMax = 3;
 
 export function monitorLeader(
-  server: Pick<EtcdMember, "clock" | "member" | "options">,
+  server: Pick<EtcdMember, "member" | "options">,
   services: { endStreamsRequiringLeader(): void },
 ): () => void {
-  const { clock, member, options } = server;
+  const { member, options } = server;
   let checks = 0;
-  let cancel = (): void => {};
-  const poll = (): void => {
+  return member.ticker.every(options.electionMs, () => {
     checks = member.lead === 0n ? checks + 1 : 0;
     if (checks >= checksMax) services.endStreamsRequiringLeader();
-    schedule();
-  };
-  const schedule = (): void => {
-    cancel = clock.after(options.electionMs, poll);
-  };
-  schedule();
-  return () => cancel();
+  });
 }

@@ -43,7 +43,7 @@ export async function openTraffic(
   );
   deps.metrics.registry.add([rejected]);
   deps.metrics.registry.feedValue(rejected.name, () => file?.isRejected() === true);
-  const stopTicks = every(deps.host.clock, trafficTickMs, () => traffic.tick());
+  const stopTicks = server.member.ticker.every(trafficTickMs, () => traffic.tick());
   addMetrics(deps.metrics, traffic, server);
   addMemoryMetrics(deps.metrics, account);
   const close = (): void => {

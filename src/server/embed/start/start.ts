@@ -145,7 +145,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const opened = [peers, probes, login, times];
   const running = { server, admitted, background, drain, backup };
   const parts = { ...running, opened, closeMethods, directoryLock };
-  return { server, stalls: background.stalls, stop: (how) => stopMember(listening, parts, how) };
+  return { server, stop: (how) => stopMember(listening, parts, how) };
 }
 
 interface FileDeps
@@ -208,7 +208,6 @@ const sha256 = (): Digest => createHash("sha256");
 
 interface Background {
   readonly alive: NodeJS.Timeout;
-  readonly stalls: StallMonitor;
   readonly stop: () => void;
 }
 
@@ -220,7 +219,8 @@ function startBackground(
   { served, metrics }: { served: Services; metrics: ServerMetrics },
 ): Background {
   const stalls = new StallMonitor(nodeClock, log, threadCpuMs);
-  stalls.start();
+  const { heartbeatMs } = server.options;
+  const stopSampling = server.member.ticker.every(heartbeatMs, () => stalls.sample(heartbeatMs));
   metrics.feedStalls(stalls);
   const stopLeaderMonitor = monitorLeader(server, served);
   const stopSpaceWatch = config.clearsNoSpaceAlarm ? watchSpace(server) : () => {};
@@ -229,12 +229,11 @@ function startBackground(
   return {
     // The clock's timers do not keep a process alive; a member that is running does.
     alive: setInterval(() => {}, 2 ** 30),
-    stalls,
     stop: () => {
       stopLeaderMonitor();
       stopSpaceWatch();
       stopSpaceRecovery?.();
-      stalls.stop();
+      stopSampling();
     },
   };
 }

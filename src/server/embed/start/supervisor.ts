@@ -1,13 +1,10 @@
 // Starts a member, and starts it again each time that damage or the autopilot ends its run.
-import type { StallMonitor } from "../../../io/host/index.ts";
 import type { Repair } from "../../healing/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { MemberRun, type RunDeps } from "./member-run.ts";
 
 export interface RunningServer {
   readonly server: EtcdMember;
-  /** How late the event loop was. */
-  readonly stalls: StallMonitor;
   /**
    * Lets calls under way end, hands the leadership over, writes the log and closes everything. "At once"
    * waits for no call and no other member.
@@ -37,10 +34,6 @@ export class Supervisor implements RunningServer {
 
   get server(): EtcdMember {
     return this.#ready!.running.server;
-  }
-
-  get stalls(): StallMonitor {
-    return this.#ready!.running.stalls;
   }
 
   /** Resolves when the member serves clients, after a repair if it needs one. */

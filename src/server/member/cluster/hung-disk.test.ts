@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualClock } from "../../../../test/manual-clock.ts";
 import type { RawNode } from "../../../core/raft/index.ts";
-import { silentLog } from "../../../io/host/index.ts";
+import { every, silentLog } from "../../../io/host/index.ts";
 import { HungDisk } from "./hung-disk.ts";
 
 /** A leader, member 1, whose log and whose followers' logs are written as far as the test says. */
@@ -14,14 +14,15 @@ function leader(): { clock: ManualClock; written: [number, number, number]; move
     hardState: { commit: written.toSorted((a, b) => a - b)[1] },
     progress: new Map(written.map((match, at) => [BigInt(at + 1), { match, isLearner: false }])),
   });
-  new HungDisk({
+  const hungDisk = new HungDisk({
     memberId: 1n,
     raft: { status } as Pick<RawNode, "status">,
     leadership: { move: (to) => void moved.push(to) },
     clock,
     log: silentLog,
     electionMs: 1000,
-  }).start();
+  });
+  every(clock, 500, () => hungDisk.check());
   return { clock, written, moved };
 }
 

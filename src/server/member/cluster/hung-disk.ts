@@ -3,7 +3,7 @@
 // with the longest log.
 import type { Id64 } from "../../../base/index.ts";
 import type { RawNode } from "../../../core/raft/index.ts";
-import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
+import type { Clock, Log } from "../../../io/host/index.ts";
 import type { Leadership } from "./leadership.ts";
 
 export interface HungDiskDeps {
@@ -20,24 +20,13 @@ export class HungDisk {
   /** The length of our log when it last grew, or last held all committed entries. */
   #written = 0;
   #sinceMs = 0;
-  #cancel: Cancel = () => {};
 
   constructor(deps: HungDiskDeps) {
     this.#deps = deps;
   }
 
-  start(): void {
-    this.#cancel = this.#deps.clock.after(this.#deps.electionMs / 2, () => {
-      this.start();
-      this.#poll();
-    });
-  }
-
-  stop(): void {
-    this.#cancel();
-  }
-
-  #poll(): void {
+  /** Call it twice in each election timeout. */
+  check(): void {
     const { memberId, raft, leadership, clock, log, electionMs } = this.#deps;
     const { progress, hardState } = raft.status();
     const written = progress.get(memberId)?.match ?? hardState.commit;

@@ -9,7 +9,7 @@ import {
   makeClusterVersionSetRequest,
   makeDowngradeInfoSetRequest,
 } from "../../../core/proto/index.ts";
-import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
+import type { Log } from "../../../io/host/index.ts";
 import type { AskPeer } from "../../../io/rafthttp/index.ts";
 import { minClusterVersion } from "../../../release/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
@@ -18,7 +18,6 @@ import { isLessMinor, isOneMinorBelow, minorOf, minorText } from "./cluster-vers
 export interface VersionMonitorDeps {
   readonly memberId: Id64;
   readonly cluster: Cluster;
-  readonly clock: Clock;
   readonly log: Log;
   readonly member: RaftLoop;
   /** Undefined where there is no network: everyone is taken to run our version. */
@@ -27,39 +26,15 @@ export interface VersionMonitorDeps {
   readonly downgrade: () => { readonly enabled: boolean; readonly targetVersion: string };
 }
 
-const intervalMs = 4000;
-const downgradeIntervalMs = 5000;
-
 /** Versions by member; undefined for one that did not answer. */
 type Versions = ReadonlyMap<Id64, string | undefined>;
 
 export class VersionMonitor {
   readonly #deps: VersionMonitorDeps;
-  #cancel: Cancel = () => {};
-  #cancelDowngrade: Cancel = () => {};
   #isAsking = false;
 
   constructor(deps: VersionMonitorDeps) {
     this.#deps = deps;
-  }
-
-  start(): void {
-    this.#cancel = this.#deps.clock.after(intervalMs, () => {
-      this.start();
-      this.check();
-    });
-  }
-
-  startDowngradeCheck(): void {
-    this.#cancelDowngrade = this.#deps.clock.after(downgradeIntervalMs, () => {
-      this.startDowngradeCheck();
-      this.#cancelDowngradeWhenDone();
-    });
-  }
-
-  stop(): void {
-    this.#cancel();
-    this.#cancelDowngrade();
   }
 
   /** On a leader, decides the cluster version again. Also call it when the term begins. */
@@ -126,7 +101,7 @@ export class VersionMonitor {
   }
 
   /** A downgrade is over when every member runs the version it was meant for. */
-  #cancelDowngradeWhenDone(): void {
+  cancelDowngradeWhenDone(): void {
     const { downgrade, log, member } = this.#deps;
     const { enabled, targetVersion } = downgrade();
     if (!enabled || !member.isLeader) return;

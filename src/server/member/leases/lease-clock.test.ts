@@ -12,6 +12,7 @@ import type { RawNode } from "../../../core/raft/index.ts";
 import { LeaseClock, lessorFor } from "./lease-clock.ts";
 import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
 import type { ReadDone } from "../turn/read-index.ts";
+import { Ticker } from "../turn/ticker.ts";
 import { recordingLog, type Line } from "../member.fixture.ts";
 
 const authOff = { rootInfo: () => undefined } as unknown as AuthStore;
@@ -47,6 +48,13 @@ class FakeMember {
     if (kind === "leaseRevoke") this.revoked.push(decodeLeaseRevokeRequest(request).ID);
   }
 
+  readonly ticker: Ticker;
+
+  constructor(clock: ManualClock) {
+    this.ticker = new Ticker(clock, this.settings.heartbeatMs, () => {});
+    this.ticker.start();
+  }
+
   readIndex(done: ReadDone): void {
     if (this.reads === undefined) done(undefined);
     else this.reads.push(done);
@@ -66,7 +74,7 @@ function host(leases: number, options: Partial<LessorOptions> = {}): Host {
   const lessor = new Lessor({ minTtl: 1, ...options });
   lessor.promote(0, 0);
   for (let id = 1; id <= leases; id++) lessor.grant(BigInt(id), 2, 0);
-  const member = new FakeMember();
+  const member = new FakeMember(clock);
   const lines: Line[] = [];
   const asMember = member as unknown as RaftLoop;
   const leaseClock = new LeaseClock(lessor, asMember, clock, recordingLog(lines), authOff);
@@ -129,6 +137,13 @@ test("a refusal is logged once and tried again at the next tick, not before", ()
   );
   clock.advance(3000);
   assert.equal(member.proposed.length, 400);
+});
+
+test("a leader asks its followers nothing while no lease is due", () => {
+  const { clock, member } = host(1);
+  member.reads = [];
+  clock.advance(1999);
+  assert.equal(member.reads.length, 0);
 });
 
 test("nothing is revoked before a read has shown that this member still leads", () => {
@@ -287,8 +302,9 @@ test("a member that stood still renews nothing before it knows that it leads", (
 });
 
 test("a renewal that a member held up cannot answer is sent elsewhere in time", () => {
-  const { clock: timeoutClock, lessor, member } = host(0);
+  const { clock: timeoutClock, lessor } = host(0);
   const held = new ManualClock();
+  const member = new FakeMember(held);
   const asMember = member as unknown as RaftLoop;
   const leaseClock = new LeaseClock(
     lessor,

@@ -97,20 +97,13 @@ export class LeaseClock {
 
   start(): void {
     this.#lastMs = this.#clock.nowMs();
-    this.#schedule();
+    this.#cancel = this.#member.ticker.every(intervalMs, () => this.#tick());
     this.renewals.start();
   }
 
   stop(): void {
     this.#cancel();
     this.renewals.stop();
-  }
-
-  #schedule(): void {
-    this.#cancel = this.#clock.after(intervalMs, () => {
-      this.#schedule();
-      this.#tick();
-    });
   }
 
   #tick(): void {
@@ -121,6 +114,7 @@ export class LeaseClock {
     if (standstillMs > lateMs) this.#lessor.stoodStill(standstillMs);
     if (!this.#lessor.isPrimary || this.#member.isStopped) return;
     this.#promoteMore();
+    if (!this.#lessor.hasDue(nowMs)) return;
     // Another member may lead by now. A linearizable read confirms our leadership first.
     this.#member.readIndex((error) => {
       if (error !== undefined) return;

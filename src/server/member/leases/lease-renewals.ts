@@ -48,7 +48,11 @@ export class LeaseRenewals {
 
   start(): void {
     this.#lastMs = this.#clock.nowMs();
-    this.#schedule();
+    this.#cancel = this.#member.ticker.every(this.#member.settings.heartbeatMs, () => {
+      this.#poll();
+      this.#lastMs = this.#clock.nowMs();
+      if (this.#waiting.length > 0) this.#pollWaiting();
+    });
   }
 
   stop(): void {
@@ -122,15 +126,6 @@ export class LeaseRenewals {
       if (outcome instanceof EtcdError) return done(outcome);
       if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
       done(this.#lessor.renew(id, this.#clock.nowMs())?.ttl ?? 0);
-    });
-  }
-
-  #schedule(): void {
-    this.#cancel = this.#clock.after(this.#member.settings.heartbeatMs, () => {
-      this.#schedule();
-      this.#poll();
-      this.#lastMs = this.#clock.nowMs();
-      if (this.#waiting.length > 0) this.#pollWaiting();
     });
   }
 

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { ManualClock } from "../../../../test/manual-clock.ts";
 import { zeroId } from "../../../base/index.ts";
 import { Store } from "../../../core/mvcc/index.ts";
-import { silentLog } from "../../../io/host/index.ts";
+import { every, silentLog } from "../../../io/host/index.ts";
 import { testBackendHost } from "../member.fixture.ts";
 import { Checkpoints } from "./checkpoints.ts";
 
@@ -29,7 +29,7 @@ function busyMember() {
       clock.advance(5000);
     }
   };
-  checkpoints.start();
+  every(clock, 5000, () => checkpoints.consider());
   writeFor(4);
   assert.deepEqual(saved.splice(0), [[2, -1]]);
   return { state, clock, checkpoints, saved, writeFor };

@@ -1,7 +1,6 @@
 // Keeps a checkpoint of the index beside the database, so that the next start need not read every record.
 // One is written at a stop, when the member is idle, and often enough to keep a start after a kill short.
 import { CheckpointJob } from "../../../core/mvcc/index.ts";
-import type { Cancel } from "../../../io/host/index.ts";
 import type { CheckpointWriter } from "../backend-host.ts";
 import type { MemberState } from "../member-state.ts";
 
@@ -17,7 +16,6 @@ const putBytesPerIndexByte = 8;
 /** A checkpoint that is fewer revisions behind is not rewritten. */
 const revisionsBehindMax = 1000;
 const bytesBehindMax = 32 * MiB;
-const intervalMs = 5000;
 /** Interval between checkpoints under continuous writes. */
 const busyIntervalMs = 300_000;
 /** Keys written between two rounds of the event loop: some tenths of a millisecond. */
@@ -38,7 +36,6 @@ interface Running {
 
 export class Checkpoints {
   readonly #deps: Deps;
-  #cancel: Cancel = () => {};
   #running: Running | undefined;
   /** The store that the fields below describe. A received snapshot replaces it. */
   #store: Deps["store"];
@@ -58,16 +55,8 @@ export class Checkpoints {
     deps.log.debug("the index begins at a checkpoint", { revision: this.#lastRevision });
   }
 
-  start(): void {
-    this.#cancel = this.#deps.clock.after(intervalMs, () => {
-      this.start();
-      this.#consider();
-    });
-  }
-
   /** Writes a last checkpoint synchronously, if the existing one is outdated. */
   stop(): void {
-    this.#cancel();
     this.#abandon();
     if (!this.#isWanted()) return;
     const running = this.#begin(CheckpointJob.begin(this.#deps.store));
@@ -113,7 +102,8 @@ export class Checkpoints {
   }
 
   /** Starts a checkpoint when writes pause, or when the last one is old or far behind. */
-  #consider(): void {
+  /** Begins a checkpoint if one is due. Call it every few seconds. */
+  consider(): void {
     const { store, clock } = this.#deps;
     const isQuiet = store.currentRevision === this.#seenRevision;
     this.#seenRevision = store.currentRevision;

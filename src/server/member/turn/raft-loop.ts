@@ -54,6 +54,8 @@ export class RaftLoop {
   readonly ids: RequestIds;
   readonly meters: MemberMeters;
   readonly current: CurrentReads;
+  /** The heartbeat, which also runs the member's periodic checks. */
+  readonly ticker: Ticker;
   readonly #deps: RaftLoopDeps;
   readonly #wait = new Wait<Settled>();
   readonly #reads: ReadIndex;
@@ -69,7 +71,6 @@ export class RaftLoop {
   #stopped = false;
   /** True from the start until it is known whether this member is the only voter. */
   #mayCampaignAlone = false;
-  readonly #ticker: Ticker;
   #lead: Id64 = 0n;
   #hadLeader = false;
   /** When this member last heard of a leadership transfer. */
@@ -110,7 +111,7 @@ export class RaftLoop {
       },
       { timeoutMs: deps.settings.requestTimeoutMs, counts: this.meters.reads },
     );
-    this.#ticker = new Ticker(deps.clock, deps.settings.heartbeatMs, () => {
+    this.ticker = new Ticker(deps.clock, deps.settings.heartbeatMs, () => {
       this.#ticks++;
       this.turn();
     });
@@ -182,14 +183,14 @@ export class RaftLoop {
   /** Begins to tick. A member that is the only voter begins its first term at once. */
   start(): void {
     this.#mayCampaignAlone = true;
-    this.#ticker.start();
+    this.ticker.start();
     this.wake();
   }
 
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
-    this.#ticker.stop();
+    this.ticker.stop();
     this.#reads.stop();
     this.current.settle();
     this.#wait.settleAll(errors.stopped());

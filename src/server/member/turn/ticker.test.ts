@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { Ticker } from "./ticker.ts";
 
@@ -30,4 +31,24 @@ test("a tick that comes late does not delay the next", () => {
 
 test("ticks missed during a stall are not made up for", () => {
   assert.deepEqual(ticksOf([0, 1000, 0, 0]), [100, 1200, 1300, 1400]);
+});
+
+test("tasks run with the nearest tick, unless they are due more often than ticks", () => {
+  const clock = new ManualClock();
+  const startMs = clock.nowMs();
+  const ticker = new Ticker(clock, 100, () => {});
+  ticker.start();
+  clock.advance(30);
+  const timesOf = (intervalMs: number): number[] => {
+    const times: number[] = [];
+    ticker.every(intervalMs, () => times.push(clock.nowMs() - startMs));
+    return times;
+  };
+  const all = [timesOf(100), timesOf(200), timesOf(90)];
+  clock.advance(370);
+  assert.deepEqual(all, [
+    [100, 200, 300, 400],
+    [200, 400],
+    [120, 210, 300, 390],
+  ]);
 });

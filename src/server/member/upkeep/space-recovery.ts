@@ -5,7 +5,7 @@ import {
   encodeCompactionRequest,
   makeCompactionRequest,
 } from "../../../core/proto/index.ts";
-import { type Cancel, every } from "../../../io/host/index.ts";
+import type { Cancel } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
 import { defragmentedFields, defragmentingFields } from "../../../io/backend/index.ts";
 
@@ -22,7 +22,7 @@ const retryMs = 60_000;
 /** The newest `keepRevisions` revisions are never compacted. */
 export function recoverSpace(server: MemberState, keepRevisions: number): Cancel {
   const recovery = new SpaceRecovery(server, keepRevisions);
-  return every(server.clock, intervalMs, () => recovery.check());
+  return server.member.ticker.every(intervalMs, () => recovery.check());
 }
 
 class SpaceRecovery {

@@ -18,20 +18,18 @@ const quotaPartFree = 0.05;
 
 type Watched = Pick<
   MemberState,
-  "alarms" | "clock" | "isOverQuota" | "log" | "member" | "memberId" | "options"
+  "alarms" | "isOverQuota" | "log" | "member" | "memberId" | "options"
 >;
 
 export function watchSpace(server: Watched): Cancel {
-  const { alarms, clock, log, member, memberId, options } = server;
+  const { alarms, log, member, memberId, options } = server;
   const alarm = AlarmType.NOSPACE;
   const isOwn = ({ memberID }: AlarmMember): boolean => memberID === memberId;
   const request = makeAlarmRequest({ action: AlarmAction.DEACTIVATE, memberID: memberId, alarm });
   const margin = Math.max(0, options.quotaBackendBytes) * quotaPartFree;
   let polls = 0;
   let isAsking = false;
-  let cancel: Cancel = () => {};
-  const poll = (): void => {
-    cancel = clock.after(intervalMs, poll);
+  return member.ticker.every(intervalMs, () => {
     const mayClear = alarms.list(alarm).some(isOwn) && !server.isOverQuota(margin);
     polls = mayClear ? polls + 1 : 0;
     if (polls < pollsNeeded || isAsking) return;
@@ -41,7 +39,5 @@ export function watchSpace(server: Watched): Cancel {
     member.propose("alarm", encodeAlarmRequest(request), () => {
       isAsking = false;
     });
-  };
-  cancel = clock.after(intervalMs, poll);
-  return () => cancel();
+  });
 }
