@@ -28,3 +28,19 @@ test("a sync of more than a second is warned of as etcd does", () => {
   assert.deepEqual(warnings(1500).at(-1), slow);
   assert.deepEqual(warnings(1000), []);
 });
+
+test("a sync stays off the calling thread, however fast the earlier ones were", () => {
+  const host = diskHost();
+  host.disk.mkdir("/member");
+  let syncs = 0;
+  const meter = { wrote: () => {}, synced: () => syncs++ };
+  const options = { disk: host.disk, clock: host.clock, meter, directory: "/member/wal" };
+  const wal = createWal(options, Uint8Array.of(1));
+  for (let index = 1; index <= 300; index++) {
+    const before = syncs;
+    wal.save(undefined, [{ term: 1, index, type: 0, data: Uint8Array.of(1) }], () => {});
+    assert.equal(syncs, before, "the sync has not ended when the call returns");
+    host.settle();
+    assert.equal(syncs, before + 1);
+  }
+});

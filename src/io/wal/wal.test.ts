@@ -396,19 +396,6 @@ test("a log answers in order, and never before the call has returned", () => {
   );
 });
 
-test("a sync stays off the calling thread, however fast the earlier ones were", () => {
-  let syncs = 0;
-  const meter = { wrote: () => {}, synced: () => syncs++ };
-  const made = makeWal({ segmentBytes: 1 << 20, meter });
-  for (let index = 1; index <= 300; index++) {
-    const before = syncs;
-    made.wal.save(undefined, [entry(index)], () => {});
-    assert.equal(syncs, before, "the sync has not ended when the call returns");
-    made.host.settle();
-    assert.equal(syncs, before + 1);
-  }
-});
-
 test("failpoints surround the sync, and fail the log when they throw", () => {
   const passed: string[] = [];
   const made = makeWal({
