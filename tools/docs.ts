@@ -33,8 +33,9 @@ function checkReference(file: string, name: string | undefined): string | undefi
   return isThere ? undefined : `no ${name} in ${path}`;
 }
 
+/** The page on conformance is left out, because it names what only etcd has. */
 const isForMaintainers = (page: string): boolean =>
-  /^(CONTRIBUTING|docs\/(ARCHITECTURE|testing|simulation|writing|adr|internals))/.test(
+  /^(CONTRIBUTING|docs\/(ARCHITECTURE|testing|simulation|writing|adr|internals\/(?!conformance)))/.test(
     page.replaceAll("\\", "/"),
   );
 const sources = globSync("{src,sim,test,tools,bench,bin,proto}/**/*.{ts,tsx,mjs,sh,go,c,proto}")

@@ -67,13 +67,15 @@ for (const file of globSync("src/*/*/index.ts")) {
     found.push(`${file}: a module's entry point begins with a comment on what the module is for`);
 }
 
-// docs/limits.md is for users. A row names its constants only in a comment: <!-- FILE: NAME NAME -->.
-for (const [at, line] of readFileSync("docs/limits.md", "utf8").split("\n").entries()) {
-  const position = `docs/limits.md:${at + 1}`;
+// A row of a limit names its constants only in a comment: <!-- FILE: NAME NAME -->.
+const limitRows = ["docs/limits.md", "docs/internals/limits.md"].flatMap((page) =>
+  readFileSync(page, "utf8")
+    .split("\n")
+    .map((line, at) => ({ line, position: `${page}:${at + 1}` })),
+);
+for (const { line, position } of limitRows) {
   if (/`[^`]+\.tsx?`/.test(line)) {
-    found.push(
-      `${position}: list only limits that users meet; end the row with <!-- FILE: NAME -->`,
-    );
+    found.push(`${position}: name no file in the text; end the row with <!-- FILE: NAME -->`);
   }
   const [, file, names = ""] = /<!-- (\S+): ([\w ]+) -->/.exec(line) ?? [];
   if (file === undefined) continue;

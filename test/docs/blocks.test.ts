@@ -12,7 +12,8 @@ const runElsewhere: readonly { page: string; language: string; test: string }[] 
   { page: "README.md", language: "js", test: "test/package/install.test.ts" },
   { page: "docs/client.md", language: "ts", test: "test/client/pages.test.ts" },
   { page: "docs/from-etcd3.md", language: "ts", test: "test/client/pages.test.ts" },
-  { page: "docs/client.md", language: "js", test: "test/docs/programs.test.ts" },
+  { page: "docs/reference/client.md", language: "ts", test: "test/client/pages.test.ts" },
+  { page: "docs/reference/client.md", language: "js", test: "test/docs/programs.test.ts" },
   { page: "docs/from-etcd3.md", language: "js", test: "test/docs/programs.test.ts" },
   { page: "docs/client-examples.md", language: "js", test: "test/client/examples.test.ts" },
   { page: "docs/test-your-program.md", language: "js", test: "test/client/recipes.test.ts" },
@@ -28,6 +29,11 @@ function faultOf(page: string, block: Fence, all: readonly Fence[]): string | un
   }
   if (/^(bash|shell|console|zsh|javascript|typescript|mjs|tsx)?$/.test(language)) {
     return "name the language as sh, js, ts or text";
+  }
+  if (language === "sh") {
+    if (!/^(|retry|background|fails)$/.test(remark)) return "unknown remark; see docs/writing.md";
+    const isForTests = /^until |\|\| true|2>/m.test(body);
+    return isForTests ? "show what a person types, and its errors; see docs/writing.md" : undefined;
   }
   if (language === "text") {
     const isCommand =
@@ -65,7 +71,16 @@ test("each block of the user pages runs in a test, or says why it cannot", () =>
 test("a block that would escape the tests is found", () => {
   const fenced = (...heads: string[]): string =>
     heads.map((head) => `\`\`\`${head}\nquorate undo a.mjs\n\`\`\`\n\nProse.\n\n`).join("");
-  for (const head of ["bash", "", "text", "ts", "js a.mjs", "sh not run", "js not run: "]) {
+  for (const head of [
+    "bash",
+    "",
+    "text",
+    "ts",
+    "js a.mjs",
+    "sh not run",
+    "sh rerty",
+    "js not run: ",
+  ]) {
     assert.equal(faultsOf("page.md", fenced(head)).length, 1, head);
   }
   assert.deepEqual(faultsOf("page.md", fenced("js a.mjs", "sh", "ts not run: needs systemd")), []);

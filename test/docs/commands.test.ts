@@ -1,107 +1,68 @@
-// Runs every command of the README and the user pages, and compares its output with the page. Each page
-// has its own network namespace, so that it can use etcd's ports.
+// Follows the README and then the manual's pages in their order, in one terminal, as an ordinary user.
+// Every command must succeed and print what its page shows, and no page may leave anything to the next.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import {
-  existsSync,
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { test } from "node:test";
-import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../project-root.ts";
-import { type Block, blocksOf, isShown, scriptOf, userPages } from "./shell-page.ts";
+import { untilTrue } from "../until.ts";
+import { type Block, blocksOf, isShown, userPages } from "./shell-page.ts";
+import { canOpenTerminal, Terminal, type Typed } from "./terminal.ts";
 
-const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "--", "bash", "-c"];
-/** Keeps outgoing connections off the ports that the pages' members listen on, such as 42380. */
-const highPorts = "echo 50000 60999 > /proc/sys/net/ipv4/ip_local_port_range";
-/** A page's commands run as root, so they see the system's folders read-only. */
-const readOnlySystem = ["/etc", "/usr", "/opt", "/var"]
-  .filter((folder) => existsSync(folder) && !tmpdir().startsWith(folder))
-  .map(
-    (folder) => `mount --rbind ${folder} ${folder} && mount -o remount,bind,ro ${folder} || exit`,
-  )
-  .join("; ");
-/** A server may take its time to start where others use the processor. */
-const waitLimit = { ETCDCTL_DIAL_TIMEOUT: "60s", ETCDCTL_COMMAND_TIMEOUT: "60s" };
+const skip = !canOpenTerminal() && "a network namespace needs root, iproute2 and util-linux";
 
-interface Ran {
-  readonly status: string;
-  readonly printed: string;
-  readonly complained: string;
+/** Prints what could disturb the next page: running jobs, exported variables and the current folder. */
+const leftovers = "jobs -r; env | grep -v '^OLDPWD=' | sort";
+
+function isAsShown({ remark, prints }: Block, { stdout, stderr, failed }: Typed): boolean {
+  const shouldFail = remark === "fails";
+  if (shouldFail === (failed === "")) return false;
+  return prints === undefined || isShown(prints, shouldFail ? stdout + stderr : stdout);
 }
 
-/** Runs a page's blocks in an empty folder, and returns the output of each. */
-function run(blocks: readonly Block[]): Ran[] {
-  const home = mkdtempSync(join(tmpdir(), "quorate-page-"));
-  const results = mkdtempSync(join(tmpdir(), "quorate-page-results-"));
-  const read = (name: string): string => {
-    try {
-      return readFileSync(join(results, name), "utf8");
-    } catch {
-      return "";
-    }
-  };
-  try {
-    // Programs of the page import the package as built in dist/.
-    mkdirSync(join(home, "node_modules"));
-    symlinkSync(projectRoot, join(home, "node_modules/quorate"));
-    const script =
-      `ip link set lo up; ${highPorts}; ${readOnlySystem}; cd '${home}'\n` +
-      scriptOf(blocks, results);
-    const done = spawnSync("unshare", [...alone, script], {
-      encoding: "utf8",
-      timeout: 2 * waitMsMax,
-      // With SIGTERM the servers would live on.
-      killSignal: "SIGKILL",
-      env: { HOME: home, PATH: `${projectRoot}/bin:${process.env["PATH"] ?? ""}`, ...waitLimit },
-    });
-    // A page that hangs shows what its blocks and servers have said.
-    const said = (): string =>
-      globSync([`${results}/*`, `${home}/*.log`])
-        .map((file) => `${file}: ${readFileSync(file, "utf8").slice(-1500)}`)
-        .join("\n");
-    if (done.error !== undefined) assert.fail(`${done.error.message}\n${said()}`);
-    return blocks.map((_, at) => ({
-      status: read(`${at}.status`).trim(),
-      printed: read(`${at}`),
-      complained: read(`${at}.err`),
-    }));
-  } finally {
-    rmSync(home, { recursive: true, force: true });
-    rmSync(results, { recursive: true, force: true });
+async function follow(terminal: Terminal, page: string, block: Block): Promise<void> {
+  let outcome = await terminal.type(block.commands);
+  if (block.remark === "retry" || block.remark === "background") {
+    // The assertion below shows the last outcome if the time runs out.
+    await untilTrue(page, async () => {
+      if (isAsShown(block, outcome())) return true;
+      if (block.remark === "retry") outcome = await terminal.type(block.commands);
+      return false;
+    }).catch(() => {});
   }
+  const { stdout, stderr, failed } = outcome();
+  assert.ok(
+    isAsShown(block, { stdout, stderr, failed }),
+    `${page}:${block.line} prints:\n${stdout}${stderr}\nfailed commands:\n${failed}`,
+  );
 }
 
-const hasNamespaces = spawnSync("unshare", [...alone, "ip link set lo up"]).status === 0;
-const skip = !hasNamespaces && "a network namespace needs root and iproute2";
-
-for (const page of userPages()) {
-  const blocks = blocksOf(page);
-  if (blocks.length === 0) continue;
-  test(`the commands of ${page} do what it says`, { skip }, () => {
-    for (const [at, { status, printed, complained }] of run(blocks).entries()) {
-      const { line, prints } = blocks[at]!;
-      const place = `${page}:${line}`;
-      assert.equal(status, "0", `${place} ends with ${status}: ${printed}${complained}`);
-      if (prints === undefined) continue;
-      assert.ok(isShown(prints, printed), `${place} prints:\n${printed}${complained}`);
+test(
+  "an ordinary user can follow all pages in their order, in one terminal",
+  { skip },
+  async (t) => {
+    await using terminal = new Terminal();
+    const before = (await terminal.type(leftovers))().stdout;
+    for (const page of userPages().filter((each) => blocksOf(each).length > 0)) {
+      let isFollowed = false;
+      await t.test(page, async () => {
+        for (const block of blocksOf(page)) await follow(terminal, page, block);
+        assert.equal((await terminal.type(leftovers))().stdout, before, `${page} cleans up`);
+        isFollowed = true;
+      });
+      // The later pages would only meet this one's servers.
+      if (!isFollowed) return;
     }
-  });
-}
+  },
+);
 
-test("a page's commands cannot change the system", { skip }, () => {
-  const [ran] = run([
-    { line: 1, commands: "[ -w /etc ] || [ -w /usr/local ] || echo read-only", prints: undefined },
-  ]);
-  assert.equal(ran?.printed, "read-only\n");
-});
+test(
+  "the reader is not root, and any failed command or running job is noticed",
+  { skip },
+  async () => {
+    await using terminal = new Terminal();
+    const outcome = await terminal.type(`[ -w /usr/local ]\nid -u\nsleep 600 &\n${leftovers}`);
+    assert.equal(outcome().failed, "[ -w /usr/local ]\n");
+    assert.match(outcome().stdout, /^65534\n.*sleep 600/);
+  },
+);
 
 test("what a page shows may leave parts out, and nothing else", () => {
   assert.ok(isShown("a … c\n", "a b b c  \n"));

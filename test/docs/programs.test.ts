@@ -46,7 +46,7 @@ test("the program for npm's etcd3 does its job and ends", async () => {
 test("the tracing example ends a span for each call, with the error of a failed one", async () => {
   install("@opentelemetry/api", npmTool("@opentelemetry/api", "1.9.0"));
   install("quorate", root);
-  save("docs/client.md", "tracing.mjs");
+  save("docs/reference/client.md", "tracing.mjs");
   const program = `import { trace } from "@opentelemetry/api";
     import { connect } from "quorate/client";
     import "./tracing.mjs";

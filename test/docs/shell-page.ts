@@ -1,19 +1,28 @@
 // The commands of a page as its reader types them: the blocks marked `sh`, one after the other in one shell.
-// A block that cannot run here says so behind `sh`: "not run: why". A `text` block right behind one is what
-// it prints; `…` stands for anything. A block with a file's name behind its language is saved as that file.
+// docs/writing.md explains the remarks behind `sh`, which readers do not see.
 import { globSync, readFileSync } from "node:fs";
+import { readIndex } from "../../tools/manual/index-page.ts";
 import { type Fence, fencesOf } from "../../tools/manual/markdown.ts";
 
 export interface Block {
   readonly line: number;
+  /** Empty, `retry`, `background` or `fails`. */
+  readonly remark: string;
   readonly commands: string;
   /** The expected output, if the page shows one. */
   readonly prints: string | undefined;
 }
 
-/** The pages whose examples are tested. The generated pages show signatures and help texts. */
-export const userPages = (): string[] =>
-  globSync(["README.md", "docs/*.md", "docs/reference/variables.md", "deploy/**/*.md"]).toSorted();
+/** These show signatures and help texts, and no examples. */
+const generated = /^docs\/reference\/(api-\w+|etcdctl|etcdutl|flags|metrics|quorate)\.md$/;
+
+/** The pages whose examples are tested, in the order of the manual's index. */
+export function userPages(): string[] {
+  const pages = globSync(["docs/*.md", "docs/reference/*.md", "deploy/**/*.md"]);
+  const order = readIndex().flatMap(({ entries }) => entries.map(({ path }) => path));
+  const written = pages.filter((page) => !generated.test(page));
+  return ["README.md", ...written.toSorted((a, b) => order.indexOf(a) - order.indexOf(b))];
+}
 
 export const isLeftOut = ({ remark }: Fence): boolean => remark.startsWith("not run");
 export const isSavedFile = ({ remark }: Fence): boolean => /^[\w-]+\.\w+$/.test(remark);
@@ -26,18 +35,13 @@ export function blocksOf(page: string): Block[] {
   return fences.flatMap((fence, at): Block[] => {
     const { line, remark, body } = fence;
     if (isSavedFile(fence)) {
-      return [
-        {
-          line,
-          commands: `cat > ${remark} <<'END_OF_FILE'\n${body}END_OF_FILE`,
-          prints: undefined,
-        },
-      ];
+      const commands = `cat > ${remark} <<'END_OF_FILE'\n${body}END_OF_FILE`;
+      return [{ line, remark: "", commands, prints: undefined }];
     }
     if (!isRun(fence)) return [];
     const next = fences[at + 1];
     const prints = next?.language === "text" && next.followsBlock ? next.body : undefined;
-    return [{ line, commands: body, prints }];
+    return [{ line, remark, commands: body, prints }];
   });
 }
 
@@ -48,12 +52,3 @@ export function isShown(shown: string, printed: string): boolean {
   const pattern = parts.map((part) => part.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`));
   return new RegExp(`^${pattern.join("[^]*?")}$`).test(lines(printed));
 }
-
-/** A shell script that runs the blocks and keeps what each printed in `FOLDER/N`, with its status. */
-export const scriptOf = (blocks: readonly Block[], folder: string): string =>
-  blocks
-    .map(
-      ({ commands }, at) =>
-        `{\n${commands}\n} >'${folder}/${at}' 2>'${folder}/${at}.err'; echo $? >'${folder}/${at}.status'`,
-    )
-    .join("\n");

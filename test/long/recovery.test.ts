@@ -88,18 +88,18 @@ ETCDCTL_ENDPOINTS=m1:2379,m2:2379,m3:2379 retry etcdctl endpoint health
 ETCDCTL_ENDPOINTS=m1:2379 etcdctl user add root:$password
 ETCDCTL_ENDPOINTS=m1:2379 etcdctl auth enable
 retry quorate backup verify --dir /mnt/backups
-{ ${block("Recovery 1")} } || [ $? = 1 ]
+{ ${block("Disaster recovery 1")} } || [ $? = 1 ]
 ends founded
 
 stop 2; truncate -s 8192 m2.etcd/member/snap/db; start 2
 ends file; grep 'was repaired' doctor.log
 
 lose 2; on 2
-${block("A disk 1")}
+${block("A lost disk 1")}
 ends disk
 
 lose 3; on 3; write without-m3
-${block("A machine 1")}
+${block("A lost machine 1")}
 ends machine
 
 before=$(etcdctl get app/disk -w fields | awk '/"Revision"/ {print $3}')
@@ -114,25 +114,25 @@ etcdctl del large
 ends space
 
 rm -r /mnt/backups/*
-${block("The backup 1")}
+${block("A failing backup 1")}
 retry quorate backup verify
-${block("The backup 2")}
+${block("A failing backup 2")}
 ends backup
 
 lose 2 3; on 1; sleep 3
-{ ${block("The quorum 1")} } > quorum.log
+{ ${block("Lost quorum 1")} } > quorum.log
 grep 'm1:2379 runs without a leader, as a voter' quorum.log
 stop 1
-${block("The quorum 2")}
-${block("The quorum 3")}
+${block("Lost quorum 2")}
+${block("Lost quorum 3")}
 write alone; on 2
-${block("The quorum 4")}
+${block("Lost quorum 4")}
 addThird
 ends quorum
 
 retry quorate backup verify --live
 lose 1 2 3
-${block("All members 1")}
+${block("Restore the whole cluster 1")}
 mv restored/* .; start 1 2 3
 ends restore
 
@@ -142,9 +142,9 @@ stop 2 3; on 2; name=m-side
 ${block("Members hold different data 1")}
 test -s saved.ndjson
 stop -side; rm -r m1.etcd.copy m2.etcd m3.etcd; on 1
-${block("The quorum 3")}
+${block("Lost quorum 3")}
 ETCDCTL_ENDPOINTS=m1:2379 retry etcdctl endpoint health; on 2
-${block("The quorum 4")}
+${block("Lost quorum 4")}
 addThird
 ${block("Members hold different data 2")}
 ends split

@@ -99,7 +99,7 @@ flags:
   auto-compaction-mode: "How `--auto-compaction-retention` is read: `periodic` for a time, `revision` for a number of revisions."
   v2-deprecation: A remnant of the API v2, which etcd 3.7 does not have.
   cert-file: The certificate for `https` client URLs. A renewed file needs no restart. See
-    [Security](../security.md#tls).
+    [Security](../security.md#enable-tls-and-client-certificates-mtls).
   key-file: The private key of `--cert-file`.
   client-cert-auth:
     Requires a certificate from each client, signed by `--trusted-ca-file`. With auth on, its
@@ -128,7 +128,7 @@ flags:
   tls-min-version: "The oldest TLS version that is accepted: `TLS1.2` or `TLS1.3`."
   tls-max-version: "The newest TLS version that is accepted: `TLS1.2` or `TLS1.3`. Empty means the newest."
   auth-token: "The kind of token that a login gets: `simple`, or `jwt` with its keys. See
-    [Security](../security.md#users-and-roles)."
+    [Security](../security.md#authentication-users-and-roles-rbac)."
   bcrypt-cost: The cost of hashing a password, from 4 to 31. Each step doubles the time of a login.
   auth-token-ttl: For how many seconds after its last use a simple token stays valid.
   enable-pprof: Serves CPU and heap profiles below `/debug/pprof/`, for `go tool pprof`.
@@ -194,7 +194,7 @@ flags:
   quorate-autopilot-rejoin: The member joins the cluster even if the other members have dropped its name.
   quorate-autopilot-stop-timeout:
     After SIGTERM, how long a member keeps running while the quorum needs it or its removal is due.
-    0 stops at once. See [Under Kubernetes](../autopilot.md#under-kubernetes).
+    0 stops at once. See [Under Kubernetes](../internals/autopilot.md#under-kubernetes).
   quorate-heal:
     A member with damaged files [repairs itself](../healing.md) from its peers. With `false` it ends
     and names the damage.

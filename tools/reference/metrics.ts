@@ -64,10 +64,10 @@ export async function metricsPage(): Promise<string> {
       .flatMap(([subject, group]) => [`### ${code(`quorate_${subject}*`)}`, familyTable(group)]),
     "## As in etcd",
     "These have etcd's names, types, labels and buckets.\n" +
-      "[Compatibility](../compatibility.md#metrics) lists those that stay zero.",
+      "[Compatibility](../internals/conformance.md#metrics) lists those that stay zero.",
     familyTable(families.filter((family) => !own.includes(family))),
     "## The gRPC proxy",
-    "The [proxy](../proxy.md#health-and-metrics) serves these at `/proxy/metrics`.",
+    "The [proxy](proxy.md#health-and-metrics) serves these at `/proxy/metrics`.",
     familyTable(Object.values(proxyFamilies)),
   );
 }

@@ -93,7 +93,7 @@ export const noLeader: Finding = {
   what: "there is no leader: nothing can be written",
   advice:
     "start members until more than half run, and check that they reach each other; if they are gone for " +
-    'good, follow "The quorum" in docs/recovery.md',
+    'good, follow "Lost quorum" in docs/recovery.md',
 };
 
 /** Gives what an operator needs to choose the member that continues. */
