@@ -13,12 +13,14 @@ test("clones with other paths, umasks, time zones and locales give the same rele
     skipBecause("a release needs Debian, after `apt-get update`");
   const folder = newFolder();
   context.after(() => rmSync(folder, { recursive: true, force: true }));
+  const commit = run("git", ["rev-parse", "HEAD"], { cwd: projectRoot }).trim();
   const sumsOf = (path: string, settings: string): string => {
-    const script = `${settings} && git clone -q "$1" "$2" && cd "$2" && npm run release -- release $3`;
-    run("sh", ["-c", script, "sh", projectRoot, path, process.arch], { cwd: folder });
+    const script = `set -e; ${settings}; git clone -q "$1" ${path}; cd ${path}
+      git checkout -q ${commit}; npm run release -- release ${process.arch}`;
+    run("sh", ["-c", script, "sh", projectRoot], { cwd: folder });
     return readFileSync(join(folder, path, "release/SHA256SUMS"), "utf8");
   };
-  const first = sumsOf("a", "umask 022 && export TZ=UTC LC_ALL=C");
+  const first = sumsOf("a", "umask 022; export TZ=UTC LC_ALL=C");
   assert.match(first, /\.oci\.tar\n[^]*\.tar\.gz\n[^]*\.tgz\n/);
-  assert.equal(sumsOf("far/away/b", "umask 077 && export TZ=Asia/Tokyo LC_ALL=C.UTF-8"), first);
+  assert.equal(sumsOf("far/away/b", "umask 077; export TZ=Asia/Tokyo LC_ALL=C.UTF-8"), first);
 });
