@@ -10,7 +10,7 @@ export function sbomText(manifest, components) {
     version: 1,
     // A package URL would name whatever a registry has under our name.
     metadata: { component: { ...npmComponent(manifest), type: "application", purl: undefined } },
-    components: [...byUrl.keys()].toSorted().map((url) => byUrl.get(url)),
+    components: [...byUrl.values()].toSorted((one, other) => (one.purl < other.purl ? -1 : 1)),
   };
   return `${JSON.stringify(sbom, undefined, 2)}\n`;
 }

@@ -103,83 +103,81 @@ const literalTags = ["float", "int", "bool", "null"].map((name) => ({
   resolve: (text: string) => text,
 }));
 
+const yamlOptions = {
+  schema: "failsafe",
+  customTags: literalTags,
+  prettyErrors: false,
+  uniqueKeys: false,
+};
+
 /** One tree for each document that is not empty. */
 export function yamlTrees(file: ImportFile): Tree[] {
   const lineCounter = new LineCounter();
-  const options = { schema: "failsafe", lineCounter, prettyErrors: false, uniqueKeys: false };
   const lineAt = (offset = 0): number => lineCounter.linePos(offset).line;
   let aliasedNodes = 0;
-  return parseAllDocuments(file.text, { ...options, customTags: literalTags }).flatMap(
-    (document) => {
-      const [mistake] = [...document.errors, ...document.warnings];
-      if (mistake !== undefined) {
-        const line = lineAt(mistake.pos[0]);
-        const isOdd = /^ *\t|:\u00a0/m.test(
-          file.text
-            .split("\n", line + 1)
-            .slice(line - 1)
-            .join("\n"),
-        );
-        const why = isOdd
-          ? "it has a tab or a no-break space where YAML needs a plain space"
-          : mistake.message;
-        file.refuse(line, `this is not valid YAML: ${escapeForTerminal(why)}`);
+  return parseAllDocuments(file.text, { ...yamlOptions, lineCounter }).flatMap((document) => {
+    const [mistake] = [...document.errors, ...document.warnings];
+    if (mistake !== undefined) {
+      const line = lineAt(mistake.pos[0]);
+      const isOdd = /^ *\t|:\u00a0/m.test(
+        file.text
+          .split("\n", line + 1)
+          .slice(line - 1)
+          .join("\n"),
+      );
+      const why = isOdd
+        ? "it has a tab or a no-break space where YAML needs a plain space"
+        : mistake.message;
+      file.refuse(line, `this is not valid YAML: ${escapeForTerminal(why)}`);
+    }
+    const treeOf = (node: unknown, parentLine: number, depth: number, isAliased: boolean): Tree => {
+      const offset = (node as { range?: number[] } | null)?.range?.[0];
+      const line = offset === undefined ? parentLine : lineAt(offset);
+      if (depth > depthMax || (isAliased && ++aliasedNodes > aliasedNodesMax))
+        file.refuse(line, "this is nested too deeply, or its aliases stand for too many values");
+      const inner = (child: unknown): Tree => treeOf(child, line, depth + 1, isAliased);
+      if (isAlias(node)) {
+        const anchored =
+          node.resolve(document) ?? file.refuse(line, `there is no anchor ${quoted(node.source)}`);
+        return treeOf(anchored, line, depth + 1, true);
       }
-      const treeOf = (
-        node: unknown,
-        parentLine: number,
-        depth: number,
-        isAliased: boolean,
-      ): Tree => {
-        const offset = (node as { range?: number[] } | null)?.range?.[0];
-        const line = offset === undefined ? parentLine : lineAt(offset);
-        if (depth > depthMax || (isAliased && ++aliasedNodes > aliasedNodesMax))
-          file.refuse(line, "this is nested too deeply, or its aliases stand for too many values");
-        const inner = (child: unknown): Tree => treeOf(child, line, depth + 1, isAliased);
-        if (isAlias(node)) {
-          const anchored =
-            node.resolve(document) ??
-            file.refuse(line, `there is no anchor ${quoted(node.source)}`);
-          return treeOf(anchored, line, depth + 1, true);
-        }
-        if (isSeq(node)) return { kind: "list", line, items: node.items.map(inner) };
-        // JavaScript's `{a:1}` and its comments are valid YAML with another meaning.
-        for (const { key, value } of isMap(node) && node.flow === true ? node.items : []) {
-          const name = isScalar(key) && key.type === "PLAIN" ? String(key.value) : "";
-          if ((value === null && name.includes(":")) || /^\/[/*].*\s/.test(name))
-            file.refuse(
-              inner(key).line,
-              `${quoted(name)} would be one name. Write JSON, such as {"a":1}, or YAML, such as {a: 1}`,
-            );
-        }
-        if (isMap(node))
-          return mappingOf(
-            file,
-            line,
-            node.items.map(({ key, value }) => [inner(key), inner(value)]),
+      if (isSeq(node)) return { kind: "list", line, items: node.items.map(inner) };
+      // JavaScript's `{a:1}` and its comments are valid YAML with another meaning.
+      for (const { key, value } of isMap(node) && node.flow === true ? node.items : []) {
+        const name = isScalar(key) && key.type === "PLAIN" ? String(key.value) : "";
+        if ((value === null && name.includes(":")) || /^\/[/*].*\s/.test(name))
+          file.refuse(
+            inner(key).line,
+            `${quoted(name)} would be one name. Write JSON, such as {"a":1}, or YAML, such as {a: 1}`,
           );
-        if (!isScalar(node)) return { kind: "scalar", line, text: "", style: "plain" };
-        if (node.value instanceof Uint8Array) {
-          const text =
-            textOf(node.value) ??
-            file.refuse(
-              line,
-              "this !!binary value is not text. Use records such as " +
-                '{"key":"a","value":"/w==","base64":["value"]}',
-            );
-          return { kind: "scalar", line, text, style: "string" };
-        }
-        const isPlain =
-          literalTags.some(({ tag }) => tag === node.tag) ||
-          (node.type === "PLAIN" && node.tag !== "tag:yaml.org,2002:str");
-        // The parser turns a !!timestamp into a Date, but keeps what was written.
-        const text = node.source ?? String(node.value);
-        return { kind: "scalar", line, text, style: isPlain ? "plain" : "string" };
-      };
-      const tree = treeOf(document.contents, 1, 0, false);
-      return tree.kind === "scalar" && tree.text === "" ? [] : [tree];
-    },
-  );
+      }
+      if (isMap(node))
+        return mappingOf(
+          file,
+          line,
+          node.items.map(({ key, value }) => [inner(key), inner(value)]),
+        );
+      if (!isScalar(node)) return { kind: "scalar", line, text: "", style: "plain" };
+      if (node.value instanceof Uint8Array) {
+        const text =
+          textOf(node.value) ??
+          file.refuse(
+            line,
+            "this !!binary value is not text. Use records such as " +
+              '{"key":"a","value":"/w==","base64":["value"]}',
+          );
+        return { kind: "scalar", line, text, style: "string" };
+      }
+      const isPlain =
+        literalTags.some(({ tag }) => tag === node.tag) ||
+        (node.type === "PLAIN" && node.tag !== "tag:yaml.org,2002:str");
+      // The parser turns a !!timestamp into a Date, but keeps what was written.
+      const text = node.source ?? String(node.value);
+      return { kind: "scalar", line, text, style: isPlain ? "plain" : "string" };
+    };
+    const tree = treeOf(document.contents, 1, 0, false);
+    return tree.kind === "scalar" && tree.text === "" ? [] : [tree];
+  });
 }
 
 /** Resolves YAML's merge key `<<`. The map's own entries win, and then the earlier of the merged ones. */
