@@ -22,13 +22,12 @@ before(async () => {
 });
 after(() => folder[Symbol.dispose]());
 
-/** Status and body of a GET over TCP, TLS or a unix socket. */
-function ask(url: string, socketPath?: string): Promise<string> {
+/** Status and body of a GET, over TLS with this client's certificate. */
+function ask(url: string, client = "good"): Promise<string> {
   const isSecure = url.startsWith("https");
-  const good = certs.clients.get("good")!;
+  const { cert, key } = certs.clients.get(client)!;
   const options = {
-    ...(socketPath !== undefined && { socketPath }),
-    ...(isSecure && { ca: certs.ca.cert, cert: good.cert, key: good.key }),
+    ...(isSecure && { ca: certs.ca.cert, cert, key }),
     agent: false as const,
   };
   return new Promise((resolve, reject) => {
@@ -80,17 +79,13 @@ test("one member on TLS, clear text, unix sockets and ports of their own", async
   assert.equal(inClear.stdout, "a\nb\n", inClear.stderr);
   const overUnix = await etcdctl(`unix://${socket}`, ["get", "a", "--print-value-only"]);
   assert.equal(overUnix.stdout, "b\n", overUnix.stderr);
-  for (const [name, line] of Object.entries({
-    revoked: /"rejected connection on client endpoint".*certificate serial 0bad5e71a1/,
-    expired: /"rejected connection on client endpoint".*has expired or is not yet valid/,
-  })) {
-    const args = [...as(name), "--dial-timeout=1s", "--command-timeout=1s", "get", "a"];
-    // On a busy machine etcdctl may give up before its first handshake.
-    await until(`the ${name} certificate is rejected`, async () => {
-      assert.notEqual((await etcdctl(`https://127.0.0.1:${secure}`, args)).code, 0, name);
-      return line.test(member.log) || undefined;
-    });
-  }
+  const line = /"rejected connection on client endpoint".*has expired or is not yet valid/;
+  const args = [...as("expired"), "--dial-timeout=1s", "--command-timeout=1s", "get", "a"];
+  // On a busy machine etcdctl may give up before its first handshake.
+  await until("the expired certificate is rejected", async () => {
+    assert.notEqual((await etcdctl(`https://127.0.0.1:${secure}`, args)).code, 0);
+    return line.test(member.log) || undefined;
+  });
   assert.equal(await ask(`https://127.0.0.1:${http}/health`), healthy);
   assert.equal(await ask(`https://127.0.0.1:${metrics}/health`), healthy);
   assert.match(await ask(`https://127.0.0.1:${metrics}/version`), /^404/);
@@ -104,6 +99,43 @@ test("one member on TLS, clear text, unix sockets and ports of their own", async
   ];
   const served = securely.map(([, traffic]) => String(traffic));
   assert.deepEqual(served, ["grpc", "grpc", "http"]);
+});
+
+test("CVE-2026-59818: a revoked client is refused when gRPC and HTTP have separate ports", async () => {
+  const [grpc = 0, http = 0] = await freePorts(2);
+  const { server, ca, clients, files } = certs;
+  const [grpcUrl, httpUrl] = [`https://127.0.0.1:${grpc}`, `https://127.0.0.1:${http}`];
+  await using member = await ServerProcess.start({
+    kind: "quorate",
+    flags: [
+      `--listen-client-urls=${grpcUrl}`,
+      `--advertise-client-urls=${grpcUrl}`,
+      `--listen-client-http-urls=${httpUrl}`,
+      `--cert-file=${server.certFile}`,
+      `--key-file=${server.keyFile}`,
+      "--client-cert-auth",
+      `--trusted-ca-file=${ca.certFile}`,
+      `--client-crl-file=${files["crl"]}`,
+    ],
+  });
+  const call = (name: string, ...args: string[]) => {
+    const { certFile, keyFile } = clients.get(name)!;
+    return etcdctl(grpcUrl, [
+      `--cacert=${ca.certFile}`,
+      `--cert=${certFile}`,
+      `--key=${keyFile}`,
+      ...args,
+    ]);
+  };
+  await until("the revoked certificate is rejected", async () => {
+    const put = await call("revoked", "--dial-timeout=1s", "--command-timeout=1s", "put", "a", "b");
+    assert.notEqual(put.code, 0);
+    return /"rejected connection.*certificate serial 0bad5e71a1/.test(member.log) || undefined;
+  });
+  const get = await call("good", "get", "a");
+  assert.deepEqual([get.code, get.stdout], [0, ""], get.stderr);
+  await assert.rejects(ask(`${httpUrl}/health`, "revoked"));
+  assert.equal(await ask(`${httpUrl}/health`), healthy);
 });
 
 test("--auto-tls serves, and keeps its certificate", async () => {

@@ -289,7 +289,7 @@ test("gunzip has a limit and tells damage from size", () => {
   assert.equal(gunzip(body.subarray(0, 20), 10_000), "damaged");
 });
 
-test("handshakes past the limit push out the oldest, and a client gets in", async (context) => {
+test("CVE-2026-73500: handshakes past the limit push out the oldest", async (context) => {
   const { mux, port } = await serve(context, {
     tls: await serverTls(context, serverIdentity),
     limits: { tlsHandshakesMax: 10 },

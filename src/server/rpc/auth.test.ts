@@ -418,7 +418,7 @@ test("CVE-2026-44283: a put in a transaction needs permission for prev_kv and fo
   assert.equal(ask(kv("Put"), put({ key: bytes("w"), lease: 7n }), alice()), denied);
 });
 
-test("GHSA-xg4h: an open-ended watch needs permission for the whole range", () => {
+test("CVE-2026-73499: an open-ended watch needs permission for the whole range", () => {
   const watch = (key: string, rangeEnd: Uint8Array, who: Who): string => {
     const create = makeWatchCreateRequest({ key: bytes(key), rangeEnd });
     const value = makeWatchRequest({ requestUnion: { case: "createRequest", value: create } });

@@ -10,13 +10,17 @@ import {
   decodeHealthListResponse,
   decodeMemberListResponse,
   decodePutResponse,
+  decodeRangeResponse,
   decodeStatusResponse,
   encodeHealthCheckRequest,
   encodePutRequest,
   encodeRangeRequest,
+  encodeTxnRequest,
   makeHealthCheckRequest,
   makePutRequest,
   makeRangeRequest,
+  makeRequestOp,
+  makeTxnRequest,
   ServingStatus,
 } from "../../core/proto/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
@@ -152,6 +156,25 @@ test("an invalid request is never proposed", () => {
   assert.equal(test.server.member.committedIndex, before);
 });
 
+test("a range end that is sent but empty means one key, as permission checks assume", () => {
+  const test = leadingServer();
+  const all = serving(test);
+  const answerTo = (method: string, request: Uint8Array): Uint8Array => {
+    const one = call(all, `/etcdserverpb.KV/${method}`, request);
+    test.clock.settle();
+    return one.messages[0]!;
+  };
+  for (const key of ["a", "b", "c"])
+    answerTo("Put", encodePutRequest(makePutRequest({ key: encodeUtf8(key) })));
+  // Encoders leave an empty field out, so these requests are written by hand.
+  const oneKey = (key: string): Uint8Array => Uint8Array.of(0x0a, 1, ...encodeUtf8(key), 0x12, 0);
+  assert.equal(decodeRangeResponse(answerTo("Range", oneKey("a"))).count, 1);
+  answerTo("DeleteRange", oneKey("a"));
+  answerTo("Txn", Uint8Array.of(0x12, 7, 0x1a, 5, ...oneKey("b")));
+  const everything = makeRangeRequest({ key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) });
+  assert.equal(decodeRangeResponse(answerTo("Range", encodeRangeRequest(everything))).count, 1);
+});
+
 test("a put beyond the quota raises the alarm, and the next one meets it", () => {
   const test = leadingServer({ quotaBackendBytes: 1 });
   const one = call(serving(test), "/etcdserverpb.KV/Put", put);
@@ -159,6 +182,23 @@ test("a put beyond the quota raises the alarm, and the next one meets it", () =>
   const full = "etcdserver: mvcc: database space exceeded";
   assert.deepEqual(one.status, { code: Code.ResourceExhausted, message: full });
   assert.equal(test.server.alarms.isRaised(AlarmType.NOSPACE), true);
+  assert.equal(test.server.store.currentRevision, 1);
+});
+
+test("a put in a nested transaction counts against the quota", () => {
+  const test = leadingServer({ quotaBackendBytes: 1 });
+  const value = makePutRequest({ key: encodeUtf8("a") });
+  const inner = makeTxnRequest({
+    success: [makeRequestOp({ request: { case: "requestPut", value } })],
+  });
+  const success = [makeRequestOp({ request: { case: "requestTxn", value: inner } })];
+  const one = call(
+    serving(test),
+    "/etcdserverpb.KV/Txn",
+    encodeTxnRequest(makeTxnRequest({ success })),
+  );
+  test.clock.settle();
+  assert.equal(one.status?.message, errors.noSpace().message);
   assert.equal(test.server.store.currentRevision, 1);
 });
 

@@ -257,7 +257,7 @@ test("renewed files count at the next handshake, damaged ones never", async (con
   assert.equal(handshakes, 90);
 });
 
-test("handshakes that stall are ended, and nobody waits for them", async (context) => {
+test("CVE-2026-73500: handshakes that stall are ended, and nobody waits for them", async (context) => {
   const served = await listen(context, infoOf(certs.server), 3_000);
   const stalled = Array.from({ length: 200 }, () => connectTcp(served.port, "127.0.0.1"));
   const ends = stalled.map(

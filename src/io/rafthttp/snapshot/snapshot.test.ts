@@ -253,6 +253,18 @@ test("a message without a snapshot, of which Go's handler would die, is refused"
   assert.equal(decodeUtf8(otherType.response.bytes), "wrong raft message type\n");
 });
 
+test("a snapshot's message above 64 MiB is refused before its body", () => {
+  const statusFor = (size: number): number | undefined => {
+    const { request, response } = ask(fakeTransport(), "POST", "/raft/snapshot");
+    const prefix = Buffer.alloc(8);
+    prefix.writeUInt32BE(size, 4);
+    request.body!.onBytes(prefix);
+    return response.status;
+  };
+  assert.equal(statusFor(64 * 1024 * 1024 + 1), 400);
+  assert.notEqual(statusFor(64 * 1024 * 1024), 400);
+});
+
 test("a failure to create the file is reported to the sender", () => {
   const receiveDatabase = (): never => {
     throw new Error("EROFS");
