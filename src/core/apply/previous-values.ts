@@ -51,7 +51,7 @@ export function previousValues(
       }
       const part = { ...range, from, end: next ?? range.end };
       const write = (again: ByteWriter): unknown => ranges.writeRecordsAt(part, tag, again);
-      body.addLate(writer, { write, want: wantFrom(from) });
+      body.addDeferred(writer, { write, want: wantFrom(from) });
       if (next === undefined) return;
       from = next;
     }

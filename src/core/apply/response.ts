@@ -84,7 +84,7 @@ export interface PiecedResponse {
   readonly body: PiecedWriter;
   /** Steps that complete `body` from history, until `return`. */
   readonly rest?: Iterator<void, void> | undefined;
-  /** What `rest` and late pieces read. The receiver pins it before a compaction takes another step. */
+  /** What `rest` and deferred pieces read. The receiver pins it before a compaction takes another step. */
   readonly ranges?: readonly PinnedRange[];
 }
 

@@ -90,11 +90,11 @@ export class SlicedTxn {
   }
 
   /**
-   * Continues reading until a limit, a cold record or `isLate`. Returns true when the answer is
+   * Continues reading until a limit, a cold record or `isSliceOver`. Returns true when the answer is
    * complete.
    * @throws futureRev, compacted, for a branch that long comparisons have chosen
    */
-  step(isLate?: () => boolean): boolean {
+  step(isSliceOver?: () => boolean): boolean {
     if (this.#isClosed) return true;
     if (this.#comparing?.next().done === false) return false;
     this.#comparing = undefined;
@@ -105,11 +105,11 @@ export class SlicedTxn {
       const range = (this.#ranges[this.#read] ??= begin());
       const body = this.body.adopt(range.body);
       const before = body.length;
-      if (!range.step(isLate)) return false;
+      if (!range.step(isSliceOver)) return false;
       this.#read++;
       bytesLeft -= body.length - before;
       appendRange(this.body, range, this.headerRevision);
-      if (this.#read < this.#plans.length && isLate?.() === true) break;
+      if (this.#read < this.#plans.length && isSliceOver?.() === true) break;
     }
     return false;
   }

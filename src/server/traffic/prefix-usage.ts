@@ -51,6 +51,7 @@ export class PrefixUsage implements WatchSink {
 
   events(_watchId: number, run: EventRun): void {
     for (const frame of run.frames) {
+      // Reading the length moves `readEnd` to the event behind it.
       readCount(frame, 1);
       const { kv, prevKv } = decodeEvent(frame.subarray(readEnd));
       const { key, value, version } = decodeKeyValue(kv!);

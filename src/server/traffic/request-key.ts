@@ -54,6 +54,7 @@ function enterField(bytes: Uint8Array, field: number): boolean {
   const { end } = keySpan;
   for (let at = keySpan.start; at + 1 < end;) {
     const tag = readCount(bytes, at);
+    // Each read of a varint moves `readEnd`.
     const value = readCount(bytes, readEnd);
     const start = readEnd;
     const wireType = tag & 7;

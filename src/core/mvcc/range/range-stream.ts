@@ -105,7 +105,7 @@ export class RangeStream {
     const moment = this.#store.momentToRead(request.revision);
     const ranges = [pinnedRange(more ? { key: request.key, rangeEnd: nextKey } : request, moment)];
     const body = new PiecedWriter();
-    body.addLate(writer, sourceOf(this.#store, makeRangeRequest(request), moment));
+    body.addDeferred(writer, sourceOf(this.#store, makeRangeRequest(request), moment));
     if (!more || this.#sent === this.#total) {
       const end = body.writerFor(rangeEndBytes);
       let count = this.#sent;

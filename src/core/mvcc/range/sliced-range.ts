@@ -102,10 +102,10 @@ export class SlicedRange {
   }
 
   /**
-   * Continues reading until a limit, a cold record or `isLate`. Returns true when the answer is
+   * Continues reading until a limit, a cold record or `isSliceOver`. Returns true when the answer is
    * complete.
    */
-  step(isLate?: () => boolean): boolean {
+  step(isSliceOver?: () => boolean): boolean {
     let keysLeft = stepKeysMax;
     let bytesLeft = stepBytesMax;
     while (!this.#isRead && !this.#isClosed && keysLeft > 0 && bytesLeft > 0) {
@@ -114,7 +114,7 @@ export class SlicedRange {
       if (keys === undefined) break;
       keysLeft -= keys;
       bytesLeft -= this.body.length - before;
-      if (isLate?.() === true) break;
+      if (isSliceOver?.() === true) break;
     }
     return this.#isRead || this.#isClosed;
   }
@@ -140,7 +140,7 @@ export class SlicedRange {
     const { written, more, lastKey } = outcome;
     const nextKey = more ? keyAfter(lastKey) : lastKey;
     const part = makeRangeRequest({ ...request, limit: written });
-    body.addLate(writer, sourceOf(this.#store, part, this.#moment));
+    body.addDeferred(writer, sourceOf(this.#store, part, this.#moment));
     this.#written += written;
     this.#left -= written;
     request.key = nextKey;

@@ -61,7 +61,7 @@ export class SlicedSort {
     if (end === "single" || !isSorted(request) || request.countOnly) return 0;
     const count = store.ranges.count(request.key, end, store.currentRevision);
     const held = request.limit > 0 ? 2 * request.limit + surplusItemsMax : Infinity;
-    // Items are listed in their runs, and again in the pieces that are written late.
+    // Items are listed in their runs, and again in the deferred pieces.
     return 2 * listedItemBytes * Math.min(count, held);
   }
 
@@ -86,12 +86,12 @@ export class SlicedSort {
     return [this.#written];
   }
 
-  /** Continues reading, and returns true when the answer is complete. Merging also stops at `isLate`. */
-  step(isLate?: () => boolean): boolean {
+  /** Continues reading, and returns true when the answer is complete. Merging also stops at `isSliceOver`. */
+  step(isSliceOver?: () => boolean): boolean {
     if (this.#isRead || this.#isClosed) return true;
-    if (this.#kept !== undefined) this.#prune(this.#kept, isLate);
+    if (this.#kept !== undefined) this.#prune(this.#kept, isSliceOver);
     else if (this.#next !== undefined) this.#gather(this.#next);
-    else this.#merge(isLate);
+    else this.#merge(isSliceOver);
     return this.#isRead;
   }
 
@@ -127,12 +127,12 @@ export class SlicedSort {
     this.#next = found === wanted ? undefined : next;
   }
 
-  #merge(isLate: (() => boolean) | undefined): void {
+  #merge(isSliceOver: (() => boolean) | undefined): void {
     const writer = new ByteWriter(Math.min(pieceBytes, itemBytes * this.#merger.size));
     const items: RangeItem[] = [];
     for (let left = mergedItemsMax; left > 0 && !this.#isRead; left--) {
       if (writer.length >= pieceBytes) break;
-      if (this.#ahead.length === 0 && !this.#takeAhead(isLate)) break;
+      if (this.#ahead.length === 0 && !this.#takeAhead(isSliceOver)) break;
       const item = this.#ahead.at(-1);
       if (item === undefined) this.#isRead = true;
       else {
@@ -141,19 +141,19 @@ export class SlicedSort {
         this.#written++;
         items.push(item);
       }
-      if (this.#isTimed(this.#written) && isLate?.() === true) break;
+      if (this.#isTimed(this.#written) && isSliceOver?.() === true) break;
     }
-    this.#addLate(ItemList.of(items), writer);
+    this.#addDeferred(ItemList.of(items), writer);
     if (this.#isRead) this.#finish();
   }
 
   /** Moves the first `limit` items into one run, and drops the others. */
-  #prune(kept: ItemList, isLate: (() => boolean) | undefined): void {
+  #prune(kept: ItemList, isSliceOver: (() => boolean) | undefined): void {
     const { limit } = this.#request;
     for (let left = mergedItemsMax; left > 0 && kept.length < limit; left--) {
       if (!this.#canTake()) return;
       kept.push(this.#merger.take()!);
-      if (this.#isTimed(kept.length) && isLate?.() === true) break;
+      if (this.#isTimed(kept.length) && isSliceOver?.() === true) break;
     }
     if (kept.length < limit) return;
     this.#merger.clear();
@@ -167,13 +167,13 @@ export class SlicedSort {
   }
 
   /** Fills `#ahead`, which stays empty at the end. Returns false if a cold value let it take nothing. */
-  #takeAhead(isLate: (() => boolean) | undefined): boolean {
+  #takeAhead(isSliceOver: (() => boolean) | undefined): boolean {
     const { limit } = this.#request;
     const left = Math.min(this.#merger.size, limit > 0 ? limit - this.#written : Infinity);
     const items: RangeItem[] = [];
     while (items.length < Math.min(left, aheadItems) && this.#canTake()) {
       items.push(this.#merger.take()!);
-      if (this.#isTimed(items.length) && isLate?.() === true) break;
+      if (this.#isTimed(items.length) && isSliceOver?.() === true) break;
     }
     this.#ahead = items.toReversed();
     return items.length > 0 || left === 0;
@@ -196,7 +196,7 @@ export class SlicedSort {
   };
 
   /** Adds a piece that can be read again when it is sent. */
-  #addLate(items: ItemList, written: ByteWriter): void {
+  #addDeferred(items: ItemList, written: ByteWriter): void {
     const write = (writer: ByteWriter): void => {
       assert(this.#store.isPinned, "history is kept until it has been sent");
       for (let at = 0; at < items.length; at++) {
@@ -206,7 +206,7 @@ export class SlicedSort {
     const want = ({ add }: WantedRecords): void => {
       for (let at = 0; at < items.length && add(items.at(at).main, items.at(at).sub);) at++;
     };
-    this.body.addLate(written, { write, want });
+    this.body.addDeferred(written, { write, want });
   }
 
   #finish(): void {

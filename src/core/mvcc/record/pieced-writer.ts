@@ -4,14 +4,14 @@ import { ByteWriter } from "./byte-writer.ts";
 
 /** Target size of a piece. Only a single large write makes one longer. */
 export const pieceBytes = 256 * 1024;
-/** The late pieces of a message that stay in memory at first, unless its sender drops them. */
+/** The deferred pieces of a message that stay in memory at first, unless its sender drops them. */
 const cachedBytesDefault = 32 * 1024 * 1024;
 /** `append` copies up to this many bytes. It takes over the pieces of a longer message. */
 const copiedBytesMax = 64 * 1024;
 /** Fewer bytes are kept, and not read again. */
-const lateBytesMin = 4096;
+const deferredBytesMin = 4096;
 /** About the memory that says how to read one piece again. */
-const lateOverheadBytes = 512;
+const deferredOverheadBytes = 512;
 
 /** How to read a piece again. Its records must be pinned. */
 export interface PieceSource {
@@ -22,27 +22,27 @@ export interface PieceSource {
 }
 
 /** A piece that need not stay in memory. */
-interface LatePiece extends PieceSource {
+interface DeferredPiece extends PieceSource {
   readonly length: number;
 }
 
-/** The late pieces of a message, and of its parts, that are in memory. */
+/** The deferred pieces of a message, and of its parts, that are in memory. */
 class PieceCache {
   bytes = 0;
   /** While the message is made, pieces beyond this are not kept. */
   bytesMax = cachedBytesDefault;
-  readonly #writers = new Map<LatePiece, ByteWriter>();
+  readonly #writers = new Map<DeferredPiece, ByteWriter>();
 
-  get(piece: LatePiece): ByteWriter | undefined {
+  get(piece: DeferredPiece): ByteWriter | undefined {
     return this.#writers.get(piece);
   }
 
-  set(piece: LatePiece, writer: ByteWriter): void {
+  set(piece: DeferredPiece, writer: ByteWriter): void {
     this.#writers.set(piece, writer);
     this.bytes += piece.length;
   }
 
-  delete(piece: LatePiece): void {
+  delete(piece: DeferredPiece): void {
     this.#writers.get(piece)?.release();
     if (this.#writers.delete(piece)) this.bytes -= piece.length;
   }
@@ -57,7 +57,7 @@ class PieceCache {
 /** A large message in several buffers. It is never copied whole, and each buffer can be freed once sent. */
 export class PiecedWriter {
   cache = new PieceCache();
-  readonly #pieces: (ByteWriter | LatePiece)[];
+  readonly #pieces: (ByteWriter | DeferredPiece)[];
   /** Bytes in all pieces but the last. */
   #bytesBefore = 0;
   /** The part of `length` that takes no memory outside the cache. */
@@ -88,11 +88,11 @@ export class PiecedWriter {
     return part;
   }
 
-  get #last(): ByteWriter | LatePiece {
+  get #last(): ByteWriter | DeferredPiece {
     return this.#pieces.at(-1)!;
   }
 
-  /** A view of a piece, until it is freed or the cache is dropped. A late one may be read now. */
+  /** A view of a piece, until it is freed or the cache is dropped. A deferred one may be read now. */
   piece(at: number): Uint8Array {
     const piece = this.#pieces[at]!;
     const writer = piece instanceof ByteWriter ? piece : this.#read(piece);
@@ -117,22 +117,22 @@ export class PiecedWriter {
       last.ensure(bytes);
       return last;
     }
-    // Only a few bytes stand between two late pieces.
+    // Only a few bytes stand between two deferred pieces.
     const writer = new ByteWriter(last instanceof ByteWriter ? Math.max(bytes, pieceBytes) : bytes);
     this.#add(writer);
     return writer;
   }
 
   /** Appends bytes that `source` can read again. It takes over `written`. */
-  addLate(written: ByteWriter, source: PieceSource): void {
+  addDeferred(written: ByteWriter, source: PieceSource): void {
     const { length, buffer, start, at } = written;
-    if (length < lateBytesMin) {
+    if (length < deferredBytesMin) {
       this.writerFor(length).bytes(buffer, start, at);
       return written.release();
     }
     const piece = { ...source, length };
     this.#add(piece);
-    this.#savedBytes += length - lateOverheadBytes;
+    this.#savedBytes += length - deferredOverheadBytes;
     if (this.cache.bytes < this.cache.bytesMax) this.cache.set(piece, written);
     else written.release();
   }
@@ -166,7 +166,7 @@ export class PiecedWriter {
     for (let at = 0; at < this.count; at++) this.free(at);
   }
 
-  #read(piece: LatePiece): ByteWriter {
+  #read(piece: DeferredPiece): ByteWriter {
     const cached = this.cache.get(piece);
     if (cached !== undefined) return cached;
     // A source asks for a little more room than it uses, which would double the buffer.
@@ -177,7 +177,7 @@ export class PiecedWriter {
     return writer;
   }
 
-  #add(piece: ByteWriter | LatePiece): void {
+  #add(piece: ByteWriter | DeferredPiece): void {
     this.#bytesBefore += this.#last.length;
     this.#pieces.push(piece);
   }

@@ -24,7 +24,7 @@ import {
 import { AppendThread } from "./append-thread.ts";
 import { AppliedEntries } from "./applied-entries.ts";
 import { ApplyThread } from "./apply-thread.ts";
-import { CurrentReads } from "./current-reads.ts";
+import { SerializableReads } from "./serializable-reads.ts";
 import { FlowControl } from "./flow-control.ts";
 import type { Stepped } from "./held-messages.ts";
 import { MemoryCompaction } from "./memory-compaction.ts";
@@ -53,7 +53,7 @@ export class RaftLoop {
   readonly settings: MemberSettings;
   readonly ids: RequestIds;
   readonly meters: MemberMeters;
-  readonly current: CurrentReads;
+  readonly current: SerializableReads;
   /** The heartbeat, which also runs the member's periodic checks. */
   readonly ticker: Ticker;
   readonly #deps: RaftLoopDeps;
@@ -98,7 +98,7 @@ export class RaftLoop {
       appliedTerm,
       wasTransferred,
     });
-    this.current = new CurrentReads(this, deps);
+    this.current = new SerializableReads(this, deps);
     this.meters = new MemberMeters(deps.log, deps.settings.warningApplyMs);
     this.#committedIndex = deps.appliedIndex;
     this.ids = new RequestIds(deps.settings.id, deps.clock.wallMs());

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CurrentReads } from "./current-reads.ts";
+import { SerializableReads } from "./serializable-reads.ts";
 
 const follower = { isLeader: false, isStopped: false, committedIndex: 5, appliedIndex: 5 };
 
@@ -8,7 +8,10 @@ test("a follower reads after its next turn, and a leader at once", () => {
   let turns = 0;
   const member = { ...follower, wake: () => void turns++ };
   const hold = { isHeld: false };
-  const reads = new CurrentReads(member, { hold, clock: { after: () => assert.fail("no wait") } });
+  const reads = new SerializableReads(member, {
+    hold,
+    clock: { after: () => assert.fail("no wait") },
+  });
   const seen: string[] = [];
   reads.read(() => seen.push("first"));
   reads.read(() => {
@@ -36,7 +39,7 @@ test("a follower waits for the commits it knew of, but not for a disk that hangs
     timers.add(fire);
     return () => void timers.delete(fire);
   };
-  const reads = new CurrentReads(member, { clock: { after } });
+  const reads = new SerializableReads(member, { clock: { after } });
   const seen: string[] = [];
   const turn = (read: string, committedIndex: number, appliedIndex: number): string => {
     reads.read(() => seen.push(read));

@@ -23,7 +23,7 @@ interface Batch {
 /** etcd's guide asks for a disk that syncs within this time in 99 cases of 100. */
 const catchUpMsMax = 10;
 
-export class CurrentReads {
+export class SerializableReads {
   readonly #member: Loop;
   readonly #deps: Deps;
   /** Reads that came since the last turn. */
@@ -38,14 +38,14 @@ export class CurrentReads {
     this.#deps = deps;
   }
 
-  /** Whether `read` calls back synchronously. The caller then need not copy the request. */
-  get isNow(): boolean {
+  /** Whether `read` calls back synchronously. */
+  get #isImmediate(): boolean {
     const { isLeader, isStopped } = this.#member;
     return isLeader || isStopped || this.#deps.hold?.isHeld === true;
   }
 
   read(done: () => void): void {
-    if (this.isNow) return done();
+    if (this.#isImmediate) return done();
     this.#arrived.push(done);
     this.#member.wake();
   }
