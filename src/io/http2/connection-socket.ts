@@ -9,10 +9,10 @@ import type { Http2Stream } from "./stream.ts";
 /** With this multiple of the sender's limit behind a blocked socket, we stop reading requests. */
 const blockedFactor = 4;
 /**
- * A connection that has opened this many streams is read no further in that iteration of the event loop.
- * Their work runs first, and so frees their memory.
+ * A connection whose input has taken this long is read no further in that iteration of the event loop.
+ * libuv would read up to 2 MiB, which can be 100,000 messages.
  */
-const streamsPerIterationMax = 1024;
+const readMsMax = 2;
 /** After a GOAWAY, the peer has this long to read it before the socket is closed. */
 const lingerMs = 1_000;
 
@@ -43,8 +43,8 @@ export class ConnectionSocket implements ConnectionHost {
   #isQueuedSoon = false;
   #isPaused = false;
   #isClosed = false;
-  /** The streams opened since the last flush. */
-  #newStreams = 0;
+  /** The time that input has taken since the last flush. */
+  #readMs = 0;
   #endedMs: number | undefined;
   #writesIssued = 0;
   #writesDone = 0;
@@ -72,10 +72,6 @@ export class ConnectionSocket implements ConnectionHost {
     head: RequestHead,
     isEnd: boolean,
   ): Http2Stream {
-    if (++this.#newStreams === streamsPerIterationMax) {
-      this.#setPaused(true);
-      this.wake();
-    }
     return this.#owner.openStream(connection, id, head, isEnd);
   }
 
@@ -99,7 +95,7 @@ export class ConnectionSocket implements ConnectionHost {
 
   flush(): void {
     this.#isQueued = false;
-    this.#newStreams = 0;
+    this.#readMs = 0;
     if (this.#isClosed) return;
     const { sender } = this.connection;
     const isBlocked = this.#blocked !== undefined;
@@ -126,8 +122,11 @@ export class ConnectionSocket implements ConnectionHost {
 
   #onBytes(bytes: Uint8Array, length: number): void {
     const { connection } = this;
-    connection.receive(bytes, 0, length, this.#owner.nowMs());
-    if (connection.isFailed) this.wake();
+    const startMs = this.#owner.nowMs();
+    connection.receive(bytes, 0, length, startMs);
+    this.#readMs += this.#owner.nowMs() - startMs;
+    if (this.#readMs >= readMsMax) this.#setPaused(true);
+    if (connection.isFailed || this.#isPaused) this.wake();
   }
 
   #write(outgoing: Outgoing): void {

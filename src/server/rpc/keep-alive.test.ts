@@ -19,8 +19,9 @@ function stream(): {
   seen: string[];
   sink: KeepAliveStream;
   isPaused: () => boolean;
+  settle: () => void;
 } {
-  const { server } = leadingServer();
+  const { server, clock } = leadingServer();
   const renewals = new Map<bigint, Renewed>();
   server.leases.renew = (id, done) => void renewals.set(id, done);
   const seen: string[] = [];
@@ -41,13 +42,18 @@ function stream(): {
   const sink = new KeepAliveStream({ server }, call as unknown as ServerCall, () => {});
   const ask = (ID: bigint): void =>
     sink.message(encodeLeaseKeepAliveRequest(makeLeaseKeepAliveRequest({ ID })));
-  return { ask, renewals, seen, sink, isPaused: () => isPaused };
+  return { ask, renewals, seen, sink, isPaused: () => isPaused, settle: () => clock.settle() };
 }
 
 test("renewals of one stream go to the leader side by side, and are answered in order", () => {
-  const { ask, renewals, seen, sink, isPaused } = stream();
+  const { ask, renewals, seen, sink, isPaused, settle } = stream();
   const most = 1000;
-  while (!isPaused()) ask(BigInt(renewals.size + 1));
+  for (let step = 1; step <= 10; step++) {
+    while (!isPaused()) ask(BigInt(renewals.size + 1));
+    assert.equal(renewals.size, 100 * step, "others are served in between");
+    settle();
+  }
+  assert.ok(isPaused());
   assert.equal(renewals.size, most);
   for (let id = most; id > 1; id--) renewals.get(BigInt(id))!(10);
   assert.deepEqual([seen, isPaused()], [[], true]);

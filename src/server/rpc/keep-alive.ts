@@ -15,6 +15,8 @@ import { requireUser } from "./identity.ts";
 
 /** The most renewals in flight on one stream. At the limit, the stream is not read. */
 const renewalsMax = 1000;
+/** After this many, the rest waits for the next iteration of the event loop, but in no queue. */
+const renewalsPerStep = 100;
 
 /** A queued request. `answer` is set when its renewal has completed. */
 interface Turn {
@@ -28,6 +30,7 @@ export class KeepAliveStream implements RequestSink {
   #turns: Turn[] = [];
   /** Whether the client has stopped reading. */
   #isUnread = false;
+  #stepRenewals = 0;
 
   constructor(context: ServerContext, call: ServerCall, ended: () => void) {
     this.#context = context;
@@ -45,6 +48,12 @@ export class KeepAliveStream implements RequestSink {
       this.#renew(turn, decodeLeaseKeepAliveRequest(bytes).ID);
     } catch (error) {
       this.#failIn(turn, error);
+    }
+    if (++this.#stepRenewals === renewalsPerStep) {
+      this.#context.server.clock.later(() => {
+        this.#stepRenewals = 0;
+        this.#pace();
+      });
     }
     this.#pace();
   }
@@ -121,7 +130,8 @@ export class KeepAliveStream implements RequestSink {
   }
 
   #pace(): void {
-    if (this.#isUnread || this.#turns.length >= renewalsMax) this.#call.pause();
+    const isBusy = this.#turns.length >= renewalsMax || this.#stepRenewals >= renewalsPerStep;
+    if (this.#isUnread || isBusy) this.#call.pause();
     else this.#call.resume();
   }
 }
