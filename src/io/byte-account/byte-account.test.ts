@@ -99,6 +99,19 @@ test("slow calls that overdraw hold up no others, up to a number and until the b
   assert.equal(resumedBeside(48, false), 1, "it is the member that is slow");
 });
 
+test("a new call does not queue behind a crowd of slow ones", () => {
+  const { clock, holding } = setUp();
+  holding(30 * MiB).progress = undefined;
+  const crowd = Array.from({ length: 150 }, () => holding(1).wait(400_000));
+  for (let check = 1; check <= 40; check++) {
+    for (const waiter of crowd) if (waiter.isResumed) waiter.progress = check;
+    clock.advance(250);
+  }
+  const newcomer = holding(1).wait(MiB);
+  clock.settle();
+  assert.ok(newcomer.isResumed);
+});
+
 test("only stalled calls give way to one that waits, the largest first, and no more than must", () => {
   const { clock, holding, evictions } = setUp();
   const [small, large, reading] = [holding(4 * MiB), holding(10 * MiB), holding(14 * MiB)];

@@ -74,6 +74,7 @@ export class ByteAccount {
   /** The holders for which everything fits, until they hold nothing or stall. */
   readonly #overdrawn = new Map<Holder, Overdraft>();
   #overdrafts = 0;
+  #opened = 0;
   /** Bytes freed since waiters were last resumed. Theirs come later, so only this much is resumed. */
   #freedBytes = 0;
   #isResumeDue = false;
@@ -111,7 +112,7 @@ export class ByteAccount {
   }
 
   open(owner: HolderOwner): Holder {
-    return new Holder(this.#ledger, owner);
+    return new Holder(this.#ledger, owner, this.#opened++);
   }
 
   /**
@@ -203,12 +204,28 @@ export class ByteAccount {
       waiter.resume();
     }
     if (this.#waiters.size === 0 || !this.#mayOverdraw()) return;
-    // The oldest and the shortest take turns, so that neither waits for ever.
-    const [oldest] = this.#waiters;
-    const waiter = this.#overdrafts++ % 2 === 0 ? this.#shortestWaiter()! : oldest!;
+    const waiter = this.#nextToOverdraw();
+    if (waiter === undefined) return;
     this.#overdrawn.set(waiter.holder, { isUsed: false, isSlow: false });
     this.#waiters.delete(waiter);
     waiter.resume();
+  }
+
+  /**
+   * Three take turns: the shortest message, the longest wait, so that none is endless, and the newest call.
+   * That one need not queue behind a crowd of slow ones, even if they have taken all their places.
+   */
+  #nextToOverdraw(): Waiter | undefined {
+    const { size } = this.#overdrawn;
+    const turn = size < overdraftsMax ? this.#overdrafts++ % 3 : 2;
+    if (turn === 0) return this.#shortestWaiter();
+    if (turn === 1) return this.#waiters.values().next().value;
+    const newest = [...this.#waiters].reduce((a, b) => (a.holder.serial > b.holder.serial ? a : b));
+    if (size < overdraftsMax) return newest;
+    const isNewer = [...this.#overdrawn.keys()].every(
+      ({ serial }) => serial < newest.holder.serial,
+    );
+    return isNewer && size < 2 * overdraftsMax ? newest : undefined;
   }
 
   /** One call overdraws at a time. Those with slow clients do not count, until the budget is used up. */
@@ -218,7 +235,7 @@ export class ByteAccount {
       if (isUsed && holder.bytes === 0) overdrawn.delete(holder);
       else if (!isSlow || this.isFull) return false;
     }
-    return overdrawn.size < overdraftsMax;
+    return true;
   }
 
   #checkLater(): void {

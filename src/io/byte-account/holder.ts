@@ -29,6 +29,8 @@ export interface Ledger {
 /** One call's part of the account. After `close` it holds nothing, whatever is set. */
 export class Holder {
   readonly owner: HolderOwner;
+  /** Newer holders have higher numbers. */
+  readonly serial: number;
   /** All that it is charged for, except its cache. The account advances it. */
   bytes = 0;
   cachedBytes = 0;
@@ -45,9 +47,10 @@ export class Holder {
   #cancelWaits: Set<() => void> | undefined;
   #isClosed = false;
 
-  constructor(ledger: Ledger, owner: HolderOwner) {
+  constructor(ledger: Ledger, owner: HolderOwner, serial: number) {
     this.#ledger = ledger;
     this.owner = owner;
+    this.serial = serial;
   }
 
   /** Sets the bytes of the request that have arrived, and are still needed. */

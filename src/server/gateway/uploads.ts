@@ -43,7 +43,8 @@ export class Upload implements HolderOwner {
   update(heldBytes: number, missingBytes: number): void {
     this.#heldBytes = heldBytes;
     this.#missingBytes = missingBytes;
-    this.#holder.setReceived(heldBytes);
+    // A complete request is also held as its decoded values and as a protobuf message.
+    this.#holder.setReceived(missingBytes === 0 ? 3 * heldBytes : heldBytes);
     if (missingBytes === 0 || this.#isWaiting) return;
     if (heldBytes + missingBytes <= shortUploadBytes && this.#holder.fits(missingBytes)) return;
     this.#setWaiting(true);
