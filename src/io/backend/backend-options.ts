@@ -5,6 +5,8 @@ export interface BackendOptions {
   readonly path: string;
   /** etcd's `--backend-batch-interval`. Default: 100. */
   readonly batchIntervalMs?: number | undefined;
+  /** The interval while a small batch keeps growing. Default: `batchIntervalMs`. */
+  readonly smallBatchIntervalMs?: number | undefined;
   /** etcd's `--backend-batch-limit`, in operations. Default: 10,000. */
   readonly batchLimit?: number | undefined;
   /** Size of the page cache. Default: 64 MiB. */

@@ -10,6 +10,7 @@ import {
 } from "../bbolt/index.ts";
 import { DiskError, type Failpoint, isOutOfSpace } from "../host/index.ts";
 import type { BackendOptions } from "./backend-options.ts";
+import { batchBytesMax, CommitSchedule } from "./commit-schedule.ts";
 import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
@@ -22,8 +23,6 @@ import { BackendSnapshot } from "./snapshot.ts";
 /** Called when the work is durable, or with the error that prevents it. */
 export type Done = (error: Error | undefined) => void;
 
-/** A batch is committed early when it holds this many bytes. */
-const batchBytesMax = 16 * 1024 * 1024;
 /** The share of `stepPages` that a step of a small batch uses. */
 const smallStep = 1 / 4;
 /** A commit that falls behind writes one page of 4 KiB for this many incoming bytes. */
@@ -43,7 +42,7 @@ const closedError = (): Error => new Error("the backend is closed");
 
 /**
  * mvcc's backend on a database file. Writes go to an in-memory batch and are readable at once.
- * About ten times a second, `maybeCommit` starts committing the batch in small steps.
+ * When a commit is due, `maybeCommit` starts committing the batch in small steps.
  *
  * Writes are atomic if they happen between two calls of `maybeCommit`, or while `isHeld`. The
  * `setBeforeCommit` hook adds the consistent index last, to the same batch as the data it describes.
@@ -56,8 +55,7 @@ export class FileBackend implements Backend {
   readonly #database: Database;
   readonly #buffer: ReadBuffer;
   readonly #loader: FileRecordLoader;
-  readonly #batchIntervalMs: number;
-  readonly #batchLimit: number;
+  readonly #schedule: CommitSchedule;
   readonly #stepPages: number;
   #beforeCommit: () => void = () => {};
   #waiting: Done[] = [];
@@ -65,7 +63,6 @@ export class FileBackend implements Backend {
   #isForced = false;
   #nowMs = 0;
   #commitStartedMs = 0;
-  #lastCommitMs: number | undefined;
   #retryAtMs = 0;
   #fullError: Error | undefined;
   #defragmentation: Defragmentation | undefined;
@@ -86,8 +83,7 @@ export class FileBackend implements Backend {
   private constructor(options: BackendOptions, database: Database) {
     this.#options = options;
     this.#database = database;
-    this.#batchIntervalMs = options.batchIntervalMs ?? 100;
-    this.#batchLimit = options.batchLimit ?? 10_000;
+    this.#schedule = new CommitSchedule(options);
     this.#stepPages = options.stepPages ?? 64;
     this.#commitWait = new PrefetchWait(database, options.wake);
     this.#listingWait = new PrefetchWait(database, options.wake);
@@ -218,7 +214,7 @@ export class FileBackend implements Backend {
    */
   maybeCommit(nowMs: number): boolean {
     this.#nowMs = nowMs;
-    this.#lastCommitMs ??= nowMs;
+    this.#schedule.observe(this.#buffer.active, nowMs);
     if (this.#options.failpoint !== undefined) this.#reachWriteback(this.#options.failpoint);
     if (this.#isClosed || this.#options.readOnly === true) return false;
     if (this.#database.stage === "broken" || this.#damage !== undefined) return false;
@@ -266,7 +262,7 @@ export class FileBackend implements Backend {
   #commitPages(): number {
     const { active, committing } = this.#buffer;
     const { bytes = 0, operationCount = 0 } = committing ?? {};
-    const wanted = Math.max(bytes / batchBytesMax, operationCount / this.#batchLimit);
+    const wanted = Math.max(bytes / batchBytesMax, operationCount / this.#schedule.batchLimit);
     const owedBytes = Math.max(0, Math.min(active.bytes - this.#matchedBytes, matchedBytesMax));
     this.#matchedBytes += owedBytes;
     const share = Math.max(smallStep, Math.min(wanted, 1));
@@ -385,11 +381,7 @@ export class FileBackend implements Backend {
   }
 
   #isTime(): boolean {
-    if (this.#isForced) return true;
-    const { active } = this.#buffer;
-    if (active.operationCount === 0) return false;
-    if (active.operationCount >= this.#batchLimit || active.bytes >= batchBytesMax) return true;
-    return this.#nowMs - this.#lastCommitMs! >= this.#batchIntervalMs;
+    return this.#isForced || this.#schedule.isDue(this.#buffer.active, this.#nowMs);
   }
 
   /** Closes the batch and begins to commit it. */
@@ -398,7 +390,7 @@ export class FileBackend implements Backend {
     failpoint?.("commitBeforePreCommitHook");
     this.#beforeCommit();
     failpoint?.("commitAfterPreCommitHook");
-    this.#lastCommitMs = this.#nowMs;
+    this.#schedule.batchClosed(this.#nowMs);
     this.#isForced = false;
     this.#committingFor = this.#waiting;
     this.#waiting = [];

@@ -121,6 +121,7 @@ export async function openBackend(
       disk,
       path: at,
       batchIntervalMs: config.backendBatchMs,
+      smallBatchIntervalMs: config.backendSmallBatchMs,
       batchLimit: config.backendBatchLimit,
       noSync: config.unsafeNoFsync,
       cacheBytesMax: config.pageCacheBytes,
