@@ -1,7 +1,7 @@
 // Reads the body of a peer's stream from its socket, once Node's client has read the head
 // (docs/adr/0030-short-paths.md).
 import type { ClientRequest, IncomingMessage } from "node:http";
-import { adoptSocket } from "../node-internals/index.ts";
+import { adoptSocket, decryptIntoShared } from "../node-internals/index.ts";
 import { ChunkReader } from "./chunk-reader.ts";
 import type { PeerCallEvents } from "./peer-exchange.ts";
 
@@ -19,7 +19,7 @@ export class DirectBody {
     });
   }
 
-  /** Returns false if the body is left to Node: over TLS, and for any unusual answer. */
+  /** Returns false if the body is left to Node, as for any unusual answer. */
   read({ socket, headers }: IncomingMessage, events: BodyEvents): boolean {
     const first = this.#firstRead;
     const isOrdinary = first?.indexOf("HTTP/1.1 200 ") === 0 && first.includes(headEnd);
@@ -33,11 +33,12 @@ export class DirectBody {
       socket.destroy();
     };
     const adopted = adoptSocket(socket, push);
-    if (adopted === undefined) return false;
-    // Request and agent still know the old socket. Node reports its end as an aborted answer.
-    socket.once("close", () => adopted.destroy());
-    adopted.once("close", () => socket.destroy());
-    adopted.on("error", events.onError);
+    if (adopted !== undefined) {
+      // Request and agent still know the old socket. Node reports its end as an aborted answer.
+      socket.once("close", () => adopted.destroy());
+      adopted.once("close", () => socket.destroy());
+      adopted.on("error", events.onError);
+    } else if (!decryptIntoShared(socket, push)) return false;
     const rest = first.subarray(first.indexOf(headEnd) + headEnd.length);
     push(rest, rest.length);
     return true;

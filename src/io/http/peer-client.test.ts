@@ -8,7 +8,8 @@ import {
   type Server as TcpServer,
   type Socket,
 } from "node:net";
-import { test } from "node:test";
+import { test, type TestContext } from "node:test";
+import { createServer as createTlsServer } from "node:tls";
 import { setTimeout as pause } from "node:timers/promises";
 import { usesNodeInternals } from "../node-internals/index.ts";
 import { ChunkReader } from "./chunk-reader.ts";
@@ -350,19 +351,26 @@ test("a server with slow handshakes gets few dials, however often callers retry"
   }
 });
 
-test("a stream that begins with its head arrives whole, and either side can end it", async (context) => {
+async function checkStream(context: TestContext, scheme: "http" | "https"): Promise<void> {
   const pushes = context.mock.method(ChunkReader.prototype, "push");
   const long = "x".repeat(0x40000);
   let peer!: Socket;
-  await using server = createTcpServer((socket) => {
+  let tcp!: Socket;
+  const answer = (socket: Socket): void => {
     peer = socket.on("error", () => {});
     socket.once("data", () =>
       socket.write(`HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n40000\r\n${long}\r\n`),
     );
-  });
+  };
+  await using server =
+    scheme === "http" ? createTcpServer(answer) : createTlsServer(serverIdentity, answer);
+  server.on("connection", (socket: Socket) => (tcp = socket));
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const client = new PeerClient({ dialTimeoutMs: 10_000 });
+  const url = `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = new PeerClient({
+    dialTimeoutMs: 10_000,
+    tls: () => ({ ca: serverIdentity.cert }),
+  });
   const endedBy = async (end: () => unknown): Promise<string> => {
     let body = "";
     const { promise, resolve } = Promise.withResolvers<string>();
@@ -389,8 +397,13 @@ test("a stream that begins with its head arrives whole, and either side can end 
     await endedBy(() => peer.write("?\r\n")),
     usesNodeInternals() ? "malformed chunked encoding" : "HPE_INVALID_CHUNK_SIZE",
   );
-  for (const end of [() => peer.end(), () => peer.resetAndDestroy(), () => client.close()]) {
+  for (const end of [() => peer.end(), () => tcp.resetAndDestroy(), () => client.close()]) {
     assert.equal(await endedBy(end), "ECONNRESET");
   }
   assert.equal(pushes.mock.callCount() > 0, usesNodeInternals(), "the body was not left to Node");
-});
+}
+
+for (const scheme of ["http", "https"] as const) {
+  test(`an ${scheme} stream that begins with its head arrives whole, and either side can end it`, (context) =>
+    checkStream(context, scheme));
+}

@@ -31,28 +31,30 @@ export function beginReading(duplex: Duplex, onBytes: OnBytes): Duplex {
   const adopted = adoptSocket(duplex, onBytes);
   if (adopted !== undefined) return adopted;
   duplex.on("data", (bytes: Buffer) => onBytes(bytes, bytes.length));
-  if (usesNodeInternals()) decryptIntoShared(duplex, onBytes);
+  decryptIntoShared(duplex, onBytes);
   duplex.resume();
   return duplex;
 }
 
 /**
- * Gives a TLS socket the `onread` option, which node:tls offers only to sockets that it dials. Leaves it
- * to its `data` events if bytes wait in its stream, or if Node keeps the option elsewhere.
+ * Gives a TLS socket the `onread` option, which node:tls offers only to sockets that it dials. Returns false,
+ * and leaves it to its `data` events, if bytes wait in its stream, or if Node keeps the option elsewhere.
  */
-function decryptIntoShared(duplex: Duplex, onBytes: OnBytes): void {
-  if (!(duplex instanceof Socket) || !("encrypted" in duplex) || duplex.readableLength > 0) return;
+export function decryptIntoShared(duplex: Duplex, onBytes: OnBytes): boolean {
+  if (!usesNodeInternals() || !("encrypted" in duplex) || duplex.readableLength > 0) return false;
   const symbols = Object.getOwnPropertySymbols(duplex);
   const buffer = symbols.find(({ description }) => description === "kBuffer");
   const callback = symbols.find(({ description }) => description === "kBufferCb");
   const handle = (duplex as unknown as HandleOwner)._handle as TlsHandle | null;
-  if (buffer === undefined || callback === undefined || handle?.useUserBuffer === undefined) return;
+  if (buffer === undefined || callback === undefined || handle?.useUserBuffer === undefined)
+    return false;
   sharedDecrypted ??= new Uint8Array(tlsRecordBytesMax);
   Object.assign(duplex, {
     [buffer]: sharedDecrypted,
     [callback]: (length: number, bytes: Uint8Array): void => onBytes(bytes, length),
   });
   handle.useUserBuffer(sharedDecrypted);
+  return true;
 }
 
 /** Moves the connection to a new socket, if it can. The old one is left without it. */
