@@ -56,7 +56,7 @@ peer-transport-security:
   assert.equal(config.name, "m1");
   assert.equal(config.heartbeatMs, 200);
   assert.equal(config.electionMs, 2000);
-  assert.deepEqual([config.backendBatchMs, config.backendSmallBatchMs], [250, 250]);
+  assert.equal(config.backendBatchMs, 250);
   assert.equal(config.preVote, false);
   assert.equal(config.maxWalFiles, 5);
   assert.equal(config.listenClientUrls.length, 2);

@@ -53,8 +53,6 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   /** Defragments at startup if at least this many megabytes are free; 0 disables that. */
   readonly bootstrapDefragMegabytes: number;
   readonly backendBatchMs: number;
-  /** The same for a small batch that keeps growing. It is longer only if the flag is not given. */
-  readonly backendSmallBatchMs: number;
   readonly backendBatchLimit: number;
   readonly maxTxnOps: number;
   readonly maxRequestBytes: number;

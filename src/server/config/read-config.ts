@@ -127,7 +127,6 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     ...readChecks(gates, duration),
     bootstrapDefragMegabytes: number("bootstrap-defrag-threshold-megabytes"),
     backendBatchMs: duration("backend-batch-interval", 100),
-    backendSmallBatchMs: duration("backend-batch-interval", 1000),
     backendBatchLimit: number("backend-batch-limit") || 10_000,
     maxTxnOps: number("max-txn-ops"),
     maxRequestBytes: number("max-request-bytes"),

@@ -121,7 +121,9 @@ export async function openBackend(
       disk,
       path: at,
       batchIntervalMs: config.backendBatchMs,
-      smallBatchIntervalMs: config.backendSmallBatchMs,
+      smallBatchIntervalMs: config.given.has("backend-batch-interval")
+        ? undefined
+        : smallBatchIntervalMs,
       batchLimit: config.backendBatchLimit,
       noSync: config.unsafeNoFsync,
       cacheBytesMax: config.pageCacheBytes,
@@ -156,6 +158,8 @@ async function commitBuckets(file: FileBackend, clock: Clock): Promise<void> {
 /** Writes are refused below this free space. It is reserved for the member's own records. */
 const reservedBytes = 16 * 1024 * 1024;
 const freeSpaceAgeMsMax = 200;
+/** The longest wait of a small batch that keeps growing, unless a flag sets the interval. */
+const smallBatchIntervalMs = 1000;
 
 /** Returns a check for a full disk, which caches the file system's answer briefly. */
 function diskFullCheck(
