@@ -53,6 +53,19 @@ test("round trips are held against the member's own election timeout", () => {
   assert.deepEqual(ofFlags("etcd --election-timeout 5000", metrics), []);
 });
 
+test("the slow first probes of a member are no warning", () => {
+  const name = "etcd_network_peer_round_trip_time_seconds";
+  const severities = (fast: number, slow: number): string[] => {
+    const text = histogram(name, 0.4096, fast + slow).replace("} 0\n", `} ${fast}\n`);
+    const member = { name: "m", commandLine: ["etcd"], metrics: new Metrics(text) };
+    return flagFindings([member]).map(({ severity }) => severity);
+  };
+  assert.deepEqual(severities(0, 64), ["note"]);
+  assert.deepEqual(severities(100, 64), []);
+  assert.deepEqual(severities(1000, 64), []);
+  assert.deepEqual(severities(800, 200), ["warning"]);
+});
+
 test("a risky flag counts only where it is in force", () => {
   assert.equal(ofFlags("etcd --force-new-cluster --quota-backend-bytes -1 --pre-vote=0").length, 3);
   assert.deepEqual(ofFlags("etcd --force-new-cluster=false --pre-vote"), []);

@@ -103,11 +103,11 @@ const riskFindings = (member: string, flags: Flags): Finding[] =>
 function timeoutFindings(members: readonly (ConfiguredMember & { flags: Flags })[]): Finding[] {
   const histogram = "etcd_network_peer_round_trip_time_seconds";
   const slow = members.flatMap(({ name, flags, metrics }) => {
-    // Among few probes, one slow connect would decide the 99th percentile.
-    const isFew = (metrics.value(`${histogram}_bucket`, 'le="+Inf"') ?? 0) < 100;
-    const tripMs = Math.ceil((metrics.quantile(histogram, isFew ? 0.5 : 0.99) ?? 0) * 1000);
+    // The metric is a moving average, so one slow connect at the start shows in dozens of probes.
+    const isFew = (metrics.value(`${histogram}_bucket`, 'le="+Inf"') ?? 0) < 1000;
+    const tripMs = Math.ceil((metrics.quantile(histogram, isFew ? 0.5 : 0.9) ?? 0) * 1000);
     const given = flags.get("election-timeout");
-    return 10 * tripMs > Number(given ?? 1000) ? { name, tripMs, given } : [];
+    return 10 * tripMs > Number(given ?? 1000) ? { name, tripMs, given, isFew } : [];
   });
   const [worst] = slow.toSorted((a, b) => b.tripMs - a.tripMs);
   if (worst === undefined) return [];
@@ -126,7 +126,7 @@ function timeoutFindings(members: readonly (ConfiguredMember & { flags: Flags })
       : "if the network is that slow, run all members with " +
         `--heartbeat-interval=${electionMs / 10} --election-timeout=${electionMs}`;
   const advice = `check the CPU first, because a starved member looks like a slow network; ${remedy}`;
-  return [{ severity: "warning", what, advice }];
+  return [{ severity: slow.every(({ isFew }) => isFew) ? "note" : "warning", what, advice }];
 }
 
 function historyFindings(metrics: Metrics | undefined): Finding[] {

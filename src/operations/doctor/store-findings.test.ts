@@ -61,7 +61,9 @@ test("holes and timelines that cannot be read are named", () => {
   const holes = [{ firstRevision: 3, lastRevision: 6 }];
   assert.match(found(timeline(10, nowMs, { holes })), /revisions 3 to 6 cannot be restored/);
   const locked = timeline(10, nowMs, { clusterId: undefined, unreadable: "no key" });
-  assert.match(found(locked), /cannot be read: no key/);
+  assert.equal(found(locked), "warning: timeline t1 cannot be read: no key");
+  assert.match(found({ ...locked, newestRestorable: undefined }), /^critical/);
+  assert.match(found(locked, timeline(10, nowMs, { clusterId: "c2" })), /^critical/);
 });
 
 test("one event gives one finding: a loss until it is acknowledged, and a gap for a day", () => {
@@ -88,4 +90,15 @@ test("without a cluster, the store's last moment is named", async () => {
     await findingsText(timeline(7, nowMs, { newestRestorable: undefined })),
     /no complete/,
   );
+});
+
+test("without a cluster, a loss counts unless another cluster has written since", async () => {
+  const lost = timeline(99, minutesAgo(60), { lostBy: "c1" });
+  const severities = async (clusterId: string | undefined): Promise<string[]> =>
+    (await describeStore(async () => [lost, timeline(1, nowMs, { id: "t2", clusterId })])).map(
+      ({ severity }) => severity,
+    );
+  assert.deepEqual(await severities("c1"), ["note", "critical"]);
+  assert.deepEqual(await severities(undefined), ["note", "critical"]);
+  assert.deepEqual(await severities("restored"), ["note"]);
 });

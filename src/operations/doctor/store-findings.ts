@@ -83,6 +83,10 @@ export function judgeStore(facts: StoreFacts): Outcome {
       ),
     );
   findings.unshift(...lossFindings(timelines.filter(({ lostBy }) => lostBy === clusterId)));
+  const last = timelines.at(-1);
+  // Without its key, the last timeline may well be this cluster's.
+  if (timeline === undefined && last?.unreadable !== undefined && last.newestRestorable)
+    return { detail: `${timelines.length} timelines`, findings };
   const restorable = timeline?.newestRestorable;
   if (timeline === undefined || restorable === undefined) {
     const others =
@@ -149,7 +153,9 @@ export async function describeStore(readStore: ReadStore): Promise<Finding[]> {
       ? "the store holds no backup"
       : `the store's last timeline of ${timelines.length} is ${endText(last)}`;
   const note = unchecked(what, "`quorate backup list` shows what can be restored", "note");
-  return [note, ...lossFindings(timelines.filter(({ lostBy }) => lostBy !== undefined))];
+  // A restore leaves the mark of a loss behind, but gives the cluster a new id.
+  const lost = timelines.filter(({ lostBy }) => lostBy && lostBy === (last!.clusterId ?? lostBy));
+  return [note, ...lossFindings(lost)];
 }
 
 const endText = ({ id, newestRestorable: end }: TimelineReport): string =>
