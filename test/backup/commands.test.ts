@@ -217,6 +217,19 @@ test("damage is reported, and a restore works around it where it can", async () 
   );
 });
 
+test("a store on the command line overrides that of the variables", async () => {
+  const endpoint = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  await using s3 = new Site({
+    QUORATE_BACKUP_S3_ENDPOINT: endpoint,
+    QUORATE_BACKUP_S3_BUCKET: "b",
+  });
+  assert.match(await s3.run("backup", "list", `--dir=${s3.home}`), /holds no backup/);
+  await s3.refuses(/name one place/, "backup", "list", `--dir=${s3.home}`, "--s3-bucket=b");
+  await using folder = new Site();
+  const bucket = [`--s3-endpoint=${endpoint}`, "--s3-bucket=b"];
+  await folder.refuses(/needs credentials/, "backup", "list", ...bucket);
+});
+
 test("wrong flags are refused by name", async () => {
   await using site = new Site();
   const s3 = ["backup", "list", "--dir=", "--s3-bucket=b"];

@@ -73,9 +73,18 @@ export async function withWorkspace<Result>(
   }
 }
 
-/** A flag on the command line overrides its variable. */
+/** The flags that name one kind of store, each with the flag that names the other kind. */
+const otherStore: Record<string, string> = {
+  dir: "s3-bucket",
+  s3: "dir",
+  "s3-bucket": "dir",
+  "s3-endpoint": "dir",
+};
+
+/** A flag on the command line overrides its variable, and a store there overrides that of the variables. */
 function flagText({ flags, environment }: Call, name: string): string {
-  const flag = flags.get(name)!;
+  const [flag, other] = [flags.get(name)!, otherStore[name]];
+  if (other !== undefined && flags.isChanged(other) && flags.string(other) !== "") return flag.text;
   const variable = variableOf("QUORATE_BACKUP", name);
   const problem =
     !flag.isChanged && environment[variable] ? flag.set(environment[variable]) : undefined;
