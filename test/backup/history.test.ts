@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
-import { ServerProcess } from "../e2e/server-process.ts";
+import { etcdctl } from "../e2e/command.ts";
+import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
 import { clientOf, metricAt, quick, Site } from "./site.ts";
@@ -77,6 +78,7 @@ test("a cluster that has lost its data is told so, until that is acknowledged", 
     new RegExp(`^.* lost data.*${timeline}.*$`),
   );
   await site.refuses(/has lost writes/, "backup", "verify", `--endpoints=${server.endpoint}`);
+  assert.match(await site.run("backup", "verify"), /warning: the cluster has lost writes/);
   await site.refuses(/several timelines fit/, "restore", `--data-dir=${site.home}/r`);
 
   await site.run("backup", "acknowledge", timeline);
@@ -86,5 +88,27 @@ test("a cluster that has lost its data is told so, until that is acknowledged", 
   assert.match(
     await site.run("restore", `--data-dir=${site.home}/r`, `--timeline=${timeline}`),
     /revision 21 /,
+  );
+});
+
+test("a restored cluster with changed members is told which timeline it has lost", async () => {
+  await using site = new Site();
+  const save = ({ endpoint }: ServerProcess) =>
+    site.run("backup", "save", `--endpoints=${endpoint}`);
+  await using server = await ServerProcess.start({ kind: "quorate", flags: quick });
+  await putAndCompact(server, 3);
+  await save(server);
+  await using restored = await site.restored("quorate");
+  const learner = `--peer-urls=http://127.0.0.1:${(await freePorts(1))[0]}`;
+  const added = await etcdctl(restored.endpoint, ["member", "add", "new", "--learner", learner]);
+  assert.equal(added.code, 0, added.stderr);
+  await putAndCompact(restored, 3);
+  await save(restored);
+  // On an empty disk, its flags give the first cluster's id again.
+  await loseData(server);
+  await save(server);
+  assert.deepEqual(
+    (await site.list()).map(({ dataLoss }) => dataLoss),
+    [false, true, false],
   );
 });

@@ -163,7 +163,8 @@ async function findOwnTimeline(
     const verdict = await compareTimeline(context, timeline, live);
     if (verdict.is === "another cluster") {
       const isAhead = timeline.newest.revision > live.revision;
-      if (isAhead && verdict.members?.join() === members.join()) restored ??= timeline;
+      // One name is enough: members come and go, and a manifest follows only at the next review.
+      if (isAhead && verdict.members?.some((name) => members.includes(name))) restored ??= timeline;
       continue;
     }
     if (newest === undefined && hasData(timeline)) {

@@ -61,16 +61,12 @@ export const verify = (call: Call): Promise<void> =>
     const plan = await planRestore(workspace, timelines, at);
     const report = await inspectTimeline(archive, plan.timeline);
     if (maxAgeMs !== undefined) checkAge(report, host.clock.wallMs(), maxAgeMs);
+    const losses = isNewest ? await lossesText(archive, position ?? report) : [];
+    if (position === undefined) for (const loss of losses) call.err(`warning: ${loss}\n`);
     const damage = [
       ...(flags.bool("all") ? await findDamage(archive, plan.timeline) : []),
       ...(flags.bool("all") || isNewest ? holesText(plan.timeline) : []),
-      ...(await readDataLosses(archive))
-        .filter(({ clusterId }) => isNewest && clusterId === position?.clusterId)
-        .map(
-          ({ timeline }) =>
-            `the cluster has lost writes that timeline ${timeline} holds: ` +
-            `restore it, or run quorate backup acknowledge ${timeline}`,
-        ),
+      ...(position === undefined ? [] : losses),
     ];
     if (damage.length > 0) throw new Error(damage.join("\n"));
     await using etcd = cluster && connectWith(cluster.access);
@@ -98,6 +94,18 @@ export const verify = (call: Call): Promise<void> =>
     if (lacksUsers === true) call.out("the cluster has newer users, roles or auth\n");
     call.err(`timeline ${report.id}: ${timelineText(report)}\n`);
   });
+
+const lossesText = async (
+  archive: Archive,
+  cluster: { clusterId: string | undefined },
+): Promise<string[]> =>
+  (await readDataLosses(archive))
+    .filter(({ clusterId }) => clusterId === cluster.clusterId)
+    .map(
+      ({ timeline }) =>
+        `the cluster has lost writes that timeline ${timeline} holds: ` +
+        `restore it, or run quorate backup acknowledge ${timeline}`,
+    );
 
 /** The timeline that was written last, of the given cluster if it has one. */
 async function currentTimeline(
