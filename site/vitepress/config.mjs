@@ -1,7 +1,9 @@
 // The site's settings. tools/manual/build-site.ts copies this folder beside the pages,
-// and adds the two files that are imported here.
+// and adds the files that are imported here.
+import { readFileSync } from "node:fs";
 import { defineConfig } from "vitepress";
 import { anchorOf } from "./markdown.ts";
+import { options, searchOptions, sectionsOf } from "./search.ts";
 import settings from "./settings.json";
 
 const { base, outDir, sidebar } = settings;
@@ -66,10 +68,9 @@ export default defineConfig({
       options: {
         detailedView: true,
         miniSearch: {
-          searchOptions: {
-            // Pages for users come before those for contributors.
-            boostDocument: (id) => (/\/(adr|internals)\/|CHANGELOG|\/api-/.test(id) ? 0.3 : 1),
-          },
+          options,
+          searchOptions,
+          _splitIntoSections: (file) => sectionsOf(readFileSync(file, "utf8")),
         },
       },
     },

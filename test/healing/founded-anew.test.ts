@@ -12,7 +12,7 @@ import { until } from "../until.ts";
 import { damages, nextLine } from "./damage.ts";
 
 const flags = ["--heartbeat-interval=50", "--election-timeout=500", "--corrupt-check-time=1s"];
-const refusal = /founded this cluster anew/;
+const refusal = /bootstrapped this cluster again/;
 
 /** Leaves the first member stopped with the key `old`, and the others running with the key `new`. */
 async function foundAnew(cluster: TestCluster): Promise<ServerProcess> {

@@ -12,6 +12,8 @@ import { readIndex } from "../../tools/manual/index-page.ts";
 import { serveSite } from "../../tools/manual/serve-site.ts";
 import { root } from "../../tools/manual/site-tools.ts";
 import { launchBrowser, openPage } from "../browser.ts";
+import { questions } from "../docs/questions.ts";
+import { siteSearch } from "../docs/site-search.ts";
 
 const base = "/quorate/";
 const folder = mkdtempSync(join(tmpdir(), "quorate-site-"));
@@ -110,6 +112,21 @@ test("the sidebar has every page, and search finds a flag, an error and a comman
   await screenshot(page, "command");
 });
 
+test("the search in the browser ranks as test/docs/search.test.ts assumes", async (t) => {
+  const page = await visit(t, "");
+  const search = siteSearch();
+  await page.locator("#local-search button").click();
+  for (const question of Object.keys(questions)) {
+    await page.locator("#localsearch-input").fill(question);
+    for (const [at, hit] of search(question).slice(0, 3).entries()) {
+      await page
+        .locator(`.results li:nth-child(${at + 1}) a[href$="${hit}"]`)
+        .first()
+        .waitFor();
+    }
+  }
+});
+
 test("the site follows the system's dark mode, and a diagram's link opens its scene", async (t) => {
   const page = await visit(t, "docs/concepts.html", { colorScheme: "dark" });
   const background = (): Promise<string> =>
@@ -125,7 +142,7 @@ test("on a phone, pages fit the width and the menu leads to others", async (t) =
   const page = await visit(t, "", { viewport: { width: 375, height: 740 } });
   await page.getByRole("button", { name: "Menu" }).click();
   await page.locator(".VPSidebar").getByRole("link", { name: "Start here" }).click();
-  await page.getByRole("heading", { name: "Put and get" }).waitFor();
+  await page.getByRole("heading", { name: "Put, get" }).waitFor();
   for (const name of ["index", "docs/concepts", "docs/limits", "docs/reference/flags"]) {
     await goTo(page, `${name}.html`);
     assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 375, name);

@@ -58,7 +58,9 @@ async function build(folder: string, outDir: string): Promise<void> {
   await writePlayground(folder);
   cpSync(join(root, "src/console/page/icon.svg"), join(folder, "public/icon.svg"));
   cpSync(join(root, "site/vitepress"), join(folder, ".vitepress"), { recursive: true });
-  cpSync(join(import.meta.dirname, "markdown.ts"), join(folder, ".vitepress/markdown.ts"));
+  for (const file of ["markdown.ts", "search.ts", "synonyms.ts"]) {
+    cpSync(join(import.meta.dirname, file), join(folder, ".vitepress", file));
+  }
   // Otherwise Vite would read the repository's tsconfig.json, which is too new for it.
   writeFileSync(join(folder, "tsconfig.json"), "{}");
   const sidebar = readIndex().map(({ title, entries }) => ({

@@ -64,7 +64,7 @@ flags:
     All members as `name=peer URL`, separated by commas. Empty means this member alone. Without
     `--quorate-autopilot`, it decides the members only while the data directory is empty. See [Run a cluster](../cluster.md).
   initial-cluster-state:
-    "`new` founds a cluster with the other first members. `existing` joins a running one,
+    "`new` bootstraps a cluster with the other first members. `existing` joins a running one,
     after `etcdctl member add`. It is read only when the data directory is empty."
   initial-cluster-token:
     Goes into the ids of a new cluster and its members. Give each cluster its own, so that
@@ -82,7 +82,7 @@ flags:
   discovery-insecure-skip-tls-verify: Accepts any certificate from the discovery service. Use it only for tests.
   discovery-cert: The certificate that the member shows to the discovery service.
   discovery-key: The private key of `--discovery-cert`.
-  discovery-cacert: The certificate authorities that verify the discovery service.
+  discovery-cacert: The certificate authorities (CAs) that verify the discovery service.
   discovery-user: The user for the discovery service, as `name` or `name:password`.
   discovery-password: The password of `--discovery-user`.
   discovery-fallback: What happens when discovery fails. Only `exit` works; `proxy` is refused, as in etcd.
@@ -108,14 +108,14 @@ flags:
   client-key-file: The private key of `--client-cert-file`.
   client-crl-file: A certificate revocation list. Clients with a certificate on it are refused.
   client-cert-allowed-hostname: Accepts only clients whose certificate is valid for one of these host names.
-  trusted-ca-file: The certificate authorities that verify clients' certificates.
+  trusted-ca-file: The certificate authorities (CAs) that verify clients' certificates.
   auto-tls: Makes a self-signed certificate for the client port. It encrypts, but clients cannot verify the member.
   peer-cert-file: The certificate for `https` peer URLs. The member also shows it when it calls others.
   peer-key-file: The private key of `--peer-cert-file`.
   peer-client-cert-auth: Requires a certificate from each member, signed by `--peer-trusted-ca-file`.
   peer-client-cert-file: The certificate that the member shows when it calls other members. Empty means `--peer-cert-file`.
   peer-client-key-file: The private key of `--peer-client-cert-file`.
-  peer-trusted-ca-file: The certificate authorities that verify other members' certificates.
+  peer-trusted-ca-file: The certificate authorities (CAs) that verify other members' certificates.
   peer-cert-allowed-cn: Accepts only members whose certificate has one of these common names.
   peer-cert-allowed-hostname: Accepts only members whose certificate is valid for one of these host names.
   peer-auto-tls: Makes a self-signed certificate for the peer port. It encrypts, but members cannot verify each other.

@@ -50,7 +50,7 @@ const tool = (name: "ctl" | "utl", short: string, commands: string): CommandSpec
 const testServer: CommandSpec = {
   use: "test-server [flags] [-- COMMAND]",
   short: "Run a command beside an etcd in memory",
-  long: `Starts an etcd in memory on a free port, runs COMMAND, and ends with its code.
+  long: `Starts an etcd in memory on a free port, runs COMMAND, and exits with its code.
 Without a command it runs until Ctrl-C.
 
 COMMAND finds the server in its environment:
@@ -130,7 +130,7 @@ const groups = [
   { id: "keys", title: "Keys and their history:", commands: keyCommands },
   {
     id: "cluster",
-    title: "Look after a cluster:",
+    title: "Operate a cluster:",
     commands: [...clusterCommands, ...backupCommands],
   },
   {

@@ -93,7 +93,7 @@ const revert: CommandSpec = {
 
 const undo: CommandSpec = {
   use: "undo [options] <revision> [prefix]",
-  short: "Take back one transaction, or its part below a prefix",
+  short: "Undo one transaction, or its part below a prefix",
   flags: undoFlags,
   arguments: between(1, 2),
   run: async (call) => (await import("./run/undo.ts")).undo(call),
@@ -230,7 +230,7 @@ const trial: CommandSpec = {
     string("peer-key-file", "its key"),
     string("peer-client-cert-file", "its certificate for calls to the members, if that is another"),
     string("peer-client-key-file", "its key"),
-    string("peer-trusted-ca-file", "the authority of the members' peer certificates"),
+    string("peer-trusted-ca-file", "the CA of the members' peer certificates"),
     bool("peer-auto-tls", "use a self-signed certificate, as members with this flag do"),
     dryRun,
     json,

@@ -65,7 +65,7 @@ function silenceFinding({ member }: SeenMember): Finding {
     member: name,
     what: "has never started in this cluster",
     advice:
-      "start it. If it has run before, the others were founded anew and it may hold the only copy " +
+      "start it. If it has run before, the others were bootstrapped again and it may hold the only copy " +
       "of the earlier data: do not empty it (docs/recovery.md)",
   };
 }

@@ -108,7 +108,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
     const what =
       `${written.length} timelines of this cluster id are in use; ` +
       `only ${timeline.id} was checked`;
-    findings.push(unchecked(what, "give clusters with equal founding flags a store each"));
+    findings.push(unchecked(what, "give clusters with equal bootstrap flags a store each"));
   }
   // A hole is the same event as its gap.
   if (
@@ -176,7 +176,7 @@ function freshnessFindings(timeline: TimelineReport, facts: StoreFacts): Finding
       `the backup has revision ${revision}, but the cluster only ${revisionAfter}: ` +
       `it holds another history`;
     const advice =
-      "the cluster was founded anew or restored, or a twin shares the store; keep that timeline";
+      "the cluster was bootstrapped again or restored, or another shares the store; keep that timeline";
     return [{ severity: "critical", what, advice }];
   }
   const isSnapshotsOnly = timeline.intervalMs === undefined;

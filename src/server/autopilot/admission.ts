@@ -102,7 +102,7 @@ function clusterWait({ self, answers }: EmptyView, reports: readonly Report[]): 
  */
 function dataWait({ self, answers, rules }: EmptyView): Wait | undefined {
   const unknown = (what: string, advice: string): Wait =>
-    wait("founding", `no cluster is founded: ${what}`, advice);
+    wait("founding", `no cluster is bootstrapped: ${what}`, advice);
   const all = [...answers];
   const silent = all.filter(([, { kind }]) => kind === "silent");
   if (silent.length > 0) {
@@ -133,7 +133,7 @@ function foundingWait(view: EmptyView, reports: readonly Report[]): Wait | undef
   for (const { name } of self.list) {
     const named = all.filter((one) => one.name === name);
     if (named.length !== 1) {
-      const what = `no cluster is founded: ${named.length} members answer as ${name}`;
+      const what = `no cluster is bootstrapped: ${named.length} members answer as ${name}`;
       return wait("conflict", what, "check each member's --name and --initial-advertise-peer-urls");
     }
   }
@@ -141,7 +141,7 @@ function foundingWait(view: EmptyView, reports: readonly Report[]): Wait | undef
     .map(({ name }) => all.find((one) => one.name === name)!)
     .filter((one) => listText(one.list) !== listText(self.list) || one.token !== self.token);
   if (differing.length > 0) {
-    const what = `no cluster is founded: ${self.name} has other flags than ${namesOf(differing)}`;
+    const what = `no cluster is bootstrapped: ${self.name} has other flags than ${namesOf(differing)}`;
     const advice = "give all members the same --initial-cluster and --initial-cluster-token";
     return wait("lists-differ", what, advice);
   }
@@ -153,5 +153,5 @@ function foundingWait(view: EmptyView, reports: readonly Report[]): Wait | undef
   const hasListened = listenedMs >= timeouts.listen * rules.electionMs;
   if (founder === self.name && isConfirmed && hasListened) return undefined;
   const advice = `if this lasts, see what ${founder} waits for`;
-  return wait("founding", `all members are empty, and ${founder} founds the cluster`, advice);
+  return wait("founding", `all members are empty, and ${founder} bootstraps the cluster`, advice);
 }

@@ -113,7 +113,7 @@ export class Autopilot {
       const { clusterId, members } = cluster;
       const local = members.find(({ id }) => id === this.#memory.id)!;
       const fields = { "cluster-id": id64Hex(clusterId), members: members.map(({ name }) => name) };
-      this.#options.log.info(`autopilot ${isFounder ? "founds" : "joins"} a cluster`, fields);
+      this.#options.log.info(`autopilot ${isFounder ? "bootstraps" : "joins"} a cluster`, fields);
       done({ clusterId, members, local, isFounder });
     };
     const { founding } = this.#memory;
@@ -339,7 +339,7 @@ export class Autopilot {
     const peers = reports.filter(({ cluster }) => cluster?.clusterId === clusterId);
     const isUnused = leaderId === zeroId && lastIndex <= (self.founding?.members.length ?? -1);
     if (isUnused && reports.some((one) => one.cluster?.isReady && !peers.includes(one)))
-      return this.leave("the others have founded a cluster without it", { isRedundant: true });
+      return this.leave("the others have bootstrapped a cluster without it", { isRedundant: true });
     if (this.#endsMembership(self, steering)) return;
     // A forced start's removals are on the disk once it is ready. Nobody is added before this is stored.
     if (this.#forces && steering.isReady) this.#memory.setForceSpent(true);

@@ -73,6 +73,6 @@ function differingLists(self: Report, members: readonly MemberObservation[]): Wa
     alone === undefined
       ? ""
       : `. ${alone.name} lists only itself: on an empty disk, ` +
-        "it founds a second cluster if the others are down";
+        "it bootstraps a second cluster if the others are down";
   return [wait("lists-differ", what, `restart each member with the list that you want${risk}`)];
 }

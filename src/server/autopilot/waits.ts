@@ -65,7 +65,7 @@ export function leaderlessWait(observations: readonly MemberObservation[]): Wait
       silent.length > 0 ? `start ${namesOf(silent)}, which may have newer data; then ` : "";
     const what =
       `${wiped.length} of ${voters.length} voters have lost their data (${namesOf(wiped)}), ` +
-      "so no leader can be elected; no new cluster is founded";
+      "so no leader can be elected; no new cluster is bootstrapped";
     return wait("quorum-lost", what, first + force, first + annotate);
   }
   if (silent.length === 0) {

@@ -64,7 +64,9 @@ export class FoundingMonitor {
         cancel();
         if (founding === "anew") return fail(new FoundedAnewError());
         if (founding === "unknown")
-          log.warn("could not check whether the other members have founded this cluster anew");
+          log.warn(
+            "could not check whether the other members have bootstrapped this cluster again",
+          );
         this.#publish(publish, fail);
       });
     });

@@ -16,7 +16,7 @@ export class FoundedAnewError extends Error {
 
   constructor() {
     super(
-      "the other members have founded this cluster anew, or were restored without this one: they " +
+      "the other members have bootstrapped this cluster again, or were restored without this one: they " +
         "have no record that it ever ran. Its data directory may be the only copy of the earlier " +
         "data, so copy it first. To keep the earlier data, stop the others and start this member " +
         "with --force-new-cluster. To keep theirs, start it on an empty data directory",

@@ -88,7 +88,7 @@ const whenNeeded = {
   reason: "the other members are no quorum without this one",
   lost: "nothing, if another voting member is sound",
   advice:
-    "start a sound voting member with --force-new-cluster and add this one anew, or restore a backup",
+    "start a healthy voter with --force-new-cluster and add this one again, or restore a backup",
 };
 
 const withPeers = (roster: Roster): Record<string, string> =>

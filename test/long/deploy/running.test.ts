@@ -1,5 +1,5 @@
-// Builds the image, and runs it as the chart and the Compose file say. No kubelet and no Docker take part:
-// each scenario file starts the containers with runc, inside network and mount namespaces of its own.
+// Builds the image, and runs it as the manual, the chart and the Compose file say. No kubelet and no Docker
+// take part: each scenario file starts the containers with runc, in namespaces of its own.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -40,7 +40,7 @@ before(() => {
 });
 after(() => rmSync(folder, { recursive: true }));
 
-for (const subject of ["compose", "chart", "kubeadm"]) {
+for (const subject of ["production", "compose", "chart", "kubeadm"]) {
   test(`the scenarios of ${subject} pass`, { skip }, () => {
     const work = mkdtempSync(join(tmpdir(), `quorate-${subject}-`));
     const file = join(import.meta.dirname, `${subject}-scenarios.ts`);
