@@ -1,7 +1,8 @@
 // What an ordinary cluster costs: three members with mutual TLS for clients and peers, under the writes
 // of a modelled Kubernetes cluster (docs/performance.md).
 //
-//   npm run bench -- everyday [--only=LOAD,…] [--runs=5] [--seconds=30] [--short] [--baseline=ETCD] [--charts]
+//   npm run bench -- everyday [--only=LOAD,…] [--runs=5] [--seconds=30] [--short] [--charts]
+//                             [--baseline=ETCD]
 //
 // --short makes three runs of 8 s without saturation, in about four minutes.
 // --baseline names the bin/etcd of another build of ours, or of one on another Node.
