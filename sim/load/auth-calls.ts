@@ -23,7 +23,7 @@ import {
   requireAdmin,
   requireRange,
   requireUser,
-} from "../../src/server/rpc/identity.ts";
+} from "../../src/server/rpc/auth/identity.ts";
 import type { PlannedAuth } from "../plan.ts";
 import type { Request } from "./request.ts";
 

@@ -90,7 +90,7 @@ export class GrpcServer {
     const openOther = others && requestStreams(others, duplex);
     const state: ConnectionState = { peer, openOther };
     const connection = this.#http2.accept(duplex, state, first);
-    if (openOther !== undefined) connection.freePings();
+    if (openOther !== undefined) connection.disablePingPolicy();
   }
 
   /** Lets calls under way end and takes no new ones; after `graceMs` the rest is cut off. */

@@ -42,7 +42,7 @@ function acknowledge(peer: TestConnection): void {
 for (const port of ["a TLS port", "a plain port"]) {
   test(`a client may ping and widen its windows after each answer on ${port}`, () => {
     const [peer, client] = connect();
-    if (port === "a TLS port") peer.connection.freePings();
+    if (port === "a TLS port") peer.connection.disablePingPolicy();
     for (const id of ids(5000)) {
       peer.receive(client.headers(id, true), windowUpdate(id));
       peer.streams.at(-1)!.respond(head, none, message, trailers);

@@ -129,7 +129,7 @@ export class Http2Connection {
   }
 
   /** Stops enforcing the keepalive policy. The flood guard still counts pings. */
-  freePings(): void {
+  disablePingPolicy(): void {
     this.#pings.areFree = true;
   }
 

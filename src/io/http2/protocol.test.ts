@@ -302,7 +302,7 @@ test("as in grpc-go, three unprovoked pings are too many", () => {
 
 test("without a keepalive policy, pings that follow no traffic are still a flood", () => {
   const { peer } = opened();
-  peer.connection.freePings();
+  peer.connection.disablePingPolicy();
   for (let round = 0; round < 900; round++) peer.receive(ping);
   assert.ok(!peer.connection.isFailed);
   for (let round = 0; round < 300; round++) peer.receive(ping);

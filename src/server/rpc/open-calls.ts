@@ -3,7 +3,7 @@
 import { errors } from "../../core/errors/index.ts";
 import type { MethodHandler, RequestSink, ServerCall, Status } from "../../io/grpc/index.ts";
 import type { Clock } from "../../io/host/index.ts";
-import { KeepAliveStream } from "./keep-alive.ts";
+import { KeepAliveStream } from "./lease/keep-alive.ts";
 
 /** These streams have an end, so a stop gives them as long as it gives a call with one answer. */
 const finitePaths = ["/etcdserverpb.Maintenance/Snapshot", "/etcdserverpb.KV/RangeStream"];
@@ -14,8 +14,8 @@ const sweepSizeMin = 64;
 export class OpenCalls {
   readonly #clock: Clock;
   /**
-   * Streams that have ended stay here until the list has doubled in length. A Map's outgrown tables would keep
-   * them all until a full collection.
+   * Streams that have ended stay here until the list has doubled in length. A Map's outgrown tables would
+   * keep them all until a full collection.
    */
   #streams: [ServerCall, RequestSink][] = [];
   #sweepAtSize = sweepSizeMin;

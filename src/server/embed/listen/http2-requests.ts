@@ -32,7 +32,7 @@ export class Http2Requests {
   readonly accept: NonNullable<MuxOptions["onHttp2"]> = (stream, _peer, first) => {
     const listener = this.listenerFor(stream);
     if (listener === undefined) return void stream.destroy();
-    this.#server.accept(stream, requestStreams(listener, stream), first).freePings();
+    this.#server.accept(stream, requestStreams(listener, stream), first).disablePingPolicy();
   };
 
   /** The listener for plain requests on a gRPC connection; undefined without TLS. */

@@ -2,7 +2,7 @@ import { ownBytes } from "../../../base/index.ts";
 import { Code, errorByMessage, errors, EtcdError } from "../../../core/errors/index.ts";
 import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import { fail, type RpcContext, unary } from "../context.ts";
-import type { LeaderStreams } from "../leader-streams.ts";
+import type { LeaderStreams } from "../cluster/leader-streams.ts";
 import type { OpenCalls } from "../open-calls.ts";
 import type { Methods } from "./inner-call.ts";
 import { runScript, type Script } from "./script.ts";

@@ -1,0 +1,145 @@
+// Identifies a caller and checks permissions (api/v3rpc/auth.go, EtcdServer.AuthInfoFromCtx). With auth
+// off, each check is one comparison and allocates nothing.
+import { checkTxnAuth } from "../../../core/apply/index.ts";
+import type { AuthInfo, AuthStore } from "../../../core/auth/index.ts";
+import { EtcdError, errors, watchCancelReasons } from "../../../core/errors/index.ts";
+import type { TxnRequest } from "../../../core/proto/index.ts";
+import type { Peer, ServerCall } from "../../../io/grpc/index.ts";
+import type { ServerContext } from "../context.ts";
+
+/** The member itself, which acts as root. It is compared by identity, so no connection can claim to be it. */
+export const ownPeer: Peer = { address: "in-process", commonName: undefined };
+
+const bearer = "Bearer ";
+/** Metadata of a call that the JSON gateway makes for somebody else. */
+const gatewayMark = "grpcgateway-accept";
+
+/** Returns the call's token. Clients send it as `token`, the gateway as `authorization`. */
+export function tokenOf({ metadata }: ServerCall): string | undefined {
+  const token = metadata.get("token") ?? metadata.get("authorization");
+  return token?.startsWith(bearer) === true ? token.slice(bearer.length) : token;
+}
+
+/**
+ * Returns the user of the call's token, or else of its certificate. Returns undefined for an anonymous
+ * call, or while auth is off.
+ * @throws invalidAuthToken
+ */
+export function identify(context: ServerContext, call: ServerCall): AuthInfo | undefined {
+  const { auth, credentials, log } = context.server;
+  if (!auth.isEnabled) return undefined;
+  if (call.peer === ownPeer) return { username: "root", revision: auth.revision };
+  const token = tokenOf(call);
+  if (token === undefined) return certified(context, call);
+  const info = auth.tokens.infoOf(token, auth.revision);
+  if (info !== undefined) return info;
+  log.warn("invalid auth token", { "token-fingerprint": credentials.fingerprint(token) });
+  throw errors.invalidAuthToken();
+}
+
+/** The name that `identify` finds, without refusing or logging a bad token. */
+export function userNameOf(context: ServerContext, call: ServerCall): string | undefined {
+  const { auth } = context.server;
+  if (!auth.isEnabled) return undefined;
+  const token = tokenOf(call);
+  const info =
+    token === undefined ? certified(context, call) : auth.tokens.infoOf(token, auth.revision);
+  return info?.username;
+}
+
+/**
+ * With --client-cert-auth, the common name of a verified certificate is the user name. A certificate
+ * without one gives a user with an empty name and no role.
+ */
+function certified(
+  { server }: ServerContext,
+  { peer, metadata }: ServerCall,
+): AuthInfo | undefined {
+  const { auth, log } = server;
+  if (!server.options.clientCertAuth || peer.commonName === undefined) return undefined;
+  const { revision } = auth;
+  const fields = { "common-name": peer.commonName, "user-name": peer.commonName, revision };
+  if (metadata.get(gatewayMark) !== undefined) {
+    // The certificate is the gateway's own, not its client's (CVE-2018-16886).
+    log.warn("ignoring common name in gRPC-gateway proxy request", fields);
+    return undefined;
+  }
+  log.debug("found command name", fields);
+  return { username: peer.commonName, revision };
+}
+
+/** @throws userEmpty, userNotFound, permissionDenied, invalidAuthToken */
+export function requireAdmin(context: ServerContext, call: ServerCall): AuthInfo | undefined {
+  const { auth } = context.server;
+  if (!auth.isEnabled) return undefined;
+  const info = identify(context, call);
+  const refusal = auth.adminRefusal(info);
+  if (refusal !== undefined) throw refusal;
+  return info;
+}
+
+/** Any user will do. @throws userEmpty, invalidAuthToken */
+export function requireUser(context: ServerContext, call: ServerCall): AuthInfo | undefined {
+  if (!context.server.auth.isEnabled) return undefined;
+  const info = identify(context, call);
+  if (info === undefined) throw errors.userEmpty();
+  return info;
+}
+
+/** @throws userEmpty, authOldRevision, permissionDenied, invalidAuthToken */
+export function requireRange(
+  context: ServerContext,
+  call: ServerCall,
+  key: Uint8Array,
+  rangeEnd: Uint8Array,
+): void {
+  const { auth } = context.server;
+  if (!auth.isEnabled) return;
+  const info = identify(context, call);
+  auth.checkRange(info, key, rangeEnd);
+  requireCurrent(auth, info);
+}
+
+/** May the caller do what this transaction reads? @throws as requireRange */
+export function requireReadTxn(
+  context: ServerContext,
+  call: ServerCall,
+  request: TxnRequest,
+): void {
+  const { auth } = context.server;
+  if (!auth.isEnabled) return;
+  const info = identify(context, call);
+  checkTxnAuth(context.server, info, request);
+  requireCurrent(auth, info);
+}
+
+/**
+ * After a restore from a backup, a signed token can name a future auth revision. Reads refuse it like an
+ * old one (etcdserver.doSerialize). Writes and watches accept it.
+ */
+function requireCurrent(auth: AuthStore, info: AuthInfo | undefined): void {
+  if (info !== undefined && info.revision !== auth.revision) throw errors.authOldRevision();
+}
+
+/** The cancel reason if the caller may not watch, or undefined (v3rpc/watch.go). */
+export function watchRefusal(
+  context: ServerContext,
+  call: ServerCall,
+  key: Uint8Array,
+  rangeEnd: Uint8Array,
+): string | undefined {
+  const { auth } = context.server;
+  try {
+    if (auth.isEnabled) auth.checkRange(identify(context, call), key, rangeEnd);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof EtcdError)) throw error;
+    return reasons.get(error) ?? watchCancelReasons.permissionDenied;
+  }
+}
+
+const reasons = new Map<EtcdError, string>([
+  [errors.invalidAuthToken(), watchCancelReasons.invalidAuthToken],
+  [errors.authOldRevision(), watchCancelReasons.authOldRevision],
+  [errors.userEmpty(), watchCancelReasons.userEmpty],
+]);

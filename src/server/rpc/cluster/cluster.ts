@@ -1,0 +1,129 @@
+// etcdserverpb.Cluster: lists and changes the members.
+import { EtcdError, errors } from "../../../core/errors/index.ts";
+import {
+  decodeMemberAddRequest,
+  decodeMemberListRequest,
+  decodeMemberPromoteRequest,
+  decodeMemberRemoveRequest,
+  decodeMemberUpdateRequest,
+  encodeMemberAddResponse,
+  encodeMemberListResponse,
+  encodeMemberPromoteResponse,
+  encodeMemberRemoveResponse,
+  encodeMemberUpdateResponse,
+  makeMember,
+  makeMemberAddResponse,
+  makeMemberListResponse,
+  makeMemberPromoteResponse,
+  makeMemberRemoveResponse,
+  makeMemberUpdateResponse,
+  type Member as MemberMessage,
+  type ResponseHeader,
+} from "../../../core/proto/index.ts";
+import type { Member } from "../../../core/membership/index.ts";
+import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import { peerUrls } from "../../../base/index.ts";
+import { fail, headerOf, type RpcContext, unary } from "../context.ts";
+import { requireAdmin, requireUser, tokenOf } from "../auth/identity.ts";
+import { replyBytes } from "../large-answer.ts";
+
+const messageOf = (member: Member): MemberMessage =>
+  makeMember({
+    ID: member.id,
+    name: member.name,
+    peerURLs: [...member.peerUrls],
+    clientURLs: [...member.clientUrls],
+    isLearner: member.isLearner,
+  });
+
+/** The common part of this service's responses. They carry no revision (etcdserver/api/v3rpc/member.go). */
+interface MemberListing {
+  readonly header: ResponseHeader;
+  readonly members: MemberMessage[];
+}
+
+const listingOf = (context: RpcContext, members: readonly Member[]): MemberListing => ({
+  header: headerOf(context, 0),
+  members: members.map(messageOf),
+});
+
+/** Answers a call with the member list after a change, or with the error. */
+const changing =
+  (context: RpcContext, call: ServerCall, encode: (answer: MemberListing) => Uint8Array) =>
+  (outcome: readonly Member[] | EtcdError): void => {
+    if (call.ended) return;
+    if (outcome instanceof EtcdError) return call.end(outcome);
+    replyBytes(context, call, encode(listingOf(context, outcome)));
+  };
+
+export const clusterMethods = (context: RpcContext): [string, MethodHandler][] => [
+  ["/etcdserverpb.Cluster/MemberList", list(context)],
+  ["/etcdserverpb.Cluster/MemberAdd", add(context)],
+  ["/etcdserverpb.Cluster/MemberRemove", remove(context)],
+  ["/etcdserverpb.Cluster/MemberUpdate", update(context)],
+  ["/etcdserverpb.Cluster/MemberPromote", promote(context)],
+];
+
+const list = (context: RpcContext): MethodHandler =>
+  unary(context, decodeMemberListRequest, (call, { linearizable }) => {
+    const { server } = context;
+    const answer = (): void => {
+      requireUser(context, call);
+      const members = server.cluster.members().map(messageOf);
+      const header = headerOf(context, 0);
+      replyBytes(
+        context,
+        call,
+        encodeMemberListResponse(makeMemberListResponse({ header, members })),
+      );
+    };
+    if (!linearizable) return answer();
+    server.member.readIndex((error) => {
+      try {
+        if (error !== undefined) throw error;
+        answer();
+      } catch (refusal) {
+        fail(context, call, refusal);
+      }
+    });
+  });
+
+const add = (context: RpcContext): MethodHandler =>
+  unary(context, decodeMemberAddRequest, (call, { peerURLs, isLearner }) => {
+    // The URLs are checked before the caller, as in ClusterServer.MemberAdd.
+    const urls = peerUrls(peerURLs);
+    if (urls === undefined) throw errors.memberBadURLs();
+    requireAdmin(context, call);
+    context.server.duties.membership.add(urls, { isLearner }, (outcome, added) => {
+      const encode = (answer: MemberListing): Uint8Array =>
+        encodeMemberAddResponse(makeMemberAddResponse({ ...answer, member: messageOf(added) }));
+      changing(context, call, encode)(outcome);
+    });
+  });
+
+const remove = (context: RpcContext): MethodHandler =>
+  unary(context, decodeMemberRemoveRequest, (call, { ID }) => {
+    requireAdmin(context, call);
+    const encode = (answer: MemberListing): Uint8Array =>
+      encodeMemberRemoveResponse(makeMemberRemoveResponse(answer));
+    context.server.duties.membership.remove(ID, changing(context, call, encode));
+  });
+
+const update = (context: RpcContext): MethodHandler =>
+  unary(context, decodeMemberUpdateRequest, (call, { ID, peerURLs }) => {
+    requireAdmin(context, call);
+    // etcd does not check the URLs, and all its members panic when they apply invalid ones.
+    if (peerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
+    const encode = (answer: MemberListing): Uint8Array =>
+      encodeMemberUpdateResponse(makeMemberUpdateResponse(answer));
+    context.server.duties.membership.update(ID, peerURLs, changing(context, call, encode));
+  });
+
+const promote = (context: RpcContext): MethodHandler =>
+  unary(context, decodeMemberPromoteRequest, (call, { ID }) => {
+    requireAdmin(context, call);
+    const encode = (answer: MemberListing): Uint8Array =>
+      encodeMemberPromoteResponse(makeMemberPromoteResponse(answer));
+    const { membership } = context.server.duties;
+    membership.promote(ID, { token: tokenOf(call) }, changing(context, call, encode));
+  });

@@ -1,0 +1,64 @@
+// A learner serves only its status, serializable reads and snapshots (api/v3rpc/interceptor.go). Other
+// requests must go to a voter.
+import { errors } from "../../../core/errors/index.ts";
+import { decodeRangeRequest } from "../../../core/proto/index.ts";
+import type { MethodHandler } from "../../../io/grpc/index.ts";
+import { fail, type RpcContext } from "../context.ts";
+
+const always = new Set(["/etcdserverpb.Maintenance/Status", "/etcdserverpb.Maintenance/Snapshot"]);
+const rangePath = "/etcdserverpb.KV/Range";
+
+/** Whether this member is a learner, looked up again when the configuration has changed. */
+export class LearnerGate {
+  readonly #context: RpcContext;
+  #known: unknown;
+  #isLearner = false;
+
+  constructor(context: RpcContext) {
+    this.#context = context;
+  }
+
+  before(path: string, handler: MethodHandler): MethodHandler {
+    if (always.has(path)) return handler;
+    const context = this.#context;
+    if (handler.kind === "unary") {
+      const isRange = path === rangePath;
+      return {
+        kind: "unary",
+        handle: (call, request) => {
+          if (!this.#refuses(request, isRange)) return handler.handle(call, request);
+          fail(context, call, errors.notSupportedForLearner());
+        },
+      };
+    }
+    return {
+      ...handler,
+      open: (call) => {
+        if (!this.#checkLearner()) return handler.open(call);
+        call.end(errors.notSupportedForLearner());
+        return { message: () => {}, halfClose: () => {} };
+      },
+    };
+  }
+
+  #refuses(request: Uint8Array, isRange: boolean): boolean {
+    if (!this.#checkLearner()) return false;
+    if (!isRange) return true;
+    try {
+      return !decodeRangeRequest(request).serializable;
+    } catch {
+      // A malformed request gets the decoder's own error.
+      return false;
+    }
+  }
+
+  #checkLearner(): boolean {
+    const { member, memberId } = this.#context.server;
+    const { confState } = member;
+    if (confState !== this.#known) {
+      this.#known = confState;
+      this.#isLearner = confState.learners.includes(memberId);
+    }
+    return this.#isLearner;
+  }
+}

@@ -1,0 +1,153 @@
+// etcdserverpb.KV. A handler checks the shape of its request. A read then waits for the read index, and a
+// write is proposed.
+import { ownBytes } from "../../../base/index.ts";
+import {
+  checkDeleteRangeRequest,
+  checkPutRequest,
+  checkRangeRequest,
+  checkRangeStreamRequest,
+  checkTxnRequest,
+  isReadOnlyTxn,
+  isSerializableTxn,
+} from "../../../core/apply/index.ts";
+import { EtcdError, errors } from "../../../core/errors/index.ts";
+import {
+  decodeCompactionRequest,
+  decodeDeleteRangeRequest,
+  decodePutRequest,
+  decodeRangeRequest,
+  decodeTxnRequest,
+  type RangeRequest,
+  TooDeepError,
+  type TxnRequest,
+} from "../../../core/proto/index.ts";
+import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import type { Job } from "../../load/index.ts";
+import type { Settled } from "../../member/index.ts";
+import { fail, type RpcContext, serverStream, unary } from "../context.ts";
+import { isDecodedByGo } from "./deep-txn.ts";
+import { identify, requireAdmin } from "../auth/identity.ts";
+import { type Read, reading, streaming } from "./kv-reads.ts";
+import { deletions, puts, type Quotas, txns } from "./kv-writes.ts";
+import { replying } from "../large-answer.ts";
+import { propose } from "./proposals.ts";
+
+export interface KvOptions {
+  readonly maxTxnOps: number;
+  readonly maxRequestBytes: number;
+  readonly quotas?: Quotas;
+}
+
+export const kvMethods = (context: RpcContext, options: KvOptions): [string, MethodHandler][] => [
+  ["/etcdserverpb.KV/Range", range(context)],
+  ["/etcdserverpb.KV/RangeStream", rangeStream(context, options)],
+  ["/etcdserverpb.KV/Put", put(context, options)],
+  ["/etcdserverpb.KV/DeleteRange", deleteRange(context)],
+  ["/etcdserverpb.KV/Txn", txn(context, options)],
+  ["/etcdserverpb.KV/Compact", compact(context)],
+];
+
+const range = (context: RpcContext): MethodHandler =>
+  unary(context, decodeRangeRequest, (call, request) => {
+    checkRangeRequest(request);
+    read(context, call, { case: "requestRange", value: ownRange(request) }, request.serializable);
+  });
+
+const rangeStream = (context: RpcContext, { maxRequestBytes }: KvOptions): MethodHandler =>
+  serverStream(context, (call, bytes) => {
+    const request = ownRange(decodeRangeRequest(bytes));
+    checkRangeStreamRequest(request);
+    whenReadable(context, call, request.serializable, () =>
+      streaming(context, call, request, maxRequestBytes),
+    );
+  });
+
+const put = (
+  context: RpcContext,
+  { quotas }: KvOptions,
+  kind = puts(context, quotas),
+): MethodHandler =>
+  unary(context, decodePutRequest, (call, request, bytes) => {
+    checkPutRequest(request);
+    propose(context, call, kind, { request, bytes, info: identify(context, call) });
+  });
+
+const deleteRange = (context: RpcContext, kind = deletions(context)): MethodHandler =>
+  unary(context, decodeDeleteRangeRequest, (call, request, bytes) => {
+    checkDeleteRangeRequest(request);
+    propose(context, call, kind, { request, bytes, info: identify(context, call) });
+  });
+
+const txn = (
+  context: RpcContext,
+  options: KvOptions,
+  kind = txns(context, options.quotas),
+): MethodHandler =>
+  unary(context, decodeTxn, (call, request, bytes) => {
+    checkTxnRequest(request, options.maxTxnOps);
+    if (!isReadOnlyTxn(request)) {
+      return propose(context, call, kind, { request, bytes, info: identify(context, call) });
+    }
+    const value = decodeTxnRequest(ownBytes(bytes));
+    read(context, call, { case: "requestTxn", value }, isSerializableTxn(request));
+  });
+
+const compact = (context: RpcContext): MethodHandler =>
+  unary(context, decodeCompactionRequest, (call, { physical }, bytes) => {
+    const info = requireAdmin(context, call);
+    const reply = replying(context, call);
+    const settle = (outcome: Settled): void => {
+      if (outcome instanceof EtcdError || !physical) return reply(outcome);
+      context.server.compactions.whenDone(() => reply(outcome));
+    };
+    context.server.member.propose("compaction", bytes, settle, info);
+  });
+
+function read(
+  context: RpcContext,
+  call: ServerCall,
+  operation: Read["operation"],
+  isSerializable: boolean,
+): void {
+  const startedMs = context.server.clock.nowMs();
+  whenReadable(context, call, isSerializable, () =>
+    reading(context, call, { operation, startedMs, readFromMs: 0 }),
+  );
+}
+
+/** Starts a read when this member's state is fresh enough for it. */
+function whenReadable(
+  context: RpcContext,
+  call: ServerCall,
+  isSerializable: boolean,
+  makeJob: () => Job,
+): void {
+  const { member } = context.server;
+  // Without a quorum the wait is long, and must not keep calls whose clients have given up.
+  let waiting: { call: ServerCall; makeJob: () => Job } | undefined = { call, makeJob };
+  call.onCancel = () => (waiting = undefined);
+  const start = (error?: EtcdError): void => {
+    if (waiting === undefined) return;
+    if (error === undefined) context.scheduler.start(waiting.call, waiting.makeJob());
+    else fail(context, waiting.call, error);
+  };
+  if (isSerializable) member.current.read(start);
+  else member.readIndex(start);
+}
+
+/** The request outlives the frame it came in. `ownBytes` would make Buffers, which takes longer. */
+const ownRange = (request: RangeRequest): RangeRequest => {
+  request.key = new Uint8Array(request.key);
+  if (request.rangeEnd.length > 0) request.rangeEnd = new Uint8Array(request.rangeEnd);
+  return request;
+};
+
+/** etcd refuses a transaction that is nested this deeply as having too many operations. */
+function decodeTxn(bytes: Uint8Array): TxnRequest {
+  try {
+    return decodeTxnRequest(bytes);
+  } catch (error) {
+    if (error instanceof TooDeepError && isDecodedByGo(bytes)) throw errors.tooManyOps();
+    throw error;
+  }
+}

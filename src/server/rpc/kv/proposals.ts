@@ -1,0 +1,105 @@
+// The way of a client's write from its handler to the log. Its bytes go into the log unchanged. It waits
+// here for all that it needs, because in the log it would hold up everybody's writes.
+import { ownBytes } from "../../../base/index.ts";
+import { mayReadRecords, type Operation, readRecordsOf } from "../../../core/apply/index.ts";
+import type { AuthInfo } from "../../../core/auth/index.ts";
+import type { Store } from "../../../core/mvcc/index.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
+import type { Job } from "../../load/index.ts";
+import type { Settled } from "../../member/index.ts";
+import type { RpcContext } from "../context.ts";
+import { replyOutcome } from "../large-answer.ts";
+import { fits, memory, withRecords } from "../waits.ts";
+
+/** One write. Its request is borrowed until the handler returns, and is replaced by a copy if it waits. */
+export interface Write<Request> {
+  request: Request;
+  bytes: Uint8Array;
+  readonly info: AuthInfo | undefined;
+  /** When its request was complete, if it has had to wait. */
+  sinceMs?: number;
+}
+
+export interface WriteKind<Request> {
+  readonly decode: (bytes: Uint8Array) => Request;
+  /** For a write of keys: what it reads when it is applied. */
+  readonly reads?: {
+    operation(request: Request): Operation;
+    /** Estimates the bytes of its answer. */
+    answerBytes(store: Store, request: Request): number;
+    /** Whether applying it takes many steps, for which later writes wait. */
+    isSlow?(store: Store, request: Request): boolean;
+  };
+  /** Either throws, or calls `settle` once. */
+  propose(write: Write<Request>, settle: (outcome: Settled) => void): void;
+}
+
+/** A write takes as much time in the log as this many bytes more would. */
+const entryBytes = 2048;
+
+/** Proposes a checked write at its turn, and answers its call. */
+export function propose<Request>(
+  context: RpcContext,
+  call: ServerCall,
+  kind: WriteKind<Request>,
+  write: Write<Request>,
+): void {
+  const task = context.scheduler.start(call, proposing(context, call, kind, write));
+  if (task === undefined) return;
+  const { clock, member } = context.server;
+  const sinceMs = clock.nowMs();
+  write.bytes = ownBytes(write.bytes);
+  write.request = kind.decode(write.bytes);
+  write.sinceMs = sinceMs;
+  task.cancelTimeout = clock.after(member.settings.requestTimeoutMs, () => {
+    task.close();
+    call.end(member.timeOut(sinceMs));
+  });
+}
+
+function* proposing<Request>(
+  context: RpcContext,
+  call: ServerCall,
+  kind: WriteKind<Request>,
+  write: Write<Request>,
+): Job {
+  const { writes } = context.scheduler;
+  const { reads } = kind;
+  const mayRead = reads !== undefined && mayReadRecords(reads.operation(write.request));
+  const answerBytes = mayRead ? yield* measuring(context, reads, write) : 0;
+  const isSlow = reads?.isSlow?.(context.server.store, write.request) === true;
+  // The answer is made when the write is applied, and cannot wait then.
+  for (;;) {
+    if (!writes.admits(call)) yield writes.enqueue;
+    if (fits(context, call, answerBytes)) break;
+    yield memory(call, answerBytes);
+  }
+  const weight = isSlow ? 2 * writes.limit : entryBytes + write.bytes.length + answerBytes;
+  writes.take(weight);
+  try {
+    kind.propose(write, (outcome) => {
+      writes.release(weight);
+      replyOutcome(context, call, outcome);
+    });
+  } catch (error) {
+    writes.release(weight);
+    throw error;
+  }
+}
+
+/** Loads the records that the write reads, and estimates its answer. */
+function measuring<Request>(
+  context: RpcContext,
+  reads: NonNullable<WriteKind<Request>["reads"]>,
+  write: Write<Request>,
+): Job<number> {
+  const source = {
+    get operation() {
+      return reads.operation(write.request);
+    },
+  };
+  return withRecords(context, source, (store) => {
+    if (store.loader !== undefined) readRecordsOf(store, source.operation);
+    return reads.answerBytes(store, write.request);
+  });
+}

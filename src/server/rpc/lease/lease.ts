@@ -1,0 +1,189 @@
+// etcdserverpb.Lease. Granting and revoking go through the log; only the leader, the primary lessor,
+// renews and knows how much time is left.
+import { type Id64, id64High, id64Low } from "../../../base/index.ts";
+import { checkLeaseRead, encodeHead } from "../../../core/apply/index.ts";
+import type { AuthInfo } from "../../../core/auth/index.ts";
+import { EtcdError, errors } from "../../../core/errors/index.ts";
+import { PiecedWriter } from "../../../core/mvcc/index.ts";
+import {
+  decodeLeaseGrantRequest,
+  decodeLeaseLeasesRequest,
+  decodeLeaseRevokeRequest,
+  decodeLeaseTimeToLiveRequest,
+  encodeLeaseGrantRequest,
+  encodeLeaseLeasesResponse,
+  encodeLeaseTimeToLiveResponse,
+  type LeaseGrantRequest,
+  type LeaseRevokeRequest,
+  type LeaseTimeToLiveRequest,
+  type LeaseTimeToLiveResponse,
+  makeLeaseLeasesResponse,
+  makeLeaseStatus,
+  makeLeaseTimeToLiveResponse,
+} from "../../../core/proto/index.ts";
+import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import type { Job } from "../../load/index.ts";
+import type { LeaseTime, EtcdMember } from "../../member/index.ts";
+import { type RpcContext, unary } from "../context.ts";
+import { requireUser } from "../auth/identity.ts";
+import { KeepAliveStream } from "./keep-alive.ts";
+import type { LeaderStreams } from "../cluster/leader-streams.ts";
+import { replyLarge } from "../large-answer.ts";
+import { propose, type WriteKind } from "../kv/proposals.ts";
+import { awaited, charge } from "../waits.ts";
+
+export const leaseMethods = (
+  context: RpcContext,
+  streams: LeaderStreams,
+): [string, MethodHandler][] => [
+  ["/etcdserverpb.Lease/LeaseGrant", grant(context)],
+  ["/etcdserverpb.Lease/LeaseRevoke", revoke(context)],
+  ["/etcdserverpb.Lease/LeaseKeepAlive", keepAlive(context, streams)],
+  ["/etcdserverpb.Lease/LeaseTimeToLive", timeToLive(context)],
+  ["/etcdserverpb.Lease/LeaseLeases", leases(context)],
+];
+
+/** A request without an id gets one: a request id without its sign bit (etcdserver.LeaseGrant). */
+function freshLeaseId(context: RpcContext): Id64 {
+  for (;;) {
+    const id = context.server.member.ids.next();
+    const positive = (BigInt(id64High(id) & 0x7fffffff) << 32n) | BigInt(id64Low(id));
+    if (positive !== 0n) return positive;
+  }
+}
+
+function grant(context: RpcContext): MethodHandler {
+  const kind: WriteKind<LeaseGrantRequest> = {
+    decode: decodeLeaseGrantRequest,
+    propose: (write, settle) => context.server.writes.grantLease(write, settle),
+  };
+  return unary(context, kind.decode, (call, request, given) => {
+    const info = requireUser(context, call);
+    let bytes = given;
+    if (request.ID === 0n) {
+      request.ID = freshLeaseId(context);
+      bytes = encodeLeaseGrantRequest(request);
+    }
+    propose(context, call, kind, { request, bytes, info });
+  });
+}
+
+function revoke(context: RpcContext): MethodHandler {
+  const kind: WriteKind<LeaseRevokeRequest> = {
+    decode: decodeLeaseRevokeRequest,
+    propose: ({ bytes, info, sinceMs }, settle) =>
+      context.server.member.propose("leaseRevoke", bytes, settle, info, sinceMs),
+  };
+  return unary(context, kind.decode, (call, request, bytes) =>
+    propose(context, call, kind, { request, bytes, info: requireUser(context, call) }),
+  );
+}
+
+const keepAlive = (context: RpcContext, streams: LeaderStreams): MethodHandler => ({
+  kind: "stream",
+  open: (call) => {
+    call.onCancel = () => streams.remove(call);
+    streams.add(call);
+    return new KeepAliveStream(context, call, () => streams.remove(call));
+  },
+});
+
+const timeToLive = (context: RpcContext): MethodHandler =>
+  unary(context, decodeLeaseTimeToLiveRequest, (call, request) => {
+    context.scheduler.start(call, tellingTime(context, call, request));
+  });
+
+function* tellingTime(
+  context: RpcContext,
+  call: ServerCall,
+  { ID, keys: wantsKeys }: LeaseTimeToLiveRequest,
+): Job {
+  const { server } = context;
+  const { auth } = server;
+  const info = requireUser(context, call);
+  const { revision } = auth;
+  if (wantsKeys && auth.isEnabled) checkLeaseRead(server, info, ID);
+  const listBytes = wantsKeys ? server.lessor.keyCount(ID) * leaseKeyBytes : 0;
+  yield* charge(context, call, listBytes);
+  const time = yield* awaited<LeaseTime | undefined | EtcdError>((done) =>
+    server.leases.timeToLive(ID, { wantsKeys }, done, () => call.ended),
+  );
+  if (time instanceof EtcdError) throw time;
+  // The keys and the caller's permissions may have changed since the check.
+  if (wantsKeys && auth.isEnabled) {
+    if (auth.revision !== revision) throw errors.authOldRevision();
+    checkLeaseRead(server, info, ID);
+  }
+  const fields = time === undefined ? { TTL: -1 } : { TTL: time.ttl, grantedTTL: time.grantedTtl };
+  yield* replyList(context, call, timeFields({ ID, ...fields }, time?.keys ?? []), listBytes);
+}
+
+/** Answers with a message that is built in steps. Each of `parts` has some fields after the header. */
+function replyList(
+  context: RpcContext,
+  call: ServerCall,
+  parts: Iterator<Uint8Array, void>,
+  extraBytes: number,
+): Job {
+  const { store, header } = context.server;
+  const { currentRevision } = store;
+  const body = new PiecedWriter();
+  const step = (): boolean => {
+    for (let left = stepParts; left > 0; left--) {
+      const { value } = parts.next();
+      if (value === undefined) return true;
+      body.writerFor(value.length).bytes(value, 0, value.length);
+    }
+    return false;
+  };
+  const head = (): Uint8Array => encodeHead(currentRevision, header);
+  return replyLarge(context, call, { body, step, head, extraBytes });
+}
+
+/** The memory that listing one key of a lease, or one lease, takes, about. */
+const leaseKeyBytes = 128;
+const leaseIdBytes = 32;
+/** Keys in one part of a list, and parts in one step. */
+const partKeys = 1024;
+const stepParts = 3;
+
+/** The fields of a LeaseTimeToLiveResponse after its header. */
+function* timeFields(
+  fields: Partial<LeaseTimeToLiveResponse>,
+  all: Iterable<Uint8Array>,
+): Generator<Uint8Array, void> {
+  const encode = (some: Partial<LeaseTimeToLiveResponse>): Uint8Array =>
+    encodeLeaseTimeToLiveResponse(makeLeaseTimeToLiveResponse(some));
+  yield encode(fields);
+  let keys: Uint8Array[] = [];
+  for (const key of all) {
+    keys.push(key);
+    if (keys.length < partKeys) continue;
+    yield encode({ keys });
+    keys = [];
+  }
+  yield encode({ keys });
+}
+
+const leases = (context: RpcContext): MethodHandler =>
+  unary(context, decodeLeaseLeasesRequest, (call) => {
+    context.scheduler.start(call, listing(context, call));
+  });
+
+function* listing(context: RpcContext, call: ServerCall): Job {
+  const { server } = context;
+  const info = server.auth.isEnabled ? requireUser(context, call) : undefined;
+  const listBytes = server.lessor.size * leaseIdBytes;
+  yield* charge(context, call, listBytes);
+  yield* replyList(context, call, leaseFields(server, info), listBytes);
+}
+
+/** The fields of a LeaseLeasesResponse after its header. @throws permissionDenied */
+function* leaseFields(server: EtcdMember, info: AuthInfo | undefined): Generator<Uint8Array, void> {
+  const { auth, lessor } = server;
+  for (const ids of lessor.idsInSteps()) {
+    if (auth.isEnabled) for (const id of ids) checkLeaseRead(server, info, id);
+    const statuses = ids.map((ID) => makeLeaseStatus({ ID }));
+    yield encodeLeaseLeasesResponse(makeLeaseLeasesResponse({ leases: statuses }));
+  }
+}

@@ -1,0 +1,158 @@
+// Maintenance.Snapshot and Maintenance.Defragment. Neither blocks other requests.
+import { formatDuration, humanSize, sizeCount, writeCount } from "../../../base/index.ts";
+import { Code } from "../../../core/errors/index.ts";
+import {
+  decodeDefragmentRequest,
+  decodeSnapshotRequest,
+  encodeDefragmentResponse,
+  encodeSnapshotResponse,
+  makeDefragmentResponse,
+  makeSnapshotResponse,
+} from "../../../core/proto/index.ts";
+import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import type { Job } from "../../load/index.ts";
+import {
+  type BackendCopy,
+  defragmentedFields,
+  type Digest,
+  type DurableBackend,
+  defragmentingFields,
+  SnapshotPace,
+} from "../../member/index.ts";
+import { fail, type RpcContext, serverStream, unary } from "../context.ts";
+import type { HealthService } from "./health.ts";
+import { requireAdmin } from "../auth/identity.ts";
+import { drained, fits, memory } from "../waits.ts";
+
+/** Four times etcd's blob size. Every client accepts it, and it needs fewer messages. */
+const blobBytes = 128 * 1024;
+/** The tag of SnapshotResponse.blob. */
+const blobTag = 0x1a;
+/** Time for health watchers to switch members before a defragmentation begins. */
+const leaveTakingMs = 50;
+
+export const backendMethods = (
+  context: RpcContext,
+  sha256: () => Digest,
+  /** Reports "not serving" while the database is defragmented (the gate StopGRPCServiceOnDefrag). */
+  health: HealthService | undefined,
+): [string, MethodHandler][] => [
+  ["/etcdserverpb.Maintenance/Defragment", defragment(context, health)],
+  ["/etcdserverpb.Maintenance/Snapshot", snapshot(context, sha256)],
+];
+
+const defragment = (context: RpcContext, health: HealthService | undefined): MethodHandler =>
+  unary(context, decodeDefragmentRequest, (call) => {
+    requireAdmin(context, call);
+    const { durable } = context.server.backend;
+    const answer = (error: Error | undefined): void => {
+      health?.setServing(true);
+      if (error !== undefined) return fail(context, call, error);
+      call.reply(encodeDefragmentResponse(makeDefragmentResponse()));
+    };
+    if (health === undefined) return runDefragment(context, durable, answer);
+    health.setServing(false, "defrag is active");
+    context.server.clock.after(leaveTakingMs, () => runDefragment(context, durable, answer));
+  });
+
+function runDefragment(
+  { server }: RpcContext,
+  durable: DurableBackend,
+  done: (error: Error | undefined) => void,
+): void {
+  const startedMs = server.clock.nowMs();
+  const { backend } = server;
+  const before = { size: backend.sizeBytes(), inUse: backend.inUseBytes() };
+  server.log.info("starting defragment");
+  server.log.info("defragmenting", defragmentingFields(backend));
+  durable.defragment((error) => {
+    if (error !== undefined) {
+      server.log.warn("failed to defragment", { error });
+      return done(error);
+    }
+    const tookMs = server.clock.nowMs() - startedMs;
+    const fields = defragmentedFields(backend, before, tookMs);
+    server.log.info("finished defragmenting directory", fields);
+    server.log.info("finished defragment");
+    done(undefined);
+  });
+}
+
+const snapshot = (context: RpcContext, sha256: () => Digest): MethodHandler =>
+  serverStream(context, (call, bytes) => {
+    decodeSnapshotRequest(bytes);
+    requireAdmin(context, call);
+    context.server.backend.durable.snapshot((copy) => {
+      if (copy instanceof Error) return fail(context, call, copy);
+      if (call.ended) return copy.close();
+      context.scheduler.startNow(call, sendingSnapshot(context, call, copy, sha256()));
+    });
+  });
+
+/** Streams one snapshot as fast as the client reads it, and closes the copy however the call ends. */
+function* sendingSnapshot(
+  context: RpcContext,
+  call: ServerCall,
+  copy: BackendCopy,
+  digest: Digest,
+): Job {
+  const { clock, log, member, storageVersion: version = "" } = context.server;
+  const startMs = clock.nowMs();
+  const { size } = copy;
+  const fields = { "total-bytes": size, size: humanSize(size), "storage-version": version };
+  const pace = new SnapshotPace(() => member, clock);
+  log.info("sending database snapshot to client", fields);
+  try {
+    while (copy.remaining > 0) {
+      yield (task) => {
+        if (!copy.prefetch(() => task.resume())) task.resume();
+      };
+      while (!fits(context, call, blobBytes)) yield memory(call, blobBytes);
+      const blob = copy.next(blobBytes);
+      digest.update(blob);
+      if (!sendBlob(call, blob, { remainingBytes: copy.remaining, version })) yield drained(call);
+      const pauseMs = pace.pauseMs();
+      if (pauseMs > 0) yield (task) => clock.after(pauseMs, () => task.resume());
+    }
+  } finally {
+    copy.close();
+  }
+  // The SHA-256 of everything before goes last; etcdctl appends it to the file.
+  const sum = digest.digest();
+  log.info("sending database sha256 checksum to client", {
+    "total-bytes": size,
+    "checksum-size": sum.length,
+  });
+  sendBlob(call, sum, { remainingBytes: 0, version });
+  const tookMs = clock.nowMs() - startMs;
+  member.meters.snapshotSeconds.observe(tookMs / 1000);
+  log.info("successfully sent database snapshot to client", {
+    ...fields,
+    took: formatDuration(tookMs),
+  });
+  call.end({ code: Code.OK, message: "" });
+}
+
+/** Sends the message in three parts, so that the blob is copied only once, into frames. */
+function sendBlob(
+  call: ServerCall,
+  blob: Uint8Array,
+  { remainingBytes, version }: { readonly remainingBytes: number; readonly version: string },
+): boolean {
+  if (call.sendPart === undefined) {
+    return call.send(
+      encodeSnapshotResponse(makeSnapshotResponse({ remainingBytes, version, blob })),
+    );
+  }
+  // Fields go in the order of their numbers, so the version comes last.
+  const before = encodeSnapshotResponse(makeSnapshotResponse({ remainingBytes }));
+  const after = encodeSnapshotResponse(makeSnapshotResponse({ version }));
+  const head = new Uint8Array(before.length + 1 + sizeCount(blob.length));
+  head.set(before);
+  head[before.length] = blobTag;
+  writeCount(blob.length, head, before.length + 1);
+  call.sendPart(head, head.length + blob.length + after.length);
+  if (after.length === 0) return call.sendPart(blob);
+  call.sendPart(blob);
+  return call.sendPart(after);
+}

@@ -1,0 +1,136 @@
+// etcdserverpb.Maintenance: status, alarms, hashes and leadership transfer.
+import { errors } from "../../../core/errors/index.ts";
+import type { KeyValueHash } from "../../../core/mvcc/index.ts";
+import {
+  AlarmAction,
+  decodeAlarmRequest,
+  decodeHashKVRequest,
+  decodeHashRequest,
+  decodeMoveLeaderRequest,
+  decodeStatusRequest,
+  encodeHashKVResponse,
+  encodeHashResponse,
+  encodeMoveLeaderResponse,
+  encodeStatusResponse,
+  makeDowngradeInfo,
+  makeHashKVResponse,
+  makeHashResponse,
+  makeMoveLeaderResponse,
+  makeStatusResponse,
+} from "../../../core/proto/index.ts";
+import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import { type Job, stepMs } from "../../load/index.ts";
+import { hashAt, hashBackend } from "../../member/index.ts";
+import { fail, headerOf, type RpcContext, unary } from "../context.ts";
+import { downgrade } from "./downgrade.ts";
+import { requireAdmin, requireUser } from "../auth/identity.ts";
+import { replying } from "../large-answer.ts";
+import { awaited } from "../waits.ts";
+
+export const maintenanceMethods = (context: RpcContext): [string, MethodHandler][] => [
+  ["/etcdserverpb.Maintenance/Status", status(context)],
+  ["/etcdserverpb.Maintenance/Alarm", alarm(context)],
+  ["/etcdserverpb.Maintenance/Hash", hash(context)],
+  ["/etcdserverpb.Maintenance/HashKV", hashKv(context)],
+  ["/etcdserverpb.Maintenance/MoveLeader", moveLeader(context)],
+  ["/etcdserverpb.Maintenance/Downgrade", downgrade(context)],
+];
+
+const status = (context: RpcContext): MethodHandler =>
+  unary(context, decodeStatusRequest, (call) => {
+    requireUser(context, call);
+    const { server } = context;
+    const { member, options } = server;
+    const noLeader = member.lead === 0n ? [errors.noLeader().message] : [];
+    const response = makeStatusResponse({
+      header: headerOf(context),
+      version: options.serverVersion,
+      dbSize: server.backend.sizeBytes(),
+      dbSizeInUse: server.backend.inUseBytes(),
+      dbSizeQuota: options.quotaBackendBytes,
+      leader: member.lead,
+      raftIndex: member.committedIndex,
+      raftTerm: member.term,
+      raftAppliedIndex: member.appliedIndex,
+      errors: [...noLeader, ...server.alarmTexts()],
+      isLearner: server.cluster.member(server.memberId)?.isLearner ?? false,
+      storageVersion: server.storageVersion ?? "",
+      downgradeInfo: makeDowngradeInfo(server.downgradeInfo()),
+    });
+    call.reply(encodeStatusResponse(response));
+  });
+
+const alarm = (context: RpcContext): MethodHandler =>
+  unary(context, decodeAlarmRequest, (call, { action }, bytes) => {
+    const required = action === AlarmAction.GET ? requireUser : requireAdmin;
+    const info = required(context, call);
+    context.server.member.propose("alarm", bytes, replying(context, call), info);
+  });
+
+const moveLeader = (context: RpcContext): MethodHandler =>
+  unary(context, decodeMoveLeaderRequest, (call, { targetID }) => {
+    requireAdmin(context, call);
+    context.server.duties.leadership.move(targetID, (error) => {
+      if (error !== undefined) return fail(context, call, error);
+      call.reply(encodeMoveLeaderResponse(makeMoveLeaderResponse()));
+    });
+  });
+
+/** Runs a hash at its turn. */
+function* hashing<Hash>(
+  { scheduler }: RpcContext,
+  call: ServerCall,
+  answer: (hash: Hash) => void,
+  run: (done: (hash: Hash) => void, caller: Parameters<typeof hashBackend>[2]) => void,
+): Job {
+  const { hashes } = scheduler;
+  if (!hashes.admits(call)) yield hashes.enqueue;
+  hashes.take(1);
+  const caller = {
+    get ended() {
+      return call.ended;
+    },
+    pace: (step: (budgetUs: number) => void) => scheduler.later(call, () => step(1000 * stepMs)),
+  };
+  try {
+    answer(yield* awaited<Hash>((done) => run(done, caller)));
+  } finally {
+    hashes.release(1);
+  }
+}
+
+const hash = (context: RpcContext): MethodHandler =>
+  unary(context, decodeHashRequest, (call) => {
+    requireAdmin(context, call);
+    const { server } = context;
+    const startMs = server.clock.nowMs();
+    const answer = (sum: number | Error): void => {
+      if (sum instanceof Error) return fail(context, call, sum);
+      server.member.meters.hashSeconds.observe((server.clock.nowMs() - startMs) / 1000);
+      call.reply(encodeHashResponse(makeHashResponse({ header: headerOf(context), hash: sum })));
+    };
+    const job = hashing(context, call, answer, (done, caller) => hashBackend(server, done, caller));
+    context.scheduler.start(call, job);
+  });
+
+const hashKv = (context: RpcContext): MethodHandler =>
+  unary(context, decodeHashKVRequest, (call, { revision }) => {
+    requireAdmin(context, call);
+    const { server } = context;
+    const startMs = server.clock.nowMs();
+    const answer = (done: KeyValueHash | Error): void => {
+      if (done instanceof Error) return fail(context, call, done);
+      server.member.meters.hashRevisionSeconds.observe((server.clock.nowMs() - startMs) / 1000);
+      const response = makeHashKVResponse({
+        header: headerOf(context),
+        hash: done.hash,
+        compactRevision: done.compactRevision,
+        hashRevision: done.revision,
+      });
+      call.reply(encodeHashKVResponse(response));
+    };
+    const job = hashing(context, call, answer, (done, caller) =>
+      hashAt(server, revision, done, caller),
+    );
+    context.scheduler.start(call, job);
+  });

@@ -1,0 +1,229 @@
+// etcdserverpb.Watch: connects each bidirectional stream to the watch hub.
+import { Code, errors, watchCancelReasons } from "../../../core/errors/index.ts";
+import {
+  decodeWatchRequest,
+  encodeResponseHeader,
+  encodeWatchResponse,
+  makeWatchResponse,
+  MalformedError,
+  type WatchCreateRequest,
+  type WatchRequest,
+  type WatchResponse,
+} from "../../../core/proto/index.ts";
+import type { MethodHandler, ServerCall, Status } from "../../../io/grpc/index.ts";
+import type { WatchSink, WatchStream, EventRun } from "../../../core/mvcc/watch/index.ts";
+import { fits } from "../waits.ts";
+import { WatchOutbox } from "./watch-outbox.ts";
+import { WatcherAccounts } from "./watcher-accounts.ts";
+import { RunResponses } from "./watch-response.ts";
+import type { WatchServiceOptions } from "./watch-options.ts";
+
+const filterNoPut = 0;
+const filterNoDelete = 1;
+const invalidWatchId = -1;
+/**
+ * While memory is not scarce, a stream buffers this much before its watchers pause. That holds several
+ * turns of large writes with previous values, because catching up costs more than a delivery.
+ */
+const streamBytesMax = 8 * 1024 * 1024;
+
+/** Requests of one stream that are handled before yielding. */
+const turnRequests = 128;
+
+const deadlineExceeded = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
+
+export const watchMethods = (options: WatchServiceOptions): [string, MethodHandler][] => [
+  ["/etcdserverpb.Watch/Watch", { kind: "stream", open: (call) => new WatchCall(options, call) }],
+];
+
+/** One Watch stream of a client. */
+class WatchCall implements WatchSink {
+  readonly call: ServerCall;
+  readonly #options: WatchServiceOptions;
+  readonly #watchers: WatchStream;
+  readonly #outbox: WatchOutbox;
+  #accounts: WatcherAccounts | undefined;
+  /** What its watchers wait for. They catch up from history afterwards. */
+  #waitsFor: "client" | "member" | undefined;
+  #requestsLeft = turnRequests;
+  #closed = false;
+  readonly #resume = (): void => {
+    if (this.#closed) return;
+    this.#waitsFor = undefined;
+    this.#watchers.drained();
+    this.#paceRequests();
+  };
+
+  constructor(options: WatchServiceOptions, call: ServerCall) {
+    this.#options = options;
+    this.call = call;
+    this.#watchers = options.hub.openStream(this);
+    this.#outbox = new WatchOutbox(call, options.scheduler, () => {
+      if (this.#waitsFor === "client") this.#resume();
+    });
+    call.onCancel = (reason) =>
+      this.end(reason === "deadline" ? deadlineExceeded : errors.watchCanceled());
+    options.leaderStreams.add(call);
+  }
+
+  get ready(): boolean {
+    return this.#waitsFor === undefined && !this.#closed;
+  }
+
+  takes(run: EventRun): boolean {
+    const { call } = this;
+    const { scheduler } = this.#options;
+    if (!scheduler.takesEvents) scheduler.later(call, this.#resume);
+    else if (fits(this.#options, call, run.byteLength) || call.holder!.fits(run.byteLength, run))
+      return true;
+    else call.holder!.wait(run.byteLength, this.#resume);
+    this.#waitsFor = "member";
+    return false;
+  }
+
+  /** Handles one request. An invalid one ends at most this stream. */
+  message(bytes: Uint8Array): void {
+    if (this.#closed) return;
+    if (--this.#requestsLeft === 0) this.#yield();
+    let request: WatchRequest;
+    try {
+      request = decodeWatchRequest(bytes);
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      const message = `grpc: failed to unmarshal the received message: ${error.message}`;
+      return this.end({ code: Code.Internal, message });
+    }
+    const union = request.requestUnion;
+    switch (union?.case) {
+      case "createRequest":
+        return this.#create(union.value);
+      case "cancelRequest":
+        return this.#cancel(union.value.watchId);
+      case "progressRequest":
+        return this.#watchers.requestProgress();
+      case undefined:
+        // etcd ignores it too: a client may speak a later version of the protocol.
+        return this.#options.onUnknownRequest?.(this.call);
+    }
+  }
+
+  /** The client sends no more requests. Its watchers stay until the call ends. */
+  halfClose(): void {}
+
+  events(watchId: number, run: EventRun, fragment: boolean): void {
+    const { failpoints } = this.#options;
+    failpoints?.reach("beforeSendWatchResponse", (ms) => {
+      failpoints.after(ms, this.#outbox.hold());
+      this.#waitsFor = "client";
+    });
+    if (run.previousReads > 0) this.#options.countRanges?.(run.previousReads);
+    this.#options.scheduler.countEvents(run.byteLength);
+    this.#accounts?.countEvents(watchId, run.byteLength);
+    const { carried } = run;
+    let responses: RunResponses;
+    if (carried instanceof RunResponses) responses = carried;
+    else {
+      const header = this.#options.header(run.headerRevision);
+      responses = new RunResponses(run, encodeResponseHeader(header));
+      run.carried = responses;
+    }
+    const { fragmentBytesMax } = this.#options;
+    if (run.isLong && this.call.sendPart !== undefined) {
+      this.#outbox.sendLong(
+        run,
+        responses.pieces(watchId, fragment ? fragmentBytesMax : undefined),
+      );
+    } else if (fragment) {
+      for (const part of responses.fragments(watchId, fragmentBytesMax)) this.#outbox.send(part);
+    } else this.#outbox.send(responses.for(watchId));
+    this.#checkBuffer();
+  }
+
+  progress(watchId: number, revision: number): void {
+    this.#answer({ watchId }, revision);
+  }
+
+  compacted(watchId: number, compactedRevision: number): void {
+    this.#accounts?.remove(watchId);
+    // etcd leaves reason and header revision empty here (sendLoop in v3rpc/watch.go).
+    this.#answer({ watchId, canceled: true, compactRevision: compactedRevision }, 0);
+  }
+
+  /** Ends the call and every watcher on it. Does nothing the second time. */
+  end(status: Status): void {
+    if (this.#closed) return;
+    this.#closed = true;
+    this.#outbox.close();
+    this.call.onDrain = undefined;
+    this.call.onCancel = undefined;
+    this.#options.leaderStreams.remove(this.call);
+    this.#watchers.close();
+    this.#accounts?.clear();
+    if (!this.call.ended) this.call.end({ code: status.code, message: status.message });
+  }
+
+  /** Leaves further requests for a later round. A client may send thousands in one packet. */
+  #yield(): void {
+    this.call.pause();
+    this.#options.scheduler.later(this.call, () => {
+      this.#requestsLeft = turnRequests;
+      this.#paceRequests();
+    });
+  }
+
+  /** As in etcd, a client that does not read its answers gets no further request handled. */
+  #paceRequests(): void {
+    if (this.#waitsFor === "client") this.call.pause();
+    else if (!this.#closed && this.#requestsLeft > 0) this.call.resume();
+  }
+
+  #create(request: WatchCreateRequest): void {
+    const options = this.#options;
+    if (request.startRevision < 0) return this.#refuse(watchCancelReasons.negativeStart);
+    const { rangeEnd } = request;
+    const key = request.key.length === 0 ? Uint8Array.of(0) : request.key;
+    const denied = options.checkPermission(this.call, key, rangeEnd);
+    if (denied !== undefined) return this.#refuse(denied);
+    const { watchId, refused } = this.#watchers.create({
+      key,
+      rangeEnd,
+      startRevision: request.startRevision,
+      watchId: request.watchId,
+      noPut: request.filters.includes(filterNoPut),
+      noDelete: request.filters.includes(filterNoDelete),
+      previousKv: request.prevKv,
+      progressNotify: request.progressNotify,
+      fragment: request.fragment,
+    });
+    if (refused !== undefined) return this.#refuse(refused);
+    const usage = options.usageOf?.(this.call, key);
+    if (usage !== undefined)
+      (this.#accounts ??= new WatcherAccounts(this.call)).add(watchId, usage);
+    this.#answer({ watchId, created: true }, options.currentRevision());
+  }
+
+  #refuse(cancelReason: string): void {
+    const refusal = { watchId: invalidWatchId, created: true, canceled: true, cancelReason };
+    this.#answer(refusal, this.#options.currentRevision());
+  }
+
+  #cancel(watchId: number): void {
+    if (!this.#watchers.cancel(watchId)) return;
+    this.#accounts?.remove(watchId);
+    this.#answer({ watchId, canceled: true }, this.#options.currentRevision());
+  }
+
+  #answer(fields: Partial<WatchResponse>, revision: number): void {
+    const header = this.#options.header(revision);
+    this.#outbox.send(encodeWatchResponse(makeWatchResponse({ ...fields, header })));
+    this.#checkBuffer();
+    if (this.#waitsFor === "client") this.call.pause();
+  }
+
+  /** Makes the watchers wait for the client if the stream has buffered all that it may. */
+  #checkBuffer(): void {
+    const outbox = this.#outbox;
+    if (!outbox.isBehind) return;
+    if (this.#options.account.isScarce || outbox.bytes >= streamBytesMax) this.#waitsFor = "client";
+  }
+}

@@ -1,0 +1,43 @@
+// The options of the Watch service.
+import type { ResponseHeader } from "../../../core/proto/index.ts";
+import type { CallUsage, ServerCall } from "../../../io/grpc/index.ts";
+import type { WatchHub } from "../../../core/mvcc/watch/index.ts";
+import type { ByteAccount } from "../../../io/byte-account/index.ts";
+import type { Scheduler } from "../../load/index.ts";
+import type { LeaderStreams } from "../cluster/leader-streams.ts";
+
+/** The failpoint by which fault tests delay streams. It is reached before each response with events. */
+export interface WatchFailpoints {
+  /** `sleep` is called when the stream is to wait for so long. */
+  reach(name: "beforeSendWatchResponse", sleep: (ms: number) => void): void;
+  after(ms: number, fn: () => void): void;
+}
+
+export interface WatchServiceOptions {
+  readonly scheduler: Pick<Scheduler, "later" | "takesEvents" | "countEvents">;
+  readonly account: ByteAccount;
+  readonly hub: WatchHub;
+  /** The store's current revision, for create and cancel responses. */
+  readonly currentRevision: () => number;
+  /** The header of a response at a revision, 0 included. */
+  readonly header: (revision: number) => ResponseHeader;
+  /**
+   * Returns one of `watchCancelReasons` if the caller may not read [key, rangeEnd), or else undefined.
+   * It is checked only at creation, so losing a permission ends no watch.
+   */
+  readonly checkPermission: (
+    call: ServerCall,
+    key: Uint8Array,
+    rangeEnd: Uint8Array,
+  ) => string | undefined;
+  readonly leaderStreams: Pick<LeaderStreams, "add" | "remove">;
+  /** Responses of this size are fragmented, if the watcher allows it. It equals the receive limit. */
+  readonly fragmentBytesMax: number;
+  readonly failpoints?: WatchFailpoints | undefined;
+  /** etcd counts each previous value of an event in etcd_mvcc_range_total. */
+  readonly countRanges?: (count: number) => void;
+  /** The account under which a watcher of this key counts. */
+  readonly usageOf?: ((call: ServerCall, key: Uint8Array) => CallUsage) | undefined;
+  /** A request of no kind this version knows; it is otherwise ignored. */
+  readonly onUnknownRequest?: (call: ServerCall) => void;
+}

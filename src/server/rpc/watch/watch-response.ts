@@ -1,0 +1,187 @@
+// Encodes WatchResponses on the hot path. Responses with the same events differ only in the watch id, so
+// the events are joined once and the id is overwritten for each watcher. That is safe because io/grpc
+// copies a message before `send` returns.
+import { concatBytes, sizeCount, writeCount } from "../../../base/index.ts";
+import { encodeWatchResponse, makeWatchResponse } from "../../../core/proto/index.ts";
+import type { EventRun } from "../../../core/mvcc/watch/index.ts";
+
+const headerTag = 0x0a;
+const watchIdTag = 0x10;
+const fragmentField = Uint8Array.of(0x38, 0x01);
+const noBytes: Uint8Array = new Uint8Array(0);
+/** The least size of a piece of a long response. */
+const pieceBytes = 128 * 1024;
+// Ids past this are rare, and encoded the slow way.
+const smallIdMax = 0x0fffffff;
+
+/** The bytes of field 2; none for id 0, as proto3 has it. */
+function watchIdField(watchId: number): Uint8Array {
+  if (watchId === 0) return noBytes;
+  // Negative and huge ids fill ten bytes: leave those to the generated codec.
+  return encodeWatchResponse(makeWatchResponse({ watchId }));
+}
+
+function smallIdLength(watchId: number): number {
+  if (watchId === 0) return 0;
+  if (watchId < 0x80) return 2;
+  if (watchId < 0x4000) return 3;
+  return watchId < 0x200000 ? 4 : 5;
+}
+
+/** `header` as field 1, then the id, then the fields that follow. */
+function response(
+  header: Uint8Array,
+  idField: Uint8Array,
+  rest: readonly Uint8Array[],
+): Uint8Array {
+  let length = 1 + sizeCount(header.length) + header.length + idField.length;
+  for (const part of rest) length += part.length;
+  const bytes = Buffer.allocUnsafe(length);
+  writeParts([idField, ...rest], bytes, writeHeader(header, bytes));
+  return bytes;
+}
+
+/** Writes field 1 at the start of `bytes`, and returns its end. */
+function writeHeader(header: Uint8Array, bytes: Uint8Array): number {
+  bytes[0] = headerTag;
+  const at = writeCount(header.length, bytes, 1);
+  bytes.set(header, at);
+  return at + header.length;
+}
+
+function writeParts(parts: readonly Uint8Array[], bytes: Uint8Array, start: number): void {
+  let at = start;
+  for (const part of parts) {
+    bytes.set(part, at);
+    at += part.length;
+  }
+}
+
+/** Space before the events for the longest header and id. */
+const headBytesMax = 64;
+/** The events of the last run sent, at offset `headBytesMax`. */
+const shared = { bytes: noBytes, owner: undefined as RunResponses | undefined };
+const sharedBytesMax = 320 * 1024;
+/** A run gets its own buffer after being displaced from the shared one this often. */
+const joinsMax = 4;
+
+/** One run's responses, for every watcher that receives it. */
+export class RunResponses {
+  readonly #header: Uint8Array;
+  readonly #run: EventRun;
+  readonly #idAt: number;
+  #own: Uint8Array | undefined;
+  #joins = 0;
+  /** The last response, and the length of its id field. */
+  #last: Uint8Array = noBytes;
+  #lastIdLength = -1;
+
+  /** `header` is the ResponseHeader of the run's header revision. */
+  constructor(run: EventRun, header: Uint8Array) {
+    this.#run = run;
+    this.#header = header;
+    this.#idAt = 1 + sizeCount(header.length) + header.length;
+  }
+
+  /** The response for one watcher; valid until the next one of any run is asked for. */
+  for(watchId: number): Uint8Array {
+    if (watchId < 0 || watchId > smallIdMax) {
+      return response(this.#header, watchIdField(watchId), this.#run.frames);
+    }
+    const joined = this.#own ?? (shared.owner === this ? shared.bytes : this.#join());
+    const idLength = smallIdLength(watchId);
+    if (idLength !== this.#lastIdLength) {
+      const start = headBytesMax - this.#idAt - idLength;
+      this.#last = joined.subarray(start, headBytesMax + this.#run.byteLength);
+      this.#lastIdLength = idLength;
+      writeHeader(this.#header, this.#last);
+    }
+    const bytes = this.#last;
+    if (idLength > 0) {
+      bytes[this.#idAt] = watchIdTag;
+      writeCount(watchId, bytes, this.#idAt + 1);
+    }
+    return bytes;
+  }
+
+  /** Copies the events together. */
+  #join(): Uint8Array {
+    const length = headBytesMax + this.#run.byteLength;
+    if (length > sharedBytesMax || ++this.#joins > joinsMax) this.#own = Buffer.allocUnsafe(length);
+    else {
+      if (shared.bytes === noBytes) shared.bytes = new Uint8Array(sharedBytesMax);
+      shared.owner = this;
+    }
+    const bytes = this.#own ?? shared.bytes;
+    writeParts(this.#run.frames, bytes, headBytesMax);
+    this.#lastIdLength = -1;
+    return bytes;
+  }
+
+  /**
+   * Splits the response into fragments below `bytesMax`, with at least one event each. A single event is
+   * never split (sendFragments in v3rpc/watch.go).
+   */
+  fragments(watchId: number, bytesMax: number): Uint8Array[] {
+    const { frames, byteLength } = this.#run;
+    const idField = watchIdField(watchId);
+    const overhead = this.#idAt + idField.length;
+    if (overhead + byteLength < bytesMax || frames.length < 2) return [this.for(watchId)];
+    return Array.from(this.#cut(overhead, bytesMax), ({ from, to }) => {
+      const some = frames.slice(from, to);
+      const isLast = to === frames.length;
+      return response(this.#header, idField, isLast ? some : [fragmentField, ...some]);
+    });
+  }
+
+  /**
+   * Yields a long run in pieces. Without `bytesMax` it is one message. The first piece of each message
+   * carries the message's length.
+   */
+  *pieces(watchId: number, bytesMax = Infinity): Generator<ResponsePiece> {
+    const { frames, byteLength } = this.#run;
+    const idField = watchIdField(watchId);
+    const overhead = this.#idAt + idField.length;
+    const isWhole = overhead + byteLength < bytesMax;
+    for (const { from, to, bytes } of this.#cut(overhead, isWhole ? Infinity : bytesMax)) {
+      const rest = to === frames.length ? [] : [fragmentField];
+      const head = response(this.#header, idField, rest);
+      yield { bytes: head, total: head.length + bytes };
+      for (let at = from; at < to;) {
+        const first = at;
+        for (let left = pieceBytes; at < to && left > 0; at++) left -= frames[at]!.length;
+        const some = frames.slice(first, at);
+        yield { bytes: some.length === 1 ? some[0]! : concatBytes(some), total: undefined };
+      }
+    }
+  }
+
+  /** The frames of each fragment. */
+  *#cut(overhead: number, bytesMax: number): Generator<Cut> {
+    const { frames } = this.#run;
+    const limit = bytesMax - overhead - fragmentField.length;
+    let from = 0;
+    let bytes = 0;
+    for (const [at, frame] of frames.entries()) {
+      if (at > from && bytes + frame.length >= limit) {
+        yield { from, to: at, bytes };
+        from = at;
+        bytes = 0;
+      }
+      bytes += frame.length;
+    }
+    yield { from, to: frames.length, bytes };
+  }
+}
+
+interface Cut {
+  readonly from: number;
+  readonly to: number;
+  readonly bytes: number;
+}
+
+export interface ResponsePiece {
+  readonly bytes: Uint8Array;
+  /** Length of the whole message, if this piece begins one. */
+  readonly total: number | undefined;
+}
