@@ -106,6 +106,19 @@ test(
   },
 );
 
+test("empty labels, a large number and a final slash are read as meant", { skip }, async () => {
+  const values = {
+    podLabels: null,
+    metrics: { podMonitor: true, labels: null },
+    global: { imageRegistry: "mirror.example/" },
+    backup: { s3: { bucket: "etcd" }, flags: { "snapshot-retention": 1_000_000 } },
+  };
+  const text = JSON.stringify(await render(values));
+  assert.match(text, /"mirror.example\/quorate:/);
+  assert.match(text, /snapshot-retention=1000000"/);
+  await render({ ...values, restore: { enabled: true } });
+});
+
 test("the notes warn when nothing compacts", { skip }, async () => {
   const warns = async (values: object): Promise<boolean> => {
     const { code, stdout, stderr } = await helm(
@@ -133,7 +146,7 @@ test(
     const { groups } = spec as { groups: { rules: { expr: string }[] }[] };
     assert.equal(groups.length, 2);
     for (const { expr } of groups.flatMap(({ rules }) => rules)) {
-      assert.match(expr, /\{job="shop\/db-quorate"\}/);
+      assert.match(expr, /\{job="shop\/db-quorate"[,}]/);
       assert.doesNotMatch(expr, /\b(?:etcd|quorate)_\w+\b(?!\{job=)/);
     }
     const { code, stderr } = await run("sh", ["-c", "cat | promtool check rules /dev/stdin"], {

@@ -21,7 +21,7 @@ imagePullSecrets:
 {{- define "quorate.container" -}}
 {{- $repository := .Values.image.repository -}}
 {{- if and (.Values.global).imageRegistry (not (regexMatch "^[^/]*[.:][^/]*/" $repository)) -}}
-{{- $repository = printf "%s/%s" .Values.global.imageRegistry (trimPrefix "localhost/" $repository) -}}
+{{- $repository = printf "%s/%s" (trimSuffix "/" .Values.global.imageRegistry) (trimPrefix "localhost/" $repository) -}}
 {{- end -}}
 {{- $version := print ":" (.Values.image.tag | default .Chart.AppVersion) -}}
 {{- with .Values.image.digest }}{{ $version = print "@" . }}{{ end -}}
@@ -49,7 +49,8 @@ envFrom:
 {{- end -}}
 {{- if .existingClaim }}{{ $_ := set $flags "dir" "/var/backups/quorate" }}{{ end -}}
 {{- if .encryptionKeySecret }}{{ $_ := set $flags "encryption-key-file" "/etc/quorate/backup/key" }}{{ end -}}
-{{- range $name, $value := .flags }}{{ $_ := set $flags $name (toString $value) }}{{ end -}}
+{{- /* toString would write a large number as 1e+06. */ -}}
+{{- range $name, $value := .flags }}{{ $_ := set $flags $name (kindIs "string" $value | ternary $value (toJson $value)) }}{{ end -}}
 {{- end -}}
 {{ toJson $flags }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- $name := include "quorate.name" . }}
-{{- $labels := merge (dict) .Values.metrics.labels (include "quorate.labels" . | fromYaml) }}
+{{- $labels := merge (dict) (.Values.metrics.labels | default dict) (include "quorate.labels" . | fromYaml) }}
 {{- if .Values.metrics.podMonitor }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
@@ -18,11 +18,11 @@ spec:
 {{- if include "quorate.backupFlags" . | fromJson }}
 {{- $groups = concat $groups (.Files.Get "alerts/backup-alerts.yml" | fromYaml).groups }}
 {{- end }}
-{{- /* Each metric gets the PodMonitor's job, so that the rules judge only this cluster. */}}
+{{- /* Each metric gets the PodMonitor's job, so that the rules judge only this cluster. Labels of its own follow it. */}}
 {{- $scoped := printf "${0}{job=\"%s/%s\"}" .Release.Namespace $name }}
 {{- range $groups }}
 {{- range .rules }}
-{{- $_ := set . "expr" (regexReplaceAll "\\b((job:)?quorate_\\w+|etcd_\\w+|up)\\b" .expr $scoped) }}
+{{- $_ := set . "expr" (regexReplaceAll "\\b((job:)?quorate_\\w+|etcd_\\w+|up)\\b" .expr $scoped | replace "\"}{" "\",") }}
 {{- end }}
 {{- end }}
 ---

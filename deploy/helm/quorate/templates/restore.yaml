@@ -21,7 +21,7 @@ spec:
   backoffLimit: 0
   template:
     metadata:
-      labels: {{ merge (dict) .Values.podLabels (.Values.commonLabels | default dict) | toJson }}
+      labels: {{ merge (dict) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) | toJson }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       restartPolicy: Never
