@@ -76,7 +76,7 @@ async function measure(kind: Kind, { flags }: Load): Promise<Figures> {
     "MiB a member": Math.max(...members.map((one) => one.usage().residentBytes)) / 2 ** 20,
     "disk kB/s": warm.writtenBytes / 1000,
     ...(report && {
-      "writes/s": report.writesPerSecond,
+      "completed writes/s": report.writesPerSecond,
       "slowest kind's p99, ms": worstP99Of(report),
       "failed calls": failuresOf(report),
     }),
