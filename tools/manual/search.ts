@@ -25,10 +25,7 @@ function tokenize(text: string): string[] {
 function stem(term: string): string {
   return term
     .replaceAll(/(?<=\w{3})(ies|ied|(?<![su])s)\b/g, "")
-    .replaceAll(
-      /(?<=\w{3})(ation|ating|ated|ate|(?<=[st])ion|ment|ing|(?<!e)ed|ure|ery|er|e|y)\b/g,
-      "",
-    )
+    .replaceAll(/(?<=\w{3})(ation|ating|ated|ate|(?<=[st])ion|ment|ing|(?<!e)ed|ure|e|y)\b/g, "")
     .replaceAll(/(?<=\w\w)([gnpt])\1\b/g, "$1");
 }
 
