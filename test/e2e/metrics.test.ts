@@ -106,6 +106,8 @@ test("every metric of etcd is there, of the same kind, with the same labels and 
     "quorate_repair_last_timestamp_seconds",
     "quorate_repair_stage",
     "quorate_repairs_total",
+    "quorate_request_memory_bytes",
+    "quorate_request_memory_resets_total",
     "quorate_tls_handshakes_total",
     "quorate_traffic_client_bytes_per_second",
     "quorate_traffic_client_calls_per_second",
