@@ -13,6 +13,7 @@ import { workFolder } from "../results.ts";
 interface Report {
   readonly writesPerSecond: number;
   readonly cpuMicroseconds: number;
+  readonly p50Milliseconds: number;
   /** By kind of object. */
   readonly p99Milliseconds: Readonly<Record<string, number>>;
   readonly watchLagMilliseconds: number;
@@ -42,9 +43,16 @@ const tlsFlags = (prefix: "" | "peer-", own: Issued, ca: Issued): string[] => [
   `--${prefix}client-cert-auth`,
 ];
 
+interface Shape {
+  readonly count: number;
+  readonly hasPeerTls: boolean;
+  /** A prefix for each member's command. */
+  readonly wrapper?: readonly string[];
+}
+
 export async function startMembers(
   kind: Kind,
-  { count, hasPeerTls }: { count: number; hasPeerTls: boolean },
+  { count, hasPeerTls, wrapper = [] }: Shape,
 ): Promise<Members> {
   await using owned = new AsyncDisposableStack();
   const folder = owned.use(new CertificateFolder());
@@ -63,6 +71,7 @@ export async function startMembers(
     Array.from({ length: count }, () => kind),
     {
       parents: Array.from({ length: count }, workFolder),
+      process: { wrapper },
       flags: [
         `--quota-backend-bytes=${quotaBytes}`,
         ...tlsFlags("", server, ca),

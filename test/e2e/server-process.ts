@@ -25,6 +25,8 @@ export interface ServerOptions {
   /** A prefix for the server's command, such as `["taskset", "-c", "0"]`. */
   wrapper?: readonly string[];
   environment?: Readonly<Record<string, string>>;
+  /** Called at each start, long before the server is ready. */
+  onSpawn?: (child: ChildProcess) => void;
   readyMilliseconds?: number;
   /** Its name and ports in a cluster. By default it is a single member on free ports. */
   address?: MemberAddress;
@@ -168,6 +170,7 @@ export class ServerProcess {
       env: { ...process.env, ...this.#options.environment },
     });
     this.#child = child;
+    this.#options.onSpawn?.(child);
     const started = performance.now();
     this.#exited = new Promise((resolve) => {
       child.once("exit", (code, signal) =>

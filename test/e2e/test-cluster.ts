@@ -1,7 +1,7 @@
 // Runs a cluster of Quorate and etcd members on the loopback, and queries it with etcdctl.
 import assert from "node:assert/strict";
 import { etcdctl, type Finished } from "./command.ts";
-import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
+import { freePorts, type Kind, type ServerOptions, ServerProcess } from "./server-process.ts";
 import { until } from "../until.ts";
 
 export interface ClusterOptions {
@@ -11,6 +11,8 @@ export interface ClusterOptions {
   flagsAt?: (clientUrl: string) => readonly string[];
   /** The parent of each member's data directory. Default: the system's temporary directory. */
   parents?: readonly (string | undefined)[];
+  /** How each initial member's process is started. */
+  process?: Pick<ServerOptions, "wrapper" | "onSpawn">;
   /** How long a start may take. */
   readyMilliseconds?: number;
   /** Maps a member's peer URL to the one that it advertises. */
@@ -83,6 +85,7 @@ export class TestCluster {
           flags: flagsOf(options, kinds[at]!),
           flagsAt: options.flagsAt,
           ...(options.parents?.[at] !== undefined && { parent: options.parents[at] }),
+          ...options.process,
           ...readyLimitOf(options),
           address: { ...address, initialCluster },
         }),

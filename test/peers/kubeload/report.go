@@ -14,6 +14,8 @@ type report struct {
 	WritesPerSecond float64 `json:"writesPerSecond"`
 	// CPUMicroseconds is the servers' processor time for one write; 0 without -pids.
 	CPUMicroseconds float64 `json:"cpuMicroseconds"`
+	// P50Milliseconds is over the writes of all kinds.
+	P50Milliseconds float64 `json:"p50Milliseconds"`
 	// P99Milliseconds is by kind. A wait counts from the moment that the write was due.
 	P99Milliseconds      map[string]float64 `json:"p99Milliseconds"`
 	WatchLagMilliseconds float64            `json:"watchLagMilliseconds"`
@@ -30,16 +32,26 @@ func (l *load) report(used, watchLag time.Duration) *report {
 		WatchLagMilliseconds: watchLag.Seconds() * 1000,
 		Failures:             map[string]int{},
 	}
+	var all []time.Duration
 	for _, k := range l.kinds {
 		if waits := k.waits.all; len(waits) > 0 {
-			slices.Sort(waits)
-			r.P99Milliseconds[k.name] = waits[(len(waits)-1)*99/100].Seconds() * 1000
+			r.P99Milliseconds[k.name] = percentileMs(waits, 99)
+			all = append(all, waits...)
 		}
+	}
+	if len(all) > 0 {
+		r.P50Milliseconds = percentileMs(all, 50)
 	}
 	l.failures.Lock()
 	defer l.failures.Unlock()
 	maps.Copy(r.Failures, l.failures.counts)
 	return r
+}
+
+// percentileMs sorts the waits, of which there is at least one.
+func percentileMs(waits []time.Duration, percent int) float64 {
+	slices.Sort(waits)
+	return waits[(len(waits)-1)*percent/100].Seconds() * 1000
 }
 
 type samples struct {
