@@ -224,10 +224,11 @@ export class Machine {
     database.setBeforeCommit(() => server.beforeCommit());
     autopilot.run(server, booted);
     Object.assign(life, { server, snapshotter });
-    server.start(() => {
+    const serve = (): void => {
       autopilot.ready();
       this.isReady = !life.process.isDead;
-    });
+    };
+    server.start(() => autopilot.awaitStanding(serve));
   }
 
   #diskOptions(): SimDiskOptions {

@@ -1,5 +1,6 @@
 // Old members that return, two clusters under one list, and surplus members that are stopped first.
 import assert from "node:assert/strict";
+import { cpSync } from "node:fs";
 import { test } from "node:test";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
@@ -45,6 +46,36 @@ test("old members keep the writes that a forced member lacks, and a person choos
   fleet.start("a", "abc");
   await fleet.settled("abc");
   assert.equal(await keysOf(fleet, "a"), "old-1,old-2,shared");
+});
+
+test("old copies of removed members keep the writes that they have acknowledged", async () => {
+  await using fleet = await Fleet.of("abc");
+  fleet.start("abc");
+  await fleet.settled("abc");
+  await stop(fleet, "abc");
+  for (const { dataDirectory } of fleet.all("bc"))
+    cpSync(dataDirectory, `${dataDirectory}.old`, { recursive: true });
+  fleet.start("bc", "abc");
+  fleet.start("a");
+  await fleet.settled("a");
+  for (const key of ["new-1", "new-2"]) await fleet.ctl("a", "put", key, "1");
+  await stop(fleet, "a");
+  for (const machine of fleet.all("bc")) {
+    await machine.wipe();
+    cpSync(`${machine.dataDirectory}.old`, machine.dataDirectory, { recursive: true });
+  }
+  fleet.start("bc", "abc");
+  for (const machine of fleet.all("bc")) await machine.ready();
+  await fleet.ctl("b", "put", "old", "1");
+  fleet.start("a", "abc");
+  await fleet.at("b").waitsFor(/b has stopped serving/);
+  await fleet.at("c").waitsFor(/c has stopped serving/);
+  const { out } = await quorate(
+    { endpoints: fleet.endpoints("b") },
+    "doctor",
+    "--command-timeout=1s",
+  );
+  assert.match(out, /members run, but do not serve/);
 });
 
 test("of two clusters under one list the smaller stops, and no advice names a side", async () => {

@@ -86,10 +86,13 @@ async function checksWithoutCluster(
   );
   const pages = answers.flatMap(({ page }) => (typeof page === "string" ? [] : page));
   const quorum = quorumFindings(answers);
+  const whileRunning = problem.includes("deadline exceeded")
+    ? "members run, but do not serve: see the other findings, and the members' logs"
+    : "members run, so check --user and its password, or --cert and --key";
   const advice = quorum
     ? "with auth on, a login needs a quorum; run the doctor again when there is one"
     : pages.length > 0
-      ? "members run, so check --user and its password, or --cert and --key"
+      ? whileRunning
       : "check that members run, and check --endpoints, --user and the TLS flags; " +
         "a member that was started without a quorum answers no client";
   const finding = unchecked(

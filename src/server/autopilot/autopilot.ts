@@ -17,7 +17,7 @@ import {
   listText,
   type Report,
 } from "./report.ts";
-import { isSplitOver, splitOf, standingOf } from "./standing.ts";
+import { isSplitOver, splitOf, type Standing, standingOf } from "./standing.ts";
 import { Steering } from "./steering.ts";
 import { isDispensable } from "./stopping.ts";
 import { bareUrl, byName, reportsOf, Survey } from "./survey.ts";
@@ -52,6 +52,8 @@ export class Autopilot {
   /** This member's own Raft has learned of its removal. */
   #isRefused = false;
   #removedSinceMs: number | undefined;
+  /** Set while `awaitStanding` holds the member back. */
+  #serve: (() => void) | undefined;
   #stopping: { readonly sinceMs: number; readonly done: () => void } | undefined;
   /** The member has decided to stop, so others must not count on its vote. */
   #isGone = false;
@@ -147,6 +149,15 @@ export class Autopilot {
     });
     this.#steering = steering;
     this.#repeat(() => this.#stepRunning(steering));
+  }
+
+  /**
+   * Calls `serve` unless the peers' answers say that the cluster has gone on without this member. Old
+   * members may elect a leader before they leave, and one write would then split the data.
+   */
+  awaitStanding(serve: () => void): void {
+    if (this.#standing(this.#report(this.#steering!.id)).kind === "member") serve();
+    else this.#serve = serve;
   }
 
   /** Call this before the member serves its first client. */
@@ -340,7 +351,10 @@ export class Autopilot {
     const isUnused = leaderId === zeroId && lastIndex <= (self.founding?.members.length ?? -1);
     if (isUnused && reports.some((one) => one.cluster?.isReady && !peers.includes(one)))
       return this.leave("the others have bootstrapped a cluster without it", { isRedundant: true });
-    if (this.#endsMembership(self, steering)) return;
+    if (this.#endsMembership(self)) return;
+    const serve = this.#serve;
+    this.#serve = undefined;
+    if (serve !== undefined) this.awaitStanding(serve);
     // A forced start's removals are on the disk once it is ready. Nobody is added before this is stored.
     if (this.#forces && steering.isReady) this.#memory.setForceSpent(true);
     this.#wait(steering.step(self, answers));
@@ -355,13 +369,19 @@ export class Autopilot {
     }
   }
 
+  #standing(self: Report): Standing {
+    const { holdsNothingAfter } = this.#steering!;
+    const { answers } = this.#survey;
+    return standingOf({ self, answers, isRefused: this.#isRefused, holdsNothingAfter });
+  }
+
   /** Ends this run if the member was removed, or must stop serving. Returns whether it did. */
-  #endsMembership(self: Report, { holdsNothingAfter }: Steering): boolean {
+  #endsMembership(self: Report): boolean {
     const { clock, electionMs, log } = this.#options;
     const { answers } = this.#survey;
-    const standing = standingOf({ self, answers, isRefused: this.#isRefused, holdsNothingAfter });
+    const standing = this.#standing(self);
     if (standing.kind !== "removed") this.#removedSinceMs = undefined;
-    if (standing.kind === "member") return false;
+    if (standing.kind === "member" || standing.kind === "superseded") return false;
     if (standing.kind === "split") {
       this.#memory.update({ split: splitOf(self, standing.other, answers) });
       log.error("autopilot stops serving; this member keeps its data");

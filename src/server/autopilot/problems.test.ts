@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { answersOf, rules, running, urlOf } from "./autopilot.fixture.ts";
+import { observeMembers } from "./member-observations.ts";
 import { reconcile } from "./reconcile.ts";
 import type { Report } from "./report.ts";
 import type { Answers } from "./survey.ts";
+import { leaderlessWait } from "./waits.ts";
 
 function waitsOf(self: Report, answers: Answers): string {
   const { waits } = reconcile({ self, answers, rules, connected: new Set(), caughtUp: new Set() });
@@ -44,4 +46,10 @@ test("a member that lists only itself is reported before and after it founds a s
     waitsOf(running("a", "a", "a"), answersOf([caller])),
     /^b and a belong to different clusters: copy the data of both sides/,
   );
+});
+
+test("the chart's advice says that an annotation which has counted must go first", () => {
+  const self = running("a", "abc", "abc", { isForceSpent: true });
+  const { chartAdvice } = leaderlessWait(observeMembers(self.cluster!, self, answersOf([], "bc")));
+  assert.match(chartAdvice!, /without its annotation.*then restart/);
 });

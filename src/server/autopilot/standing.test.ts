@@ -27,6 +27,25 @@ test("an old member is replaced only if it holds nothing that came after the for
   assert.equal(judged(b, [forced], { isUnique: true }), "split");
 });
 
+test("an old member is superseded while the forced member starts", () => {
+  const starting = member("a", "a", { ...removesB, isReady: false }, [fork("a", 1)]);
+  assert.equal(judged(b, [starting]), "superseded");
+});
+
+test("removed members that serve as a quorum of their own keep their data", () => {
+  const witness = member("a", "a", { ...removesB, revision: 99 }, []);
+  const old = (name: string, view: Partial<ClusterView> = {}, members = "abc"): Report =>
+    member(name, members, { leaderId: idOf("c"), ...view }, []);
+  assert.equal(judged(old("b"), [witness, old("c")]), "split");
+  const split = { own: old("c").cluster!, other: witness.cluster! };
+  assert.equal(judged(old("b"), [witness, { ...old("c"), cluster: undefined, split }]), "split");
+
+  const starting = { isReady: false };
+  assert.equal(judged(old("b", starting), [witness, old("c", starting)]), "removed");
+  // An ordinary shrink, in which c has removed b and then left.
+  assert.equal(judged(old("b"), [witness, old("c", {}, "ac")]), "removed");
+});
+
 test("a forced member stays although the old side has removed it", () => {
   const old = member("a", "ac", removesB, []);
   assert.equal(judged(member("b", "b", {}, [fork("b", 1)]), [old], { isUnique: true }), "member");

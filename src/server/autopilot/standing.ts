@@ -2,11 +2,14 @@
 import { zeroId } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import { hasEveryFork, supersedingFork } from "./forks.ts";
+import { quorumOf } from "./member-observations.ts";
 import { type Fork, hasMember, isListed, type Report, type Side, type Split } from "./report.ts";
 import { type Answers, bareUrl, reportsOf } from "./survey.ts";
 
 export type Standing =
   | { readonly kind: "member" }
+  /** A forced side has replaced this member's, and does not serve yet. */
+  | { readonly kind: "superseded" }
   /** The cluster that goes on has every write that this member has. */
   | { readonly kind: "removed"; readonly isProved: boolean }
   /** This member may hold writes that the other side lacks. It must stop serving and keep its files. */
@@ -46,7 +49,8 @@ export function standingOf(view: StandingView): Standing {
   const lacking = forked.find(({ fork }) => !view.holdsNothingAfter(fork));
   if (lacking !== undefined) return { kind: "split", other: sideOf(lacking.peer) };
   if (forked.some(({ peer }) => serves(peer))) return { kind: "removed", isProved: true };
-  return removalOf(view, others);
+  const removal = removalOf(view, others);
+  return removal.kind === "member" && forked.length > 0 ? { kind: "superseded" } : removal;
 }
 
 /** Judges a removal for which no fork is on record. */
@@ -61,8 +65,9 @@ function removalOf({ self, answers, isRefused }: StandingView, others: Report[])
       (hasApplied || hasEveryFork(peer.forks, self.forks)),
   );
   if (witness !== undefined) {
-    const isAhead = !hasApplied && revision > (witness.cluster!.revision ?? Infinity);
-    if (isAhead) return { kind: "split", other: sideOf(witness) };
+    const isAhead = revision > (witness.cluster!.revision ?? Infinity);
+    if (!hasApplied && (isAhead || servesApart(self, witness, answers)))
+      return { kind: "split", other: sideOf(witness) };
     // An earlier version records no forks.
     return { kind: "removed", isProved: hasApplied || witness.forks !== undefined };
   }
@@ -74,6 +79,24 @@ function removalOf({ self, answers, isRefused }: StandingView, others: Report[])
   // A server without the autopilot cannot say whether it was forced. Wait for any peer that can.
   if (others.some(({ cluster }) => cluster!.removedId === self.id)) return { kind: "member" };
   return { kind: "split", other: { clusterId: self.cluster!.clusterId, members: plain } };
+}
+
+/**
+ * Whether removed members are a quorum of their own, and serve. That happens when old copies of their
+ * disks return. One that has stopped for this reason still counts.
+ */
+function servesApart(self: Report, witness: Report, answers: Answers): boolean {
+  const reports = [self, ...reportsOf(answers)];
+  if (reports.some(({ split }) => hasMember(split?.own, self.id))) return true;
+  const voters = self.cluster!.members.filter(({ isLearner }) => !isLearner);
+  const apart = reports.filter(
+    (one) =>
+      voters.some(({ id }) => id === one.id) &&
+      !hasMember(witness.cluster, one.id) &&
+      hasMember(one.cluster, self.id) &&
+      serves(one),
+  );
+  return apart.length >= quorumOf(voters.length);
 }
 
 /** Whether the cluster of `rival` holds more of the names that it and this member both claim. */

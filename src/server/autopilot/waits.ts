@@ -51,10 +51,14 @@ export function leaderlessWait(observations: readonly MemberObservation[]): Wait
   const silent = voters.filter(({ presence }) => presence === "silent");
   const [newest] = observations.filter((one) => isVoter(one) && logEnd(one)).toSorted(newestFirst);
   const survivor = newest === undefined ? "a member that has data" : newest.name;
+  const isSpent = newest?.report?.isForceSpent === true;
+  const unannotate = isSpent
+    ? `restart the container of ${survivor} without its annotation, which counts once; then `
+    : "";
   const annotate =
-    `restart the container of ${survivor} once with the annotation quorate/force-new-cluster=true ` +
-    '("After a loss" in docs/deploy.md)';
-  const rearm = newest?.report?.isForceSpent
+    `${unannotate}restart the container of ${survivor} once with the annotation ` +
+    'quorate/force-new-cluster=true ("After a loss" in docs/deploy.md)';
+  const rearm = isSpent
     ? `restart ${survivor} without its --force-new-cluster, which counts only once; then `
     : "";
   const force =

@@ -129,7 +129,8 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const serve = (): void => enableAuth(server, rootPassword, () => becomeReady(serving));
   server.unreadyReason = "the member is starting";
   autopilot?.run(server, booted);
-  healer.start(server, booted, { ask: link.ask, fail, ready: serve });
+  const serveIfMember = (): void => (autopilot ? autopilot.awaitStanding(serve) : serve());
+  healer.start(server, booted, { ask: link.ask, fail, ready: serveIfMember });
   const background = startBackground(config, log, server, { served, metrics });
   run.own(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
