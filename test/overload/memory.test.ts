@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { request as httpRequest } from "node:http";
-import { after, before, test } from "node:test";
+import { afterEach, beforeEach, test } from "node:test";
 import { encodeUtf8 } from "../../src/base/index.ts";
 import {
   CompareTarget,
@@ -30,7 +30,8 @@ const podBytes = 2000 * 6000;
 let member: ServerProcess;
 let idleBytes: number;
 
-before(async () => {
+// Each flood gets a member of its own, so that the garbage of earlier ones does not count against it.
+beforeEach(async () => {
   const flags = [`--quorate-request-memory-bytes=${64 * MiB}`];
   member = await ServerProcess.start({ kind: "quorate", flags });
   using client = new Connection(member.endpoint);
@@ -38,7 +39,7 @@ before(async () => {
   await client.put("large", randomBytes(MiB));
   idleBytes = member.usage().residentBytes;
 });
-after(() => member.dispose());
+afterEach(() => member.dispose());
 
 function assertBounded(t: { diagnostic(text: string): void }): void {
   const grown = member.usage().residentPeakBytes - idleBytes;
