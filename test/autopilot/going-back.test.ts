@@ -55,8 +55,7 @@ test("old copies of removed members keep the writes that they have acknowledged"
   await stop(fleet, "abc");
   for (const { dataDirectory } of fleet.all("bc"))
     cpSync(dataDirectory, `${dataDirectory}.old`, { recursive: true });
-  fleet.start("bc", "abc");
-  fleet.start("a");
+  fleet.start("abc", "a");
   await fleet.settled("a");
   for (const key of ["new-1", "new-2"]) await fleet.ctl("a", "put", key, "1");
   await stop(fleet, "a");
