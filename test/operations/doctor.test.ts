@@ -80,6 +80,16 @@ void suite("doctor", { concurrency: 3 }, () => {
   });
 });
 
+test("a command that gets no connection says why", async () => {
+  const where = { endpoints: [`127.0.0.1:${(await freePorts(1))[0]}`] };
+  const lines = ["doctor", "history a", "space", "top --user=a:b", `backup save --dir=${folder}/b`];
+  const checks = lines.map(async (line) => {
+    const { out, err } = await quorate(where, ...line.split(" "), "--command-timeout=3s");
+    assert.match(out + err, /no endpoint could be reached: .*connection refused/, line);
+  });
+  await Promise.all(checks);
+});
+
 test("it names the survivors and their positions when a login lacks its quorum", async () => {
   await using cluster = await TestCluster.start(["quorate", "etcd", "etcd"], {
     flags: ["--bcrypt-cost=4"],

@@ -191,12 +191,12 @@ flags:
     How many of the listed members vote under the autopilot. The others are spares.
     0 means that all vote.
   quorate-autopilot-dead-after: How long a voter may be silent before the autopilot replaces it with a spare.
-  quorate-autopilot-rejoin: The member joins the cluster even if the other members have dropped its name.
+  quorate-autopilot-rejoin: The member joins the cluster even if the other members no longer list it.
   quorate-autopilot-stop-timeout:
     After SIGTERM, how long a member keeps running while the quorum needs it or its removal is due.
     0 stops at once. See [Under Kubernetes](../internals/autopilot.md#under-kubernetes).
   quorate-heal:
-    A member with damaged files [repairs itself](../healing.md) from its peers. With `false` it ends
+    A member with damaged files [repairs itself](../healing.md) from its peers. With `false` it exits
     and names the damage.
   quorate-disarm-nospace: The member disarms the alarm NOSPACE by itself when there is space again.
   quorate-recover-space: The member defragments by itself, and compacts history to end the alarm NOSPACE. See [Space](../space.md).

@@ -2,6 +2,7 @@
 import { type Id64, id64Hex } from "../../base/index.ts";
 import {
   compactedAfter,
+  connectionFailureOf,
   hashTimeoutMs,
   methods,
   type UnaryMethod,
@@ -59,7 +60,8 @@ export class Source {
     return await Promise.any(attempts).catch(({ errors: [first] }: { errors: Error[] }) => {
       const isRefused = /user name is empty|permission denied/.test(first!.message);
       const advice = isRefused ? "; a backup needs a user with the root role" : "";
-      throw new Error(`cannot read from ${wire.endpoints.join(",")}: ${first!.message}${advice}`);
+      const why = connectionFailureOf(first) ?? first!.message;
+      throw new Error(`cannot read from ${wire.endpoints.join(",")}: ${why}${advice}`);
     });
   }
 

@@ -16,7 +16,7 @@ export function greeting(config: Config, client: string, consoleUrl?: string): s
   data      ${resolve(config.dataDirectory)}
   try       ${client}${endpoints} put greeting hello
             ${client}${endpoints} get greeting
-  stop      Ctrl-C; the data stay
+  stop      Ctrl-C, or kill ${process.pid}; the data is kept
 
 `;
 }

@@ -58,6 +58,8 @@ test("a mistyped command gets the right hint, and never a verdict's exit code", 
   const rows = [
     ["put a 1", 2, /Did you mean this\?\n\tquorate ctl put\n\nRun/],
     ["snapshot", 2, /\tquorate ctl snapshot\n\tquorate utl snapshot\n/],
+    ["start", 2, /Did you mean this\?\n\tserve\n/],
+    ["status", 2, /Did you mean this\?\n\tdoctor\n/],
     ["space recvoer", 1, /unknown command "recvoer" for "quorate space"[^]*\trecover\n/],
     ["backup lisst", 1, /unknown command "lisst"[^]*\tlist\n/],
     ["backup list --dir no-such-folder", 1, /no-such-folder does not exist/],

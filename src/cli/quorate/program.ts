@@ -18,6 +18,7 @@ import { isJson } from "../../ctl/printing/index.ts";
 const serve: CommandSpec = {
   use: "serve [flags]",
   short: "Start one member; the flags are etcd's",
+  suggestFor: ["start", "run"],
   delegate: {
     run: delegates.serve,
     help: async (_topics, { out }) =>
@@ -38,7 +39,7 @@ const serverFlags = async (): Promise<string> =>
 const tool = (name: "ctl" | "utl", short: string, commands: string): CommandSpec => ({
   use: `${name} [command]`,
   short,
-  suggestFor: commands.split(" "),
+  delegatedCommands: commands.split(" "),
   delegate: {
     run: delegates[name],
     help: (topics) => delegates[name]([...topics, "--help"]),
@@ -158,7 +159,8 @@ const usualFlags = new Set(["endpoints", "user", "cacert", "cert", "key"]);
 export const program: Program = {
   use: "quorate",
   short:
-    "etcd on Node, with tools that work with any etcd. They take the flags of quorate ctl options.",
+    "etcd on Node, with tools that work with any etcd.\n" +
+    "They take etcdctl's connection flags, which `quorate ctl options` lists.",
   flags: [flags.bool("version", "show the version", { shorthand: "v" })],
   sharedFlags: connectionFlags.map((flag) => ({ ...flag, hidden: !usualFlags.has(flag.name) })),
   usageExitCode: 2,

@@ -67,6 +67,14 @@ export function abortedError(signal: AbortSignal, path?: string): CallError {
   );
 }
 
+/** Says why a call that timed out never had a connection: a closed port, or a refused certificate. */
+export function connectionFailureOf(error: unknown): string | undefined {
+  if (!(error instanceof Error) || !(error.cause instanceof Error)) return undefined;
+  const pattern = /desc = "(?:transport: )?(?:Error while dialing: )?(.*)"$/s;
+  const why = pattern.exec(error.cause.message)?.[1];
+  return why === undefined ? undefined : `no endpoint could be reached: ${why.trim()}`;
+}
+
 const closing = "grpc: the client connection is closing";
 
 export const closedError = (): CallError => new CallError(Code.Canceled, closing);

@@ -6,7 +6,13 @@ export { openEnd, prefixEnd } from "../../base/index.ts";
 export { after } from "../../io/grpc-client/index.ts";
 export { abortable, abortScope, onAbort, sleep, timeoutError } from "./abort.ts";
 export type { AttemptFailure, WireCallOptions } from "./attempts.ts";
-export { abortedError, CallError, closedError, isClosed } from "./call-error.ts";
+export {
+  abortedError,
+  CallError,
+  closedError,
+  connectionFailureOf,
+  isClosed,
+} from "./call-error.ts";
 export { compactedAfter } from "./compacted-revision.ts";
 export type { Login } from "./credentials.ts";
 export { hashTimeoutMs } from "./hash-timeout.ts";

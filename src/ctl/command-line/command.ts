@@ -19,6 +19,8 @@ export interface CommandSpec {
   readonly deprecated?: string;
   readonly hidesFlagsInUse?: boolean;
   /** Its own commands, for a delegate. One that is typed without this name is suggested with it. */
+  readonly delegatedCommands?: readonly string[];
+  /** Other words that people type for this command. */
   readonly suggestFor?: readonly string[];
   /** Flags of this command alone. */
   readonly flags?: readonly FlagSpec[];

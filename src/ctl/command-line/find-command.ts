@@ -92,11 +92,16 @@ const distanceMax = 2;
 
 function suggestions(command: Command, typed: string): string {
   const lower = typed.toLowerCase();
-  const meant = command.commands.filter((child) => child.spec.suggestFor?.includes(typed));
+  const meant = command.commands.filter((child) => child.spec.delegatedCommands?.includes(typed));
   const similar = command.commands
     .filter((child) => child.isAvailable)
-    .map((child) => child.name)
-    .filter((name) => name.startsWith(lower) || editDistance(lower, name) <= distanceMax);
+    .filter(
+      ({ name, spec }) =>
+        spec.suggestFor?.includes(lower) === true ||
+        name.startsWith(lower) ||
+        editDistance(lower, name) <= distanceMax,
+    )
+    .map((child) => child.name);
   const near = meant.length > 0 ? meant.map((child) => `${child.path} ${typed}`) : similar;
   return near.length === 0
     ? ""

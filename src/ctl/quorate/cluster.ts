@@ -2,7 +2,7 @@
 import { escapeForTerminal } from "../../base/index.ts";
 import { type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
-import { readSettings, type Settings } from "../etcdctl/cluster/index.ts";
+import { hintFor, readSettings, type Settings } from "../etcdctl/cluster/index.ts";
 import { connectWith, OperationError } from "../../operations/connection/index.ts";
 
 /** Runs `work` with a client. A failure prints one line, with advice where possible. */
@@ -29,6 +29,7 @@ export async function withEtcd(
     });
   } catch (error) {
     if (error instanceof OperationError) throw new ExitError(1, error.message);
-    throw error instanceof EtcdError ? new ExitError(1, escapeForTerminal(error.message)) : error;
+    if (!(error instanceof EtcdError)) throw error;
+    throw new ExitError(1, escapeForTerminal(error.message), hintFor(error));
   }
 }

@@ -202,6 +202,7 @@ const space: CommandSpec = {
 const doctor: CommandSpec = {
   use: "doctor [options]",
   short: "Look at the whole cluster and say what to do, worst first; changes nothing",
+  suggestFor: ["status", "health"],
   flags: [
     bool("json", "print the findings as JSON; -w json adds the list of checks"),
     { name: "skip", kind: "stringSlice", usage: "checks to leave out, such as data" },

@@ -1,6 +1,7 @@
 // Runs the doctor's checks.
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
+import { connectionFailureOf } from "../../client/wire/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import {
   type EndpointAnswer,
@@ -69,7 +70,7 @@ async function checksOf(etcd: Etcd, options: ExamineOptions): Promise<Checks> {
       throw new Error("none of them gives its status");
     return await clusterChecks(etcd, options, observation, otherEndpoints);
   } catch (error) {
-    return checksWithoutCluster(options, errorText(error));
+    return checksWithoutCluster(options, connectionFailureOf(error) ?? errorText(error));
   }
 }
 

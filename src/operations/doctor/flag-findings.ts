@@ -18,6 +18,12 @@ type Flags = ReadonlyMap<string, string>;
 const isOn = (value: string): boolean => /^(?:1|t|true)$/i.test(value);
 const isOff = (value: string): boolean => !isOn(value);
 
+const listOf = (members: readonly { name: string }[]): string =>
+  members
+    .map(({ name }) => name)
+    .toSorted()
+    .join(", ");
+
 type Risk = readonly [flag: string, applies: (value: string) => boolean, effect: string];
 
 const risks: readonly Risk[] = [
@@ -50,16 +56,17 @@ export async function checkFlags(
       );
       continue;
     }
-    if (flagsOf(commandLine).size === 0) {
-      const what = `the flags of ${name} are unknown: it is set up by a file or by variables`;
-      unknown.push(unchecked(what, "check them yourself", "note"));
-    }
     const metrics = pages.find((page) => page.name === name)?.metrics ?? new Metrics("");
     configured.push({ name, commandLine, metrics });
   }
-  const names = configured.map(({ name }) => name).toSorted();
+  const hidden = configured.filter(({ commandLine }) => flagsOf(commandLine).size === 0);
+  if (hidden.length > 0) {
+    const what = `the settings of ${listOf(hidden)} are not on the command line, so they were not checked`;
+    const advice = "compare their ETCD_* variables or configuration files yourself";
+    unknown.push(unchecked(what, advice, "note"));
+  }
   return {
-    detail: `command lines of ${names.join(", ") || "no member"}; not their variables`,
+    detail: `command lines of ${listOf(configured) || "no member"}; not their variables`,
     findings: [...flagFindings(configured), ...unknown],
   };
 }
@@ -114,11 +121,7 @@ function timeoutFindings(members: readonly (ConfiguredMember & { flags: Flags })
   const { tripMs, given } = worst;
   const timeout =
     given === undefined ? "the default election timeout" : `--election-timeout=${given}`;
-  const names = slow
-    .map(({ name }) => name)
-    .toSorted()
-    .join(", ");
-  const what = `round trips of ${names} have taken up to ${tripMs} ms, too long for ${timeout}`;
+  const what = `round trips of ${listOf(slow)} have taken up to ${tripMs} ms, too long for ${timeout}`;
   const electionMs = Math.ceil(tripMs / 50) * 500;
   const remedy =
     electionMs > advisedElectionMsMax

@@ -1,10 +1,11 @@
 // A command's connection to the cluster. It applies the flags' limits, reports failures with etcdctl's
 // texts and prints answers in the chosen format.
-import { errorText } from "../../../base/index.ts";
+import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import { Code, codeName, errorByMessage, errors } from "../../../core/errors/index.ts";
 import {
   type AttemptFailure,
   type CallError,
+  connectionFailureOf,
   methods,
   type UnaryMethod,
   Wire,
@@ -76,7 +77,11 @@ export class Client implements Disposable {
       const text = failureText(error);
       // Go's client logs in when it is made, before the command does anything.
       if (path === methods.authenticate.path || this.#loginFailed.signal.aborted) {
-        throw new ExitError(2, this.#loginFailed.signal.aborted ? deadlineText : text);
+        throw new ExitError(
+          2,
+          this.#loginFailed.signal.aborted ? deadlineText : text,
+          hintFor(error),
+        );
       }
       throw new ExitError(exitCode, wrapError(text), hintFor(error));
     }
@@ -176,8 +181,8 @@ export async function clientFor(call: Call, settings: Settings): Promise<Client>
 const hints: ReadonlyMap<string, string> = new Map([
   [
     errors.noSpace().message,
-    "a member's database has reached its quota; make room with `etcdctl compaction REVISION` and " +
-      "`etcdctl defrag --cluster`, then allow writes with `etcdctl alarm disarm`",
+    "a member's database has reached its quota; `quorate space recover` compacts its history, " +
+      "defragments it, and allows writes again",
   ],
   [
     errors.corrupt().message,
@@ -186,11 +191,8 @@ const hints: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-function hintFor(error: unknown): string | undefined {
-  if (!(error instanceof Error)) return undefined;
-  const { cause } = error;
-  if (!(cause instanceof Error)) return hints.get(error.message);
-  // Extracts the cause from a call that timed out before it had a connection.
-  const why = /desc = "(?:transport: )?(?:Error while dialing: )?(.*)"$/s.exec(cause.message)?.[1];
-  return why === undefined ? undefined : `no endpoint could be reached: ${why.trim()}`;
+/** Returns the line that follows a failed call's error, if there is more to say. */
+export function hintFor(error: unknown): string | undefined {
+  const hint = connectionFailureOf(error) ?? hints.get(errorText(error));
+  return hint === undefined ? undefined : escapeForTerminal(hint);
 }

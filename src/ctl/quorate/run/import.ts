@@ -49,7 +49,7 @@ async function keysOf(call: Call, path: string): Promise<readonly WantedKey[]> {
     throw new ExitError(1, escapeForTerminal(`${name}: ${errorText(error)}`));
   });
   const { format, keys, notes } = parseImport(bytes, options);
-  if (format !== "list") call.err(`${escapeForTerminal(name)} is read in the format ${format}\n`);
+  if (format !== "list") call.err(`reading ${escapeForTerminal(name)} with --format=${format}\n`);
   for (const note of notes) call.err(`${note}\n`);
   return keys;
 }
