@@ -16,6 +16,8 @@ export type Kind = "etcd" | "quorate";
 
 export interface ServerOptions {
   kind: Kind;
+  /** Another executable than that of the kind, such as a released build. */
+  program?: string;
   /** Flags after those that name ports and the data directory. */
   flags?: readonly string[];
   /** Further flags that depend on the client URL. */
@@ -81,6 +83,8 @@ export function executable(kind: Kind): string {
 
 export class ServerProcess {
   kind: Kind;
+  /** What the next start runs in place of the executable of its kind. */
+  program: string | undefined;
   readonly endpoint: string;
   readonly peerUrl: string;
   readonly dataDirectory: string;
@@ -93,6 +97,7 @@ export class ServerProcess {
 
   private constructor(options: ServerOptions, home: string, ports: readonly number[]) {
     this.kind = options.kind;
+    this.program = options.program;
     this.#options = options;
     this.#home = home;
     this.#ports = ports;
@@ -162,7 +167,7 @@ export class ServerProcess {
     ];
     const [command = "", ...args] = [
       ...(this.#options.wrapper ?? []),
-      executable(this.kind),
+      this.program ?? executable(this.kind),
       ...flags,
     ];
     const child = spawn(command, args, {

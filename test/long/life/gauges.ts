@@ -1,59 +1,68 @@
-// Gauges of what a member holds: memory, files, and state for clients.
-import { globSync, readdirSync, statSync } from "node:fs";
+// Gauges of what must not grow: memory, files, descriptors, state for clients, and waits.
+import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { connect } from "../../../src/client/index.ts";
-import type { ServerProcess } from "../../e2e/server-process.ts";
-import { waitMsMax } from "../../wait-limit.ts";
-
-interface Gauge {
-  /** Growth below this is noise. */
-  readonly noise: number;
-  /** Whether it must be zero once all clients have gone. */
-  readonly goesWithClients: boolean;
-}
+import { median } from "../../../bench/report.ts";
+import { type ServerProcess, usageOf } from "../../e2e/server-process.ts";
+import type { Clients } from "./clients.ts";
+import type { Reading } from "./growth.ts";
+import { metricsOf, type Site } from "./site.ts";
 
 const mib = 1024 * 1024;
 
-export const gauges: Readonly<Record<string, Gauge>> = {
-  "resident memory": { noise: 32 * mib, goesWithClients: false },
-  "open files": { noise: 32, goesWithClients: false },
-  "bytes on disk": { noise: 80 * mib, goesWithClients: false },
-  leases: { noise: 128, goesWithClients: true },
-  watchers: { noise: 32, goesWithClients: true },
-  "watch streams": { noise: 16, goesWithClients: true },
-  "proposals that wait": { noise: 64, goesWithClients: true },
-};
+/** What a member holds only while it has clients. */
+export const heldForClients = {
+  watchers: { family: "etcd_debugging_mvcc_watcher_total", noise: 16 },
+  "watch streams": { family: "etcd_debugging_mvcc_watch_stream_total", noise: 16 },
+  "proposals that wait": { family: "etcd_server_proposals_pending", noise: 16 },
+  "bytes of calls": { family: "quorate_request_memory_bytes", noise: mib },
+} as const;
 
-const families: Readonly<Record<string, string>> = {
-  watchers: "etcd_debugging_mvcc_watcher_total",
-  "watch streams": "etcd_debugging_mvcc_watch_stream_total",
-  "proposals that wait": "etcd_server_proposals_pending",
-};
-
-/** The value of each gauge. */
-export async function read(member: ServerProcess): Promise<Readonly<Record<string, number>>> {
-  const url = `http://${member.endpoint}/metrics`;
-  const text = await (await fetch(url, { signal: AbortSignal.timeout(waitMsMax) })).text();
-  const entries = Object.entries(families).map(([name, family]) => [
-    name,
-    Number(new RegExp(`^${family} (.*)$`, "m").exec(text)?.[1] ?? Number.NaN),
-  ]);
-  await using etcd = connect(member.endpoint);
-  return {
-    leases: (await etcd.leases.ids()).length,
-    "resident memory": member.usage().residentBytes,
-    "open files": readdirSync(`/proc/${member.pid}/fd`).length,
-    "bytes on disk": bytesBelow(member.dataDirectory),
-    ...Object.fromEntries(entries),
-  };
+/** Reads all gauges. Only the first member and the proxy run long enough to show their memory. */
+export async function readGauges(site: Site, clients: Clients): Promise<Reading[]> {
+  const [first] = site.members as [ServerProcess];
+  const metric = await metricsOf(first);
+  return [
+    ...processGauges(first.name, first.pid),
+    ...processGauges("proxy", site.proxy.child.pid!),
+    { name: "m0: MiB of heap", value: metric("go_memstats_heap_alloc_bytes") / mib, noise: 12 },
+    ...Object.entries(heldForClients).map(([name, { family, noise }]) => ({
+      name: `m0: ${name}`,
+      value: metric(family),
+      noise,
+    })),
+    ...site.members.flatMap(({ name, dataDirectory }) => folderGauges(name, dataDirectory, 4)),
+    // The store gets two files a second, and loses those of a minute at once.
+    ...folderGauges("backups", site.backups, 240),
+    ...[...clients.takeWaitsMs()].map(([name, waitsMs]) => ({
+      name: `ms that a client waits who ${name}`,
+      value: median(waitsMs),
+      noise: 25,
+    })),
+  ];
 }
 
-function bytesBelow(directory: string): number {
-  let bytes = 0;
-  for (const file of globSync("**", { cwd: directory })) {
-    // Old segments and snapshots go at any moment.
-    const found = statSync(join(directory, file), { throwIfNoEntry: false });
-    if (found?.isFile() === true) bytes += found.blocks * 512;
+const processGauges = (name: string, pid: number): Reading[] => [
+  { name: `${name}: MiB resident`, value: usageOf(pid).residentBytes / mib, noise: 32 },
+  { name: `${name}: descriptors`, value: readdirSync(`/proc/${pid}/fd`).length, noise: 16 },
+];
+
+function folderGauges(name: string, folder: string, filesNoise: number): Reading[] {
+  let [files, bytes] = [0, 0];
+  try {
+    for (const file of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
+      const found = statSync(join(folder, file), { throwIfNoEntry: false });
+      if (found?.isFile() !== true) continue;
+      files++;
+      // Segments of the log have a fixed size, so their number tells.
+      if (!file.startsWith("member/wal/")) bytes += found.blocks * 512;
+    }
+  } catch (error) {
+    // The operator has just wiped it.
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+    throw error;
   }
-  return bytes;
+  return [
+    { name: `${name}: files`, value: files, noise: filesNoise },
+    { name: `${name}: MiB on disk`, value: bytes / mib, noise: 24 },
+  ];
 }

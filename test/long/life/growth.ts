@@ -1,21 +1,28 @@
 // Detects a gauge that keeps growing. Growth during the warm-up does not count.
 import { median } from "../../../bench/report.ts";
 
-export interface Growth {
-  readonly before: number;
-  readonly after: number;
+export interface Reading {
+  readonly name: string;
+  readonly value: number;
+  /** Growth below this is chance. */
+  readonly noise: number;
 }
 
-/** The second quarter of the readings and the last; undefined when there are too few to say. */
-export function growthOf(readings: readonly number[]): Growth | undefined {
-  const quarter = Math.floor(readings.length / 4);
-  if (quarter < 2) return undefined;
-  return {
-    before: median(readings.slice(quarter, 2 * quarter)),
-    after: median(readings.slice(-quarter)),
-  };
+export interface Trend {
+  readonly text: string;
+  readonly isGrowing: boolean;
 }
 
-/** Whether it has grown by a third, and by more than its noise. */
-export const isGrowing = ({ before, after }: Growth, noise: number): boolean =>
-  after > before * 1.33 && after - before > noise;
+/** Compares the second quarter of each gauge's readings with the last. Growth is a fifth or more. */
+export function trendsOf(readings: readonly Reading[]): Trend[] {
+  return [...Map.groupBy(readings, ({ name }) => name)].map(([name, all]) => {
+    const values = all.map(({ value }) => value);
+    const quarter = Math.ceil(values.length / 4);
+    const before = median(values.slice(quarter, 2 * quarter));
+    const after = median(values.slice(-quarter));
+    // A gauge that could not be read is NaN, and does not pass.
+    const isSteady = after <= before * 1.2 || after - before <= all[0]!.noise;
+    const text = `${name}: from ${Math.round(before)} to ${Math.round(after)}`;
+    return { text, isGrowing: !isSteady };
+  });
+}

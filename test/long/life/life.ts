@@ -1,85 +1,183 @@
-// A soak test: runs a cluster's daily work, and finds what grows.
+// The life of a cluster with every feature on. It begins on the last release and is upgraded. The operator
+// then does all tasks in rounds, each in an order drawn from the seed, and the cluster is inspected after
+// each task. After the first quarter of the time, one member is left running, and the gauges are read.
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { seededRandom } from "../../../src/base/index.ts";
 import { connect } from "../../../src/client/index.ts";
-import { steadyLeader, TestCluster } from "../../e2e/test-cluster.ts";
-import { makeCertificates } from "./certificates.ts";
-import { gauges, read } from "./gauges.ts";
-import { growthOf, isGrowing } from "./growth.ts";
-import { live } from "./workloads.ts";
-import { operate } from "./operator.ts";
-import { waitMsMax } from "../../wait-limit.ts";
-import { until } from "../../until.ts";
+import { projectRoot } from "../../project-root.ts";
+import { untilTrue } from "../../until.ts";
+import { Clients, count, witness } from "./clients.ts";
+import { readGauges } from "./gauges.ts";
+import { type Reading, trendsOf } from "./growth.ts";
+import { expectNothingLeft, inspect } from "./inspection.ts";
+import { Judge } from "./judge.ts";
+import { clusterTasks, dailyTasks, type Operator, rollOut, shuffled } from "./operator.ts";
+import { releasedServer } from "./released-build.ts";
+import { Site } from "./site.ts";
 
-export interface SoakResult {
-  /** How often each workload and each operator task succeeded. */
-  readonly done: ReadonlyMap<string, number>;
-  /** One line for each growing gauge of a member, with its values. */
-  readonly growing: readonly string[];
+export interface LifeOptions {
+  /** It runs longer if the first round of tasks needs that. */
+  readonly minutes: number;
+  readonly seed: number;
+  readonly report: (line: string) => void;
+  /** Ends the run early, as a fault. */
+  readonly signal?: AbortSignal;
 }
 
-const three = ["quorate", "quorate", "quorate"] as const;
-const flags = ["--snapshot-count=2000", "--snapshot-catchup-entries=500", steadyLeader];
-const readings = 60;
+export interface Verdict {
+  readonly faults: readonly string[];
+  /** False if the gauges were read for too short a time. */
+  readonly isGrowthJudged: boolean;
+}
 
-/** Runs for `ms`, then waits until the state of all departed clients is gone. */
-export async function runSoak(ms: number, report: (line: string) => void): Promise<SoakResult> {
-  using certificates = await makeCertificates();
-  const { flagsAt, caFile } = certificates;
-  await using cluster = await TestCluster.start(three, { flags, flagsAt });
-  const members = [...cluster.members];
-  const endpoints = members.map(({ endpoint }) => endpoint);
-  const over = new AbortController();
-  const overTls = { endpoints: endpoints.map((one) => `https://${one}`), tls: { caFile } };
-  const work = Promise.all([
-    live(overTls, over.signal),
-    operate(cluster, certificates, over.signal),
-  ]);
-  // It is awaited below; until then a failure only ends the readings.
-  work.catch(() => over.abort());
-  const seen = new Map<string, number[]>();
-  const endMs = performance.now() + ms;
-  while (performance.now() < endMs && !over.signal.aborted) {
-    await pause(ms / readings);
-    // A member that is restarting does not answer.
-    const told = await Promise.all(members.map((one) => read(one).catch(() => undefined)));
-    for (const [at, values] of told.entries()) {
-      for (const [name, value] of Object.entries(values ?? {})) {
-        if (name === "resident memory" && at > 0) continue;
-        const label = `${members[at]!.name}: ${name}`;
-        seen.set(label, [...(seen.get(label) ?? []), value]);
-      }
+const readingMs = 5000;
+/** Eight minutes. In less time, the warm-up and the cycles of retention look like growth. */
+const readingsMin = 96;
+
+export async function runLife(options: LifeOptions): Promise<Verdict> {
+  const released = await releasedServer();
+  await using site = new Site();
+  await site.start(released);
+  return await new Life(site, released, options).run();
+}
+
+class Life {
+  readonly #site: Site;
+  readonly #options: LifeOptions;
+  readonly #faults: string[] = [];
+  readonly #firstFault = Promise.withResolvers<void>();
+  readonly #judge = new Judge((fault) => this.#fault(fault));
+  readonly #clients: Clients;
+  readonly #tasksDone = new Map<string, number>();
+  readonly #readings: Reading[][] = [];
+  readonly #startedMs = performance.now();
+  #operator: Operator;
+  #isOver = false;
+
+  constructor(site: Site, released: string, options: LifeOptions) {
+    this.#site = site;
+    this.#options = options;
+    this.#clients = new Clients(site, this.#judge, (fault) => this.#fault(fault));
+    this.#operator = {
+      site,
+      judge: this.#judge,
+      clients: this.#clients,
+      random: seededRandom(options.seed),
+      released,
+      stoppable: site.members,
+      inspected: 0,
+    };
+    options.signal?.addEventListener("abort", () => this.#fault("the run was interrupted"));
+  }
+
+  /** The first fault ends the run. */
+  async run(): Promise<Verdict> {
+    await Promise.race([this.#guarded(this.#live()), this.#firstFault.promise]);
+    this.#isOver = true;
+    if (this.#faults.length > 0) this.#keepLogs();
+    await this.#clients.leave();
+    return this.#verdict();
+  }
+
+  async #live(): Promise<void> {
+    const [site, judge] = [this.#site, this.#judge];
+    const totalMs = this.#options.minutes * 60_000;
+    const etcd = connect(site.access("root"));
+    let isWitnessing = true;
+    const leave = (): void => void ((isWitnessing = false), etcd.close());
+    void this.#firstFault.promise.then(leave);
+    witness(etcd, judge).catch((error: unknown) => isWitnessing && this.#fault(String(error)));
+    await this.#clients.allProgress();
+    await this.#do("upgrades from the release", rollOut);
+    do await this.#round({ ...clusterTasks, ...dailyTasks }, Infinity);
+    while (this.#elapsedMs < totalMs / 4);
+    this.#operator = { ...this.#operator, stoppable: site.members.slice(1) };
+    this.#say("m0 and the proxy keep running from now on, and the gauges are read");
+    const reading = this.#guarded(this.#readUntil(totalMs));
+    while (this.#elapsedMs < totalMs) await this.#round(dailyTasks, totalMs);
+    await reading;
+    this.#say("the clients leave");
+    await this.#clients.leave();
+    await untilTrue("the judge has all revisions", () => judge.history.revision >= judge.floor);
+    leave();
+    await expectNothingLeft(site);
+  }
+
+  async #round(tasks: typeof dailyTasks, endMs: number): Promise<void> {
+    for (const [name, task] of shuffled(Object.entries(tasks), this.#operator.random)) {
+      if (this.#elapsedMs < endMs) await this.#do(name, task);
     }
   }
-  over.abort();
-  const [clients, operator] = await work;
-  await leftAlone(cluster, endpoints);
-  const growing: string[] = [];
-  for (const [label, values] of seen) {
-    const growth = growthOf(values);
-    if (growth === undefined) continue;
-    const text = `${label}: from ${Math.round(growth.before)} to ${Math.round(growth.after)}`;
-    report(text);
-    if (isGrowing(growth, gauges[label.slice(label.indexOf(": ") + 2)]!.noise)) growing.push(text);
-  }
-  return { done: new Map([...clients, ...operator]), growing };
-}
 
-/** Watches end with their connections. Leases and their keys expire. */
-async function leftAlone(cluster: TestCluster, endpoints: readonly string[]): Promise<void> {
-  await using etcd = connect({ endpoints, timeoutMs: waitMsMax });
-  await until("no lease is left, nor a key of one", async () => {
-    const leases = await etcd.leases.ids();
-    const kept = await Promise.all(["member/", "killed/"].map((prefix) => etcd.count({ prefix })));
-    return leases.length + kept[0]! + kept[1]! === 0 ? true : undefined;
-  });
-  for (const member of cluster.members) {
-    await until(`nothing of a client is left at ${member.name}`, async () => {
-      const values = await read(member);
-      const left = Object.entries(gauges).filter(
-        ([name, { goesWithClients }]) => goesWithClients && values[name] !== 0,
-      );
-      return left.length === 0 ? true : undefined;
-    });
+  async #do(name: string, task: (operator: Operator) => Promise<void>): Promise<void> {
+    if (this.#isOver) throw new Error("the run is over");
+    this.#say(`revision ${this.#judge.history.revision}: the operator ${name}`);
+    await task(this.#operator);
+    const inspected = await inspect(this.#site, this.#judge, this.#clients);
+    this.#operator = { ...this.#operator, inspected };
+    count(this.#tasksDone, name);
   }
-  await cluster.sameHash();
+
+  async #readUntil(endMs: number): Promise<void> {
+    while (this.#elapsedMs < endMs && !this.#isOver) {
+      this.#readings.push(await readGauges(this.#site, this.#clients));
+      await pause(readingMs);
+    }
+  }
+
+  #verdict(): Verdict {
+    const { report } = this.#options;
+    const table = (title: string, counts: ReadonlyMap<string, number>): void => {
+      report(title);
+      for (const [name, times] of counts) report(`${String(times).padStart(9)}  ${name}`);
+    };
+    table("The operator:", this.#tasksDone);
+    table("The clients:", this.#clients.done);
+    table("Errors that outages and limits explain:", this.#clients.errors);
+    table("The judge's checks:", this.#judge.counts);
+    report(`${String(this.#judge.unjudged).padStart(9)}  not judged: lost with all disks`);
+    const isGrowthJudged = this.#readings.length >= readingsMin;
+    report("The gauges, from the second quarter of their readings to the last:");
+    for (const { text, isGrowing } of this.#readings.length > 4 ? this.#trends : []) {
+      report(`  ${text}`);
+      if (isGrowing && isGrowthJudged) this.#faults.push(`growth: ${text}`);
+    }
+    return { faults: this.#faults, isGrowthJudged };
+  }
+
+  get #trends(): ReturnType<typeof trendsOf> {
+    return trendsOf(this.#readings.flat());
+  }
+
+  #keepLogs(): void {
+    const folder = join(projectRoot, `.cache/life/${this.#options.seed}`);
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder, { recursive: true });
+    for (const { name, log } of [...this.#site.members, { ...this.#site.proxy, name: "proxy" }]) {
+      writeFileSync(join(folder, `${name}.log`), log);
+    }
+    this.#say(`the logs are in ${folder}`);
+  }
+
+  #guarded(work: Promise<void>): Promise<void> {
+    return work.catch((error: Error) => this.#fault(error.stack ?? String(error)));
+  }
+
+  #fault(fault: string): void {
+    if (this.#isOver) return;
+    this.#faults.push(fault);
+    this.#say(`FAULT ${fault.split("\n")[0]}`);
+    this.#firstFault.resolve();
+  }
+
+  get #elapsedMs(): number {
+    return performance.now() - this.#startedMs;
+  }
+
+  #say(text: string): void {
+    const minutes = (this.#elapsedMs / 60_000).toFixed(1).padStart(5);
+    this.#options.report(`${new Date().toISOString().slice(11, 19)} ${minutes} min  ${text}`);
+  }
 }

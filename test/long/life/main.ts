@@ -1,12 +1,20 @@
-// npm run life -- --minutes 30: runs three members with varied clients and a busy operator. Prints the
-// gauges, and exits with 1 if any of them grows.
+// npm run life -- --minutes 60: runs the life test, prints its progress and a verdict, and exits with 1
+// after a fault. QUORATE_SEED repeats the order of the operator's tasks.
 import { parseArgs } from "node:util";
-import { runSoak } from "./life.ts";
+import { seedOf } from "../../seed.ts";
+import { runLife } from "./life.ts";
 
 const { values } = parseArgs({ options: { minutes: { type: "string", default: "30" } } });
 const minutes = Number(values.minutes);
 if (!(minutes > 0)) throw new Error(`--minutes ${values.minutes}: no time`);
-const { done, growing } = await runSoak(minutes * 60_000, (line) => console.log(line));
-for (const [name, count] of done) console.log(`${name}: ${count} times`);
-console.log(growing.length === 0 ? "nothing grows" : `GROWING\n${growing.join("\n")}`);
-process.exitCode = growing.length === 0 ? 0 : 1;
+const seed = seedOf();
+console.log(`QUORATE_SEED=${seed} repeats the operator's order.`);
+const interrupt = new AbortController();
+for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => interrupt.abort());
+const { signal } = interrupt;
+const { faults, isGrowthJudged } = await runLife({ minutes, seed, signal, report: console.log });
+if (faults.length > 0) console.log(`FAILED with QUORATE_SEED=${seed}\n${faults.join("\n")}`);
+else if (isGrowthJudged) console.log("PASSED: no fault, and nothing grows");
+else console.log("PASSED: no fault, but growth was NOT JUDGED, which needs --minutes 15 or more");
+// A task that a fault has cut short may still wait for its members.
+process.exit(faults.length === 0 ? 0 : 1);

@@ -1,63 +1,216 @@
-// The operator compacts, defragments, renews certificates, and restarts and adds members, in turns.
-import { setTimeout as pause } from "node:timers/promises";
-import { connect } from "../../../src/client/index.ts";
-import type { TestCluster } from "../../e2e/test-cluster.ts";
-import type { Certificates } from "./certificates.ts";
+// The operator's tasks. Each leaves a cluster that becomes healthy by itself.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { existsSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { connect as connectTls } from "node:tls";
+import type { RandomSource } from "../../../src/base/index.ts";
+import { connect, op } from "../../../src/client/index.ts";
+import { backingKind, ServerProcess } from "../../e2e/server-process.ts";
+import { untilTrue } from "../../until.ts";
 import { waitMsMax } from "../../wait-limit.ts";
+import type { Clients } from "./clients.ts";
+import { expectFinding } from "./doctor.ts";
+import { caughtUp, doctorOf } from "./inspection.ts";
+import type { Judge } from "./judge.ts";
+import { list, newValue } from "./judged-calls.ts";
+import { limitedKeysMax, metricsOf, passwordOf, type Site, urlOf, usualLimits } from "./site.ts";
 
-type Task = (cluster: TestCluster, round: number, certificates: Certificates) => Promise<void>;
+export interface Operator {
+  readonly site: Site;
+  readonly judge: Judge;
+  readonly clients: Clients;
+  readonly random: RandomSource;
+  /** The `etcd` of the last release. */
+  readonly released: string;
+  /** The members that a task may stop. */
+  readonly stoppable: readonly ServerProcess[];
+  /** The revision of the last inspection. The judge and the backup have it. */
+  readonly inspected: number;
+}
 
-/** The first member is never restarted, so that its memory can be observed. */
-const restarted = (cluster: TestCluster, round: number): TestCluster["members"][number] =>
-  cluster.members[1 + (round % (cluster.members.length - 1))]!;
+type Task = (operator: Operator) => Promise<void>;
 
-export const tasks: Readonly<Record<string, Task>> = {
-  compacts: async (cluster) => {
-    // The member that was removed last may have been the leader.
-    await cluster.leader();
-    await using etcd = connect({
-      endpoints: cluster.members.map(({ endpoint }) => endpoint),
-      timeoutMs: waitMsMax,
-    });
-    const { revision } = await etcd.maintenance.status();
-    await etcd.compact(revision);
-  },
-  defragments: async (cluster, round) => {
-    await cluster.ask(restarted(cluster, round), "defrag", "--command-timeout=60s");
-  },
-  "renews the certificate": (cluster, _round, certificates) =>
-    certificates.renew(cluster.members.map(({ endpoint }) => endpoint)),
-  "restarts a member": async (cluster, round) => {
-    const member = restarted(cluster, round);
-    await member.end(round % 2 === 0 ? "SIGTERM" : "SIGKILL");
+const bump = 1_000_000_000;
+
+export function shuffled<Item>(items: readonly Item[], random: RandomSource): Item[] {
+  const left = [...items];
+  return items.map(() => left.splice(random.below(left.length), 1)[0]!);
+}
+
+const anyMember = ({ stoppable, random }: Operator): ServerProcess =>
+  stoppable[random.below(stoppable.length)]!;
+
+async function stop(member: ServerProcess): Promise<void> {
+  const { code, signal } = await member.end("SIGTERM");
+  assert.ok(code === 0 || signal === "SIGTERM", `${member.name} stopped with ${code ?? signal}`);
+}
+
+/** Restarts the members one by one with `program`, or else with today's build. */
+export async function rollOut({ site, random }: Operator, program?: string): Promise<void> {
+  for (const member of shuffled(site.members, random)) {
+    await stop(member);
+    member.program = program;
     await member.restart();
+    await site.leader();
+  }
+}
+
+/** Returns the revision that `quorate restore` has restored. */
+async function restore(site: Site, ...flags: string[]): Promise<number> {
+  const timelines = await site.outputOf("backup", "list", "--json", ...site.storeFlags);
+  const { timeline } = (JSON.parse(timelines) as { timeline: string }[]).at(-1)!;
+  const args = ["restore", "--json", `--timeline=${timeline}`, ...site.storeFlags, ...flags];
+  return (JSON.parse(await site.outputOf(...args)) as { revision: number }).revision;
+}
+
+/** All disks are lost while the clients run. It restores every member, or one that the others join. */
+async function restoresCluster({ site, judge, random }: Operator): Promise<void> {
+  const revision = await caughtUp(site, judge);
+  await Promise.all(site.members.map((member) => member.kill()));
+  for (const { dataDirectory } of site.members) rmSync(dataDirectory, { recursive: true });
+  const restored = shuffled(site.members, random).slice(0, random.below(2) === 0 ? 1 : 3);
+  const folder = join(site.folder.path, "restored");
+  const flags = [
+    `--at=${revision}`,
+    `--bump-revision=${bump}`,
+    `--data-dir=${folder}`,
+    `--initial-cluster=${restored.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join()}`,
+  ];
+  await restore(site, ...flags);
+  for (const { name, dataDirectory } of restored) {
+    renameSync(restored.length === 1 ? folder : join(folder, `${name}.etcd`), dataDirectory);
+  }
+  rmSync(folder, { recursive: true, force: true });
+  judge.restored(revision, revision + bump);
+  await Promise.all(site.members.map((member) => member.restart()));
+  await site.leader();
+  const { found } = await list(site.root, "", { revision: revision + bump });
+  judge.read("restores", "", revision + bump, found);
+}
+
+/** Restores the newest moment, or an earlier one, and reads it with Go's etcd where that is built. */
+async function restoresCopy({ site, judge, random, inspected }: Operator): Promise<void> {
+  const backedUp = await caughtUp(site, judge);
+  const isNewest = random.below(2) === 0;
+  let revision = inspected;
+  await using copy = await ServerProcess.start({
+    kind: backingKind,
+    prepare: async ({ dataDirectory, peerUrl }) => {
+      const flags = [`--data-dir=${dataDirectory}`, `--initial-cluster=default=${peerUrl}`];
+      if (isNewest) revision = await restore(site, ...flags);
+      else await restore(site, ...flags, `--at=${revision}`);
+    },
+  });
+  assert.ok(!isNewest || revision >= backedUp, `restores: got ${revision}, not ${backedUp}`);
+  const login = { username: "root", password: passwordOf("root") };
+  await using etcd = connect({ endpoints: copy.endpoint, ...login, timeoutMs: waitMsMax });
+  judge.read("restores", "", revision, (await list(etcd, "", { revision })).found);
+  assert.deepEqual(await etcd.auth.users(), ["app", "batch", "root"], "restores: the users");
+  await site.outputOf("backup", "verify", "--live", ...site.storeFlags);
+}
+
+/** A script overwrites, deletes and adds a key. The audit log names it, and the operator undoes it. */
+async function undoes({ site, judge, random }: Operator): Promise<void> {
+  const { root } = site;
+  const values = async (): Promise<string[]> =>
+    (await list(root, "ops/")).found.map(({ key, value }) => `${key}=${value}`);
+  await root.put("ops/a", newValue());
+  const before = (await root.put("ops/b", newValue())).revision;
+  const expected = await values();
+  const mistake = [op.put("ops/a", newValue()), op.delete("ops/b"), op.put("ops/c", newValue())];
+  const { revision } = await root
+    .txn()
+    .then(...mistake)
+    .commit();
+  const logs = site.members.flatMap(({ name }) => [1, 0].map((old) => auditLog(site, name, old)));
+  const line = new RegExp(`"user":"root".*"ops/c".*"revision":${revision}\\b`);
+  await untilTrue("the audit log has the mistake", () => logs.some((read) => line.test(read())));
+  await untilTrue("the judge has the mistake", () => judge.history.revision >= revision);
+  await caughtUp(site, judge);
+  const revert = ["revert", "ops/", "--prefix", `--to=${before}`];
+  const ways = [["undo", `${revision}`], revert, [...revert, ...site.storeFlags]];
+  await site.outputOf(...ways[random.below(ways.length)]!);
+  assert.deepEqual(await values(), expected, "restores: the keys after an undo");
+}
+
+function auditLog(site: Site, name: string, rotations: number): () => string {
+  const path = site.auditLogOf(name) + (rotations === 0 ? "" : `.${rotations}`);
+  return () => (existsSync(path) ? readFileSync(path, "utf8") : "");
+}
+
+/** Writes a new certificate, and checks that every member shows it. */
+async function renewCertificate(site: Site, days: number): Promise<void> {
+  const { serialNumber } = await site.issueCertificate(days);
+  for (const { hostname, port } of site.urls.map((url) => new URL(url))) {
+    const ca = readFileSync(site.caFile);
+    const socket = connectTls({ host: hostname, port: Number(port), ca });
+    await once(socket, "secureConnect");
+    const shown = BigInt(`0x${socket.getPeerCertificate().serialNumber}`);
+    socket.destroy();
+    assert.equal(shown, serialNumber, "a member shows its new certificate");
+  }
+}
+
+/** These stop all members, so they end before the gauges are read. */
+export const clusterTasks: Readonly<Record<string, Task>> = {
+  "rolls back to the release, and upgrades again": async (operator) => {
+    await rollOut(operator, operator.released);
+    await rollOut(operator);
   },
-  "tries a learner": async (cluster, round) => {
-    const learner = await cluster.add("quorate", { name: `learner${round}`, isLearner: true });
-    const id = await cluster.idOf(learner);
-    await cluster.promote(id);
-    await cluster.remove(id);
-    cluster.members.pop();
-    await learner.dispose();
-  },
+  "loses all disks, and restores the cluster": restoresCluster,
 };
 
-const pauseMs = 2_000;
-
-/** Runs the tasks in turn until the signal, each at least once. Returns their counts. */
-export async function operate(
-  cluster: TestCluster,
-  certificates: Certificates,
-  signal: AbortSignal,
-): Promise<ReadonlyMap<string, number>> {
-  const done = new Map<string, number>();
-  for (let round = 0; round === 0 || !signal.aborted; round++) {
-    for (const [name, task] of Object.entries(tasks)) {
-      if (signal.aborted && round > 0) break;
-      await task(cluster, round, certificates);
-      done.set(name, (done.get(name) ?? 0) + 1);
-      await pause(pauseMs);
-    }
-  }
-  return done;
-}
+export const dailyTasks: Readonly<Record<string, Task>> = {
+  "restarts a member": async (operator) => {
+    const member = anyMember(operator);
+    await stop(member);
+    await member.restart();
+  },
+  "kills a member, and asks the doctor": async (operator) => {
+    const member = anyMember(operator);
+    await member.kill();
+    await expectFinding(doctorOf(operator.site), new RegExp(`^critical: ${member.name} `));
+    await member.restart();
+  },
+  "wipes a member": async (operator) => {
+    const member = anyMember(operator);
+    await member.kill();
+    rmSync(member.dataDirectory, { recursive: true });
+    await member.restart();
+  },
+  "moves the leader": async ({ site, random }) => {
+    const leader = await site.leader();
+    const next = shuffled(site.members, random).find((member) => member !== leader)!;
+    const { memberId } = await site.root.maintenance.status({ endpoint: urlOf(next) });
+    await site.root.maintenance.moveLeader(memberId, { endpoint: urlOf(leader) });
+  },
+  "compacts and defragments": async ({ site, judge, inspected }) => {
+    judge.compacts(inspected);
+    await site.root.compact(inspected, { physical: true });
+    for (const endpoint of site.urls) await site.root.maintenance.defragment({ endpoint });
+  },
+  "restores a copy": restoresCopy,
+  "undoes a mistake": undoes,
+  "renews a certificate that is about to expire": async ({ site }) => {
+    await renewCertificate(site, 3);
+    await expectFinding(doctorOf(site), /the certificate of https:.* ends in/);
+    await renewCertificate(site, 365);
+  },
+  "breaks the limits file, and mends it": async ({ site }) => {
+    site.writeLimits("prefixes: [");
+    await expectFinding(doctorOf(site), /limits file/);
+    site.writeLimits(usualLimits);
+    await untilTrue("the members take the limits file", async () => {
+      const all = await Promise.all(site.members.map(metricsOf));
+      return all.every((metric) => metric("quorate_limits_file_rejected") === 0);
+    });
+  },
+  "fills a limited prefix, and empties it": async ({ site }) => {
+    await using etcd = connect({ ...site.access("root", [site.urls[0]!]), timeoutMs: waitMsMax });
+    for (let key = 0; key < limitedKeysMax; key++) await etcd.put(`limited/${key}`, "x");
+    await assert.rejects(etcd.put("limited/more", "x"), /would exceed its limit/);
+    await expectFinding(doctorOf(site), /limited\//);
+    await etcd.delete({ prefix: "limited/" });
+  },
+};

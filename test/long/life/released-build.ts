@@ -1,0 +1,30 @@
+// Builds the last release from git's history, once, into .cache.
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { run } from "../../e2e/command.ts";
+import { projectRoot } from "../../project-root.ts";
+
+const commit = "141207b599260fa5b370ce0d28af6879c47d1f74";
+
+/** Returns the path of its `etcd`. A shallow clone lacks the commit: `git fetch --unshallow`. */
+export async function releasedServer(): Promise<string> {
+  const folder = join(projectRoot, ".cache/released", commit.slice(0, 8));
+  const server = join(folder, "bin/etcd");
+  if (existsSync(join(folder, "dist/package.json"))) return server;
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  const step = async (directory: string, file: string, ...args: string[]): Promise<void> => {
+    const { code, stderr } = await run(file, args, { directory });
+    assert.equal(code, 0, `the release ${commit} cannot be built: ${stderr}`);
+  };
+  await step(projectRoot, "git", "archive", `--output=${folder}/sources.tar`, commit);
+  await step(folder, "tar", "-xf", "sources.tar");
+  rmSync(join(folder, "sources.tar"));
+  // It is built with today's packages, and runs on today's Node.
+  for (const packages of ["node_modules", "runtime/node_modules"]) {
+    symlinkSync(join(projectRoot, packages), join(folder, packages));
+  }
+  await step(folder, process.execPath, "tools/package/build.mjs");
+  return server;
+}
