@@ -30,4 +30,12 @@ export const questions: Readonly<Record<string, string>> = {
   "accidentally deleted a key": "history",
   "rollback to etcd": "migration",
   "max value size": "limits",
+  "how big can a value be": "limits",
+  "where is the data stored": "space",
+  "move data dir to another disk": "space",
+  "what version am i running": "install",
+  "which ports to open": "security",
+  "listen on all interfaces": "security",
+  "two nodes down": "recovery",
+  "is it safe for production": "../README",
 };

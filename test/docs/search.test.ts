@@ -1,5 +1,6 @@
 // Asks the site's search what operators ask. test/long/site.test.ts asks the same in a browser.
 import assert from "node:assert/strict";
+import { join } from "node:path/posix";
 import { test } from "node:test";
 import { sectionsOf } from "../../tools/manual/search.ts";
 import { questions } from "./questions.ts";
@@ -10,7 +11,7 @@ const search = siteSearch();
 test("the page that answers a question is among the first three hits", () => {
   const missed = Object.entries(questions).flatMap(([question, page]) => {
     const hits = search(question).slice(0, 3);
-    const isFound = hits.some((hit) => hit.startsWith(addressOf(`docs/${page}.md`)));
+    const isFound = hits.some((hit) => hit.startsWith(addressOf(join("docs", `${page}.md`))));
     return isFound ? [] : [`${question}: ${hits.join(" ")}`];
   });
   assert.deepEqual(missed, []);
