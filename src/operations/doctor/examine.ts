@@ -87,9 +87,9 @@ async function checksWithoutCluster(
   );
   const pages = answers.flatMap(({ page }) => (typeof page === "string" ? [] : page));
   const quorum = quorumFindings(answers);
-  const whileRunning = problem.includes("deadline exceeded")
-    ? "members run, but do not serve: see the other findings, and the members' logs"
-    : "members run, so check --user and its password, or --cert and --key";
+  const whileRunning = /auth|permission|user|tls|certificate/i.test(problem)
+    ? "members run, so check --user and its password, or --cert and --key"
+    : "members run, but do not serve: see the other findings, and the members' logs";
   const advice = quorum
     ? "with auth on, a login needs a quorum; run the doctor again when there is one"
     : pages.length > 0
