@@ -47,7 +47,7 @@ export async function doctor(
   );
   const report = JSON.parse(out) as Report;
   const lines = report.findings
-    .filter(({ what }) => !/^waits up to|^has round trips/.test(what))
+    .filter(({ what }) => !/^waits up to|^round trips /.test(what))
     .map(
       ({ severity, member, what }) =>
         `${severity}: ${member === undefined ? "" : `${member} `}${what}`,
@@ -79,8 +79,7 @@ async function expectHealthy({ cluster }: Site): Promise<void> {
     const { text, checks } = await doctor(cluster.endpoints);
     last = text;
     assert.doesNotMatch(text, /different data|logs differ/);
-    // Round trips count from the start of a member, so one busy moment would stay a finding for ever.
-    if (text.replace(/^warning: round trips .*/m, "").trim() !== "") return undefined;
+    if (text !== "") return undefined;
     assert.match(
       checks.find(({ name }) => name === "data")!.detail,
       /HashKV of m0, m1, m2 at revision/,
