@@ -154,7 +154,8 @@ const date = minuteNow();
 say(
   `# Bench everyday, ${date}\n\n${machineText()}`,
   `Medians of ${runCount} alternated runs, with their range in brackets.`,
-  `Each measures ${measuredMs / 1000} s after a warm-up of ${warmUpMs / 1000} s. Starved members have no warm-up and no TLS.`,
+  `Each measures ${measuredMs / 1000} s after a warm-up of ${warmUpMs / 1000} s.`,
+  "Starved members have no warm-up and no TLS.",
   "Memory is the largest member's. The other figures are sums over the three members.\n",
   ...head(servers.map(({ name }) => name)),
 );

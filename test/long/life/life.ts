@@ -86,7 +86,10 @@ class Life {
     const totalMs = this.#options.minutes * 60_000;
     const etcd = connect(site.access("root"));
     let isWitnessing = true;
-    const leave = (): void => void ((isWitnessing = false), etcd.close());
+    const leave = (): void => {
+      isWitnessing = false;
+      etcd.close();
+    };
     void this.#firstFault.promise.then(leave);
     witness(etcd, judge).catch((error: unknown) => isWitnessing && this.#fault(String(error)));
     await this.#clients.allProgress();
