@@ -127,6 +127,48 @@ test("cancelled writes are applied at most once, and leak nothing", async () => 
   session.close();
 });
 
+test("a member that was starved drops cancelled writes, but not those of a client that has exited", async () => {
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  const [session, exiting] = [new RawSession(server.endpoint), new RawSession(server.endpoint)];
+  for (const one of [session, exiting])
+    assert.equal((await one.call("KV/Put", put("before")).ended).status, ok);
+  process.kill(server.pid, "SIGSTOP");
+  const abandoned = Array.from({ length: calls }, (_, at) => session.call("KV/Put", put(`${at}`)));
+  const patient = session.call("KV/Put", put("patient"));
+  exiting.call("KV/Put", put("last"));
+  // Node sends the frames in its next turns.
+  await pause(100);
+  for (const call of abandoned) call.cancel();
+  exiting.close();
+  await pause(100);
+  process.kill(server.pid, "SIGCONT");
+  assert.equal((await patient.ended).status, ok);
+  const keys = await until("the last write", async () => {
+    const found = await versions(session);
+    return found.has("last") ? found : undefined;
+  });
+  assert.deepEqual([...keys.keys()], ["before", "last", "patient"]);
+  session.close();
+});
+
+test("a write whose deadline passed without a leader is not applied later", async () => {
+  const kind = targetKind();
+  await using cluster = await TestCluster.start([kind, kind, kind]);
+  const [alone, ...others] = cluster.members;
+  await Promise.all(others.map((member) => member.kill()));
+  await until("no leader", async () =>
+    sum(await samples(alone!.endpoint, "etcd_server_has_leader")) === 0 ? true : undefined,
+  );
+  const session = new RawSession(alone!.endpoint);
+  assert.notEqual((await session.call("KV/Put", put("late"), "100m").ended).status, ok);
+  await Promise.all(others.map((member) => member.restart()));
+  await until("a write", async () =>
+    (await session.call("KV/Put", put("after")).ended).status === ok ? true : undefined,
+  );
+  assert.deepEqual([...(await versions(session)).keys()], ["after"]);
+  session.close();
+});
+
 test("a stop sends GOAWAY, answers what is under way, and ends streams", async () => {
   await using server = await ServerProcess.start({ kind: targetKind() });
   const session = new RawSession(server.endpoint);

@@ -12,16 +12,16 @@ import {
   type TxnRequest,
 } from "../../core/proto/index.ts";
 import type { Settled } from "./turn/raft-loop.ts";
+import type { Origin } from "./turn/wait.ts";
 import type { MemberState } from "./member-state.ts";
 
 type Guarded = Pick<MemberState, "member" | "log" | "options" | "memberId" | "isOverQuota">;
 
 /** A request, decoded and as it came. `RaftLoop.propose` describes the rest. */
-interface ClientWrite<Request> {
+interface ClientWrite<Request> extends Origin {
   readonly request: Request;
   readonly bytes: Uint8Array;
   readonly info?: AuthInfo | undefined;
-  readonly sinceMs?: number | undefined;
 }
 
 export class GuardedWrites {
@@ -32,29 +32,24 @@ export class GuardedWrites {
   }
 
   /** Proposes a put that the quota allows; else raises the alarm and refuses. */
-  put(
-    { request, bytes, info, sinceMs }: ClientWrite<PutRequest>,
-    settle: (outcome: Settled) => void,
-  ): void {
+  put(write: ClientWrite<PutRequest>, settle: (outcome: Settled) => void): void {
+    const { request, bytes, info } = write;
     if (this.#server.isOverQuota(putCost(request.key, request.value))) return this.#noSpace(settle);
-    this.#server.member.propose("put", bytes, settle, info, sinceMs);
+    this.#server.member.propose("put", bytes, settle, info, write);
   }
 
-  txn(
-    { request, bytes, info, sinceMs }: ClientWrite<TxnRequest>,
-    settle: (outcome: Settled) => void,
-  ): void {
-    const cost = putBytes(request);
+  txn(write: ClientWrite<TxnRequest>, settle: (outcome: Settled) => void): void {
+    const cost = putBytes(write.request);
     if (cost > 0 && this.#server.isOverQuota(cost)) return this.#noSpace(settle);
-    this.#server.member.propose("txn", bytes, settle, info, sinceMs);
+    this.#server.member.propose("txn", write.bytes, settle, write.info, write);
   }
 
   grantLease(
-    { bytes, info, sinceMs }: Omit<ClientWrite<unknown>, "request">,
+    write: Omit<ClientWrite<unknown>, "request">,
     settle: (outcome: Settled) => void,
   ): void {
     if (this.#server.isOverQuota(leaseGrantBytes)) return this.#noSpace(settle);
-    this.#server.member.propose("leaseGrant", bytes, settle, info, sinceMs);
+    this.#server.member.propose("leaseGrant", write.bytes, settle, write.info, write);
   }
 
   #noSpace(settle: (outcome: Settled) => void): void {

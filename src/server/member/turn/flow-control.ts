@@ -20,6 +20,9 @@ const unappliedBytesMax = 16 * 1024 * 1024;
 /** After a failover, an older write is not proposed again: its client may have written elsewhere since. */
 const repeatedAgeMsMax = 1000;
 
+const isAbandoned = ({ tag }: Entry): boolean =>
+  (tag as Waiting<Settled>).origin?.isAbandoned === true;
+
 export interface FlowControlDeps extends Pick<
   RaftLoopDeps,
   "raft" | "clock" | "isBacklogged" | "timeoutError"
@@ -178,8 +181,19 @@ export class FlowControl {
     for (const { message, stepped } of held.release(limitMs)) this.#step(message, stepped);
   }
 
-  #propose(entries: Entry[]): void {
+  /** Fails the proposals whose clients have given up, and returns the others. */
+  #withoutAbandoned(entries: Entry[]): Entry[] {
+    if (!entries.some(isAbandoned)) return entries;
+    const wanted = entries.filter((entry) => !isAbandoned(entry));
+    for (const { tag } of entries.filter(isAbandoned))
+      this.#deps.wait.settle(tag as Waiting<Settled>, errors.contextCanceled());
+    return wanted;
+  }
+
+  #propose(taken: Entry[]): void {
     const { raft } = this.#deps;
+    const entries = this.#withoutAbandoned(taken);
+    if (entries.length === 0) return;
     if (raft.lead === raft.id) return this.#proposeOrFail(entries);
     while (this.#forwarded.length > 0 && !isAwaited(this.#forwarded[0]!.last)) {
       this.#forwardedBytes -= this.#forwarded.shift()!.bytes;

@@ -35,7 +35,7 @@ import { slowReadLog } from "./slow-read-log.ts";
 import { contextOf, RequestIds } from "./request-ids.ts";
 import { TermGuard } from "./term-guard.ts";
 import { Ticker } from "./ticker.ts";
-import { Wait, type Waiting } from "./wait.ts";
+import { type Origin, Wait, type Waiting } from "./wait.ts";
 
 export type { Settled } from "./raft-loop-deps.ts";
 
@@ -199,18 +199,17 @@ export class RaftLoop {
   /**
    * Proposes a request. `settle` is called once: after the entry is applied here, or with a refusal or
    * timeout. `request` is copied before return. `info` identifies the user while auth is on.
-   * The timeout counts from `sinceMs`, for a request that has waited before.
    */
   propose(
     kind: InternalRaftRequestRequestCase,
     request: Uint8Array,
     settle: (outcome: Settled) => void,
     info?: AuthInfo,
-    sinceMs?: number,
+    origin?: Origin,
   ): void {
     const isUrgent =
       kind === "alarm" || (kind === "leaseRevoke" && this.settings.prioritizesRevokes === true);
-    this.#propose({ case: kind, value: request }, settle, info, isUrgent, sinceMs);
+    this.#propose({ case: kind, value: request }, settle, info, isUrgent, origin);
   }
 
   /** Counts a request that has timed out before it could be proposed, and returns its error. */
@@ -238,7 +237,7 @@ export class RaftLoop {
     settle: (outcome: Settled) => void,
     info: AuthInfo | undefined,
     isUrgent: boolean,
-    sinceMs = this.#deps.clock.nowMs(),
+    origin?: Origin,
   ): Waiting<Settled> | void {
     if (this.#stopped) return settle(errors.stopped());
     const suffix = this.ids.nextSuffix();
@@ -250,7 +249,8 @@ export class RaftLoop {
     const data = encodeInternalRaftRequest(makeInternalRaftRequest({ header, request }));
     if (data.length > this.settings.maxRequestBytes) return settle(errors.requestTooLarge());
     if (!this.#flow.own.fits(data.length)) return settle(errors.requestTooManyRequests());
-    const waiting = this.#wait.open(suffix, sinceMs, settle);
+    const waiting = this.#wait.open(suffix, origin?.sinceMs ?? this.#deps.clock.nowMs(), settle);
+    waiting.origin = origin;
     waiting.isUrgent = isUrgent;
     waiting.entry = newEntry(EntryType.EntryNormal, data, waiting);
     this.#flow.own.add(waiting.entry);

@@ -1,6 +1,14 @@
 // Callers that wait for their log entry to be applied here.
 import type { Entry } from "../../../core/raft/index.ts";
 
+/** What is known of a client's write beside its request. */
+export interface Origin {
+  /** When its request was complete, if it has had to wait. The timeout counts from then. */
+  readonly sinceMs?: number | undefined;
+  /** Its client has given up. It is dropped unless raft has taken it already. */
+  readonly isAbandoned?: boolean;
+}
+
 /** One caller. It is attached to its log entry as raft's `tag`. */
 export interface Waiting<Outcome> {
   readonly suffix: number;
@@ -11,6 +19,7 @@ export interface Waiting<Outcome> {
   entry: Entry | undefined;
   /** It waits only for a leader, and overtakes the proposals that wait for more. */
   isUrgent: boolean;
+  origin: Origin | undefined;
   /** Undefined once the caller has been answered. */
   settle: ((outcome: Outcome) => void) | undefined;
 }
@@ -32,7 +41,15 @@ export class Wait<Outcome> {
   }
 
   open(suffix: number, nowMs: number, settle: (outcome: Outcome) => void): Waiting<Outcome> {
-    const waiting = { suffix, sinceMs: nowMs, term: 0, entry: undefined, isUrgent: false, settle };
+    const waiting = {
+      suffix,
+      sinceMs: nowMs,
+      term: 0,
+      entry: undefined,
+      isUrgent: false,
+      origin: undefined,
+      settle,
+    };
     this.#queue.push(waiting);
     this.#open++;
     return waiting;
@@ -44,6 +61,7 @@ export class Wait<Outcome> {
     if (settle === undefined) return;
     waiting.settle = undefined;
     waiting.entry = undefined;
+    waiting.origin = undefined;
     this.#open--;
     this.#dropSettled();
     settle(outcome);

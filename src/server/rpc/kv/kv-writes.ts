@@ -39,8 +39,8 @@ export const deletions = ({ server }: RpcContext): WriteKind<DeleteRangeRequest>
     operation: (value) => ({ case: "requestDeleteRange", value }),
     answerBytes: (store, request) => (request.prevKv ? rangeBytes(store, request) : 0),
   },
-  propose: ({ bytes, info, sinceMs }, settle) =>
-    server.member.propose("deleteRange", bytes, settle, info, sinceMs),
+  propose: (write, settle) =>
+    server.member.propose("deleteRange", write.bytes, settle, write.info, write),
 });
 
 export const txns = (context: RpcContext, quotas: Quotas | undefined): WriteKind<TxnRequest> => ({

@@ -18,6 +18,7 @@ export interface Write<Request> {
   readonly info: AuthInfo | undefined;
   /** When its request was complete, if it has had to wait. */
   sinceMs?: number;
+  isAbandoned?: boolean;
 }
 
 export interface WriteKind<Request> {
@@ -76,6 +77,8 @@ function* proposing<Request>(
   }
   const weight = isSlow ? 2 * writes.limit : entryBytes + write.bytes.length + answerBytes;
   writes.take(weight);
+  // A program may send its last write and exit, so a closed connection does not withdraw it.
+  call.onCancel = (reason) => (write.isAbandoned = reason !== "connection");
   try {
     kind.propose(write, (outcome) => {
       writes.release(weight);

@@ -72,7 +72,8 @@ function revoke(context: RpcContext): MethodHandler {
   const kind: WriteKind<LeaseRevokeRequest> = {
     decode: decodeLeaseRevokeRequest,
     propose: ({ bytes, info, sinceMs }, settle) =>
-      context.server.member.propose("leaseRevoke", bytes, settle, info, sinceMs),
+      // A revoke is carried out even if its client has given up: it frees what others wait for.
+      context.server.member.propose("leaseRevoke", bytes, settle, info, { sinceMs }),
   };
   return unary(context, kind.decode, (call, request, bytes) =>
     propose(context, call, kind, { request, bytes, info: requireUser(context, call) }),
