@@ -61,8 +61,8 @@ export class ByteAccount {
   cachedBytes = 0;
   evictedCalls = 0;
   readonly #options: AccountOptions;
-  /** The holders that have bytes. */
-  readonly #holders = new Set<Holder>();
+  /** The holders that have bytes. A Set's outgrown tables would keep ended calls until a full collection. */
+  readonly #holders: Holder[] = [];
   /** The holders that have a cache, the least recently used first. */
   readonly #caches = new Set<Holder>();
   /** The number of holders of each shared object. */
@@ -126,15 +126,16 @@ export class ByteAccount {
 
   #charge(holder: Holder, change: number, totalChange: number): void {
     if (change === 0) return;
-    if (holder.bytes === 0) this.#holders.add(holder);
+    if (holder.bytes === 0) holder.index = this.#holders.push(holder) - 1;
     holder.bytes += change;
     this.bytes += totalChange;
     if (holder.bytes === 0) {
-      this.#holders.delete(holder);
+      const last = this.#holders.pop()!;
+      if (last !== holder) this.#holders[(last.index = holder.index)] = last;
       holder.idleChecks = 0;
       const overdraft = this.#overdrawn.get(holder);
       if (overdraft !== undefined) overdraft.isUsed = true;
-      assert(this.#holders.size > 0 || this.bytes === 0, "an account without holders is at zero");
+      assert(this.#holders.length > 0 || this.bytes === 0, "an account without holders is at zero");
     }
     if (change > 0) {
       if (this.cachedBytes > 0) this.#dropCaches();

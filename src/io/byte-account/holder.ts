@@ -34,6 +34,8 @@ export class Holder {
   /** All that it is charged for, except its cache. The account advances it. */
   bytes = 0;
   cachedBytes = 0;
+  /** Its place in the account's list, while it has bytes. */
+  index = 0;
   /** The owner's progress at the account's last check, and the checks for which it has not changed. */
   progress: number | undefined = undefined;
   idleChecks = 0;

@@ -18,10 +18,11 @@ import type { MemberState } from "./member-state.ts";
 type Guarded = Pick<MemberState, "member" | "log" | "options" | "memberId" | "isOverQuota">;
 
 /** A request, decoded and as it came. `RaftLoop.propose` describes the rest. */
-interface ClientWrite<Request> extends Origin {
+interface ClientWrite<Request> {
   readonly request: Request;
   readonly bytes: Uint8Array;
   readonly info?: AuthInfo | undefined;
+  readonly origin?: Origin | undefined;
 }
 
 export class GuardedWrites {
@@ -32,24 +33,29 @@ export class GuardedWrites {
   }
 
   /** Proposes a put that the quota allows; else raises the alarm and refuses. */
-  put(write: ClientWrite<PutRequest>, settle: (outcome: Settled) => void): void {
-    const { request, bytes, info } = write;
+  put(
+    { request, bytes, info, origin }: ClientWrite<PutRequest>,
+    settle: (outcome: Settled) => void,
+  ): void {
     if (this.#server.isOverQuota(putCost(request.key, request.value))) return this.#noSpace(settle);
-    this.#server.member.propose("put", bytes, settle, info, write);
+    this.#server.member.propose("put", bytes, settle, info, origin);
   }
 
-  txn(write: ClientWrite<TxnRequest>, settle: (outcome: Settled) => void): void {
-    const cost = putBytes(write.request);
+  txn(
+    { request, bytes, info, origin }: ClientWrite<TxnRequest>,
+    settle: (outcome: Settled) => void,
+  ): void {
+    const cost = putBytes(request);
     if (cost > 0 && this.#server.isOverQuota(cost)) return this.#noSpace(settle);
-    this.#server.member.propose("txn", write.bytes, settle, write.info, write);
+    this.#server.member.propose("txn", bytes, settle, info, origin);
   }
 
   grantLease(
-    write: Omit<ClientWrite<unknown>, "request">,
+    { bytes, info, origin }: Omit<ClientWrite<unknown>, "request">,
     settle: (outcome: Settled) => void,
   ): void {
     if (this.#server.isOverQuota(leaseGrantBytes)) return this.#noSpace(settle);
-    this.#server.member.propose("leaseGrant", write.bytes, settle, write.info, write);
+    this.#server.member.propose("leaseGrant", bytes, settle, info, origin);
   }
 
   #noSpace(settle: (outcome: Settled) => void): void {

@@ -54,11 +54,11 @@ export function* awaited<Result>(begin: (done: (result: Result) => void) => void
 
 /**
  * Runs `read`, which must change nothing, and runs it again until none of its records is cold. The member
- * serves others meanwhile. `source` is asked anew each time, because a request that waits is copied.
+ * serves others meanwhile. `operation` is asked anew each time, because a request that waits is copied.
  */
 export function* withRecords<Result>(
   { server }: RpcContext,
-  source: { readonly operation: Operation },
+  operation: () => Operation,
   read: (store: Store) => Result,
 ): Job<Result> {
   const attempts = new ReadAttempts();
@@ -69,7 +69,7 @@ export function* withRecords<Result>(
     const isRead = attempts.run(
       store,
       () => void (result = read(store)),
-      ({ add }) => visitRecordsRead(store, source.operation, add),
+      ({ add }) => visitRecordsRead(store, operation(), add),
     );
     if (isRead) return result as Result;
     store.counts.ranges = ranges;

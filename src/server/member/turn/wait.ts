@@ -4,9 +4,9 @@ import type { Entry } from "../../../core/raft/index.ts";
 /** What is known of a client's write beside its request. */
 export interface Origin {
   /** When its request was complete, if it has had to wait. The timeout counts from then. */
-  readonly sinceMs?: number | undefined;
+  readonly sinceMs: number | undefined;
   /** Its client has given up. It is dropped unless raft has taken it already. */
-  readonly isAbandoned?: boolean;
+  isAbandoned: boolean;
 }
 
 /** One caller. It is attached to its log entry as raft's `tag`. */

@@ -38,8 +38,10 @@ export function* reading(context: RpcContext, call: ServerCall, read: Read): Job
   authorize(context, call, read);
   try {
     const authRevision = server.auth.revision;
-    const short = yield* withRecords(context, read, (store) =>
-      readShort(store, read, wholeBytes(context, call)),
+    const short = yield* withRecords(
+      context,
+      () => read.operation,
+      (store) => readShort(store, read, wholeBytes(context, call)),
     );
     checkUnchanged(server.auth, authRevision);
     if (short === undefined) return yield* readingInSteps(context, call, read);

@@ -39,8 +39,8 @@ export const deletions = ({ server }: RpcContext): WriteKind<DeleteRangeRequest>
     operation: (value) => ({ case: "requestDeleteRange", value }),
     answerBytes: (store, request) => (request.prevKv ? rangeBytes(store, request) : 0),
   },
-  propose: (write, settle) =>
-    server.member.propose("deleteRange", write.bytes, settle, write.info, write),
+  propose: ({ bytes, info, origin }, settle) =>
+    server.member.propose("deleteRange", bytes, settle, info, origin),
 });
 
 export const txns = (context: RpcContext, quotas: Quotas | undefined): WriteKind<TxnRequest> => ({

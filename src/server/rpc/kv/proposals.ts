@@ -6,7 +6,7 @@ import type { AuthInfo } from "../../../core/auth/index.ts";
 import type { Store } from "../../../core/mvcc/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
-import type { Settled } from "../../member/index.ts";
+import type { Origin, Settled } from "../../member/index.ts";
 import type { RpcContext } from "../context.ts";
 import { replyOutcome } from "../large-answer.ts";
 import { fits, memory, withRecords } from "../waits.ts";
@@ -16,9 +16,8 @@ export interface Write<Request> {
   request: Request;
   bytes: Uint8Array;
   readonly info: AuthInfo | undefined;
-  /** When its request was complete, if it has had to wait. */
-  sinceMs?: number;
-  isAbandoned?: boolean;
+  /** The only part that is kept after the proposal. Decoded requests would fill V8's old generation. */
+  origin?: Origin;
 }
 
 export interface WriteKind<Request> {
@@ -51,7 +50,7 @@ export function propose<Request>(
   const sinceMs = clock.nowMs();
   write.bytes = ownBytes(write.bytes);
   write.request = kind.decode(write.bytes);
-  write.sinceMs = sinceMs;
+  write.origin = { sinceMs, isAbandoned: false };
   task.cancelTimeout = clock.after(member.settings.requestTimeoutMs, () => {
     task.close();
     call.end(member.timeOut(sinceMs));
@@ -77,8 +76,9 @@ function* proposing<Request>(
   }
   const weight = isSlow ? 2 * writes.limit : entryBytes + write.bytes.length + answerBytes;
   writes.take(weight);
+  const origin = (write.origin ??= { sinceMs: undefined, isAbandoned: false });
   // A program may send its last write and exit, so a closed connection does not withdraw it.
-  call.onCancel = (reason) => (write.isAbandoned = reason !== "connection");
+  call.onCancel = (reason) => (origin.isAbandoned = reason !== "connection");
   try {
     kind.propose(write, (outcome) => {
       writes.release(weight);
@@ -96,13 +96,10 @@ function measuring<Request>(
   reads: NonNullable<WriteKind<Request>["reads"]>,
   write: Write<Request>,
 ): Job<number> {
-  const source = {
-    get operation() {
-      return reads.operation(write.request);
-    },
-  };
-  return withRecords(context, source, (store) => {
-    if (store.loader !== undefined) readRecordsOf(store, source.operation);
+  // Not a getter: V8 makes those in its old generation, where they keep the request until a full collection.
+  const operation = (): Operation => reads.operation(write.request);
+  return withRecords(context, operation, (store) => {
+    if (store.loader !== undefined) readRecordsOf(store, operation());
     return reads.answerBytes(store, write.request);
   });
 }

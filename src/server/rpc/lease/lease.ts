@@ -71,9 +71,9 @@ function grant(context: RpcContext): MethodHandler {
 function revoke(context: RpcContext): MethodHandler {
   const kind: WriteKind<LeaseRevokeRequest> = {
     decode: decodeLeaseRevokeRequest,
-    propose: ({ bytes, info, sinceMs }, settle) =>
-      // A revoke is carried out even if its client has given up: it frees what others wait for.
-      context.server.member.propose("leaseRevoke", bytes, settle, info, { sinceMs }),
+    propose: ({ bytes, info, origin }, settle) =>
+      // With a copy, a revoke is carried out even if its client gives up. It frees what others wait for.
+      context.server.member.propose("leaseRevoke", bytes, settle, info, origin && { ...origin }),
   };
   return unary(context, kind.decode, (call, request, bytes) =>
     propose(context, call, kind, { request, bytes, info: requireUser(context, call) }),
