@@ -43,8 +43,8 @@ export class Upload implements HolderOwner {
   update(heldBytes: number, missingBytes: number): void {
     this.#heldBytes = heldBytes;
     this.#missingBytes = missingBytes;
-    // A complete request is also held as its decoded values and as a protobuf message.
-    this.#holder.setReceived(missingBytes === 0 ? 3 * heldBytes : heldBytes);
+    // The buffer grows threefold. A complete request is also held decoded, and as a protobuf message.
+    this.#holder.setReceived(3 * heldBytes);
     if (missingBytes === 0 || this.#isWaiting) return;
     if (heldBytes + missingBytes <= shortUploadBytes && this.#holder.fits(missingBytes)) return;
     this.#setWaiting(true);
