@@ -5,7 +5,7 @@
 //                             [--baseline=ETCD] [--percent=3]
 //
 // The loads are idle, small, large, full and starved. The last gives each member --percent of the time.
-// --short makes three runs of 8 s of the first three, in about seven minutes.
+// --short makes three runs of 8 s of the first three.
 // --baseline names the bin/etcd of another build of ours.
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
