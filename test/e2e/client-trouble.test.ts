@@ -127,7 +127,7 @@ test("cancelled writes are applied at most once, and leak nothing", async () => 
   session.close();
 });
 
-test("a member that was starved drops cancelled writes, but not those of a client that has exited", async () => {
+test("a starved member drops cancelled writes, but not those of a client that has exited", async () => {
   await using server = await ServerProcess.start({ kind: "quorate" });
   const [session, exiting] = [new RawSession(server.endpoint), new RawSession(server.endpoint)];
   for (const one of [session, exiting])
