@@ -130,8 +130,7 @@ export class ByteAccount {
     holder.bytes += change;
     this.bytes += totalChange;
     if (holder.bytes === 0) {
-      const last = this.#holders.pop()!;
-      if (last !== holder) this.#holders[(last.index = holder.index)] = last;
+      this.#remove(holder);
       holder.idleChecks = 0;
       const overdraft = this.#overdrawn.get(holder);
       if (overdraft !== undefined) overdraft.isUsed = true;
@@ -144,6 +143,14 @@ export class ByteAccount {
       this.#freedBytes -= totalChange;
       this.#resumeLater();
     }
+  }
+
+  /** The last holder takes its place. */
+  #remove(holder: Holder): void {
+    const last = this.#holders.pop()!;
+    if (last === holder) return;
+    last.index = holder.index;
+    this.#holders[last.index] = last;
   }
 
   #chargeShared(holder: Holder, shared: object, change: number): void {
