@@ -128,8 +128,12 @@ export class RaftChecks {
   /** Checks an outgoing message: whatever it acknowledges must already be durable. */
   sends(witness: RaftWitness, message: Message): void {
     const { type, term, reject } = message;
+    const { storage, raft } = witness;
+    // A member may die in the very event that elects it, after it has told the others.
+    if (raft?.role === "leader" && this.#leaders.get(raft.term) !== witness.name) {
+      this.observe(witness);
+    }
     if (type === MessageType.MsgAppResp && !reject && message.index > 0) {
-      const { storage, raft } = witness;
       // Within one sync, a later leader's entries may replace those acknowledged here to an earlier leader.
       // That is safe. The later leader was elected without this member's vote. So the earlier leader's quorum
       // needs one of those voters, who would have had to acknowledge before voting.
