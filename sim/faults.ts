@@ -248,7 +248,7 @@ export class Faults {
     if (leader === undefined) return;
     this.#world.loop.after(0, leader.process, "operator", () => {
       run(leader);
-      leader.server?.member.wake();
+      leader.server?.loop.wake();
     });
   }
 
@@ -290,7 +290,7 @@ export class Faults {
       if (this.#learner !== learner) return;
       const knows = ({ server }: SimMember): boolean =>
         server !== undefined &&
-        server.member.appliedIndex > 0 &&
+        server.loop.appliedIndex > 0 &&
         server.cluster.isRemoved(learner.id);
       if (world.members.some((member) => member !== learner && knows(member))) {
         world.removeMember(learner);
@@ -312,7 +312,7 @@ export class Faults {
     const isRemoval = type === ConfChangeType.ConfChangeRemoveNode;
     this.#onLeader((leader) => {
       const change: ConfChange = makeConfChange({
-        id: leader.server!.member.ids.next(),
+        id: leader.server!.loop.ids.next(),
         type,
         nodeId: id,
         context: isRemoval ? new Uint8Array(0) : encodeConfChangeContext({ member, isPromote }),

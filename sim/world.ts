@@ -239,16 +239,16 @@ export class World implements Stage {
         watcher.check(this.oracle.model, server.store.compactedRevision);
       }
     }
-    this.trace.mix(server.member.term);
+    this.trace.mix(server.loop.term);
     this.trace.mix(witness.committed);
-    this.trace.mix(server.member.appliedIndex);
+    this.trace.mix(server.loop.appliedIndex);
   }
 
   /** Tells the oracle what a member has applied since the last time. */
   #reportApplied(member: SimMember): void {
     const { server, booted } = member;
     if (server === undefined || booted === undefined) return;
-    const { appliedIndex } = server.member;
+    const { appliedIndex } = server.loop;
     if (appliedIndex <= member.toldIndex) return;
     const { storage } = booted;
     const entries = storage.entries(member.toldIndex + 1, appliedIndex + 1, Infinity);

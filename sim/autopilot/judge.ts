@@ -66,7 +66,7 @@ export class Judge {
   observe(machine: Machine): void {
     const { server, name, disks } = machine;
     if (server === undefined) return;
-    const { memberId: id, clusterId, member } = server;
+    const { memberId: id, clusterId, loop } = server;
     const owner = this.#owners.get(id) ?? { machine, disk: disks };
     this.#owners.set(id, owner);
     hold(
@@ -75,15 +75,15 @@ export class Judge {
       () => `${name} runs as ${id64Hex(id)} on a new disk`,
     );
     if (machine.isReady) this.#served.add(id);
-    if (!member.isLeader) return;
+    if (!loop.isLeader) return;
     this.#clusterId ??= clusterId;
     hold(this.#clusterId === clusterId, "there is no second cluster", () => `${name} leads one`);
     if (server.raft.lead !== id || this.#isForked) return;
-    const leader = this.#leaders.get(member.term) ?? id;
-    this.#leaders.set(member.term, leader);
-    hold(leader === id, "a term has one leader", () => `${name} is the second in ${member.term}`);
-    if (member.appliedIndex <= this.#appliedIndex) return;
-    this.#appliedIndex = member.appliedIndex;
+    const leader = this.#leaders.get(loop.term) ?? id;
+    this.#leaders.set(loop.term, leader);
+    hold(leader === id, "a term has one leader", () => `${name} is the second in ${loop.term}`);
+    if (loop.appliedIndex <= this.#appliedIndex) return;
+    this.#appliedIndex = loop.appliedIndex;
     this.#membersApplied(server);
   }
 

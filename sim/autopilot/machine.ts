@@ -187,7 +187,7 @@ export class Machine {
       clock,
       path: databasePath,
       snapshotter,
-      wake: () => life.server?.member.wake(),
+      wake: () => life.server?.loop.wake(),
       onFailure: fail,
     });
     const booted = bootstrap({

@@ -203,7 +203,7 @@ class Scenario {
       const isChecked = (): boolean => {
         let isCurrent = false;
         const keys = [...judge.acknowledged];
-        machine.server?.member.readIndex((error) => {
+        machine.server?.loop.readIndex((error) => {
           isCurrent = error === undefined;
           if (isCurrent) judge.checkWrites(machine, keys);
         });

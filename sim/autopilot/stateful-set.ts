@@ -55,7 +55,7 @@ class StatefulSet {
 
   /** What /readyz says. */
   #isVoter({ isReady, server }: Machine): boolean {
-    if (!isReady || server!.member.lead === 0n) return false;
+    if (!isReady || server!.loop.lead === 0n) return false;
     return server!.cluster.member(server!.memberId)?.isLearner === false;
   }
 

@@ -96,7 +96,7 @@ export class BackedUpWorld {
     const options = this.#optionsOn(machine);
     new LeaderBackup({
       ...options,
-      server: server!,
+      member: server!,
       methods: methodsOf(server!),
       policy: this.#policy,
     });

@@ -82,7 +82,7 @@ export class SimConnection implements Connection {
     const call: SimCall = new SimCall(request, events, {
       handler: this.#services.methods.get(request.path)!,
       refusal: (server) =>
-        requiresLeader(server) && this.#member.server!.member.lead === 0n
+        requiresLeader(server) && this.#member.server!.loop.lead === 0n
           ? errors.noLeader()
           : undefined,
       toServer: (run) => this.#toServer(run, request.path),

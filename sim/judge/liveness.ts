@@ -44,7 +44,7 @@ function leaderless({ members }: Stage): string | undefined {
   const unready = members.find(({ isReady }) => !isReady);
   if (unready !== undefined) return `${unready.name} serves no clients yet`;
   const lead = leaders[0]!.id;
-  const strays = members.filter(({ server }) => server?.member.lead !== lead);
+  const strays = members.filter(({ server }) => server?.loop.lead !== lead);
   return strays.length === 0 ? undefined : `${strays[0]!.name} does not know the leader`;
 }
 
@@ -56,16 +56,16 @@ function disarm({ members, loop }: Stage): string | undefined {
   loop.after(0, leader.process, "operator", () => {
     for (const { memberID, alarm } of raised) {
       const request = makeAlarmRequest({ action: AlarmAction.DEACTIVATE, memberID, alarm });
-      leader.server?.member.propose("alarm", encodeAlarmRequest(request), () => {});
+      leader.server?.loop.propose("alarm", encodeAlarmRequest(request), () => {});
     }
   });
   return `${raised.length} alarms are raised`;
 }
 
 function lagging({ members, oracle }: Stage): string | undefined {
-  const late = members.find(({ server }) => server?.member.appliedIndex !== oracle.lastIndex);
+  const late = members.find(({ server }) => server?.loop.appliedIndex !== oracle.lastIndex);
   if (late === undefined) return undefined;
-  return `${late.name} applied ${late.server?.member.appliedIndex} of ${oracle.lastIndex}`;
+  return `${late.name} applied ${late.server?.loop.appliedIndex} of ${oracle.lastIndex}`;
 }
 
 function unwatched({ watchers }: Stage): string | undefined {

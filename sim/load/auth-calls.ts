@@ -39,22 +39,22 @@ export class Caller {
 
   /** Undefined for an anonymous caller. @throws invalidAuthToken */
   get info(): AuthInfo | undefined {
-    return identify({ server: this.#server }, this.#call);
+    return identify({ member: this.#server }, this.#call);
   }
 
   admin(): AuthInfo | undefined {
-    return requireAdmin({ server: this.#server }, this.#call);
+    return requireAdmin({ member: this.#server }, this.#call);
   }
 
   user(): AuthInfo | undefined {
-    return requireUser({ server: this.#server }, this.#call);
+    return requireUser({ member: this.#server }, this.#call);
   }
 
   mayRead(request: Request): void {
     const server = this.#server;
     if (request.kind === "range") {
       const { key, rangeEnd } = request.value;
-      requireRange({ server }, this.#call, key, rangeEnd);
+      requireRange({ member: this.#server }, this.#call, key, rangeEnd);
     } else if (request.kind === "txn" && server.auth.isEnabled) {
       checkTxnAuth(server, this.info, request.value);
     }
@@ -101,7 +101,7 @@ function bytesOf(action: PlannedAuth): Uint8Array {
 }
 
 export function proposeAuth(
-  { member, authenticator }: EtcdMember,
+  { loop, authenticator }: EtcdMember,
   action: PlannedAuth,
   caller: Caller,
   settle: (outcome: Settled | Error) => void,
@@ -113,5 +113,5 @@ export function proposeAuth(
   } else if (method === "authUserChangePassword") {
     const request = makeAuthUserChangePasswordRequest({ name, password });
     authenticator.changePassword(request, info, settle);
-  } else member.propose(method, bytesOf(action), settle, info);
+  } else loop.propose(method, bytesOf(action), settle, info);
 }

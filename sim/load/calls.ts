@@ -233,7 +233,7 @@ function propose(
     if (outcome instanceof Error && !(outcome instanceof EtcdError)) throw outcome;
     done(replyOf(server, outcome));
   };
-  const { member, writes } = server;
+  const { loop, writes } = server;
   switch (request.kind) {
     case "put":
       checkPutRequest(request.value);
@@ -244,7 +244,7 @@ function propose(
     case "delete": {
       checkDeleteRangeRequest(request.value);
       const bytes = encodeDeleteRangeRequest(request.value);
-      return member.propose("deleteRange", bytes, settle, caller.info);
+      return loop.propose("deleteRange", bytes, settle, caller.info);
     }
     case "txn":
       checkTxnRequest(request.value, maxTxnOps);
@@ -258,7 +258,7 @@ function propose(
         server.compactions.whenDone(() => settle(outcome));
       };
       const bytes = encodeCompactionRequest(request.value);
-      return member.propose("compaction", bytes, compacted, caller.admin());
+      return loop.propose("compaction", bytes, compacted, caller.admin());
     }
     case "grant":
       return writes.grantLease(
@@ -267,7 +267,7 @@ function propose(
       );
     case "revoke": {
       const bytes = encodeLeaseRevokeRequest(request.value);
-      return member.propose("leaseRevoke", bytes, settle, caller.user());
+      return loop.propose("leaseRevoke", bytes, settle, caller.user());
     }
     case "auth":
       return proposeAuth(server, request.value, caller, settle);
@@ -312,7 +312,7 @@ function read(
   if (request.kind === "range") checkRangeRequest(request.value);
   if (request.kind === "txn") checkTxnRequest(request.value, maxTxnOps);
   if (isSerializable(request)) return answer();
-  server.member.readIndex((error) => {
+  server.loop.readIndex((error) => {
     if (error === undefined) answer();
     else done({ error });
   });
@@ -331,7 +331,7 @@ function replyOf(server: EtcdMember, outcome: Settled): Reply {
       clusterId: server.clusterId,
       memberId: server.memberId,
       revision: outcome.revision,
-      raftTerm: server.member.term,
+      raftTerm: server.loop.term,
     });
     return { bytes: outcome.encode(header) };
   }

@@ -175,7 +175,7 @@ export class Clients {
       const server = member.server!;
       const { name } = member;
       const { memberId, clusterId } = server;
-      const by = { name, memberId, clusterId, term: server.member.term, appliedIndex };
+      const by = { name, memberId, clusterId, term: server.loop.term, appliedIndex };
       const seen = this.#oracle.answered(call, by, reply);
       if (seen !== undefined) client.seen = Math.max(client.seen, seen);
       const goesOn = this.#take(completion);

@@ -55,7 +55,7 @@ export class SimHealing {
         };
         const peer = reach(id);
         options.clock.after(peer === undefined ? 1 : askTimeoutMs, () => answer(undefined));
-        peer?.member.readIndex((error) => {
+        peer?.loop.readIndex((error) => {
           const members = error === undefined ? peer.cluster.members() : undefined;
           options.clock.after(1, () => answer(members));
         });

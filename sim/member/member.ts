@@ -134,7 +134,7 @@ export class SimMember implements Endpoint {
 
   /** The index that its state reflects, whether applied or restored from disk. */
   get stateIndex(): number {
-    return Math.max(this.server?.member.appliedIndex ?? 0, this.#restoredIndex);
+    return Math.max(this.server?.loop.appliedIndex ?? 0, this.#restoredIndex);
   }
   #restoredIndex = 0;
   #snapshotter: Snapshotter | undefined;
@@ -243,7 +243,7 @@ export class SimMember implements Endpoint {
     this.booted = booted;
     this.server = server;
     checks.started(this.witness, server.raft, booted.storage);
-    this.toldIndex = server.member.appliedIndex;
+    this.toldIndex = server.loop.appliedIndex;
     const ready = (): void => {
       if (process.isDead) return;
       this.isReady = true;
@@ -334,7 +334,7 @@ export class SimMember implements Endpoint {
       clock,
       path: databasePath,
       snapshotter: this.#snapshotter,
-      wake: () => this.server?.member.wake(),
+      wake: () => this.server?.loop.wake(),
       onFailure: (error) => {
         if (!process.isDead) this.#scope.stopped(this, error);
       },
@@ -377,7 +377,7 @@ export class SimMember implements Endpoint {
       },
     });
     database.setBeforeCommit(() => server.beforeCommit());
-    const { ids } = server.member;
+    const { ids } = server.loop;
     const takeId = ids.nextSuffix.bind(ids);
     ids.nextSuffix = () => {
       const suffix = takeId();

@@ -22,7 +22,7 @@ export const simAsker =
       const header = (): string => id64Hex(peer!.clusterId);
       clock.after(1, () => answer({ status: error === undefined ? 200 : 500, header, body }));
     };
-    if (pathname === "/downgrade/enabled") peer?.member.readIndex(reply);
+    if (pathname === "/downgrade/enabled") peer?.loop.readIndex(reply);
     else if (peer !== undefined) reply();
     return () => void (answer = () => {});
   };

@@ -6,7 +6,7 @@ export const healingMutants: readonly Mutant[] = mutantsOf("damage", [
     "repair-votes-early",
     "a member votes before it has the entries back that it acknowledged",
     "server/healing/healer.ts",
-    "    server.raft.abstains = true;\n",
+    "    member.raft.abstains = true;\n",
     "",
   ],
   [
@@ -51,14 +51,14 @@ export const foundingMutants: readonly Mutant[] = mutantsOf("foundings", [
     "founding-unchecked-under-new-leader",
     "a member that was cut off follows peers that have founded the cluster anew",
     "server/healing/founding-monitor.ts",
-    'if (founding === "anew" && !member.isStopped) fail(new FoundedAnewError());',
+    'if (founding === "anew" && !loop.isStopped) fail(new FoundedAnewError());',
     "",
   ],
   [
     "founding-unchecked-as-leader",
     "a member that such peers have elected keeps running, and commits nothing",
     "server/healing/founding-monitor.ts",
-    'if (member.isLeader && this.#isQuorumUnaware) return done("anew");',
+    'if (loop.isLeader && this.#isQuorumUnaware) return done("anew");',
     "",
   ],
 ]);

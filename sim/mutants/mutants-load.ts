@@ -21,7 +21,7 @@ export const loadMutants: readonly Mutant[] = mutantsOf("neighbours", [
     "a write's wait for its turn does not count against the request timeout",
     "server/rpc/kv/proposals.ts",
     `write.origin = { sinceMs, isAbandoned: false };
-  task.cancelTimeout = clock.after(member.settings.requestTimeoutMs,`,
+  task.cancelTimeout = clock.after(loop.settings.requestTimeoutMs,`,
     "task.cancelTimeout = clock.after(3_600_000,",
   ],
   [

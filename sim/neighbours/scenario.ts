@@ -176,7 +176,7 @@ class Run {
     const writes = Array.from({ length: 2500 }, (_, at) =>
       link.open("KV/Put", put(`late${at % 2}/`, 1)),
     );
-    const timeoutMs = this.#server.member.settings.requestTimeoutMs + timeoutSlackMs;
+    const timeoutMs = this.#server.loop.settings.requestTimeoutMs + timeoutSlackMs;
     const isOverdue = ({ outcome, sentMs = Infinity }: Call): boolean =>
       outcome === undefined && this.#server.clock.nowMs() - sentMs > timeoutMs;
     while (writes.some(({ outcome }) => outcome === undefined)) {

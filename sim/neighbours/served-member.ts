@@ -14,7 +14,7 @@ import type { Served } from "./link.ts";
 export function serve(server: EtcdMember, budgetBytes: number): Served & { scheduler: Scheduler } {
   const { clock, options } = server;
   const account = new ByteAccount({ clock, budgetBytes });
-  const traffic = new Traffic({ server, account, cpuMs: () => 0, activeMs: () => 0 });
+  const traffic = new Traffic({ member: server, account, cpuMs: () => 0, activeMs: () => 0 });
   const { methods, scheduler } = services(server, {
     maxTxnOps: 128,
     maxRequestBytes: options.maxRequestBytes,

@@ -20,7 +20,7 @@ import {
 } from "../core/proto/index.ts";
 import type { RunningMember } from "../server/embed/index.ts";
 
-type Server = RunningMember["server"];
+type Server = RunningMember["member"];
 
 /** Proposes a request through raft, as the user root. */
 function propose(
@@ -34,7 +34,7 @@ function propose(
       if (outcome instanceof EtcdError) reject(outcome);
       else resolve();
     };
-    server.member.propose(kind, request, settle, info);
+    server.loop.propose(kind, request, settle, info);
   });
 }
 

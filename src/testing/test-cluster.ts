@@ -73,7 +73,7 @@ export class TestCluster implements AsyncDisposable {
   /** The leader's number, or undefined. A leader that was cut off may believe it leads for a while. */
   get leader(): number | undefined {
     const terms = this.#members.map((member) =>
-      member.isRunning && member.isLeader ? member.server.member.term : -1,
+      member.isRunning && member.isLeader ? member.server.loop.term : -1,
     );
     const newest = Math.max(...terms);
     return newest < 0 ? undefined : terms.indexOf(newest);

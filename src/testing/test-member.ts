@@ -39,7 +39,7 @@ export class TestMember {
   }
 
   get isLeader(): boolean {
-    return this.#running?.server.member.isLeader === true;
+    return this.#running?.member.loop.isLeader === true;
   }
 
   /** Resolves when the member serves clients. */
@@ -79,19 +79,19 @@ export class TestMember {
     throw failure;
   }
 
-  get server(): RunningMember["server"] {
+  get server(): RunningMember["member"] {
     if (this.#running === undefined) throw new Error("the server is stopped");
-    return this.#running.server;
+    return this.#running.member;
   }
 
   /** Takes this time off every lease. A negative time is added, as after a stall. */
   ageLeases(ms: number): void {
-    this.#running?.server.lessor.stoodStill(-ms);
+    this.#running?.member.lessor.stoodStill(-ms);
   }
 
   /** True if no proposal of this member is pending. */
   get isIdle(): boolean {
-    return this.#running === undefined || this.#running.server.member.pendingProposals === 0;
+    return this.#running === undefined || this.#running.member.loop.pendingProposals === 0;
   }
 
   get isFull(): boolean {

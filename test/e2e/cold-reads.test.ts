@@ -84,7 +84,7 @@ const post = async (path: string, body: object): Promise<string> =>
   (await fetch(`${url}/v3/${path}`, { method: "POST", body: JSON.stringify(body) })).text();
 
 const committed = (): Promise<void> =>
-  new Promise((resolve) => running.server.backend.durable!.commit(() => resolve()));
+  new Promise((resolve) => running.member.backend.durable!.commit(() => resolve()));
 
 beforeEach(async () => {
   for (const load of held ?? []) load();

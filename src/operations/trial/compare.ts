@@ -66,7 +66,7 @@ async function compareOnce(
   if (theirs.revision === 0) throw new Error("the member does not say which revision it hashed");
   const { revision } = theirs;
   const endMs = performance.now() + catchUpTimeoutMs;
-  while (learner.member.appliedIndex < raftIndex) {
+  while (learner.loop.appliedIndex < raftIndex) {
     signal.throwIfAborted();
     if (performance.now() > endMs)
       throw new Error(`the learner has not reached index ${raftIndex}`);

@@ -103,13 +103,13 @@ class TrialRun {
     const { access, durationMs } = this.#options;
     const { members } = this.#plan;
     const { signal } = this.#ended;
-    const { server } = await this.#join();
+    const { member } = await this.#join();
     // Even if somebody promotes it.
-    server.raft.abstains = true;
+    member.raft.abstains = true;
     const endpoints = voterEndpoints(this.#plan);
     const limits = { signal, timeoutMs: access.commandTimeoutMs };
     const compareNow = async (): Promise<void> => {
-      const comparison = await compare(this.#etcd, endpoints, server, limits);
+      const comparison = await compare(this.#etcd, endpoints, member, limits);
       this.comparisons.push(comparison);
       this.#progress(`${comparison.result}: ${escapeForTerminal(comparison.detail)}`);
       signal.throwIfAborted();
@@ -118,7 +118,7 @@ class TrialRun {
     const before = await readUsage(members, access);
     const endMs = performance.now() + durationMs;
     while (performance.now() < endMs && !signal.aborted) {
-      if (server.cluster.member(server.memberId)?.isLearner === false)
+      if (member.cluster.member(member.memberId)?.isLearner === false)
         throw new Error("somebody promoted the learner");
       await nextPoll();
     }

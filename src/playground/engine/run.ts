@@ -137,7 +137,7 @@ export class Run {
       case "lead":
         this.#client.note(`${member.name} is asked to take over as leader`);
         return member.clock?.later(() => {
-          member.server?.member.request((raft) => raft.transferLeader(member.id));
+          member.server?.loop.request((raft) => raft.transferLeader(member.id));
         });
       case "fault":
         return this.#setFault(member, action);

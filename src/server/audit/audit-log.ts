@@ -22,11 +22,11 @@ const undecided: ReadonlySet<number> = new Set([
 ]);
 
 export class AuditLog {
-  readonly #server: EtcdMember;
+  readonly #member: EtcdMember;
   readonly #file: AuditFile;
 
-  constructor(server: EtcdMember, file: AuditFile) {
-    this.#server = server;
+  constructor(member: EtcdMember, file: AuditFile) {
+    this.#member = member;
     this.#file = file;
   }
 
@@ -39,7 +39,7 @@ export class AuditLog {
       return {
         ...handler,
         open: (call) => {
-          this.#observe(call, method, describe(emptyBytes, this.#server.lessor));
+          this.#observe(call, method, describe(emptyBytes, this.#member.lessor));
           return handler.open(call);
         },
       };
@@ -56,7 +56,7 @@ export class AuditLog {
 
   /** Call this before the leader revokes an expired lease. Pass the outcome to the returned function. */
   expiring(id: Id64): (outcome: Settled) => void {
-    const { lessor, options } = this.#server;
+    const { lessor, options } = this.#member;
     const fields = { member: options.name, method: "LeaseExpire", ...leaseFields(lessor, id) };
     return (outcome) => {
       const result =
@@ -69,7 +69,7 @@ export class AuditLog {
 
   #describe(describe: Describe, request: Uint8Array): Description {
     try {
-      return describe(ownBytes(request), this.#server.lessor);
+      return describe(ownBytes(request), this.#member.lessor);
     } catch (error) {
       // The handler refuses it, and that is recorded.
       if (error instanceof MalformedError) return {};
@@ -83,20 +83,20 @@ export class AuditLog {
     description: Description,
     kept: KeptAnswer = {},
   ): void {
-    const server = this.#server;
+    const member = this.#member;
     const { address: from, commonName: certificate } = call.peer;
     // A change of password ends the token that it was made with.
-    const userBefore = userNameOf({ server }, call);
-    const wasFull = server.alarms.isRaised(AlarmType.NOSPACE);
+    const userBefore = userNameOf({ member }, call);
+    const wasFull = member.alarms.isRaised(AlarmType.NOSPACE);
     observeEnd(call, (status) => {
       const { answer } = kept;
-      const user = userBefore ?? userNameOf({ server }, call);
+      const user = userBefore ?? userNameOf({ member }, call);
       try {
         const fields = typeof description === "function" ? description(answer) : description;
         const isDone = answer !== undefined || status.code === Code.OK;
         const result = isDone ? success(answer) : failure(status, wasFull);
         this.#file.append({
-          member: server.options.name,
+          member: member.options.name,
           user,
           certificate,
           from,

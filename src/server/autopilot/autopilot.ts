@@ -138,11 +138,11 @@ export class Autopilot {
   }
 
   /** Call it before the member starts. */
-  run(server: EtcdMember, booted: Booted): void {
+  run(member: EtcdMember, booted: Booted): void {
     const names = this.#list.map(({ name }) => name);
-    const memberNames = server.cluster.members().map(({ name }) => name);
+    const memberNames = member.cluster.members().map(({ name }) => name);
     this.#memory.start(names, memberNames);
-    const steering = new Steering(this.#options, server, {
+    const steering = new Steering(this.#options, member, {
       storage: booted.storage,
       forces: this.#forces,
       ask: this.#hooks.ask,

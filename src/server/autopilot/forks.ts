@@ -59,16 +59,16 @@ export function lastSharedIndex(storage: Storage): number {
 }
 
 /** Describes the fork of a forced member that is about to serve. `index` is 0 if it is not known. */
-export function forkAt(index: number, server: EtcdMember, storage: Storage): Fork {
+export function forkAt(index: number, member: EtcdMember, storage: Storage): Fork {
   const isUnchanged = storage.firstIndex() <= index + 1 && !logHasWriteAfter(index, storage);
-  const state = index > 0 && isUnchanged ? stateOf(server) : undefined;
-  return { id: server.memberId, wallMs: Math.floor(server.clock.wallMs()), index, state };
+  const state = index > 0 && isUnchanged ? stateOf(member) : undefined;
+  return { id: member.memberId, wallMs: Math.floor(member.clock.wallMs()), index, state };
 }
 
 /** Whether this member is proved to hold no write that came after the fork. */
-export const holdsNothingAfter = (fork: Fork, server: EtcdMember, storage: Storage): boolean =>
+export const holdsNothingAfter = (fork: Fork, member: EtcdMember, storage: Storage): boolean =>
   !logHasWriteAfter(fork.index, storage) &&
-  (storage.firstIndex() <= fork.index + 1 || stateOf(server) === fork.state);
+  (storage.firstIndex() <= fork.index + 1 || stateOf(member) === fork.state);
 
 const missingFrom = (known: readonly Fork[], forks: readonly Fork[]): Fork[] =>
   forks.filter(({ id, wallMs }) => !known.some((one) => one.id === id && one.wallMs === wallMs));

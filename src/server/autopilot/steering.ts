@@ -28,7 +28,7 @@ export class Steering {
   readonly changes = new Map<string, number>();
   isReady = false;
   readonly #options: AutopilotOptions;
-  readonly #server: EtcdMember;
+  readonly #member: EtcdMember;
   readonly #storage: Booted["storage"];
   /** Since when each learner has had what was committed one poll earlier. */
   readonly #keepsUpSinceMs = new Map<Id64, number>();
@@ -48,37 +48,37 @@ export class Steering {
 
   constructor(
     options: AutopilotOptions,
-    server: EtcdMember,
+    member: EtcdMember,
     { storage, forces, ask }: Pick<Booted, "storage"> & { forces: boolean; ask: AskPeer },
   ) {
     this.#ask = ask;
     this.#forkIndex = forces ? lastSharedIndex(storage) : 0;
     this.#options = options;
-    this.#server = server;
+    this.#member = member;
     this.#storage = storage;
   }
 
   get id(): Id64 {
-    return this.#server.memberId;
+    return this.#member.memberId;
   }
 
   fork(): Fork {
-    return forkAt(this.#forkIndex, this.#server, this.#storage);
+    return forkAt(this.#forkIndex, this.#member, this.#storage);
   }
 
   readonly holdsNothingAfter = (fork: Fork): boolean =>
-    holdsNothingAfter(fork, this.#server, this.#storage);
+    holdsNothingAfter(fork, this.#member, this.#storage);
 
   view(askerId: Id64): ClusterView {
-    const { cluster, clusterId, member, store } = this.#server;
-    const lastIndex = member.lead === 0n ? this.#storage.lastIndex() : 0;
+    const { cluster, clusterId, loop, store } = this.#member;
+    const lastIndex = loop.lead === 0n ? this.#storage.lastIndex() : 0;
     return {
       clusterId,
       members: cluster.members(),
       revision: store.currentRevision,
       keyCount: store.keyCount,
-      leaderId: member.lead,
-      isReady: this.isReady && !member.isStopped,
+      leaderId: loop.lead,
+      isReady: this.isReady && !loop.isStopped,
       lastTerm: lastIndex && (this.#storage.term(lastIndex) ?? 0),
       lastIndex,
       removedId: cluster.isRemoved(askerId) ? askerId : 0n,
@@ -87,13 +87,13 @@ export class Steering {
 
   /** Makes the next change, if one is due and this member decides. Returns what the autopilot waits for. */
   step(self: Report, answers: Answers): readonly Wait[] {
-    const { member, peers } = this.#server;
-    if (member.isStopped) return [];
+    const { loop, peers } = this.#member;
+    if (loop.isStopped) return [];
     const observations = observeMembers(self.cluster!, self, answers);
     this.#redirect(observations);
     const caughtUp = this.#caughtUp(observations);
-    if (member.lead === 0n) return [leaderlessWait(observations)];
-    if (!member.isLeader && !this.#standsIn(observations)) return [];
+    if (loop.lead === 0n) return [leaderlessWait(observations)];
+    if (!loop.isLeader && !this.#standsIn(observations)) return [];
     const connected = new Set(
       observations
         .map((one) => one.member.id)
@@ -107,10 +107,10 @@ export class Steering {
       caughtUp,
     });
     // A new leader knows the members only when it has applied an entry of its own term.
-    const isCurrent = this.isReady && this.#storage.term(member.appliedIndex) === member.term;
+    const isCurrent = this.isReady && this.#storage.term(loop.appliedIndex) === loop.term;
     if (change !== undefined && isCurrent && this.#options.clock.nowMs() >= this.#nextChangeMs) {
       const target = observations.find((one) => one.member.id === change.id)?.report;
-      if (!member.isLeader) this.#askToLead(change);
+      if (!loop.isLeader) this.#askToLead(change);
       else if (change.kind === "remove" && this.#mayHaveClients(target)) this.#askToDrain(target!);
       else this.#make(change);
     }
@@ -128,28 +128,26 @@ export class Steering {
       const urls = String(report!.peerUrls);
       if (urls === (this.#redirects.get(member) ?? String(member.peerUrls))) continue;
       this.#redirects.set(member, urls);
-      this.#server.peers?.transport.updatePeer(member.id, report!.peerUrls);
+      this.#member.peers?.transport.updatePeer(member.id, report!.peerUrls);
     }
   }
 
   #caughtUp(observations: readonly MemberObservation[]): Set<Id64> {
-    const { raft, member } = this.#server;
+    const { raft, loop } = this.#member;
     const { clock, electionMs } = this.#options;
     const since = this.#keepsUpSinceMs;
     const { progress } = raft.status();
     const keepsUp = ({ member: { id }, presence, report }: MemberObservation): boolean => {
       const isRunning = presence === "withoutAutopilot" || report?.cluster?.isReady === true;
       // Only a leader knows the progress. It checks again before it promotes.
-      return (
-        isRunning && (!member.isLeader || (progress.get(id)?.match ?? 0) >= this.#lastCommitted)
-      );
+      return isRunning && (!loop.isLeader || (progress.get(id)?.match ?? 0) >= this.#lastCommitted);
     };
     const ids = observations
       .filter((one) => !isVoter(one) && keepsUp(one))
       .map((one) => one.member.id);
     for (const id of since.keys()) if (!ids.includes(id)) since.delete(id);
     for (const id of ids) if (!since.has(id)) since.set(id, clock.nowMs());
-    this.#lastCommitted = member.committedIndex;
+    this.#lastCommitted = loop.committedIndex;
     return new Set(
       ids.filter((id) => clock.nowMs() - since.get(id)! >= timeouts.stable * electionMs),
     );
@@ -157,7 +155,7 @@ export class Steering {
 
   /** Under a leader without the autopilot, the first voter that has it decides. */
   #standsIn(observations: readonly MemberObservation[]): boolean {
-    const leader = observations.find(({ member }) => member.id === this.#server.member.lead);
+    const leader = observations.find(({ member }) => member.id === this.#member.loop.lead);
     const first = observations.find((one) => isVoter(one) && one.report?.cluster?.isReady);
     return leader?.presence === "withoutAutopilot" && first?.member.id === this.id;
   }
@@ -166,7 +164,7 @@ export class Steering {
     const { clock, electionMs, log } = this.#options;
     this.#nextChangeMs = clock.nowMs() + timeouts.gone * electionMs;
     log.info("autopilot asks for the leadership, to make a change", { member: name, reason });
-    this.#server.member.request((raft) => raft.transferLeader(this.id));
+    this.#member.loop.request((raft) => raft.transferLeader(this.id));
   }
 
   #mayHaveClients(report: Report | undefined): boolean {
@@ -192,7 +190,7 @@ export class Steering {
 
   #make({ kind, id, name, peerUrls, reason }: Change): void {
     const { clock, electionMs, log } = this.#options;
-    const { membership, leadership } = this.#server.duties;
+    const { membership, leadership } = this.#member.duties;
     const fields = { member: name, "member-id": id64Hex(id), "peer-urls": peerUrls, reason };
     this.#nextChangeMs = Infinity;
     const done = (outcome: unknown): void => {

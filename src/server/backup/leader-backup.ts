@@ -14,7 +14,7 @@ export interface LeaderBackupOptions extends Omit<
   BackupOptions,
   "connect" | "timeoutMs" | "writer"
 > {
-  readonly server: EtcdMember;
+  readonly member: EtcdMember;
   readonly methods: Methods;
   readonly policy: Policy;
 }
@@ -38,20 +38,20 @@ export class LeaderBackup {
   }
 
   #followLeadership(): void {
-    if (!this.#options.server.member.isLeader) this.#stopRecorder();
+    if (!this.#options.member.loop.isLeader) this.#stopRecorder();
     else if (this.#stopping === undefined) this.#recorder ??= this.#startRecorder();
   }
 
   #startRecorder(): Recorder {
-    const { server, methods, host, policy } = this.#options;
-    const pace = new SnapshotPace(() => server.member, host.clock);
+    const { member, methods, host, policy } = this.#options;
+    const pace = new SnapshotPace(() => member.loop, host.clock);
     const pauseMs = (): number => pace.pauseMs();
     const options = {
       ...this.#options,
       connect: () => localWire(methods, host),
       timeoutMs: callTimeoutMs,
-      writer: `member ${server.options.name}`,
-      local: localMember(server, pauseMs),
+      writer: `member ${member.options.name}`,
+      local: localMember(member, pauseMs),
       pauseMs,
     };
     return new Recorder(options, policy);

@@ -9,28 +9,28 @@ const stepBudget = { idle: 2000, besideWrites: 400 };
 const pausingMsMax = 30_000;
 
 /** `pauseMs` gives the pause after each step of a hash; it is 0 while nobody writes. */
-export const localMember = (server: EtcdMember, pauseMs = (): number => 0): LocalMember => ({
-  backend: () => server.backend.backend,
-  revision: () => server.store.currentRevision,
-  authVersion: () => authVersionOf(server.auth),
+export const localMember = (member: EtcdMember, pauseMs = (): number => 0): LocalMember => ({
+  backend: () => member.backend.backend,
+  revision: () => member.store.currentRevision,
+  authVersion: () => authVersionOf(member.auth),
   copy: () =>
     new Promise((resolve, reject) => {
-      server.backend.durable.snapshot((copy) =>
+      member.backend.durable.snapshot((copy) =>
         copy instanceof Error ? reject(copy) : resolve(copy),
       );
     }),
-  hash: (revision, signal) => abortable(pacedHash(server, revision, { signal, pauseMs }), signal),
+  hash: (revision, signal) => abortable(pacedHash(member, revision, { signal, pauseMs }), signal),
 });
 
 function pacedHash(
-  server: EtcdMember,
+  member: EtcdMember,
   revision: number,
   { signal, pauseMs }: { signal: AbortSignal; pauseMs: () => number },
 ): ReturnType<LocalMember["hash"]> {
-  const { clock } = server;
+  const { clock } = member;
   const pausesUntilMs = clock.nowMs() + pausingMsMax;
   return new Promise((resolve, reject) => {
-    hashAt(server, revision, (hash) => (hash instanceof Error ? reject(hash) : resolve(hash)), {
+    hashAt(member, revision, (hash) => (hash instanceof Error ? reject(hash) : resolve(hash)), {
       get ended() {
         return signal.aborted;
       },

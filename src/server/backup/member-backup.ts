@@ -15,7 +15,7 @@ import type { Methods } from "./local-wire.ts";
 import { probeStore } from "./store-probe.ts";
 
 export interface MemberBackup {
-  start(server: EtcdMember, methods: Methods, registry: MetricsRegistry): void;
+  start(member: EtcdMember, methods: Methods, registry: MetricsRegistry): void;
   /** Stores the last changes, and closes. */
   stop(): Promise<void>;
   /** Ends the connections to the store. */
@@ -39,11 +39,11 @@ export function memberBackup(
   };
   let leaderBackup: LeaderBackup | undefined;
   return {
-    start(server, methods, registry) {
+    start(member, methods, registry) {
       addBackupMetrics(registry, status);
       stopProbe = probeStore(store.archive, registry, { clock: host.clock, log });
       leaderBackup = new LeaderBackup({
-        server,
+        member,
         methods,
         host,
         log,

@@ -50,7 +50,7 @@ export function verdictOf(roster: Roster, own: HashAnswer, peers: readonly PeerH
 }
 
 export interface AlarmCheckDeps {
-  readonly server: EtcdMember;
+  readonly member: EtcdMember;
   readonly ask: AskPeer | undefined;
   readonly roster: () => Roster;
   /** Only a member that was repaired for this alarm takes it back. */
@@ -75,7 +75,7 @@ export class AlarmCheck {
 
   /** Its peers contradict this member, or the alarm names it and no comparison has ended yet. */
   get isDoubtful(): boolean {
-    const { alarms, memberId } = this.#deps.server;
+    const { alarms, memberId } = this.#deps.member;
     if (!alarms.isRaised(AlarmType.CORRUPT)) return false;
     if (this.#nextMs > 0) return this.#verdict === "outvoted" || this.#verdict === "diverged";
     return alarms.list(AlarmType.CORRUPT).some(({ memberID }) => memberID === memberId);
@@ -83,7 +83,7 @@ export class AlarmCheck {
 
   /** Compares hashes if the alarm is raised and a comparison is due. Called at each heartbeat. */
   tick(): void {
-    const { alarms, clock, options } = this.#deps.server;
+    const { alarms, clock, options } = this.#deps.member;
     if (this.#isComparing) return;
     if (!alarms.isRaised(AlarmType.CORRUPT)) {
       [this.#verdict, this.#nextMs, this.#pauseFactor] = ["unclear", 0, 1];
@@ -102,13 +102,13 @@ export class AlarmCheck {
 
   /** The alarm stops all writes, so the newest revisions of sound members are the same. */
   #compare(done: () => void): void {
-    const { server, ask } = this.#deps;
-    server.member.readIndex((error) => {
+    const { member, ask } = this.#deps;
+    member.loop.readIndex((error) => {
       if (error !== undefined) return done();
-      hashAt(server, 0, (own) => {
+      hashAt(member, 0, (own) => {
         if (own instanceof Error) return done();
-        peerHashes(server, ask)(0, (peers) => {
-          if (!server.member.isStopped) this.#judge(own, peers);
+        peerHashes(member, ask)(0, (peers) => {
+          if (!member.loop.isStopped) this.#judge(own, peers);
           done();
         });
       });
@@ -116,7 +116,7 @@ export class AlarmCheck {
   }
 
   #judge(own: HashAnswer, peers: readonly PeerHash[]): void {
-    const { server, roster, mayDisarm, canKeepFiles, fail } = this.#deps;
+    const { member, roster, mayDisarm, canKeepFiles, fail } = this.#deps;
     const verdict = verdictOf(roster(), own, peers);
     if (verdict === "unclear") return;
     const isRepeated = verdict === this.#verdict;
@@ -124,16 +124,16 @@ export class AlarmCheck {
     if (verdict === "all agree") return mayDisarm() ? this.#disarm() : undefined;
     if (!isRepeated) return;
     const damage = `alarm CORRUPT: this member has ${textOf(own)}; its peers agree on other data`;
-    if (verdict === "diverged") logNotReplaced(server.log, damage, "diverged");
+    if (verdict === "diverged") logNotReplaced(member.log, damage, "diverged");
     else if (canKeepFiles()) fail(new DamageError("content", damage));
-    else logNotReplaced(server.log, damage, "no space");
+    else logNotReplaced(member.log, damage, "no space");
   }
 
   #disarm(): void {
-    const { alarms, member } = this.#deps.server;
+    const { alarms, loop } = this.#deps.member;
     for (const { memberID, alarm } of alarms.list(AlarmType.CORRUPT)) {
       const request = makeAlarmRequest({ action: AlarmAction.DEACTIVATE, memberID, alarm });
-      member.propose("alarm", encodeAlarmRequest(request), () => {});
+      loop.propose("alarm", encodeAlarmRequest(request), () => {});
     }
   }
 }

@@ -23,9 +23,9 @@ function run({ lead = 1n, running = [2n, 3n], published = [2n, 3n] } = {}) {
   const events: string[] = [];
   const clock = new ManualClock();
   const ticker = {
-    every: (ms: number, task: () => void) => every(clock, ms, () => member.isStopped || task()),
+    every: (ms: number, task: () => void) => every(clock, ms, () => loop.isStopped || task()),
   };
-  const member = {
+  const loop = {
     lead,
     isLeader: lead === 1n,
     term: 3,
@@ -34,7 +34,7 @@ function run({ lead = 1n, running = [2n, 3n], published = [2n, 3n] } = {}) {
     ticker,
   };
   const server = {
-    member,
+    loop,
     memberId: 1n,
     clusterId: 1n,
     clock,
@@ -56,7 +56,7 @@ function run({ lead = 1n, running = [2n, 3n], published = [2n, 3n] } = {}) {
   new FoundingMonitor(server as never, ask).start(
     () => events.push("publishes"),
     ({ name }) => {
-      member.isStopped = true;
+      loop.isStopped = true;
       events.push(name);
     },
   );

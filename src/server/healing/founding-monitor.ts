@@ -21,7 +21,7 @@ const stalledTimeoutsMax = 5;
 const logIntervalMs = 60_000;
 
 export class FoundingMonitor {
-  readonly #server: EtcdMember;
+  readonly #member: EtcdMember;
   readonly #lists: MemberLists;
   #isConfirmed = false;
   #isAsking = false;
@@ -31,15 +31,15 @@ export class FoundingMonitor {
   #stall: { state: string; sinceMs: number } | undefined;
   #loggedAtMs = -Infinity;
 
-  constructor(server: EtcdMember, ask: AskPeer) {
-    const { clusterId, options } = server;
-    this.#server = server;
+  constructor(member: EtcdMember, ask: AskPeer) {
+    const { clusterId, options } = member;
+    this.#member = member;
     this.#lists = {
       stale: askStaleMembersByHttp(ask, clusterId, options.electionMs),
       linearizable: askMembersByHttp(ask, clusterId),
     };
     // A snapshot can come before the peers' answers. It is newer than our state, and so proof enough.
-    server.checkSnapshotsWith((members) =>
+    member.checkSnapshotsWith((members) =>
       foundingOf(this.#own(), members) === "anew" ? new FoundedAnewError() : undefined,
     );
   }
@@ -52,15 +52,15 @@ export class FoundingMonitor {
   /** Delays `publish` until the peers have answered, because publishing would erase the evidence. */
   start(publish: () => void, fail: (error: Error) => void): void {
     if (this.#isConfirmed) return this.#publish(publish, fail);
-    const { log, member, options } = this.#server;
+    const { log, loop, options } = this.#member;
     let unansweredMs = 0;
-    const cancel = member.ticker.every(options.heartbeatMs, () => {
-      if (member.lead !== 0n) unansweredMs += options.heartbeatMs;
+    const cancel = loop.ticker.every(options.heartbeatMs, () => {
+      if (loop.lead !== 0n) unansweredMs += options.heartbeatMs;
       if (this.#isAsking) return;
       this.#check((founding) => {
         const isOverdue =
           unansweredMs >= unansweredTimeoutsMax * options.electionMs && !this.#isQuorumUnaware;
-        if (member.isStopped || (founding === "unknown" && !isOverdue)) return;
+        if (loop.isStopped || (founding === "unknown" && !isOverdue)) return;
         cancel();
         if (founding === "anew") return fail(new FoundedAnewError());
         if (founding === "unknown")
@@ -74,21 +74,21 @@ export class FoundingMonitor {
 
   /** From now on the peers can be replaced only while this member is cut off, and so loses its leader. */
   #publish(publish: () => void, fail: (error: Error) => void): void {
-    const { member, options } = this.#server;
-    let checkedLeader = member.lead;
-    member.ticker.every(options.heartbeatMs, () => {
-      if (this.#isAsking || (member.lead === checkedLeader && this.#unaware.length === 0)) return;
-      checkedLeader = member.lead;
+    const { loop, options } = this.#member;
+    let checkedLeader = loop.lead;
+    loop.ticker.every(options.heartbeatMs, () => {
+      if (this.#isAsking || (loop.lead === checkedLeader && this.#unaware.length === 0)) return;
+      checkedLeader = loop.lead;
       if (checkedLeader === 0n) return;
       this.#check((founding) => {
-        if (founding === "anew" && !member.isStopped) fail(new FoundedAnewError());
+        if (founding === "anew" && !loop.isStopped) fail(new FoundedAnewError());
       });
     });
     publish();
   }
 
   #own(): Roster {
-    const { memberId: id, clusterId, cluster } = this.#server;
+    const { memberId: id, clusterId, cluster } = this.#member;
     return { id, clusterId, members: cluster.members() };
   }
 
@@ -98,11 +98,11 @@ export class FoundingMonitor {
       this.#isAsking = false;
       this.#isConfirmed = founding === "same";
       this.#unaware = unaware;
-      const { member, clock, log } = this.#server;
+      const { loop, clock, log } = this.#member;
       if (!this.#updateStall()) return done(founding);
       // Such peers may elect this member, and then reject its entries, so no linearizable list ever comes.
       // Ending costs nothing: no write commits under this leader, and they are a quorum without it.
-      if (member.isLeader && this.#isQuorumUnaware) return done("anew");
+      if (loop.isLeader && this.#isQuorumUnaware) return done("anew");
       if (clock.nowMs() - this.#loggedAtMs >= logIntervalMs) {
         this.#loggedAtMs = clock.nowMs();
         logUnawarePeers(log, unaware);
@@ -117,9 +117,9 @@ export class FoundingMonitor {
 
   /** Returns whether peers have lacked this member's record for long, with nothing committed. */
   #updateStall(): boolean {
-    const { member, clock, options } = this.#server;
+    const { loop, clock, options } = this.#member;
     const count = this.#unaware.length;
-    const state = `${member.lead} ${member.term} ${member.committedIndex} ${count}`;
+    const state = `${loop.lead} ${loop.term} ${loop.committedIndex} ${count}`;
     if (this.#stall?.state !== state) this.#stall = { state, sinceMs: clock.nowMs() };
     const stalledMs = clock.nowMs() - this.#stall.sinceMs;
     return count > 0 && stalledMs >= stalledTimeoutsMax * options.electionMs;

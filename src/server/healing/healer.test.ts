@@ -27,7 +27,7 @@ test("a refill ends once, also when a second snapshot cuts its commit short", (c
   const server = {
     options: { heartbeatMs: 100 },
     raft: { abstains: false },
-    member: { appliedIndex: 9, isStopped: false, ticker },
+    loop: { appliedIndex: 9, isStopped: false, ticker },
     store: { currentRevision: 1 },
     cluster: { members: () => [] },
     backend: { durable: { commit: (done: Synced) => commits.push(done) } },

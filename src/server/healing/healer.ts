@@ -142,38 +142,38 @@ export class Healer {
   }
 
   /** Fails if the peers have bootstrapped a new cluster. Call it before `start`. */
-  checkFounding(server: EtcdMember, ask: AskPeer, done: Synced): void {
+  checkFounding(member: EtcdMember, ask: AskPeer, done: Synced): void {
     if (!this.#isEnabled) return done(undefined);
-    this.#founding = new FoundingMonitor(server, ask);
+    this.#founding = new FoundingMonitor(member, ask);
     this.#founding.checkBeforeStart(done);
   }
 
   /** Starts the member. One that is refilled neither votes nor is ready until it has caught up. */
-  start(server: EtcdMember, booted: Booted, hooks: Hooks): void {
+  start(member: EtcdMember, booted: Booted, hooks: Hooks): void {
     const serve = (): void => {
-      this.#watch(server, hooks);
+      this.#watch(member, hooks);
       hooks.ready();
     };
     const schedulePublish = (publish: () => void): void =>
       this.#founding === undefined ? publish() : this.#founding.start(publish, hooks.fail);
     if (!this.#isRefilling) {
       assert(!this.isRepairing, "a damaged member starts only on the empty files of its repair");
-      return server.start(serve, schedulePublish);
+      return member.start(serve, schedulePublish);
     }
     const { forgottenTerm } = this.#repair!;
     const term = booted.storage.initialState().hardState?.term ?? 0;
     assert(term > forgottenTerm, "the log of a refill begins above every forgotten term");
-    server.raft.abstains = true;
-    server.start(() => {
-      const cancel = repeat(server, hooks, () => {
-        if ((booted.storage.term(server.member.appliedIndex) ?? 0) <= forgottenTerm) return;
+    member.raft.abstains = true;
+    member.start(() => {
+      const cancel = repeat(member, hooks, () => {
+        if ((booted.storage.term(member.loop.appliedIndex) ?? 0) <= forgottenTerm) return;
         // After this commit a restart finds the present members, and not those of an old entry.
         // Another snapshot may replace the database first, so each heartbeat asks again.
-        server.backend.durable.commit((error) => {
-          if (error !== undefined || server.member.isStopped || !this.#isRefilling) return;
+        member.backend.durable.commit((error) => {
+          if (error !== undefined || member.loop.isStopped || !this.#isRefilling) return;
           cancel();
           orFail(hooks, () => {
-            this.#refilled(server);
+            this.#refilled(member);
             serve();
           });
         });
@@ -252,13 +252,13 @@ export class Healer {
     this.#repair = undefined;
   }
 
-  #refilled(server: EtcdMember): void {
+  #refilled(member: EtcdMember): void {
     const repair = this.#repair!;
     this.#count(repair);
     if (repair.part === "content") this.#save({ ...repair, stage: "disarming" });
     else this.#endRepair();
-    server.raft.abstains = false;
-    logRepaired(this.#options, repair, server.store.currentRevision);
+    member.raft.abstains = false;
+    logRepaired(this.#options, repair, member.store.currentRevision);
   }
 
   #count({ foundWallMs }: Repair): void {
@@ -269,18 +269,18 @@ export class Healer {
     unlessDiskRefuses(() => this.#historyFile.write(history));
   }
 
-  #watch(server: EtcdMember, hooks: Hooks): void {
+  #watch(member: EtcdMember, hooks: Hooks): void {
     assert(!this.isRepairing, "a member serves only after its refill");
     const mayDisarm = (): boolean => this.#repair?.stage === "disarming";
     const canKeepFiles = (): boolean => hasSpaceToKeep(this.#options, databasePath(this.#options));
     const roster = (): Roster => this.#roster!;
-    const alarm = new AlarmCheck({ ...hooks, server, mayDisarm, canKeepFiles, roster });
+    const alarm = new AlarmCheck({ ...hooks, member, mayDisarm, canKeepFiles, roster });
     this.#alarm = alarm;
-    this.#keepRoster(server);
-    repeat(server, hooks, () => {
-      this.#keepRoster(server);
+    this.#keepRoster(member);
+    repeat(member, hooks, () => {
+      this.#keepRoster(member);
       if (this.#canRepair) alarm.tick();
-      if (mayDisarm() && !server.alarms.isRaised(AlarmType.CORRUPT)) this.#endRepair();
+      if (mayDisarm() && !member.alarms.isRaised(AlarmType.CORRUPT)) this.#endRepair();
     });
   }
 
@@ -300,8 +300,8 @@ export class Healer {
 }
 
 /** Calls `callback` at each heartbeat until the member stops. */
-function repeat(server: EtcdMember, hooks: Hooks, callback: () => void): () => void {
-  return server.member.ticker.every(server.options.heartbeatMs, () => orFail(hooks, callback));
+function repeat(member: EtcdMember, hooks: Hooks, callback: () => void): () => void {
+  return member.loop.ticker.every(member.options.heartbeatMs, () => orFail(hooks, callback));
 }
 
 function orFail({ fail }: Hooks, run: () => void): void {

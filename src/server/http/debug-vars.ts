@@ -12,13 +12,13 @@ export interface ProcessVariables {
 }
 
 export const debugVars =
-  (server: EtcdMember, variables: ProcessVariables): Handler =>
+  (member: EtcdMember, variables: ProcessVariables): Handler =>
   (_request, response) => {
     const lines = [
       `"cmdline": ${JSON.stringify(variables.commandLine)}`,
       `"file_descriptor_limit": ${variables.fileLimit()}`,
       `"memstats": ${JSON.stringify(variables.memory())}`,
-      `"raft.status": ${raftStatus(server)}`,
+      `"raft.status": ${raftStatus(member)}`,
     ];
     response.setHeader("Content-Type", "application/json; charset=utf-8");
     response.end(`{\n${lines.join(",\n")}\n}\n`);

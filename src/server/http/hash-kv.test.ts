@@ -80,9 +80,9 @@ test("a member asks the others URL by URL, and reads what this path answers", ()
     }
     return () => {};
   };
-  const { log, clusterId, memberId, member } = server;
+  const { log, clusterId, memberId, loop } = server;
   const cluster = { members: () => members } as unknown as typeof server.cluster;
-  const askAll = peerHashes({ cluster, clusterId, memberId, log, member }, askPeer);
+  const askAll = peerHashes({ cluster, clusterId, memberId, log, loop }, askPeer);
   const all = (revision: number): readonly PeerHash[] => {
     let answers: readonly PeerHash[] = [];
     askAll(revision, (given) => (answers = given));

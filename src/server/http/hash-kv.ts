@@ -7,36 +7,36 @@ import { readBody } from "./request-body.ts";
 /** The size limit of the request, which holds only a revision. */
 const bodyBytesMax = 64 * 1024;
 
-export const hashKv = (server: EtcdMember): Handler =>
+export const hashKv = (member: EtcdMember): Handler =>
   onlyGet((request, response) => {
     // etcd's corruption checks ask learners too, and skip only a member that gives no hash.
-    if (server.options.isObserver === true)
+    if (member.options.isObserver === true)
       return replyError(response, 503, "this member only observes");
     const cluster = request.headers["x-etcd-cluster-id"] ?? "";
-    if (cluster !== "" && cluster !== id64Hex(server.clusterId)) {
+    if (cluster !== "" && cluster !== id64Hex(member.clusterId)) {
       return replyError(response, 412, "cluster ID mismatch");
     }
     readBody(request, bodyBytesMax, (body) => {
       if (typeof body === "string") return replyError(response, 400, "error reading body");
-      answer(server, response, decodeUtf8(body) ?? "");
+      answer(member, response, decodeUtf8(body) ?? "");
     });
   });
 
-function answer(server: EtcdMember, response: Parameters<Handler>[1], body: string): void {
-  const { log } = server;
+function answer(member: EtcdMember, response: Parameters<Handler>[1], body: string): void {
+  const { log } = member;
   const revision = revisionOf(body);
   if (revision instanceof Error) {
     log.warn("failed to unmarshal request", { error: revision });
     return replyError(response, 400, "error unmarshalling request");
   }
-  const { currentRevision } = server.store;
-  hashAt(server, revision, (hash) => {
+  const { currentRevision } = member.store;
+  hashAt(member, revision, (hash) => {
     if (hash instanceof Error) {
       const error = hash.message.replace(/^etcdserver: /, "");
       log.warn("failed to get hashKV", { "requested-revision": revision, error });
       return replyError(response, 400, error);
     }
-    response.setHeader("X-Etcd-Cluster-ID", id64Hex(server.clusterId));
+    response.setHeader("X-Etcd-Cluster-ID", id64Hex(member.clusterId));
     // Go leaves out what is zero.
     const fields = {
       header: { revision: currentRevision },

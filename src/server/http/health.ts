@@ -8,29 +8,29 @@ import { type Handler, onlyGet, replyError } from "./reply.ts";
 type Done = (failure: string | undefined) => void;
 
 /** Calls back with the problem, or undefined. An exception also counts as a failure. */
-type Check = (server: EtcdMember, done: Done) => void;
+type Check = (member: EtcdMember, done: Done) => void;
 
-const serializableRead: Check = (server, done) => {
-  probeRead(server, server.clock.nowMs());
+const serializableRead: Check = (member, done) => {
+  probeRead(member, member.clock.nowMs());
   done(undefined);
 };
-const linearizableRead: Check = (server, done) => {
-  const startedMs = server.clock.nowMs();
-  server.member.readIndex((error) => {
+const linearizableRead: Check = (member, done) => {
+  const startedMs = member.clock.nowMs();
+  member.loop.readIndex((error) => {
     if (error !== undefined) return done(error.message);
-    if (server.unreadyReason !== undefined) return done(server.unreadyReason);
+    if (member.unreadyReason !== undefined) return done(member.unreadyReason);
     guarded(() => {
-      probeRead(server, startedMs);
+      probeRead(member, startedMs);
       done(undefined);
-    })(server, done);
+    })(member, done);
   });
 };
-const dataCorruption: Check = (server, done) =>
-  done(server.alarms.isRaised(AlarmType.CORRUPT) ? "alarm activated: CORRUPT" : undefined);
+const dataCorruption: Check = (member, done) =>
+  done(member.alarms.isRaised(AlarmType.CORRUPT) ? "alarm activated: CORRUPT" : undefined);
 /** A new member is missing from its own member list until it has applied its addition. */
-const nonLearner: Check = (server, done) =>
+const nonLearner: Check = (member, done) =>
   done(
-    server.cluster.member(server.memberId)?.isLearner === false
+    member.cluster.member(member.memberId)?.isLearner === false
       ? undefined
       : "not supported for learner",
   );
@@ -38,9 +38,9 @@ const nonLearner: Check = (server, done) =>
 /** A check that throws has failed; a probe is answered whatever happens. */
 const guarded =
   (check: Check): Check =>
-  (server, done) => {
+  (member, done) => {
     try {
-      check(server, done);
+      check(member, done);
     } catch (error) {
       if (error instanceof InvariantError) throw error;
       done(errorText(error));
@@ -58,15 +58,15 @@ const checksOf: Readonly<Record<string, Readonly<Record<string, Check>>>> = {
 };
 
 /** Every probe's path and handler. */
-export function healthRoutes(server: EtcdMember, counts: HealthCounts): [string, Handler][] {
+export function healthRoutes(member: EtcdMember, counts: HealthCounts): [string, Handler][] {
   const refused = (path: string): void => {
-    if (path === "/health") server.log.warn("/health error", { "status-code": 405 });
-    else server.log.warn("Health request error", { path, "status-code": 405 });
+    if (path === "/health") member.log.warn("/health error", { "status-code": 405 });
+    else member.log.warn("Health request error", { path, "status-code": 405 });
   };
-  const routes: [string, Handler][] = [["/health", onlyGet(health(server, counts), refused)]];
+  const routes: [string, Handler][] = [["/health", onlyGet(health(member, counts), refused)]];
   for (const [kind, checks] of Object.entries(checksOf)) {
     const add = (path: string, chosen: Readonly<Record<string, Check>>): void => {
-      const handler = probe({ server, counts, kind, path, checks: chosen });
+      const handler = probe({ member, counts, kind, path, checks: chosen });
       routes.push([path, onlyGet(handler, refused)]);
     };
     add(`/${kind}`, checks);
@@ -76,7 +76,7 @@ export function healthRoutes(server: EtcdMember, counts: HealthCounts): [string,
 }
 
 interface Probe {
-  readonly server: EtcdMember;
+  readonly member: EtcdMember;
   readonly counts: HealthCounts;
   readonly kind: string;
   readonly path: string;
@@ -84,7 +84,7 @@ interface Probe {
 }
 
 function probe(of: Probe): Handler {
-  const { log } = of.server;
+  const { log } = of.member;
   const isRoot = of.path === `/${of.kind}`;
   return (_request, response, query) => {
     const excluded = new Set(isRoot ? query.getAll("exclude").filter((name) => name !== "") : []);
@@ -110,7 +110,7 @@ function probe(of: Probe): Handler {
 }
 
 function runAll(
-  { server, counts, kind }: Probe,
+  { member, counts, kind }: Probe,
   checks: readonly [string, Check][],
   done: (lines: string, failed: boolean) => void,
 ): void {
@@ -119,7 +119,7 @@ function runAll(
   let left = checks.length;
   if (left === 0) return done("", false);
   for (const [name, check] of checks) {
-    guarded(check)(server, (failure) => {
+    guarded(check)(member, (failure) => {
       failed ||= failure !== undefined;
       counts.check(`${kind}/${name}`, failure === undefined);
       lines += failure === undefined ? `[+]${name} ok\n` : `[-]${name} failed: ${failure}\n`;
@@ -134,8 +134,8 @@ const alarmNames: Readonly<Record<number, string>> = {
   [AlarmType.CORRUPT]: "CORRUPT",
 };
 
-function health(server: EtcdMember, counts: HealthCounts): Handler {
-  const { log } = server;
+function health(member: EtcdMember, counts: HealthCounts): Handler {
+  const { log } = member;
   return (_request, response, query) => {
     const answer = (reason: string): void => {
       const body = JSON.stringify({ health: reason === "" ? "true" : "false", reason });
@@ -150,7 +150,7 @@ function health(server: EtcdMember, counts: HealthCounts): Handler {
       log.warn("/health error", { output: body, "status-code": 503 });
     };
     const excluded = new Set(query.getAll("exclude"));
-    for (const { memberID, alarm } of server.alarms.list(AlarmType.NONE)) {
+    for (const { memberID, alarm } of member.alarms.list(AlarmType.NONE)) {
       const name = alarmNames[alarm] ?? "UNKNOWN";
       const text = `memberID:${memberID} alarm:${name}`;
       if (excluded.has(name)) {
@@ -161,11 +161,11 @@ function health(server: EtcdMember, counts: HealthCounts): Handler {
       return answer(`ALARM ${name}`);
     }
     const isSerializable = query.get("serializable") === "true";
-    if (!isSerializable && server.member.lacksLeader) {
+    if (!isSerializable && member.loop.lacksLeader) {
       log.warn("serving /health false; no leader");
       return answer("RAFT NO LEADER");
     }
-    guarded(isSerializable ? serializableRead : linearizableRead)(server, (failure) => {
+    guarded(isSerializable ? serializableRead : linearizableRead)(member, (failure) => {
       if (failure === undefined) return answer("");
       log.warn("serving /health false; Range fails", { error: failure });
       answer(`RANGE ERROR:${failure}`);

@@ -96,7 +96,7 @@ test("an alarm makes /health fail by its name, unless it is excluded", () => {
 test("a read that fails makes /health fail with its error", () => {
   const test = leadingServer();
   test.wal.completesAtOnce = false;
-  test.server.member.stop();
+  test.server.loop.stop();
   assert.equal(
     ask(test, "/health").body,
     `{"health":"false","reason":"RANGE ERROR:etcdserver: server stopped"}\n`,

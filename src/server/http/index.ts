@@ -26,40 +26,40 @@ export interface HttpOptions {
 }
 
 /** The paths of a client port. */
-export const clientHttp = (server: EtcdMember, options: HttpOptions): Listener =>
+export const clientHttp = (member: EtcdMember, options: HttpOptions): Listener =>
   router(
     new Map([
-      ["/version", onlyGet(version(server))],
-      ["/debug/vars", onlyGet(debugVars(server, options.variables))],
-      ...metricsRoutes(server, options),
+      ["/version", onlyGet(version(member))],
+      ["/debug/vars", onlyGet(debugVars(member, options.variables))],
+      ...metricsRoutes(member, options),
     ]),
   );
 
 /** The paths of a metrics port. */
-export const metricsHttp = (server: EtcdMember, options: HttpOptions): Listener =>
-  router(new Map(metricsRoutes(server, options)));
+export const metricsHttp = (member: EtcdMember, options: HttpOptions): Listener =>
+  router(new Map(metricsRoutes(member, options)));
 
 const metricsRoutes = (
-  server: EtcdMember,
+  member: EtcdMember,
   { health, metrics }: HttpOptions,
-): [string, Handler][] => [["/metrics", metrics], ...healthRoutes(server, health)];
+): [string, Handler][] => [["/metrics", metrics], ...healthRoutes(member, health)];
 
 /** The paths of a peer port that the raft transport does not handle. */
-export const peerHttp = (server: EtcdMember): Listener =>
+export const peerHttp = (member: EtcdMember): Listener =>
   router(
     new Map([
-      ["/version", onlyGet(version(server))],
-      ...clusterRoutes(server),
-      ...leaseRoutes(server),
-      ["/members/hashkv", hashKv(server)],
+      ["/version", onlyGet(version(member))],
+      ...clusterRoutes(member),
+      ...leaseRoutes(member),
+      ["/members/hashkv", hashKv(member)],
     ]),
     routeOf,
   );
 
 const version =
-  (server: EtcdMember): Handler =>
+  (member: EtcdMember): Handler =>
   (_request, response) => {
-    const { cluster, storageVersion, options } = server;
+    const { cluster, storageVersion, options } = member;
     replyJson(
       response,
       JSON.stringify({

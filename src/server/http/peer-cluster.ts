@@ -9,33 +9,33 @@ import { type Handler, onlyGet, replyError, replyJson } from "./reply.ts";
 
 const promotePath = "/members/promote/";
 
-export const clusterRoutes = (server: EtcdMember): [string, Handler][] => [
-  ["/members", onlyGet(members(server))],
-  ["/downgrade/enabled", onlyGet(downgradeEnabled(server))],
-  [promotePath, promote(server)],
+export const clusterRoutes = (member: EtcdMember): [string, Handler][] => [
+  ["/members", onlyGet(members(member))],
+  ["/downgrade/enabled", onlyGet(downgradeEnabled(member))],
+  [promotePath, promote(member)],
 ];
 
 /** Returns the route for a URL, without a trailing member id. */
 export const routeOf = (url: string): string => (url.startsWith(promotePath) ? promotePath : url);
 
-function tellCluster(server: EtcdMember, response: ServerResponse): void {
-  response.setHeader("X-Etcd-Cluster-ID", id64Hex(server.clusterId));
+function tellCluster(member: EtcdMember, response: ServerResponse): void {
+  response.setHeader("X-Etcd-Cluster-ID", id64Hex(member.clusterId));
 }
 
 const membersText = (all: readonly Member[]): string =>
   `[${all.map((member) => memberJson(member)).join(",")}]\n`;
 
 const members =
-  (server: EtcdMember): Handler =>
+  (member: EtcdMember): Handler =>
   (_request, response) => {
-    tellCluster(server, response);
-    replyJson(response, membersText(server.cluster.members()));
+    tellCluster(member, response);
+    replyJson(response, membersText(member.cluster.members()));
   };
 
 const downgradeEnabled =
-  (server: EtcdMember): Handler =>
+  (member: EtcdMember): Handler =>
   (_request, response) => {
-    tellCluster(server, response);
+    tellCluster(member, response);
     let isDone = false;
     const end = (problem: string | undefined): void => {
       if (isDone) return;
@@ -45,12 +45,12 @@ const downgradeEnabled =
         return replyError(response, 500, `failed linearized read: ${problem}`);
       }
       response.setHeader("Content-Type", "text/plain");
-      response.end(String(server.downgradeInfo().enabled));
+      response.end(String(member.downgradeInfo().enabled));
     };
     // The read may first wait for an earlier round to fail, so limit the total time.
-    const { requestTimeoutMs } = server.member.settings;
-    const cancel = server.clock.after(requestTimeoutMs, () => end("context deadline exceeded"));
-    server.member.readIndex((error) => end(error?.message));
+    const { requestTimeoutMs } = member.loop.settings;
+    const cancel = member.clock.after(requestTimeoutMs, () => end("context deadline exceeded"));
+    member.loop.readIndex((error) => end(error?.message));
   };
 
 /** Another member hands on what its client sent it: a token with or without `Bearer`. */
@@ -66,13 +66,13 @@ function adminRefusal({ auth }: EtcdMember, token: string | undefined): EtcdErro
 }
 
 const promote =
-  (server: EtcdMember): Handler =>
+  (member: EtcdMember): Handler =>
   (request, response) => {
     if (request.method !== "POST") {
       response.setHeader("Allow", "POST");
       return replyError(response, 405, "Method Not Allowed");
     }
-    tellCluster(server, response);
+    tellCluster(member, response);
     const idText = (request.url ?? "").slice(promotePath.length).replace(/\?.*$/, "");
     if (!/^\d{1,20}$/.test(idText) || BigInt(idText) >= 1n << 64n) {
       return replyError(response, 404, `member ${idText} not found in cluster`);
@@ -80,7 +80,7 @@ const promote =
     const id = BigInt(idText);
     const refused = (error: EtcdError): void => {
       const fields = { "member-id": id64Hex(id), error };
-      server.log.warn("failed to promote a member", fields);
+      member.log.warn("failed to promote a member", fields);
       const refusal = refusals.get(error);
       if (refusal !== undefined) return replyError(response, ...refusal);
       // Only this answer of the peer port is wrapped in httptypes.HTTPError.
@@ -88,9 +88,9 @@ const promote =
       replyJson(response, '{"message":"Internal Server Error"}');
     };
     const token = tokenOf(request);
-    const refusal = adminRefusal(server, token);
+    const refusal = adminRefusal(member, token);
     if (refusal !== undefined) return refused(refusal);
-    server.duties.membership.promote(id, { token }, (outcome) => {
+    member.duties.membership.promote(id, { token }, (outcome) => {
       if (outcome instanceof EtcdError) refused(outcome);
       else replyJson(response, membersText(outcome));
     });

@@ -23,10 +23,10 @@ const timeoutText = "waiting for node to catch up its applied index has timed ou
 
 type Answering = (response: ServerResponse, body: Uint8Array) => void;
 
-export const leaseRoutes = (server: EtcdMember): [string, Handler][] => [
-  ["/leases", posted(renew(server))],
-  ["/leases/internal", posted(timeToLive(server))],
-  [renewalBatchPath, posted(renewBatch(server))],
+export const leaseRoutes = (member: EtcdMember): [string, Handler][] => [
+  ["/leases", posted(renew(member))],
+  ["/leases/internal", posted(timeToLive(member))],
+  [renewalBatchPath, posted(renewBatch(member))],
 ];
 
 const posted =

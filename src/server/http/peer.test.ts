@@ -71,7 +71,7 @@ const timeToLive = (ID: bigint): Uint8Array =>
 function withLease(): TestServer {
   const test = leadingServer();
   const grant = encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID: 7n, TTL: 60 }));
-  test.server.member.propose("leaseGrant", grant, () => {});
+  test.server.loop.propose("leaseGrant", grant, () => {});
   test.clock.settle();
   return test;
 }
@@ -152,9 +152,9 @@ test("the downgrade status is answered after a linearizable read", () => {
 
 test("a downgrade query whose read fails times out like any request", () => {
   const test = leaderless();
-  test.server.member.readIndex(() => {});
+  test.server.loop.readIndex(() => {});
   test.clock.advance(3000);
-  const { requestTimeoutMs } = test.server.member.settings;
+  const { requestTimeoutMs } = test.server.loop.settings;
   const answer = ask(test, "GET", "/downgrade/enabled");
   test.clock.advance(requestTimeoutMs);
   const words = "failed linearized read: context deadline exceeded\n";

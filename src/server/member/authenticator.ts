@@ -18,7 +18,7 @@ import type { RaftLoop, Settled } from "./turn/raft-loop.ts";
 
 export interface AuthenticatorDeps {
   readonly auth: AuthStore;
-  readonly member: RaftLoop;
+  readonly loop: RaftLoop;
   readonly credentials: Credentials;
   readonly clock: Clock;
   readonly log: Log;
@@ -41,9 +41,9 @@ export class Authenticator {
 
   /** Checks the password after a linearizable read, then proposes the token for all members. */
   authenticate(request: AuthenticateRequest, settle: Settle): void {
-    const { member, clock } = this.#deps;
-    const untilMs = clock.nowMs() + member.settings.requestTimeoutMs;
-    member.readIndex((error) => {
+    const { loop, clock } = this.#deps;
+    const untilMs = clock.nowMs() + loop.settings.requestTimeoutMs;
+    loop.readIndex((error) => {
       if (error !== undefined) return settle(error);
       this.#attempt(request, untilMs, settle);
     });
@@ -80,12 +80,12 @@ export class Authenticator {
     untilMs: number,
     settle: Settle,
   ): void {
-    const { auth, member, clock, log } = this.#deps;
+    const { auth, loop, clock, log } = this.#deps;
     const { name } = request;
     const fill = (target: Uint8Array): void => this.#random.fill(target);
     const simpleToken = auth.tokens.wantsPrefix ? tokenPrefix(fill) : "";
     const entry = makeInternalAuthenticateRequest({ name, simpleToken });
-    member.propose("authenticate", encodeInternalAuthenticateRequest(entry), (outcome) => {
+    loop.propose("authenticate", encodeInternalAuthenticateRequest(entry), (outcome) => {
       if (outcome instanceof EtcdError || checkedRevision === auth.revision) return settle(outcome);
       // The password may have been changed between the check and the entry.
       log.info("revision when password checked became stale; retrying");
@@ -103,7 +103,7 @@ export class Authenticator {
     const propose = (hashedPassword: string): void => {
       // The plain password must never reach the log.
       const hashed = { ...request, password: "", hashedPassword };
-      this.#deps.member.propose("authUserAdd", encodeAuthUserAddRequest(hashed), settle, info);
+      this.#deps.loop.propose("authUserAdd", encodeAuthUserAddRequest(hashed), settle, info);
     };
     if (request.options?.noPassword) return propose("");
     this.#hash(request.password, info, settle, propose);
@@ -117,7 +117,7 @@ export class Authenticator {
     const propose = (hashedPassword: string): void => {
       const hashed = { ...request, password: "", hashedPassword };
       const bytes = encodeAuthUserChangePasswordRequest(hashed);
-      this.#deps.member.propose("authUserChangePassword", bytes, settle, info);
+      this.#deps.loop.propose("authUserChangePassword", bytes, settle, info);
     };
     // Without a password none is hashed, and the user has none that could ever match.
     if (request.password === "") return propose(request.hashedPassword);

@@ -34,11 +34,11 @@ export class ClusterDuties {
   constructor(state: MemberState, deps: Pick<MemberDeps, "ask" | "sha1" | "random">) {
     const { ask, sha1 = noSha1 } = deps;
     this.#state = state;
-    const { member, memberId, cluster, peers, raft, clock, log, options } = state;
+    const { loop, memberId, cluster, peers, raft, clock, log, options } = state;
     const { electionMs, heartbeatMs, serverVersion, strictReconfigCheck = true } = options;
     const forwarding = forwardingOf(state, ask);
     this.lostLeader = new LostLeader({
-      member,
+      loop,
       clock,
       log,
       electionMs,
@@ -46,11 +46,11 @@ export class ClusterDuties {
       preVote: options.preVote,
       isActive: (id) => peers?.transport.activeSinceMs(id) !== undefined,
     });
-    this.leadership = new Leadership({ member, raft, cluster, peers, clock, log, electionMs });
+    this.leadership = new Leadership({ loop, raft, cluster, peers, clock, log, electionMs });
     const { leadership } = this;
     this.#hungDisk = new HungDisk({ memberId, raft, leadership, clock, log, electionMs });
     const promotions = forwarding === undefined ? undefined : new PromotionForwarding(forwarding);
-    const shared = { member, cluster, clock, log };
+    const shared = { loop, cluster, clock, log };
     this.membership = new MembershipChanges({
       ...shared,
       raft,
@@ -78,14 +78,14 @@ export class ClusterDuties {
   }
 
   start(members: readonly ClusterMember[]): void {
-    const { peers, member, options } = this.#state;
+    const { peers, loop, options } = this.#state;
     if (peers !== undefined) this.#advance.start(peers, members);
     this.corruption.start();
     this.#cancels = [
-      member.ticker.every(versionIntervalMs, () => this.versions.check()),
-      member.ticker.every(downgradeIntervalMs, () => this.versions.cancelDowngradeWhenDone()),
-      member.ticker.every(checkpointIntervalMs, () => this.checkpoints.consider()),
-      member.ticker.every(options.electionMs / 2, () => this.#hungDisk.check()),
+      loop.ticker.every(versionIntervalMs, () => this.versions.check()),
+      loop.ticker.every(downgradeIntervalMs, () => this.versions.cancelDowngradeWhenDone()),
+      loop.ticker.every(checkpointIntervalMs, () => this.checkpoints.consider()),
+      loop.ticker.every(options.electionMs / 2, () => this.#hungDisk.check()),
     ];
   }
 

@@ -46,14 +46,10 @@ class Cluster {
       },
     );
     this.host.server.start(() => {});
-    for (
-      let waitedMs = 0;
-      !this.host.server.member.isLeader && waitedMs < 10_000;
-      waitedMs += 100
-    ) {
+    for (let waitedMs = 0; !this.host.server.loop.isLeader && waitedMs < 10_000; waitedMs += 100) {
       this.host.clock.advance(100);
     }
-    assert.ok(this.host.server.member.isLeader);
+    assert.ok(this.host.server.loop.isLeader);
   }
 
   #toOther(message: Message): void {
@@ -67,14 +63,14 @@ class Cluster {
     };
     if (this.held !== undefined && whole.type === MessageType.MsgHeartbeatResp) {
       this.held.push(whole);
-    } else this.host.clock.soon(() => this.host.server.member.receive(whole));
+    } else this.host.clock.soon(() => this.host.server.loop.receive(whole));
   }
 
   /** The other was elected: its first heartbeat comes. */
   depose(): void {
-    const { member } = this.host.server;
+    const { loop } = this.host.server;
     const heartbeat = newMessage(MessageType.MsgHeartbeat, testMemberId);
-    member.receive({ ...heartbeat, from: other, term: member.term + 1 });
+    loop.receive({ ...heartbeat, from: other, term: loop.term + 1 });
   }
 
   revocationsForwarded(): number {
@@ -88,7 +84,7 @@ class Cluster {
   expireLease(): void {
     const { server, clock } = this.host;
     const grant = encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID: 7n, TTL: 2 }));
-    server.member.propose("leaseGrant", grant, () => {});
+    server.loop.propose("leaseGrant", grant, () => {});
     clock.advance(200);
     assert.equal(server.lessor.size, 1);
     clock.advance(1700);
@@ -103,9 +99,9 @@ class Cluster {
 
   /** The other confirms this leader, and the member takes one turn. */
   confirm(): void {
-    for (const message of this.held!.splice(0)) this.host.server.member.receive(message);
+    for (const message of this.held!.splice(0)) this.host.server.loop.receive(message);
     this.held = undefined;
-    this.host.server.member.turn();
+    this.host.server.loop.turn();
   }
 }
 
@@ -124,6 +120,6 @@ test("a leader deposed just after it was confirmed asks its successor to revoke 
   cluster.depose();
   cluster.host.clock.settle();
   cluster.host.clock.advance(900);
-  assert.equal(cluster.host.server.member.lead, other);
+  assert.equal(cluster.host.server.loop.lead, other);
   assert.equal(cluster.revocationsForwarded(), 0);
 });

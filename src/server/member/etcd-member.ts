@@ -69,7 +69,7 @@ export class EtcdMember implements MemberState {
   /** What every KV response begins with; follows the term. */
   readonly header: HeaderTemplate;
   readonly hub: WatchHub;
-  readonly member: RaftLoop;
+  readonly loop: RaftLoop;
   readonly raft: RawNode;
   readonly leases: LeaseService;
   readonly compactions: CompactionRunner;
@@ -125,8 +125,8 @@ export class EtcdMember implements MemberState {
       random: seededRandom(deps.random.bits32()),
       progressIntervalMs: options.watchProgressNotifyMs,
       onWork: (inMs) => {
-        if (inMs === 0) this.member.wake();
-        else clock.after(inMs, () => this.member.wake());
+        if (inMs === 0) this.loop.wake();
+        else clock.after(inMs, () => this.loop.wake());
       },
     });
     this.compactions = new CompactionRunner(this.store, clock, log, {
@@ -142,7 +142,7 @@ export class EtcdMember implements MemberState {
     this.#applier = new Applier(this.#machine);
     this.peers = this.#makePeers();
     this.#fullDisk = new FullDiskPolicy(this, deps);
-    this.member = this.#makeMember();
+    this.loop = this.#makeLoop();
     this.leases = new LeaseService(this, deps);
     this.authenticator = new Authenticator(this, deps.random);
     this.duties = new ClusterDuties(this, deps);
@@ -170,7 +170,7 @@ export class EtcdMember implements MemberState {
       heartbeatMs: options.heartbeatMs,
       onMessage: this.#deps.onMessage,
       electionMs: options.electionMs,
-      member: () => this.member,
+      loop: () => this.loop,
       sendSnapshot: (message: Message) => this.#snapshots.send(message),
       removed: () => this.#removed(),
       connectionLost: (id: Id64, isReset: boolean) =>
@@ -186,7 +186,7 @@ export class EtcdMember implements MemberState {
     this.store.visitLeases((key, lease) => this.lessor.setLease(key, lease));
   }
 
-  #makeMember(): RaftLoop {
+  #makeLoop(): RaftLoop {
     const { booted } = this.#deps;
     return new RaftLoop({
       ...this.#deps,
@@ -263,11 +263,11 @@ export class EtcdMember implements MemberState {
     const { booted, clock, log } = this.#deps;
     const known = this.cluster.members();
     this.peers?.begin(known.length > 0 ? known : (booted.members ?? []), booted.remotes ?? []);
-    this.member.start();
+    this.loop.start();
     if (this.cluster.isRemoved(this.memberId)) this.#removed();
-    const { options, cluster, clusterId, member } = this;
+    const { options, cluster, clusterId, loop } = this;
     schedulePublish(() => {
-      this.#publishing = publish({ ...options, cluster, clusterId, member, clock, log }, ready);
+      this.#publishing = publish({ ...options, cluster, clusterId, loop, clock, log }, ready);
     });
     this.duties.start(booted.members ?? known);
     this.#stopAutoCompaction = compactByRetention(this);
@@ -287,7 +287,7 @@ export class EtcdMember implements MemberState {
     this.#snapshots.stop();
     this.leases.stop();
     this.duties.stop();
-    this.member.stop();
+    this.loop.stop();
     this.peers?.transport.stop();
     const { durable } = this.backend;
     this.#deps.booted.wal.close((error) => {
@@ -296,14 +296,14 @@ export class EtcdMember implements MemberState {
   }
 
   #leaderChanged(isLeader: boolean): void {
-    this.header.setTerm(this.member.term);
+    this.header.setTerm(this.loop.term);
     this.peers?.leaderChanged(isLeader);
     if (!isLeader) this.lessor.demote();
   }
 
   /** All entries of earlier terms are applied, so a leader now knows every lease. */
   #termBegan(): void {
-    if (!this.member.isLeader) return;
+    if (!this.loop.isLeader) return;
     this.lessor.promote(this.clock.nowMs(), this.options.electionMs);
     this.duties.versions.check();
   }
@@ -319,7 +319,7 @@ export class EtcdMember implements MemberState {
     const { log } = this;
     const index = snapshotIndex(snapshot);
     const fields = {
-      "current-applied-index": this.member.appliedIndex,
+      "current-applied-index": this.loop.appliedIndex,
       "incoming-leader-snapshot-index": index,
     };
     log.info("applying snapshot", fields);
@@ -377,17 +377,17 @@ export class EtcdMember implements MemberState {
 
   #endTurn(): void {
     this.hub.flush();
-    if (this.hub.hasWork && this.hub.catchUp(catchUpBudget)) this.member.wake();
+    if (this.hub.hasWork && this.hub.catchUp(catchUpBudget)) this.loop.wake();
     // A re-elected leader causes no leader change, but its answers must carry the new term.
-    this.header.setTerm(this.member.term);
+    this.header.setTerm(this.loop.term);
     const nowMs = this.clock.nowMs();
     this.hub.tick(nowMs);
     const { puts } = this.store.counts;
     this.#fullDisk.poll({ hasWrites: puts !== this.#puts || this.#isBacklogged() });
     this.#puts = puts;
     this.#deps.endTurn();
-    this.#snapshots.applied(this.member.appliedIndex);
-    if (this.backend.durable.maybeCommit(nowMs)) this.member.wake();
+    this.#snapshots.applied(this.loop.appliedIndex);
+    if (this.backend.durable.maybeCommit(nowMs)) this.loop.wake();
   }
 
   /** Whether a few more megabytes would make all writes wait for the database's commit. */
@@ -451,10 +451,10 @@ function compactByRetention(owner: MemberState): Cancel {
   return startAutoCompaction(owner.clock, owner.log, {
     ...owner.options.autoCompaction,
     currentRevision: () => owner.store.currentRevision,
-    isLeader: () => owner.member.isLeader,
+    isLeader: () => owner.loop.isLeader,
     compact: (revision, done) => {
       const request = encodeCompactionRequest(makeCompactionRequest({ revision }));
-      owner.member.propose("compaction", request, (outcome) => {
+      owner.loop.propose("compaction", request, (outcome) => {
         done(outcome instanceof EtcdError ? outcome.message : undefined);
       });
     },

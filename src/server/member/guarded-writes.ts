@@ -15,7 +15,7 @@ import type { Settled } from "./turn/raft-loop.ts";
 import type { Origin } from "./turn/wait.ts";
 import type { MemberState } from "./member-state.ts";
 
-type Guarded = Pick<MemberState, "member" | "log" | "options" | "memberId" | "isOverQuota">;
+type Guarded = Pick<MemberState, "loop" | "log" | "options" | "memberId" | "isOverQuota">;
 
 /** A request, decoded and as it came. `RaftLoop.propose` describes the rest. */
 interface ClientWrite<Request> {
@@ -26,10 +26,10 @@ interface ClientWrite<Request> {
 }
 
 export class GuardedWrites {
-  readonly #server: Guarded;
+  readonly #member: Guarded;
 
-  constructor(server: Guarded) {
-    this.#server = server;
+  constructor(member: Guarded) {
+    this.#member = member;
   }
 
   /** Proposes a put that the quota allows; else raises the alarm and refuses. */
@@ -37,8 +37,8 @@ export class GuardedWrites {
     { request, bytes, info, origin }: ClientWrite<PutRequest>,
     settle: (outcome: Settled) => void,
   ): void {
-    if (this.#server.isOverQuota(putCost(request.key, request.value))) return this.#noSpace(settle);
-    this.#server.member.propose("put", bytes, settle, info, origin);
+    if (this.#member.isOverQuota(putCost(request.key, request.value))) return this.#noSpace(settle);
+    this.#member.loop.propose("put", bytes, settle, info, origin);
   }
 
   txn(
@@ -46,16 +46,16 @@ export class GuardedWrites {
     settle: (outcome: Settled) => void,
   ): void {
     const cost = putBytes(request);
-    if (cost > 0 && this.#server.isOverQuota(cost)) return this.#noSpace(settle);
-    this.#server.member.propose("txn", bytes, settle, info, origin);
+    if (cost > 0 && this.#member.isOverQuota(cost)) return this.#noSpace(settle);
+    this.#member.loop.propose("txn", bytes, settle, info, origin);
   }
 
   grantLease(
     { bytes, info, origin }: Omit<ClientWrite<unknown>, "request">,
     settle: (outcome: Settled) => void,
   ): void {
-    if (this.#server.isOverQuota(leaseGrantBytes)) return this.#noSpace(settle);
-    this.#server.member.propose("leaseGrant", bytes, settle, info, origin);
+    if (this.#member.isOverQuota(leaseGrantBytes)) return this.#noSpace(settle);
+    this.#member.loop.propose("leaseGrant", bytes, settle, info, origin);
   }
 
   #noSpace(settle: (outcome: Settled) => void): void {
@@ -64,15 +64,15 @@ export class GuardedWrites {
 
   /** Raises the alarm through the log, and continues when that is done or has failed. */
   raiseNoSpace(then: () => void): void {
-    if (this.#server.options.isObserver === true) return then();
-    this.#server.log.warn("message exceeded backend quota; raising alarm", {
-      "quota-size-bytes": this.#server.options.quotaBackendBytes,
-      "quota-size": humanSize(this.#server.options.quotaBackendBytes),
+    if (this.#member.options.isObserver === true) return then();
+    this.#member.log.warn("message exceeded backend quota; raising alarm", {
+      "quota-size-bytes": this.#member.options.quotaBackendBytes,
+      "quota-size": humanSize(this.#member.options.quotaBackendBytes),
       error: errors.noSpace(),
     });
     const action = AlarmAction.ACTIVATE;
-    const request = { action, memberID: this.#server.memberId, alarm: AlarmType.NOSPACE };
+    const request = { action, memberID: this.#member.memberId, alarm: AlarmType.NOSPACE };
     const bytes = encodeAlarmRequest(makeAlarmRequest(request));
-    this.#server.member.propose("alarm", bytes, then);
+    this.#member.loop.propose("alarm", bytes, then);
   }
 }

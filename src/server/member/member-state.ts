@@ -25,7 +25,7 @@ export interface MemberState {
   readonly cluster: Cluster;
   readonly alarms: Alarms;
   readonly auth: AuthStore;
-  readonly member: RaftLoop;
+  readonly loop: RaftLoop;
   /** Only the raft loop steps it. Others read its status or ask for a leadership transfer. */
   readonly raft: RawNode;
   /** The other members; undefined without a transport. */

@@ -4,7 +4,7 @@ import type { EtcdMember } from "./etcd-member.ts";
 
 /** Runs the empty range of a health probe through the normal read path. Throws like a range. */
 export function probeRead(
-  { clock, member, store }: Pick<EtcdMember, "clock" | "member" | "store">,
+  { clock, loop, store }: Pick<EtcdMember, "clock" | "loop" | "store">,
   startedMs: number,
 ): void {
   const request = makeRangeRequest({ keysOnly: true, limit: 1 });
@@ -12,5 +12,5 @@ export function probeRead(
   store.ranges.write(request, new ByteWriter(16));
   const nowMs = clock.nowMs();
   const nothing = { revision: store.currentRevision, body: undefined };
-  member.meters.ranged(request, nothing, nowMs - startedMs, nowMs - fromMs);
+  loop.meters.ranged(request, nothing, nowMs - startedMs, nowMs - fromMs);
 }

@@ -53,10 +53,10 @@ test("a linearizable read after a kill waits for everything that was acknowledge
   let isAsked = false;
   for (let round = 0; round < 20 && seen.length === 0; round++) {
     clock.settle();
-    if (server.member.isLeader && !isAsked) {
+    if (server.loop.isLeader && !isAsked) {
       // It leads, but no entry of its term is durable: its commit index is the one from the log.
       isAsked = true;
-      server.member.readIndex((error) => {
+      server.loop.readIndex((error) => {
         assert.equal(error, undefined);
         seen.push(server.store.currentRevision);
       });

@@ -68,7 +68,7 @@ test("a running member feeds its families, and every call is counted by its meth
     messageBytesSent: 8,
   };
   feedServer(registry, {
-    server,
+    member: server,
     grpc: () => grpc as never,
     health: { success: 1, failures: 2, checks: new Map() },
     clients: new Map([["3.7", { unary: 4, stream: 5 }]]),

@@ -15,7 +15,7 @@ export interface HealthCounts {
 }
 
 export interface ServerSources {
-  readonly server: EtcdMember;
+  readonly member: EtcdMember;
   readonly grpc: () => GrpcStats;
   readonly health: HealthCounts;
   /** Requests by `client_api_version`. */
@@ -33,15 +33,15 @@ const alarmNames: Readonly<Record<number, string>> = {
 
 export function feedServer(registry: MetricsRegistry, sources: ServerSources): void {
   feedMember(registry, sources);
-  feedStore(registry, sources.server);
+  feedStore(registry, sources.member);
   feedClients(registry, sources);
 }
 
 function feedMember(registry: MetricsRegistry, sources: ServerSources): void {
-  const { server, gates, runtime, build } = sources;
-  const { member, options } = server;
-  const { meters } = member;
-  const id = id64Hex(server.memberId);
+  const { member, gates, runtime, build } = sources;
+  const { loop, options } = member;
+  const { meters } = loop;
+  const id = id64Hex(member.memberId);
   const one = (label: string): readonly Sample[] => [{ labels: [label], value: 1 }];
   registry.feed("etcd_server_id", () => one(id));
   registry.feed("etcd_server_version", () => one(options.serverVersion));
@@ -52,7 +52,7 @@ function feedMember(registry: MetricsRegistry, sources: ServerSources): void {
   ]);
   registry.feed("quorate_build_info", () => [{ labels: build, value: 1 }]);
   registry.feed("etcd_cluster_version", () => {
-    const version = server.cluster.version?.replace(/\.\d+$/, "");
+    const version = member.cluster.version?.replace(/\.\d+$/, "");
     return version === undefined ? [] : one(version);
   });
   registry.feed("etcd_server_feature_enabled", () =>
@@ -62,32 +62,32 @@ function feedMember(registry: MetricsRegistry, sources: ServerSources): void {
     })),
   );
   registry.feed("etcd_debugging_server_alarms", () =>
-    server.alarms.list(AlarmType.NONE).map(({ memberID, alarm }) => ({
+    member.alarms.list(AlarmType.NONE).map(({ memberID, alarm }) => ({
       labels: [id64Hex(memberID), alarmNames[alarm] ?? String(alarm)],
       value: 1,
     })),
   );
   registry.feed("etcd_network_known_peers", () =>
-    server.cluster.members().map((peer) => ({ labels: [id, id64Hex(peer.id)], value: 1 })),
+    member.cluster.members().map((peer) => ({ labels: [id, id64Hex(peer.id)], value: 1 })),
   );
-  registry.feedValue("etcd_server_has_leader", () => member.lead !== 0n);
-  registry.feedValue("etcd_server_is_leader", () => member.isLeader);
+  registry.feedValue("etcd_server_has_leader", () => loop.lead !== 0n);
+  registry.feedValue("etcd_server_is_leader", () => loop.isLeader);
   registry.feedValue(
     "etcd_server_is_learner",
-    () => server.cluster.member(server.memberId)?.isLearner ?? false,
+    () => member.cluster.member(member.memberId)?.isLearner ?? false,
   );
   registry.feedValue("etcd_server_leader_changes_seen_total", () => meters.leaderChangesSeen);
-  registry.feedValue("etcd_server_proposals_applied_total", () => member.appliedIndex);
-  registry.feedValue("etcd_server_proposals_committed_total", () => member.committedIndex);
+  registry.feedValue("etcd_server_proposals_applied_total", () => loop.appliedIndex);
+  registry.feedValue("etcd_server_proposals_committed_total", () => loop.committedIndex);
   registry.feedValue("etcd_server_proposals_failed_total", () => meters.proposalsFailed);
-  registry.feedValue("etcd_server_proposals_pending", () => member.pendingProposals);
+  registry.feedValue("etcd_server_proposals_pending", () => loop.pendingProposals);
   registry.feedValue("etcd_server_read_indexes_failed_total", () => meters.reads.failed);
   registry.feedValue("etcd_server_slow_read_indexes_total", () => meters.reads.slow);
   registry.feedValue(
     "etcd_server_heartbeat_send_failures_total",
-    () => server.peers?.lateHeartbeats ?? 0,
+    () => member.peers?.lateHeartbeats ?? 0,
   );
-  const { promotionCounts } = server.duties.membership;
+  const { promotionCounts } = member.duties.membership;
   registry.feedValue("etcd_server_learner_promote_successes", () => promotionCounts.succeeded);
   registry.feed("etcd_server_learner_promote_failures", () =>
     [...promotionCounts.failed].map(([reason, value]) => ({ labels: [reason], value })),
@@ -117,41 +117,41 @@ function* kindSamples(
 
 const pascal = (kind: string): string => kind.charAt(0).toUpperCase() + kind.slice(1);
 
-function feedStore(registry: MetricsRegistry, server: EtcdMember): void {
+function feedStore(registry: MetricsRegistry, member: EtcdMember): void {
   // Read the store and the lessor at each scrape, because a leader's snapshot may replace them.
   const values: Readonly<Record<string, () => number>> = {
-    etcd_mvcc_put_total: () => server.store.counts.puts,
-    etcd_mvcc_delete_total: () => server.store.counts.deletes,
-    etcd_mvcc_range_total: () => server.store.counts.ranges,
-    etcd_mvcc_txn_total: () => server.store.counts.txns,
-    etcd_debugging_mvcc_total_put_size_in_bytes: () => server.store.counts.putBytes,
-    etcd_debugging_mvcc_keys_total: () => server.store.keyCount,
-    etcd_debugging_mvcc_current_revision: () => server.store.currentRevision,
-    etcd_debugging_mvcc_compact_revision: () => server.store.compactedRevision,
-    etcd_debugging_mvcc_watch_stream_total: () => server.hub.counts.streams,
-    etcd_debugging_mvcc_watcher_total: () => server.hub.counts.watchers,
-    etcd_debugging_mvcc_slow_watcher_total: () => server.hub.counts.slowWatchers,
-    etcd_debugging_mvcc_events_total: () => server.hub.counts.events,
-    etcd_mvcc_db_total_size_in_bytes: () => server.backend.sizeBytes(),
-    etcd_mvcc_db_total_size_in_use_in_bytes: () => server.backend.inUseBytes(),
-    etcd_mvcc_db_open_read_transactions: () => server.backend.openReaders?.() ?? 0,
-    etcd_debugging_lease_granted_total: () => server.lessor.counts.granted,
-    etcd_debugging_lease_renewed_total: () => server.lessor.counts.renewed,
-    etcd_debugging_lease_revoked_total: () => server.lessor.counts.revoked,
-    etcd_debugging_auth_revision: () => server.auth.revision,
-    etcd_debugging_server_lease_expired_total: () => server.member.meters.leasesExpired,
-    etcd_debugging_mvcc_db_compaction_keys_total: () => server.store.compactedRecords,
-    etcd_debugging_mvcc_db_compaction_last: () => server.compactions.lastSeconds,
+    etcd_mvcc_put_total: () => member.store.counts.puts,
+    etcd_mvcc_delete_total: () => member.store.counts.deletes,
+    etcd_mvcc_range_total: () => member.store.counts.ranges,
+    etcd_mvcc_txn_total: () => member.store.counts.txns,
+    etcd_debugging_mvcc_total_put_size_in_bytes: () => member.store.counts.putBytes,
+    etcd_debugging_mvcc_keys_total: () => member.store.keyCount,
+    etcd_debugging_mvcc_current_revision: () => member.store.currentRevision,
+    etcd_debugging_mvcc_compact_revision: () => member.store.compactedRevision,
+    etcd_debugging_mvcc_watch_stream_total: () => member.hub.counts.streams,
+    etcd_debugging_mvcc_watcher_total: () => member.hub.counts.watchers,
+    etcd_debugging_mvcc_slow_watcher_total: () => member.hub.counts.slowWatchers,
+    etcd_debugging_mvcc_events_total: () => member.hub.counts.events,
+    etcd_mvcc_db_total_size_in_bytes: () => member.backend.sizeBytes(),
+    etcd_mvcc_db_total_size_in_use_in_bytes: () => member.backend.inUseBytes(),
+    etcd_mvcc_db_open_read_transactions: () => member.backend.openReaders?.() ?? 0,
+    etcd_debugging_lease_granted_total: () => member.lessor.counts.granted,
+    etcd_debugging_lease_renewed_total: () => member.lessor.counts.renewed,
+    etcd_debugging_lease_revoked_total: () => member.lessor.counts.revoked,
+    etcd_debugging_auth_revision: () => member.auth.revision,
+    etcd_debugging_server_lease_expired_total: () => member.loop.meters.leasesExpired,
+    etcd_debugging_mvcc_db_compaction_keys_total: () => member.store.compactedRecords,
+    etcd_debugging_mvcc_db_compaction_last: () => member.compactions.lastSeconds,
   };
   for (const [name, read] of Object.entries(values)) registry.feedValue(name, read);
-  const { compactions, member } = server;
+  const { compactions, loop } = member;
   const histograms: Readonly<Record<string, () => Histogram>> = {
-    etcd_debugging_lease_ttl_total: () => server.lessor.counts.ttlSeconds,
+    etcd_debugging_lease_ttl_total: () => member.lessor.counts.ttlSeconds,
     etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds: () => compactions.pauses,
     etcd_debugging_mvcc_db_compaction_total_duration_milliseconds: () => compactions.totals,
-    etcd_mvcc_hash_duration_seconds: () => member.meters.hashSeconds,
-    etcd_mvcc_hash_rev_duration_seconds: () => member.meters.hashRevisionSeconds,
-    etcd_disk_backend_snapshot_duration_seconds: () => member.meters.snapshotSeconds,
+    etcd_mvcc_hash_duration_seconds: () => loop.meters.hashSeconds,
+    etcd_mvcc_hash_rev_duration_seconds: () => loop.meters.hashRevisionSeconds,
+    etcd_disk_backend_snapshot_duration_seconds: () => loop.meters.snapshotSeconds,
   };
   for (const [name, read] of Object.entries(histograms)) registry.feedValue(name, read);
 }

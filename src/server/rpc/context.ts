@@ -13,7 +13,7 @@ import { Scheduler } from "../load/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 
 export interface ServerContext {
-  readonly server: EtcdMember;
+  readonly member: EtcdMember;
 }
 
 export interface RpcContext extends ServerContext {
@@ -22,25 +22,25 @@ export interface RpcContext extends ServerContext {
 }
 
 export const contextOf = (
-  server: EtcdMember,
-  account = new ByteAccount({ clock: server.clock }),
+  member: EtcdMember,
+  account = new ByteAccount({ clock: member.clock }),
 ): RpcContext => ({
-  server,
+  member,
   account,
   scheduler: new Scheduler({
-    clock: server.clock,
-    isNearBacklog: () => server.isNearBacklog,
-    fail: (call, error) => fail({ server }, call, error),
+    clock: member.clock,
+    isNearBacklog: () => member.isNearBacklog,
+    fail: (call, error) => fail({ member }, call, error),
   }),
 });
 
 /** Header with the current revision, as most responses carry. */
-export const headerOf = ({ server }: ServerContext, revision?: number): ResponseHeader =>
+export const headerOf = ({ member }: ServerContext, revision?: number): ResponseHeader =>
   makeResponseHeader({
-    clusterId: server.clusterId,
-    memberId: server.memberId,
-    revision: revision ?? server.store.currentRevision,
-    raftTerm: server.member.term,
+    clusterId: member.clusterId,
+    memberId: member.memberId,
+    revision: revision ?? member.store.currentRevision,
+    raftTerm: member.loop.term,
   });
 
 /**
@@ -50,7 +50,7 @@ export const headerOf = ({ server }: ServerContext, revision?: number): Response
 export function fail(context: ServerContext, call: ServerCall, error: unknown): void {
   if (error instanceof EtcdError) return call.end(error);
   // The files of a member that has stopped are closed under the reads that were still going on.
-  if (error instanceof InvariantError && !context.server.member.isStopped) throw error;
+  if (error instanceof InvariantError && !context.member.loop.isStopped) throw error;
   if (error instanceof MalformedError) {
     const what = isStreaming(call.path)
       ? "failed to unmarshal the received message"
@@ -58,7 +58,7 @@ export function fail(context: ServerContext, call: ServerCall, error: unknown): 
     const message = `grpc: ${what}: ${error.message}`;
     return call.end({ code: Code.Internal, message });
   }
-  context.server.log.error("a request failed unexpectedly", { path: call.path, error });
+  context.member.log.error("a request failed unexpectedly", { path: call.path, error });
   call.end({ code: Code.Unknown, message: errorText(error) });
 }
 

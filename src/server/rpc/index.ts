@@ -60,23 +60,23 @@ export interface ServiceOptions extends KvOptions {
 export const grpcOverheadBytes = 512 * 1024;
 
 /** Returns this member's methods by path. All other paths are Unimplemented. */
-export function services(server: EtcdMember, options: ServiceOptions): Services {
-  const context = contextOf(server, options.account);
+export function services(member: EtcdMember, options: ServiceOptions): Services {
+  const context = contextOf(member, options.account);
   const health = new HealthService(context);
   const leaderStreams = new LeaderStreams();
   const watch = watchMethods({
     ...context,
-    hub: server.hub,
-    currentRevision: () => server.store.currentRevision,
+    hub: member.hub,
+    currentRevision: () => member.store.currentRevision,
     header: (revision) => headerOf(context, revision),
     checkPermission: (call, key, rangeEnd) => watchRefusal(context, call, key, rangeEnd),
     leaderStreams,
     fragmentBytesMax: options.maxRequestBytes + grpcOverheadBytes,
     failpoints: options.watchFailpoints,
     usageOf: options.watcherUsage,
-    countRanges: (count) => (server.store.counts.ranges += count),
+    countRanges: (count) => (member.store.counts.ranges += count),
   });
-  const openCalls = new OpenCalls(server.clock);
+  const openCalls = new OpenCalls(member.clock);
   const late = new LateTokens(context);
   const guarded = [
     ...kvMethods(context, options),

@@ -31,11 +31,11 @@ export const partBytesMin = 1024;
 const replacedMsMax = 50_000;
 
 /** Returns a check that the current store can still be read. It throws Unavailable, so clients read again. */
-export function storeCheck({ server }: RpcContext): () => void {
-  const { store, clock } = server;
+export function storeCheck({ member }: RpcContext): () => void {
+  const { store, clock } = member;
   let currentMs = clock.nowMs();
   return () => {
-    if (store === server.store) currentMs = clock.nowMs();
+    if (store === member.store) currentMs = clock.nowMs();
     else if (clock.nowMs() - currentMs > replacedMsMax) {
       throw new EtcdError(
         Code.Unavailable,
@@ -119,7 +119,7 @@ class HeldAnswer {
   readonly #unpin: () => void;
 
   constructor(context: RpcContext, { holder }: ServerCall, answer: LargeAnswer) {
-    this.store = context.server.store;
+    this.store = context.member.store;
     this.body = answer.body;
     this.checkStore = storeCheck(context);
     this.#holder = holder;
@@ -171,7 +171,7 @@ export function replyOutcome(context: RpcContext, call: ServerCall, outcome: Set
   if ("encode" in outcome) {
     return replyBytes(context, call, outcome.encode(headerOf(context, outcome.revision)));
   }
-  const { header } = context.server;
+  const { header } = context.member;
   if (!isPieced(outcome)) {
     call.reply(encodeResponse(outcome, header));
     return outcome.body?.release();

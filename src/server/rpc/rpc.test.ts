@@ -118,7 +118,7 @@ test("a put is answered when it is applied, with the header of that moment", () 
   const { header } = decodePutResponse(one.messages[0]!);
   assert.deepEqual(
     [header?.revision, header?.memberId, header?.raftTerm],
-    [2, testMemberId, test.server.member.term],
+    [2, testMemberId, test.server.loop.term],
   );
 });
 
@@ -146,14 +146,14 @@ test("an error etcd does not know is Unknown, with its text, and logged", () => 
 
 test("an invalid request is never proposed", () => {
   const test = leadingServer();
-  const before = test.server.member.committedIndex;
+  const before = test.server.loop.committedIndex;
   const { status } = call(serving(test), "/etcdserverpb.KV/Put");
   test.clock.settle();
   assert.deepEqual(status, {
     code: Code.InvalidArgument,
     message: "etcdserver: key is not provided",
   });
-  assert.equal(test.server.member.committedIndex, before);
+  assert.equal(test.server.loop.committedIndex, before);
 });
 
 test("a range end that is sent but empty means one key, as permission checks assume", () => {
@@ -205,7 +205,7 @@ test("a put in a nested transaction counts against the quota", () => {
 test("a put that meets the quota only when applied is answered once the alarm is raised", () => {
   const test = leadingServer({ quotaBackendBytes: 1 });
   const seen: unknown[] = [];
-  test.server.member.propose("put", put, (outcome) =>
+  test.server.loop.propose("put", put, (outcome) =>
     seen.push(outcome, test.server.alarms.isRaised(AlarmType.NOSPACE)),
   );
   test.clock.settle();
@@ -262,9 +262,9 @@ test("Status reports the leader, the log's indexes, the database size and errors
   assert.equal(status.version, "3.7.0");
   assert.equal(status.storageVersion, "3.7.0");
   assert.equal(status.leader, testMemberId);
-  assert.equal(status.raftIndex, server.member.committedIndex);
-  assert.equal(status.raftAppliedIndex, server.member.appliedIndex);
-  assert.equal(status.raftTerm, server.member.term);
+  assert.equal(status.raftIndex, server.loop.committedIndex);
+  assert.equal(status.raftAppliedIndex, server.loop.appliedIndex);
+  assert.equal(status.raftTerm, server.loop.term);
   assert.equal(status.dbSize, 20_480);
   assert.equal(status.dbSizeInUse, 20_480);
   assert.equal(status.dbSizeQuota, 2 ** 31);
@@ -305,7 +305,7 @@ test("a linearizable read on a member that is stopped ends with its error", () =
   const test = leadingServer();
   const all = serving(test);
   const one = call(all, "/etcdserverpb.KV/Range", Uint8Array.of(0x0a, 1, 0x61));
-  test.server.member.stop();
+  test.server.loop.stop();
   assert.deepEqual(one.status, {
     code: Code.Unavailable,
     message: "etcdserver: server stopped",

@@ -57,13 +57,13 @@ export function* awaited<Result>(begin: (done: (result: Result) => void) => void
  * serves others meanwhile. `operation` is asked anew each time, because a request that waits is copied.
  */
 export function* withRecords<Result>(
-  { server }: RpcContext,
+  { member }: RpcContext,
   operation: () => Operation,
   read: (store: Store) => Result,
 ): Job<Result> {
   const attempts = new ReadAttempts();
   for (;;) {
-    const { store } = server;
+    const { store } = member;
     const { ranges } = store.counts;
     let result: Result | undefined;
     const isRead = attempts.run(

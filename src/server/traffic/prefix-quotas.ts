@@ -26,11 +26,11 @@ interface Change {
 type Growths = Map<Quota, Growth>;
 
 export class PrefixQuotas {
-  readonly #server: UsageDeps;
+  readonly #member: UsageDeps;
   #quotas: readonly Quota[] = [];
 
-  constructor(server: UsageDeps) {
-    this.#server = server;
+  constructor(member: UsageDeps) {
+    this.#member = member;
   }
 
   /** Replaces all limits. A prefix that stays is not counted again. */
@@ -39,7 +39,7 @@ export class PrefixQuotas {
     this.#quotas = limits.map((limit) => {
       const usage = unused.get(limit.prefix);
       unused.delete(limit.prefix);
-      return { ...limit, usage: usage ?? new PrefixUsage(this.#server, encodeUtf8(limit.prefix)) };
+      return { ...limit, usage: usage ?? new PrefixUsage(this.#member, encodeUtf8(limit.prefix)) };
     });
     for (const usage of unused.values()) usage.close();
   }
@@ -124,7 +124,7 @@ export class PrefixQuotas {
   }
 
   #recordOf(key: Uint8Array): Uint8Array | undefined {
-    const { store } = this.#server;
+    const { store } = this.#member;
     return store.recordAt(key, store.readRevision);
   }
 }

@@ -31,13 +31,13 @@ export class PrefixUsage implements WatchSink {
   isCounted = false;
   /** Growth that proposed writes may bring. */
   readonly pending = new PendingGrowth();
-  readonly #server: UsageDeps;
+  readonly #member: UsageDeps;
   #scan: RangeStream | undefined;
   #watchers: WatchStream | undefined;
   #isClosed = false;
 
-  constructor(server: UsageDeps, prefix: Uint8Array) {
-    this.#server = server;
+  constructor(member: UsageDeps, prefix: Uint8Array) {
+    this.#member = member;
     this.prefix = prefix;
     this.#count();
   }
@@ -68,7 +68,7 @@ export class PrefixUsage implements WatchSink {
   compacted(): void {
     if (!this.isCounted) return;
     this.isCounted = false;
-    this.#server.clock.later(() => this.#count());
+    this.#member.clock.later(() => this.#count());
   }
 
   #add(keys: number, bytes: number): void {
@@ -82,7 +82,7 @@ export class PrefixUsage implements WatchSink {
     this.#watchers = undefined;
     this.keys = 0;
     this.bytes = 0;
-    const { store } = this.#server;
+    const { store } = this.#member;
     const request = makeRangeRequest({ key: this.prefix, rangeEnd: prefixEnd(this.prefix) });
     this.#scan = new RangeStream(store, request, stepBytes);
     this.#step(this.#scan, store);
@@ -90,24 +90,24 @@ export class PrefixUsage implements WatchSink {
 
   #step(scan: RangeStream, store: UsageDeps["store"]): void {
     if (scan !== this.#scan) return;
-    if (store !== this.#server.store) return this.#count();
+    if (store !== this.#member.store) return this.#count();
     try {
       const { body, headerRevision } = scan.next()!;
       const { kvs } = decodeRangeResponse(body.whole(emptyBytes));
       for (const record of kvs) this.#add(1, sizeOfRecord(record));
       body.release();
       if (headerRevision !== undefined) return this.#watchFrom(headerRevision + 1);
-      this.#server.clock.later(() => this.#step(scan, store));
+      this.#member.clock.later(() => this.#step(scan, store));
     } catch (error) {
       if (error === errors.compacted()) return this.#count();
-      this.#server.log.error("failed to count the keys of a limited prefix", { error });
+      this.#member.log.error("failed to count the keys of a limited prefix", { error });
     }
   }
 
   #watchFrom(startRevision: number): void {
     this.#scan = undefined;
     this.isCounted = true;
-    this.#watchers = this.#server.hub.openStream(this);
+    this.#watchers = this.#member.hub.openStream(this);
     this.#watchers.create({
       key: this.prefix,
       rangeEnd: prefixEnd(this.prefix),

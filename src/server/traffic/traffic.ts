@@ -32,7 +32,7 @@ const msPerConnection = 0.1;
 const ratedMethods: ReadonlySet<string> = new Set(["Range", "Put", "DeleteRange", "Txn"]);
 
 export interface TrafficDeps {
-  readonly server: EtcdMember;
+  readonly member: EtcdMember;
   /** Processor time of the main thread so far. */
   readonly cpuMs: () => number;
   /** Time that the event loop has not been idle, so far. */
@@ -62,14 +62,14 @@ export class Traffic {
   #atWindow: Mark;
 
   constructor(deps: TrafficDeps) {
-    const { server } = deps;
+    const { member } = deps;
     this.#deps = deps;
     this.#table = new FlowTable({
-      tokenOf: (call) => (server.auth.isEnabled ? tokenOf(call) : undefined),
+      tokenOf: (call) => (member.auth.isEnabled ? tokenOf(call) : undefined),
       userOf: (call) => userNameOf(deps, call),
     });
-    this.#monitor = new OverloadMonitor(server.log);
-    this.quotas = new PrefixQuotas(server);
+    this.#monitor = new OverloadMonitor(member.log);
+    this.quotas = new PrefixQuotas(member);
     this.#atTick = this.#mark();
     this.#atHalf = this.#atTick;
     this.#atWindow = this.#atTick;
@@ -81,7 +81,7 @@ export class Traffic {
 
   /** The time that `rows` covers. */
   get windowMs(): number {
-    return Math.max(1, this.#deps.server.clock.nowMs() - this.#atWindow.nowMs);
+    return Math.max(1, this.#deps.member.clock.nowMs() - this.#atWindow.nowMs);
   }
 
   rows(groupBy: readonly Dimension[]): TrafficRow[] {
@@ -89,7 +89,7 @@ export class Traffic {
   }
 
   setLimits({ prefixes, callsPerSecond }: Limits): void {
-    const nowMs = this.#deps.server.clock.nowMs();
+    const nowMs = this.#deps.member.clock.nowMs();
     this.#rates = callsPerSecond.size > 0 ? new UserRates(callsPerSecond, nowMs) : undefined;
     this.quotas.set(prefixes);
   }
@@ -187,7 +187,7 @@ export class Traffic {
   }
 
   #isOverRate(call: ServerCall, flow: Flow): boolean {
-    const refusal = this.#rates?.take(flow.client.name, this.#deps.server.clock);
+    const refusal = this.#rates?.take(flow.client.name, this.#deps.member.clock);
     if (refusal === undefined) return false;
     flow.refusedCalls++;
     call.end(refusal);
@@ -227,9 +227,9 @@ export class Traffic {
   }
 
   #mark(): Mark {
-    const { server, cpuMs, activeMs } = this.#deps;
+    const { member, cpuMs, activeMs } = this.#deps;
     return {
-      nowMs: server.clock.nowMs(),
+      nowMs: member.clock.nowMs(),
       cpuMs: cpuMs(),
       activeMs: activeMs(),
       connections: this.#table.newConnections,

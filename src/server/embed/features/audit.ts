@@ -20,14 +20,14 @@ interface Audit extends Pick<ServiceOptions, "wrap"> {
 /** Without --quorate-audit-log nothing is loaded and no method is wrapped. */
 export async function openAudit(
   { config, host, log, metrics }: AuditDeps,
-  server: EtcdMember,
+  member: EtcdMember,
 ): Promise<Audit> {
   if (config.audit === undefined) return { close: () => Promise.resolve() };
   const { AuditFile, AuditLog } = await import("../../audit/index.ts");
   try {
     const file = new AuditFile(config.audit, { ...host, log });
-    const audit = new AuditLog(server, file);
-    server.leases.observeExpiries((id) => audit.expiring(id));
+    const audit = new AuditLog(member, file);
+    member.leases.observeExpiries((id) => audit.expiring(id));
     const dropped = counter("quorate_audit_dropped_lines_total", "Lines the audit log has lost.");
     metrics.registry.add([dropped]);
     metrics.registry.feedValue(dropped.name, () => file.dropped);

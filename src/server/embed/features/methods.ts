@@ -19,14 +19,14 @@ export interface ServedMethods {
 
 export async function openMethods(
   deps: TrafficHost,
-  server: EtcdMember,
+  member: EtcdMember,
   options: Pick<ServiceOptions, "sha256" | "watchFailpoints" | "timeline">,
 ): Promise<ServedMethods> {
   const { config, run } = deps;
-  const audit = run.owned(await openAudit(deps, server));
+  const audit = run.owned(await openAudit(deps, member));
   const account = openAccount(config, deps.host.clock, deps.log);
-  const { traffic, close } = run.owned(await openTraffic(deps, server, account));
-  const served = services(server, {
+  const { traffic, close } = run.owned(await openTraffic(deps, member, account));
+  const served = services(member, {
     ...config,
     ...audit,
     ...options,

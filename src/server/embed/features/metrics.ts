@@ -102,14 +102,14 @@ export class ServerMetrics {
     this.registry.feedValue("quorate_event_loop_busy_seconds", () => busy);
   }
 
-  feed(server: EtcdMember, grpc: () => GrpcStats, health: HealthCounts): void {
-    const { cluster, memberId } = server;
+  feed(member: EtcdMember, grpc: () => GrpcStats, health: HealthCounts): void {
+    const { cluster, memberId } = member;
     const isMember = (hex: string): boolean =>
       cluster.members().some(({ id }) => id64Hex(id) === hex);
-    addStorageMetrics(this.registry, server);
+    addStorageMetrics(this.registry, member);
     this.network.feed(this.registry, memberId, isMember);
     feedServer(this.registry, {
-      server,
+      member,
       grpc,
       health,
       clients: this.#clients,

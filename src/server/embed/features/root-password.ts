@@ -45,21 +45,21 @@ export function readRootPassword(path: string): string | undefined {
  * password. Several members may do this together, and one that is killed midway begins again.
  */
 export function enableAuth(
-  server: EtcdMember,
+  member: EtcdMember,
   password: string | undefined,
   ready: () => void,
 ): void {
   if (password === undefined) return ready();
-  const steps = stepsOf(server, password);
+  const steps = stepsOf(member, password);
   const take = (at: number): void => {
-    if (server.member.isStopped) return;
-    if (server.auth.isEnabled) return ready();
+    if (member.loop.isStopped) return;
+    if (member.auth.isEnabled) return ready();
     // After the last step, somebody has disabled auth again.
     steps[at % steps.length]!((outcome) => {
-      if (!(outcome instanceof Error) || server.auth.isEnabled) return take(at + 1);
+      if (!(outcome instanceof Error) || member.auth.isEnabled) return take(at + 1);
       if (outcome.message.endsWith("name already exists")) return take(at + 1);
-      server.log.warn("failed to enable authentication; trying again", { error: outcome });
-      server.clock.after(retryMs, () => take(0));
+      member.log.warn("failed to enable authentication; trying again", { error: outcome });
+      member.clock.after(retryMs, () => take(0));
     });
   };
   take(0);
@@ -67,7 +67,7 @@ export function enableAuth(
 
 type Step = (settle: (outcome: Settled | Error | undefined) => void) => void;
 
-function stepsOf({ auth, authenticator, member }: EtcdMember, password: string): Step[] {
+function stepsOf({ auth, authenticator, loop }: EtcdMember, password: string): Step[] {
   const user = { name: root, password };
   const role = encodeAuthRoleAddRequest(makeAuthRoleAddRequest({ name: root }));
   const grant = encodeAuthUserGrantRoleRequest(
@@ -78,14 +78,14 @@ function stepsOf({ auth, authenticator, member }: EtcdMember, password: string):
     // A user that was made without a password cannot be given one.
     (settle) =>
       auth.passwordOf(root)?.isGiven === false
-        ? member.propose("authUserDelete", deletion, settle)
+        ? loop.propose("authUserDelete", deletion, settle)
         : settle(undefined),
     (settle) => authenticator.addUser(makeAuthUserAddRequest(user), undefined, settle),
     // While auth was off, anybody could have made a root with another password.
     (settle) =>
       authenticator.changePassword(makeAuthUserChangePasswordRequest(user), undefined, settle),
-    (settle) => member.propose("authRoleAdd", role, settle),
-    (settle) => member.propose("authUserGrantRole", grant, settle),
-    (settle) => member.propose("authEnable", new Uint8Array(0), settle),
+    (settle) => loop.propose("authRoleAdd", role, settle),
+    (settle) => loop.propose("authUserGrantRole", grant, settle),
+    (settle) => loop.propose("authEnable", new Uint8Array(0), settle),
   ];
 }

@@ -27,11 +27,11 @@ export interface TrafficHost {
 /** @throws if --quorate-limits-file names a file that cannot be used */
 export async function openTraffic(
   deps: TrafficHost,
-  server: EtcdMember,
+  member: EtcdMember,
   account: ByteAccount,
 ): Promise<{ readonly traffic: Traffic; readonly close: () => void }> {
   const traffic = new Traffic({
-    server,
+    member,
     cpuMs: threadCpuMs,
     activeMs: () => performance.eventLoopUtilization().active,
     account,
@@ -43,8 +43,8 @@ export async function openTraffic(
   );
   deps.metrics.registry.add([rejected]);
   deps.metrics.registry.feedValue(rejected.name, () => file?.isRejected() === true);
-  const stopTicks = server.member.ticker.every(trafficTickMs, () => traffic.tick());
-  addMetrics(deps.metrics, traffic, server);
+  const stopTicks = member.loop.ticker.every(trafficTickMs, () => traffic.tick());
+  addMetrics(deps.metrics, traffic, member);
   addMemoryMetrics(deps.metrics, account);
   const close = (): void => {
     stopTicks();
@@ -65,7 +65,7 @@ function addMemoryMetrics({ registry }: ServerMetrics, account: ByteAccount): vo
   registry.feedValue(resets.name, () => account.evictedCalls);
 }
 
-function addMetrics({ registry }: ServerMetrics, traffic: Traffic, server: EtcdMember): void {
+function addMetrics({ registry }: ServerMetrics, traffic: Traffic, member: EtcdMember): void {
   const overloaded = gauge("quorate_traffic_overloaded", "Whether clients overload this member.");
   const waits = counter("quorate_traffic_wait_seconds_total", "Time that calls waited their turn.");
   registry.add([overloaded, waits]);
@@ -81,7 +81,7 @@ function addMetrics({ registry }: ServerMetrics, traffic: Traffic, server: EtcdM
     registry.add([gauge(name, `${help} of the heaviest clients.`, { labels: ["client"] })]);
     registry.feed(name, () => {
       // Anybody may read metrics, and only root may see who calls.
-      const rows = server.auth.isEnabled ? [] : traffic.rows(["client"]);
+      const rows = member.auth.isEnabled ? [] : traffic.rows(["client"]);
       const values = new Map<string, number>();
       for (const row of rows.slice(0, labelledClientsMax)) {
         const client = row.user || row.host;

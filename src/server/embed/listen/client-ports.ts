@@ -16,7 +16,7 @@ interface Start {
   readonly config: Config;
   readonly run: MemberRun;
   readonly ready: Promise<unknown>;
-  readonly server: () => EtcdMember | undefined;
+  readonly member: () => EtcdMember | undefined;
 }
 
 /**
@@ -24,7 +24,7 @@ interface Start {
  * when it is ready, or is clearly not about to be. Rejects at once if a port is in use.
  */
 export async function openClientPorts(
-  { config, run, ready, server }: Start,
+  { config, run, ready, member }: Start,
   listen: () => Promise<ClientListeners>,
 ): Promise<{ readonly opened: Promise<ClientListeners> }> {
   const early = run.owned(await listen());
@@ -37,7 +37,7 @@ export async function openClientPorts(
   const endMs = clock.nowMs() + closedMsMax;
   let leaderlessMs = 0;
   const stopPolling = every(clock, pollMs, () => {
-    if (server()?.member.lead === 0n) leaderlessMs += pollMs;
+    if (member()?.loop.lead === 0n) leaderlessMs += pollMs;
     if (leaderlessMs >= leaderlessMsMax || clock.nowMs() >= endMs) stopWaiting();
   });
   const opened = Promise.race([ready, waited]).then(async () => {

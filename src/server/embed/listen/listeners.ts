@@ -57,7 +57,7 @@ const peerLimits = {
 /** Opens the peer addresses: before the member starts, so that a port in use is known at once. */
 export async function listenForPeers(
   { config, security, log, handshakes }: ListenContext,
-  server: () => EtcdMember | undefined,
+  member: () => EtcdMember | undefined,
   intercept?: Interceptor,
 ): Promise<PeerListeners> {
   let raft: RequestListener | undefined;
@@ -72,7 +72,7 @@ export async function listenForPeers(
       onRejected: (rejection) => logRejected(log, "peer", rejection),
       onHttp1: (request, response) => {
         if (intercept?.(request, response) === true) return;
-        const running = server();
+        const running = member();
         if (raft !== undefined && isRaftPath(request.url)) return raft(request, response);
         if (running !== undefined) {
           rest ??= peerHttp(running);

@@ -41,7 +41,7 @@ export interface Serving {
 interface ServingDeps {
   readonly config: Config;
   readonly log: Log;
-  readonly server: EtcdMember;
+  readonly member: EtcdMember;
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly metrics: ServerMetrics;
   readonly account: ByteAccount;
@@ -50,29 +50,29 @@ interface ServingDeps {
 }
 
 export function servingOf(deps: ServingDeps): Serving {
-  const { server, methods, metrics } = deps;
+  const { member, methods, metrics } = deps;
   const intercept = (call: ServerCall): Status | undefined => {
     const kind = methods.get(call.path)?.kind ?? "unary";
     return metrics.count(call, kind)
-      ? (refusal(call, server) ?? deps.intercept?.(call))
+      ? (refusal(call, member) ?? deps.intercept?.(call))
       : errors.invalidClientAPIVersion();
   };
   const health = new HealthCounts();
   const httpOptions = { health, metrics: metrics.listener, variables: metrics.variables };
   const grpc = makeGrpc(deps, intercept);
   const gateway = makeGateway(deps, intercept);
-  metrics.feed(server, () => grpc.stats, health);
+  metrics.feed(member, () => grpc.stats, health);
   return {
     grpc,
     http: makeHttp(deps, gateway, httpOptions),
-    metricsHttp: metricsHttp(server, httpOptions),
+    metricsHttp: metricsHttp(member, httpOptions),
   };
 }
 
 /** The checks that every call passes first (api/v3rpc/interceptor.go). */
-function refusal(call: ServerCall, server: EtcdMember): Status | undefined {
+function refusal(call: ServerCall, member: EtcdMember): Status | undefined {
   const needsLeader = requiresLeader(call);
-  return needsLeader && server.member.lacksLeader ? errors.noLeader() : undefined;
+  return needsLeader && member.loop.lacksLeader ? errors.noLeader() : undefined;
 }
 
 export type Intercept = (call: ServerCall) => Status | undefined;
@@ -129,7 +129,7 @@ function makeGateway(
 }
 
 function makeHttp(
-  { config, log, server }: ServingDeps,
+  { config, log, member }: ServingDeps,
   gateway: Gateway,
   options: HttpOptions,
 ): ClientHttp {
@@ -138,9 +138,9 @@ function makeHttp(
       corsOrigins: config.cors,
       hostWhitelist: config.hostWhitelist,
       log,
-      knowsByCertificate: () => config.clientCertAuth && server.auth.isEnabled,
+      knowsByCertificate: () => config.clientCertAuth && member.auth.isEnabled,
     }),
     gateway: config.enableGrpcGateway ? gateway : undefined,
-    others: withProfiles(config, log, clientHttp(server, options)),
+    others: withProfiles(config, log, clientHttp(member, options)),
   });
 }

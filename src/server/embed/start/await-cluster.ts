@@ -31,7 +31,7 @@ export interface Admitted {
 
 /** The parts of the member, once they exist. */
 interface Running {
-  readonly server: () => EtcdMember | undefined;
+  readonly member: () => EtcdMember | undefined;
   readonly drain: () => ClientDrain | undefined;
 }
 
@@ -40,13 +40,13 @@ export async function awaitCluster(
   run: MemberRun,
   listening: ListenContext,
   dialer: LinkDeps["dialer"],
-  { server, drain }: Running,
+  { member, drain }: Running,
 ): Promise<Admitted> {
   const { config, log } = listening;
   const duringRefill = probesDuringRefill(run.healer, log);
   if (config.autopilot === undefined) {
     await prepareRepair(run, listening, dialer);
-    const peers = run.owned(await listenForPeers(listening, server));
+    const peers = run.owned(await listenForPeers(listening, member));
     return { peers, earlyProbes: duringRefill };
   }
   const link = linkOfRun(run, listening, dialer);
@@ -62,7 +62,7 @@ export async function awaitCluster(
     throw error;
   });
   const peers = run.owned(
-    await listenForPeers(listening, server, autopilotRoutes(autopilot, { server, drain })),
+    await listenForPeers(listening, member, autopilotRoutes(autopilot, { member, drain })),
   );
   const probes = waitingProbes(autopilot, log);
   const admission = await servingProbes<Admission | undefined>(run, listening, probes, (done) =>
@@ -104,7 +104,7 @@ const autopilotRoutes =
   ({ url, method, headers }, response) => {
     if (url === drainPath && method === "POST") {
       const drain = running.drain();
-      if (drain === undefined || headers["x-raft-to"] !== id64Hex(running.server()!.memberId)) {
+      if (drain === undefined || headers["x-raft-to"] !== id64Hex(running.member()!.memberId)) {
         response.writeHead(412).end();
       } else {
         autopilot.expectRemoval();

@@ -52,9 +52,9 @@ export const probesDuringRefill =
   };
 
 /** Rejects if the peers have bootstrapped a new cluster. */
-export const checkFounding = (healer: Healer, server: EtcdMember, link: PeerLink): Promise<void> =>
+export const checkFounding = (healer: Healer, member: EtcdMember, link: PeerLink): Promise<void> =>
   new Promise((resolve, reject) => {
-    healer.checkFounding(server, link.ask, (error) =>
+    healer.checkFounding(member, link.ask, (error) =>
       error === undefined ? resolve() : reject(error),
     );
   });

@@ -144,12 +144,12 @@ const discoveryFields = (discovery: DiscoveryConfig): Record<string, unknown> =>
 });
 
 /** Logs what the data directory held. */
-function logRestored(log: Log, server: EtcdMember): void {
+function logRestored(log: Log, member: EtcdMember): void {
   const ids = {
-    "cluster-id": id64Hex(server.clusterId),
-    "local-member-id": id64Hex(server.memberId),
+    "cluster-id": id64Hex(member.clusterId),
+    "local-member-id": id64Hex(member.memberId),
   };
-  for (const { id, peerUrls, isLearner } of server.cluster.members()) {
+  for (const { id, peerUrls, isLearner } of member.cluster.members()) {
     log.info("recovered/added member from store", {
       ...ids,
       "recovered-remote-peer-id": id64Hex(id),
@@ -157,13 +157,13 @@ function logRestored(log: Log, server: EtcdMember): void {
       "recovered-remote-peer-is-learner": isLearner,
     });
   }
-  const { version } = server.cluster;
+  const { version } = member.cluster;
   if (version !== undefined) {
     log.info("set cluster version from store", {
       "cluster-version": version.split(".").slice(0, 2).join("."),
     });
   }
-  const compacted = server.store.compactedRevision;
+  const compacted = member.store.compactedRevision;
   if (compacted > 0) {
     log.info("restored last compact revision", {
       "meta-bucket-name-key": "finishedCompactRev",
@@ -193,17 +193,17 @@ function logQuota({ quotaBackendBytes: bytes, given }: Config, log: Log): void {
   log.info(isDefault ? `${words} with default value` : words, { ...name, ...size });
 }
 
-export function logServing(config: Config, log: Log, server: EtcdMember): void {
-  logRestored(log, server);
+export function logServing(config: Config, log: Log, member: EtcdMember): void {
+  logRestored(log, member);
   logQuota(config, log);
   log.info("starting etcd server", {
-    "local-member-id": id64Hex(server.memberId),
+    "local-member-id": id64Hex(member.memberId),
     "local-server-version": etcdVersion,
-    ...(server.cluster.version !== undefined && { "cluster-id": id64Hex(server.clusterId) }),
-    "cluster-version": server.cluster.version ?? "to_be_decided",
+    ...(member.cluster.version !== undefined && { "cluster-id": id64Hex(member.clusterId) }),
+    "cluster-version": member.cluster.version ?? "to_be_decided",
   });
   log.info("now serving peer/client/metrics", {
-    "local-member-id": id64Hex(server.memberId),
+    "local-member-id": id64Hex(member.memberId),
     "initial-advertise-peer-urls": texts(config.advertisePeerUrls),
     "listen-peer-urls": texts(config.listenPeerUrls),
     "advertise-client-urls": texts(config.advertiseClientUrls),

@@ -89,21 +89,21 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const { host, healer, fail } = run;
   const rootPassword = readRootPassword(config.rootPasswordFile ?? "");
   const backup = await loadBackup(config, run, log);
-  let server: EtcdMember | undefined = undefined;
+  let member: EtcdMember | undefined = undefined;
   let drain: ClientDrain | undefined = undefined;
   const listening = await listenContext(config, log);
   const admitted = await awaitCluster(run, listening, dialer, {
-    server: () => server,
+    member: () => member,
     drain: () => drain,
   });
   const { peers, autopilot, admission, earlyProbes, removed = options.removed } = admitted;
   const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();
-  const ports = await openClientPorts({ config, run, ready, server: () => server }, () =>
+  const ports = await openClientPorts({ config, run, ready, member: () => member }, () =>
     listenForClients(listening, ready, earlyProbes),
   );
   let flush = (): void => {};
   const metrics = new ServerMetrics(config, log, listening, healer, autopilot);
-  const wake = (): void => server?.member.wake();
+  const wake = (): void => member?.loop.wake();
   const files = await openFiles({ config, host, log, meter: metrics.disk, wake, fail, failpoint });
   const { backend, snapshotter, directoryLock } = files;
   const login = run.owned(openCredentials(config, options.tokenClock ?? host.clock, log));
@@ -114,24 +114,24 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const deps = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
   const times = openRevisionTimes(deps);
-  server = makeServer({ ...deps, times }, hooks);
-  backend.setBeforeCommit(() => server!.beforeCommit());
-  await checkFounding(healer, server, link);
-  if (config.checksInitially && booted.members === undefined) await checkInitially(server, log);
+  member = makeServer({ ...deps, times }, hooks);
+  backend.setBeforeCommit(() => member!.beforeCommit());
+  await checkFounding(healer, member, link);
+  if (config.checksInitially && booted.members === undefined) await checkInitially(member, log);
   const extras = { sha256, watchFailpoints, timeline: times.timeline };
-  const { served, closeMethods, ...forClients } = await openMethods(deps, server, extras);
+  const { served, closeMethods, ...forClients } = await openMethods(deps, member, extras);
   const intercept = refuseWhileInDoubt(healer, options.intercept);
-  const serving = servingOf({ config, log, server, metrics, intercept, served, ...forClients });
+  const serving = servingOf({ config, log, member, metrics, intercept, served, ...forClients });
   run.owned(serving.grpc);
   flush = () => serving.grpc.flush();
-  logServing(config, log, server);
+  logServing(config, log, member);
   defragmentAtStart(backend.host, config.bootstrapDefragMegabytes, { ...host, log });
-  const serve = (): void => enableAuth(server, rootPassword, () => becomeReady(serving));
-  server.unreadyReason = "the member is starting";
-  autopilot?.run(server, booted);
+  const serve = (): void => enableAuth(member, rootPassword, () => becomeReady(serving));
+  member.unreadyReason = "the member is starting";
+  autopilot?.run(member, booted);
   const serveIfMember = (): void => (autopilot ? autopilot.awaitStanding(serve) : serve());
-  healer.start(server, booted, { ask: link.ask, fail, ready: serveIfMember });
-  const background = startBackground(config, log, server, { served, metrics });
+  healer.start(member, booted, { ask: link.ask, fail, ready: serveIfMember });
+  const background = startBackground(config, log, member, { served, metrics });
   run.own(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
   const probes = run.owned(await listenForMetrics(listening, serving.metricsHttp));
@@ -139,14 +139,14 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   // A forced member records its fork before any client can write.
   autopilot?.ready();
   const clients = await ports.opened;
-  drain = new ClientDrain({ server, served, grpc: serving.grpc, clients });
-  server.unreadyReason = undefined;
+  drain = new ClientDrain({ member, served, grpc: serving.grpc, clients });
+  member.unreadyReason = undefined;
   clients.logReady();
-  backup?.start(server, served.methods, metrics.registry);
+  backup?.start(member, served.methods, metrics.registry);
   const opened = [peers, probes, login, times];
-  const running = { server, admitted, background, drain, backup };
+  const running = { member, admitted, background, drain, backup };
   const parts = { ...running, opened, closeMethods, directoryLock };
-  return { server, stop: (how) => stopMember(listening, parts, how) };
+  return { member, stop: (how) => stopMember(listening, parts, how) };
 }
 
 interface FileDeps
@@ -184,9 +184,9 @@ async function loadBackup(
 }
 
 /** The feature gate InitialCorruptCheck. Throws if a peer holds other data (embed/etcd.go StartEtcd). */
-async function checkInitially(server: EtcdMember, log: Log): Promise<void> {
+async function checkInitially(member: EtcdMember, log: Log): Promise<void> {
   const error = await new Promise<Error | undefined>((done) => {
-    server.duties.corruption.initialCheck(done);
+    member.duties.corruption.initialCheck(done);
   });
   if (error === undefined) return;
   log.error("checkInitialHashKV failed", { error });
@@ -216,17 +216,17 @@ interface Background {
 function startBackground(
   config: Config,
   log: Log,
-  server: EtcdMember,
+  member: EtcdMember,
   { served, metrics }: { served: Services; metrics: ServerMetrics },
 ): Background {
   const stalls = new StallMonitor(nodeClock, log, threadCpuMs);
-  const { heartbeatMs } = server.options;
-  const stopSampling = server.member.ticker.every(heartbeatMs, () => stalls.sample(heartbeatMs));
+  const { heartbeatMs } = member.options;
+  const stopSampling = member.loop.ticker.every(heartbeatMs, () => stalls.sample(heartbeatMs));
   metrics.feedStalls(stalls);
-  const stopLeaderMonitor = monitorLeader(server, served);
-  const stopSpaceWatch = config.clearsNoSpaceAlarm ? watchSpace(server) : () => {};
+  const stopLeaderMonitor = monitorLeader(member, served);
+  const stopSpaceWatch = config.clearsNoSpaceAlarm ? watchSpace(member) : () => {};
   const { spaceRecovery } = config;
-  const stopSpaceRecovery = spaceRecovery && recoverSpace(server, spaceRecovery.keepRevisions);
+  const stopSpaceRecovery = spaceRecovery && recoverSpace(member, spaceRecovery.keepRevisions);
   return {
     // The clock's timers do not keep a process alive; a member that is running does.
     alive: setInterval(() => {}, 2 ** 30),
@@ -253,7 +253,7 @@ type Hooks = Pick<MemberDeps, "credentials" | "endTurn" | "fail" | "failpoint" |
 function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
   const { config, host, log, booted, backend, snapshotter, link, peers, times, run } = deps;
   const connect = transportOf(deps);
-  const server: EtcdMember = new EtcdMember({
+  const member: EtcdMember = new EtcdMember({
     options: {
       ...config,
       clientUrls: config.advertiseClientUrls.map((url) => url.text),
@@ -283,10 +283,10 @@ function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
     ...hooks,
     onMessage: (message) => times.onMessage(message),
     endTurn: () => {
-      times.turned(server.store.currentRevision, server.member);
+      times.turned(member.store.currentRevision, member.loop);
       hooks.endTurn();
     },
   });
-  run.own(() => server.member.stop());
-  return server;
+  run.own(() => member.loop.stop());
+  return member;
 }

@@ -4,7 +4,7 @@ import type { EtcdMember } from "../../member/index.ts";
 import { MemberRun, type RunDeps } from "./member-run.ts";
 
 export interface RunningServer {
-  readonly server: EtcdMember;
+  readonly member: EtcdMember;
   /**
    * Lets calls under way end, hands the leadership over, writes the log and closes everything. "At once"
    * waits for no call and no other member.
@@ -32,8 +32,8 @@ export class Supervisor implements RunningServer {
     this.#start = start;
   }
 
-  get server(): EtcdMember {
-    return this.#ready!.running.server;
+  get member(): EtcdMember {
+    return this.#ready!.running.member;
   }
 
   /** Resolves when the member serves clients, after a repair if it needs one. */

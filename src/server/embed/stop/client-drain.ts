@@ -11,7 +11,7 @@ const graceMs = 1000;
 const writeGraceMs = 1000;
 
 interface Parts {
-  readonly server: EtcdMember;
+  readonly member: EtcdMember;
   readonly served: Services;
   readonly grpc: GrpcServer;
   readonly clients: Listeners;
@@ -31,12 +31,12 @@ export class ClientDrain {
    */
   begin(reason: string): Promise<void> {
     return (this.#drained ??= new Promise((resolve) => {
-      const { server, served, grpc, clients } = this.#parts;
-      server.unreadyReason = reason;
+      const { member, served, grpc, clients } = this.#parts;
+      member.unreadyReason = reason;
       served.health.shutdown();
       served.openCalls.drain();
       nodeClock.after(graceMs, () => {
-        nodeClock.after(server.member.pendingProposals > 0 ? writeGraceMs : 0, resolve);
+        nodeClock.after(member.loop.pendingProposals > 0 ? writeGraceMs : 0, resolve);
       });
       const closed = Promise.all([clients.drain(), grpc.drain(Infinity)]);
       void closed.then(() => served.openCalls.afterScripts(resolve));

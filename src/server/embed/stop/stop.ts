@@ -7,7 +7,7 @@ import type { ListenContext } from "../listen/listen-context.ts";
 import { closingFields } from "../start/start-log.ts";
 
 interface Parts {
-  readonly server: EtcdMember;
+  readonly member: EtcdMember;
   readonly admitted: Admitted;
   readonly background: { readonly alive: NodeJS.Timeout; stop(): void };
   readonly drain: ClientDrain;
@@ -21,7 +21,7 @@ interface Parts {
 /** See `RunningServer.stop`. */
 export async function stopMember(
   { config, log }: ListenContext,
-  { server, admitted, background, drain, backup, opened, closeMethods, directoryLock }: Parts,
+  { member, admitted, background, drain, backup, opened, closeMethods, directoryLock }: Parts,
   how: "in order" | "at once" = "in order",
 ): Promise<void> {
   const isOrderly = how === "in order";
@@ -33,8 +33,8 @@ export async function stopMember(
   background.stop();
   await (isOrderly ? drain.begin("the member is stopping") : drain.close());
   await backup?.stop();
-  if (isOrderly) await new Promise<void>((done) => server.duties.leadership.handOver(done));
-  await new Promise<void>((done) => server.stop(() => done()));
+  if (isOrderly) await new Promise<void>((done) => member.duties.leadership.handOver(done));
+  await new Promise<void>((done) => member.stop(() => done()));
   await Promise.all([drain, ...opened].map(async (each) => each.close()));
   await closeMethods();
   directoryLock.release();

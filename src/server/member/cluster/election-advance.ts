@@ -8,7 +8,7 @@ import type { Peers } from "./peers.ts";
 
 export interface ElectionAdvanceDeps {
   readonly memberId: Id64;
-  readonly member: RaftLoop;
+  readonly loop: RaftLoop;
   readonly clock: Clock;
   readonly log: Log;
   readonly electionTicks: number;
@@ -54,7 +54,7 @@ export class ElectionAdvance {
   }
 
   #advance(active: number): void {
-    const { member, memberId, log, electionTicks, heartbeatMs } = this.#deps;
+    const { loop, memberId, log, electionTicks, heartbeatMs } = this.#deps;
     const ticks = electionTicks - 2;
     log.info("initialized peer connections; fast-forwarding election ticks", {
       "local-member-id": id64Hex(memberId),
@@ -64,7 +64,7 @@ export class ElectionAdvance {
       "election-timeout": `${(electionTicks * heartbeatMs) / 1000}s`,
       "active-remote-members": active,
     });
-    member.request((raft) => {
+    loop.request((raft) => {
       for (let left = ticks; left > 0; left--) raft.tick();
     });
   }

@@ -7,7 +7,7 @@ import type { AskPeer, PeerAnswer, PeerQuestion } from "../../../io/rafthttp/ind
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
 export interface LeaderForwardingDeps {
-  readonly member: RaftLoop;
+  readonly loop: RaftLoop;
   readonly cluster: Cluster;
   readonly clock: Clock;
   readonly ask: AskPeer;
@@ -26,7 +26,7 @@ export class LeaderForwarding {
   }
 
   get term(): number {
-    return this.#deps.member.term;
+    return this.#deps.loop.term;
   }
 
   /**
@@ -39,12 +39,12 @@ export class LeaderForwarding {
     done: (outcome: Outcome | EtcdError) => void,
     isOver: () => boolean = () => false,
   ): void {
-    const { member, cluster, clock, ask } = this.#deps;
-    const endMs = clock.nowMs() + member.settings.requestTimeoutMs;
+    const { loop, cluster, clock, ask } = this.#deps;
+    const endMs = clock.nowMs() + loop.settings.requestTimeoutMs;
     const round = (): void => {
       if (isOver()) return;
-      if (member.isStopped) return done(errors.stopped());
-      const leader = cluster.member(member.lead);
+      if (loop.isStopped) return done(errors.stopped());
+      const leader = cluster.member(loop.lead);
       if (clock.nowMs() >= endMs) {
         return done(leader === undefined ? errors.noLeader() : errors.timeout());
       }
@@ -61,7 +61,7 @@ export class LeaderForwarding {
         return;
       }
       const { path, ...rest } = question;
-      const { lead } = member;
+      const { lead } = loop;
       const timeoutMs = Math.max(1, endMs - clock.nowMs());
       const cancelAsking = ask({ ...rest, url: base + path, timeoutMs }, (answer) => {
         cancelPoll();
@@ -71,7 +71,7 @@ export class LeaderForwarding {
       });
       // Retry only when the leader has changed. A slow leader is not asked twice.
       const poll = (): void => {
-        const isSame = member.lead === lead && !member.isStopped;
+        const isSame = loop.lead === lead && !loop.isStopped;
         if (isSame && at + 1 === urls.length && !isOver()) {
           cancelPoll = clock.after(attemptMs, poll);
           return;
@@ -90,7 +90,7 @@ const attemptMs = 2000;
 
 /** Returns undefined for a member that cannot reach others. */
 export const forwardingOf = (
-  { member, cluster, clock }: Omit<LeaderForwardingDeps, "ask">,
+  { loop, cluster, clock }: Omit<LeaderForwardingDeps, "ask">,
   ask: AskPeer | undefined,
 ): LeaderForwarding | undefined =>
-  ask === undefined ? undefined : new LeaderForwarding({ member, cluster, clock, ask });
+  ask === undefined ? undefined : new LeaderForwarding({ loop, cluster, clock, ask });

@@ -9,7 +9,7 @@ import type { RaftLoop } from "../turn/raft-loop.ts";
 import type { Peers } from "./peers.ts";
 
 export interface LeadershipDeps {
-  readonly member: RaftLoop;
+  readonly loop: RaftLoop;
   readonly raft: RawNode;
   readonly cluster: Cluster;
   readonly peers: Peers | undefined;
@@ -29,23 +29,23 @@ export class Leadership {
 
   /** Only a leader hands over, and only to a voter. */
   move(transferee: Id64, done: Moved): void {
-    const { member, cluster } = this.#deps;
-    if (!member.isLeader) return done(errors.notLeader());
+    const { loop, cluster } = this.#deps;
+    if (!loop.isLeader) return done(errors.notLeader());
     const target = cluster.member(transferee);
     if (target === undefined || target.isLearner) return done(errors.badLeaderTransferee());
-    const hasMoved = (): boolean => member.lead === transferee;
+    const hasMoved = (): boolean => loop.lead === transferee;
     // raft gives a transfer up after one election timeout.
     this.#transfer(() => transferee, hasMoved, 2 * this.#deps.electionMs, done);
   }
 
   /** Transfers leadership before a stop, so that the cluster need not wait for an election timeout. */
   handOver(done: () => void): void {
-    const { member, cluster, peers, log } = this.#deps;
+    const { loop, cluster, peers, log } = this.#deps;
     const fields = {
-      "local-member-id": id64Hex(member.settings.id),
-      "current-leader-member-id": id64Hex(member.lead),
+      "local-member-id": id64Hex(loop.settings.id),
+      "current-leader-member-id": id64Hex(loop.lead),
     };
-    if (!member.isLeader) {
+    if (!loop.isLeader) {
       log.info("skipped leadership transfer; local server is not leader", fields);
       return done();
     }
@@ -69,8 +69,8 @@ export class Leadership {
       return (transferee = (isGone ? this.#successor() : undefined) ?? transferee!);
     };
     // Until the new term has begun, this member may hold proposals that it must pass on.
-    const { term } = member;
-    const hasMoved = (): boolean => !member.isLeader && member.term > term && member.hasTermBegun;
+    const { term } = loop;
+    const hasMoved = (): boolean => !loop.isLeader && loop.term > term && loop.hasTermBegun;
     this.#transfer(choose, hasMoved, this.#deps.electionMs, (error) => {
       if (error !== undefined) failed(error);
       done();
@@ -88,35 +88,35 @@ export class Leadership {
   }
 
   #transfer(choose: () => Id64, hasMoved: () => boolean, waitMsMax: number, done: Moved): void {
-    const { member, clock, log } = this.#deps;
+    const { loop, clock, log } = this.#deps;
     const startMs = clock.nowMs();
-    const oldLead = id64Hex(member.lead);
-    const local = { "local-member-id": id64Hex(member.settings.id) };
+    const oldLead = id64Hex(loop.lead);
+    const local = { "local-member-id": id64Hex(loop.settings.id) };
     let asked: Id64 | undefined;
     const poll = (): void => {
       const transferee = choose();
-      if (transferee !== asked && member.isLeader) {
+      if (transferee !== asked && loop.isLeader) {
         asked = transferee;
         log.info("leadership transfer starting", {
           ...local,
           "current-leader-member-id": oldLead,
           "transferee-member-id": id64Hex(transferee),
         });
-        member.request((raft) => raft.transferLeader(transferee));
+        loop.request((raft) => raft.transferLeader(transferee));
       }
       if (hasMoved()) {
         log.info("leadership transfer finished", {
           ...local,
           "old-leader-member-id": oldLead,
-          "new-leader-member-id": id64Hex(member.lead),
+          "new-leader-member-id": id64Hex(loop.lead),
           took: formatDuration(clock.nowMs() - startMs),
         });
         return done(undefined);
       }
-      if (member.isStopped || clock.nowMs() - startMs > waitMsMax) {
+      if (loop.isStopped || clock.nowMs() - startMs > waitMsMax) {
         return done(errors.timeoutLeaderTransfer());
       }
-      clock.after(Math.min(member.settings.heartbeatMs, 20), poll);
+      clock.after(Math.min(loop.settings.heartbeatMs, 20), poll);
     };
     poll();
   }

@@ -29,7 +29,7 @@ function scene({ preVote = true, lead = leader } = {}): Scene {
     },
     campaign: () => asked.push("campaign"),
   };
-  const member = {
+  const loop = {
     get lead(): bigint {
       return it.lead;
     },
@@ -38,7 +38,7 @@ function scene({ preVote = true, lead = leader } = {}): Scene {
     request: (ask: (raft: RawNode) => void) => ask(raft as unknown as RawNode),
   };
   const lost = new LostLeader({
-    member,
+    loop,
     clock,
     log: silentLog,
     random: repeatableRandom(5),

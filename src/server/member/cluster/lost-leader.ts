@@ -7,7 +7,7 @@ import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
 export interface LostLeaderDeps {
-  readonly member: Pick<RaftLoop, "lead" | "isLeader" | "isStopped" | "request">;
+  readonly loop: Pick<RaftLoop, "lead" | "isLeader" | "isStopped" | "request">;
   readonly clock: Clock;
   readonly random: Pick<RandomSource, "bits32">;
   readonly log: Log;
@@ -39,9 +39,9 @@ export class LostLeader {
 
   /** See RaftPort.connectionLost. */
   connectionLost(id: Id64, isReset: boolean): void {
-    const { member, preVote } = this.#deps;
+    const { loop, preVote } = this.#deps;
     if (!isReset || !preVote || this.#cancel !== undefined) return;
-    if (member.isLeader || member.lead !== id) return;
+    if (loop.isLeader || loop.lead !== id) return;
     this.#later(confirmShare, () => this.#confirm(id));
   }
 
@@ -51,20 +51,20 @@ export class LostLeader {
   }
 
   #confirm(id: Id64): void {
-    const { member, log, isActive } = this.#deps;
-    if (member.isStopped || member.lead !== id || isActive(id)) return;
+    const { loop, log, isActive } = this.#deps;
+    if (loop.isStopped || loop.lead !== id || isActive(id)) return;
     log.info("lost the connections to the leader; campaigning early", {
       "leader-member-id": id64Hex(id),
     });
     // Free this member's vote for the first one that campaigns.
-    member.request((raft) => raft.forgetLeader());
+    loop.request((raft) => raft.forgetLeader());
     this.#later(this.#spread(), () => this.#campaign(id, campaignsMax));
   }
 
   #campaign(id: Id64, left: number): void {
-    const { member, isActive } = this.#deps;
-    if (member.isStopped || member.lead !== 0n || isActive(id)) return;
-    member.request((raft) => {
+    const { loop, isActive } = this.#deps;
+    if (loop.isStopped || loop.lead !== 0n || isActive(id)) return;
+    loop.request((raft) => {
       // Another may have begun a term since.
       if (raft.lead === 0n) raft.campaign();
     });

@@ -14,7 +14,7 @@ import type { Peers } from "./peers.ts";
 import type { PromotionForwarding } from "./promotion-forwarding.ts";
 
 export interface MembershipChangesDeps {
-  readonly member: RaftLoop;
+  readonly loop: RaftLoop;
   readonly raft: RawNode;
   readonly cluster: Cluster;
   readonly peers: Peers | undefined;
@@ -111,11 +111,11 @@ export class MembershipChanges {
   }
 
   #configure(change: ConfChange, done: Changed): void {
-    const { member, cluster, log } = this.#deps;
-    member.proposeConfChange(change, (outcome) => {
+    const { loop, cluster, log } = this.#deps;
+    loop.proposeConfChange(change, (outcome) => {
       if (outcome instanceof EtcdError) return done(outcome);
       log.info("applied a configuration change through raft", {
-        "local-member-id": id64Hex(member.settings.id),
+        "local-member-id": id64Hex(loop.settings.id),
         "raft-conf-change": confChangeName(change.type),
         "raft-conf-change-node-id": id64Hex(change.nodeId),
       });
@@ -147,7 +147,7 @@ export class MembershipChanges {
   }
 
   #mayRemove(id: Id64): EtcdError | undefined {
-    const { strictReconfigCheck, cluster, peers, member } = this.#deps;
+    const { strictReconfigCheck, cluster, peers, loop } = this.#deps;
     if (!strictReconfigCheck || cluster.member(id)?.isLearner === true) return undefined;
     const voters = this.#voters();
     const left = voters.filter((voter) => voter.id !== id);
@@ -158,7 +158,7 @@ export class MembershipChanges {
     }
     // One that is down is not part of the active quorum.
     const isDown = peers?.transport.activeSinceMs(id) === undefined;
-    if (id !== member.settings.id && isDown) return undefined;
+    if (id !== loop.settings.id && isDown) return undefined;
     const active = this.#connected(voters);
     if (active - 1 >= 1 + Math.trunc((voters.length - 1) / 2)) return undefined;
     const words =
@@ -168,9 +168,9 @@ export class MembershipChanges {
   }
 
   #mayPromote(id: Id64): EtcdError | undefined {
-    const { raft, strictReconfigCheck, member } = this.#deps;
+    const { raft, strictReconfigCheck, loop } = this.#deps;
     const { progress } = raft.status();
-    const own = progress.get(member.settings.id);
+    const own = progress.get(loop.settings.id);
     if (own === undefined) return errors.notLeader();
     const learner = progress.get(id);
     if (learner === undefined) return errors.memberNotFound();
@@ -196,7 +196,7 @@ export class MembershipChanges {
   }
 
   #refuse(words: string, fields: Record<string, unknown>, error: EtcdError): EtcdError {
-    const local = { "local-member-id": id64Hex(this.#deps.member.settings.id) };
+    const local = { "local-member-id": id64Hex(this.#deps.loop.settings.id) };
     this.#deps.log.warn(words, { ...local, ...fields, error });
     return error;
   }

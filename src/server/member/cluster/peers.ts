@@ -15,7 +15,7 @@ export interface PeersDeps {
   readonly log: Log;
   readonly heartbeatMs: number;
   readonly electionMs: number;
-  readonly member: () => RaftLoop;
+  readonly loop: () => RaftLoop;
   /** Sends a snapshot message together with the database. */
   readonly sendSnapshot: (message: Message) => void;
   /** Another member says that this one is no longer in the cluster. */
@@ -69,10 +69,10 @@ export class Peers implements RaftPort {
       log.warn("rejected Raft message to mismatch member", fields);
       return settled(new Error("cannot process message to mismatch member"));
     }
-    const member = this.#deps.member();
-    if (member.isStopped) return settled(new Error("raft: stopped"));
+    const loop = this.#deps.loop();
+    if (loop.isStopped) return settled(new Error("raft: stopped"));
     this.#deps.onMessage?.(message);
-    member.receive(message, settled);
+    loop.receive(message, settled);
   }
 
   isIdRemoved(id: Id64): boolean {
@@ -80,11 +80,11 @@ export class Peers implements RaftPort {
   }
 
   reportUnreachable(id: Id64): void {
-    this.#deps.member().request((raft) => raft.reportUnreachable(id));
+    this.#deps.loop().request((raft) => raft.reportUnreachable(id));
   }
 
   reportSnapshot(id: Id64, outcome: "finished" | "failed"): void {
-    this.#deps.member().request((raft) => raft.reportSnapshot(id, outcome));
+    this.#deps.loop().request((raft) => raft.reportSnapshot(id, outcome));
   }
 
   connectionLost(id: Id64, isReset: boolean): void {
@@ -200,7 +200,7 @@ export class Peers implements RaftPort {
     const { electionMs, cluster, memberId } = this.#deps;
     const lostMs = this.#leadElectedMs - 2 * electionMs;
     if (sinceMs > lostMs && sinceMs < this.#leadElectedMs) return errors.timeoutDueToLeaderFail();
-    const lead = this.#deps.member().lead;
+    const lead = this.#deps.loop().lead;
     if (lead === 0n) return errors.timeout();
     const members = cluster.members();
     const isConnected =

@@ -19,7 +19,7 @@ export interface VersionMonitorDeps {
   readonly memberId: Id64;
   readonly cluster: Cluster;
   readonly log: Log;
-  readonly member: RaftLoop;
+  readonly loop: RaftLoop;
   /** Undefined where there is no network: everyone is taken to run our version. */
   readonly ask: AskPeer | undefined;
   readonly serverVersion: string;
@@ -39,14 +39,14 @@ export class VersionMonitor {
 
   /** On a leader, decides the cluster version again. Also call it when the term begins. */
   check(): void {
-    const { member, cluster, ask, memberId } = this.#deps;
-    if (!member.isLeader || this.#isAsking) return;
+    const { loop, cluster, ask, memberId } = this.#deps;
+    if (!loop.isLeader || this.#isAsking) return;
     const isAlone = cluster.members().every(({ id }) => id === memberId);
     if (ask === undefined || isAlone) return this.#decide(this.#deps.serverVersion);
     this.#isAsking = true;
     this.#versions((versions) => {
       this.#isAsking = false;
-      if (member.isLeader) this.#decide(this.#lowest(versions));
+      if (loop.isLeader) this.#decide(this.#lowest(versions));
     });
   }
 
@@ -82,7 +82,7 @@ export class VersionMonitor {
   }
 
   #propose(version: string): void {
-    const { cluster, log, member } = this.#deps;
+    const { cluster, log, loop } = this.#deps;
     const text = version.replace(/\.\d+$/, "");
     const from = cluster.version;
     if (from === version) return;
@@ -93,7 +93,7 @@ export class VersionMonitor {
       log.info("updating cluster version using v3 API", fields);
     }
     const request = encodeClusterVersionSetRequest(makeClusterVersionSetRequest({ ver: version }));
-    member.propose("clusterVersionSet", request, (outcome) => {
+    loop.propose("clusterVersionSet", request, (outcome) => {
       if (outcome instanceof EtcdError) {
         log.warn("failed to update cluster version", { error: outcome });
       } else log.info("cluster version is updated", { "cluster-version": text });
@@ -102,9 +102,9 @@ export class VersionMonitor {
 
   /** A downgrade is over when every member runs the version it was meant for. */
   cancelDowngradeWhenDone(): void {
-    const { downgrade, log, member } = this.#deps;
+    const { downgrade, log, loop } = this.#deps;
     const { enabled, targetVersion } = downgrade();
-    if (!enabled || !member.isLeader) return;
+    if (!enabled || !loop.isLeader) return;
     this.#versions((versions) => {
       for (const [id, version] of versions) {
         if (version === undefined) return;
@@ -118,7 +118,7 @@ export class VersionMonitor {
       }
       log.info("the cluster has been downgraded", { "cluster-version": targetVersion });
       const request = encodeDowngradeInfoSetRequest(makeDowngradeInfoSetRequest());
-      member.propose("downgradeInfoSet", request, (outcome) => {
+      loop.propose("downgradeInfoSet", request, (outcome) => {
         if (!(outcome instanceof EtcdError)) return;
         log.warn("failed to cancel downgrade", { error: outcome });
       });
@@ -144,7 +144,7 @@ export class VersionMonitor {
   }
 
   get #timeoutMs(): number {
-    return this.#deps.member.settings.requestTimeoutMs;
+    return this.#deps.loop.settings.requestTimeoutMs;
   }
 
   #lowest(versions: Versions): string | undefined {

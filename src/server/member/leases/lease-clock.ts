@@ -67,7 +67,7 @@ export class LeaseClock {
   /** Renewals, as long as this member leads. */
   readonly renewals: LeaseRenewals;
   readonly #lessor: Lessor;
-  readonly #member: RaftLoop;
+  readonly #loop: RaftLoop;
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #auth: AuthStore;
@@ -81,23 +81,23 @@ export class LeaseClock {
   /** `timeoutClock` keeps running while a failpoint holds the member. */
   constructor(
     lessor: Lessor,
-    member: RaftLoop,
+    loop: RaftLoop,
     clock: Clock,
     log: Log,
     auth: AuthStore,
     timeoutClock = clock,
   ) {
     this.#lessor = lessor;
-    this.#member = member;
+    this.#loop = loop;
     this.#clock = clock;
     this.#log = log;
     this.#auth = auth;
-    this.renewals = new LeaseRenewals({ lessor, member, clock, timeoutClock });
+    this.renewals = new LeaseRenewals({ lessor, loop, clock, timeoutClock });
   }
 
   start(): void {
     this.#lastMs = this.#clock.nowMs();
-    this.#cancel = this.#member.ticker.every(intervalMs, () => this.#tick());
+    this.#cancel = this.#loop.ticker.every(intervalMs, () => this.#tick());
     this.renewals.start();
   }
 
@@ -112,11 +112,11 @@ export class LeaseClock {
     this.#lastMs = nowMs;
     this.#isRefused = false;
     if (standstillMs > lateMs) this.#lessor.stoodStill(standstillMs);
-    if (!this.#lessor.isPrimary || this.#member.isStopped) return;
+    if (!this.#lessor.isPrimary || this.#loop.isStopped) return;
     this.#promoteMore();
     if (!this.#lessor.hasDue(nowMs)) return;
     // Another member may lead by now. A linearizable read confirms our leadership first.
-    this.#member.readIndex((error) => {
+    this.#loop.readIndex((error) => {
       if (error !== undefined) return;
       this.#whileLeading(() => {
         this.#revokeExpired();
@@ -130,8 +130,8 @@ export class LeaseClock {
    * forwarded to the next leader, and revoke leases that were renewed there (etcd issue 15247).
    */
   #whileLeading(propose: () => void): void {
-    const { term } = this.#member;
-    this.#member.request((raft) => {
+    const { term } = this.#loop;
+    this.#loop.request((raft) => {
       if (raft.takesProposals && raft.term === term && this.#lessor.isPrimary) propose();
     });
   }
@@ -144,7 +144,7 @@ export class LeaseClock {
 
   #revokeExpired(): void {
     const capacity = pendingMax - this.#pending;
-    if (this.#member.isStopped || capacity < pendingMax / 2) return;
+    if (this.#loop.isStopped || capacity < pendingMax / 2) return;
     for (const ID of this.#lessor.expired(this.#clock.nowMs(), capacity, retryMs)) {
       const request = encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID }));
       this.#pending++;
@@ -155,12 +155,12 @@ export class LeaseClock {
         this.#revoked(ID, outcome);
       };
       // Expiry runs as root, because it must not depend on the permissions for the lease's keys.
-      this.#member.proposeAtOnce("leaseRevoke", request, settle, this.#auth.rootInfo());
+      this.#loop.proposeAtOnce("leaseRevoke", request, settle, this.#auth.rootInfo());
     }
   }
 
   #revoked(id: bigint, outcome: Settled): void {
-    if (!(outcome instanceof EtcdError)) this.#member.meters.leasesExpired++;
+    if (!(outcome instanceof EtcdError)) this.#loop.meters.leasesExpired++;
     const isFailure = outcome instanceof EtcdError && outcome !== errors.leaseNotFound();
     if (isFailure && !this.#isRefused) {
       this.#isRefused = true;
@@ -186,7 +186,7 @@ export class LeaseClock {
         makeLeaseCheckpoint({ ID, remainingTTL }),
       );
       const request = encodeLeaseCheckpointRequest(makeLeaseCheckpointRequest({ checkpoints }));
-      this.#member.proposeAtOnce("leaseCheckpoint", request, () => {});
+      this.#loop.proposeAtOnce("leaseCheckpoint", request, () => {});
     }
   }
 }

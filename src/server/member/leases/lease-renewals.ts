@@ -30,7 +30,7 @@ interface Waiting {
 
 export class LeaseRenewals {
   readonly #lessor: Lessor;
-  readonly #member: RaftLoop;
+  readonly #loop: RaftLoop;
   readonly #clock: Clock;
   readonly #timeoutClock: Clock;
   #cancel: Cancel = () => {};
@@ -39,16 +39,16 @@ export class LeaseRenewals {
   #isDoubtful = false;
   #waiting: Waiting[] = [];
 
-  constructor(deps: { lessor: Lessor; member: RaftLoop; clock: Clock; timeoutClock?: Clock }) {
+  constructor(deps: { lessor: Lessor; loop: RaftLoop; clock: Clock; timeoutClock?: Clock }) {
     this.#lessor = deps.lessor;
-    this.#member = deps.member;
+    this.#loop = deps.loop;
     this.#clock = deps.clock;
     this.#timeoutClock = deps.timeoutClock ?? deps.clock;
   }
 
   start(): void {
     this.#lastMs = this.#clock.nowMs();
-    this.#cancel = this.#member.ticker.every(this.#member.settings.heartbeatMs, () => {
+    this.#cancel = this.#loop.ticker.every(this.#loop.settings.heartbeatMs, () => {
       this.#poll();
       this.#lastMs = this.#clock.nowMs();
       if (this.#waiting.length > 0) this.#pollWaiting();
@@ -95,10 +95,10 @@ export class LeaseRenewals {
       cancel();
       done(isLeader);
     };
-    const cancel = this.#timeoutClock.after(this.#member.settings.requestTimeoutMs, () =>
+    const cancel = this.#timeoutClock.after(this.#loop.settings.requestTimeoutMs, () =>
       answer(false),
     );
-    this.#member.readIndex((error) => answer(error === undefined));
+    this.#loop.readIndex((error) => answer(error === undefined));
   }
 
   #renewHere(id: Id64, done: Renewed, isOver: () => boolean): void {
@@ -111,7 +111,7 @@ export class LeaseRenewals {
         return this.#clearCheckpoint(id, done);
       case "expired":
       case "unknown": {
-        const { appliedIndex, committedIndex: index } = this.#member;
+        const { appliedIndex, committedIndex: index } = this.#loop;
         if (!this.#lessor.has(id) && appliedIndex >= index) return done(0);
         this.#waiting.push({ id, done, isOver, index, endMs: nowMs + applyTimeoutMs });
       }
@@ -122,7 +122,7 @@ export class LeaseRenewals {
   #clearCheckpoint(id: Id64, done: Renewed): void {
     const checkpoints = [makeLeaseCheckpoint({ ID: id, remainingTTL: 0 })];
     const request = encodeLeaseCheckpointRequest(makeLeaseCheckpointRequest({ checkpoints }));
-    this.#member.propose("leaseCheckpoint", request, (outcome) => {
+    this.#loop.propose("leaseCheckpoint", request, (outcome) => {
       if (outcome instanceof EtcdError) return done(outcome);
       if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
       done(this.#lessor.renew(id, this.#clock.nowMs())?.ttl ?? 0);
@@ -131,7 +131,7 @@ export class LeaseRenewals {
 
   /** Notes that the member stalled, whether a timer or a request wakes it. */
   #poll(): void {
-    const missed = (this.#clock.nowMs() - this.#lastMs) / this.#member.settings.heartbeatMs;
+    const missed = (this.#clock.nowMs() - this.#lastMs) / this.#loop.settings.heartbeatMs;
     if (missed > missedHeartbeatsMax) this.#isDoubtful = true;
   }
 
@@ -145,7 +145,7 @@ export class LeaseRenewals {
   #check(one: Waiting): void {
     const { id, done, isOver } = one;
     const nowMs = this.#clock.nowMs();
-    const isApplied = this.#member.appliedIndex >= one.index;
+    const isApplied = this.#loop.appliedIndex >= one.index;
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
     const status = this.#lessor.status(id, nowMs);
     if (status === "unknown" && isApplied) return done(0);

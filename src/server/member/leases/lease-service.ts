@@ -17,7 +17,7 @@ import { applyTimeoutMs, type LeaseRenewals, type Renewed } from "./lease-renewa
 import { askAboutLease } from "./lease-question.ts";
 import { type ExpiryObserver, LeaseClock } from "./lease-clock.ts";
 
-interface LeaseDeps extends Pick<MemberState, "lessor" | "member" | "clock"> {
+interface LeaseDeps extends Pick<MemberState, "lessor" | "loop" | "clock"> {
   readonly forwarding: LeaderForwarding | undefined;
   readonly failpoint: Failpoint | undefined;
 }
@@ -43,10 +43,10 @@ export class LeaseService {
   readonly #forwarded: RenewalBatches | undefined;
 
   constructor(owner: MemberState, { ask, failpoint, hold }: MemberDeps) {
-    const { lessor, member, clock, log, auth } = owner;
+    const { lessor, loop, clock, log, auth } = owner;
     const forwarding = forwardingOf(owner, ask);
-    this.#deps = { lessor, member, clock, forwarding, failpoint };
-    this.#expiry = new LeaseClock(lessor, member, clock, log, auth, hold?.free);
+    this.#deps = { lessor, loop, clock, forwarding, failpoint };
+    this.#expiry = new LeaseClock(lessor, loop, clock, log, auth, hold?.free);
     this.renewals = this.#expiry.renewals;
     if (forwarding !== undefined) this.#forwarded = new RenewalBatches(forwarding);
   }
@@ -98,12 +98,12 @@ export class LeaseService {
 
   /** Calls back when the lease is here, or everything known to be committed is applied. */
   #whenKnown(id: Id64, done: (error: EtcdError | undefined) => void): void {
-    const { lessor, member, clock } = this.#deps;
-    const target = member.committedIndex;
+    const { lessor, loop, clock } = this.#deps;
+    const target = loop.committedIndex;
     const endMs = clock.nowMs() + applyTimeoutMs;
     const poll = (): void => {
-      if (lessor.has(id) || member.appliedIndex >= target) return done(undefined);
-      if (member.isStopped) return done(errors.stopped());
+      if (lessor.has(id) || loop.appliedIndex >= target) return done(undefined);
+      if (loop.isStopped) return done(errors.stopped());
       if (clock.nowMs() >= endMs) return done(errors.timeoutWaitAppliedIndex());
       clock.after(pollMs, poll);
     };
@@ -111,10 +111,10 @@ export class LeaseService {
   }
 
   timeToLive(id: Id64, options: { wantsKeys: boolean }, done: Timed, isOver: () => boolean): void {
-    const { forwarding, lessor, member } = this.#deps;
+    const { forwarding, lessor, loop } = this.#deps;
     if (lessor.isPrimary || forwarding === undefined) {
       // Confirm the leadership first, because a deposed leader would report a stale time.
-      member.readIndex((error) => {
+      loop.readIndex((error) => {
         if (error !== undefined) return done(error);
         this.#behind("beforeLookupWhenLeaseTimeToLive", () => {
           if (lessor.isPrimary || forwarding === undefined) done(this.#lookUp(id, options));

@@ -11,21 +11,21 @@ interface Applying {
 
 /** Decides the pause after each piece of a snapshot, so that writes get most of the CPU. */
 export class SnapshotPace {
-  readonly #member: () => Applying;
+  readonly #loop: () => Applying;
   readonly #clock: Pick<Clock, "nowMs">;
   #appliedIndex: number;
   #quietFromMs = 0;
 
-  constructor(member: () => Applying, clock: Pick<Clock, "nowMs">) {
-    this.#member = member;
+  constructor(loop: () => Applying, clock: Pick<Clock, "nowMs">) {
+    this.#loop = loop;
     this.#clock = clock;
-    this.#appliedIndex = member().appliedIndex;
+    this.#appliedIndex = loop().appliedIndex;
   }
 
   /** Milliseconds before the next piece; 0 while nobody writes. */
   pauseMs(): number {
     const nowMs = this.#clock.nowMs();
-    const { appliedIndex } = this.#member();
+    const { appliedIndex } = this.#loop();
     if (appliedIndex !== this.#appliedIndex) {
       this.#appliedIndex = appliedIndex;
       this.#quietFromMs = nowMs + quietAfterMs;

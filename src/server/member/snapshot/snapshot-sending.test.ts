@@ -17,7 +17,7 @@ function secondsKept(installedAfterSeconds: number): number {
   const durable = { snapshot: (done: (copy: object) => void) => done({ size: 1e10, close() {} }) };
   const data = (): Uint8Array => new Uint8Array(0);
   const sending = new SnapshotSending({
-    member: () => member as unknown as RaftLoop,
+    loop: () => member as unknown as RaftLoop,
     clock,
     log: silentLog,
     durable: () => durable as unknown as DurableBackend,

@@ -10,7 +10,7 @@ import type { RaftLoop } from "../turn/raft-loop.ts";
 import { SnapshotPace } from "./snapshot-pace.ts";
 
 export interface SnapshotSendingDeps {
-  readonly member: () => RaftLoop;
+  readonly loop: () => RaftLoop;
   readonly clock: Clock;
   readonly log: Log;
   readonly durable: () => DurableBackend;
@@ -51,7 +51,7 @@ export class SnapshotSending {
     durable.snapshot((copy) => {
       this.#making--;
       if (copy instanceof Error) return this.#failed(message);
-      const isCurrent = durable === this.#deps.durable() && !this.#deps.member().isStopped;
+      const isCurrent = durable === this.#deps.durable() && !this.#deps.loop().isStopped;
       const committed = isCurrent ? this.#deps.committed() : undefined;
       if (committed !== undefined) return this.#merge(message, copy, committed);
       copy.close();
@@ -60,13 +60,13 @@ export class SnapshotSending {
   }
 
   #failed({ to }: Message): void {
-    this.#deps.member().request((raft) => raft.reportSnapshot(to, "failed"));
+    this.#deps.loop().request((raft) => raft.reportSnapshot(to, "failed"));
   }
 
   #whenInstalled(message: Message, checksLeft: number, done: () => void): void {
     if (checksLeft === 0) return done();
-    const { member, clock } = this.#deps;
-    member().request((raft) => {
+    const { loop, clock } = this.#deps;
+    loop().request((raft) => {
       const match = raft.status().progress.get(message.to)?.match ?? Infinity;
       if (match >= snapshotIndex(message.snapshot!)) return done();
       clock.after(installCheckMs, () => this.#whenInstalled(message, checksLeft - 1, done));
@@ -84,7 +84,7 @@ export class SnapshotSending {
     };
     const startMs = clock.nowMs();
     this.#sent.push(index);
-    const pace = new SnapshotPace(this.#deps.member, clock);
+    const pace = new SnapshotPace(this.#deps.loop, clock);
     const source = sourceOf(copy, pace, (error) => {
       const release = (): void => {
         this.#sent.splice(this.#sent.indexOf(index), 1);

@@ -13,7 +13,7 @@ import { type Prepared, ReceivedDatabase } from "./received-database.ts";
 import { SnapshotSending } from "./snapshot-sending.ts";
 import { Snapshots } from "./snapshots.ts";
 
-type Owner = Pick<MemberState, "backend" | "cluster" | "member" | "peers">;
+type Owner = Pick<MemberState, "backend" | "cluster" | "loop" | "peers">;
 
 /** Judges a received database by its members. An error ends this member before any file is replaced. */
 export type ReceivedCheck = (members: readonly Member[] | undefined) => Error | undefined;
@@ -34,7 +34,7 @@ export class SnapshotService {
     this.#files = this.#makeFiles();
     this.#received = new ReceivedDatabase({ ...deps, newLessor: () => lessorFor(deps.options) });
     this.#sending = new SnapshotSending({
-      member: () => owner.member,
+      loop: () => owner.loop,
       clock: deps.clock,
       log: deps.log,
       durable: () => owner.backend.durable,
@@ -113,7 +113,7 @@ export class SnapshotService {
       storage: booted.storage,
       snapshotter,
       durable: () => this.#owner.backend.durable,
-      confState: () => this.#owner.member.confState,
+      confState: () => this.#owner.loop.confState,
       membership: () => this.#membership(),
     };
     return new Snapshots(deps, booted.snapshotIndex);
@@ -126,7 +126,7 @@ export class SnapshotService {
   }
 
   #stateAt(index: number, term: number): CommittedState | undefined {
-    return committedState(index, term, this.#owner.member.confState, this.#membership());
+    return committedState(index, term, this.#owner.loop.confState, this.#membership());
   }
 
   #membership(): StoredMembership {

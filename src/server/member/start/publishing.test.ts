@@ -20,7 +20,7 @@ function publishing() {
   let done = 0;
   const { snapshotInstalled } = publish(
     {
-      member: member as unknown as PublishingDeps["member"],
+      loop: member as unknown as PublishingDeps["loop"],
       cluster: { member: () => record } as unknown as Cluster,
       clusterId: 1n,
       clock,

@@ -11,7 +11,7 @@ import type { Clock, Log } from "../../../io/host/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
 export interface PublishingDeps {
-  readonly member: RaftLoop;
+  readonly loop: RaftLoop;
   readonly cluster: Cluster;
   readonly clusterId: Id64;
   readonly clock: Clock;
@@ -29,8 +29,8 @@ export interface Publishing {
 
 /** Tries until it succeeds or the member stops; then calls `done`, once. */
 export function publish(deps: PublishingDeps, done: () => void): Publishing {
-  const { member, cluster, clock, log, name, clientUrls } = deps;
-  const { id, requestTimeoutMs } = member.settings;
+  const { loop, cluster, clock, log, name, clientUrls } = deps;
+  const { id, requestTimeoutMs } = loop.settings;
   const request = makeClusterMemberAttrSetRequest({
     memberID: id,
     memberAttributes: makeAttributes({ name, clientUrls: [...clientUrls] }),
@@ -49,8 +49,8 @@ export function publish(deps: PublishingDeps, done: () => void): Publishing {
   };
   const attempt = (): void => {
     if (isPublished) return;
-    member.propose("clusterMemberAttrSet", bytes, (outcome) => {
-      if (member.isStopped || isPublished) return;
+    loop.propose("clusterMemberAttrSet", bytes, (outcome) => {
+      if (loop.isStopped || isPublished) return;
       if (outcome instanceof EtcdError) {
         log.warn("failed to publish local member to cluster through raft", { error: outcome });
         // A member that is overloaded refuses at once: without a pause this would never return.

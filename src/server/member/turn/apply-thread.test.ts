@@ -28,7 +28,7 @@ function withKeys(): TestServer & {
   const test = leadingServer({ applyStepKeys: 2, applyPauseMs: 10 });
   const { server, clock } = test;
   const answers: string[] = [];
-  for (const key of "abcdefg") server.member.propose("put", put(key), () => {});
+  for (const key of "abcdefg") server.loop.propose("put", put(key), () => {});
   clock.settle();
   return {
     ...test,
@@ -46,20 +46,20 @@ function withKeys(): TestServer & {
 
 test("while many keys are deleted a member reads the old state, and applies later entries afterwards", () => {
   const { server, clock, keys, answers, record } = withKeys();
-  const { appliedIndex } = server.member;
-  server.member.propose("deleteRange", deletion, record);
+  const { appliedIndex } = server.loop;
+  server.loop.propose("deleteRange", deletion, record);
   clock.settle();
-  server.member.propose("put", put("new"), record);
-  server.member.readIndex(() => answers.push(`read ${keys()}`));
+  server.loop.propose("put", put("new"), record);
+  server.loop.readIndex(() => answers.push(`read ${keys()}`));
   for (let step = 0; step < 3; step++) {
     clock.advance(10);
     assert.deepEqual([keys(), server.store.currentRevision], ["abcdefg", 8]);
-    assert.equal(server.member.appliedIndex, appliedIndex);
+    assert.equal(server.loop.appliedIndex, appliedIndex);
     assert.equal(server.backend.backend.isHeld, true);
     assert.deepEqual(answers, []);
   }
   // Both are in the log already.
-  assert.equal(server.member.committedIndex, appliedIndex + 2);
+  assert.equal(server.loop.committedIndex, appliedIndex + 2);
   clock.advance(10);
   assert.deepEqual(answers, ["revision 9", "read ", "revision 10"]);
   assert.equal(server.backend.backend.isHeld, false);
@@ -67,7 +67,7 @@ test("while many keys are deleted a member reads the old state, and applies late
 
 test("a member that stops while it deletes many keys does not acknowledge the deletion", () => {
   const { server, clock, keys, answers, record } = withKeys();
-  server.member.propose("deleteRange", deletion, record);
+  server.loop.propose("deleteRange", deletion, record);
   clock.advance(15);
   server.stop(() => answers.push("stopped"));
   clock.advance(1000);

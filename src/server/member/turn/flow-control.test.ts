@@ -53,7 +53,7 @@ function follower() {
   const peerIds = [testMemberId, 2n, 3n];
   const { server, clock } = testServer(options, { backend: made.backend, peerIds, send });
   const receive = (type: MessageType, fields: Partial<Message> = {}): void => {
-    server.member.receive({ ...newMessage(type, testMemberId), from: 2n, term: 2, ...fields });
+    server.loop.receive({ ...newMessage(type, testMemberId), from: 2n, term: 2, ...fields });
     clock.settle();
   };
   server.start(() => {});
@@ -66,17 +66,17 @@ function follower() {
 test("writers wait while the database is behind, reads pass, and all writes then succeed", () => {
   const { durable, backend, answers, settle } = fixture();
   const { server, clock } = leadingServer(options, { backend });
-  const { committedIndex } = server.member;
+  const { committedIndex } = server.loop;
   durable.isBacklogged = true;
   for (let count = 0; count < 3; count++)
     server.writes.put({ request: request(1), bytes: put() }, settle);
   const entries = [newEntry(EntryType.EntryNormal, foreignPut)];
-  server.member.receive({ ...newMessage(MessageType.MsgProp, testMemberId), from: 2n, entries });
-  server.member.readIndex((error) => answers.push(`read ${error?.message ?? "ok"}`));
+  server.loop.receive({ ...newMessage(MessageType.MsgProp, testMemberId), from: 2n, entries });
+  server.loop.readIndex((error) => answers.push(`read ${error?.message ?? "ok"}`));
   clock.advance(3000);
-  assert.deepEqual([answers, server.member.committedIndex], [["read ok"], committedIndex]);
+  assert.deepEqual([answers, server.loop.committedIndex], [["read ok"], committedIndex]);
   durable.isBacklogged = false;
-  server.member.wake();
+  server.loop.wake();
   clock.settle();
   assert.deepEqual([answers, server.store.currentRevision], [["read ok", "ok", "ok", "ok"], 5]);
 });
@@ -85,7 +85,7 @@ test("a write that waited for its whole timeout fails, and is never applied", ()
   const { durable, backend, answers, settle } = fixture();
   const { server, clock } = leadingServer(options, { backend });
   durable.isBacklogged = true;
-  server.member.propose("put", put(), settle);
+  server.loop.propose("put", put(), settle);
   clock.advance(7200);
   durable.isBacklogged = false;
   clock.advance(200);
@@ -96,8 +96,8 @@ test("a proposal that must not wait overtakes the others in the turn of its requ
   const { durable, backend, answers, settle } = fixture();
   const { server, clock } = leadingServer(options, { backend });
   durable.isBacklogged = true;
-  server.member.propose("put", put(), () => assert.fail("it waits"));
-  server.member.request(() => server.member.proposeAtOnce("put", put(), settle));
+  server.loop.propose("put", put(), () => assert.fail("it waits"));
+  server.loop.request(() => server.loop.proposeAtOnce("put", put(), settle));
   clock.settle();
   assert.deepEqual(answers, ["ok"]);
 });
@@ -106,7 +106,7 @@ test("a leader with a slow log appends 16 MiB, and takes the rest as that is app
   const { backend, answers, settle } = fixture();
   const { server, clock, wal } = leadingServer(options, { backend });
   wal.completesAtOnce = false;
-  for (let count = 0; count < 80; count++) server.member.propose("put", put(MiB), settle);
+  for (let count = 0; count < 80; count++) server.loop.propose("put", put(MiB), settle);
   clock.settle();
   assert.equal(wal.saves.flatMap(({ entries }) => entries).length, 16);
   while (wal.saves.length > 0) {
@@ -127,12 +127,12 @@ test("a flood of forwarded proposals does not overtake the leader's own", () => 
   );
   const forward = (): void => {
     const entries = [newEntry(EntryType.EntryNormal, data)];
-    server.member.receive({ ...newMessage(MessageType.MsgProp, testMemberId), from: 2n, entries });
+    server.loop.receive({ ...newMessage(MessageType.MsgProp, testMemberId), from: 2n, entries });
     clock.advance(1);
   };
   wal.completesAtOnce = false;
   for (let count = 0; count < 20; count++) forward();
-  for (let count = 0; count < 10; count++) server.member.propose("put", put(MiB), settle);
+  for (let count = 0; count < 10; count++) server.loop.propose("put", put(MiB), settle);
   const finishOne = (): void => {
     while (wal.saves[0]?.entries.length === 0) wal.finish();
     wal.finish();
@@ -148,7 +148,7 @@ test("a flood of forwarded proposals does not overtake the leader's own", () => 
 
 test("a follower whose database is behind answers heartbeats, and takes appends later, in order", () => {
   const { durable, server, clock, sent, receive } = follower();
-  const first = server.member.appliedIndex;
+  const first = server.loop.appliedIndex;
   durable.isBacklogged = true;
   for (let index = first + 1; index <= first + 3; index++) {
     const entries = [{ ...newEntry(EntryType.EntryNormal, foreignPut), index, term: 2 }];
@@ -162,7 +162,7 @@ test("a follower whose database is behind answers heartbeats, and takes appends 
   );
   assert.equal(server.store.currentRevision, 1);
   durable.isBacklogged = false;
-  server.member.wake();
+  server.loop.wake();
   clock.settle();
   assert.equal(server.store.currentRevision, 4);
   assert.ok(sent.length > 0 && sent.every(({ reject }) => !reject));
@@ -172,7 +172,7 @@ test("a follower whose database is behind answers heartbeats, and takes appends 
 function forwarding() {
   const made = follower();
   const { server, receive, sent } = made;
-  let last = { index: server.member.appliedIndex, logTerm: 1 };
+  let last = { index: server.loop.appliedIndex, logTerm: 1 };
   /** Commits an entry. Leader 2 has term 2, and leader 3 has term 3. */
   const commit = (term: number, data: Uint8Array = new Uint8Array(0)): void => {
     const index = last.index + 1;
@@ -191,7 +191,7 @@ function forwarding() {
 
 test("a follower forwards 16 MiB at a time, also to a new leader", () => {
   const { server, clock, commit, forwarded, answers, settle } = forwarding();
-  for (let count = 0; count < 20; count++) server.member.propose("put", put(MiB), settle);
+  for (let count = 0; count < 20; count++) server.loop.propose("put", put(MiB), settle);
   clock.settle();
   assert.equal(forwarded(2).length, 16);
   commit(3);
@@ -200,10 +200,10 @@ test("a follower forwards 16 MiB at a time, also to a new leader", () => {
 
 test("a write that the old leader dropped goes to the new one, before newer writes", () => {
   const { server, clock, receive, commit, forwarded, answers, settle } = forwarding();
-  for (const bytes of [1, 2]) server.member.propose("put", put(bytes), settle);
+  for (const bytes of [1, 2]) server.loop.propose("put", put(bytes), settle);
   clock.settle();
   receive(MessageType.MsgHeartbeat, { from: 3n, term: 3 });
-  server.member.propose("put", put(3), settle);
+  server.loop.propose("put", put(3), settle);
   clock.advance(300);
   assert.deepEqual(forwarded(3), [], "the new leader may yet commit the old one's entries");
   commit(3);
@@ -213,7 +213,7 @@ test("a write that the old leader dropped goes to the new one, before newer writ
 
 test("only the writes that a change of the leader has lost are proposed again", () => {
   const { server, clock, commit, forwarded, answers, settle } = forwarding();
-  for (const bytes of [1, 2]) server.member.propose("put", put(bytes), settle);
+  for (const bytes of [1, 2]) server.loop.propose("put", put(bytes), settle);
   clock.settle();
   const [kept, dropped] = forwarded(2);
   commit(2, kept);
@@ -225,7 +225,7 @@ test("only the writes that a change of the leader has lost are proposed again", 
 
 test("a leader's own decision fails at once when it is lost, and goes to no other leader", () => {
   const { server, clock, commit, forwarded, answers, settle } = forwarding();
-  server.member.proposeAtOnce("put", put(), settle);
+  server.loop.proposeAtOnce("put", put(), settle);
   clock.settle();
   commit(3);
   const lost = "etcdserver: request timed out, possibly due to previous leader failure";
@@ -235,7 +235,7 @@ test("a leader's own decision fails at once when it is lost, and goes to no othe
 test("a write that was lost long ago is proposed again after a transfer, but fails after a failover", () => {
   for (const context of ["CampaignTransfer", ""]) {
     const { server, clock, receive, commit, forwarded, answers, settle } = forwarding();
-    server.member.propose("put", put(), settle);
+    server.loop.propose("put", put(), settle);
     clock.advance(1500);
     receive(MessageType.MsgVote, { from: 3n, term: 3, context: new TextEncoder().encode(context) });
     commit(3);
@@ -247,7 +247,7 @@ test("clients are told of a missing leader in an election, but not in a transfer
   const { server, clock, receive } = follower();
   const context = new TextEncoder().encode("CampaignTransfer");
   receive(MessageType.MsgVote, { from: 3n, term: 3, context, index: 99, logTerm: 2 });
-  assert.deepEqual([server.member.lead, server.member.lacksLeader], [0n, false]);
+  assert.deepEqual([server.loop.lead, server.loop.lacksLeader], [0n, false]);
   clock.advance(600);
-  assert.equal(server.member.lacksLeader, true);
+  assert.equal(server.loop.lacksLeader, true);
 });

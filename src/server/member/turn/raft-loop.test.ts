@@ -33,7 +33,7 @@ test("nothing is acknowledged before the log says that it is durable", () => {
   const { server, clock, wal } = leadingServer();
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
-  server.member.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
+  server.loop.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
   clock.settle();
   assert.equal(wal.saves.length, 1);
   assert.equal(wal.saves[0]!.entries.length, 1);
@@ -49,7 +49,7 @@ test("the proposals of one turn share one save, and are answered in order", () =
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
   for (const key of ["a", "b", "c"]) {
-    server.member.propose("put", put(key), (outcome) => outcomes.push(textOf(outcome)));
+    server.loop.propose("put", put(key), (outcome) => outcomes.push(textOf(outcome)));
   }
   clock.settle();
   assert.deepEqual(
@@ -72,7 +72,7 @@ test("proposals beyond a turn's limit go into several saves, each with its own a
     ["d", 0.1],
   ] as const) {
     const value = megabytes * (1 << 20);
-    server.member.propose("put", put(key, value), (outcome) => outcomes.push(textOf(outcome)));
+    server.loop.propose("put", put(key, value), (outcome) => outcomes.push(textOf(outcome)));
   }
   clock.settle();
   assert.deepEqual(
@@ -81,7 +81,7 @@ test("proposals beyond a turn's limit go into several saves, each with its own a
   );
   wal.finish();
   wal.finish();
-  server.member.readIndex(() => outcomes.push("read"));
+  server.loop.readIndex(() => outcomes.push("read"));
   clock.settle();
   assert.deepEqual(outcomes, ["revision 2", "revision 3", "revision 4", "revision 5", "read"]);
 });
@@ -91,7 +91,7 @@ test("saves that overlap are acknowledged each by its own", () => {
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
   for (const key of ["a", "b"]) {
-    server.member.propose("put", put(key), (outcome) => outcomes.push(`${key} ${textOf(outcome)}`));
+    server.loop.propose("put", put(key), (outcome) => outcomes.push(`${key} ${textOf(outcome)}`));
     clock.settle();
   }
   assert.equal(wal.saves.length, 2);
@@ -107,10 +107,10 @@ test("a log that fails stops the member: all waiting callers fail, and nothing i
   const { server, clock, wal, failures } = leadingServer();
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
-  server.member.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
+  server.loop.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
   clock.settle();
-  server.member.propose("put", put("b"), (outcome) => outcomes.push(textOf(outcome)));
-  server.member.readIndex((error) => outcomes.push(error?.message ?? "read"));
+  server.loop.propose("put", put("b"), (outcome) => outcomes.push(textOf(outcome)));
+  server.loop.readIndex((error) => outcomes.push(error?.message ?? "read"));
   wal.finish(new Error("fdatasync: input/output error"));
   clock.settle();
   const stopped = "etcdserver: server stopped";
@@ -119,17 +119,17 @@ test("a log that fails stops the member: all waiting callers fail, and nothing i
     failures.map(({ message }) => message),
     ["fdatasync: input/output error"],
   );
-  assert.ok(server.member.isStopped);
+  assert.ok(server.loop.isStopped);
   assert.equal(server.store.currentRevision, 1);
 });
 
 test("a stopped member takes nothing any more and says so at once", () => {
   const { server, clock } = leadingServer();
   const outcomes: string[] = [];
-  server.member.stop();
-  server.member.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
-  server.member.readIndex((error) => outcomes.push(error?.message ?? "read"));
-  server.member.receive(newMessage(MessageType.MsgHeartbeat, testMemberId));
+  server.loop.stop();
+  server.loop.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
+  server.loop.readIndex((error) => outcomes.push(error?.message ?? "read"));
+  server.loop.receive(newMessage(MessageType.MsgHeartbeat, testMemberId));
   clock.advance(10_000);
   assert.deepEqual(outcomes, ["etcdserver: server stopped", "etcdserver: server stopped"]);
 });
@@ -138,7 +138,7 @@ test("a request longer than --max-request-bytes is refused before it is logged",
   const { server, clock, wal } = leadingServer({ maxRequestBytes: 100 });
   answers.length = 0;
   wal.completesAtOnce = false;
-  server.member.propose("put", put("a", 100), record);
+  server.loop.propose("put", put("a", 100), record);
   clock.settle();
   assert.deepEqual(answers, ["etcdserver: request is too large"]);
   assert.deepEqual(wal.saves, []);
@@ -153,21 +153,21 @@ test("without a leader a proposal waits for its time and is then forgotten", () 
   answers.length = 0;
   server.start(() => {});
   clock.advance(50);
-  server.member.propose("put", put("a"), record);
+  server.loop.propose("put", put("a"), record);
   clock.advance(6949);
   assert.deepEqual(answers, []);
   clock.advance(151);
   assert.deepEqual(answers, ["context deadline exceeded"]);
   // A leader that comes now is not asked to do what its caller was told had failed.
-  const { term } = server.member;
+  const { term } = server.loop;
   const heartbeat = newMessage(MessageType.MsgHeartbeat, testMemberId);
-  server.member.receive({ ...heartbeat, from: 2n, term: term + 1 });
+  server.loop.receive({ ...heartbeat, from: 2n, term: term + 1 });
   clock.advance(0);
   const forwarded = sent.filter(({ type }) => type === MessageType.MsgProp);
   const puts = forwarded
     .flatMap(({ entries }) => entries)
     .filter(({ data }) => decodeInternalRaftRequest(data).request?.case === "put");
-  assert.equal(server.member.lead, 2n);
+  assert.equal(server.loop.lead, 2n);
   assert.equal(puts.length, 0);
 });
 
@@ -178,11 +178,11 @@ test("proposals that wait for a leader are bounded in bytes", () => {
   );
   answers.length = 0;
   const large = put("a", 32 * 1024 * 1024);
-  for (let count = 0; count < 9; count++) server.member.propose("put", large, record);
+  for (let count = 0; count < 9; count++) server.loop.propose("put", large, record);
   assert.deepEqual(answers, ["etcdserver: too many requests", "etcdserver: too many requests"]);
   server.start(() => {});
   clock.advance(8000);
-  server.member.propose("put", large, record);
+  server.loop.propose("put", large, record);
   assert.equal(answers.filter((text) => text.endsWith("too many requests")).length, 2);
 });
 
@@ -206,9 +206,9 @@ function behind(
   answers.length = 0;
   server.start(() => {});
   clock.settle();
-  const first = server.member.appliedIndex;
+  const first = server.loop.appliedIndex;
   const append = (more: number): void => {
-    const index = Math.max(server.member.committedIndex, first);
+    const index = Math.max(server.loop.committedIndex, first);
     const entries = Array.from({ length: more }, (_, at) => ({
       ...newEntry(EntryType.EntryNormal, data),
       index: index + 1 + at,
@@ -217,7 +217,7 @@ function behind(
     const message = newMessage(MessageType.MsgApp, testMemberId);
     const logTerm = index === first ? 1 : 2;
     const commit = index + more;
-    server.member.receive({ ...message, from: 2n, term: 2, index, logTerm, commit, entries });
+    server.loop.receive({ ...message, from: 2n, term: 2, index, logTerm, commit, entries });
     clock.settle();
   };
   append(0);
@@ -228,16 +228,13 @@ function behind(
 
 test("a member more than 5000 entries behind lets proposals wait until it has caught up", () => {
   const { server, clock, wal, first, append, forwarded } = behind({}, 5000);
-  server.member.propose("put", put("a"), record);
+  server.loop.propose("put", put("a"), record);
   clock.settle();
   append(1);
   assert.deepEqual(forwarded(), ["put"]);
-  assert.deepEqual(
-    [server.member.committedIndex, server.member.appliedIndex],
-    [first + 5001, first],
-  );
-  server.member.propose("put", put("a"), record);
-  server.member.propose("leaseRevoke", new Uint8Array(0), record);
+  assert.deepEqual([server.loop.committedIndex, server.loop.appliedIndex], [first + 5001, first]);
+  server.loop.propose("put", put("a"), record);
+  server.loop.propose("leaseRevoke", new Uint8Array(0), record);
   clock.settle();
   assert.deepEqual(forwarded(), []);
   while (wal.saves.length > 0) wal.finish();
@@ -251,10 +248,10 @@ test("a large commit is applied over several turns", () => {
     request: { case: "put", value: put("a", 1 << 20) },
   });
   const { server, clock, wal, first } = behind({}, 7, encodeInternalRaftRequest(request));
-  const applied = (): number => server.member.appliedIndex - first;
+  const applied = (): number => server.loop.appliedIndex - first;
   wal.finish();
   assert.equal(applied(), 2);
-  server.member.turn();
+  server.loop.turn();
   assert.equal(applied(), 4);
   clock.settle();
   assert.equal(applied(), 7);
@@ -263,8 +260,8 @@ test("a large commit is applied over several turns", () => {
 
 test("with the gate PriorityRequest the revocation of a lease overtakes waiting writes", () => {
   const { server, clock, forwarded } = behind({ prioritizesRevokes: true }, 10_000);
-  server.member.propose("put", put("a"), record);
-  server.member.propose("leaseRevoke", new Uint8Array(0), record);
+  server.loop.propose("put", put("a"), record);
+  server.loop.propose("leaseRevoke", new Uint8Array(0), record);
   clock.settle();
   assert.deepEqual([forwarded(), answers], [["leaseRevoke"], []]);
 });
@@ -276,7 +273,7 @@ test("an apply that contradicts itself stops the member instead of the process",
     throw new InvariantError("two revisions are one");
   };
   Object.defineProperty(server.store, "write", { value: write });
-  server.member.propose("put", put("a"), record);
+  server.loop.propose("put", put("a"), record);
   clock.advance(0);
   assert.equal(failures.length, 1);
   assert.match(failures[0]!.message, /two revisions are one/);
@@ -309,7 +306,7 @@ test("a read that waits is answered once a member alone leads", () => {
   const { server, clock } = testServer();
   const reads: string[] = [];
   server.start(() => {});
-  server.member.readIndex((error) => reads.push(error?.message ?? "ok"));
+  server.loop.readIndex((error) => reads.push(error?.message ?? "ok"));
   clock.advance(700);
   assert.deepEqual(reads, ["ok"]);
 });
@@ -319,9 +316,9 @@ test("a member too busy to publish itself at its start does so later", () => {
   answers.length = 0;
   let ready = 0;
   const large = put("a", 32 * 1024 * 1024 - 100);
-  for (let count = 0; count < 9; count++) server.member.propose("put", large, record);
+  for (let count = 0; count < 9; count++) server.loop.propose("put", large, record);
   const rest = put("a", 1);
-  while (answers.length < 2) server.member.propose("put", rest, record);
+  while (answers.length < 2) server.loop.propose("put", rest, record);
   server.start(() => ready++);
   clock.settle();
   assert.equal(ready, 0);
@@ -338,13 +335,13 @@ test("a read that came during a round is asked for as soon as that round ends", 
   };
   const { server, clock } = testServer({}, { peerIds: [testMemberId, 2n, 3n], send });
   const fromLeader = (type: MessageType, fields: Partial<Message> = {}): void => {
-    server.member.receive({ ...newMessage(type, testMemberId), from: 2n, term: 2, ...fields });
+    server.loop.receive({ ...newMessage(type, testMemberId), from: 2n, term: 2, ...fields });
     clock.settle();
   };
   server.start(() => {});
   fromLeader(MessageType.MsgHeartbeat);
   for (const name of ["first", "second"]) {
-    server.member.readIndex(() => seen.push(name));
+    server.loop.readIndex(() => seen.push(name));
     clock.settle();
   }
   fromLeader(MessageType.MsgReadIndexResp, { index: 1, entries: question!.entries });

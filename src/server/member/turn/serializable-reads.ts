@@ -24,7 +24,7 @@ interface Batch {
 const catchUpMsMax = 10;
 
 export class SerializableReads {
-  readonly #member: Loop;
+  readonly #loop: Loop;
   readonly #deps: Deps;
   /** Reads that came since the last turn. */
   #arrived: (() => void)[] = [];
@@ -33,26 +33,26 @@ export class SerializableReads {
   /** Set after a wait has timed out. No read waits again until the member has caught up. */
   #isLagging = false;
 
-  constructor(member: Loop, deps: Deps) {
-    this.#member = member;
+  constructor(loop: Loop, deps: Deps) {
+    this.#loop = loop;
     this.#deps = deps;
   }
 
   /** Whether `read` calls back synchronously. */
   get #isImmediate(): boolean {
-    const { isLeader, isStopped } = this.#member;
+    const { isLeader, isStopped } = this.#loop;
     return isLeader || isStopped || this.#deps.hold?.isHeld === true;
   }
 
   read(done: () => void): void {
     if (this.#isImmediate) return done();
     this.#arrived.push(done);
-    this.#member.wake();
+    this.#loop.wake();
   }
 
   /** Called at the end of each turn. */
   settle(): void {
-    const { appliedIndex, committedIndex: index, isStopped } = this.#member;
+    const { appliedIndex, committedIndex: index, isStopped } = this.#loop;
     if (appliedIndex >= index) this.#isLagging = false;
     const readable = isStopped || this.#isLagging ? Infinity : appliedIndex;
     this.#release(readable);

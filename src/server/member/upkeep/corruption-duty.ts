@@ -16,7 +16,7 @@ import type { MemberState } from "../member-state.ts";
 
 type Deps = Pick<
   MemberState,
-  "store" | "backend" | "cluster" | "clusterId" | "memberId" | "member" | "clock" | "log"
+  "store" | "backend" | "cluster" | "clusterId" | "memberId" | "loop" | "clock" | "log"
 >;
 
 export class CorruptionDuty {
@@ -28,16 +28,16 @@ export class CorruptionDuty {
   constructor(state: Deps, options: CorruptionOptions, ask: AskPeer | undefined) {
     this.#state = state;
     this.#options = options;
-    const { log, memberId, member } = state;
+    const { log, memberId, loop } = state;
     this.#checker = new CorruptionChecker({
       memberId,
       log,
-      timeoutMs: member.settings.requestTimeoutMs,
+      timeoutMs: loop.settings.requestTimeoutMs,
       currentRevision: () => state.store.currentRevision,
       hash: (done) => hashAt(state, 0, done),
       compactionHashes: () => state.store.compactionHashes(),
       askPeers: peerHashes(state, ask),
-      readIndex: (done) => member.readIndex(done),
+      readIndex: (done) => loop.readIndex(done),
       raiseAlarm: (id) => this.#raise(id),
     });
   }
@@ -48,9 +48,9 @@ export class CorruptionDuty {
   }
 
   start(): void {
-    const { clock, log, memberId, member } = this.#state;
+    const { clock, log, memberId, loop } = this.#state;
     const { corruptCheckMs = 0, compactHashCheckMs = 0 } = this.#options;
-    const isLeader = (): boolean => member.isLeader;
+    const isLeader = (): boolean => loop.isLeader;
     if (corruptCheckMs > 0) {
       const interval = `${corruptCheckMs / 1000}s`;
       log.info("enabled corruption checking", {
@@ -86,6 +86,6 @@ export class CorruptionDuty {
   #raise(id: Id64): void {
     const request = { action: AlarmAction.ACTIVATE, memberID: id, alarm: AlarmType.CORRUPT };
     const bytes = encodeAlarmRequest(makeAlarmRequest(request));
-    this.#state.member.propose("alarm", bytes, () => {});
+    this.#state.loop.propose("alarm", bytes, () => {});
   }
 }

@@ -13,7 +13,7 @@ class Hosts {
   readonly ended = new Set<bigint>();
   hasAlarm = false;
   /** The leader that all members follow. */
-  readonly member = { lead: 1n };
+  readonly loop = { lead: 1n };
   readonly #ids: readonly bigint[];
   readonly #full: ReadonlySet<bigint>;
   readonly #lacks: "log" | "database";
@@ -41,7 +41,7 @@ class Hosts {
     const members = this.#ids.map((id) => ({ id, isLearner: false }));
     const deps = {
       memberId,
-      member: this.member as typeof server.member,
+      loop: this.loop as typeof server.loop,
       backend,
       clock: this.clock,
       cluster: { members: () => members } as unknown as Cluster,
@@ -103,12 +103,12 @@ test("members whose databases fill together end while a quorum is left; the othe
 
 test("without a leader nothing is decided: a member that starts knows nobody yet", () => {
   const hosts = new Hosts([1n, 2n, 3n], [3n]);
-  hosts.member.lead = 0n;
+  hosts.loop.lead = 0n;
   hosts.ended.add(1n).add(2n);
   hosts.write(20);
   assert.ok(!hosts.hasAlarm);
   hosts.ended.clear();
-  hosts.member.lead = 1n;
+  hosts.loop.lead = 1n;
   hosts.write(20);
   assert.deepEqual([[...hosts.ended], hosts.hasAlarm], [[3n], false]);
 });

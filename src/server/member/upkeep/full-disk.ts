@@ -8,7 +8,7 @@ import type { MemberDeps } from "../member-deps.ts";
 
 type FullDiskDeps = Pick<
   MemberState,
-  "memberId" | "cluster" | "alarms" | "backend" | "clock" | "member"
+  "memberId" | "cluster" | "alarms" | "backend" | "clock" | "loop"
 > & {
   readonly raft: Pick<MemberState["raft"], "basicStatus">;
   readonly peers: Pick<NonNullable<MemberState["peers"]>, "isConnectedSince"> | undefined;
@@ -45,11 +45,11 @@ export class FullDiskPolicy {
    * Call it in each turn. A full database stops only a member that is given writes.
    */
   poll({ hasWrites }: { readonly hasWrites: boolean }): void {
-    const { cluster, memberId, clock, member } = this.#deps;
+    const { cluster, memberId, clock, loop } = this.#deps;
     const isBlocked = hasWrites || this.#host.booted.wal.isFull;
     if (!isBlocked && this.#fullSinceMs === undefined) return;
     // Without a leader nothing is written, and a freshly started member has no connections yet.
-    if (!this.#isFull() || member.lead === 0n) {
+    if (!this.#isFull() || loop.lead === 0n) {
       this.#fullSinceMs = undefined;
       return;
     }

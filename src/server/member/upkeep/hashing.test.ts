@@ -21,10 +21,10 @@ function database(puts: number) {
 }
 
 function hashing() {
-  const member = { isStopped: false };
-  const state = { ...database(5), clock: new ManualClock(), member: member as RaftLoop };
+  const loop = { isStopped: false };
+  const state = { ...database(5), clock: new ManualClock(), loop: loop as RaftLoop };
   const answers: (KeyValueHash | number | Error)[] = [];
-  return { state, member, answers, keep: (hash: (typeof answers)[0]) => void answers.push(hash) };
+  return { state, loop, answers, keep: (hash: (typeof answers)[0]) => void answers.push(hash) };
 }
 
 test("a read error is the answer of both hashes, and compaction may go on", () => {
@@ -53,10 +53,10 @@ test("a hash starts over when a snapshot replaces the database", () => {
 });
 
 test("a hash ends with its member, and silently with its caller", () => {
-  const { state, member, answers, keep } = hashing();
+  const { state, loop, answers, keep } = hashing();
   hashAt(state, 0, keep);
   hashAt(state, 0, keep, { ended: true });
-  member.isStopped = true;
+  loop.isStopped = true;
   state.clock.advance(1);
   assert.deepEqual(answers, [errors.stopped()]);
   assert.equal(state.store.isPinned, false);

@@ -12,7 +12,7 @@ import type { MemberState } from "../member-state.ts";
 /** The time, in about µs, that hashing takes in one round of the event loop. */
 const stepBudget = 2000;
 
-type Hashed = Pick<MemberState, "store" | "backend" | "clock" | "member">;
+type Hashed = Pick<MemberState, "store" | "backend" | "clock" | "loop">;
 
 /** A hash fails with an EtcdError, or with an error of the database. */
 type Done<Hash> = (hash: Hash | Error) => void;
@@ -58,7 +58,7 @@ function run<Hash>(state: Hashed, begin: () => Job<Hash>, done: Done<Hash>, call
     if (caller?.ended === true) return job.cancel?.();
     // A database that a snapshot has replaced is closed soon, so the hash starts over on the new one.
     if (state.backend !== backend) return run(state, begin, done, caller);
-    const hash = state.member.isStopped ? errors.stopped() : orError(() => job.step(budget));
+    const hash = state.loop.isStopped ? errors.stopped() : orError(() => job.step(budget));
     if (hash === undefined) return resume();
     job.cancel?.();
     done(hash);

@@ -8,7 +8,7 @@ import type { MemberState } from "../member-state.ts";
 
 const hashKvPath = "/members/hashkv";
 
-type Deps = Pick<MemberState, "cluster" | "clusterId" | "memberId" | "log" | "member">;
+type Deps = Pick<MemberState, "cluster" | "clusterId" | "memberId" | "log" | "loop">;
 
 /** Asks all members in parallel. Each member's URLs are tried in order until one answers. */
 export function peerHashes(state: Deps, ask: AskPeer | undefined): AskPeers {
@@ -38,7 +38,7 @@ function askOne(
   { peerUrls }: ClusterMember,
   done: (answer: HashAnswer | Error) => void,
 ): void {
-  const { clusterId, memberId, log, member } = state;
+  const { clusterId, memberId, log, loop } = state;
   const next = (at: number, last: Error): void => {
     const base = peerUrls[at];
     if (base === undefined) return done(last);
@@ -47,7 +47,7 @@ function askOne(
       url: base + hashKvPath,
       headers: { "content-type": "application/json", "x-etcd-cluster-id": id64Hex(clusterId) },
       body: encodeUtf8(revision === 0 ? "{}" : JSON.stringify({ revision })),
-      timeoutMs: member.settings.requestTimeoutMs,
+      timeoutMs: loop.settings.requestTimeoutMs,
     } as const;
     ask(question, (answer) => {
       const read = answer instanceof Error ? answer : readAnswer(answer);

@@ -20,13 +20,13 @@ const turnMs = 60_000;
 const retryMs = 60_000;
 
 /** The newest `keepRevisions` revisions are never compacted. */
-export function recoverSpace(server: MemberState, keepRevisions: number): Cancel {
-  const recovery = new SpaceRecovery(server, keepRevisions);
-  return server.member.ticker.every(intervalMs, () => recovery.check());
+export function recoverSpace(member: MemberState, keepRevisions: number): Cancel {
+  const recovery = new SpaceRecovery(member, keepRevisions);
+  return member.loop.ticker.every(intervalMs, () => recovery.check());
 }
 
 class SpaceRecovery {
-  readonly #server: MemberState;
+  readonly #member: MemberState;
   readonly #keepRevisions: number;
   #isBusy = false;
   /** The last compaction that `inUseBytes` is known to reflect. */
@@ -36,13 +36,13 @@ class SpaceRecovery {
   #wastefulSinceMs: number | undefined;
   #hasWarned = false;
 
-  constructor(server: MemberState, keepRevisions: number) {
-    this.#server = server;
+  constructor(member: MemberState, keepRevisions: number) {
+    this.#member = member;
     this.#keepRevisions = keepRevisions;
   }
 
   check(): void {
-    const { alarms, store, backend } = this.#server;
+    const { alarms, store, backend } = this.#member;
     if (this.#isBusy || store.pendingCompactions > 0 || alarms.isRaised(AlarmType.CORRUPT)) return;
     // A snapshot that is being read keeps old pages in use, however much is compacted.
     if ((backend.openReaders?.() ?? 0) > 0) this.#measuredRevision = undefined;
@@ -56,7 +56,7 @@ class SpaceRecovery {
    * them.
    */
   #measure(): void {
-    const { backend, store } = this.#server;
+    const { backend, store } = this.#member;
     const { durable } = backend;
     this.#measuredRevision = store.compactedRevision;
     this.#isBusy = true;
@@ -64,7 +64,7 @@ class SpaceRecovery {
   }
 
   #defragmentIfWasteful(): void {
-    const { backend, clock, cluster, memberId } = this.#server;
+    const { backend, clock, cluster, memberId } = this.#member;
     this.#hasWarned = false;
     if (this.#freeBytes() < Math.max(routineFreeBytesMin, backend.inUseBytes())) {
       this.#wastefulSinceMs = undefined;
@@ -76,7 +76,7 @@ class SpaceRecovery {
   }
 
   #endNoSpace(): void {
-    const { backend, store, options, log } = this.#server;
+    const { backend, store, options, log } = this.#member;
     const quota = options.quotaBackendBytes;
     const isFull = quota > 0 && backend.inUseBytes() > quota * goalShare;
     const oldest = Math.max(1, store.compactedRevision);
@@ -90,15 +90,15 @@ class SpaceRecovery {
 
   /** Members that do this at the same time ask for the same revision, and all but one are refused. */
   #compact(revision: number): void {
-    const { member, log, auth } = this.#server;
+    const { loop, log, auth } = this.#member;
     log.warn("forgetting history to end NOSPACE", { "compact-revision": revision });
     this.#isBusy = true;
     const request = encodeCompactionRequest(makeCompactionRequest({ revision }));
-    member.propose("compaction", request, () => (this.#isBusy = false), auth.rootInfo());
+    loop.propose("compaction", request, () => (this.#isBusy = false), auth.rootInfo());
   }
 
   #defragment(): void {
-    const { backend, clock, log } = this.#server;
+    const { backend, clock, log } = this.#member;
     const startedMs = clock.nowMs();
     const isPaused = startedMs < this.#pause.untilMs && this.#freeBytes() < this.#pause.freeBytes;
     if (isPaused) return;
@@ -122,7 +122,7 @@ class SpaceRecovery {
   }
 
   #freeBytes(): number {
-    const { backend } = this.#server;
+    const { backend } = this.#member;
     return backend.sizeBytes() - backend.inUseBytes();
   }
 }

@@ -18,25 +18,25 @@ const quotaPartFree = 0.05;
 
 type Watched = Pick<
   MemberState,
-  "alarms" | "isOverQuota" | "log" | "member" | "memberId" | "options"
+  "alarms" | "isOverQuota" | "log" | "loop" | "memberId" | "options"
 >;
 
-export function watchSpace(server: Watched): Cancel {
-  const { alarms, log, member, memberId, options } = server;
+export function watchSpace(member: Watched): Cancel {
+  const { alarms, log, loop, memberId, options } = member;
   const alarm = AlarmType.NOSPACE;
   const isOwn = ({ memberID }: AlarmMember): boolean => memberID === memberId;
   const request = makeAlarmRequest({ action: AlarmAction.DEACTIVATE, memberID: memberId, alarm });
   const margin = Math.max(0, options.quotaBackendBytes) * quotaPartFree;
   let polls = 0;
   let isAsking = false;
-  return member.ticker.every(intervalMs, () => {
-    const mayClear = alarms.list(alarm).some(isOwn) && !server.isOverQuota(margin);
+  return loop.ticker.every(intervalMs, () => {
+    const mayClear = alarms.list(alarm).some(isOwn) && !member.isOverQuota(margin);
     polls = mayClear ? polls + 1 : 0;
     if (polls < pollsNeeded || isAsking) return;
     log.info("space is back; disarming the NOSPACE alarm of this member");
     isAsking = true;
     polls = 0;
-    member.propose("alarm", encodeAlarmRequest(request), () => {
+    loop.propose("alarm", encodeAlarmRequest(request), () => {
       isAsking = false;
     });
   });

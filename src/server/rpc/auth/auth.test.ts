@@ -259,7 +259,7 @@ test("no password is in any log entry or line", () => {
 });
 
 test("a token of an entry far ahead is refused at once, of a near one after a second", () => {
-  const { appliedIndex } = test_.server.member;
+  const { appliedIndex } = test_.server.loop;
   for (const index of ["18446744073709551615", String(appliedIndex + 5001)]) {
     const call = begin(kv("Put"), put({ key: bytes("w") }), { token: `abcdefghijklmnop.${index}` });
     assert.match(call.status!.message, /invalid auth token/, index);
@@ -274,13 +274,13 @@ test("a token of an entry far ahead is refused at once, of a near one after a se
 });
 
 test("unary and streaming calls wait for the entry that their token names", () => {
-  const { member } = test_.server;
+  const { loop } = test_.server;
   // The token names the entry before its own, which may be the last one applied here.
-  const token = `abcdefghijklmnop.${member.appliedIndex}`;
+  const token = `abcdefghijklmnop.${loop.appliedIndex}`;
   const unary = begin(kv("Range"), range("r"), { token });
   const stream = begin(kv("RangeStream"), range("r"), { token });
   assert.equal(stream.isPaused, true);
-  test_.server.auth.authenticate("alice", "abcdefghijklmnop", member.appliedIndex);
+  test_.server.auth.authenticate("alice", "abcdefghijklmnop", loop.appliedIndex);
   assert.equal(ask(kv("Put"), put({ key: bytes("w") }), root()), "ok");
   test_.clock.advance(20);
   assert.deepEqual([unary.status?.message, stream.messages.length], ["ok", 1]);
@@ -445,7 +445,7 @@ test("a write proposed before users changed is refused when it is applied after"
   const settle = (outcome: unknown): void => {
     outcomes.push(outcome instanceof EtcdError ? outcome.message : "ok");
   };
-  server.member.propose("put", put({ key: bytes("w") }), settle, info);
+  server.loop.propose("put", put({ key: bytes("w") }), settle, info);
   clock.settle();
   assert.deepEqual(outcomes, ["etcdserver: revision of auth store is old"]);
 });

@@ -53,11 +53,11 @@ const rows: readonly Row[] = [
 ];
 
 export function authMethods(context: RpcContext): [string, MethodHandler][] {
-  const { member, authenticator } = context.server;
+  const { loop, authenticator } = context.member;
   const methods = rows.map(([method, kind, decode]): [string, MethodHandler] => [
     `/etcdserverpb.Auth/${method}`,
     unary(context, decode, (call, _request, bytes) => {
-      member.propose(kind, bytes, replying(context, call), identify(context, call));
+      loop.propose(kind, bytes, replying(context, call), identify(context, call));
     }),
   ]);
   return [
@@ -90,7 +90,7 @@ function* loggingIn(context: RpcContext, call: ServerCall, request: Authenticate
   if (!logins.admits(call)) yield logins.enqueue;
   logins.take(1);
   // bcrypt goes on even if the client leaves.
-  context.server.authenticator.authenticate(request, (outcome) => {
+  context.member.authenticator.authenticate(request, (outcome) => {
     logins.release(1);
     settling(context, call)(outcome);
   });

@@ -26,7 +26,7 @@ export function tokenOf({ metadata }: ServerCall): string | undefined {
  * @throws invalidAuthToken
  */
 export function identify(context: ServerContext, call: ServerCall): AuthInfo | undefined {
-  const { auth, credentials, log } = context.server;
+  const { auth, credentials, log } = context.member;
   if (!auth.isEnabled) return undefined;
   if (call.peer === ownPeer) return { username: "root", revision: auth.revision };
   const token = tokenOf(call);
@@ -39,7 +39,7 @@ export function identify(context: ServerContext, call: ServerCall): AuthInfo | u
 
 /** The name that `identify` finds, without refusing or logging a bad token. */
 export function userNameOf(context: ServerContext, call: ServerCall): string | undefined {
-  const { auth } = context.server;
+  const { auth } = context.member;
   if (!auth.isEnabled) return undefined;
   const token = tokenOf(call);
   const info =
@@ -52,11 +52,11 @@ export function userNameOf(context: ServerContext, call: ServerCall): string | u
  * without one gives a user with an empty name and no role.
  */
 function certified(
-  { server }: ServerContext,
+  { member }: ServerContext,
   { peer, metadata }: ServerCall,
 ): AuthInfo | undefined {
-  const { auth, log } = server;
-  if (!server.options.clientCertAuth || peer.commonName === undefined) return undefined;
+  const { auth, log } = member;
+  if (!member.options.clientCertAuth || peer.commonName === undefined) return undefined;
   const { revision } = auth;
   const fields = { "common-name": peer.commonName, "user-name": peer.commonName, revision };
   if (metadata.get(gatewayMark) !== undefined) {
@@ -70,7 +70,7 @@ function certified(
 
 /** @throws userEmpty, userNotFound, permissionDenied, invalidAuthToken */
 export function requireAdmin(context: ServerContext, call: ServerCall): AuthInfo | undefined {
-  const { auth } = context.server;
+  const { auth } = context.member;
   if (!auth.isEnabled) return undefined;
   const info = identify(context, call);
   const refusal = auth.adminRefusal(info);
@@ -80,7 +80,7 @@ export function requireAdmin(context: ServerContext, call: ServerCall): AuthInfo
 
 /** Any user will do. @throws userEmpty, invalidAuthToken */
 export function requireUser(context: ServerContext, call: ServerCall): AuthInfo | undefined {
-  if (!context.server.auth.isEnabled) return undefined;
+  if (!context.member.auth.isEnabled) return undefined;
   const info = identify(context, call);
   if (info === undefined) throw errors.userEmpty();
   return info;
@@ -93,7 +93,7 @@ export function requireRange(
   key: Uint8Array,
   rangeEnd: Uint8Array,
 ): void {
-  const { auth } = context.server;
+  const { auth } = context.member;
   if (!auth.isEnabled) return;
   const info = identify(context, call);
   auth.checkRange(info, key, rangeEnd);
@@ -106,10 +106,10 @@ export function requireReadTxn(
   call: ServerCall,
   request: TxnRequest,
 ): void {
-  const { auth } = context.server;
+  const { auth } = context.member;
   if (!auth.isEnabled) return;
   const info = identify(context, call);
-  checkTxnAuth(context.server, info, request);
+  checkTxnAuth(context.member, info, request);
   requireCurrent(auth, info);
 }
 
@@ -128,7 +128,7 @@ export function watchRefusal(
   key: Uint8Array,
   rangeEnd: Uint8Array,
 ): string | undefined {
-  const { auth } = context.server;
+  const { auth } = context.member;
   try {
     if (auth.isEnabled) auth.checkRange(identify(context, call), key, rangeEnd);
     return undefined;

@@ -27,7 +27,7 @@ export class LateTokens {
   }
 
   before(handler: MethodHandler): MethodHandler {
-    const { auth } = this.#context.server;
+    const { auth } = this.#context.member;
     if (handler.kind === "unary") {
       return {
         kind: "unary",
@@ -63,11 +63,11 @@ export class LateTokens {
   }
 
   #isLate(call: ServerCall): boolean {
-    const { auth, member } = this.#context.server;
+    const { auth, loop } = this.#context.member;
     if (!auth.tokens.wantsPrefix || this.#waiting >= waitingCallsMax) return false;
     const index = this.#indexOf(tokenOf(call));
     if (index === undefined) return false;
-    return member.appliedIndex <= index && index <= member.appliedIndex + entriesAheadMax;
+    return loop.appliedIndex <= index && index <= loop.appliedIndex + entriesAheadMax;
   }
 
   #indexOf(token: string | undefined): number | undefined {
@@ -79,12 +79,12 @@ export class LateTokens {
   }
 
   #wait(call: ServerCall, go: () => void): void {
-    const { clock, member } = this.#context.server;
+    const { clock, loop } = this.#context.member;
     const index = tokenIndex(tokenOf(call)!)!;
     const untilMs = clock.nowMs() + waitMsMax;
     this.#waiting++;
     const poll = (): void => {
-      if (!call.ended && member.appliedIndex <= index && clock.nowMs() < untilMs) {
+      if (!call.ended && loop.appliedIndex <= index && clock.nowMs() < untilMs) {
         clock.after(retryMs, poll);
         return;
       }

@@ -209,7 +209,7 @@ test("a downgrade is prepared for one minor version below, once, and cancelled",
 test("a learner serves only its status, serializable reads and snapshots", () => {
   const server = alone();
   const learners = [testMemberId];
-  Object.defineProperty(server.server.member, "confState", {
+  Object.defineProperty(server.server.loop, "confState", {
     value: { voters: [2n], learners, votersOutgoing: [], learnersNext: [], autoLeave: false },
   });
   const refusal = statusOf(errors.notSupportedForLearner());
@@ -228,7 +228,7 @@ test("a learner serves only its status, serializable reads and snapshots", () =>
 
 test("streams that require a leader end after three checks without one, and not before", () => {
   const test = testServer({ electionMs: 1000 }, { peerIds: [testMemberId, 2n, 3n] });
-  test.server.member.ticker.start();
+  test.server.loop.ticker.start();
   let ends = 0;
   const stop = monitorLeader(test.server, { endStreamsRequiringLeader: () => ends++ });
   test.clock.advance(2999);

@@ -66,10 +66,10 @@ export const clusterMethods = (context: RpcContext): [string, MethodHandler][] =
 
 const list = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberListRequest, (call, { linearizable }) => {
-    const { server } = context;
+    const { member } = context;
     const answer = (): void => {
       requireUser(context, call);
-      const members = server.cluster.members().map(messageOf);
+      const members = member.cluster.members().map(messageOf);
       const header = headerOf(context, 0);
       replyBytes(
         context,
@@ -78,7 +78,7 @@ const list = (context: RpcContext): MethodHandler =>
       );
     };
     if (!linearizable) return answer();
-    server.member.readIndex((error) => {
+    member.loop.readIndex((error) => {
       try {
         if (error !== undefined) throw error;
         answer();
@@ -94,7 +94,7 @@ const add = (context: RpcContext): MethodHandler =>
     const urls = peerUrls(peerURLs);
     if (urls === undefined) throw errors.memberBadURLs();
     requireAdmin(context, call);
-    context.server.duties.membership.add(urls, { isLearner }, (outcome, added) => {
+    context.member.duties.membership.add(urls, { isLearner }, (outcome, added) => {
       const encode = (answer: MemberListing): Uint8Array =>
         encodeMemberAddResponse(makeMemberAddResponse({ ...answer, member: messageOf(added) }));
       changing(context, call, encode)(outcome);
@@ -106,7 +106,7 @@ const remove = (context: RpcContext): MethodHandler =>
     requireAdmin(context, call);
     const encode = (answer: MemberListing): Uint8Array =>
       encodeMemberRemoveResponse(makeMemberRemoveResponse(answer));
-    context.server.duties.membership.remove(ID, changing(context, call, encode));
+    context.member.duties.membership.remove(ID, changing(context, call, encode));
   });
 
 const update = (context: RpcContext): MethodHandler =>
@@ -116,7 +116,7 @@ const update = (context: RpcContext): MethodHandler =>
     if (peerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
     const encode = (answer: MemberListing): Uint8Array =>
       encodeMemberUpdateResponse(makeMemberUpdateResponse(answer));
-    context.server.duties.membership.update(ID, peerURLs, changing(context, call, encode));
+    context.member.duties.membership.update(ID, peerURLs, changing(context, call, encode));
   });
 
 const promote = (context: RpcContext): MethodHandler =>
@@ -124,6 +124,6 @@ const promote = (context: RpcContext): MethodHandler =>
     requireAdmin(context, call);
     const encode = (answer: MemberListing): Uint8Array =>
       encodeMemberPromoteResponse(makeMemberPromoteResponse(answer));
-    const { membership } = context.server.duties;
+    const { membership } = context.member.duties;
     membership.promote(ID, { token: tokenOf(call) }, changing(context, call, encode));
   });

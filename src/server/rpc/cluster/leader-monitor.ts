@@ -6,13 +6,13 @@ import type { EtcdMember } from "../../member/index.ts";
 const checksMax = 3;
 
 export function monitorLeader(
-  server: Pick<EtcdMember, "member" | "options">,
+  member: Pick<EtcdMember, "loop" | "options">,
   services: { endStreamsRequiringLeader(): void },
 ): () => void {
-  const { member, options } = server;
+  const { loop, options } = member;
   let checks = 0;
-  return member.ticker.every(options.electionMs, () => {
-    checks = member.lead === 0n ? checks + 1 : 0;
+  return loop.ticker.every(options.electionMs, () => {
+    checks = loop.lead === 0n ? checks + 1 : 0;
     if (checks >= checksMax) services.endStreamsRequiringLeader();
   });
 }

@@ -53,8 +53,8 @@ export class LearnerGate {
   }
 
   #checkLearner(): boolean {
-    const { member, memberId } = this.#context.server;
-    const { confState } = member;
+    const { loop, memberId } = this.#context.member;
+    const { confState } = loop;
     if (confState !== this.#known) {
       this.#known = confState;
       this.#isLearner = confState.learners.includes(memberId);

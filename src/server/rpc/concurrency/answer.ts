@@ -15,10 +15,10 @@ export interface ConcurrencyContext extends RpcContext {
   readonly openCalls: OpenCalls;
 }
 
-export const callerOf = ({ methods, server }: ConcurrencyContext, call: ServerCall): Caller => ({
+export const callerOf = ({ methods, member }: ConcurrencyContext, call: ServerCall): Caller => ({
   methods,
   call,
-  soon: (fn) => server.clock.soon(fn),
+  soon: (fn) => member.clock.soon(fn),
 });
 
 /**

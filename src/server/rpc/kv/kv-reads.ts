@@ -33,20 +33,20 @@ export interface Read {
 
 /** Answers at once if the answer is short, and else reads it again in steps. */
 export function* reading(context: RpcContext, call: ServerCall, read: Read): Job {
-  const { server } = context;
-  read.readFromMs = server.clock.nowMs();
+  const { member } = context;
+  read.readFromMs = member.clock.nowMs();
   authorize(context, call, read);
   try {
-    const authRevision = server.auth.revision;
+    const authRevision = member.auth.revision;
     const short = yield* withRecords(
       context,
       () => read.operation,
       (store) => readShort(store, read, wholeBytes(context, call)),
     );
-    checkUnchanged(server.auth, authRevision);
+    checkUnchanged(member.auth, authRevision);
     if (short === undefined) return yield* readingInSteps(context, call, read);
     report(context, read, short);
-    call.reply(encodeResponse(short, server.header));
+    call.reply(encodeResponse(short, member.header));
     short.body?.release();
   } catch (error) {
     if (error instanceof EtcdError) report(context, read, error);
@@ -69,15 +69,15 @@ function readShort(store: Store, { operation }: Read, lengthMax: number): KvResp
 }
 
 function* readingInSteps(context: RpcContext, call: ServerCall, read: Read): Job {
-  const { server } = context;
+  const { member } = context;
   const { case: kind, value } = read.operation;
   const isRange = kind === "requestRange";
   const extraBytes = isRange
-    ? SlicedSort.bytesNeeded(server.store, value)
-    : sortBytesOf(server.store, value);
+    ? SlicedSort.bytesNeeded(member.store, value)
+    : sortBytesOf(member.store, value);
   yield* charge(context, call, extraBytes);
   authorize(context, call, read);
-  const { auth, clock, store, header } = server;
+  const { auth, clock, store, header } = member;
   const authRevision = auth.revision;
   const sliced = isRange ? SlicedRange.of(store, value) : new SlicedTxn(store, value);
   const { headerRevision: revision, body, ranges } = sliced;
@@ -104,7 +104,7 @@ export function* streaming(
   chunkBytes: number,
 ): Job {
   requireRange(context, call, request.key, request.rangeEnd);
-  const { auth, store, header } = context.server;
+  const { auth, store, header } = context.member;
   const authRevision = auth.revision;
   const stream = new RangeStream(store, request, chunkBytes);
   const checkStore = storeCheck(context);
@@ -133,12 +133,12 @@ function checkUnchanged({ isEnabled, revision }: AuthStore, since: number): void
 }
 
 function report(
-  { server: { clock, member } }: RpcContext,
+  { member: { clock, loop } }: RpcContext,
   { operation, startedMs, readFromMs }: Read,
   outcome: KvResponse | AnswerSize | EtcdError,
 ): void {
   const nowMs = clock.nowMs();
   const tookMs = nowMs - startedMs;
-  if (operation.case === "requestTxn") member.meters.readTxn(operation.value, outcome, tookMs);
-  else member.meters.ranged(operation.value, outcome, tookMs, nowMs - readFromMs);
+  if (operation.case === "requestTxn") loop.meters.readTxn(operation.value, outcome, tookMs);
+  else loop.meters.ranged(operation.value, outcome, tookMs, nowMs - readFromMs);
 }

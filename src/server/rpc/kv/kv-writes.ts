@@ -30,17 +30,17 @@ export const puts = (context: RpcContext, quotas: Quotas | undefined): WriteKind
   decode: decodePutRequest,
   reads: { operation: (value) => ({ case: "requestPut", value }), answerBytes: storedBytesOf },
   propose: (write, settle) =>
-    context.server.writes.put(write, withinQuotas(context, quotas, write, settle)),
+    context.member.writes.put(write, withinQuotas(context, quotas, write, settle)),
 });
 
-export const deletions = ({ server }: RpcContext): WriteKind<DeleteRangeRequest> => ({
+export const deletions = ({ member }: RpcContext): WriteKind<DeleteRangeRequest> => ({
   decode: decodeDeleteRangeRequest,
   reads: {
     operation: (value) => ({ case: "requestDeleteRange", value }),
     answerBytes: (store, request) => (request.prevKv ? rangeBytes(store, request) : 0),
   },
   propose: ({ bytes, info, origin }, settle) =>
-    server.member.propose("deleteRange", bytes, settle, info, origin),
+    member.loop.propose("deleteRange", bytes, settle, info, origin),
 });
 
 export const txns = (context: RpcContext, quotas: Quotas | undefined): WriteKind<TxnRequest> => ({
@@ -51,7 +51,7 @@ export const txns = (context: RpcContext, quotas: Quotas | undefined): WriteKind
     isSlow: hasLongComparisons,
   },
   propose: (write, settle) =>
-    context.server.writes.txn(write, withinQuotas(context, quotas, write, settle)),
+    context.member.writes.txn(write, withinQuotas(context, quotas, write, settle)),
 });
 
 /** Many comparisons of a long range end at their first key. */
@@ -65,7 +65,7 @@ function hasLongComparisons(store: Store, request: TxnRequest): boolean {
 
 /** Reserves a write's growth against the quotas of its prefixes until it has completed. */
 function withinQuotas(
-  { server }: RpcContext,
+  { member }: RpcContext,
   quotas: Quotas | undefined,
   { request, info }: Write<PutRequest> | Write<TxnRequest>,
   settle: Settle,
@@ -75,8 +75,8 @@ function withinQuotas(
     release = quotas?.reserve(request);
   } catch (error) {
     // Who may not write there must not learn about the prefix.
-    if ("success" in request) checkTxnAuth(server, info, request);
-    else checkPutAuth(server, info, request);
+    if ("success" in request) checkTxnAuth(member, info, request);
+    else checkPutAuth(member, info, request);
     throw error;
   }
   if (release === undefined) return settle;

@@ -98,9 +98,9 @@ const compact = (context: RpcContext): MethodHandler =>
     const reply = replying(context, call);
     const settle = (outcome: Settled): void => {
       if (outcome instanceof EtcdError || !physical) return reply(outcome);
-      context.server.compactions.whenDone(() => reply(outcome));
+      context.member.compactions.whenDone(() => reply(outcome));
     };
-    context.server.member.propose("compaction", bytes, settle, info);
+    context.member.loop.propose("compaction", bytes, settle, info);
   });
 
 function read(
@@ -109,7 +109,7 @@ function read(
   operation: Read["operation"],
   isSerializable: boolean,
 ): void {
-  const startedMs = context.server.clock.nowMs();
+  const startedMs = context.member.clock.nowMs();
   whenReadable(context, call, isSerializable, () =>
     reading(context, call, { operation, startedMs, readFromMs: 0 }),
   );
@@ -122,7 +122,7 @@ function whenReadable(
   isSerializable: boolean,
   makeJob: () => Job,
 ): void {
-  const { member } = context.server;
+  const { loop } = context.member;
   // Without a quorum the wait is long, and must not keep calls whose clients have given up.
   let waiting: { call: ServerCall; makeJob: () => Job } | undefined = { call, makeJob };
   call.onCancel = () => (waiting = undefined);
@@ -131,8 +131,8 @@ function whenReadable(
     if (error === undefined) context.scheduler.start(waiting.call, waiting.makeJob());
     else fail(context, waiting.call, error);
   };
-  if (isSerializable) member.current.read(start);
-  else member.readIndex(start);
+  if (isSerializable) loop.current.read(start);
+  else loop.readIndex(start);
 }
 
 /** The request outlives the frame it came in. `ownBytes` would make Buffers, which takes longer. */

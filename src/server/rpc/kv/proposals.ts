@@ -46,14 +46,14 @@ export function propose<Request>(
 ): void {
   const task = context.scheduler.start(call, proposing(context, call, kind, write));
   if (task === undefined) return;
-  const { clock, member } = context.server;
+  const { clock, loop } = context.member;
   const sinceMs = clock.nowMs();
   write.bytes = ownBytes(write.bytes);
   write.request = kind.decode(write.bytes);
   write.origin = { sinceMs, isAbandoned: false };
-  task.cancelTimeout = clock.after(member.settings.requestTimeoutMs, () => {
+  task.cancelTimeout = clock.after(loop.settings.requestTimeoutMs, () => {
     task.close();
-    call.end(member.timeOut(sinceMs));
+    call.end(loop.timeOut(sinceMs));
   });
 }
 
@@ -67,7 +67,7 @@ function* proposing<Request>(
   const { reads } = kind;
   const mayRead = reads !== undefined && mayReadRecords(reads.operation(write.request));
   const answerBytes = mayRead ? yield* measuring(context, reads, write) : 0;
-  const isSlow = reads?.isSlow?.(context.server.store, write.request) === true;
+  const isSlow = reads?.isSlow?.(context.member.store, write.request) === true;
   // The answer is made when the write is applied, and cannot wait then.
   for (;;) {
     if (!writes.admits(call)) yield writes.enqueue;

@@ -222,7 +222,7 @@ for (const leaves of [false, true]) {
     const request = encodeDeleteRangeRequest(makeDeleteRangeRequest({ ...span, prevKv: true }));
     invoke(handler, call, request);
     const seen: unknown[] = [];
-    server.member.propose("deleteRange", request, () => {
+    server.loop.propose("deleteRange", request, () => {
       turns.put(30, 10);
       server.store.compact(server.store.currentRevision);
       seen.push(parts.length, server.store.compactStep(Infinity));
@@ -246,10 +246,10 @@ test("ticks during a long change add no turns to a round of the event loop", (co
   clock.settle();
   const later = context.mock.method(clock, "later");
   const request = encodeDeleteRangeRequest(makeDeleteRangeRequest(span));
-  server.member.propose("deleteRange", request, () => {});
+  server.loop.propose("deleteRange", request, () => {});
   for (let tick = 0; tick < 10; tick++) {
-    server.member.turn();
-    server.member.wake();
+    server.loop.turn();
+    server.loop.wake();
   }
   assert.equal(later.mock.callCount(), 1);
   clock.settle();
@@ -269,7 +269,7 @@ test("a lagging watcher gains on thousands of puts in every turn", () => {
   for (let turn = 0; server.hub.hasWork; turn++) {
     assert.ok(turn < 20, "it has not caught up");
     write();
-    server.member.turn();
+    server.loop.turn();
   }
 });
 

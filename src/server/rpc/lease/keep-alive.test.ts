@@ -39,7 +39,7 @@ function stream(): {
     pause: () => void (isPaused = true),
     resume: () => void (isPaused = false),
   };
-  const sink = new KeepAliveStream({ server }, call as unknown as ServerCall, () => {});
+  const sink = new KeepAliveStream({ member: server }, call as unknown as ServerCall, () => {});
   const ask = (ID: bigint): void =>
     sink.message(encodeLeaseKeepAliveRequest(makeLeaseKeepAliveRequest({ ID })));
   return { ask, renewals, seen, sink, isPaused: () => isPaused, settle: () => clock.settle() };

@@ -50,7 +50,7 @@ export class KeepAliveStream implements RequestSink {
       this.#failIn(turn, error);
     }
     if (++this.#stepRenewals === renewalsPerStep) {
-      this.#context.server.clock.later(() => {
+      this.#context.member.clock.later(() => {
         this.#stepRenewals = 0;
         this.#pace();
       });
@@ -78,7 +78,7 @@ export class KeepAliveStream implements RequestSink {
     // Made before the renewal: a client must not see that a lease lived at a later revision.
     const header = headerOf(this.#context);
     this.#check(ID);
-    this.#context.server.leases.renew(
+    this.#context.member.leases.renew(
       ID,
       (outcome) => {
         if (outcome instanceof EtcdError) return this.#failIn(turn, outcome);
@@ -94,8 +94,8 @@ export class KeepAliveStream implements RequestSink {
 
   /** Renewing needs write permission for all keys of the lease (EtcdServer.checkLeaseRenew). */
   #check(id: Id64): void {
-    const { server } = this.#context;
-    if (server.auth.isEnabled) checkLeaseWrite(server, requireUser(this.#context, this.#call), id);
+    const { member } = this.#context;
+    if (member.auth.isEnabled) checkLeaseWrite(member, requireUser(this.#context, this.#call), id);
   }
 
   /** Checked while a renewal waits, because the lease's keys and the permissions may change. */

@@ -46,7 +46,7 @@ export const leaseMethods = (
 /** A request without an id gets one: a request id without its sign bit (etcdserver.LeaseGrant). */
 function freshLeaseId(context: RpcContext): Id64 {
   for (;;) {
-    const id = context.server.member.ids.next();
+    const id = context.member.loop.ids.next();
     const positive = (BigInt(id64High(id) & 0x7fffffff) << 32n) | BigInt(id64Low(id));
     if (positive !== 0n) return positive;
   }
@@ -55,7 +55,7 @@ function freshLeaseId(context: RpcContext): Id64 {
 function grant(context: RpcContext): MethodHandler {
   const kind: WriteKind<LeaseGrantRequest> = {
     decode: decodeLeaseGrantRequest,
-    propose: (write, settle) => context.server.writes.grantLease(write, settle),
+    propose: (write, settle) => context.member.writes.grantLease(write, settle),
   };
   return unary(context, kind.decode, (call, request, given) => {
     const info = requireUser(context, call);
@@ -73,7 +73,7 @@ function revoke(context: RpcContext): MethodHandler {
     decode: decodeLeaseRevokeRequest,
     propose: ({ bytes, info, origin }, settle) =>
       // With a copy, a revoke is carried out even if its client gives up. It frees what others wait for.
-      context.server.member.propose("leaseRevoke", bytes, settle, info, origin && { ...origin }),
+      context.member.loop.propose("leaseRevoke", bytes, settle, info, origin && { ...origin }),
   };
   return unary(context, kind.decode, (call, request, bytes) =>
     propose(context, call, kind, { request, bytes, info: requireUser(context, call) }),
@@ -99,21 +99,21 @@ function* tellingTime(
   call: ServerCall,
   { ID, keys: wantsKeys }: LeaseTimeToLiveRequest,
 ): Job {
-  const { server } = context;
-  const { auth } = server;
+  const { member } = context;
+  const { auth } = member;
   const info = requireUser(context, call);
   const { revision } = auth;
-  if (wantsKeys && auth.isEnabled) checkLeaseRead(server, info, ID);
-  const listBytes = wantsKeys ? server.lessor.keyCount(ID) * leaseKeyBytes : 0;
+  if (wantsKeys && auth.isEnabled) checkLeaseRead(member, info, ID);
+  const listBytes = wantsKeys ? member.lessor.keyCount(ID) * leaseKeyBytes : 0;
   yield* charge(context, call, listBytes);
   const time = yield* awaited<LeaseTime | undefined | EtcdError>((done) =>
-    server.leases.timeToLive(ID, { wantsKeys }, done, () => call.ended),
+    member.leases.timeToLive(ID, { wantsKeys }, done, () => call.ended),
   );
   if (time instanceof EtcdError) throw time;
   // The keys and the caller's permissions may have changed since the check.
   if (wantsKeys && auth.isEnabled) {
     if (auth.revision !== revision) throw errors.authOldRevision();
-    checkLeaseRead(server, info, ID);
+    checkLeaseRead(member, info, ID);
   }
   const fields = time === undefined ? { TTL: -1 } : { TTL: time.ttl, grantedTTL: time.grantedTtl };
   yield* replyList(context, call, timeFields({ ID, ...fields }, time?.keys ?? []), listBytes);
@@ -126,7 +126,7 @@ function replyList(
   parts: Iterator<Uint8Array, void>,
   extraBytes: number,
 ): Job {
-  const { store, header } = context.server;
+  const { store, header } = context.member;
   const { currentRevision } = store;
   const body = new PiecedWriter();
   const step = (): boolean => {
@@ -172,18 +172,18 @@ const leases = (context: RpcContext): MethodHandler =>
   });
 
 function* listing(context: RpcContext, call: ServerCall): Job {
-  const { server } = context;
-  const info = server.auth.isEnabled ? requireUser(context, call) : undefined;
-  const listBytes = server.lessor.size * leaseIdBytes;
+  const { member } = context;
+  const info = member.auth.isEnabled ? requireUser(context, call) : undefined;
+  const listBytes = member.lessor.size * leaseIdBytes;
   yield* charge(context, call, listBytes);
-  yield* replyList(context, call, leaseFields(server, info), listBytes);
+  yield* replyList(context, call, leaseFields(member, info), listBytes);
 }
 
 /** The fields of a LeaseLeasesResponse after its header. @throws permissionDenied */
-function* leaseFields(server: EtcdMember, info: AuthInfo | undefined): Generator<Uint8Array, void> {
-  const { auth, lessor } = server;
+function* leaseFields(member: EtcdMember, info: AuthInfo | undefined): Generator<Uint8Array, void> {
+  const { auth, lessor } = member;
   for (const ids of lessor.idsInSteps()) {
-    if (auth.isEnabled) for (const id of ids) checkLeaseRead(server, info, id);
+    if (auth.isEnabled) for (const id of ids) checkLeaseRead(member, info, id);
     const statuses = ids.map((ID) => makeLeaseStatus({ ID }));
     yield encodeLeaseLeasesResponse(makeLeaseLeasesResponse({ leases: statuses }));
   }

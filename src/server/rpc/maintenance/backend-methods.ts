@@ -44,7 +44,7 @@ export const backendMethods = (
 const defragment = (context: RpcContext, health: HealthService | undefined): MethodHandler =>
   unary(context, decodeDefragmentRequest, (call) => {
     requireAdmin(context, call);
-    const { durable } = context.server.backend;
+    const { durable } = context.member.backend;
     const answer = (error: Error | undefined): void => {
       health?.setServing(true);
       if (error !== undefined) return fail(context, call, error);
@@ -52,28 +52,28 @@ const defragment = (context: RpcContext, health: HealthService | undefined): Met
     };
     if (health === undefined) return runDefragment(context, durable, answer);
     health.setServing(false, "defrag is active");
-    context.server.clock.after(leaveTakingMs, () => runDefragment(context, durable, answer));
+    context.member.clock.after(leaveTakingMs, () => runDefragment(context, durable, answer));
   });
 
 function runDefragment(
-  { server }: RpcContext,
+  { member }: RpcContext,
   durable: DurableBackend,
   done: (error: Error | undefined) => void,
 ): void {
-  const startedMs = server.clock.nowMs();
-  const { backend } = server;
+  const startedMs = member.clock.nowMs();
+  const { backend } = member;
   const before = { size: backend.sizeBytes(), inUse: backend.inUseBytes() };
-  server.log.info("starting defragment");
-  server.log.info("defragmenting", defragmentingFields(backend));
+  member.log.info("starting defragment");
+  member.log.info("defragmenting", defragmentingFields(backend));
   durable.defragment((error) => {
     if (error !== undefined) {
-      server.log.warn("failed to defragment", { error });
+      member.log.warn("failed to defragment", { error });
       return done(error);
     }
-    const tookMs = server.clock.nowMs() - startedMs;
+    const tookMs = member.clock.nowMs() - startedMs;
     const fields = defragmentedFields(backend, before, tookMs);
-    server.log.info("finished defragmenting directory", fields);
-    server.log.info("finished defragment");
+    member.log.info("finished defragmenting directory", fields);
+    member.log.info("finished defragment");
     done(undefined);
   });
 }
@@ -82,7 +82,7 @@ const snapshot = (context: RpcContext, sha256: () => Digest): MethodHandler =>
   serverStream(context, (call, bytes) => {
     decodeSnapshotRequest(bytes);
     requireAdmin(context, call);
-    context.server.backend.durable.snapshot((copy) => {
+    context.member.backend.durable.snapshot((copy) => {
       if (copy instanceof Error) return fail(context, call, copy);
       if (call.ended) return copy.close();
       context.scheduler.startNow(call, sendingSnapshot(context, call, copy, sha256()));
@@ -96,11 +96,11 @@ function* sendingSnapshot(
   copy: BackendCopy,
   digest: Digest,
 ): Job {
-  const { clock, log, member, storageVersion: version = "" } = context.server;
+  const { clock, log, loop, storageVersion: version = "" } = context.member;
   const startMs = clock.nowMs();
   const { size } = copy;
   const fields = { "total-bytes": size, size: humanSize(size), "storage-version": version };
-  const pace = new SnapshotPace(() => member, clock);
+  const pace = new SnapshotPace(() => loop, clock);
   log.info("sending database snapshot to client", fields);
   try {
     while (copy.remaining > 0) {
@@ -125,7 +125,7 @@ function* sendingSnapshot(
   });
   sendBlob(call, sum, { remainingBytes: 0, version });
   const tookMs = clock.nowMs() - startMs;
-  member.meters.snapshotSeconds.observe(tookMs / 1000);
+  loop.meters.snapshotSeconds.observe(tookMs / 1000);
   log.info("successfully sent database snapshot to client", {
     ...fields,
     took: formatDuration(tookMs),

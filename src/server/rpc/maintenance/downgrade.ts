@@ -39,7 +39,7 @@ const replying =
   (error) => {
     if (call.ended) return;
     if (error !== undefined) return fail(context, call, error);
-    const version = (context.server.cluster.version ?? "").replace(/\.\d+$/, "");
+    const version = (context.member.cluster.version ?? "").replace(/\.\d+$/, "");
     const response = makeDowngradeResponse({ header: headerOf(context), version });
     call.reply(encodeDowngradeResponse(response));
   };
@@ -52,16 +52,16 @@ function targetOf(version: string): string {
   throw errors.wrongDowngradeVersionFormat();
 }
 
-function validate({ server }: RpcContext, target: string, done: Done): void {
-  if (server.cluster.version === undefined) return done(errors.clusterVersionUnavailable());
+function validate({ member }: RpcContext, target: string, done: Done): void {
+  if (member.cluster.version === undefined) return done(errors.clusterVersionUnavailable());
   // The local downgrade state may be stale.
-  server.member.readIndex((error) => {
+  member.loop.readIndex((error) => {
     if (error !== undefined) return done(error);
-    const now = minorOf(server.cluster.version ?? "");
+    const now = minorOf(member.cluster.version ?? "");
     if (now === undefined || !isOneMinorBelow(minorOf(target)!, now)) {
       return done(errors.invalidDowngradeTargetVersion());
     }
-    done(server.downgradeInfo().enabled ? errors.downgradeInProcess() : undefined);
+    done(member.downgradeInfo().enabled ? errors.downgradeInProcess() : undefined);
   });
 }
 
@@ -71,7 +71,7 @@ function enable(
   version: string,
   done: Done,
 ): void {
-  const { log } = context.server;
+  const { log } = context.member;
   const refuse = (error: EtcdError): void => {
     log.warn("reject downgrade request", { error });
     done(error);
@@ -93,27 +93,27 @@ function enable(
 
 /** Like etcd, reports success even if there was nothing to cancel. Only the log shows the error. */
 function cancel(context: RpcContext, info: AuthInfo | undefined, done: Done): void {
-  const { server } = context;
-  if (server.cluster.version === undefined) return done(errors.clusterVersionUnavailable());
+  const { member } = context;
+  if (member.cluster.version === undefined) return done(errors.clusterVersionUnavailable());
   const over: Done = (error) => {
-    if (error !== undefined) server.log.warn("failed to cancel downgrade", { error });
+    if (error !== undefined) member.log.warn("failed to cancel downgrade", { error });
     done(undefined);
   };
-  server.member.readIndex((error) => {
+  member.loop.readIndex((error) => {
     if (error !== undefined) return over(error);
-    if (!server.downgradeInfo().enabled) return over(errors.noInflightDowngrade());
+    if (!member.downgradeInfo().enabled) return over(errors.noInflightDowngrade());
     propose(context, info, { enabled: false, ver: "" }, over);
   });
 }
 
 function propose(
-  { server }: RpcContext,
+  { member }: RpcContext,
   info: AuthInfo | undefined,
   set: { enabled: boolean; ver: string },
   done: Done,
 ): void {
   const request = encodeDowngradeInfoSetRequest(makeDowngradeInfoSetRequest(set));
-  server.member.propose(
+  member.loop.propose(
     "downgradeInfoSet",
     request,
     (outcome) => done(outcome instanceof EtcdError ? outcome : undefined),

@@ -17,7 +17,7 @@ export class HealthService {
 
   constructor(context: RpcContext) {
     this.#context = context;
-    context.server.log.info("grpc service status changed", { service: "", status: "SERVING" });
+    context.member.log.info("grpc service status changed", { service: "", status: "SERVING" });
   }
 
   methods(): [string, MethodHandler][] {
@@ -35,7 +35,7 @@ export class HealthService {
     this.#status = status;
     const name = serving ? "SERVING" : "NOT_SERVING";
     const fields = { service: "", status: name, ...(reason !== undefined && { reason }) };
-    this.#context.server.log[serving ? "info" : "warn"]("grpc service status changed", fields);
+    this.#context.member.log[serving ? "info" : "warn"]("grpc service status changed", fields);
     this.#announce();
   }
 

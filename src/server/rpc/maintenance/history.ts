@@ -49,8 +49,8 @@ const linearizable = <Request>(
 ): MethodHandler =>
   unary(context, decode, (call, request) => {
     requireUser(context, call);
-    const { member, clock } = context.server;
-    member.readIndex((error) => {
+    const { loop, clock } = context.member;
+    loop.readIndex((error) => {
       if (error !== undefined) return fail(context, call, error);
       // The timeline learns of this turn's revisions when the turn ends.
       clock.later(() => call.reply(answer(request, headerOf(context))));

@@ -39,23 +39,23 @@ export const maintenanceMethods = (context: RpcContext): [string, MethodHandler]
 const status = (context: RpcContext): MethodHandler =>
   unary(context, decodeStatusRequest, (call) => {
     requireUser(context, call);
-    const { server } = context;
-    const { member, options } = server;
-    const noLeader = member.lead === 0n ? [errors.noLeader().message] : [];
+    const { member } = context;
+    const { loop, options } = member;
+    const noLeader = loop.lead === 0n ? [errors.noLeader().message] : [];
     const response = makeStatusResponse({
       header: headerOf(context),
       version: options.serverVersion,
-      dbSize: server.backend.sizeBytes(),
-      dbSizeInUse: server.backend.inUseBytes(),
+      dbSize: member.backend.sizeBytes(),
+      dbSizeInUse: member.backend.inUseBytes(),
       dbSizeQuota: options.quotaBackendBytes,
-      leader: member.lead,
-      raftIndex: member.committedIndex,
-      raftTerm: member.term,
-      raftAppliedIndex: member.appliedIndex,
-      errors: [...noLeader, ...server.alarmTexts()],
-      isLearner: server.cluster.member(server.memberId)?.isLearner ?? false,
-      storageVersion: server.storageVersion ?? "",
-      downgradeInfo: makeDowngradeInfo(server.downgradeInfo()),
+      leader: loop.lead,
+      raftIndex: loop.committedIndex,
+      raftTerm: loop.term,
+      raftAppliedIndex: loop.appliedIndex,
+      errors: [...noLeader, ...member.alarmTexts()],
+      isLearner: member.cluster.member(member.memberId)?.isLearner ?? false,
+      storageVersion: member.storageVersion ?? "",
+      downgradeInfo: makeDowngradeInfo(member.downgradeInfo()),
     });
     call.reply(encodeStatusResponse(response));
   });
@@ -64,13 +64,13 @@ const alarm = (context: RpcContext): MethodHandler =>
   unary(context, decodeAlarmRequest, (call, { action }, bytes) => {
     const required = action === AlarmAction.GET ? requireUser : requireAdmin;
     const info = required(context, call);
-    context.server.member.propose("alarm", bytes, replying(context, call), info);
+    context.member.loop.propose("alarm", bytes, replying(context, call), info);
   });
 
 const moveLeader = (context: RpcContext): MethodHandler =>
   unary(context, decodeMoveLeaderRequest, (call, { targetID }) => {
     requireAdmin(context, call);
-    context.server.duties.leadership.move(targetID, (error) => {
+    context.member.duties.leadership.move(targetID, (error) => {
       if (error !== undefined) return fail(context, call, error);
       call.reply(encodeMoveLeaderResponse(makeMoveLeaderResponse()));
     });
@@ -102,25 +102,25 @@ function* hashing<Hash>(
 const hash = (context: RpcContext): MethodHandler =>
   unary(context, decodeHashRequest, (call) => {
     requireAdmin(context, call);
-    const { server } = context;
-    const startMs = server.clock.nowMs();
+    const { member } = context;
+    const startMs = member.clock.nowMs();
     const answer = (sum: number | Error): void => {
       if (sum instanceof Error) return fail(context, call, sum);
-      server.member.meters.hashSeconds.observe((server.clock.nowMs() - startMs) / 1000);
+      member.loop.meters.hashSeconds.observe((member.clock.nowMs() - startMs) / 1000);
       call.reply(encodeHashResponse(makeHashResponse({ header: headerOf(context), hash: sum })));
     };
-    const job = hashing(context, call, answer, (done, caller) => hashBackend(server, done, caller));
+    const job = hashing(context, call, answer, (done, caller) => hashBackend(member, done, caller));
     context.scheduler.start(call, job);
   });
 
 const hashKv = (context: RpcContext): MethodHandler =>
   unary(context, decodeHashKVRequest, (call, { revision }) => {
     requireAdmin(context, call);
-    const { server } = context;
-    const startMs = server.clock.nowMs();
+    const { member } = context;
+    const startMs = member.clock.nowMs();
     const answer = (done: KeyValueHash | Error): void => {
       if (done instanceof Error) return fail(context, call, done);
-      server.member.meters.hashRevisionSeconds.observe((server.clock.nowMs() - startMs) / 1000);
+      member.loop.meters.hashRevisionSeconds.observe((member.clock.nowMs() - startMs) / 1000);
       const response = makeHashKVResponse({
         header: headerOf(context),
         hash: done.hash,
@@ -130,7 +130,7 @@ const hashKv = (context: RpcContext): MethodHandler =>
       call.reply(encodeHashKVResponse(response));
     };
     const job = hashing(context, call, answer, (done, caller) =>
-      hashAt(server, revision, done, caller),
+      hashAt(member, revision, done, caller),
     );
     context.scheduler.start(call, job);
   });
