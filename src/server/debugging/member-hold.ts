@@ -13,11 +13,6 @@ export class MemberHold implements Clock {
     this.#clock = clock;
   }
 
-  /** The underlying clock, which is never held. */
-  get free(): Clock {
-    return this.#clock;
-  }
-
   get isHeld(): boolean {
     return this.#clock.nowMs() < this.#untilMs;
   }

@@ -53,7 +53,7 @@ export interface MemberDeps {
   readonly snapshotter: Snapshotter | undefined;
   readonly failpoint?: Failpoint | undefined;
   /** While a failpoint holds the member up, it takes no turn. */
-  readonly hold?: { readonly isHeld: boolean; readonly free?: Clock } | undefined;
+  readonly hold?: { readonly isHeld: boolean } | undefined;
   /** Tokens and password hashing. Without them, nobody can log in. */
   readonly credentials?: Credentials | undefined;
   readonly clock: Clock;

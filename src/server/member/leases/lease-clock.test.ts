@@ -301,31 +301,21 @@ test("a member that stood still renews nothing before it knows that it leads", (
   assert.equal(outcomes[2], 60);
 });
 
-test("a renewal that a member held up cannot answer is sent elsewhere in time", () => {
-  const { clock: timeoutClock, lessor } = host(0);
-  const held = new ManualClock();
-  const member = new FakeMember(held);
-  const asMember = member as unknown as RaftLoop;
-  const leaseClock = new LeaseClock(
-    lessor,
-    asMember,
-    held,
-    recordingLog([]),
-    authOff,
-    timeoutClock,
-  );
+test("a leader that a failpoint holds up sends a renewal elsewhere at once", () => {
+  const { clock, lessor } = host(0);
+  const loop = new FakeMember(clock) as unknown as RaftLoop;
+  const hold = { isHeld: true };
+  const leaseClock = new LeaseClock(lessor, loop, clock, recordingLog([]), authOff, hold);
   lessor.grant(1n, 60, 0);
   leaseClock.start();
-  member.reads = [];
-  held.pause(1000);
   const outcomes: (number | EtcdError)[] = [];
-  leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isWanted);
-  timeoutClock.advance(6999);
-  assert.deepEqual(outcomes, []);
-  timeoutClock.advance(1);
-  assert.deepEqual(outcomes, [errors.notPrimaryLessor()]);
-  for (const done of member.reads) done(undefined);
-  assert.equal(outcomes.length, 1);
+  const renew = (): void => leaseClock.renewals.renew(1n, (one) => outcomes.push(one), isWanted);
+  // As in etcd, it still renews during the first three heartbeats.
+  clock.pause(300);
+  renew();
+  clock.pause(1);
+  renew();
+  assert.deepEqual(outcomes, [60, errors.notPrimaryLessor()]);
 });
 
 test("the least time of a lease is of whole heartbeats, rounded up to seconds", () => {

@@ -13,6 +13,7 @@ import { EtcdError, errors } from "../../../core/errors/index.ts";
 import type { AuthStore } from "../../../core/auth/index.ts";
 import { Lessor } from "../../../core/lease/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
+import type { MemberDeps } from "../member-deps.ts";
 import { LeaseRenewals } from "./lease-renewals.ts";
 import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
 
@@ -78,21 +79,20 @@ export class LeaseClock {
   /** Something was refused since the last tick: the next one tries again. */
   #isRefused = false;
 
-  /** `timeoutClock` keeps running while a failpoint holds the member. */
   constructor(
     lessor: Lessor,
     loop: RaftLoop,
     clock: Clock,
     log: Log,
     auth: AuthStore,
-    timeoutClock = clock,
+    hold?: MemberDeps["hold"],
   ) {
     this.#lessor = lessor;
     this.#loop = loop;
     this.#clock = clock;
     this.#log = log;
     this.#auth = auth;
-    this.renewals = new LeaseRenewals({ lessor, loop, clock, timeoutClock });
+    this.renewals = new LeaseRenewals({ lessor, loop, clock, hold });
   }
 
   start(): void {

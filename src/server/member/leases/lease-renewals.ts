@@ -9,6 +9,7 @@ import {
   makeLeaseCheckpointRequest,
 } from "../../../core/proto/index.ts";
 import type { Cancel, Clock } from "../../../io/host/index.ts";
+import type { MemberDeps } from "../member-deps.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
 /** Receives the lease's new TTL in seconds, 0 if it does not exist, or an error. */
@@ -32,18 +33,18 @@ export class LeaseRenewals {
   readonly #lessor: Lessor;
   readonly #loop: RaftLoop;
   readonly #clock: Clock;
-  readonly #timeoutClock: Clock;
+  readonly #hold: MemberDeps["hold"];
   #cancel: Cancel = () => {};
   #lastMs = 0;
   /** The member stalled, and no read has shown since that it leads. */
   #isDoubtful = false;
   #waiting: Waiting[] = [];
 
-  constructor(deps: { lessor: Lessor; loop: RaftLoop; clock: Clock; timeoutClock?: Clock }) {
+  constructor(deps: { lessor: Lessor; loop: RaftLoop; clock: Clock; hold?: MemberDeps["hold"] }) {
     this.#lessor = deps.lessor;
     this.#loop = deps.loop;
     this.#clock = deps.clock;
-    this.#timeoutClock = deps.timeoutClock ?? deps.clock;
+    this.#hold = deps.hold;
   }
 
   start(): void {
@@ -70,8 +71,10 @@ export class LeaseRenewals {
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
     this.#poll();
     if (!this.#isDoubtful) return this.#renewHere(id, done, isOver);
-    this.#ensureLeadership((isLeader) => {
-      if (!isLeader) return done(errors.notPrimaryLessor());
+    // Behind a failpoint, etcd's raft still learns of a new leader. Ours hears nothing, so it must not wait.
+    if (this.#hold?.isHeld === true) return done(errors.notPrimaryLessor());
+    this.#loop.readIndex((error) => {
+      if (error !== undefined) return done(errors.notPrimaryLessor());
       this.#isDoubtful = false;
       this.#renewHere(id, done, isOver);
     });
@@ -84,21 +87,6 @@ export class LeaseRenewals {
     const nowMs = this.#clock.nowMs();
     if (this.#lessor.status(id, nowMs) !== "alive") return 0;
     return this.#lessor.renew(id, nowMs)?.ttl ?? 0;
-  }
-
-  /** It has its own timeout, because a member paused by a failpoint never times out reads. */
-  #ensureLeadership(done: (isLeader: boolean) => void): void {
-    let isAnswered = false;
-    const answer = (isLeader: boolean): void => {
-      if (isAnswered) return;
-      isAnswered = true;
-      cancel();
-      done(isLeader);
-    };
-    const cancel = this.#timeoutClock.after(this.#loop.settings.requestTimeoutMs, () =>
-      answer(false),
-    );
-    this.#loop.readIndex((error) => answer(error === undefined));
   }
 
   #renewHere(id: Id64, done: Renewed, isOver: () => boolean): void {

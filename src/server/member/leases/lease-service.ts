@@ -46,7 +46,7 @@ export class LeaseService {
     const { lessor, loop, clock, log, auth } = owner;
     const forwarding = forwardingOf(owner, ask);
     this.#deps = { lessor, loop, clock, forwarding, failpoint };
-    this.#expiry = new LeaseClock(lessor, loop, clock, log, auth, hold?.free);
+    this.#expiry = new LeaseClock(lessor, loop, clock, log, auth, hold);
     this.renewals = this.#expiry.renewals;
     if (forwarding !== undefined) this.#forwarded = new RenewalBatches(forwarding);
   }
