@@ -209,8 +209,10 @@ export abstract class Attempts implements Movable {
     if (isAmbiguous(status)) this.#noteUnknownOutcome();
     this.#report(status);
     if (this.#isOver) return;
-    const isLast = this.isCommitted || ++this.#attempt >= attemptsMax;
-    if (!isLast && isStaleToken(status.message)) {
+    const isStale = isStaleToken(status.message);
+    // The last attempt may be the first after an outage, in which the members forgot their tokens.
+    const isLast = this.isCommitted || ++this.#attempt >= attemptsMax + (isStale ? 1 : 0);
+    if (!isLast && isStale) {
       if (this.deps.credentials.canRenew) return this.#renewToken(status);
       // A user identified by certificate has no token. A retry picks up the new auth revision.
       if (status.message === errors.authOldRevision().message) return this.#retry();

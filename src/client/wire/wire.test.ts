@@ -14,6 +14,7 @@ import {
   Wire,
   type WireOptions,
 } from "./index.ts";
+import { attemptsMax } from "./retry.ts";
 
 type Handle = (call: ServerCall, request: Uint8Array) => void;
 
@@ -174,6 +175,23 @@ test("many calls log in once, and again when the token is not known any more", a
   await wire.call(methods.put, { key });
   assert.deepEqual(tokens, ["token-1", "token-1", "token-1", "token-1", "token-2"]);
   assert.equal(logins, 2);
+});
+
+test("a token that is refused at the last attempt is renewed, but not for ever", async (t) => {
+  const outage = { code: Code.Unavailable, message: "connection refused" };
+  const stale = errors.invalidAuthToken();
+  const token = proto.encodeAuthenticateResponse(proto.makeAuthenticateResponse({ token: "t" }));
+  const read = async (...faults: Parameters<typeof failing>): Promise<unknown> => {
+    const endpoint = await serve(t, {
+      [methods.authenticate.path]: (call) => call.reply(token),
+      [methods.range.path]: failing(...faults),
+    });
+    return wireTo(t, [endpoint], { username: "root", password: "x" }).wire.call(methods.range, {});
+  };
+  // Refused tokens use up attempts without a pause.
+  const before = Array.from({ length: attemptsMax - 2 }, () => stale);
+  await read(...before, outage, stale);
+  await assert.rejects(read(...before, outage, stale, stale), { message: stale.message });
 });
 
 test("an abort ends a call wherever it is, and tells the reason as its cause", async (t) => {
