@@ -6,7 +6,6 @@ import {
   type Etcd,
   EtcdError,
   isCompacted,
-  isLeaseNotFound,
   isRolledBack,
 } from "../../../src/client/index.ts";
 import { until } from "../../until.ts";
@@ -15,21 +14,23 @@ import type { Judge } from "./judge.ts";
 import { changeOf } from "./judged-calls.ts";
 import type { Site } from "./site.ts";
 
-/** What a client may be told while members fail. Any other error is a fault. */
-const isExpected = (error: unknown): boolean =>
+/** What limits, compactions and a busy machine explain at any time. */
+const ordinary =
+  /over its limit|has been compacted|lease not found|deadline exceeded|timed out|leader changed|no leader/;
+
+/** What only a stopped member explains. Any other error is a fault. */
+const isOutage = (error: unknown): boolean =>
   error instanceof Outage ||
-  [isLeaseNotFound, isCompacted, isRolledBack].some((is) => is(error)) ||
-  (error instanceof EtcdError &&
-    (error.code === Code.Unavailable ||
-      error.code === Code.DeadlineExceeded ||
-      /over its limit/.test(error.message)));
+  isRolledBack(error) ||
+  (error instanceof EtcdError && error.code === Code.Unavailable);
 
 export class Clients {
   /** How often each habit made progress. */
   readonly done = new Map<string, number>();
-  /** How often each habit met each expected error. */
+  /** How often each habit met each error. */
   readonly errors = new Map<string, number>();
   #waitsMs = new Map<string, number[]>();
+  readonly #outages: string[] = [];
   readonly #lastErrors = new Map<string, string>();
   readonly #over = new AbortController();
   readonly #running: Promise<void>[];
@@ -62,6 +63,11 @@ export class Clients {
     return waitsMs;
   }
 
+  /** The errors since the last call that only a stopped member explains. */
+  takeOutages(): readonly string[] {
+    return this.#outages.splice(0);
+  }
+
   async leave(): Promise<void> {
     this.#over.abort();
     await Promise.all(this.#running);
@@ -86,8 +92,12 @@ export class Clients {
         if (signal.aborted) return;
         this.#lastErrors.set(name, String(error));
         const kind = `${name}: ${(error as Error).message.replaceAll(/\d{5,}/g, "N")}`;
-        if (isExpected(error)) count(this.errors, kind);
-        else this.#onFault(`the client that "${name}" got ${String(error)}`);
+        const told = `the client that "${name}" got ${String(error)}`;
+        count(this.errors, kind);
+        if (!ordinary.test(String(error))) {
+          if (isOutage(error)) this.#outages.push(told);
+          else this.#onFault(told);
+        }
       }
       await pause(habit.pauseMs, undefined, { signal }).catch(() => undefined);
     }

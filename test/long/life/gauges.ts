@@ -5,7 +5,7 @@ import { median } from "../../../bench/report.ts";
 import { type ServerProcess, usageOf } from "../../e2e/server-process.ts";
 import type { Clients } from "./clients.ts";
 import type { Reading } from "./growth.ts";
-import { metricsOf, type Site } from "./site.ts";
+import { type Metrics, metricsOf, type Site } from "./site.ts";
 
 const mib = 1024 * 1024;
 
@@ -22,9 +22,8 @@ export async function readGauges(site: Site, clients: Clients): Promise<Reading[
   const [first] = site.members as [ServerProcess];
   const metric = await metricsOf(first);
   return [
-    ...processGauges(first.name, first.pid),
-    ...processGauges("proxy", site.proxy.child.pid!),
-    { name: "m0: MiB of heap", value: metric("go_memstats_heap_alloc_bytes") / mib, noise: 12 },
+    ...processGauges(first.name, first.pid, metric),
+    ...processGauges("proxy", site.proxy.child.pid!, await site.proxyMetrics()),
     ...Object.entries(heldForClients).map(([name, { family, noise }]) => ({
       name: `m0: ${name}`,
       value: metric(family),
@@ -41,8 +40,14 @@ export async function readGauges(site: Site, clients: Clients): Promise<Reading[
   ];
 }
 
-const processGauges = (name: string, pid: number): Reading[] => [
+const processGauges = (name: string, pid: number, metric: Metrics): Reading[] => [
   { name: `${name}: MiB resident`, value: usageOf(pid).residentBytes / mib, noise: 32 },
+  { name: `${name}: MiB of heap`, value: metric("go_memstats_heap_alloc_bytes") / mib, noise: 12 },
+  {
+    name: `${name}: MiB of buffers`,
+    value: metric("go_memstats_other_sys_bytes") / mib,
+    noise: 12,
+  },
   { name: `${name}: descriptors`, value: readdirSync(`/proc/${pid}/fd`).length, noise: 16 },
 ];
 

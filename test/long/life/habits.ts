@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { createInterface } from "node:readline";
-import { json } from "node:stream/consumers";
+import { json, text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { connect, type Etcd, isCompacted, isRolledBack, when } from "../../../src/client/index.ts";
 import { longTimeouts } from "../../e2e/command.ts";
@@ -110,10 +110,11 @@ async function freezes(client: Client): Promise<void> {
   const login = [`--cacert=${site.caFile}`, `--user=app:${passwordOf("app")}`, ...longTimeouts];
   const args = ["watch", "app/", "--prefix", `--rev=${start + 1}`, "--write-out=json"];
   const child = spawn(tool("etcdctl"), [`--endpoints=${site.urls.join()}`, ...login, ...args], {
-    stdio: ["ignore", "pipe", "ignore"],
+    stdio: ["ignore", "pipe", "pipe"],
     killSignal: "SIGKILL",
     signal,
   }).on("error", () => undefined);
+  const complaint = text(child.stderr).catch(String);
   const decoded = (base64 = ""): string => Buffer.from(base64, "base64").toString();
   let thawedAt: number | undefined;
   try {
@@ -135,7 +136,7 @@ async function freezes(client: Client): Promise<void> {
       thawedAt = judge.floor;
       child.kill("SIGCONT");
     }
-    throw new Outage("etcdctl watch exited");
+    throw new Outage(`etcdctl watch exited: ${(await complaint).trim().split("\n").at(-1)}`);
   } finally {
     child.kill("SIGKILL");
   }
@@ -175,10 +176,10 @@ async function browses({ site, etcd, round, signal }: Client): Promise<void> {
   for (const [view, args] of Object.entries(views)) {
     const body = JSON.stringify({ user: "root", args });
     const options = { method: "POST", headers: { origin, authorization }, body, signal };
-    const text = await fetch(`${origin}/api/${view}`, options)
+    const answer = await fetch(`${origin}/api/${view}`, options)
       .then((response) => response.text())
       .catch((error: unknown) => String(error));
-    if (!text.startsWith('{"answer"')) throw new Outage(text.trim());
+    if (!answer.startsWith('{"answer"')) throw new Outage(answer.trim());
   }
 }
 

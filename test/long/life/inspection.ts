@@ -4,7 +4,7 @@ import { connect } from "../../../src/client/index.ts";
 import { until, untilTrue } from "../../until.ts";
 import { waitMsMax } from "../../wait-limit.ts";
 import type { Clients } from "./clients.ts";
-import { type Doctor, expectNoFinding } from "./doctor.ts";
+import type { Doctor } from "./doctor.ts";
 import { heldForClients } from "./gauges.ts";
 import type { Judge } from "./judge.ts";
 import { list } from "./judged-calls.ts";
@@ -26,13 +26,12 @@ export async function caughtUp(site: Site, judge: Judge): Promise<number> {
   return revision;
 }
 
-/** Shows without the doctor that the cluster is healthy, and then asks the doctor. Returns a revision. */
+/** Shows without the doctor that the cluster is healthy. Returns the revision that it has compared. */
 export async function inspect(site: Site, judge: Judge, clients: Clients): Promise<number> {
   await site.leader();
   await clients.allProgress();
   const revision = await caughtUp(site, judge);
   await compareMembers(site, judge, revision);
-  await expectNoFinding(doctorOf(site));
   return revision;
 }
 

@@ -1,7 +1,7 @@
 // The life of a cluster with every feature on. It begins on the last release and is upgraded. The operator
 // then does all tasks in rounds, each in an order drawn from the seed, and the cluster is inspected after
 // each task. After the first quarter of the time, one member is left running, and the gauges are read.
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { seededRandom } from "../../../src/base/index.ts";
@@ -9,9 +9,10 @@ import { connect } from "../../../src/client/index.ts";
 import { projectRoot } from "../../project-root.ts";
 import { untilTrue } from "../../until.ts";
 import { Clients, count, witness } from "./clients.ts";
+import { expectNoFinding } from "./doctor.ts";
 import { readGauges } from "./gauges.ts";
 import { type Reading, trendsOf } from "./growth.ts";
-import { expectNothingLeft, inspect } from "./inspection.ts";
+import { doctorOf, expectNothingLeft, inspect } from "./inspection.ts";
 import { Judge } from "./judge.ts";
 import { clusterTasks, dailyTasks, type Operator, rollOut, shuffled } from "./operator.ts";
 import { releasedServer } from "./released-build.ts";
@@ -47,18 +48,23 @@ class Life {
   readonly #site: Site;
   readonly #options: LifeOptions;
   readonly #faults: string[] = [];
-  readonly #firstFault = Promise.withResolvers<void>();
-  readonly #judge = new Judge((fault) => this.#fault(fault));
+  readonly #failed = Promise.withResolvers<void>();
+  readonly #judge = new Judge((fault) => this.#fail(fault));
   readonly #clients: Clients;
   readonly #tasksDone = new Map<string, number>();
   readonly #readings: Reading[][] = [];
   readonly #startedMs = performance.now();
+  /** It gets the logs and the gauges' readings. */
+  readonly #folder: string;
   #operator: Operator;
   #isOver = false;
 
   constructor(site: Site, released: string, options: LifeOptions) {
     this.#site = site;
     this.#options = options;
+    this.#folder = join(projectRoot, `.cache/life/${options.seed}`);
+    rmSync(this.#folder, { recursive: true, force: true });
+    mkdirSync(this.#folder, { recursive: true });
     this.#clients = new Clients(site, this.#judge, (fault) => this.#fault(fault));
     this.#operator = {
       site,
@@ -69,14 +75,13 @@ class Life {
       stoppable: site.members,
       inspected: 0,
     };
-    options.signal?.addEventListener("abort", () => this.#fault("the run was interrupted"));
+    options.signal?.addEventListener("abort", () => this.#fail("the run was interrupted"));
   }
 
-  /** The first fault ends the run. */
   async run(): Promise<Verdict> {
-    await Promise.race([this.#guarded(this.#live()), this.#firstFault.promise]);
+    await Promise.race([this.#guarded(this.#live()), this.#failed.promise]);
     this.#isOver = true;
-    if (this.#faults.length > 0) this.#keepLogs();
+    this.#keepLogs();
     await this.#clients.leave();
     return this.#verdict();
   }
@@ -90,8 +95,8 @@ class Life {
       isWitnessing = false;
       etcd.close();
     };
-    void this.#firstFault.promise.then(leave);
-    witness(etcd, judge).catch((error: unknown) => isWitnessing && this.#fault(String(error)));
+    void this.#failed.promise.then(leave);
+    witness(etcd, judge).catch((error: unknown) => isWitnessing && this.#fail(String(error)));
     await this.#clients.allProgress();
     await this.#do("upgrades from the release", rollOut);
     do await this.#round({ ...clusterTasks, ...dailyTasks }, Infinity);
@@ -117,15 +122,25 @@ class Life {
   async #do(name: string, task: (operator: Operator) => Promise<void>): Promise<void> {
     if (this.#isOver) throw new Error("the run is over");
     this.#say(`revision ${this.#judge.history.revision}: the operator ${name}`);
+    const pids = (): string => this.#site.members.map(({ pid }) => pid).join();
+    const pidsBefore = pids();
     await task(this.#operator);
     const inspected = await inspect(this.#site, this.#judge, this.#clients);
     this.#operator = { ...this.#operator, inspected };
+    await expectNoFinding(doctorOf(this.#site)).catch((error: Error) => this.#fault(error.message));
+    for (const outage of this.#clients.takeOutages()) {
+      if (pids() === pidsBefore) this.#fault(`no member was stopped, and ${outage}`);
+    }
     count(this.#tasksDone, name);
   }
 
   async #readUntil(endMs: number): Promise<void> {
     while (this.#elapsedMs < endMs && !this.#isOver) {
-      this.#readings.push(await readGauges(this.#site, this.#clients));
+      const readings = await readGauges(this.#site, this.#clients);
+      this.#readings.push(readings);
+      const seconds = Math.round(this.#elapsedMs / 1000);
+      const lines = readings.map(({ name, value }) => `${seconds}\t${name}\t${value}\n`);
+      appendFileSync(join(this.#folder, "gauges.tsv"), lines.join(""));
       await pause(readingMs);
     }
   }
@@ -138,7 +153,7 @@ class Life {
     };
     table("The operator:", this.#tasksDone);
     table("The clients:", this.#clients.done);
-    table("Errors that outages and limits explain:", this.#clients.errors);
+    table("The clients' errors:", this.#clients.errors);
     table("The judge's checks:", this.#judge.counts);
     report(`${String(this.#judge.unjudged).padStart(9)}  not judged: lost with all disks`);
     const isGrowthJudged = this.#readings.length >= readingsMin;
@@ -155,24 +170,27 @@ class Life {
   }
 
   #keepLogs(): void {
-    const folder = join(projectRoot, `.cache/life/${this.#options.seed}`);
-    rmSync(folder, { recursive: true, force: true });
-    mkdirSync(folder, { recursive: true });
     for (const { name, log } of [...this.#site.members, { ...this.#site.proxy, name: "proxy" }]) {
-      writeFileSync(join(folder, `${name}.log`), log);
+      writeFileSync(join(this.#folder, `${name}.log`), log);
     }
-    this.#say(`the logs are in ${folder}`);
+    this.#say(`the logs are in ${this.#folder}`);
   }
 
   #guarded(work: Promise<void>): Promise<void> {
-    return work.catch((error: Error) => this.#fault(error.stack ?? String(error)));
+    return work.catch((error: Error) => this.#fail(error.stack ?? String(error)));
   }
 
+  /** Records a fault after which the run can go on. */
   #fault(fault: string): void {
     if (this.#isOver) return;
     this.#faults.push(fault);
-    this.#say(`FAULT ${fault.split("\n")[0]}`);
-    this.#firstFault.resolve();
+    this.#say(`FAULT ${fault.split("\n", 2).join(" ")}`);
+  }
+
+  /** Ends the run, because the history or the cluster can no longer be trusted. */
+  #fail(fault: string): void {
+    this.#fault(fault);
+    this.#failed.resolve();
   }
 
   get #elapsedMs(): number {

@@ -1,8 +1,12 @@
 // Three members and a gRPC proxy, with every feature on.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { mkdirSync, renameSync } from "node:fs";
+import { once } from "node:events";
+import { mkdirSync, readFileSync, renameSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { get } from "node:https";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { connect, type ConnectOptions, type Etcd } from "../../../src/client/index.ts";
 import { type Finished, run } from "../../e2e/command.ts";
 import { freePorts, ServerProcess } from "../../e2e/server-process.ts";
@@ -90,9 +94,9 @@ export class Site implements AsyncDisposable {
   }
 
   /** Replaces the limits file in one step, and returns its path. */
-  writeLimits(text: string): string {
+  writeLimits(limits: string): string {
     const path = join(this.folder.path, "limits.yaml");
-    renameSync(this.folder.write("limits.new", text), path);
+    renameSync(this.folder.write("limits.new", limits), path);
     return path;
   }
 
@@ -118,6 +122,13 @@ export class Site implements AsyncDisposable {
   async backupRevision(): Promise<number> {
     const all = await Promise.all(this.members.map(metricsOf));
     return all.find((one) => one("quorate_backup_active") === 1)?.("quorate_backup_revision") ?? 0;
+  }
+
+  async proxyMetrics(): Promise<Metrics> {
+    const url = `https://${this.proxy.address}/proxy/metrics`;
+    const options = { ca: readFileSync(this.caFile), agent: false };
+    const [response] = await once(get(url, options), "response");
+    return metricsIn(await text(response as IncomingMessage));
   }
 
   /** Waits until all three vote and follow one leader, and returns it. */
@@ -197,9 +208,15 @@ export class Site implements AsyncDisposable {
 
 export const urlOf = ({ endpoint }: ServerProcess): string => `https://${endpoint}`;
 
-/** Scrapes a member. A metric that it lacks is NaN. */
-export async function metricsOf({ endpoint }: ServerProcess): Promise<(name: string) => number> {
+/** Returns the value of a metric, or NaN if there is none. */
+export type Metrics = (name: string) => number;
+
+export async function metricsOf({ endpoint }: ServerProcess): Promise<Metrics> {
   const signal = AbortSignal.timeout(waitMsMax);
-  const text = await (await fetch(`http://${endpoint}/metrics`, { signal })).text();
-  return (name) => Number(new RegExp(`^${name} (.*)$`, "m").exec(text)?.[1] ?? Number.NaN);
+  return metricsIn(await (await fetch(`http://${endpoint}/metrics`, { signal })).text());
 }
+
+const metricsIn =
+  (scraped: string): Metrics =>
+  (name) =>
+    Number(new RegExp(`^${name} (.*)$`, "m").exec(scraped)?.[1] ?? Number.NaN);
