@@ -41,3 +41,6 @@ jobs:
             fonts-dejavu-core prometheus umoci runc
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm run test:long -- ${{ matrix.stages }}
+      # The long tier runs one round of the life test, which is too short to show growth.
+      - if: matrix.stages == 'search'
+        run: npm run life -- --minutes 60

@@ -1,10 +1,10 @@
 // A real member under attack, a normal client that uses it meanwhile, and the checks after each attack.
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { Client, credentials } from "@grpc/grpc-js";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
-import { freePorts, ServerProcess } from "../e2e/server-process.ts";
+import { freePorts, ServerProcess, waitedForCoreMs } from "../e2e/server-process.ts";
 import { isLong } from "../tier.ts";
 
 const MiB = 1024 * 1024;
@@ -20,7 +20,6 @@ const youngGenerationBytes = 32 * MiB;
 const bystanderPauseMs = 20;
 const attemptsMax = 4;
 const settleMs = 15_000;
-const hasSchedstat = existsSync("/proc/self/schedstat");
 
 /** One attack, and the response that it must get. */
 export interface Attack {
@@ -186,13 +185,6 @@ export class AttackedMember implements Arena {
 }
 
 const same = (bytes: Buffer): Buffer => bytes;
-
-/** How long a process's main thread has been ready to run and not running. Not every kernel counts it. */
-function waitedForCoreMs(pid: number): number {
-  if (!hasSchedstat) return 0;
-  const [, waitedNs] = readFileSync(`/proc/${pid}/schedstat`, "utf8").split(" ");
-  return Number(waitedNs) / 1e6;
-}
 
 function percentile99(latencies: readonly number[]): number {
   const sorted = latencies.toSorted((one, other) => one - other);

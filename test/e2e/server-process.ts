@@ -1,7 +1,7 @@
 // Runs etcd or Quorate as a process for tests and benchmarks, with its ports, data directory, log and
 // resource usage.
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "../free-ports.ts";
@@ -257,6 +257,15 @@ export class ServerProcess {
   usage(): Usage {
     return usageOf(this.pid);
   }
+}
+
+const hasSchedstat = existsSync("/proc/self/schedstat");
+
+/** How long a process's main thread has been ready to run and not running. Not every kernel counts it. */
+export function waitedForCoreMs(pid: number): number {
+  if (!hasSchedstat) return 0;
+  const [, waitedNs] = readFileSync(`/proc/${pid}/schedstat`, "utf8").split(" ");
+  return Number(waitedNs) / 1e6;
 }
 
 /** Reads /proc. Children that have ended and been waited for are not counted. */

@@ -9,7 +9,7 @@ import { until } from "../../until.ts";
 export type Doctor = () => Promise<Pick<Finished, "code" | "stdout" | "stderr">>;
 
 /** A slow disk or a long round trip is true of a busy machine, and the test cannot judge it. */
-const aboutTheMachine = /^waits up to|round trips/;
+const aboutTheMachine = /^\S+ \S+ waits up to|round trips/;
 
 async function findingsOf(doctor: Doctor): Promise<string[]> {
   const { code, stdout, stderr } = await doctor();
@@ -17,15 +17,24 @@ async function findingsOf(doctor: Doctor): Promise<string[]> {
   const { findings } = JSON.parse(stdout) as Report;
   const has = (severity: string): boolean => findings.some((one) => one.severity === severity);
   assert.equal(code, has("critical") ? 2 : Number(has("warning")), `doctor: exit code ${code}`);
-  return findings
-    .filter(({ what }) => !aboutTheMachine.test(what))
-    .map(({ severity, member = "cluster", what }) => `${severity}: ${member} ${what}`);
+  return findings.map(({ severity, member = "cluster", what }) => `${severity}: ${member} ${what}`);
 }
 
-/** The doctor gets one try. */
-export async function expectNoFinding(doctor: Doctor): Promise<void> {
-  const findings = await findingsOf(doctor);
-  assert.ok(findings.length === 0, `doctor: a healthy cluster has\n${findings.join("\n")}`);
+/**
+ * The doctor gets one try. A member that lacks a core is overloaded by few calls, and the doctor may say so.
+ * Returns the number of findings that could not be judged.
+ */
+export async function expectNoFinding(
+  doctor: Doctor,
+  lacksCore: (member: string) => boolean = () => false,
+): Promise<number> {
+  const all = await findingsOf(doctor);
+  const wrong = all.filter((line) => {
+    const overloaded = /^warning: (\S+) is overloaded/.exec(line)?.[1];
+    return overloaded === undefined ? !aboutTheMachine.test(line) : !lacksCore(overloaded);
+  });
+  assert.ok(wrong.length === 0, `doctor: a healthy cluster has\n${wrong.join("\n")}`);
+  return all.length;
 }
 
 /** A member takes a moment to notice a trouble, so the doctor is asked until it has. */

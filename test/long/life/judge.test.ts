@@ -105,5 +105,8 @@ test("a doctor fails that invents a finding, misses one, or exits with the wrong
   await expectFinding(alarmed, /is ill/);
   await assert.rejects(expectNoFinding(alarmed), /a healthy cluster has/);
   await assert.rejects(expectFinding(silent, /is ill/, 0), /is found: not in/);
+  const overloaded = doctorWith(1, { severity: "warning", member: "m0", what: "is overloaded" });
+  assert.equal(await expectNoFinding(overloaded, (member) => member === "m0"), 1);
+  await assert.rejects(expectNoFinding(overloaded), /a healthy cluster has/);
   await assert.rejects(expectNoFinding(doctorWith(2)), /exit code/);
 });

@@ -9,10 +9,9 @@ import { connect } from "../../../src/client/index.ts";
 import { projectRoot } from "../../project-root.ts";
 import { untilTrue } from "../../until.ts";
 import { Clients, count, witness } from "./clients.ts";
-import { expectNoFinding } from "./doctor.ts";
 import { readGauges } from "./gauges.ts";
 import { type Reading, trendsOf } from "./growth.ts";
-import { doctorOf, expectNothingLeft, inspect } from "./inspection.ts";
+import { askDoctor, expectNothingLeft, inspect } from "./inspection.ts";
 import { Judge } from "./judge.ts";
 import { clusterTasks, dailyTasks, type Operator, rollOut, shuffled } from "./operator.ts";
 import { releasedServer } from "./released-build.ts";
@@ -57,6 +56,7 @@ class Life {
   /** It gets the logs and the gauges' readings. */
   readonly #folder: string;
   #operator: Operator;
+  #findingsUnjudged = 0;
   #isOver = false;
 
   constructor(site: Site, released: string, options: LifeOptions) {
@@ -99,8 +99,9 @@ class Life {
     witness(etcd, judge).catch((error: unknown) => isWitnessing && this.#fail(String(error)));
     await this.#clients.allProgress();
     await this.#do("upgrades from the release", rollOut);
-    do await this.#round({ ...clusterTasks, ...dailyTasks }, Infinity);
-    while (this.#elapsedMs < totalMs / 4);
+    const allTasks = { ...clusterTasks, ...dailyTasks };
+    await this.#round(allTasks, Infinity);
+    while (this.#elapsedMs < totalMs / 4) await this.#round(allTasks, totalMs / 4);
     this.#operator = { ...this.#operator, stoppable: site.members.slice(1) };
     this.#say("m0 and the proxy keep running from now on, and the gauges are read");
     const reading = this.#guarded(this.#readUntil(totalMs));
@@ -127,7 +128,10 @@ class Life {
     await task(this.#operator);
     const inspected = await inspect(this.#site, this.#judge, this.#clients);
     this.#operator = { ...this.#operator, inspected };
-    await expectNoFinding(doctorOf(this.#site)).catch((error: Error) => this.#fault(error.message));
+    await askDoctor(this.#site).then(
+      (unjudged) => (this.#findingsUnjudged += unjudged),
+      (error: Error) => this.#fault(error.message),
+    );
     for (const outage of this.#clients.takeOutages()) {
       if (pids() === pidsBefore) this.#fault(`no member was stopped, and ${outage}`);
     }
@@ -156,6 +160,9 @@ class Life {
     table("The clients' errors:", this.#clients.errors);
     table("The judge's checks:", this.#judge.counts);
     report(`${String(this.#judge.unjudged).padStart(9)}  not judged: lost with all disks`);
+    report(
+      `${String(this.#findingsUnjudged).padStart(9)}  not judged: findings about a busy machine`,
+    );
     const isGrowthJudged = this.#readings.length >= readingsMin;
     report("The gauges, from the second quarter of their readings to the last:");
     for (const { text, isGrowing } of this.#readings.length > 4 ? this.#trends : []) {
