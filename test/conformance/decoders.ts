@@ -18,9 +18,6 @@ import { mutatedStream } from "../../src/io/rafthttp/codec/codec.fuzz.ts";
 import { MessageDecoder } from "../../src/io/rafthttp/codec/message-codec.ts";
 import { MsgAppDecoder } from "../../src/io/rafthttp/codec/msgapp-codec.ts";
 import { StreamError } from "../../src/io/rafthttp/codec/stream-codec.ts";
-import { changedSnapFile } from "../../src/io/snap/snap-file.fuzz.ts";
-import { SnapError } from "../../src/io/snap/snap-error.ts";
-import { decodeSnapFile } from "../../src/io/snap/snap-file.ts";
 import { fuzzRecordDecoder, mutatedLog } from "../../src/io/wal/record-decoder.fuzz.ts";
 import { configFrom } from "../../src/server/config/read-config.ts";
 import { readConfigText } from "../../src/server/config/config-file.ts";
@@ -104,11 +101,6 @@ function logCase(seed: number): Case {
   const bytes = mutatedLog(seed);
   const end = fuzzRecordDecoder(bytes);
   return { target: "wal", bytes, ours: end === "end" ? "+" : end === "unexpectedEof" ? "~" : "-" };
-}
-
-function snapCase(seed: number): Case {
-  const { bytes } = changedSnapFile(seed);
-  return { target: "snap", bytes, ours: taken(reads(() => decodeSnapFile(bytes), SnapError)) };
 }
 
 function streamCase(target: "msgapp" | "message", seed: number): Case {
@@ -204,7 +196,6 @@ export const comparisons: ReadonlyMap<string, MakeCase> = new Map<string, MakeCa
   ),
   ["gateway-json", jsonCase],
   ["wal-record", logCase],
-  ["snap-file", snapCase],
   ["peer-msgapp", (seed) => streamCase("msgapp", seed)],
   ["peer-message", (seed) => streamCase("message", seed)],
   ["jwt", tokenCase],

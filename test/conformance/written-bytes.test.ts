@@ -9,7 +9,8 @@ import { join } from "node:path";
 import { before, test } from "node:test";
 import { hexOf } from "../../src/base/index.ts";
 import * as proto from "../../src/core/proto/index.ts";
-import { decodeSnapFile, encodeV2Store } from "../../src/io/snap/index.ts";
+import { encodeV2Store } from "../../src/io/snap/index.ts";
+import { decodeSnapFile } from "../../src/io/snap/snap-file.fixture.ts";
 import { encodeSnapFile } from "../../src/io/snap/snap-file.ts";
 import { RecordType } from "../../src/io/wal/record.ts";
 import { rewritten } from "../../src/io/wal/record.fixture.ts";
@@ -141,7 +142,7 @@ test("etcd's snapshot file and the v2 store in it are written again byte for byt
     const written = filesOf(server, "member/snap/*.snap").at(-2);
     return written?.includes("/0/version") ? written : undefined;
   });
-  const { data, metadata } = roundTrip(file, decodeSnapFile, encodeSnapFile);
+  const { data, metadata } = roundTrip(file, (bytes) => decodeSnapFile(bytes)!, encodeSnapFile);
   const member = {
     id: metadata!.confState!.voters[0]!,
     name: server.name,

@@ -64,10 +64,6 @@ const others: Readonly<Record<string, () => Promise<Target>>> = {
     const fuzz = await import("../../src/io/wal/record-decoder.fuzz.ts");
     return (seed) => fuzz.fuzzRecordDecoder(fuzz.mutatedLog(seed, 120));
   },
-  "snap-file": async () => {
-    const { fuzzSnapFile } = await import("../../src/io/snap/snap-file.fuzz.ts");
-    return fuzzSnapFile;
-  },
   "bbolt-page": async () => {
     const fuzz = await import("../../src/io/bbolt/format/page.fuzz.ts");
     return (seed) => {

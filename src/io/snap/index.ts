@@ -1,9 +1,6 @@
 // io/snap: the files of `member/snap` that are not the live database: raft snapshots (`.snap`) and
 // databases received from other members (`.snap.db`). A file gets its final name only when it is
-// complete and durable. A broken one is set aside. The member decides when to make or install a
-// snapshot.
+// complete and durable. The member decides when to make or install a snapshot.
 export { type DatabaseReceiver } from "./database-receiver.ts";
-export { SnapError, type SnapErrorCode } from "./snap-error.ts";
-export { decodeSnapFile } from "./snap-file.ts";
-export { Snapshotter, type SnapshotterOptions } from "./snapshotter.ts";
-export { encodeV2Store, type StoredMember, type StoredMembership } from "./v2-store.ts";
+export { SnapError, Snapshotter, type SnapshotterOptions } from "./snapshotter.ts";
+export { encodeV2Store, type StoredMembership } from "./v2-store.ts";

@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diskHost, type DiskHost } from "../../../sim/disk/disk-host.ts";
 import type { DiskFault, DiskOperation } from "../../../sim/disk/disk.ts";
-import { bytesFromHex, hexOf } from "../../base/index.ts";
+import { hexOf } from "../../base/index.ts";
 import { encodeSnapshot, makeSnapshot, type Snapshot } from "../../core/proto/index.ts";
-import { readWholeFile, repeatableRandom, writeWholeFile } from "../host/index.ts";
-import { decodeSnapFile, encodeV2Store, SnapError, Snapshotter } from "./index.ts";
+import { existsOn, readWholeFile, repeatableRandom, writeWholeFile } from "../host/index.ts";
+import { encodeV2Store, Snapshotter } from "./index.ts";
+import { decodeSnapFile } from "./snap-file.fixture.ts";
 import { encodeSnapFile } from "./snap-file.ts";
 
 const directory = "/member/snap";
@@ -58,7 +59,7 @@ test("a snap file has the bytes etcd gives it", () => {
   );
   const bytes = encodeSnapFile(snapshot);
   assert.equal(hexOf(bytes.subarray(bytes.length - 23, bytes.length - 21)), "1215");
-  assert.deepEqual(decodeSnapFile(bytes).metadata, snapshot.metadata);
+  assert.deepEqual(decodeSnapFile(bytes)?.metadata, snapshot.metadata);
 });
 
 const sampleMembership = {
@@ -113,65 +114,6 @@ test("more steps than the history remembers overwrite the oldest", () => {
   assert.ok(text.includes('"Size":1000,"Front":3,"Back":3,"Capacity":1000},"StartIndex":4,'));
 });
 
-test("the newest readable snapshot is loaded, and broken ones are put aside", () => {
-  const { host, snapshotter } = makeSnapshotter();
-  for (const [term, index] of [
-    [1, 5],
-    [2, 9],
-    [2, 12],
-    [3, 11],
-  ] as const) {
-    assert.equal(
-      answerOf(host, (done) => snapshotter.saveSnap(snapshotAt(term, index), done)),
-      undefined,
-    );
-  }
-  assert.equal(snapshotter.load()?.metadata?.index, 11);
-  host.disk.corrupt(`${directory}/0000000000000003-000000000000000b.snap`, (bytes) => {
-    bytes[40]! ^= 1;
-  });
-  writeWholeFile(
-    host.disk,
-    `${directory}/0000000000000004-0000000000000001.snap`,
-    new Uint8Array(0),
-  );
-  assert.equal(snapshotter.load()?.metadata?.index, 12);
-  assert.deepEqual(host.disk.readdir(directory), [
-    "0000000000000001-0000000000000005.snap",
-    "0000000000000002-0000000000000009.snap",
-    "0000000000000002-000000000000000c.snap",
-    "0000000000000003-000000000000000b.snap.broken",
-    "0000000000000004-0000000000000001.snap.broken",
-  ]);
-  const known = [
-    { index: 9, term: 2 },
-    { index: 5, term: 1 },
-    { index: 0, term: 0 },
-  ];
-  assert.equal(snapshotter.loadNewestAvailable(known)?.metadata?.index, 9);
-  assert.equal(snapshotter.loadNewestAvailable([{ index: 9, term: 1 }]), undefined);
-});
-
-test("each kind of damage has etcd's name", () => {
-  const good = encodeSnapFile(snapshotAt(1, 1));
-  const codeOf = (bytes: Uint8Array): string => {
-    try {
-      decodeSnapFile(bytes);
-      return "good";
-    } catch (error) {
-      assert.ok(error instanceof SnapError);
-      return error.message;
-    }
-  };
-  assert.equal(codeOf(good), "good");
-  assert.equal(codeOf(new Uint8Array(0)), "snap: empty snapshot");
-  assert.equal(codeOf(bytesFromHex("0801")), "snap: empty snapshot");
-  const flipped = good.slice();
-  flipped[30]! ^= 1;
-  assert.equal(codeOf(flipped), "snap: crc mismatch");
-  assert.equal(codeOf(good.subarray(0, 50)), "snap: snapshot is not a valid message");
-});
-
 test("after any power loss a confirmed snap file is there, an unconfirmed one whole or unused", () => {
   const { host, snapshotter } = makeSnapshotter();
   let confirmed = false;
@@ -183,7 +125,10 @@ test("after any power loss a confirmed snap file is there, an unconfirmed one wh
     for (let number = 0; number < choices.count; number++) {
       choices.takeNumber(number);
       const after = diskHost({}, (options) => host.disk.restarted(choices, options));
-      const found = makeSnapshotter(after).snapshotter.load();
+      const path = `${directory}/0000000000000001-0000000000000007.snap`;
+      const found = existsOn(after.disk, path)
+        ? decodeSnapFile(readWholeFile(after.disk, path))
+        : undefined;
       assert.ok(found === undefined ? !confirmed : found.metadata?.index === 7);
     }
   } while (host.step());
@@ -346,12 +291,11 @@ test("old files are released and purged, but never a database that waits to be i
   ]);
 });
 
-test("what broken-off receptions and defragmentations left is removed", () => {
+test("what broken-off receptions left is removed", () => {
   const { host, snapshotter } = makeSnapshotter();
-  for (const name of ["tmp123", "db.tmp.1", "db", "other"]) {
+  for (const name of ["tmp123", "db", "other"]) {
     writeWholeFile(host.disk, `${directory}/${name}`, new Uint8Array(1));
   }
   snapshotter.removeTemporary();
-  assert.equal(snapshotter.load(), undefined);
   assert.deepEqual(host.disk.readdir(directory), ["db", "other"]);
 });

@@ -13,14 +13,7 @@ import {
   unlinkIfThere,
 } from "../host/index.ts";
 import { DatabaseReceiver } from "./database-receiver.ts";
-import { SnapError } from "./snap-error.ts";
-import {
-  databaseFileIndex,
-  databaseFileName,
-  encodeSnapFile,
-  readSnapFile,
-  snapFileName,
-} from "./snap-file.ts";
+import { databaseFileIndex, databaseFileName, encodeSnapFile, snapFileName } from "./snap-file.ts";
 import type { SnapMeter } from "./snap-meter.ts";
 
 export interface SnapshotterOptions {
@@ -33,6 +26,11 @@ export interface SnapshotterOptions {
   /** gofail's snapDBRenameBeforeDirSync and snapDBDirSyncError. */
   readonly failpoint?: Failpoint | undefined;
   readonly meter?: SnapMeter | undefined;
+}
+
+/** The database of a snapshot is missing. The text is etcd's. */
+export class SnapError extends Error {
+  override readonly name = "SnapError";
 }
 
 export class Snapshotter {
@@ -93,22 +91,6 @@ export class Snapshotter {
     }
   }
 
-  /** The newest snapshot that can be read; broken files are renamed to `….broken` on the way. */
-  load(): Snapshot | undefined {
-    return this.#loadMatching(() => true);
-  }
-
-  /** Returns the newest snapshot among `known`, the WAL's valid snapshot entries. */
-  loadNewestAvailable(
-    known: readonly { readonly index: number; readonly term: number }[],
-  ): Snapshot | undefined {
-    return this.#loadMatching(({ metadata }) =>
-      known.some(
-        ({ index, term }) => index === (metadata?.index ?? 0) && term === (metadata?.term ?? 0),
-      ),
-    );
-  }
-
   /** Begins to take in the database of the snapshot at `index`. */
   receiveDatabase(index: number): DatabaseReceiver {
     const suffix = this.#options.random.bits32();
@@ -124,7 +106,7 @@ export class Snapshotter {
     });
   }
 
-  /** Path of the database received for the snapshot at `index`. Throws SnapError `noDatabase`. */
+  /** Path of the database received for the snapshot at `index`. Throws SnapError. */
   databasePath(index: number): string {
     const path = this.#pathOf(databaseFileName(index));
     if (existsOn(this.#disk, path)) return path;
@@ -132,7 +114,7 @@ export class Snapshotter {
       "snapshot-index": index,
       "snapshot-file-path": path,
     });
-    throw new SnapError("noDatabase");
+    throw new SnapError("snap: snapshot file doesn't exist");
   }
 
   /** Protects the database of `index` from release and purge, until it is installed. */
@@ -181,49 +163,6 @@ export class Snapshotter {
     for (const name of this.#disk.readdir(this.#directory)) {
       if (name.startsWith("tmp")) this.#disk.rmtree(this.#pathOf(name));
     }
-  }
-
-  #loadMatching(matches: (snapshot: Snapshot) => boolean): Snapshot | undefined {
-    for (const name of this.#snapNames()) {
-      const snapshot = this.#loadOrSetAside(name);
-      if (snapshot !== undefined && matches(snapshot)) return snapshot;
-    }
-    return undefined;
-  }
-
-  /** Returns the names by descending term, then by descending index. */
-  #snapNames(): string[] {
-    const found: string[] = [];
-    for (const name of this.#disk.readdir(this.#directory)) {
-      const path = this.#pathOf(name);
-      if (name.endsWith(".snap")) found.push(name);
-      else if (name.startsWith("db.tmp")) {
-        this.#log.info("found orphaned defragmentation file; deleting", { path });
-        unlinkIfThere(this.#disk, path);
-      } else if (name !== "db") {
-        this.#log.warn("found unexpected non-snap file; skipping", { path: name });
-      }
-    }
-    return found.toReversed();
-  }
-
-  #loadOrSetAside(name: string): Snapshot | undefined {
-    const path = this.#pathOf(name);
-    try {
-      return readSnapFile(this.#disk, path);
-    } catch (error) {
-      this.#log.warn("failed to read a snap file", { path, error });
-      // An I/O error does not show that the file is broken.
-      if (!(error instanceof SnapError)) return undefined;
-    }
-    const fields = { path, "broken-path": `${path}.broken` };
-    try {
-      this.#disk.rename(path, fields["broken-path"]);
-      this.#log.warn("renamed to a broken snap file", fields);
-    } catch (error) {
-      this.#log.warn("failed to rename a broken snap file", { ...fields, error });
-    }
-    return undefined;
   }
 
   #removeOrTell(path: string, words: string): void {
