@@ -22,7 +22,8 @@ function flagRow({ spec, default: initial }: Flag): string[] {
 
 const flagHeads = ["flag", "default", "meaning"];
 
-const visible = (flags: Iterable<Flag>): Flag[] => [...flags].filter((flag) => !flag.isHidden);
+const visible = (flags: Iterable<Flag>): Flag[] =>
+  [...flags].filter((flag) => flag.spec.hidden !== true);
 
 const descendants = (command: Command): Command[] =>
   command.sortedCommands
@@ -50,9 +51,7 @@ function commandSection(command: Command): string[] {
 function programPage(program: Program, about: string, variablePrefix?: string): string {
   const root = new Command(program);
   const commands = descendants(root);
-  const shared = (program.sharedFlags ?? [])
-    .filter(({ deprecated }) => deprecated === undefined)
-    .map((spec) => new Flag(spec));
+  const shared = (program.sharedFlags ?? []).map((spec) => new Flag(spec));
   return page(
     code(root.name),
     about,

@@ -84,11 +84,7 @@ const consoleCommand: CommandSpec = {
       "loopback address (default 127.0.0.1:2378, or a free port if that is taken)",
     ),
     flags.bool("read-only", "refuse every change, and hide the buttons for them"),
-    {
-      name: "audit-log",
-      kind: "stringSlice",
-      usage: "members' audit logs, to show who made each change",
-    },
+    flags.strings("audit-log", "members' audit logs, to show who made each change"),
   ],
   arguments: exactly(0),
   run: async (call) => (await import("./console.ts")).runConsole(call),

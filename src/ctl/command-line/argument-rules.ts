@@ -26,20 +26,11 @@ export const between =
       ? undefined
       : `accepts between ${least} and ${most} arg(s), received ${length}`;
 
-/** Accepts only the words that the command offers for completion. */
+/** Accepts one of the words that the command offers for completion. */
 export const offered: ArgumentRule = (command, given) => {
+  if (given.length !== 1) return exactly(1)(command, given);
   const known = command.spec.argumentCompletions ?? [];
   const invalid = given.find((argument) => !known.includes(argument));
   if (invalid === undefined) return undefined;
   return `invalid argument ${quoteText(invalid)} for ${quoteText(command.path)}`;
 };
-
-export const all =
-  (...rules: readonly ArgumentRule[]): ArgumentRule =>
-  (command, given) => {
-    for (const rule of rules) {
-      const error = rule(command, given);
-      if (error !== undefined) return error;
-    }
-    return undefined;
-  };

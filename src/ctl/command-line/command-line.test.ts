@@ -33,7 +33,7 @@ async function run(
     flags: [
       { name: "prefix", kind: "bool", shorthand: "p", usage: "match a prefix" },
       { name: "rev", kind: "int64", usage: "revision" },
-      { name: "old", kind: "string", usage: "gone", deprecated: "use --rev instead" },
+      { name: "old", kind: "string", usage: "gone", hidden: true },
     ],
     run: note,
   };
@@ -139,10 +139,10 @@ test("a wrong flag is named and followed by the usage", async () => {
   }
 });
 
-test("a deprecated flag works and says what to use", async () => {
+test("a hidden flag works", async () => {
   const { call, err } = await run("get --old x a");
   assert.deepEqual(call?.arguments, ["a"]);
-  assert.equal(err, "Flag --old has been deprecated, use --rev instead\n");
+  assert.equal(err, "");
 });
 
 test("help lists commands, flags and shared flags", async () => {

@@ -14,9 +14,6 @@ export interface CommandSpec {
   /** The `id` of one of the parent's groups. */
   readonly group?: string;
   readonly groups?: readonly CommandGroup[];
-  readonly hidden?: boolean;
-  /** "use etcdutl instead": printed when the command is called; help texts do not show it. */
-  readonly deprecated?: string;
   readonly hidesFlagsInUse?: boolean;
   /** Its own commands, for a delegate. One that is typed without this name is suggested with it. */
   readonly delegatedCommands?: readonly string[];
@@ -118,7 +115,6 @@ export class Command {
 
   /** Shown in help texts and offered by shells. */
   get isAvailable(): boolean {
-    if (this.spec.deprecated !== undefined || this.spec.hidden === true) return false;
     if (this.parent?.helpCommand === this) return false;
     return this.isRunnable || this.commands.some((child) => child.isAvailable);
   }

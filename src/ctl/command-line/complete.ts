@@ -126,7 +126,7 @@ const requiredFlags = (command: Command, prefix: string): string[] =>
     .flatMap((flag) => spellings(flag, prefix));
 
 function spellings(flag: Flag, prefix: string): string[] {
-  if (flag.isHidden) return [];
+  if (flag.spec.hidden === true) return [];
   const { shorthand } = flag.spec;
   return [`--${flag.name}`, ...(shorthand === undefined ? [] : [`-${shorthand}`])]
     .filter((name) => name.startsWith(prefix))

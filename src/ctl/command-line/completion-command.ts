@@ -1,7 +1,6 @@
 // The `completion` command, which every program has. It prints a script for a shell.
-import { all, exactly, offered } from "./argument-rules.ts";
+import { offered } from "./argument-rules.ts";
 import type { CommandSpec } from "./command.ts";
-import { type Shell, shells } from "./shells.ts";
 
 export const completionCommand = (program: string): CommandSpec => ({
   use: "completion [bash|zsh|fish|powershell]",
@@ -47,9 +46,13 @@ PowerShell:
 `,
   hidesFlagsInUse: true,
   argumentCompletions: shells,
-  arguments: all(exactly(1), offered),
+  arguments: offered,
   run: async (call) => {
     const { completionScript } = await import("./completion-script.ts");
     call.out(completionScript(call.arguments[0] as Shell, call.command.root.name));
   },
 });
+
+/** The shells for which programs write completion scripts. */
+const shells = ["bash", "zsh", "fish", "powershell"] as const;
+export type Shell = (typeof shells)[number];

@@ -1,7 +1,7 @@
 // Scripts with which shells complete a program's command lines. Each asks the program itself, by
 // `__complete`, so it never goes out of date. `NAME` stands for the program's name, `@{` for a
 // shell's dollar and brace.
-import type { Shell } from "./shells.ts";
+import type { Shell } from "./completion-command.ts";
 
 export const completionScript = (shell: Shell, program: string): string =>
   scripts[shell].replaceAll("NAME", program).replaceAll("@{", "${").trimStart();

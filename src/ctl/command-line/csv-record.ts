@@ -2,13 +2,8 @@
 // encoding/csv, with the same errors.
 import { encodeUtf8 } from "../../base/index.ts";
 
-export interface CsvReading {
-  readonly value: readonly string[];
-  readonly error?: string;
-}
-
 /** Reads the first record; the empty text has no values. */
-export function readCsvRecord(text: string): CsvReading {
+export function readCsvRecord(text: string): { value: readonly string[]; error?: string } {
   if (text === "") return { value: [] };
   let rest = text.replace(/^(?:\r?\n)+/, "");
   if (rest === "") return { value: [], error: "EOF" };

@@ -70,8 +70,6 @@ export interface ParsedArguments {
   readonly positional: readonly string[];
   /** The number of arguments before `--`, or undefined if there is no `--`. */
   readonly countAtDash: number | undefined;
-  /** Lines about deprecated flags. */
-  readonly notices: readonly string[];
 }
 
 export interface ParseOptions {
@@ -86,7 +84,6 @@ export function parseArguments(
   { refusesFlagAsValue = false }: ParseOptions = {},
 ): ParsedArguments {
   const positional: string[] = [];
-  const notices: string[] = [];
   let countAtDash: number | undefined;
   const queue = [...given];
   const set = (flag: Flag, text: string): void => {
@@ -95,9 +92,6 @@ export function parseArguments(
       const { shorthand } = flag.spec;
       const name = shorthand === undefined ? `--${flag.name}` : `-${shorthand}, --${flag.name}`;
       throw new UsageError(`invalid argument ${quoteText(text)} for "${name}" flag: ${error}`);
-    }
-    if (flag.spec.deprecated !== undefined) {
-      notices.push(`Flag --${flag.name} has been deprecated, ${flag.spec.deprecated}\n`);
     }
   };
   while (queue.length > 0) {
@@ -112,7 +106,7 @@ export function parseArguments(
     else if (argument.startsWith("--")) parseLong(flags, argument, queue, set);
     else parseShort(flags, argument.slice(1), queue, set);
   }
-  return { positional, countAtDash, notices };
+  return { positional, countAtDash };
 }
 
 /** Throws if `argument` is a flag that takes the next word as its value, and that word is a flag. */

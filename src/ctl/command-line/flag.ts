@@ -9,8 +9,6 @@ export interface FlagSpec {
   readonly default?: FlagValue;
   readonly shorthand?: string;
   readonly hidden?: boolean;
-  /** "use --other instead": printed when the flag is used; help texts do not show the flag. */
-  readonly deprecated?: string;
   readonly required?: boolean;
   /** What a shell offers for the value. */
   readonly completions?: readonly string[] | "directories" | "files";
@@ -41,10 +39,6 @@ export class Flag {
 
   get name(): string {
     return this.spec.name;
-  }
-
-  get isHidden(): boolean {
-    return this.spec.hidden === true || this.spec.deprecated !== undefined;
   }
 
   /** The value of the flag when it is given without one. */

@@ -4,7 +4,8 @@ import type { Command } from "./command.ts";
 import type { Flag } from "./flag.ts";
 import { kindNames, printValue, isZeroValue } from "./flag-value.ts";
 
-const visible = (flags: Iterable<Flag>): Flag[] => [...flags].filter((flag) => !flag.isHidden);
+const visible = (flags: Iterable<Flag>): Flag[] =>
+  [...flags].filter((flag) => flag.spec.hidden !== true);
 
 /** Returns one line for each flag, with the descriptions aligned. */
 export function flagUsages(flags: Iterable<Flag>): string {

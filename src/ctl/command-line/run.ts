@@ -80,14 +80,9 @@ async function execute(
 ): Promise<number> {
   const { spec } = command;
   const { explain, ...surroundings } = context;
-  const { err } = surroundings;
-  if (spec.deprecated !== undefined) {
-    err(`Command "${command.name}" is deprecated, ${spec.deprecated}\n`);
-  }
   command.addHelpFlag();
   const { flags } = command;
   const parsed = parseArguments(flags, given, options);
-  err(parsed.notices.join(""));
   if (flags.bool("help") || spec.run === undefined) {
     explain(command);
     return 0;

@@ -38,11 +38,7 @@ const restore: CommandSpec = {
         "Initial memory map size of the database in bytes. " +
         "It uses the default value if not defined or defined to 0",
     },
-    {
-      name: "bump-revision",
-      kind: "uint64",
-      usage: "How much to increase the latest revision after restore",
-    },
+    flags.uint64("bump-revision", "How much to increase the latest revision after restore"),
     bool(
       "mark-compacted",
       "Mark the latest revision after restore as the point of scheduled compaction " +

@@ -14,11 +14,7 @@ const json = bool("json", "print JSON; the same as -w json");
 const writeFlags = [
   dryRun,
   bool("leased", "include keys that have or had a lease, such as locks"),
-  {
-    name: "exclude",
-    kind: "stringSlice" as const,
-    usage: "keys to leave as they are; one that ends in * is a prefix",
-  },
+  flags.strings("exclude", "keys to leave as they are; one that ends in * is a prefix"),
   bool("force", "overwrite keys that somebody else changed meanwhile"),
   full,
   json,
@@ -218,13 +214,8 @@ const trial: CommandSpec = {
   short: "Follow a running cluster as a learner, compare the data, and leave again",
   flags: [
     string("peer-url", "where the members reach this machine, such as http://10.0.0.9:2390"),
-    { name: "duration", kind: "duration", usage: "how long to follow", default: 600_000 },
-    {
-      name: "join-timeout",
-      kind: "duration",
-      usage: "how long catching up may take",
-      default: 600_000,
-    },
+    flags.duration("duration", "how long to follow", 600_000),
+    flags.duration("join-timeout", "how long catching up may take", 600_000),
     string("data-dir", "the folder for the copy of the data", { default: "quorate-trial.etcd" }),
     string("listen-peer-urls", "where to listen, if not at --peer-url"),
     string("peer-cert-file", "the learner's certificate for peer TLS"),
