@@ -30,7 +30,6 @@ export class Peer {
   readonly #pipeline: Pipeline;
   readonly #snapshots: SnapshotSender;
   readonly #readers: readonly StreamReader[];
-  #isPaused = false;
   /** The number of messages that raft has been given and has not yet stepped. */
   #received = 0;
   #proposed = 0;
@@ -69,7 +68,7 @@ export class Peer {
 
   /** Queues the message for `flush`. If the queue is full, drops it and reports that to raft. */
   send(message: Message): void {
-    if (this.#isPaused || this.#pick(message)) return;
+    if (this.#pick(message)) return;
     const { log, raft } = this.#context.options;
     raft.reportUnreachable(message.to);
     if (message.type === MessageType.MsgSnap) raft.reportSnapshot(message.to, "failed");
@@ -99,17 +98,6 @@ export class Peer {
   /** Attaches a stream connection that the peer has dialled. The response headers are already sent. */
   attach(type: StreamType, response: PeerResponse): void {
     (type === "msgapp" ? this.#msgAppWriter : this.#writer).attach(response);
-  }
-
-  /** Drops all stream traffic in both directions until `resume`. For tests of partitions. */
-  pause(): void {
-    this.#isPaused = true;
-    for (const reader of this.#readers) reader.pause();
-  }
-
-  resume(): void {
-    this.#isPaused = false;
-    for (const reader of this.#readers) reader.resume();
   }
 
   stop(): void {

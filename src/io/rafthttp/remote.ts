@@ -13,7 +13,6 @@ export class Remote {
   readonly #id: Id64;
   readonly #status: PeerStatus;
   readonly #pipeline: Pipeline;
-  #isPaused = false;
 
   constructor(context: TransportContext, id: Id64, urls: readonly string[]) {
     this.#context = context;
@@ -24,7 +23,7 @@ export class Remote {
 
   /** Failures are not reported to raft, which does not track a remote. */
   send(message: Message): void {
-    if (this.#isPaused || this.#pipeline.offer(message)) return;
+    if (this.#pipeline.offer(message)) return;
     const { log } = this.#context.options;
     const what = this.#status.isActive ? "internal Raft message" : "Raft message";
     log.warn(`dropped ${what} since sending buffer is full (overloaded network)`, {
@@ -38,14 +37,6 @@ export class Remote {
     if (message.type === MessageType.MsgSnap) {
       this.#context.options.raft.reportSnapshot(message.to, "failed");
     }
-  }
-
-  pause(): void {
-    this.#isPaused = true;
-  }
-
-  resume(): void {
-    this.#isPaused = false;
   }
 
   stop(): void {

@@ -279,23 +279,6 @@ test("a member that is busy is given 4096 messages and as many proposals of one 
   assert.equal(fake.raft.messages.length, 2 * 4_096 + 1);
 });
 
-test("a paused peer neither sends nor receives by streams", () => {
-  const fake = withPeer();
-  const messages = attach(fake, "message");
-  const call = lastCall(fake, messagePath);
-  call.accept();
-  fake.transport.cutPeer(peerId);
-  fake.transport.send([toPeer(8)]);
-  const vote = newMessage(MessageType.MsgVote, localId);
-  vote.from = peerId;
-  call.events.onBytes(framesOf(vote));
-  assert.deepEqual([messages.written.length, fake.raft.messages.length], [0, 0]);
-  fake.transport.mendPeer(peerId);
-  fake.transport.send([toPeer(8)]);
-  call.events.onBytes(framesOf(vote));
-  assert.deepEqual([messages.written.length, fake.raft.messages.length], [1, 1]);
-});
-
 test("after the stop nothing is open, nothing is dialled and nothing waits", () => {
   const fake = withPeer();
   const messages = attach(fake, "message");

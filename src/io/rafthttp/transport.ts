@@ -150,25 +150,6 @@ export class Transport {
     return count;
   }
 
-  /** Drops all stream traffic to and from a peer until `mendPeer`. */
-  cutPeer(id: Id64): void {
-    this.#peers.get(id)?.pause();
-    this.#remotes.get(id)?.pause();
-  }
-
-  mendPeer(id: Id64): void {
-    this.#peers.get(id)?.resume();
-    this.#remotes.get(id)?.resume();
-  }
-
-  pause(): void {
-    for (const peer of this.#peers.values()) peer.pause();
-  }
-
-  resume(): void {
-    for (const peer of this.#peers.values()) peer.resume();
-  }
-
   /** Ends all connections. Requests that still come are refused or end with their server. */
   stop(): void {
     if (this.#isStopped) return;

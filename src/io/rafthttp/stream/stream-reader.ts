@@ -51,7 +51,6 @@ export class StreamReader {
   readonly #counters: PeerCounters;
   #dial: Dial | undefined;
   #isStopped = false;
-  #isPaused = false;
   /** The earliest time of the dial after the next. */
   #nextDialMs = -Infinity;
   #cancelDial: Cancel = () => {};
@@ -72,15 +71,6 @@ export class StreamReader {
     this.#cancelDial();
     this.#close();
     this.#context.options.log.info("stopped stream reader with remote peer", this.#fields());
-  }
-
-  /** Drops incoming messages until `resume`. */
-  pause(): void {
-    this.#isPaused = true;
-  }
-
-  resume(): void {
-    this.#isPaused = false;
   }
 
   #open(): void {
@@ -149,7 +139,7 @@ export class StreamReader {
     try {
       decoder.feed(bytes);
       for (let message = decoder.next(); message !== undefined; message = decoder.next()) {
-        if (this.#isPaused || isLinkHeartbeat(message)) continue;
+        if (isLinkHeartbeat(message)) continue;
         this.#deps.receive(message);
         // Handling a message may have closed this stream.
         if (this.#dial !== dial) return;
