@@ -22,10 +22,6 @@ export class BoundedQueue<Item> {
     return true;
   }
 
-  peek(): Item | undefined {
-    return this.#items[this.#head];
-  }
-
   take(): Item | undefined {
     if (this.size === 0) return undefined;
     const item = this.#items[this.#head];

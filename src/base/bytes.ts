@@ -62,12 +62,15 @@ export function bytesFromHex(text: string): Uint8Array {
   return bytes;
 }
 
+/** More arguments than this could exceed the engine's stack. */
+const argumentsMax = 4096;
+
 /** The inverse of `bytesFromLatin1`: one character a byte, usable as a Map key. */
 export function latin1FromBytes(bytes: Uint8Array): string {
+  if (bytes.length <= argumentsMax)
+    return String.fromCharCode.apply(undefined, bytes as unknown as number[]);
   let text = "";
-  for (let at = 0; at < bytes.length; at += 4096) {
-    const chunk = bytes.subarray(at, at + 4096);
-    text += String.fromCharCode.apply(undefined, chunk as unknown as number[]);
-  }
+  for (let at = 0; at < bytes.length; at += argumentsMax)
+    text += latin1FromBytes(bytes.subarray(at, at + argumentsMax));
   return text;
 }

@@ -67,3 +67,14 @@ function characterOf(octets: string): string {
   for (let at = 1; at < octets.length; at++) code = (code << 6) | (octets.charCodeAt(at) & 0x3f);
   return String.fromCodePoint(code);
 }
+
+/** A JSON string as Go's encoder writes it: HTML characters escaped. */
+export const goString = (text: string): string => escapeHtml(JSON.stringify(text));
+
+export const goList = (items: readonly string[]): string => `[${items.map(goString).join(",")}]`;
+
+/** Escapes characters that are special in HTML, as encoding/json does. */
+export const escapeHtml = (json: string): string =>
+  json.replaceAll(/[<>&\u2028\u2029]/g, (character) => {
+    return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  });

@@ -28,7 +28,7 @@ export {
   id64Signed,
   zeroId,
 } from "./id64.ts";
-export { quoteBytes, quoteCharacter, quoteText } from "./go-quote.ts";
+export { escapeHtml, goList, goString, quoteBytes, quoteCharacter, quoteText } from "./go-quote.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
 export { isLoopbackHost, type LoopbackAddress, parseLoopbackAddress } from "./loopback.ts";
 export { MinHeap } from "./min-heap.ts";
@@ -38,7 +38,7 @@ export { humanSize } from "./human-size.ts";
 export { op, type WasmExports, wasmModule, wasmPageBytes } from "./wasm-module.ts";
 export { escapeForTerminal } from "./escape-for-terminal.ts";
 export { editDistance } from "./edit-distance.ts";
-export { errorText } from "./error-text.ts";
+export { errnoTexts, errorText } from "./error-text.ts";
 export { peerUrls, printedUrl, urlProblem, splitHostPort } from "./go-url.ts";
 export {
   encodeVarint,
@@ -51,6 +51,9 @@ export {
   writeId,
   writeUint32,
 } from "./varint.ts";
-export { isOpenEnd, openEnd, prefixEnd } from "./key-range.ts";
+export { isOpenEnd, keyAfter, openEnd, prefixEnd } from "./key-range.ts";
 export { terminalSafeJson } from "./terminal-json.ts";
 export { parseVersion, type Version } from "./version.ts";
+export { ProtobufFields } from "./protobuf-fields.ts";
+export { MessageReader, type MessageSink, prefixBytes } from "./message-reader.ts";
+export { readUint32BE, readUint64BE, writeUint32BE, writeUint64BE } from "./big-endian.ts";

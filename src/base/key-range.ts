@@ -14,3 +14,10 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array {
   end[last]!++;
   return end;
 }
+
+/** The least key above `key`. */
+export function keyAfter(key: Uint8Array): Uint8Array {
+  const next = new Uint8Array(key.length + 1);
+  next.set(key);
+  return next;
+}

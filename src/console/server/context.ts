@@ -1,9 +1,16 @@
 // The context of a call from the page. The page names keys as `escapeBytes` writes them, and ids in
 // hexadecimal.
-import { emptyBytes, equalBytes, isOpenEnd, openEnd, prefixEnd } from "../../base/index.ts";
+import {
+  emptyBytes,
+  equalBytes,
+  isOpenEnd,
+  keyAfter,
+  openEnd,
+  prefixEnd,
+} from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";
-import { contains, keyAfter, type KeyRange } from "../../operations/history/index.ts";
+import { contains, type KeyRange } from "../../operations/history/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { unescaped } from "../../operations/values/index.ts";
 import type { Downloads } from "./downloads.ts";

@@ -7,12 +7,13 @@ import {
   type Id64,
   id64FromHex,
   id64Hex,
+  keyAfter,
   latin1FromBytes,
   ownBytes,
 } from "../../base/index.ts";
 import { encodeMember, type Member, parseConfChangeContext } from "../membership/index.ts";
 import type { LeaseRecord } from "../lease/index.ts";
-import { type Backend, type BucketName, keyAfter } from "../mvcc/index.ts";
+import type { Backend, BucketName } from "../mvcc/index.ts";
 import {
   type AlarmMember,
   type ConfState,

@@ -1,7 +1,6 @@
-import { ownBytes } from "../../base/index.ts";
+import { keyAfter, ownBytes } from "../../base/index.ts";
 import {
   ByteWriter,
-  keyAfter,
   pieceBytes,
   type PiecedWriter,
   type RangeEnd,

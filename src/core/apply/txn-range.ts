@@ -1,5 +1,5 @@
-import { compareBytes, emptyBytes } from "../../base/index.ts";
-import { keyAfter, type PinnedRange, pinnedRange, rangeEndOf } from "../mvcc/index.ts";
+import { compareBytes, emptyBytes, keyAfter } from "../../base/index.ts";
+import { type PinnedRange, pinnedRange, rangeEndOf } from "../mvcc/index.ts";
 import type { TxnRequest } from "../proto/index.ts";
 import type { KeyRange } from "./machine.ts";
 

@@ -26,10 +26,6 @@ export class Intervals {
     }
   }
 
-  get size(): number {
-    return this.#merged.length;
-  }
-
   hasKey(key: Uint8Array): boolean {
     const interval = this.#lastBeginningBy(key);
     return interval !== undefined && isBefore(key, interval.end);

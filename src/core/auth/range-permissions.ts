@@ -1,5 +1,5 @@
 // What one user may read and write: the grants of all their roles together (auth/range_perm_cache.go).
-import { compareBytes, isOpenEnd } from "../../base/index.ts";
+import { compareBytes, isOpenEnd, keyAfter } from "../../base/index.ts";
 import { type Permission, PermissionType, type Role } from "../proto/index.ts";
 import { IntervalTree } from "./interval-tree.ts";
 import { Intervals } from "./intervals.ts";
@@ -45,15 +45,8 @@ export class RangePermissions {
 /** etcd treats an empty key as greater than every key, so old grants with one permit nothing. */
 function grantOf({ key, rangeEnd }: Permission): Grant | undefined {
   if (key.length === 0) return undefined;
-  if (rangeEnd.length === 0) return [key, successor(key)];
+  if (rangeEnd.length === 0) return [key, keyAfter(key)];
   return [key, isOpenEnd(rangeEnd) ? undefined : rangeEnd];
-}
-
-/** Returns the first key after `key`. */
-function successor(key: Uint8Array): Uint8Array {
-  const next = new Uint8Array(key.length + 1);
-  next.set(key);
-  return next;
 }
 
 /** The grants of one kind. */

@@ -5,7 +5,6 @@ export {
   type ConfChangeContext,
   encodeConfChangeContext,
   encodeMember,
-  goString,
   type Member,
   memberJson,
   parseConfChangeContext,

@@ -1,5 +1,5 @@
 // One member as the cluster knows it, and its JSON record (bucket `members`, conf change contexts).
-import { encodeUtf8, type Id64 } from "../../base/index.ts";
+import { encodeUtf8, goList, goString, type Id64 } from "../../base/index.ts";
 
 export interface Member {
   readonly id: Id64;
@@ -33,15 +33,6 @@ export function memberJson(member: Member, isPromote = false): string {
   if (isPromote) text += `,"isPromote":true`;
   return `${text}}`;
 }
-
-/** A JSON string as Go's encoder writes it: HTML characters escaped. */
-export const goString = (text: string): string =>
-  JSON.stringify(text).replaceAll(
-    /[<>&\u2028\u2029]/g,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
-
-const goList = (items: readonly string[]): string => `[${items.map(goString).join(",")}]`;
 
 /** Matches an `id` key with its number. It cannot match inside a string, where quotes are escaped. */
 const idNumber = /("id"\s*:\s*)(0|[1-9]\d*)(?=\s*[,}])/gi;

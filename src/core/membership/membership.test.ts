@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decodeUtf8 } from "../../base/index.ts";
+import { decodeUtf8, goString } from "../../base/index.ts";
 import { EtcdError } from "../errors/index.ts";
 import {
   Cluster,
   encodeConfChangeContext,
   encodeMember,
-  goString,
   type Member,
   type MembershipChange,
   parseConfChangeContext,

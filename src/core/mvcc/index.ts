@@ -23,7 +23,7 @@ export {
 export type { Compaction } from "./compaction/compactor.ts";
 export { type PinnedRange, pinnedRange } from "./compaction/pins.ts";
 export { CheckpointJob, type IndexCheckpoint } from "./index-checkpoint.ts";
-export { keyAfter, type RangeEnd, rangeEndOf } from "./key.ts";
+export { type RangeEnd, rangeEndOf } from "./key.ts";
 export {
   type KeyValueFields,
   KeyValueView,

@@ -15,10 +15,3 @@ export function rangeEndOf(bytes: Uint8Array): RangeEnd {
 
 /** The least key: below every key a client can write. */
 export const leastKey: Uint8Array = emptyBytes;
-
-/** The least key above `key`. */
-export function keyAfter(key: Uint8Array): Uint8Array {
-  const next = new Uint8Array(key.length + 1);
-  next.set(key);
-  return next;
-}

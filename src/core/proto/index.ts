@@ -22,3 +22,4 @@ export * from "./descriptors.ts";
 export { MalformedError, TooDeepError } from "./malformed.ts";
 export * from "./messages.ts";
 export { rawFields } from "./raw-fields.ts";
+export * as wire from "./wire-read.ts";

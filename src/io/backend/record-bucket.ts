@@ -1,3 +1,4 @@
+import { readUint64BE } from "../../base/index.ts";
 import {
   type RecordBucket,
   type RecordCursor,
@@ -108,7 +109,7 @@ class FileRecordCursor implements RecordCursor {
       const value = key + leaf.leafKeyLength(at);
       if (!isRevision(leaf.bytes, key, value)) break;
       const end = value + leaf.leafValueLength(at);
-      run.add(uint64At(leaf.bytes, key), uint64At(leaf.bytes, key + 9), value, end);
+      run.add(readUint64BE(leaf.bytes, key), readUint64BE(leaf.bytes, key + 9), value, end);
     }
     if (run.count === 1) return;
     cursor.skip(run.count - 1);
@@ -131,8 +132,8 @@ class FileRecordCursor implements RecordCursor {
       if (!cursor.next()) return false;
     }
     const { bytes, keyStart, valueStart, valueEnd } = cursor;
-    this.main = uint64At(bytes, keyStart);
-    this.sub = uint64At(bytes, keyStart + 9);
+    this.main = readUint64BE(bytes, keyStart);
+    this.sub = readUint64BE(bytes, keyStart + 9);
     this.tombstone = valueStart - keyStart === tombstoneKeyLength;
     if (cursor.isShared && !this.#borrows) {
       this.#copy(bytes, valueStart, valueEnd);
@@ -154,14 +155,6 @@ class FileRecordCursor implements RecordCursor {
     this.start = 0;
     this.end = length;
   }
-}
-
-/** Reads a big-endian uint64. The result is exact below 2^53. */
-function uint64At(bytes: Uint8Array, at: number): number {
-  const high = (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
-  const low =
-    (bytes[at + 4]! << 24) | (bytes[at + 5]! << 16) | (bytes[at + 6]! << 8) | bytes[at + 7]!;
-  return (high >>> 0) * 0x1_0000_0000 + (low >>> 0);
 }
 
 /** Whether the key has the form of a revision (storage/mvcc/revision.go); a file may hold anything. */

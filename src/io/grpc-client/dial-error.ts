@@ -1,15 +1,5 @@
 // Dial errors with the texts of Go's net package and grpc-go, which users and scripts expect.
-
-const reasons: Readonly<Record<string, string>> = {
-  EACCES: "permission denied",
-  ECONNREFUSED: "connection refused",
-  ECONNRESET: "connection reset by peer",
-  EHOSTUNREACH: "no route to host",
-  EMFILE: "too many open files",
-  ENETUNREACH: "network is unreachable",
-  ENOENT: "no such file or directory",
-  ETIMEDOUT: "connection timed out",
-};
+import { errnoTexts } from "../../base/index.ts";
 
 interface SystemError extends Error {
   readonly code?: string;
@@ -28,7 +18,7 @@ function reasonOf(error: unknown): string {
   const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
   const { code = "", address, port, hostname, message } = first as SystemError;
   if (code === "ENOTFOUND") return `dial tcp: lookup ${hostname}: no such host`;
-  const reason = reasons[code];
+  const reason = errnoTexts[code];
   if (reason === undefined || address === undefined) return message;
   const host = address.includes(":") ? `[${address}]` : address;
   const where = port === undefined ? `unix ${address}` : `tcp ${host}:${port}`;

@@ -11,7 +11,6 @@ import { Code } from "../../core/errors/index.ts";
 import { GrpcServer, type MethodHandler } from "../grpc/index.ts";
 import { nodeClock } from "../host/node/index.ts";
 import { type CallStatus, callUnary, GrpcChannel, parseEndpoint } from "./index.ts";
-import { MessageSplitter } from "./message-splitter.ts";
 
 const echo: MethodHandler = { kind: "unary", handle: (call, request) => call.reply(request) };
 const refuse: MethodHandler = {
@@ -200,21 +199,5 @@ test("endpoints are read as etcd's client reads them", () => {
   assert.deepEqual(parseEndpoint("https://a").address, { host: "a", port: 443 });
   for (const text of ["", "a", "a:b", "ftp://a:1", "a:70000", "http://a:1/path"]) {
     assert.throws(() => parseEndpoint(text), /invalid endpoint/, text);
-  }
-});
-
-test("messages are found wherever the chunks are cut", () => {
-  const stream = Buffer.from([0, 0, 0, 0, 2, 7, 8, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 9]);
-  for (let size = 1; size <= stream.length; size++) {
-    const splitter = new MessageSplitter(100);
-    const found: number[][] = [];
-    for (let at = 0; at < stream.length; at += size) {
-      const chunk = stream.subarray(at, at + size);
-      assert.equal(
-        splitter.push(chunk, 0, chunk.length, (message) => found.push([...message])),
-        undefined,
-      );
-    }
-    assert.deepEqual(found, [[7, 8], [], [9]]);
   }
 });

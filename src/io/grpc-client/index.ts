@@ -13,4 +13,4 @@ export { dialErrorText, isTlsError } from "./dial-error.ts";
 export { type Endpoint, parseEndpoint } from "./endpoint.ts";
 export type { CallStatus } from "./status.ts";
 export { after, nowMs } from "./timers.ts";
-export { callUnary } from "./unary.ts";
+export { callUnary } from "./channel.ts";

@@ -1,5 +1,11 @@
 // One call on an HTTP/2 stream. It sends messages, and receives messages and a status.
-import { emptyBytes } from "../../base/index.ts";
+import {
+  emptyBytes,
+  MessageReader,
+  type MessageSink,
+  prefixBytes,
+  writeUint32BE,
+} from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import {
   type ClientConnection,
@@ -7,7 +13,6 @@ import {
   errorCode,
   type HeaderField,
 } from "../http2/client/index.ts";
-import { MessageSplitter } from "./message-splitter.ts";
 import { type CallStatus, httpFault, statusOf } from "./status.ts";
 import { nowMs } from "./timers.ts";
 
@@ -43,23 +48,19 @@ export interface ClientCall {
 }
 
 /** Prefix of the message being sent; copied before the call that uses it returns. */
-const prefix = new Uint8Array(5);
+const prefix = new Uint8Array(prefixBytes);
 
 function prefixFor(message: Uint8Array): Uint8Array {
-  const { length } = message;
-  prefix[1] = length >>> 24;
-  prefix[2] = length >>> 16;
-  prefix[3] = length >>> 8;
-  prefix[4] = length;
+  writeUint32BE(message.length, prefix, 1);
   return prefix;
 }
 
-export class StreamCall extends ClientStream implements ClientCall {
+export class StreamCall extends ClientStream implements ClientCall, MessageSink {
   deadlineMs = Infinity;
   readonly #connection: ClientConnection;
   readonly #events: CallEvents;
-  readonly #splitter: MessageSplitter;
-  readonly #onMessage: (message: Uint8Array) => void;
+  readonly #reader = new MessageReader(this);
+  readonly #receiveBytesMax: number;
   #hasHead = false;
   #status: CallStatus | undefined;
   #hasEnded = false;
@@ -68,10 +69,15 @@ export class StreamCall extends ClientStream implements ClientCall {
     super();
     this.#connection = connection;
     this.#events = events;
-    this.#splitter = new MessageSplitter(receiveBytesMax);
-    this.#onMessage = (message) => {
-      if (!this.#hasEnded) events.onMessage(message);
-    };
+    this.#receiveBytesMax = receiveBytesMax;
+  }
+
+  get isDone(): boolean {
+    return this.#hasEnded;
+  }
+
+  get wantsMessages(): boolean {
+    return !this.#hasEnded;
   }
 
   send(message: Uint8Array): boolean {
@@ -112,8 +118,20 @@ export class StreamCall extends ClientStream implements ClientCall {
   }
 
   override onBody(bytes: Uint8Array, start: number, end: number): void {
-    const fault = this.#splitter.push(bytes, start, end, this.#onMessage);
-    if (fault !== undefined) this.fail(fault);
+    this.#reader.push(bytes, start, end);
+  }
+
+  admits(length: number): boolean {
+    if (length <= this.#receiveBytesMax) return true;
+    const message = `grpc: received message larger than max (${length} vs. ${this.#receiveBytesMax})`;
+    this.fail({ code: Code.ResourceExhausted, message });
+    return false;
+  }
+
+  onMessage(flag: number, bytes: Uint8Array, start: number, end: number): void {
+    if (flag === 0) this.#events.onMessage(bytes.subarray(start, end));
+    else
+      this.fail({ code: Code.Internal, message: "grpc: a compressed message was not asked for" });
   }
 
   override onSent(): void {

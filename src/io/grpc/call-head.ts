@@ -3,10 +3,9 @@
 // handleStream).
 import { Code } from "../../core/errors/index.ts";
 import type { FieldList, FieldToSend, RequestHead } from "../http2/index.ts";
-import { quoted, textOfOctets } from "./go-text.ts";
 import type { MethodHandler } from "./method.ts";
 import type { MethodCounts } from "./method-counts.ts";
-import { binaryFault, FieldMetadata, type Metadata } from "./metadata.ts";
+import { binaryFault, FieldMetadata, type Metadata, quoted, textOfOctets } from "./metadata.ts";
 import { headOf, type Status } from "./status.ts";
 import { parseTimeout } from "./timeout.ts";
 

@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualClock } from "../../../test/manual-clock.ts";
-import { seededRandom } from "../../base/index.ts";
+import { MessageReader, type MessageSink, seededRandom } from "../../base/index.ts";
 import { HeaderField, RequestHead } from "../http2/index.ts";
 import { readCallHead } from "./call-head.ts";
 import { type Deadlined, DeadlineWheel } from "./deadline-wheel.ts";
-import { quoted } from "./go-text.ts";
-import { MessageReader, type MessageSink } from "./message-reader.ts";
-import { FieldMetadata } from "./metadata.ts";
+import { FieldMetadata, quoted } from "./metadata.ts";
 import type { MethodHandler } from "./method.ts";
 import { encodeMessage } from "./status.ts";
 import { parseTimeout } from "./timeout.ts";

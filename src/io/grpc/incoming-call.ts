@@ -1,11 +1,17 @@
 // The request side of a gRPC call: it turns the body into messages, and hands them to the method.
-import { InvariantError, ownBytes } from "../../base/index.ts";
+import {
+  InvariantError,
+  MessageReader,
+  type MessageSink,
+  ownBytes,
+  prefixBytes,
+  readUint32BE,
+} from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import { type Http2Connection, Http2Stream, type RequestHead } from "../http2/index.ts";
 import { type CallHead, readCallHead } from "./call-head.ts";
 import type { CallHost } from "./call-host.ts";
 import { decompress } from "./decompress.ts";
-import { lengthAt, MessageReader, type MessageSink, prefixBytes } from "./message-reader.ts";
 import type { RequestSink } from "./method.ts";
 import type { Status } from "./status.ts";
 
@@ -74,7 +80,8 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
   onBody(bytes: Uint8Array, start: number, end: number, isEnd: boolean): void {
     if (this.isDone) return;
     const length = end - start - prefixBytes;
-    const isWhole = length >= 0 && this.#reader === undefined && lengthAt(bytes, start) === length;
+    const isWhole =
+      length >= 0 && this.#reader === undefined && readUint32BE(bytes, start + 1) === length;
     // Fast path: nearly every request is one complete message in one frame.
     if (isWhole && this.wantsMessages) {
       if (this.admits(length)) this.onMessage(bytes[start]!, bytes, start + prefixBytes, end);

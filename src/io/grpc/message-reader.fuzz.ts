@@ -1,8 +1,13 @@
 // A body of any bytes is the same messages wherever it is cut, within the limit, or is refused; and what
 // stands in its head, grpc-timeout and binary metadata, is a value or grpc-go's words.
 import { mutate, mutateText } from "../../../test/fuzz/mutation.ts";
-import { assert, equalBytes, seededRandom } from "../../base/index.ts";
-import { MessageReader, type MessageSink } from "./message-reader.ts";
+import {
+  assert,
+  equalBytes,
+  MessageReader,
+  type MessageSink,
+  seededRandom,
+} from "../../base/index.ts";
 import { binaryFault, FieldMetadata } from "./metadata.ts";
 import { parseTimeout } from "./timeout.ts";
 

@@ -1,6 +1,6 @@
 // Request metadata: header fields under lower-case names, `-bin` values in base64.
+import { bytesFromLatin1, quoteBytes } from "../../base/index.ts";
 import type { HeaderField } from "../http2/index.ts";
-import { quoted } from "./go-text.ts";
 
 export interface Metadata {
   /** The first value, one character per octet; as sent, so still base64 for `-bin` names. */
@@ -69,3 +69,13 @@ function decodeBase64(value: string): Uint8Array | number {
   if (body.length % 4 === 1) return body.length;
   return Buffer.from(body, "base64");
 }
+
+// Quotes client input as Go does, so that our error texts equal grpc-go's.
+/** Quotes like Go's `%q`, given one character per octet. */
+export const quoted = (octets: string): string => quoteBytes(bytesFromLatin1(octets));
+
+const utf8 = new TextDecoder();
+
+/** Decodes UTF-8 from a string that has one character per octet. */
+export const textOfOctets = (octets: string): string =>
+  /^[ -~]*$/.test(octets) ? octets : utf8.decode(bytesFromLatin1(octets));

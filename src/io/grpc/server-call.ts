@@ -1,15 +1,13 @@
 // One gRPC call on an HTTP/2 stream: its beginning, its answers and its end.
-import { emptyBytes, ownBytes } from "../../base/index.ts";
+import { emptyBytes, ownBytes, prefixBytes, writeUint32BE } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import { stalledText } from "../byte-account/index.ts";
 import { FieldList } from "../http2/index.ts";
 import type { ConnectionState } from "./call-host.ts";
 import { CallRecord } from "./call-record.ts";
 import type { Deadlined } from "./deadline-wheel.ts";
-import { quoted } from "./go-text.ts";
 import { IncomingCall } from "./incoming-call.ts";
-import { prefixBytes, writeLength } from "./message-reader.ts";
-import type { Metadata } from "./metadata.ts";
+import { type Metadata, quoted } from "./metadata.ts";
 import type { CallUsage, CancelReason, Peer, ServerCall } from "./method.ts";
 import { okTrailers, type Status, trailersOf, trailersOnly } from "./status.ts";
 
@@ -220,7 +218,7 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
     if (total === undefined) return;
     const { counts } = this.call;
     if (counts !== undefined) counts.sent++;
-    writeLength(prefix, total);
+    writeUint32BE(total, prefix, 1);
   }
 
   /** Once false, it stays false until `onDrain`. */

@@ -1,5 +1,5 @@
 // The grpc-timeout header (grpc-go internal/transport/http_util.go, decodeTimeout).
-import { quoted } from "./go-text.ts";
+import { quoted } from "./metadata.ts";
 
 const unitMs: Readonly<Record<string, number>> = {
   H: 3_600_000,

@@ -1,29 +1,5 @@
 // Errors of the Disk port.
-
-/** Go's text for each errno. etcd's messages end with it. */
-const errnoTexts: Readonly<Record<string, string>> = {
-  EACCES: "permission denied",
-  EBUSY: "device or resource busy",
-  EDQUOT: "disk quota exceeded",
-  EEXIST: "file exists",
-  EFBIG: "file too large",
-  EINVAL: "invalid argument",
-  EIO: "input/output error",
-  EISDIR: "is a directory",
-  EMFILE: "too many open files",
-  ENAMETOOLONG: "file name too long",
-  ENFILE: "too many open files in system",
-  ENODEV: "no such device",
-  ENOENT: "no such file or directory",
-  ENOLCK: "no locks available",
-  ENOSPC: "no space left on device",
-  ENOTDIR: "not a directory",
-  ENOTEMPTY: "directory not empty",
-  EPERM: "operation not permitted",
-  EROFS: "read-only file system",
-  EWOULDBLOCK: "resource temporarily unavailable",
-  EXDEV: "invalid cross-device link",
-};
+import { errnoTexts } from "../../base/index.ts";
 
 /** A refused operation. `message` reads as Go's PathError: `open /a/b: no such file or directory`. */
 export class DiskError extends Error {
@@ -48,3 +24,19 @@ export const isDiskError = (error: unknown, code: string): boolean =>
 /** Whether the disk is full or this user's quota is used up. */
 export const isOutOfSpace = (error: unknown): boolean =>
   isDiskError(error, "ENOSPC") || isDiskError(error, "EDQUOT");
+
+/** Converts an error of node:fs into a DiskError. */
+export function asDiskError(operation: string, path: string, error: unknown): DiskError {
+  if (error instanceof DiskError) return error;
+  const code = (error as NodeJS.ErrnoException | undefined)?.code ?? "EIO";
+  return new DiskError(operation, path, code, error);
+}
+
+/** Runs a call, and rethrows its error as a DiskError. */
+export function withDiskError<Result>(operation: string, path: string, call: () => Result): Result {
+  try {
+    return call();
+  } catch (error) {
+    throw asDiskError(operation, path, error);
+  }
+}

@@ -1,19 +1,12 @@
 import { existsSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { dirname } from "node:path";
+import { errnoTexts } from "../../base/index.ts";
 
 /** Where to listen. Port 0 takes a free one. A unix socket left by a dead process is replaced. */
 export type ListenAddress =
   | { readonly host: string; readonly port: number; readonly reusePort?: boolean }
   | { readonly path: string };
-
-const words: Readonly<Record<string, string>> = {
-  EACCES: "permission denied",
-  EADDRINUSE: "address already in use",
-  EADDRNOTAVAIL: "cannot assign requested address",
-  EAFNOSUPPORT: "address family not supported by protocol",
-  ENOENT: "no such file or directory",
-};
 
 /** A listen error with Go's text and Node's code. */
 export function listenError(address: ListenAddress, error: NodeJS.ErrnoException): Error {
@@ -21,7 +14,7 @@ export function listenError(address: ListenAddress, error: NodeJS.ErrnoException
   // libuv reports a missing folder as EACCES.
   const isNowhere = isUnix && error.code === "EACCES" && !existsSync(dirname(address.path));
   const code = isNowhere ? "ENOENT" : String(error.code);
-  const why = words[code];
+  const why = errnoTexts[code];
   if (why === undefined) return error;
   const where = isUnix ? `unix ${address.path}` : `tcp ${textOf(address)}`;
   const wrapped = new Error(`listen ${where}: bind: ${why}`, { cause: error });

@@ -1,4 +1,5 @@
 // The byte layout of frames (RFC 9113 §4, §6): the 9-byte header, and the small frames that we write.
+import { writeUint32BE } from "../../base/index.ts";
 
 export const frameType = {
   data: 0,
@@ -35,19 +36,9 @@ const prefaceText = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 /** RFC 9113 §3.4: the first 24 bytes a client sends. */
 export const clientPreface: Uint8Array = Uint8Array.from(prefaceText, (c) => c.charCodeAt(0));
 
-export const readUint32 = (bytes: Uint8Array, at: number): number =>
-  ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0;
-
 /** The 31 bits of a stream id or an increment; the reserved bit is dropped. */
 export const readUint31 = (bytes: Uint8Array, at: number): number =>
   ((bytes[at]! & 0x7f) << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
-
-export function writeUint32(bytes: Uint8Array, at: number, value: number): void {
-  bytes[at] = value >>> 24;
-  bytes[at + 1] = value >>> 16;
-  bytes[at + 2] = value >>> 8;
-  bytes[at + 3] = value;
-}
 
 /** Writes a frame header at `at` and returns where the payload begins. */
 export function writeFrameHeader(
@@ -63,9 +54,6 @@ export function writeFrameHeader(
   bytes[at + 2] = length;
   bytes[at + 3] = type;
   bytes[at + 4] = flags;
-  bytes[at + 5] = streamId >>> 24;
-  bytes[at + 6] = streamId >>> 16;
-  bytes[at + 7] = streamId >>> 8;
-  bytes[at + 8] = streamId;
+  writeUint32BE(streamId, bytes, at + 5);
   return at + 9;
 }

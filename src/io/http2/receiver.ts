@@ -1,9 +1,10 @@
 // Handles each received frame (RFC 9113 §6).
+import { readUint32BE } from "../../base/index.ts";
 import type { Http2Connection } from "./connection.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
 import type { FloodGuard } from "./flood-guard.ts";
 import { FrameReader, type FrameSink } from "./frame-reader.ts";
-import { frameFlag, frameType, readUint31, readUint32 } from "./frame.ts";
+import { frameFlag, frameType, readUint31 } from "./frame.ts";
 import { HeaderReader, type HeaderSection } from "./header-reader.ts";
 import type { Pings } from "./pings.ts";
 import { checkTrailers } from "./request-head.ts";
@@ -183,7 +184,7 @@ export class Receiver implements FrameSink {
     if (stream === undefined) return this.#guard.onFlowFrame(nowMs);
     const isYoung = !stream.headSent && nowMs - stream.openedMs < youngStreamMs;
     this.#connection.remove(stream, false);
-    stream.onAborted("reset", readUint32(bytes, start));
+    stream.onAborted("reset", readUint32BE(bytes, start));
     if (isYoung) this.#onEarlyReset();
   }
 

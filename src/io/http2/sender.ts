@@ -1,6 +1,6 @@
 // Writes a connection's frames. Control frames go out at once, and responses as far as flow control
 // allows. Queued responses are sent round-robin, so that a large one cannot starve a small one.
-import { copyFew } from "../../base/index.ts";
+import { copyFew, writeUint32BE } from "../../base/index.ts";
 import { type ErrorCode, errorCode } from "./error-code.ts";
 import { FieldList } from "./field-list.ts";
 import type { FloodGuard } from "./flood-guard.ts";
@@ -12,7 +12,6 @@ import {
   frameType,
   windowBytesMax,
   writeFrameHeader,
-  writeUint32,
 } from "./frame.ts";
 import { type FieldToSend, HpackEncoder } from "./hpack/encoder.ts";
 import { OutputBuffer } from "./output-buffer.ts";
@@ -216,12 +215,12 @@ export class Sender {
 
   writeReset(streamId: number, code: ErrorCode): void {
     this.#writeControl(frameType.rstStream, 0, streamId, 4);
-    writeUint32(this.output.chunk, this.output.at - 4, code);
+    writeUint32BE(code, this.output.chunk, this.output.at - 4);
   }
 
   writeWindowUpdate(streamId: number, increment: number): void {
     this.#writeControl(frameType.windowUpdate, 0, streamId, 4);
-    writeUint32(this.output.chunk, this.output.at - 4, increment);
+    writeUint32BE(increment, this.output.chunk, this.output.at - 4);
   }
 
   writePing(data: Uint8Array): void {
@@ -256,7 +255,7 @@ export class Sender {
     for (const [id, value] of settings) {
       this.output.chunk[at] = 0;
       this.output.chunk[at + 1] = id;
-      writeUint32(this.output.chunk, at + 2, value);
+      writeUint32BE(value, this.output.chunk, at + 2);
       at += 6;
     }
   }
@@ -264,8 +263,8 @@ export class Sender {
   writeGoAway(lastStreamId: number, code: ErrorCode, reason: string): void {
     this.#writeControl(frameType.goAway, 0, 0, 8);
     const { chunk, at } = this.output;
-    writeUint32(chunk, at - 8, lastStreamId);
-    writeUint32(chunk, at - 4, code);
+    writeUint32BE(lastStreamId, chunk, at - 8);
+    writeUint32BE(code, chunk, at - 4);
     const text = Buffer.from(reason.slice(0, 200), "latin1");
     writeFrameHeader(chunk, at - 17, 8 + text.length, frameType.goAway, 0, 0);
     this.output.append(text);

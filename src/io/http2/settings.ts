@@ -1,6 +1,7 @@
 // SETTINGS (RFC 9113 §6.5): reading the peer's, naming ours.
+import { readUint32BE } from "../../base/index.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
-import { framePayloadBytesMax, readUint32, setting, windowBytesMax } from "./frame.ts";
+import { framePayloadBytesMax, setting, windowBytesMax } from "./frame.ts";
 
 /** What a peer's SETTINGS frame changes; fields it does not name stay as they were. */
 export interface PeerSettings {
@@ -17,7 +18,7 @@ export function readSettings(payload: Uint8Array, start: number, end: number): P
   }
   const settings: PeerSettings = {};
   for (let at = start; at < end; at += 6) {
-    const value = readUint32(payload, at + 2);
+    const value = readUint32BE(payload, at + 2);
     switch ((payload[at]! << 8) | payload[at + 1]!) {
       case setting.headerTableSize:
         settings.headerTableSize = value;

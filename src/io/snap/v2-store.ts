@@ -1,19 +1,10 @@
 // Encodes the membership as a v2 store, which is the data of a snapshot in etcd 3.7. Only members of 3.6
 // read it (etcdserver/cluster_util.go GetMembershipInfoInV2Format).
-import { type Id64, id64Hex } from "../../base/index.ts";
-
-/** A member as the v2 store has it. */
-export interface StoredMember {
-  readonly id: Id64;
-  readonly peerUrls: readonly string[];
-  readonly isLearner: boolean;
-  readonly name: string;
-  /** Empty until the member has published itself; then nothing but its peer URLs is stored. */
-  readonly clientUrls: readonly string[];
-}
+import { goList, goString, type Id64, id64Hex } from "../../base/index.ts";
+import type { Member } from "../../core/membership/index.ts";
 
 export interface StoredMembership {
-  readonly members: readonly StoredMember[];
+  readonly members: readonly Member[];
   readonly removed: readonly Id64[];
   /** A version such as `3.7.0`; undefined while the cluster has not decided. */
   readonly clusterVersion: string | undefined;
@@ -142,21 +133,12 @@ function statsJson(creates: number, sets: number): string {
   });
 }
 
-function raftAttributes(member: StoredMember): string {
+function raftAttributes(member: Member): string {
   const learner = member.isLearner ? `,"isLearner":true` : "";
   return `{"peerURLs":${goList(member.peerUrls)}${learner}}`;
 }
 
-function attributes(member: StoredMember): string {
+function attributes(member: Member): string {
   const name = member.name === "" ? "" : `"name":${goString(member.name)},`;
   return `{${name}"clientURLs":${goList(member.clientUrls)}}`;
 }
-
-const goList = (items: readonly string[]): string => `[${items.map(goString).join(",")}]`;
-
-/** A JSON string as Go's encoder writes it: HTML characters escaped. */
-const goString = (text: string): string =>
-  JSON.stringify(text).replaceAll(
-    /[<>&\u2028\u2029]/g,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );

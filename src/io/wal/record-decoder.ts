@@ -1,10 +1,10 @@
 // Reads records one after the other through the files of a log (server/storage/wal/decoder.go).
 import { crc32c } from "../../base/index.ts";
+import { MalformedError, wire } from "../../core/proto/index.ts";
 import type { DiskFile } from "../host/index.ts";
 import { frameHeaderBytes, RecordType, sectorBytes } from "./record.ts";
 import { SegmentReader } from "./segment-reader.ts";
 import { isBefore, type SyncedPosition } from "./synced-mark.ts";
-import { WireCursor } from "./wire-cursor.ts";
 import { WalError, walErrors } from "./wal-error.ts";
 
 /** A last record that ends in this many zero bytes was written only partly. */
@@ -15,7 +15,6 @@ export class RecordDecoder {
   readonly #readers: SegmentReader[];
   readonly #mark: SyncedPosition | undefined;
   readonly #skims: boolean;
-  readonly #cursor = new WireCursor();
   #at = 0;
   #crc = 0;
   #offset = 0;
@@ -111,23 +110,31 @@ export class RecordDecoder {
 
   /** Returns false if bytes[start, end) is not a walpb.Record. */
   #parse(bytes: Uint8Array, start: number, end: number): boolean {
-    const cursor = this.#cursor;
-    cursor.reset(bytes, start, end);
     this.bytes = bytes;
     this.type = 0;
     this.recordCrc = 0;
     this.start = end;
     this.end = end;
-    while (cursor.more) {
-      const tag = cursor.tag();
-      if (tag === 0x08) this.type = cursor.counter();
-      else if (tag === 0x10) this.recordCrc = cursor.uint32();
-      else if (tag === 0x1a) {
-        this.start = cursor.skipBytes();
-        this.end = cursor.at;
-      } else cursor.skip(tag);
+    try {
+      for (let at = start; at < end;) {
+        const tag = wire.longTag(bytes, at, end);
+        if (tag === 0x08) {
+          this.type = wire.readUint64(bytes, wire.cursor, end);
+          at = wire.cursor;
+        } else if (tag === 0x10) {
+          this.recordCrc = wire.readUint32(bytes, wire.cursor, end);
+          at = wire.cursor;
+        } else if (tag === 0x1a) {
+          at = this.end = wire.readLength(bytes, wire.cursor, end);
+          this.start = wire.cursor;
+        } else at = wire.skipField(bytes, wire.cursor, end, tag);
+      }
+      return true;
+    } catch (error) {
+      // A crash can leave an unreadable record that is not damage.
+      if (error instanceof MalformedError) return false;
+      throw error;
     }
-    return !cursor.broken;
   }
 
   #damaged(

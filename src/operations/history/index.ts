@@ -31,6 +31,6 @@ export type {
   PlanOptions,
   WantedKey,
 } from "./plan.ts";
-export { contains, isOneKey, keyAfter, type KeyRange, rangeOf, scan } from "./ranges.ts";
+export { contains, isOneKey, type KeyRange, rangeOf, scan } from "./ranges.ts";
 export { noTimes, revisionAt, type RevisionTime, timesFrom } from "./revision-times.ts";
 export { storedVersions } from "./versions.ts";

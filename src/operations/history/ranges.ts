@@ -1,9 +1,9 @@
 // Reads of many keys.
 import {
   compareBytes,
-  concatBytes,
   equalBytes,
   isOpenEnd,
+  keyAfter,
   openEnd,
   prefixEnd,
 } from "../../base/index.ts";
@@ -15,8 +15,6 @@ export interface KeyRange {
   readonly from: Uint8Array;
   readonly to: Uint8Array;
 }
-
-export const keyAfter = (key: Uint8Array): Uint8Array => concatBytes([key, Uint8Array.of(0)]);
 
 export function rangeOf(target: Target): KeyRange {
   if (typeof target === "string" || ArrayBuffer.isView(target)) {

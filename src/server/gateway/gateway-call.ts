@@ -1,4 +1,5 @@
 // One call through the JSON gateway. To a method's handler it looks like a gRPC call.
+import { escapeHtml } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import type { ByteAccount, Holder, HolderOwner } from "../../io/byte-account/index.ts";
 import {
@@ -16,7 +17,6 @@ import { HeaderMetadata } from "./header-metadata.ts";
 import { httpStatusOf, statusJson } from "./http-status.ts";
 import { JsonWriter } from "./json-writer.ts";
 import type { Route } from "./routes.ts";
-import { escapeHtml } from "./json-bytes.ts";
 import { toJson } from "./to-json.ts";
 
 const jsonType: HeaderFields = ["Content-Type", "application/json"];

@@ -1,5 +1,6 @@
 // Writes JSON straight into a buffer: fixed text, numbers, base64 and strings. It avoids intermediate
 // strings where they would be slower.
+import { escapeHtml } from "../../base/index.ts";
 
 const quote = 0x22;
 const digitZero = 0x30;
@@ -171,9 +172,3 @@ const isPlain = (octet: number): boolean =>
   octet !== 0x3c &&
   octet !== 0x3e &&
   octet !== 0x26;
-
-/** Escapes characters that are special in HTML, as encoding/json does for the lines of a stream. */
-export const escapeHtml = (json: string): string =>
-  json.replaceAll(/[<>&\u2028\u2029]/g, (character) => {
-    return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  });

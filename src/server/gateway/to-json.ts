@@ -1,12 +1,11 @@
 // Converts protobuf messages to JSON as etcd's gateway does: field names from the .proto files, zero
 // values omitted, and 64-bit numbers as strings. It omits the random spaces that Go's protojson adds.
-import { id64Signed } from "../../base/index.ts";
+import { escapeHtml, id64Signed } from "../../base/index.ts";
 import {
   enumDescriptors,
   type FieldDescriptor,
   type MessageDescriptor,
 } from "../../core/proto/index.ts";
-import { escapeHtml } from "./json-bytes.ts";
 import { JsonWriter } from "./json-writer.ts";
 import { descriptorOf } from "./message-shape.ts";
 

@@ -1,5 +1,5 @@
 // Spans as OTLP sends them: opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest.
-import { ProtobufFields } from "./protobuf-fields.ts";
+import { ProtobufFields } from "../../base/index.ts";
 import type { Attributes, Span } from "./span.ts";
 
 const nanosecondsPerMillisecond = 1_000_000;

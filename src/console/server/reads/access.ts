@@ -1,9 +1,9 @@
 // The page's user, and the permissions of all users.
 import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { isOpenEnd } from "../../../base/index.ts";
+import { isOpenEnd, keyAfter } from "../../../base/index.ts";
 import { type Etcd, type Granted, isPermissionDenied, op } from "../../../client/index.ts";
-import { contains, isOneKey, keyAfter, type KeyRange } from "../../../operations/history/index.ts";
+import { contains, isOneKey, type KeyRange } from "../../../operations/history/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, prefixOf, rangeOf, type Scope } from "../context.ts";
 

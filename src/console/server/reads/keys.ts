@@ -1,6 +1,5 @@
 // Finding keys and reading their values.
-import { id64Hex } from "../../../base/index.ts";
-import { keyAfter } from "../../../operations/history/index.ts";
+import { id64Hex, keyAfter } from "../../../base/index.ts";
 import { exporter, type ExportFormat, exportFormats } from "../../../operations/transfer/index.ts";
 import {
   draftOf,

@@ -1,7 +1,7 @@
 // One level of the key tree. etcd has no folders, so the listing jumps over the keys inside each one.
-import { isOpenEnd } from "../../../base/index.ts";
+import { isOpenEnd, keyAfter } from "../../../base/index.ts";
 import { prefixEnd } from "../../../client/wire/index.ts";
-import { contains, keyAfter } from "../../../operations/history/index.ts";
+import { contains } from "../../../operations/history/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, rangeOf } from "../context.ts";
 

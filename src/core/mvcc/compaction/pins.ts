@@ -1,9 +1,9 @@
 // Lets long reads outlive a compaction. The database loses exactly what etcd's does: etcd counts a key's
 // records at a start, so a gap among them would give it wrong versions. What a read still sees is
 // therefore copied into memory, where etcd holds the whole answer.
-import { assert, compareBytes, ownBytes } from "../../../base/index.ts";
+import { assert, compareBytes, keyAfter, ownBytes } from "../../../base/index.ts";
 import type { RecordCursor } from "../backend.ts";
-import { keyAfter, rangeEndOf } from "../key.ts";
+import { rangeEndOf } from "../key.ts";
 import type { Moment } from "../revision.ts";
 import { KeyState, type Ref, type TreeIndex } from "../tree/index.ts";
 

@@ -1,6 +1,6 @@
-import { bytesFromLatin1, compareBytes, crc32c } from "../../../base/index.ts";
+import { bytesFromLatin1, compareBytes, crc32c, keyAfter } from "../../../base/index.ts";
 import type { Backend, BackendReader, ScanPosition } from "../backend.ts";
-import { keyAfter, leastKey } from "../key.ts";
+import { leastKey } from "../key.ts";
 import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 import { type BucketName, bucketNames } from "../buckets.ts";
 

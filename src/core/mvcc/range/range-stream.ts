@@ -1,10 +1,10 @@
-import { sizeCount } from "../../../base/index.ts";
+import { keyAfter, sizeCount } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
 import { ReadAttempts } from "../cold-reads.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter } from "../record/pieced-writer.ts";
 import { type PinnedRange, pinnedRange } from "../compaction/pins.ts";
-import { keyAfter, rangeEndOf } from "../key.ts";
+import { rangeEndOf } from "../key.ts";
 import type { Store } from "../store.ts";
 import { sourceOf, visitRecordsOf } from "./range-records.ts";
 import { rangeEndBytes, type RangeWriter } from "./range-writer.ts";

@@ -1,10 +1,10 @@
-import { ownBytes } from "../../../base/index.ts";
+import { keyAfter, ownBytes } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
 import { ReadAttempts, type WantedRecords } from "../cold-reads.ts";
 import { type PinnedRange, pinnedRange } from "../compaction/pins.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
 import { PiecedWriter, pieceBytes } from "../record/pieced-writer.ts";
-import { keyAfter, rangeEndOf } from "../key.ts";
+import { rangeEndOf } from "../key.ts";
 import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
 import { sourceOf, visitRecordsOf } from "./range-records.ts";

@@ -1,8 +1,8 @@
 // The index as it was at one revision, as the arena's own blocks: entries in key order, each followed
 // by the older revisions that are kept. All refs are valid when the blocks are loaded as an arena's
 // first chunks. An arena never allocates unit 0 of a block; here it says how far the block is filled.
-import { assert, ownBytes } from "../../../base/index.ts";
-import { keyAfter, leastKey } from "../key.ts";
+import { assert, keyAfter, ownBytes } from "../../../base/index.ts";
+import { leastKey } from "../key.ts";
 import { type Arena, chunkMask, chunkOf, chunkUnits, type Ref } from "./arena.ts";
 import { entryKeyOffset, type KeyIndex } from "./key-index.ts";
 import type { TreeCursor } from "./tree-cursor.ts";

@@ -1,9 +1,8 @@
 // Fixtures for the watch tests: a hub over a history, and sinks that record what they get.
-import { assert, bytesFromLatin1, seededRandom } from "../../../base/index.ts";
+import { assert, bytesFromLatin1, latin1FromBytes, seededRandom } from "../../../base/index.ts";
 import { decodeEvent, decodeKeyValue } from "../../proto/index.ts";
 import type { EventRun } from "./event-run.ts";
 import { WatchHub } from "./hub.ts";
-import { keyText } from "./key-text.ts";
 import { MemoryHistory } from "./memory-history.fixture.ts";
 import type { WatchSink } from "./sink.ts";
 import type { WatchSpec, WatchStream } from "./stream.ts";
@@ -39,11 +38,11 @@ function seenEvent(frame: Uint8Array): SeenEvent {
   const previous = event.prevKv === undefined ? undefined : decodeKeyValue(event.prevKv).value;
   return {
     type: event.type === 1 ? "delete" : "put",
-    key: keyText(kv.key),
-    value: keyText(kv.value),
+    key: latin1FromBytes(kv.key),
+    value: latin1FromBytes(kv.value),
     revision: kv.modRevision,
     createRevision: kv.createRevision,
-    previous: previous === undefined ? undefined : keyText(previous),
+    previous: previous === undefined ? undefined : latin1FromBytes(previous),
   };
 }
 

@@ -1,8 +1,7 @@
 // A store's history in memory: what the watch machine's tests, benches and simulations read from.
-import { assert, equalBytes, ownBytes } from "../../../base/index.ts";
+import { assert, equalBytes, latin1FromBytes, ownBytes } from "../../../base/index.ts";
 import { encodeKeyValue, makeKeyValue } from "../../proto/index.ts";
 import type { StoreEvent } from "../store-event.ts";
-import { keyText } from "./key-text.ts";
 import type { WatchSource } from "./source.ts";
 
 export interface Change {
@@ -35,12 +34,12 @@ export class MemoryHistory implements WatchSource {
   }
 
   has(key: Uint8Array): boolean {
-    return this.#alive.has(keyText(key));
+    return this.#alive.has(latin1FromBytes(key));
   }
 
   #change(change: Change, subRevision: number): StoreEvent {
     const key = ownBytes(change.key);
-    const text = keyText(key);
+    const text = latin1FromBytes(key);
     const mainRevision = this.currentRevision;
     const before = this.#alive.get(text);
     const tombstone = change.value === undefined;

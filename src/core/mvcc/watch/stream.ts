@@ -1,8 +1,7 @@
-import { assert } from "../../../base/index.ts";
+import { assert, latin1FromBytes } from "../../../base/index.ts";
 import { watchCancelReasons } from "../../errors/index.ts";
-import { keyText, openEnd, singleKey } from "./key-text.ts";
 import type { WatchSink } from "./sink.ts";
-import { option, WatcherState, Watcher } from "./watcher.ts";
+import { openEnd, option, singleKey, Watcher, WatcherState } from "./watcher.ts";
 
 /** A client's watch request. Bytes are borrowed. */
 export interface WatchSpec {
@@ -78,8 +77,8 @@ export class WatchStream {
     this.#host.assertQuiet();
     assert(!this.#closed, "a closed stream takes no watcher");
     assert(spec.startRevision >= 0, "a negative start revision was refused before");
-    const key = spec.key.length === 0 ? "\0" : keyText(spec.key);
-    const rangeEnd = keyText(spec.rangeEnd);
+    const key = spec.key.length === 0 ? "\0" : latin1FromBytes(spec.key);
+    const rangeEnd = latin1FromBytes(spec.rangeEnd);
     const end = rangeEnd === "\0" ? openEnd : rangeEnd;
     if (end !== singleKey && key >= end) return emptyRange;
     const watchId = spec.watchId === 0 ? this.#freeId() : spec.watchId;

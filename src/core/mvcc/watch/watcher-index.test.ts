@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import { test } from "node:test";
-import { bytesFromLatin1, seededRandom } from "../../../base/index.ts";
+import { bytesFromLatin1, latin1FromBytes, seededRandom } from "../../../base/index.ts";
 import { IntervalTree } from "./interval-tree.ts";
-import { keyText, openEnd, singleKey } from "./key-text.ts";
 import { World } from "./hub.fixture.ts";
-import { Watcher, type WatcherGroup } from "./watcher.ts";
+import { openEnd, singleKey, Watcher, type WatcherGroup } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";
 
 const seed = Number(env["SEED"] ?? 20261122);
@@ -43,10 +42,10 @@ test("an interval tree finds the intervals that hold a point or meet a range, al
 
 test("keys become text that orders as bytes do, at any length", () => {
   const long = new Uint8Array(10_000).fill(0xfe);
-  assert.equal(keyText(long).length, 10_000);
-  assert.ok(keyText(long) < openEnd);
-  assert.ok(keyText(new Uint8Array([1, 255])) < keyText(new Uint8Array([2])));
-  assert.equal(keyText(bytesFromLatin1("")), "");
+  assert.equal(latin1FromBytes(long).length, 10_000);
+  assert.ok(latin1FromBytes(long) < openEnd);
+  assert.ok(latin1FromBytes(new Uint8Array([1, 255])) < latin1FromBytes(new Uint8Array([2])));
+  assert.equal(latin1FromBytes(bytesFromLatin1("")), "");
 });
 
 const watcherOn = (key: string, end: string): Watcher => {

@@ -1,7 +1,6 @@
-import { assert } from "../../../base/index.ts";
+import { assert, latin1FromBytes } from "../../../base/index.ts";
 import { IntervalTree } from "./interval-tree.ts";
-import { keyText, openEnd, singleKey } from "./key-text.ts";
-import { type Watcher, WatcherGroup } from "./watcher.ts";
+import { openEnd, singleKey, type Watcher, WatcherGroup } from "./watcher.ts";
 
 /**
  * Watchers found by key. Single keys are in a hash map and ranges in an interval tree; equal ranges
@@ -43,7 +42,7 @@ export class WatcherIndex {
   /** Appends to `found` every group whose range holds `key`. */
   match(key: Uint8Array, found: WatcherGroup[]): void {
     if (this.#size === 0) return;
-    const text = keyText(key);
+    const text = latin1FromBytes(key);
     const group = this.#single.get(text);
     if (group !== undefined) found.push(group);
     if (this.#ranges.size > 0) this.#ranges.stab(text, found);
@@ -85,8 +84,8 @@ export class WatcherIndex {
 
   /** Removes the watchers of the keys from `key` to `end`. Without an `end`, of all keys from `key` on. */
   takeWithin(key: Uint8Array, end: Uint8Array | undefined): Watcher[] {
-    const from = keyText(key);
-    const to = end === undefined ? openEnd : keyText(end);
+    const from = latin1FromBytes(key);
+    const to = end === undefined ? openEnd : latin1FromBytes(end);
     const groups: WatcherGroup[] = [];
     for (const [at, group] of this.#single) if (at >= from && at < to) groups.push(group);
     this.#ranges.overlapping(from, to, groups);

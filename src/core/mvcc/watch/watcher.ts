@@ -1,5 +1,4 @@
 import type { EncodedEvent } from "./event-run.ts";
-import { singleKey } from "./key-text.ts";
 import type { WatcherIndex } from "./watcher-index.ts";
 import type { WatchStream } from "./stream.ts";
 
@@ -142,3 +141,9 @@ export class WatcherGroup {
     if (watcher.has(option.previous)) this.previousCount--;
   }
 }
+
+// Keys as text whose characters are the bytes 0..255: a Map key by value, ordered as bytes are.
+/** No key: the range end of a watcher on exactly one key. */
+export const singleKey = "";
+/** Above every key: the range end of "all keys from here on". No byte maps to this character. */
+export const openEnd = "\uffff";

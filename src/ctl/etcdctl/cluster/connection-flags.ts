@@ -5,12 +5,7 @@ const { bool, duration, string } = flags;
 
 /** Every command takes these flags. Only `etcdctl options` lists them. */
 export const connectionFlags: readonly FlagSpec[] = [
-  {
-    name: "endpoints",
-    kind: "stringSlice" as const,
-    usage: "gRPC endpoints",
-    default: ["127.0.0.1:2379"],
-  },
+  flags.strings("endpoints", "gRPC endpoints", { default: ["127.0.0.1:2379"] }),
   bool("debug", "enable client-side debug logging"),
   string("write-out", "set the output format (fields, json, protobuf, simple, table)", {
     shorthand: "w",
@@ -22,18 +17,15 @@ export const connectionFlags: readonly FlagSpec[] = [
   duration("command-timeout", "timeout for short running command (excluding dial timeout)", 5000),
   duration("keepalive-time", "keepalive time for client connections", 2000),
   duration("keepalive-timeout", "keepalive timeout for client connections", 6000),
-  {
-    name: "max-request-bytes",
-    kind: "int" as const,
-    usage:
-      "client-side request send limit in bytes " +
+  flags.int(
+    "max-request-bytes",
+    "client-side request send limit in bytes " +
       "(if 0, it defaults to 2.0 MiB (2 * 1024 * 1024).)",
-  },
-  {
-    name: "max-recv-bytes",
-    kind: "int" as const,
-    usage: 'client-side response receive limit in bytes (if 0, it defaults to "math.MaxInt32")',
-  },
+  ),
+  flags.int(
+    "max-recv-bytes",
+    'client-side response receive limit in bytes (if 0, it defaults to "math.MaxInt32")',
+  ),
   bool("insecure-transport", "disable transport security for client connections", {
     default: true,
   }),

@@ -15,10 +15,10 @@ import type { Page } from "./page.ts";
 import { messageView, type View } from "./view.ts";
 
 /** An answer that only confirms the request. */
-export const doneView = (fullName: string, said: string, hasFields = true): View<Headed> =>
+export const doneView = (fullName: string, said: string): View<Headed> =>
   messageView(fullName, {
     simple: (page) => page.line(said),
-    ...(hasFields && { fields: headerFields }),
+    fields: headerFields,
   });
 
 export const authStatusView: View<AuthStatusResponse> = messageView(

@@ -1,6 +1,6 @@
 // member add, remove, update, promote and list.
 import { methods } from "../../../client/wire/index.ts";
-import { quoteText } from "../../../base/index.ts";
+import { quoteText, urlProblem } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { hexMember } from "../input/integers.ts";
@@ -22,22 +22,10 @@ function peerUrls({ flags }: Call): string[] {
   if (text === "") throw new ExitError(128, "member peer urls not provided");
   const urls = text.split(",");
   for (const url of urls) {
-    const error = peerUrlError(url.trim());
+    const error = urlProblem(url.trim());
     if (error !== undefined) throw new ExitError(1, error);
   }
   return urls;
-}
-
-/** Says why a peer URL is invalid. Go's client checks this before it sends anything. */
-function peerUrlError(url: string): string | undefined {
-  const [, scheme, host = "", path] = /^([a-z]+):\/\/([^/]*)(\/.*)?$/i.exec(url) ?? [];
-  const kind = scheme?.toLowerCase();
-  if (kind === "unix" || kind === "unixs") return undefined;
-  if (kind !== "http" && kind !== "https") {
-    return `URL scheme must be http, https, unix, or unixs: ${url}`;
-  }
-  if (!/:\d*$/.test(host)) return `URL address does not have the form "host:port": ${url}`;
-  return path === undefined ? undefined : `URL must not contain a path: ${url}`;
 }
 
 export async function add(call: Call): Promise<void> {

@@ -2,7 +2,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { writeSync } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
-import { formatDuration, hexOf, humanSize } from "../../../base/index.ts";
+import { errnoTexts, formatDuration, hexOf, humanSize } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { errorByMessage, EtcdError, statusText } from "../../../core/errors/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
@@ -124,14 +124,5 @@ const refusalText = (error: unknown): string =>
 
 const failed = (message: string): ExitError => new ExitError(5, message);
 
-const systemTexts: Readonly<Record<string, string>> = {
-  ENOENT: "no such file or directory",
-  EACCES: "permission denied",
-  EISDIR: "is a directory",
-  ENOSPC: "no space left on device",
-  EROFS: "read-only file system",
-  ENOTDIR: "not a directory",
-};
-
 const systemText = ({ code = "", message }: NodeJS.ErrnoException): string =>
-  systemTexts[code] ?? message;
+  errnoTexts[code] ?? message;

@@ -9,11 +9,11 @@ import {
   writeSync,
 } from "node:fs";
 import { assert } from "../../../base/index.ts";
+import { asDiskError } from "../disk-error.ts";
 import type { DiskFile, Extent, Synced } from "../disk.ts";
 import { errorCodeOf, linuxAddon } from "./addon.ts";
 import { closeFile } from "./background-close.ts";
 import { nodeClock } from "./node-clock.ts";
-import { asDiskError } from "./node-error.ts";
 import { prefetch } from "./prefetch.ts";
 import { SlowReads } from "./slow-reads.ts";
 

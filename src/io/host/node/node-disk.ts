@@ -15,10 +15,10 @@ import {
   unlinkSync,
 } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { asDiskError, withDiskError } from "../disk-error.ts";
 import type { Disk, DiskFile, DiskLock, FileStat, OpenOptions, Synced } from "../disk.ts";
 import { freeingInBackground } from "./background-close.ts";
 import { NodeDiskFile } from "./node-disk-file.ts";
-import { asDiskError, withDiskError } from "./node-error.ts";
 import { openWithRecordLock, tryLockPath } from "./node-lock.ts";
 import { windowsDisk } from "./windows-disk.ts";
 

@@ -2,11 +2,10 @@
 // A lock is either taken or held by somebody else. Every other outcome is an error.
 import { closeSync, constants, openSync, statSync } from "node:fs";
 import { errorText } from "../../../base/index.ts";
-import { DiskError } from "../disk-error.ts";
+import { asDiskError, DiskError, withDiskError } from "../disk-error.ts";
 import type { DiskLock } from "../disk.ts";
 import { errorCodeOf, loadAddon } from "./addon.ts";
 import { closeFile } from "./background-close.ts";
-import { asDiskError, withDiskError } from "./node-error.ts";
 
 type LockMode = "exclusive" | "shared";
 

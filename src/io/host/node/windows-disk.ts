@@ -2,10 +2,9 @@
 // directory that contains an open file.
 import { existsSync, renameSync, statSync, unlinkSync } from "node:fs";
 import { resolve, sep } from "node:path";
-import { DiskError, isDiskError } from "../disk-error.ts";
+import { DiskError, isDiskError, withDiskError } from "../disk-error.ts";
 import type { Disk, DiskLock } from "../disk.ts";
 import { errorCodeOf, loadAddon } from "./addon.ts";
-import { withDiskError } from "./node-error.ts";
 import { cannotLock } from "./node-lock.ts";
 
 interface FileLock {

@@ -1,7 +1,8 @@
 // Certificates, keys and pools from files, refused with Go's text (crypto/tls, X509KeyPair; etcd's
 // tlsutil.NewCertPool).
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFile } from "./file-errors.ts";
+import { readFileSync } from "node:fs";
+import { errnoTexts } from "../../../base/index.ts";
 
 /** A certificate and its key, as PEM. */
 export interface KeyPair {
@@ -111,4 +112,14 @@ export function readValidCertificates(file: string): string[] {
       return [];
     }
   });
+}
+
+/** Reads a file. Errors have the text of Go's os.ReadFile and Node's code. */
+export function readFile(path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    const { code = "EIO" } = error as NodeJS.ErrnoException;
+    throw Object.assign(new Error(`open ${path}: ${errnoTexts[code] ?? code}`), { code });
+  }
 }

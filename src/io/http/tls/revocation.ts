@@ -2,7 +2,7 @@
 // each handshake (client/pkg/transport/listener_tls.go, checkCRL).
 import { errorText } from "../../../base/index.ts";
 import type * as Asn1 from "asn1js";
-import { readFile } from "./file-errors.ts";
+import { readFile } from "./pem-files.ts";
 
 export class RevocationFile {
   readonly #path: string;

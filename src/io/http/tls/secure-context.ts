@@ -3,8 +3,14 @@ import { constants } from "node:crypto";
 import type { SecureContextOptions, SecureVersion } from "node:tls";
 import type { Log } from "../../host/index.ts";
 import { openSslCiphers } from "./cipher-suites.ts";
-import { readFile } from "./file-errors.ts";
-import { checkKeyPair, type KeyPair, readKeyPair, readPem, readPool } from "./pem-files.ts";
+import {
+  checkKeyPair,
+  type KeyPair,
+  readFile,
+  readKeyPair,
+  readPem,
+  readPool,
+} from "./pem-files.ts";
 import { systemPool } from "./system-pool.ts";
 import type { TlsInfo, TlsVersion } from "./tls-info.ts";
 

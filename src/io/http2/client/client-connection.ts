@@ -1,9 +1,9 @@
 // The client's side of a connection (RFC 9113): what each received frame means, and which streams are
 // open. Its owner supplies time and the socket.
-import { ownBytes } from "../../../base/index.ts";
+import { ownBytes, readUint32BE } from "../../../base/index.ts";
 import { ConnectionError, errorCode } from "../error-code.ts";
 import { FrameReader, type FrameSink } from "../frame-reader.ts";
-import { frameFlag, frameType, readUint31, readUint32 } from "../frame.ts";
+import { frameFlag, frameType, readUint31 } from "../frame.ts";
 import { HeaderReader, type HeaderSection } from "../header-reader.ts";
 import type { Outgoing } from "../output-buffer.ts";
 import { readSettings } from "../settings.ts";
@@ -185,7 +185,7 @@ export class ClientConnection implements FrameSink {
         return this.#onSection(this.#headers.onContinuation(flags, bytes, start, end));
       case frameType.rstStream:
         requireLength(end - start, 4);
-        return this.#onReset(streamId, readUint32(bytes, start));
+        return this.#onReset(streamId, readUint32BE(bytes, start));
       case frameType.settings:
         return this.#onSettings(flags, bytes, start, end);
       case frameType.ping:

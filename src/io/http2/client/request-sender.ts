@@ -1,4 +1,5 @@
 // Writes a client's frames. Requests go out at once as far as flow control allows, and the rest is queued.
+import { writeUint32BE } from "../../../base/index.ts";
 import {
   clientPreface,
   defaultWindowBytes,
@@ -9,7 +10,6 @@ import {
   setting,
   windowBytesMax,
   writeFrameHeader,
-  writeUint32,
 } from "../frame.ts";
 import { type FieldToSend, HpackEncoder } from "../hpack/encoder.ts";
 import { OutputBuffer } from "../output-buffer.ts";
@@ -54,7 +54,7 @@ export class RequestSender {
     for (const [index, [name, value]] of settings.entries()) {
       chunk[at + 6 * index] = 0;
       chunk[at + 6 * index + 1] = name;
-      writeUint32(chunk, at + 6 * index + 2, value);
+      writeUint32BE(value, chunk, at + 6 * index + 2);
     }
     this.control(frameType.windowUpdate, 0, windows.connection - defaultWindowBytes);
   }
@@ -62,7 +62,7 @@ export class RequestSender {
   /** Writes a frame whose payload is one number. */
   control(type: number, streamId: number, value: number): void {
     const at = this.#frame(4, type, 0, streamId);
-    writeUint32(this.output.chunk, at, value);
+    writeUint32BE(value, this.output.chunk, at);
   }
 
   acknowledge(type: number, payload: Uint8Array, start: number, end: number): void {

@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { bytesFromHex, concatBytes, hexOf, seededRandom } from "../../../base/index.ts";
+import {
+  bytesFromHex,
+  concatBytes,
+  hexOf,
+  readUint64BE,
+  seededRandom,
+  writeUint64BE,
+} from "../../../base/index.ts";
 import { encodeMessage } from "../../../core/proto/index.ts";
 import {
   EntryType,
@@ -20,7 +27,6 @@ import { FrameBuffer } from "./frame-buffer.ts";
 import { MessageDecoder, MessageEncoder } from "./message-codec.ts";
 import { MsgAppDecoder, MsgAppEncoder } from "./msgapp-codec.ts";
 import { linkHeartbeat, type StreamDecoder, type StreamEncoder } from "./stream-codec.ts";
-import { readUint64, writeUint64 } from "./uint64.ts";
 
 function decodeAll(decoder: StreamDecoder, chunks: Iterable<Uint8Array>): Message[] {
   const messages: Message[] = [];
@@ -149,7 +155,7 @@ test("large entries, empty ones and heartbeats between them arrive as they were"
 test("a frame that announces more than the limits is refused before its body", () => {
   const announce = (size: number): Uint8Array => {
     const bytes = new Uint8Array(8);
-    writeUint64(size, bytes, 0);
+    writeUint64BE(size, bytes, 0);
     return bytes;
   };
   const refusal = { message: "rafthttp: error limit exceeded" };
@@ -163,7 +169,7 @@ test("a frame that announces more than the limits is refused before its body", (
   const entry = [new Uint8Array([1]), announce(1), tooLarge];
   assert.throws(() => decodeAll(newMsgAppDecoder(), entry), refusal);
   const all = new Uint8Array(8).fill(255);
-  assert.equal(readUint64(all, 0), Infinity);
+  assert.equal(readUint64BE(all, 0), Infinity);
   assert.throws(() => decodeAll(new MessageDecoder(), [all]), refusal);
 });
 
@@ -183,7 +189,7 @@ test("streams with damage are read, refused or cut short, and nothing else", () 
 test("eight-byte numbers hold all that a number counts exactly", () => {
   const bytes = new Uint8Array(8);
   for (const value of [0, 1, 255, 2 ** 32 - 1, 2 ** 32, 2 ** 40 + 7, Number.MAX_SAFE_INTEGER]) {
-    writeUint64(value, bytes, 0);
-    assert.equal(readUint64(bytes, 0), value);
+    writeUint64BE(value, bytes, 0);
+    assert.equal(readUint64BE(bytes, 0), value);
   }
 });

@@ -1,6 +1,6 @@
 // Encodes the message stream, and the envelope before a snapshot's database. Each frame is an 8-byte
 // length and a raftpb.Message (rafthttp msg_codec.go).
-import { assert } from "../../../base/index.ts";
+import { assert, readUint64BE, writeUint64BE } from "../../../base/index.ts";
 import { decodeMessage, sizeMessage, writeMessage } from "../../../core/proto/index.ts";
 import type { Message } from "../../../core/raft/index.ts";
 import { ByteAssembler } from "./byte-assembler.ts";
@@ -11,13 +11,12 @@ import {
   type StreamEncoder,
   streamMessageBytesMax,
 } from "./stream-codec.ts";
-import { readUint64, writeUint64 } from "./uint64.ts";
 
 /** Appends length and message. */
 export function appendMessage(message: Message, frames: FrameBuffer): void {
   const size = sizeMessage(message);
   const start = frames.reserve(8 + size);
-  writeUint64(size, frames.target, start);
+  writeUint64BE(size, frames.target, start);
   writeMessage(message, frames.target, start + 8);
 }
 
@@ -50,7 +49,7 @@ export class MessageDecoder implements StreamDecoder {
     const input = this.#input;
     if (this.#length < 0) {
       if (!input.claim(8)) return undefined;
-      const length = readUint64(input.bytes, input.start);
+      const length = readUint64BE(input.bytes, input.start);
       if (length > this.#bytesMax) throw limitExceeded();
       this.#length = length;
     }

@@ -3,7 +3,7 @@
 //   0  link heartbeat, nothing else
 //   1  linked entries: count | count × (size | raftpb.Entry) | commit, numbers in 8 bytes
 //   2  any message:    size | raftpb.Message
-import type { Id64 } from "../../../base/index.ts";
+import { type Id64, readUint64BE, writeUint64BE } from "../../../base/index.ts";
 import {
   decodeEntry,
   decodeMessage,
@@ -24,7 +24,6 @@ import {
   StreamError,
   streamMessageBytesMax,
 } from "./stream-codec.ts";
-import { readUint64, writeUint64 } from "./uint64.ts";
 
 const Kind = { linkHeartbeat: 0, linkedEntries: 1, message: 2 } as const;
 
@@ -59,15 +58,15 @@ export class MsgAppEncoder implements StreamEncoder {
     const { entries } = message;
     let at = frames.reserve(9);
     frames.target[at] = Kind.linkedEntries;
-    writeUint64(entries.length, frames.target, at + 1);
+    writeUint64BE(entries.length, frames.target, at + 1);
     for (const entry of entries) {
       const size = sizeEntry(entry);
       at = frames.reserve(8 + size);
-      writeUint64(size, frames.target, at);
+      writeUint64BE(size, frames.target, at);
       writeEntry(entry, frames.target, at + 8);
     }
     at = frames.reserve(8);
-    writeUint64(message.commit, frames.target, at);
+    writeUint64BE(message.commit, frames.target, at);
     this.#index += entries.length;
   }
 
@@ -75,7 +74,7 @@ export class MsgAppEncoder implements StreamEncoder {
     const size = sizeMessage(message);
     const at = frames.reserve(9 + size);
     frames.target[at] = Kind.message;
-    writeUint64(size, frames.target, at + 1);
+    writeUint64BE(size, frames.target, at + 1);
     writeMessage(message, frames.target, at + 9);
     this.#term = message.term;
     this.#index = message.entries.at(-1)?.index ?? message.index;
@@ -119,11 +118,11 @@ export class MsgAppDecoder implements StreamDecoder {
           break;
         case "count":
           if (!input.claim(8)) return undefined;
-          this.#beginEntries(readUint64(input.bytes, input.start));
+          this.#beginEntries(readUint64BE(input.bytes, input.start));
           break;
         case "entry size":
           if (!input.claim(8)) return undefined;
-          this.#beginEntry(readUint64(input.bytes, input.start));
+          this.#beginEntry(readUint64BE(input.bytes, input.start));
           break;
         case "entry":
           if (!input.claim(this.#size)) return undefined;
@@ -132,10 +131,10 @@ export class MsgAppDecoder implements StreamDecoder {
           break;
         case "commit":
           if (!input.claim(8)) return undefined;
-          return this.#linked(readUint64(input.bytes, input.start));
+          return this.#linked(readUint64BE(input.bytes, input.start));
         case "message size":
           if (!input.claim(8)) return undefined;
-          this.#size = readUint64(input.bytes, input.start);
+          this.#size = readUint64BE(input.bytes, input.start);
           if (this.#size > streamMessageBytesMax) throw limitExceeded();
           this.#awaited = "message";
           break;

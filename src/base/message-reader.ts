@@ -1,6 +1,9 @@
-// Splits a request body into gRPC messages: a flag, four bytes of length, then the message. Only a message
+// Splits a body into gRPC messages: a flag, four bytes of length, then the message. Only a message
 // that spans frames is copied.
-import { assert, emptyBytes, releaseBuffer, takeBuffer } from "../../base/index.ts";
+import { assert } from "./assert.ts";
+import { readUint32BE } from "./big-endian.ts";
+import { releaseBuffer, takeBuffer } from "./buffer-pool.ts";
+import { emptyBytes } from "./bytes.ts";
 
 export const prefixBytes = 5;
 const firstBufferBytes = 4096;
@@ -108,12 +111,4 @@ export class MessageReader {
   }
 }
 
-export const lengthAt = (bytes: Uint8Array, at: number): number =>
-  ((bytes[at + 1]! << 24) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 8) | bytes[at + 4]!) >>> 0;
-
-export function writeLength(prefix: Uint8Array, length: number): void {
-  prefix[1] = length >>> 24;
-  prefix[2] = length >>> 16;
-  prefix[3] = length >>> 8;
-  prefix[4] = length;
-}
+const lengthAt = (bytes: Uint8Array, at: number): number => readUint32BE(bytes, at + 1);

@@ -1,7 +1,11 @@
-// Protobuf fields one after another, for the few messages of OTLP that are sent.
-import { concatBytes, encodeUtf8, encodeVarint } from "../../base/index.ts";
+import { concatBytes } from "./bytes.ts";
+import { encodeUtf8 } from "./utf8.ts";
+import { encodeVarint } from "./varint.ts";
 
+// Writes protobuf fields one after another, for the few messages of OTLP and pprof. It writes zeros too,
+// because repeated fields need them.
 const bytesType = 2;
+
 const fixed64Type = 1;
 
 export class ProtobufFields {
