@@ -17,8 +17,15 @@ export const heldForClients = {
   "bytes of calls": { family: "quorate_request_memory_bytes", noise: mib },
 } as const;
 
+/** Waits tell about the machine once m0 spends this share of its time waiting for a core. */
+const disturbedShare = 0.1;
+
 /** Reads all gauges. Only the first member and the proxy run long enough to show their memory. */
-export async function readGauges(site: Site, clients: Clients): Promise<Reading[]> {
+export async function readGauges(
+  site: Site,
+  clients: Clients,
+  coreWaitShare: number,
+): Promise<Reading[]> {
   const [first] = site.members as [ServerProcess];
   const metric = await metricsOf(first);
   return [
@@ -29,29 +36,42 @@ export async function readGauges(site: Site, clients: Clients): Promise<Reading[
       value: metric(family),
       noise,
     })),
-    ...site.members.flatMap(({ name, dataDirectory }) => folderGauges(name, dataDirectory, 4)),
-    // The store gets two files a second, and loses those of a minute at once.
-    ...folderGauges("backups", site.backups, 240),
+    ...site.members.flatMap(({ name, dataDirectory }) => folderGauges(name, dataDirectory)),
+    backupGauge(site.backups),
     ...[...clients.takeWaitsMs()].map(([name, waitsMs]) => ({
       name: `ms that a client waits who ${name}`,
       value: median(waitsMs),
       noise: 25,
+      isDisturbed: coreWaitShare > disturbedShare,
     })),
   ];
 }
 
 const processGauges = (name: string, pid: number, metric: Metrics): Reading[] => [
-  { name: `${name}: MiB resident`, value: usageOf(pid).residentBytes / mib, noise: 32 },
-  { name: `${name}: MiB of heap`, value: metric("go_memstats_heap_alloc_bytes") / mib, noise: 12 },
+  { name: `${name}: MiB resident`, value: usageOf(pid).residentBytes / mib, noise: 64 },
+  { name: `${name}: MiB of heap`, value: metric("go_memstats_heap_alloc_bytes") / mib, noise: 8 },
   {
     name: `${name}: MiB of buffers`,
     value: metric("go_memstats_other_sys_bytes") / mib,
-    noise: 12,
+    noise: 20,
   },
   { name: `${name}: descriptors`, value: readdirSync(`/proc/${pid}/fd`).length, noise: 16 },
 ];
 
-function folderGauges(name: string, folder: string, filesNoise: number): Reading[] {
+/**
+ * After a change of leader, retention spares the old writer's backups for an hour. So the store grows
+ * throughout a run, and only its files for each minute can be judged.
+ */
+function backupGauge(store: string): Reading {
+  const timeline = join(store, readdirSync(store).sort().at(-1)!);
+  const timesMs = readdirSync(timeline, { recursive: true, encoding: "utf8" }).flatMap(
+    (file) => statSync(join(timeline, file), { throwIfNoEntry: false })?.mtimeMs ?? [],
+  );
+  const minutes = new Set(timesMs.map((timeMs) => Math.floor(timeMs / 60_000)));
+  return { name: "backups: files a minute", value: timesMs.length / minutes.size, noise: 40 };
+}
+
+function folderGauges(name: string, folder: string): Reading[] {
   let [files, bytes] = [0, 0];
   try {
     for (const file of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
@@ -67,7 +87,7 @@ function folderGauges(name: string, folder: string, filesNoise: number): Reading
     throw error;
   }
   return [
-    { name: `${name}: files`, value: files, noise: filesNoise },
+    { name: `${name}: files`, value: files, noise: 4 },
     { name: `${name}: MiB on disk`, value: bytes / mib, noise: 24 },
   ];
 }

@@ -1,7 +1,6 @@
 // What must hold after each of the operator's tasks, and at the end.
 import assert from "node:assert/strict";
 import { connect } from "../../../src/client/index.ts";
-import { waitedForCoreMs } from "../../e2e/server-process.ts";
 import { until, untilTrue } from "../../until.ts";
 import { waitMsMax } from "../../wait-limit.ts";
 import type { Clients } from "./clients.ts";
@@ -9,7 +8,7 @@ import { type Doctor, expectNoFinding } from "./doctor.ts";
 import { heldForClients } from "./gauges.ts";
 import type { Judge } from "./judge.ts";
 import { list } from "./judged-calls.ts";
-import { metricsOf, type Site } from "./site.ts";
+import { coreWaitOf, metricsOf, type Site } from "./site.ts";
 
 /** A member lacks a core if its main thread waits for one during this share of the time. */
 const starvedShare = 0.2;
@@ -41,13 +40,8 @@ export async function inspect(site: Site, judge: Judge, clients: Clients): Promi
 
 /** Asks the doctor about a healthy cluster. Returns the number of findings that could not be judged. */
 export function askDoctor(site: Site): Promise<number> {
-  const waitedMs = (name: string): number =>
-    waitedForCoreMs(site.members.find((member) => member.name === name)!.pid);
-  const startedMs = performance.now();
-  const before = new Map(site.members.map(({ name }) => [name, waitedMs(name)]));
-  const lacksCore = (name: string): boolean =>
-    waitedMs(name) - before.get(name)! > starvedShare * (performance.now() - startedMs);
-  return expectNoFinding(doctorOf(site), lacksCore);
+  const waits = new Map(site.members.map((member) => [member.name, coreWaitOf(member)]));
+  return expectNoFinding(doctorOf(site), (name) => waits.get(name)!() > starvedShare);
 }
 
 /** Every member has the judge's keys, and the same hash as the others. */

@@ -85,13 +85,16 @@ for (const [name, [pattern, plant]] of Object.entries(planted)) {
 
 test("only growth after the warm-up counts", () => {
   const grows = (valueAt: (at: number) => number): boolean =>
-    trendsOf(Array.from({ length: 40 }, (_, at) => ({ name: "g", value: valueAt(at), noise: 10 })))
-      .map(({ isGrowing }) => isGrowing)
-      .includes(true);
+    trendsOf(
+      Array.from({ length: 40 }, (_, at) => ({ name: "g", value: valueAt(at), noise: 10 })),
+    ).some(({ verdict }) => verdict === "growing");
   assert.ok(grows((at) => 100 + 10 * at));
   assert.ok(grows(() => Number.NaN));
   assert.ok(!grows((at) => Math.min(100 * at, 900)), "it has warmed up");
   assert.ok(!grows((at) => (at < 20 ? 1 : 9)), "chance");
+  assert.ok(!grows((at) => (at < 20 || at % 3 === 0 ? 1 : 99)), "garbage");
+  const disturbed = { name: "g", value: 1, noise: 10, isDisturbed: true };
+  assert.equal(trendsOf(Array.from({ length: 40 }, () => disturbed))[0]!.verdict, "unknown");
 });
 
 test("a doctor fails that invents a finding, misses one, or exits with the wrong code", async () => {

@@ -15,7 +15,7 @@ import { askDoctor, expectNothingLeft, inspect } from "./inspection.ts";
 import { Judge } from "./judge.ts";
 import { clusterTasks, dailyTasks, type Operator, rollOut, shuffled } from "./operator.ts";
 import { releasedServer } from "./released-build.ts";
-import { Site } from "./site.ts";
+import { coreWaitOf, Site } from "./site.ts";
 
 export interface LifeOptions {
   /** It runs longer if the first round of tasks needs that. */
@@ -28,13 +28,13 @@ export interface LifeOptions {
 
 export interface Verdict {
   readonly faults: readonly string[];
-  /** False if the gauges were read for too short a time. */
+  /** False if the gauges were read for too short a time, or the machine was too busy to judge waits. */
   readonly isGrowthJudged: boolean;
 }
 
 const readingMs = 5000;
-/** Eight minutes. In less time, the warm-up and the cycles of retention look like growth. */
-const readingsMin = 96;
+/** Half an hour. The console takes a quarter of that to fill its pool of connections. */
+const readingsMin = 330;
 
 export async function runLife(options: LifeOptions): Promise<Verdict> {
   const released = await releasedServer();
@@ -140,12 +140,16 @@ class Life {
 
   async #readUntil(endMs: number): Promise<void> {
     while (this.#elapsedMs < endMs && !this.#isOver) {
-      const readings = await readGauges(this.#site, this.#clients);
+      const coreWait = coreWaitOf(this.#site.members[0]!);
+      await pause(readingMs);
+      const coreWaitShare = coreWait();
+      const readings = await readGauges(this.#site, this.#clients, coreWaitShare);
       this.#readings.push(readings);
       const seconds = Math.round(this.#elapsedMs / 1000);
-      const lines = readings.map(({ name, value }) => `${seconds}\t${name}\t${value}\n`);
+      const lines = readings.map(
+        ({ name, value }) => `${seconds}\t${name}\t${value}\t${coreWaitShare}\n`,
+      );
       appendFileSync(join(this.#folder, "gauges.tsv"), lines.join(""));
-      await pause(readingMs);
     }
   }
 
@@ -163,17 +167,15 @@ class Life {
     report(
       `${String(this.#findingsUnjudged).padStart(9)}  not judged: findings about a busy machine`,
     );
-    const isGrowthJudged = this.#readings.length >= readingsMin;
+    if (this.#readings.length < readingsMin) return { faults: this.#faults, isGrowthJudged: false };
+    const trends = trendsOf(this.#readings.flat());
     report("The gauges, from the second quarter of their readings to the last:");
-    for (const { text, isGrowing } of this.#readings.length > 4 ? this.#trends : []) {
+    for (const { text, verdict } of trends) {
       report(`  ${text}`);
-      if (isGrowing && isGrowthJudged) this.#faults.push(`growth: ${text}`);
+      if (verdict === "growing") this.#faults.push(`growth: ${text}`);
     }
+    const isGrowthJudged = trends.every(({ verdict }) => verdict !== "unknown");
     return { faults: this.#faults, isGrowthJudged };
-  }
-
-  get #trends(): ReturnType<typeof trendsOf> {
-    return trendsOf(this.#readings.flat());
   }
 
   #keepLogs(): void {

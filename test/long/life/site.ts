@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { connect, type ConnectOptions, type Etcd } from "../../../src/client/index.ts";
 import { type Finished, run } from "../../e2e/command.ts";
-import { freePorts, ServerProcess } from "../../e2e/server-process.ts";
+import { freePorts, ServerProcess, waitedForCoreMs } from "../../e2e/server-process.ts";
 import { steadyLeader } from "../../e2e/test-cluster.ts";
 import { CertificateFolder, type Issued } from "../../integration/tls/certificates.ts";
 import { projectRoot } from "../../project-root.ts";
@@ -204,6 +204,12 @@ export class Site implements AsyncDisposable {
     await Promise.all(this.members.map((member) => member.dispose()));
     this.folder[Symbol.dispose]();
   }
+}
+
+/** Returns a function that tells for which share of the time since now the member has waited for a core. */
+export function coreWaitOf({ pid }: ServerProcess): () => number {
+  const [startedMs, beforeMs] = [performance.now(), waitedForCoreMs(pid)];
+  return () => (waitedForCoreMs(pid) - beforeMs) / (performance.now() - startedMs);
 }
 
 export const urlOf = ({ endpoint }: ServerProcess): string => `https://${endpoint}`;
