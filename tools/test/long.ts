@@ -30,6 +30,8 @@ const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "test/backup/simulated.test.ts": { QUORATE_BACKUP_SEEDS: "20", QUORATE_BACKUP_STEPS: "all" },
   "test/healing/simulated.test.ts": { QUORATE_REPAIRS: "100", QUORATE_REPAIR_STRIDE: "3" },
   "test/autopilot/simulated.test.ts": { QUORATE_AUTOPILOT_SEEDS: "300" },
+  "test/fuzz/fuzz.test.ts": { QUORATE_FUZZ: "20000" },
+  "test/e2e/single-faults.test.ts": { QUORATE_SINGLE_FAULTS: "10" },
   "test/bbolt/crash.test.ts": { SEEDS: "20" },
   "test/e2e/crash.test.ts": { QUORATE_CRASH_ROUNDS: "20", QUORATE_LINEARIZABLE_SECONDS: "30" },
   "test/e2e/power-cut.test.ts": { QUORATE_POWER_CUTS: "20" },
@@ -52,17 +54,21 @@ const comparisons = [
 ];
 
 /** Every file that asks for the tier, itself or through a helper, runs again with QUORATE_LONG=1. */
-const tiered = dependentsOf(["test/tier.ts"], projectImports());
-const repeated = [...unitTests(), ...integrationTests()].filter(
-  (file) => tiered.has(file) || file in searches,
-);
+const imports = projectImports();
+const tiered = dependentsOf(["test/tier.ts"], imports);
+const files = [...unitTests(), ...integrationTests()];
+const repeated = files.filter((file) => tiered.has(file) || file in searches);
+
+/** Of the other files, only the tests that `npm test` leaves out run. */
+const withLongTests = dependentsOf(["test/long-test.ts"], imports);
+const partly = files.filter((file) => withLongTests.has(file) && !repeated.includes(file));
 
 /** These run once more without Node's internals. */
 const socketTests =
   /^(src\/io\/http\/|test\/integration\/(tls|http2\/grpc-interop)|test\/e2e\/(tls|gateway)\.)/;
 
 const all: Stage[] = [
-  ...[...unitTests(), ...integrationTests()]
+  ...files
     .filter((file) => socketTests.test(file))
     .map((file) => ({
       ...withEnvironment(testFile(file), { QUORATE_NODE_INTERNALS: "off" }),
@@ -70,6 +76,10 @@ const all: Stage[] = [
     })),
   ...repeated.map((file) => ({
     ...withEnvironment(testFile(file), { QUORATE_LONG: "1", ...searches[file] }),
+    name: `search ${file}`,
+  })),
+  ...partly.map((file) => ({
+    ...withEnvironment(testFile(file, "--test-name-pattern=\\(long\\)$"), { QUORATE_LONG: "1" }),
     name: `search ${file}`,
   })),
   ...longTests().map((file) => testFile(file)),

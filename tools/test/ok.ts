@@ -1,12 +1,12 @@
 // npm run ok: the checks of the source and the unit tests. It needs no Go.
-import { availableParallelism } from "node:os";
 import { checks } from "./checks.ts";
-import { conclude, runStages } from "./stages.ts";
-import { testFile, unitTests } from "./test-files.ts";
+import { runOnAllCores } from "./cores.ts";
+import { conclude } from "./stages.ts";
+import { testStages, unitTests } from "./test-files.ts";
 import { longestFirst, recordTimes } from "./times.ts";
 
-// The checks fail most often, so they run first. One more lane than cores covers the tests that wait.
-const stages = [...checks, ...longestFirst(unitTests().map((file) => testFile(file)))];
-const outcomes = await runStages(stages, availableParallelism() + 1);
+// The checks fail most often, so they run first.
+const stages = [...checks, ...longestFirst(testStages(unitTests()))];
+const outcomes = await runOnAllCores(stages);
 recordTimes(outcomes);
 conclude(outcomes);

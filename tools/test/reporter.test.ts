@@ -4,19 +4,27 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { conclude, type Outcome, runStages } from "./stages.ts";
-import { testFile, withEnvironment } from "./test-files.ts";
+import {
+  integrationTests,
+  testFile,
+  testStages,
+  together,
+  unitTests,
+  withEnvironment,
+} from "./test-files.ts";
 
 const imports = `import { after, before, test } from "node:test";
 import { skipBecause } from "${import.meta.resolve("../../test/missing.ts")}";`;
 
-/** Runs a test file as the runner does, and returns its outcome and what the runner printed. */
-async function run(t: TestContext, source: string): Promise<Outcome & { printed: string }> {
+/** Runs test files as the runner does, and returns the outcome and what the runner printed. */
+async function run(t: TestContext, ...sources: string[]): Promise<Outcome & { printed: string }> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-reporter-"));
   t.after(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, "some.test.mjs");
-  writeFileSync(file, `${imports}\n${source}`);
+  const files = sources.map((_source, at) => join(folder, `${at}-some.test.mjs`));
+  for (const [at, file] of files.entries()) writeFileSync(file, `${imports}\n${sources[at]}`);
+  const stage = files.length === 1 ? testFile(files[0]!) : together("some", files);
   const log = t.mock.method(console, "log", () => {});
-  const [outcome] = await runStages([withEnvironment(testFile(file), { NODE_TEST_CONTEXT: "" })]);
+  const [outcome] = await runStages([withEnvironment(stage, { NODE_TEST_CONTEXT: "" })]);
   assert.ok(outcome !== undefined);
   return { ...outcome, printed: log.mock.calls.map((call) => call.arguments[0]).join("\n") };
 }
@@ -69,3 +77,24 @@ for (const [what, body] of Object.entries({
     assert.equal((await run(t, source)).hasPassed, false);
   });
 }
+
+test("files that share a process keep their hooks, and none hides another's failure", async (t) => {
+  const { hasPassed, skips, printed } = await run(
+    t,
+    `skipBecause("needs Go");`,
+    `before(() => skipBecause("needs root")); test("a", () => {});`,
+    `throw new Error("no data");`,
+    `before(() => { globalThis.open = 1; }); after(() => { globalThis.open = 0; }); test("b", () => {});`,
+    `test("c", () => { throw new Error("open: " + globalThis.open); });`,
+    `after(() => { throw new Error("not closed"); }); test("d", () => {});`,
+  );
+  assert.deepEqual([hasPassed, [...new Set(skips)]], [false, ["needs Go", "needs root"]], printed);
+  assert.equal(printed.match(/^FAIL \S+:/gm)?.length, 3, printed);
+  assert.deepEqual(printed.match(/(?<=^ +Error: ).*/gm), ["no data", "open: 0", "not closed"]);
+});
+
+test("each test file is in exactly one stage", () => {
+  const files = [...integrationTests(), ...unitTests()];
+  const named = testStages(files).flatMap(({ command }) => command);
+  assert.deepEqual(named.filter((word) => word.endsWith(".test.ts")).toSorted(), files.toSorted());
+});

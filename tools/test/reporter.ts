@@ -1,4 +1,4 @@
-// A reporter for node:test, in the process of one test file. It prints failures, skips and diagnostics,
+// A reporter for node:test, in the process of the tests. It prints failures, skips and diagnostics,
 // and nothing about passes. stages.ts reads the lines that begin with FAIL and SKIP.
 import { relative } from "node:path";
 import type { TestEvent } from "node:test/reporters";
@@ -14,11 +14,13 @@ export default async function* report(events: AsyncIterable<TestEvent>): AsyncGe
   let hasFailed = false;
   let hasMissedProgram = false;
   let hasSkippedHook = false;
+  /** Tests that their parent has cancelled. The parent's result comes next, and says why. */
+  const cancelled: string[] = [];
   let running = 0;
   let idle: NodeJS.Timeout | undefined;
   // Node counts a missing program as a failure.
   const settleExitCode = (): void => {
-    if (hasFailed) process.exitCode = 1;
+    if (hasFailed || cancelled.length > 0) process.exitCode = 1;
     else if (hasMissedProgram) process.exitCode = 0;
   };
   const giveUp = (): never => {
@@ -45,13 +47,21 @@ export default async function* report(events: AsyncIterable<TestEvent>): AsyncGe
       const missing = /MissingProgramError: ([^\n\\']*)/.exec(cause)?.[1];
       if (missing !== undefined) {
         hasMissedProgram = true;
-        hasSkippedHook ||= isOfHook;
+        // A suite reports only the first of its hooks that fails.
+        hasSkippedHook ||= isOfHook && data.details.type !== "suite";
+        for (const name of cancelled.splice(0)) yield `\nSKIP ${name}\t${missing}\n`;
         yield `\nSKIP ${data.name}\t${missing}\n`;
-      } else if (failureType !== "subtestsFailed" && !(isOfHook && hasSkippedHook)) {
+      } else if (failureType === "cancelledByParent" && data.nesting > 0) {
+        cancelled.push(data.name);
+      } else if (
+        (failureType !== "subtestsFailed" || cancelled.length > 0) &&
+        !(isOfHook && hasSkippedHook)
+      ) {
         // After a skipped `before`, an `after` fails to close what was never opened. That is no failure.
         hasFailed = true;
         const place = `${relative(".", data.file ?? "")}:${data.line ?? 1}`;
         yield `\nFAIL ${place}: ${data.name}\n${indented(cause)}\n`;
+        for (const name of cancelled.splice(0)) yield `    cancelled: ${name}\n`;
       }
     }
     clearTimeout(idle);

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { runOnAllCores } from "./cores.ts";
 import { type Outcome, runStages, skipSummary } from "./stages.ts";
 import { longestFirst, recordTimes } from "./times.ts";
 
@@ -55,4 +56,21 @@ test("skipped tests are listed once for each reason", () => {
     "1 skipped: needs root",
     "  b (1)",
   ]);
+});
+
+test("an idle core gets one more stage, and a busy machine none", async (t) => {
+  t.mock.method(console, "log", () => {});
+  const folder = mkdtempSync(join(tmpdir(), "quorate-lanes-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const run = async (idleMs: () => number, ...sources: string[]): Promise<boolean[]> => {
+    const stages = sources.map((source) => ({ name: source, command: script(source) }));
+    const outcomes = await runOnAllCores(stages, { lanesMin: 1, lanesMax: 2, idleMs });
+    return outcomes.map(({ hasPassed }) => hasPassed);
+  };
+  const [a, b] = ["a", "b"].map((name) => JSON.stringify(join(folder, name)));
+  const waitsForNext = `setInterval(() => fs.existsSync(${a}) && process.exit(), 20)`;
+  const whenIdle = await run(() => performance.now(), waitsForNext, `fs.mkdirSync(${a})`);
+  const endsLate = `setTimeout(() => fs.mkdirSync(${b}), 700)`;
+  const whenBusy = await run(() => 0, endsLate, `fs.statSync(${b})`);
+  assert.deepEqual([...whenIdle, ...whenBusy], [true, true, true, true]);
 });

@@ -56,7 +56,7 @@ process.on("exit", () => children.forEach(killGroup));
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(130));
 
 /** Runs the stage, and prints one line for it. */
-async function runStage(stage: Stage): Promise<Outcome> {
+export async function runStage(stage: Stage): Promise<Outcome> {
   const { name, command, environment, isLive = false, minutesMax = 30 } = stage;
   const [program = "", ...args] = isPosix ? [...timed, ...command] : command;
   const startedMs = performance.now();

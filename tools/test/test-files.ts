@@ -40,6 +40,32 @@ export const testFile = (file: string, ...flags: string[]): Stage => ({
   },
 });
 
+/**
+ * The test files below each of these folders share a process. None of them may leave global state changed.
+ * Files that run long gain little from it, and would hold up the others.
+ */
+const sharing = [
+  /^(src\/(io|server)\/[^/]+|src\/[^/]+|sim|bench|tools)\//,
+  /^(test\/(bbolt|client|deploy|integration\/[^/]+|operations|proxy|raft|released|sim|e2e\/(ctl|utl)))\//,
+  // These two test one build.
+  /^test\/package\/(?=install|release)/,
+];
+
+/** Makes one stage for each folder whose files share a process, and one for each other file. */
+export function testStages(files: readonly string[]): Stage[] {
+  const nameOf = (file: string): string =>
+    sharing.map((pattern) => pattern.exec(file)?.[0]).find(Boolean) ?? file;
+  return [...Map.groupBy(files, nameOf)].map(([name, group]) =>
+    group.length === 1 ? testFile(group[0]!) : together(name, group),
+  );
+}
+
+export function together(name: string, files: readonly string[]): Stage {
+  const stage = testFile(files[0]!);
+  const command = [...stage.command.slice(0, -1), "tools/test/together.ts", ...files];
+  return { ...stage, name, command };
+}
+
 export const withEnvironment = (stage: Stage, more: Readonly<Record<string, string>>): Stage => ({
   ...stage,
   environment: { ...stage.environment, ...more },
