@@ -1,7 +1,7 @@
 // Checks that we have every flag in etcd's help, with its default, its ETCD_ variable and its key in a
 // configuration file.
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -13,8 +13,10 @@ import {
   UsageError,
 } from "../../src/server/embed/index.ts";
 import { peer } from "../peers/peers.ts";
+import { etcdVerdicts } from "./etcd-verdicts.ts";
 import { ended, isOurs, unbindablePeerFlag, ourVerdict, verdictOf } from "./flag-verdicts.ts";
 
+const etcdVerdict = etcdVerdicts("flag-list");
 const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
 after(() => rmSync(folder, { recursive: true }));
 
@@ -108,7 +110,7 @@ test("each flag has its variable, which may not be set beside it", async () => {
     const good = { ...right, [name]: right[name] ?? right[kind] }[name]!;
     for (const args of [[], [`--${name}=${good}`]]) {
       const all = name === "listen-peer-urls" ? args : [unbindablePeerFlag, ...args];
-      const theirs = verdictOf(await ended(peer("etcd"), all, folder, variables));
+      const theirs = await etcdVerdict({ args: all, variables });
       const ours = ourVerdict(all, variables);
       if (ours !== theirs)
         differences.push(`${variable} ${args.join(" ")}\n  ${theirs}\n  ${ours}`);
@@ -150,13 +152,10 @@ test("each flag has the key and the type that etcd's configuration file has for 
     ),
   );
   const differences: string[] = [];
-  let count = 0;
   await onEach(texts, async (text) => {
     const isPeers = text.startsWith("listen-peer-urls");
     const file = isPeers ? text : `listen-peer-urls: ${unbindablePeerFlag.split("=")[1]}\n${text}`;
-    const path = join(folder, `${count++}.yml`);
-    writeFileSync(path, file);
-    const theirs = verdictOf(await ended(peer("etcd"), [`--config-file=${path}`], folder));
+    const theirs = await etcdVerdict({ configFile: file });
     const ours = await ourFileVerdict(file);
     if (ours !== theirs) differences.push(`${text}\n  ${theirs}\n  ${ours}`);
   });

@@ -6,9 +6,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { type FlagKind, flagTable } from "../../src/server/embed/index.ts";
-import { peer } from "../peers/peers.ts";
+import { etcdVerdicts } from "./etcd-verdicts.ts";
 import { ended, isOurs, unbindablePeerFlag, ourVerdict, verdictOf } from "./flag-verdicts.ts";
 import { executable } from "./server-process.ts";
+
+const etcdVerdict = etcdVerdicts("flags");
 
 const values: Readonly<Record<FlagKind, readonly string[]>> = {
   bool: ["", "true", "F", "maybe"],
@@ -106,12 +108,11 @@ function cases(): (readonly string[])[] {
 }
 
 test("each flag is accepted and refused as by etcd, with the same messages", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
   const queue = cases();
   const differences: string[] = [];
   const work = async (): Promise<void> => {
     for (let args = queue.pop(); args !== undefined; args = queue.pop()) {
-      const theirs = verdictOf(await ended(peer("etcd"), [unbindablePeerFlag, ...args], folder));
+      const theirs = await etcdVerdict({ args: [unbindablePeerFlag, ...args] });
       const ours = ourVerdict([unbindablePeerFlag, ...args]);
       const command = args.join(" ");
       if (ours !== theirs && intendedDifferences[command] === undefined) {
@@ -120,7 +121,6 @@ test("each flag is accepted and refused as by etcd, with the same messages", asy
     }
   };
   await Promise.all([work(), work()]);
-  rmSync(folder, { recursive: true });
   assert.deepEqual(differences.toSorted(), []);
 });
 
