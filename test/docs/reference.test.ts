@@ -1,7 +1,6 @@
 // Checks that the reference pages match the code.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parseFeatureGates } from "../../src/server/config/feature-gates.ts";
@@ -14,6 +13,7 @@ import {
 } from "../../tools/reference/flag-descriptions.ts";
 import { regenerate } from "../../tools/reference/markdown.ts";
 import { referencePages } from "../../tools/reference/pages.ts";
+import { assertCompiles } from "../type-check.ts";
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 const pages = await referencePages();
@@ -81,23 +81,14 @@ const services = etcd.keyspace("/svc/{env}/{name}", json<{ port: number }>());`
   .replace("TESTING", "../../src/testing/index.ts")
   .replace("SERVER", "../../src/index.ts");
 
-test("the API's examples, which are fragments and cannot run, have the right types", (t) => {
+test("the API's examples, which are fragments and cannot run, have the right types", () => {
   const examples = new Set(
     Object.values(pages)
       .join("")
       .match(/(?<=# Example\n\n```ts\n)[^]*?(?=```)/g),
   );
   assert.ok(examples.size > 30);
-  const folder = mkdtempSync(join(root, ".cache/examples-"));
-  t.after(() => rmSync(folder, { recursive: true }));
   const blocks = [...examples].map((code) => `{\n${code.replaceAll(/^import .*\n/gm, "")}}`);
-  writeFileSync(join(folder, "examples.ts"), [givens, ...blocks].join("\n"));
-  const compilerOptions = { noUnusedLocals: false, skipLibCheck: true };
-  const tsconfig = { extends: "../../tsconfig.json", compilerOptions, include: ["examples.ts"] };
-  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(tsconfig));
-  const compiler = join(root, "node_modules/typescript/bin/tsc");
-  const done = spawnSync(process.execPath, [compiler, "-p", folder, "--pretty"], {
-    encoding: "utf8",
-  });
-  assert.equal(done.status, 0, done.stdout);
+  const files = { "examples.ts": [givens, ...blocks].join("\n") };
+  assertCompiles("api-examples", files, { noUnusedLocals: false });
 });

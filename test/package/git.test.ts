@@ -1,32 +1,64 @@
 // An install from git: npm clones, takes what the build needs, builds and packs.
 import assert from "node:assert/strict";
-import { mkdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { test } from "node:test";
-import { firstUnlessLong } from "../tier.ts";
+import { after, test } from "node:test";
+import manifest from "../../package.json" with { type: "json" };
+import { longTest } from "../long-test.ts";
 import { projectRoot } from "../project-root.ts";
 import { newFolder, quietly, run } from "./packed.ts";
 
-const repository = `git+${pathToFileURL(projectRoot).href.replace(/\/$/, "")}`;
+const folder = newFolder();
+after(() => rmSync(folder, { recursive: true, force: true }));
 
-const installs = [
-  // This one takes every step of the other, and must also fetch the build tools itself.
-  ["npm installs it globally from a git URL", ["-g", "--prefix", "."], "bin/etcd"],
-  ["npm installs it from a git URL", [], "node_modules/.bin/etcd"],
-] as const;
+/** Installs from a repository, and returns what the installed `etcd --version` prints. */
+function versionAfterInstall(repository: string, how: "globally" | "locally"): string {
+  const installed = join(folder, how);
+  rmSync(installed, { recursive: true, force: true });
+  mkdirSync(installed);
+  const url = `git+${pathToFileURL(repository).href.replace(/\/$/, "")}`;
+  const flags = how === "globally" ? ["-g", "--prefix", "."] : [];
+  run("npm", ["install", ...flags, ...quietly, url], { cwd: installed });
+  const etcd = how === "globally" ? "bin/etcd" : "node_modules/.bin/etcd";
+  return run(join(installed, etcd), ["--version"], { cwd: folder });
+}
 
-for (const [sentence, flags, etcd] of firstUnlessLong(1, installs)) {
-  test(sentence, () => {
-    const folder = newFolder();
-    const installed = join(folder, "installed");
-    try {
-      mkdirSync(installed);
-      run("npm", ["install", ...flags, ...quietly, repository], { cwd: installed });
-      const text = run(join(installed, etcd), ["--version"], { cwd: folder });
-      assert.match(text, /^etcd Version: /);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+// install.test.ts runs the real build. Here a small one stands in for it, and for its tools.
+test("a global install from git fetches the build tools, and outlives npm's clone", () => {
+  const repository = join(folder, "repository");
+  const files = {
+    "package.json": JSON.stringify({
+      name: manifest.name,
+      version: manifest.version,
+      files: manifest.files,
+      bin: { etcd: manifest.bin.etcd },
+      scripts: { prepare: manifest.scripts.prepare },
+      devDependencies: { rolldown: "file:bundler" },
+    }),
+    "bundler/package.json": '{"name":"rolldown","version":"1.0.0"}',
+    "bundler/index.js": 'module.exports = "#!/bin/sh\\necho built";',
+    "tools/package/build.mjs": `import { mkdirSync, writeFileSync } from "node:fs";
+      import program from "rolldown";
+      mkdirSync("dist", { recursive: true });
+      writeFileSync("dist/etcd.js", program, { mode: 0o755 });`,
+  };
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(repository, name)), { recursive: true });
+    writeFileSync(join(repository, name), text);
+  }
+  for (const name of ["tools/runtime.mjs", "tools/package/prepare.mjs"]) {
+    cpSync(join(projectRoot, name), join(repository, name));
+  }
+  const author = ["-c", "user.name=test", "-c", "user.email=test@localhost"];
+  for (const args of [["init"], ["add", "."], ["commit", "--no-gpg-sign", "-m", "all"]]) {
+    run("git", [...author, ...args], { cwd: repository });
+  }
+  assert.equal(versionAfterInstall(repository, "globally"), "built\n");
+});
+
+for (const how of ["globally", "locally"] as const) {
+  longTest(`npm installs this repository ${how} from a git URL`, () => {
+    assert.match(versionAfterInstall(projectRoot, how), /^etcd Version: /);
   });
 }

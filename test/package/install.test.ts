@@ -16,8 +16,9 @@ import { after, before, test } from "node:test";
 import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { npmTool } from "../npm-tool.ts";
+import { longTest } from "../long-test.ts";
 import { nodeFolder, nodeVersions } from "./nodes.ts";
-import { newFolder, pack, quietly, run } from "./packed.ts";
+import { newFolder, npmPackage, quietly, run } from "./packed.ts";
 
 const folder = newFolder();
 const installed = join(folder, "an empty folder");
@@ -26,7 +27,7 @@ let archive = "";
 const program = (name: string): string => join(installed, "node_modules/.bin", name);
 
 before(() => {
-  archive = pack(folder);
+  archive = npmPackage();
   mkdirSync(installed);
   run("npm", ["install", ...quietly, archive], { cwd: installed });
   process.env["QUORATE_SERVER"] = program("etcd");
@@ -78,8 +79,9 @@ test("the README's program prints what the README says and ends, on the oldest N
   }
 });
 
+const prefix = join(folder, "own prefix");
+
 test("a global install prints no warning, and a link to `quorate` alone gives all programs", () => {
-  const prefix = join(folder, "own prefix");
   const args = ["install", "-g", "--prefix", prefix, "--no-audit", "--offline", archive];
   const { status, stderr } = spawnSync("npm", args, { cwd: folder, encoding: "utf8" });
   assert.deepEqual({ status, stderr }, { status: 0, stderr: "" });
@@ -134,7 +136,9 @@ test("another user runs it from a tree that is read-only", (t) => {
   if (process.getuid?.() !== 0) return t.skip("only root can be another user");
   const nobody = 65_534;
   const global = join(folder, "global prefix");
-  run("npm", ["install", "-g", "--prefix", global, ...quietly, archive], { cwd: folder });
+  // npm has installed the same there, and the programs have made their cache since.
+  run("cp", ["-a", prefix, global], { cwd: folder });
+  rmSync(join(global, "lib/node_modules/quorate/.cache"), { recursive: true, force: true });
   run("chmod", ["-R", "a-w,a+rX", global], { cwd: folder });
   chmodSync(folder, 0o755);
   const text = run(join(global, "bin/etcd"), ["--version"], { cwd: "/", uid: nobody });
@@ -143,7 +147,7 @@ test("another user runs it from a tree that is read-only", (t) => {
   assert.equal(statSync(join(global, "bin/etcd")).isFile(), true);
 });
 
-test("publint and attw find no problem", () => {
+longTest("publint and attw find no problem", () => {
   const publint = join(npmTool("publint", "0.3.25"), "../.bin/publint");
   const attw = join(npmTool("@arethetypeswrong/cli", "0.18.5"), "../../.bin/attw");
   assert.match(run(publint, ["--strict", archive], { cwd: folder }), /All good!/);

@@ -1,6 +1,5 @@
 // What `npm run release` makes: an archive that needs no Node, and a container image.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import {
   chownSync,
   copyFileSync,
@@ -18,24 +17,18 @@ import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
-import { skipBecause } from "../missing.ts";
-import { projectRoot } from "../project-root.ts";
 import { canRunContainers, Container, type ContainerOptions, unpackImage } from "./container.ts";
-import { newFolder, run } from "./packed.ts";
+import { newFolder, releaseFolder, run } from "./packed.ts";
 
 const folder = newFolder();
-const release = join(folder, "release");
+let release = "";
 const made = (end: string): string => {
   const name = readdirSync(release).find((file) => file.endsWith(end));
   return name === undefined ? "" : join(release, name);
 };
 
 before(() => {
-  const canFetchPackages = spawnSync("apt-cache", ["show", "busybox-static"]).status === 0;
-  if (!canFetchPackages || !existsSync("/usr/share/doc/libatomic1/copyright")) {
-    skipBecause("a release needs Debian with libatomic1, after `apt-get update`");
-  }
-  run(process.execPath, ["tools/package/release.mjs", release, process.arch], { cwd: projectRoot });
+  release = releaseFolder();
 });
 after(() => {
   rmSync(folder, { recursive: true, force: true });

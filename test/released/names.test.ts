@@ -1,9 +1,10 @@
 // Programs and command lines that were written for release 0.2 keep working.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { assertCompiles } from "../type-check.ts";
 
 const root = join(import.meta.dirname, "../..");
 const linesOf = (file: string): string[] =>
@@ -12,8 +13,6 @@ const linesOf = (file: string): string[] =>
     .split("\n");
 
 test("the three entry points export every name that they exported", () => {
-  const folder = join(root, ".cache/released-names");
-  mkdirSync(folder, { recursive: true });
   const exports = linesOf("exports.txt").map((line, at) => {
     const [entry = "", name, member] = line.split(/[ .]/);
     const path = `${entry.replace("quorate", "../../src")}/index.ts`;
@@ -22,16 +21,7 @@ test("the three entry points export every name that they exported", () => {
       : `export type Member${at} = import("${path}").${name}["${member}"];`;
   });
   assert.equal(exports.length, 119);
-  writeFileSync(join(folder, "names.ts"), exports.join("\n"));
-  const config = {
-    extends: "../../tsconfig.json",
-    include: ["names.ts", "../../src/**/*.d.ts"],
-    exclude: [],
-  };
-  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
-  const tsc = join(root, "node_modules/typescript/bin/tsc");
-  const { status, stdout } = spawnSync(process.execPath, [tsc, "-p", folder], { encoding: "utf8" });
-  assert.equal(status, 0, stdout);
+  assertCompiles("released-names", { "names.ts": exports.join("\n") });
 });
 
 test("the server has every flag of ours that it had", () => {

@@ -1,12 +1,11 @@
 // The client programs that released versions documented still compile and run, and their exports import.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parseImport } from "../../src/operations/transfer/index.ts";
 import { checkExamples, programOf } from "../client/page-examples.ts";
-import { projectRoot } from "../project-root.ts";
+import { assertCompiles } from "../type-check.ts";
 
 const read = (file: string): Buffer => readFileSync(join(import.meta.dirname, file));
 
@@ -22,25 +21,12 @@ for (const { name, text } of pages)
   test(`the examples of ${name} print what they printed`, () => checkExamples(text));
 
 test("the examples compile under strict", () => {
-  const folder = join(projectRoot, ".cache/released-programs");
-  mkdirSync(folder, { recursive: true });
-  const files = pages.map((_, at) => `page${at}.ts`);
-  for (const [at, { text }] of pages.entries())
-    writeFileSync(join(folder, files[at]!), programOf(text));
-  const config = {
-    extends: "../../tsconfig.json",
-    compilerOptions: {
-      noUnusedLocals: false,
-      rewriteRelativeImportExtensions: false,
-      allowImportingTsExtensions: true,
-    },
-    include: [...files, "../../src/**/*.d.ts"],
-    exclude: [],
-  };
-  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
-  const tsc = join(projectRoot, "node_modules/typescript/bin/tsc");
-  const { status, stdout } = spawnSync(process.execPath, [tsc, "-p", folder], { encoding: "utf8" });
-  assert.equal(status, 0, stdout);
+  const files = pages.map(({ text }, at) => [`page${at}.ts`, programOf(text)] as const);
+  assertCompiles("released-programs", Object.fromEntries(files), {
+    noUnusedLocals: false,
+    rewriteRelativeImportExtensions: false,
+    allowImportingTsExtensions: true,
+  });
 });
 
 test("each export of 141207b5 is read as the keys and values that were exported", () => {

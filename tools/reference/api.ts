@@ -1,7 +1,17 @@
 // The pages of the package's three entry points. TypeDoc reads the declarations that the package ships.
 import { execFileSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { createHash } from "node:crypto";
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
 import { headingsOf } from "../manual/markdown.ts";
 import { installSiteTools, root } from "../manual/site-tools.ts";
 import { page } from "./markdown.ts";
@@ -64,8 +74,8 @@ const typedocOptions = {
 const node = (...args: string[]): void =>
   void execFileSync(process.execPath, args, { cwd: root, stdio: ["ignore", 2, 2] });
 
-/** Runs TypeDoc, and leaves its pages in `FOLDER/pages`. */
-async function writeTypedoc(folder: string): Promise<void> {
+/** Runs TypeDoc in `folder`, and returns the folder of its pages. */
+async function writeTypedoc(folder: string): Promise<string> {
   const { writeDeclarations } = (await import(
     new URL("../package/declarations.mjs", import.meta.url).href
   )) as { writeDeclarations: (from: string, entries: string[], to: string) => void };
@@ -81,6 +91,8 @@ async function writeTypedoc(folder: string): Promise<void> {
       readFileSync(file, "utf8").replaceAll(/@throws \{(\w+)\}/g, "@throws `$1`:"),
     );
   }
+  const pages = keptPagesOf(folder);
+  if (existsSync(pages)) return pages;
   const files = entryPoints.map(({ file }) => join(folder, "types", `${file}.d.ts`));
   const compilerOptions = { target: "esnext", module: "preserve", strict: true, types: ["node"] };
   const tsconfig = join(folder, "tsconfig.json");
@@ -88,6 +100,20 @@ async function writeTypedoc(folder: string): Promise<void> {
   const options = { ...typedocOptions, entryPoints: files, tsconfig, out: join(folder, "pages") };
   writeFileSync(join(folder, "typedoc.json"), JSON.stringify(options));
   node("site/node_modules/typedoc/bin/typedoc", "--options", join(folder, "typedoc.json"));
+  mkdirSync(dirname(pages), { recursive: true });
+  renameSync(options.out, pages);
+  return pages;
+}
+
+/** TypeDoc is slow, so its pages are kept under the hash of all that they depend on. */
+function keptPagesOf(folder: string): string {
+  const hash = createHash("sha256");
+  const declarations = globSync(join(folder, "types/**/*.d.ts")).toSorted();
+  const locks = ["package-lock.json", "site/package-lock.json"].map((name) => join(root, name));
+  for (const file of [import.meta.filename, ...locks, ...declarations]) {
+    hash.update(file.replace(folder, "")).update(readFileSync(file));
+  }
+  return join(root, ".cache/typedoc", hash.digest("hex"));
 }
 
 /** A section of parameters or of a result, if it only repeats the signature. */
@@ -136,12 +162,12 @@ export async function apiPages(): Promise<Record<string, string>> {
   // Work below the project's root, so that the declarations can resolve Node's types.
   const folder = mkdtempSync(join(root, ".declarations-"));
   try {
-    await writeTypedoc(folder);
+    const pages = await writeTypedoc(folder);
     const moduleOf = (file: string): string => `${file.replace("/index", "")}.md`;
     return withTypeAnchors(
       Object.fromEntries(
         entryPoints.map(({ name, file, target, guide, hint = "" }) => {
-          let text = readFileSync(join(folder, "pages", moduleOf(file)), "utf8");
+          let text = readFileSync(join(pages, moduleOf(file)), "utf8");
           for (const other of entryPoints)
             text = text.replaceAll(`](${moduleOf(other.file)}`, `](${other.target}`);
           return [
