@@ -15,6 +15,17 @@ function chromiumPath(): string {
   return path ?? skipBecause("needs Chromium, on PATH (apt-get install chromium) or in CHROMIUM");
 }
 
+/** This list replaces Playwright's own. */
+const disabledFeatures = [
+  // The hidden toolbar and the spare processes take more processor time than our pages.
+  "InitialWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIReloadButton,LensOverlay",
+  "RenderDocument,SpareRendererForSitePerProcess",
+  // These make connections.
+  "AimEnabled,MediaRouter,NetworkTimeServiceQuerying,OptimizationHints,PreconnectToSearch,Translate",
+  // These change or delay a navigation.
+  "HttpsUpgrades,HttpsFirstBalancedModeAutoEnable,PaintHolding",
+];
+
 /** Starts a headless Chromium that makes no connections of its own. */
 export const launchBrowser = (): Promise<Browser> =>
   chromium.launch({
@@ -27,6 +38,10 @@ export const launchBrowser = (): Promise<Browser> =>
       "--disable-background-networking",
       "--disable-component-update",
       "--disable-sync",
+      "--disable-software-rasterizer",
+      "--disable-gpu-compositing",
+      "--disable-site-isolation-trials",
+      `--disable-features=${disabledFeatures.join()}`,
     ],
   });
 

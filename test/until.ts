@@ -10,13 +10,13 @@ export async function until<Found>(
   limitMs = waitMsMax,
 ): Promise<Found> {
   const endMs = performance.now() + limitMs;
-  for (let pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 50)) {
+  for (let pauseMs = 10; ; pauseMs = Math.min(1.5 * pauseMs, 250)) {
     const startedMs = performance.now();
     const found = await poll();
     if (found !== undefined) return found;
     assert.ok(performance.now() < endMs, `${what}: not in ${limitMs} ms`);
     // A poll that starts a process must leave the processor to what it waits for.
-    await pause(Math.max(pauseMs, Math.min(performance.now() - startedMs, 250)));
+    await pause(Math.max(pauseMs, Math.min(2 * (performance.now() - startedMs), 250)));
   }
 }
 

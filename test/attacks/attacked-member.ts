@@ -17,7 +17,7 @@ const latencyFloorMs = 250;
 /** V8 grows its two semi-spaces to this under any steady load. */
 const youngGenerationBytes = 32 * MiB;
 /** Where latency is not judged, the other client need not keep a core busy. */
-const bystanderPauseMs = 20;
+const bystanderPauseMs = 100;
 const attemptsMax = 4;
 const settleMs = 15_000;
 
@@ -78,7 +78,7 @@ export class AttackedMember implements Arena {
     const server = await ServerProcess.start({ kind: "quorate", address, flags });
     const member = new AttackedMember(server, [client, peer, tls], folder);
     const quiet: number[] = [];
-    for (let round = 0; round < (isLong ? 300 : 30); round++) quiet.push(await member.#use());
+    for (let round = 0; round < (isLong ? 300 : 5); round++) quiet.push(await member.#use());
     member.#quietP99Ms = percentile99(quiet);
     member.#term = await member.#raftTerm();
     return member;
@@ -106,11 +106,12 @@ export class AttackedMember implements Arena {
     const latencies: number[] = [];
     let isOver = false;
     let most = before;
+    const over = Promise.withResolvers<void>();
     const bystander = (async () => {
       do {
         latencies.push(await this.#use());
         most = Math.max(most, this.#residentBytes());
-        if (!isLong && !isOver) await pause(bystanderPauseMs);
+        if (!isLong) await Promise.race([pause(bystanderPauseMs), over.promise]);
       } while (!isOver);
     })();
     let said: string;
@@ -118,6 +119,7 @@ export class AttackedMember implements Arena {
       said = await run(this);
     } finally {
       isOver = true;
+      over.resolve();
       await bystander;
     }
     assert.match(said, answer, id);

@@ -63,7 +63,8 @@ test("a cluster that has lost its data is told so, until that is acknowledged", 
     ) ?? [];
   await putAndCompact(server, 20);
   await site.reaches(21);
-  const { timeline } = (await site.list())[0]!;
+  // If the compaction has outrun the backup, a second timeline has begun.
+  const { timeline } = (await site.list()).at(-1)!;
   await loseData(server);
   await losses(1);
   assert.match(server.log, /the cluster has lost data.*"backup-revision":21/);

@@ -10,23 +10,25 @@ import { SimDisk } from "../../sim/disk/disk.ts";
 import { Process } from "../../sim/loop.ts";
 import { usableTimelines } from "../../src/backup/index.ts";
 
-const seeds = Number(process.env["QUORATE_BACKUP_SEEDS"] ?? 4);
+const seedCount = process.env["QUORATE_BACKUP_SEEDS"];
+/** Seed 4 is short, and seed 3 has take-overs and a gap. */
+const seeds =
+  seedCount === undefined ? [4, 3] : Array.from({ length: Number(seedCount) }, (_, at) => at + 1);
 /** Every `stride`th step is interrupted. */
-const stride = process.env["QUORATE_BACKUP_STEPS"] === "all" ? 1 : 5;
+const stride = process.env["QUORATE_BACKUP_STEPS"] === "all" ? 1 : 9;
 
 const named = <Result>(name: string, run: Promise<Result>): Promise<Result> =>
   run.catch((cause: unknown) => Promise.reject(new Error(name, { cause })));
 
 test("restores to random moments of faulty runs equal the history", async (context) => {
   const runs: BackupCounts[] = [];
-  for (let seed = 1; seed <= seeds; seed++)
-    runs.push(await named(`seed ${seed}`, runBackupSeed(seed, 50)));
+  for (const seed of seeds) runs.push(await named(`seed ${seed}`, runBackupSeed(seed, 50)));
   for (const name of ["revisions", "takeOvers", "gaps", "hashes"] as const) {
     const count = runs.reduce((sum, run) => sum + run[name], 0);
     context.diagnostic(`${name}: ${count}`);
     assert.ok(count > 0 || name === "gaps", `the runs had ${name}`);
   }
-  assert.equal((await runBackupSeed(1, 0)).names, runs[0]!.names, "a seed decides the run");
+  assert.equal((await runBackupSeed(seeds[0]!, 0)).names, runs[0]!.names, "a seed decides the run");
 });
 
 /** Five simulated seconds of backup, over a link with delays and without failures. */

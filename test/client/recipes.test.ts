@@ -14,7 +14,7 @@ const page = "test-your-program.md";
 const project = new UserProject();
 after(() => project[Symbol.dispose]());
 
-/** Set by `npm run test:long`. Fetching Jest and Maven's plugins takes longer than all other recipes. */
+/** Set by `npm run test:long`. Those recipes fetch packages, and use the test server as another does. */
 const runsAll = process.env["QUORATE_RECIPES"] === "all";
 
 const node = process.execPath;
@@ -56,23 +56,23 @@ if (runsAll) {
   });
 }
 
-test("the recipe for pytest passes", async (t) => {
-  if (!works("python3", "-c", "import pip, pytest")) return t.skip("pytest is missing");
-  project.paste(page, "test_lease.py");
-  await output(
-    "python3",
-    "-m",
-    "pip",
-    "install",
-    "--no-compile",
-    "--target=python",
-    "etcd3gw==2.7.0",
-  );
-  const pytest = ["python3", "-m", "pytest", "test_lease.py"];
-  assert.match(await output("PYTHONPATH=python", ...withServer, ...pytest), / 1 passed/);
-});
-
 if (runsAll) {
+  test("the recipe for pytest passes", async (t) => {
+    if (!works("python3", "-c", "import pip, pytest")) return t.skip("pytest is missing");
+    project.paste(page, "test_lease.py");
+    await output(
+      "python3",
+      "-m",
+      "pip",
+      "install",
+      "--no-compile",
+      "--target=python",
+      "etcd3gw==2.7.0",
+    );
+    const pytest = ["python3", "-m", "pytest", "test_lease.py"];
+    assert.match(await output("PYTHONPATH=python", ...withServer, ...pytest), / 1 passed/);
+  });
+
   test("the recipe for JUnit passes", async (t) => {
     if (!works("mvn", "--version")) return t.skip("Maven is missing");
     project.paste(page, "EtcdTest.java", "src/test/java");

@@ -14,9 +14,7 @@ import { type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { kindsOfTier } from "../tier.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
-const bothKinds: readonly Kind[] = ["etcd", "quorate"];
-
-/** For scenarios that start servers of their own. The long tier repeats them on Go's etcd. */
+/** The long tier repeats each scenario on Go's etcd. */
 export const kinds = kindsOfTier;
 
 /** One server, and clients to it that are closed after the test. */
@@ -28,7 +26,7 @@ export interface Fixture {
 type Body = (fixture: Fixture) => Promise<void>;
 
 /**
- * Returns a `test` function that runs each test on etcd and on Quorate. The tests of a file share the
+ * Returns a `test` function that runs each test on each of `kinds`. The tests of a file share the
  * servers.
  */
 export function testsOnEachServer(): (name: string, body: Body) => void {
@@ -44,7 +42,7 @@ export function testsOnEachServer(): (name: string, body: Body) => void {
     }
   });
   return (name, body) => {
-    for (const kind of bothKinds) {
+    for (const kind of kinds) {
       void test(`${name} (${kind})`, async (t) => {
         const server = await started(kind);
         const connectTo = (options: Partial<ConnectOptions> = {}): Etcd => {

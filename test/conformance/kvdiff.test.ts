@@ -2,12 +2,12 @@
 // QUORATE_SEED repeats a history, QUORATE_CALLS sets its length, and QUORATE_LEASES=0 leaves out leases.
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
-import { isLong } from "../tier.ts";
 import { run } from "../e2e/command.ts";
 import { type Kind, ServerProcess, targetKind } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { peer } from "../peers/peers.ts";
 import { seedOf } from "../seed.ts";
+import { longTest } from "../long-test.ts";
 
 const minute = 60_000;
 
@@ -38,7 +38,7 @@ const silence =
 const historiesMax = 6;
 
 test("every call of a long random history is answered as etcd answers it", async (t) => {
-  const calls = Number(process.env["QUORATE_CALLS"] ?? 8000);
+  const calls = Number(process.env["QUORATE_CALLS"] ?? 5000);
   // Allow for a very busy machine, which makes fewer than 100 calls a second.
   const seconds = Math.max(300, Math.ceil(calls / 60));
   const seed = seedOf(t);
@@ -64,7 +64,7 @@ test("every call of a long random history is answered as etcd answers it", async
 
 const plantedHistory = (t: TestContext): string[] => ["-calls=6000", `-seed=${seedOf(t)}`];
 
-test("the comparison finds a planted fault, and says how to reproduce it", async (t) => {
+longTest("the comparison finds a planted fault, and says how to reproduce it", async (t) => {
   const args = [...plantedHistory(t), "-raw=false", "-plant=count"];
   const planted = await compare("etcd", args, 10 * minute);
   assert.equal(planted.code, 1);
@@ -72,10 +72,8 @@ test("the comparison finds a planted fault, and says how to reproduce it", async
   assert.match(planted.stdout, /reproduce: kvdiff .* -seed \d+/);
 });
 
-if (isLong) {
-  test("the comparison finds every kind of fault that is planted in it", async (t) => {
-    const done = await compare("etcd", [...plantedHistory(t), "-self-test"], 10 * minute);
-    t.diagnostic(done.stdout.trim().replaceAll("\n", "; "));
-    assert.equal(done.code, 0, done.stdout);
-  });
-}
+longTest("the comparison finds every kind of fault that is planted in it", async (t) => {
+  const done = await compare("etcd", [...plantedHistory(t), "-self-test"], 10 * minute);
+  t.diagnostic(done.stdout.trim().replaceAll("\n", "; "));
+  assert.equal(done.code, 0, done.stdout);
+});

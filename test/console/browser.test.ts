@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import type { Page } from "playwright-core";
-import { isLong } from "../tier.ts";
+import { firstUnlessLong, isLong } from "../tier.ts";
 import { assertAccessible, launchBrowser, screenshot } from "../browser.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
@@ -27,10 +27,16 @@ import {
 const browser = await launchBrowser();
 after(() => browser.close());
 
+const checkedViews = new Set<string>();
+
 async function inspect(page: Page, picture?: string): Promise<void> {
   await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
   if (picture !== undefined) await screenshot(page, picture);
-  await assertAccessible(page);
+  // axe takes as long as the steps, so `npm test` shows it each view and each dialog once.
+  const dialogs = await page.locator("dialog[open] :is(h1, h2, h3)").allTextContents();
+  const view = [page.viewportSize()?.width, /#\w*/.exec(page.url()), picture, dialogs].join();
+  if (isLong || !checkedViews.has(view)) await assertAccessible(page);
+  checkedViews.add(view);
   assert.ok(
     await page.evaluate("document.documentElement.scrollWidth <= innerWidth"),
     "the page fits the screen",
@@ -70,12 +76,14 @@ for (const { kind, colorScheme, width } of runs) {
           ),
         inspect: (picture?: string) => inspect(page, kind === "quorate" ? picture : undefined),
       };
-      for (const [name, step] of Object.entries({
+      const steps = Object.entries({
         ...keySteps,
         // The editor does not depend on the server.
         ...(kind === "quorate" && editorSteps),
-        ...((kind === "quorate" || isLong) && { ...planSteps, ...operatorSteps }),
-      })) {
+        ...planSteps,
+        ...operatorSteps,
+      });
+      for (const [name, step] of kind === "quorate" ? steps : firstUnlessLong(1, steps)) {
         // Later steps build on this one, so a failure ends the run.
         const finished = step(context);
         await t.test(name, () => finished);

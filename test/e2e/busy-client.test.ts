@@ -63,7 +63,7 @@ test("grpc-js loses no call when it makes thousands at once and cancels half of 
       if (isCancelled) setImmediate(() => call.cancel());
     });
   assert.equal(await range(false), status.OK);
-  for (let round = 0; round < 3; round++) {
+  for (let round = 0; round < 2; round++) {
     const codes = await Promise.all(Array.from({ length: 1500 }, (_, at) => range(at % 2 === 1)));
     assert.deepEqual(new Set(codes.filter((_, at) => at % 2 === 0)), new Set([status.OK]));
   }

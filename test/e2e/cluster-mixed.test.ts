@@ -2,18 +2,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { firstUnlessLong, isLong } from "../tier.ts";
+import { byTier, firstUnlessLong, isLong } from "../tier.ts";
 import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import { type Kind, type ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 /** With these flags a late member needs a snapshot. */
 const flags = [
-  "--snapshot-count=300",
-  "--snapshot-catchup-entries=100",
+  `--snapshot-count=${byTier(60, 300)}`,
+  `--snapshot-catchup-entries=${byTier(20, 100)}`,
   "--strict-reconfig-check=false",
   steadyLeader,
 ];
+/** The writes between two steps of a test. */
+const stepWrites = byTier(25, 100);
 const badLine = /"level":"(?:fatal|panic|dpanic)"|found data corruption|CORRUPT|mismatch/;
 const loadOn = (cluster: TestCluster): PutLoad =>
   new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint), {
@@ -25,7 +27,7 @@ const loadOn = (cluster: TestCluster): PutLoad =>
 async function eachLeads(cluster: TestCluster, load: PutLoad): Promise<void> {
   for (const member of cluster.members) {
     await cluster.moveLeader(member);
-    await load.more(60);
+    await load.more(stepWrites);
     const granted = await cluster.ask(member, "lease", "grant", "60");
     const [, lease = ""] = /lease ([0-9a-f]+) granted/.exec(granted) ?? [];
     for (const other of cluster.members) {
@@ -70,11 +72,11 @@ for (const kinds of firstUnlessLong(1, layouts)) {
 test("members are replaced one by one by the other kind and back; no write is lost", async () => {
   await using cluster = await TestCluster.start(["etcd", "etcd", "etcd"], { flags });
   await using load = loadOn(cluster);
-  await load.more(100);
+  await load.more(stepWrites);
   for (const kind of ["quorate", "etcd"] as const) {
     for (const member of cluster.members) {
       await replace(cluster, member, kind);
-      await load.more(100);
+      await load.more(stepWrites);
       await cluster.sameHash();
     }
   }
@@ -93,12 +95,12 @@ for (const [founder, newcomer] of newcomers) {
       pauseMilliseconds: 0,
       ...lightWhenIdle,
     });
-    await load.more(900);
+    await load.more(byTier(180, 900));
     const learner = await cluster.add(newcomer, { name: "learner", isLearner: true });
     assert.match(learner.log, /applied snapshot/);
     await cluster.promote(await cluster.idOf(learner));
     await cluster.moveLeader(learner);
-    await load.more(50);
+    await load.more(stepWrites);
     await finish(cluster, load);
   });
 }

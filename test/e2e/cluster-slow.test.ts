@@ -2,6 +2,7 @@
 // else from a snapshot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { byTier } from "../tier.ts";
 import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import type { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
@@ -41,11 +42,11 @@ async function withLoad(
 test("the cluster writes while a follower is frozen, and it catches up from the log", () =>
   withLoad(100_000, async ({ leader, follower, load }) => {
     process.kill(follower.pid, "SIGSTOP");
-    await load.more(200);
+    await load.more(byTier(80, 200));
     process.kill(follower.pid, "SIGCONT");
     await load.more(30);
     await follower.kill();
-    await load.more(200);
+    await load.more(byTier(80, 200));
     await follower.restart();
     await load.more(30);
     assert.doesNotMatch(leader.log, sentSnapshot);

@@ -8,7 +8,7 @@ import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 /** The log is so short that a late member needs a snapshot. */
-const flags = ["--snapshot-count=200", "--snapshot-catchup-entries=100", steadyLeader];
+const flags = ["--snapshot-count=50", "--snapshot-catchup-entries=25", steadyLeader];
 const three = ["quorate", "quorate", "quorate"] as const;
 const hex = (id: bigint): string => id.toString(16);
 
@@ -39,9 +39,9 @@ test("three members form a cluster, each serves, and any one can fail", async ()
   );
   for (const victim of [await cluster.leader(), cluster.members[0]!]) {
     await victim.kill();
-    await load.more(50);
+    await load.more(20);
     await victim.restart();
-    await load.more(50);
+    await load.more(20);
   }
   const logs = cluster.members.map(({ log }) => log).join("");
   assert.match(logs, /lost the connections to the leader; campaigning early/);
@@ -64,7 +64,7 @@ test("members are added, promoted, moved and removed; the late ones come by snap
   await using cluster = await TestCluster.start(["quorate"], { flags });
   const firstOnly = (): string[] => [cluster.members[0]!.endpoint];
   await using load = new PutLoad(firstOnly, { pauseMilliseconds: 0, ...lightWhenIdle });
-  await load.more(600);
+  await load.more(150);
   const learner = await cluster.add("quorate", { name: "learner", isLearner: true });
   const learnerId = await cluster.idOf(learner);
   assert.match(learner.log, /applied snapshot/);

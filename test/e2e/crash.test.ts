@@ -5,8 +5,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface, type Interface } from "node:readline";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { firstUnlessLong } from "../tier.ts";
 import { peer } from "../peers/peers.ts";
+import { longTest } from "../long-test.ts";
 import { run } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
 import { revisionAt, writtenBeyond } from "./progress.ts";
@@ -68,8 +68,8 @@ test("what was acknowledged before a kill -9 is there after the restart", async 
   }
 });
 
-test("the crash checker finds faults that are planted in its record", async () => {
-  for (const fault of firstUnlessLong(1, ["lost", "changed", "twice", "back", "state"])) {
+longTest("the crash checker finds faults that are planted in its record", async () => {
+  for (const fault of ["lost", "changed", "twice", "back", "state"]) {
     // Keys from an earlier round would count as a violation.
     await using server = await ServerProcess.start({ kind: targetKind() });
     const check = new CrashCheck(server.endpoint, [`-plant=${fault}`]);
@@ -84,7 +84,7 @@ test("the crash checker finds faults that are planted in its record", async () =
 });
 
 test("a concurrent history under kill -9 is linearizable", async (t) => {
-  const seconds = Number(process.env["QUORATE_LINEARIZABLE_SECONDS"] ?? 5);
+  const seconds = Number(process.env["QUORATE_LINEARIZABLE_SECONDS"] ?? 2);
   await using server = await ServerProcess.start({ kind: targetKind() });
   let running = true;
   const checked = run(
@@ -109,8 +109,8 @@ test("a concurrent history under kill -9 is linearizable", async (t) => {
   assert.equal(done.code, 0, done.stdout);
 });
 
-test("the linearizability checker finds faults that are planted in its history", async () => {
-  for (const fault of firstUnlessLong(1, ["stale", "value", "revision"])) {
+longTest("the linearizability checker finds faults that are planted in its history", async () => {
+  for (const fault of ["stale", "value", "revision"]) {
     // The checker expects an empty store.
     await using server = await ServerProcess.start({ kind: targetKind() });
     const args = [

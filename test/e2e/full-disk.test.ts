@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { etcdctl, run } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
-import { PutLoad } from "./put-load.ts";
+import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 import { untilTrue } from "../until.ts";
@@ -100,7 +100,7 @@ test("a leader whose disk is full steps down, and the other members keep writing
     });
     const [full, ...others] = cluster.members;
     await cluster.moveLeader(full!);
-    await using load = new PutLoad(() => others.map(({ endpoint }) => endpoint));
+    await using load = new PutLoad(() => others.map(({ endpoint }) => endpoint), lightWhenIdle);
     await load.more(50);
     const ballast = fill(disk);
     const { code } = await full!.exited;

@@ -16,7 +16,7 @@ import { writtenBeyond } from "./progress.ts";
 /** Small limits make snapshots, segment cuts and purges happen. */
 const filesMax = 2;
 const flags = ["--snapshot-count=1000", `--max-wals=${filesMax}`, `--max-snapshots=${filesMax}`];
-const operationsPerTurn = 3500;
+const operationsPerTurn = byTier(1200, 3500);
 /** Quorate's turns that are interrupted by kill -9 under load. */
 const turnsWithKill = [1, 5];
 /** After this turn, etcdutl defragments Quorate's database. */
@@ -60,7 +60,7 @@ async function killWhileWriting(server: ServerProcess, seed: number): Promise<nu
     `-seed=${seed}`,
   );
   await writtenBeyond(server.endpoint, revisions.at(-1)!);
-  await pause(1000 + Math.random() * 500);
+  await pause(byTier(100, 1000) + Math.random() * 500);
   await server.kill();
   const written = await writing;
   await inspectDatabase(databaseOf(server.dataDirectory));
@@ -119,6 +119,8 @@ test("etcd and we take turns on one data directory, and each finds all that the 
     const written = await write(
       server.endpoint,
       `-operations=${operationsPerTurn}`,
+      `-compact-every=${byTier(500, 2500)}`,
+      `-history=${byTier(300, 1500)}`,
       `-large=${large}`,
       `-seed=${seed + turn}`,
     );

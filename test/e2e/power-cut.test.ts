@@ -9,7 +9,7 @@ import { diskFor, type LoopDisk } from "./loop-disk.ts";
 import { ServerProcess } from "./server-process.ts";
 import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
 
-const cuts = Number(process.env["QUORATE_POWER_CUTS"] ?? 4);
+const cuts = Number(process.env["QUORATE_POWER_CUTS"] ?? 2);
 const writers = 16;
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");

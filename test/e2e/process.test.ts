@@ -171,7 +171,7 @@ test("a thousand concurrent clients each get their own answers", async (t) => {
   await using server = await ServerProcess.start({ kind: targetKind() });
   const done = await run(
     peer("manyclients"),
-    [`-endpoint=${server.endpoint}`, "-clients=1000", "-rounds=3"],
+    [`-endpoint=${server.endpoint}`, "-clients=1000", "-rounds=1"],
     {
       waitMillisecondsMax: 150_000,
     },

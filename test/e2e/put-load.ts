@@ -1,5 +1,7 @@
 // Writers that put keys through any member's JSON gateway, and remember which were acknowledged.
 import assert from "node:assert/strict";
+import { type IncomingMessage, request } from "node:http";
+import { text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { byTier } from "../tier.ts";
 import { waitMsMax } from "../wait-limit.ts";
@@ -18,9 +20,9 @@ export interface LoadOptions {
 }
 
 /** Keeps some writes in flight during a test's faults, without taking a whole core for them. */
-export const lightWhenIdle: LoadOptions = { idlePauseMilliseconds: byTier(100, 5) };
+export const lightWhenIdle: LoadOptions = { idlePauseMilliseconds: byTier(200, 5) };
 
-const base64 = (text: string): string => Buffer.from(text).toString("base64");
+const base64 = (plain: string): string => Buffer.from(plain).toString("base64");
 
 export class PutLoad {
   /** The number of acknowledged keys, and the longest gap between two of them. */
@@ -102,20 +104,22 @@ export class PutLoad {
   }
 }
 
+/** Not `fetch`, which takes more processor time than the member that answers. */
 async function post(
   endpoint: string,
   path: string,
   body: object,
   waitMillisecondsMax: number,
 ): Promise<unknown> {
-  const response = await fetch(`http://${endpoint}/v3/kv/${path}`, {
-    method: "POST",
-    body: JSON.stringify(body),
-    signal: AbortSignal.timeout(waitMillisecondsMax),
+  const options = { method: "POST", signal: AbortSignal.timeout(waitMillisecondsMax) };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    request(`http://${endpoint}/v3/kv/${path}`, options, resolve)
+      .on("error", reject)
+      .end(JSON.stringify(body));
   });
-  const text = await response.text();
-  if (!response.ok) throw new Error(text);
-  return JSON.parse(text);
+  const answer = await text(response);
+  if (response.statusCode !== 200) throw new Error(answer);
+  return JSON.parse(answer);
 }
 
 async function put(endpoint: string, key: string, waitLimit: number): Promise<boolean> {

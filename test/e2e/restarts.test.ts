@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { after, before, test } from "node:test";
 import { decodeHealthCheckResponse, ServingStatus } from "../../src/core/proto/index.ts";
 import { startProxy } from "../proxy/proxy-process.ts";
-import { byTier } from "../tier.ts";
+import { byTier, firstUnlessLong } from "../tier.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { type Call, grpcCalls, jsonCalls, type Outcome, webSocketCalls } from "./protocol-calls.ts";
@@ -153,7 +153,7 @@ for (const way of ["directly", "through the proxy"]) {
     await cluster.ctl("del", "--prefix", "restarts");
     const { errors, lost, twice } = await underLoad(target, async () => {
       for (let round = 0; round < byTier(1, 5); round++) {
-        for (const member of members) {
+        for (const member of firstUnlessLong(way === "directly" ? 3 : 1, members)) {
           await cluster.moveLeader(member);
           await member.end("SIGTERM");
           await member.restart();
@@ -200,7 +200,7 @@ test("a member's clients lose no write when leaders of Go's etcd hand over", asy
     ours!.endpoint,
     async () => {
       for (let round = 0; round < byTier(1, 5); round++) {
-        for (const member of [...theirs, ...theirs]) await mixed.moveLeader(member);
+        for (const member of byTier(theirs, [...theirs, ...theirs])) await mixed.moveLeader(member);
         await theirs[1]!.end("SIGTERM");
         await theirs[1]!.restart();
       }

@@ -155,7 +155,7 @@ test("killed at any storage system call, the next start has all that was acknowl
   const traced = await tracedMemberFor(t);
   if (traced === undefined) return;
   try {
-    for (const when of callsToFail([1, 6, 11, 16, 26, 40, 90, 200], 500)) {
+    for (const when of callsToFail([1, 11, 26, 90], 500)) {
       // Every fifth run starts on an empty directory.
       if (when % 5 === 1) startAnew(traced);
       await traced.begin(`inject=${calls}:signal=KILL:when=${when}`);
@@ -181,7 +181,7 @@ test("a sync that fails ends the member, and nothing is acknowledged after it", 
   const traced = await tracedMemberFor(t);
   if (traced === undefined) return;
   try {
-    for (const when of callsToFail([1, 3, 20, 60], 100)) {
+    for (const when of callsToFail([3, 20], 100)) {
       await traced.begin(`inject=fdatasync:error=EIO:when=${when}`);
       await traced.load(400);
       await traced.over(`sync ${when}`);

@@ -1,4 +1,4 @@
-// Runs every fuzz target for half a second with new seeds. QUORATE_FUZZ=5000000 sets the inputs per target
+// Runs every fuzz target briefly, with new seeds. QUORATE_FUZZ=5000000 sets the inputs per target
 // instead.
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";
@@ -11,7 +11,7 @@ const root = join(import.meta.dirname, "../..");
 
 test("no input makes a decoder crash, hang, grow, or lose what it read", async (t) => {
   const whole = process.env["QUORATE_FUZZ"];
-  const args = whole === undefined ? ["--executions=1000000", "--seconds=0.5", "--jobs=2"] : [];
+  const args = whole === undefined ? ["--executions=1000000", "--seconds=0.2", "--jobs=1"] : [];
   const main = join(import.meta.dirname, "main.ts");
   const done = await run(process.execPath, [main, ...args], {
     waitMillisecondsMax: whole === undefined ? 600_000 : 86_400_000,

@@ -7,7 +7,7 @@ import { encodeUtf8 } from "../../src/base/index.ts";
 import { freePorts, type Kind, ServerProcess, targetKind } from "../e2e/server-process.ts";
 import { envelope } from "../integration/http2/raw-client.ts";
 import { under } from "../proxy/bare-client.ts";
-import { byTier } from "../tier.ts";
+import { byTier, isLong } from "../tier.ts";
 import { Connection, messagesOf } from "./connection.ts";
 import { compact, put, store, watchRequest } from "./honest-client.ts";
 import { run, servedMsMax, within } from "./run.ts";
@@ -79,10 +79,19 @@ async function compactBehindLargeRevision(kind: Kind): Promise<void> {
   }
 }
 
+/** Each differs from another known case only in its speed, or in the method that is not read. */
+const variations = new Set([
+  "overlapping slow lists",
+  "frozen uploads",
+  "frozen lists",
+  "unread watches behind a proxy",
+]);
+
 for (const kind of byTier<Kind[]>([targetKind()], ["quorate", "etcd"])) {
   // The cases wait most of their time.
   describe(kind, { concurrency: 4 }, () => {
     for (const [name, scenario] of Object.entries(known).toReversed()) {
+      if (variations.has(name) && !isLong) continue;
       test(`an honest client is served beside ${name}`, async () => {
         assert.deepEqual(await run(kind, scenario), {});
       });

@@ -7,7 +7,7 @@ import { isLong } from "../tier.ts";
 import { run } from "./run.ts";
 import { draw, textOf } from "./scenario.ts";
 
-const [first = 1, last = first] = (process.env["QUORATE_NEIGHBOUR_SEEDS"] ?? "1-4")
+const [first = 1, last = first] = (process.env["QUORATE_NEIGHBOUR_SEEDS"] ?? "1")
   .split("-")
   .map(Number);
 

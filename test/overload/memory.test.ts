@@ -26,16 +26,17 @@ import { type Answer, answerOf, Connection, list, MiB, prefixRange, times } from
 
 /** The budget, the caches, and garbage that the collector has not reached yet. */
 const growthMax = 300 * MiB;
-const podBytes = 2000 * 6000;
+const podBytes = 500 * 24_000;
 let member: ServerProcess;
 let idleBytes: number;
 
 // Each flood gets a member of its own, so that the garbage of earlier ones does not count against it.
 beforeEach(async () => {
-  const flags = [`--quorate-request-memory-bytes=${64 * MiB}`];
+  // A write times out after two election timeouts, and on a busy machine it waits long for its turn.
+  const flags = [`--quorate-request-memory-bytes=${64 * MiB}`, "--election-timeout=50000"];
   member = await ServerProcess.start({ kind: "quorate", flags });
   using client = new Connection(member.endpoint);
-  await Promise.all(times(2000, (at) => client.put(`pods/${at}`, randomBytes(6000))));
+  await Promise.all(times(500, (at) => client.put(`pods/${at}`, randomBytes(24_000))));
   await client.put("large", randomBytes(MiB));
   idleBytes = member.usage().residentBytes;
 });
@@ -77,7 +78,7 @@ test("sorts by value with a limit hold no values", async (t) => {
   using client = new Connection(member.endpoint);
   const order = { sortTarget: SortTarget.VALUE, sortOrder: SortOrder.DESCEND, limit: 1 };
   const answers = times(60, () => client.call("KV/Range", list("pods/", order)));
-  assertWhole(await Promise.all(answers), 6000);
+  assertWhole(await Promise.all(answers), 24_000);
   assertBounded(t);
 });
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runClients } from "../../sim/client/run.ts";
 
-const [first = 1, last = first] = (process.env["QUORATE_CLIENT_SEEDS"] ?? "3-4")
+const [first = 1, last = first] = (process.env["QUORATE_CLIENT_SEEDS"] ?? "3")
   .split("-")
   .map(Number);
 

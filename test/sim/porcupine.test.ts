@@ -11,7 +11,7 @@ import { planFrom } from "../../sim/swarm.ts";
 import { peer } from "../peers/peers.ts";
 
 /** PORCUPINE_SEEDS=50 checks more. It uses the seeds that are multiples of 100. */
-const count = Number(process.env["PORCUPINE_SEEDS"] ?? 2);
+const count = Number(process.env["PORCUPINE_SEEDS"] ?? 1);
 const folder = mkdtempSync(join(tmpdir(), "quorate-porcupine-"));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
 

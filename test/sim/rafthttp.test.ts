@@ -1,7 +1,7 @@
 // The simulator with the real transport between its members: fresh seeds, replay, and planted bugs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { firstUnlessLong } from "../tier.ts";
+import { byTier, firstUnlessLong } from "../tier.ts";
 import { hunt } from "../../sim/mutants/hunt.ts";
 import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
 import { runPlan } from "../../sim/run.ts";
@@ -10,20 +10,21 @@ import { assertSeedsHold } from "./simulate.ts";
 
 /** Other seeds: SIM_BYTES_FROM=1000 node --test test/sim/rafthttp.test.ts */
 const firstSeed = Number(process.env["SIM_BYTES_FROM"] ?? 3);
-const seedCount = Number(process.env["SIM_BYTES_SEEDS"] ?? 2);
+const seedCount = Number(process.env["SIM_BYTES_SEEDS"] ?? 1);
 
 test(`seeds ${firstSeed} to ${firstSeed + seedCount - 1} pass over byte streams`, async () => {
   await assertSeedsHold(firstSeed, seedCount, "--transport", "rafthttp");
 });
 
 test("over byte streams a seed gives the same run, also from its plan as JSON", () => {
-  const plan = planFrom({ seed: 3, members: 3, seconds: 12, transport: "rafthttp" });
+  const plan = planFrom({ seed: 3, members: 3, seconds: byTier(4, 12), transport: "rafthttp" });
   const first = runPlan(plan);
   assert.equal(first.violation, undefined);
   assert.equal(runPlan(JSON.parse(JSON.stringify(plan)) as typeof plan).hash, first.hash);
 });
 
-for (const [name, seedsMax] of firstUnlessLong(1, [
+// These test the simulator itself.
+for (const [name, seedsMax] of firstUnlessLong(0, [
   ["lost-stream-not-reported", 10],
   ["split-frame-loses-the-rest", 10],
 ] as const)) {

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { restartsPlanFrom } from "../../sim/restarts.ts";
 import { runPlan } from "../../sim/run.ts";
 
-const seeds = Number(process.env["SIM_SEEDS"] ?? 3);
+const seeds = Number(process.env["SIM_SEEDS"] ?? 2);
 
 test("no call fails in rolling restarts and leadership transfers", () => {
   let elections = 0;

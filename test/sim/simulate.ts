@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { join } from "node:path";
+import { byTier } from "../tier.ts";
 
 const main = join(import.meta.dirname, "../../sim/main.ts");
 /** Both cores are busy, so the collector's helper threads would only cost processor time. */
@@ -20,16 +21,17 @@ export function simulate(...args: string[]): Promise<{ code: number | null; text
   });
 }
 
-/** Two processes take half of the seeds each. */
+/** In the long tier, two processes take half of the seeds each. Otherwise the other core has other work. */
 export async function assertSeedsHold(
   first: number,
   count: number,
   ...args: string[]
 ): Promise<void> {
-  const halves = [first, first + count / 2].map((from) =>
-    simulate(...args, "--from", String(from), "--seeds", String(count / 2), "--brief"),
+  const share = byTier(count, count / 2);
+  const runs = byTier([first], [first, first + share]).map((from) =>
+    simulate(...args, "--from", String(from), "--seeds", String(share), "--brief"),
   );
-  for (const { code, text } of await Promise.all(halves)) {
+  for (const { code, text } of await Promise.all(runs)) {
     assert.equal(code, 0, text);
     console.log(text.trim());
   }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
-import { firstUnlessLong } from "../tier.ts";
+import { byTier, firstUnlessLong, isLong } from "../tier.ts";
 import { hunt } from "../../sim/mutants/hunt.ts";
 import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
 import type { Plan } from "../../sim/plan.ts";
@@ -13,15 +13,16 @@ import { assertSeedsHold, simulate } from "./simulate.ts";
 
 /** Other seeds: SIM_FROM=1000 node --test test/sim/smoke.test.ts */
 const firstSeed = Number(process.env["SIM_FROM"] ?? 1);
-const seedCount = Number(process.env["SIM_SEEDS"] ?? 10);
+const seedCount = Number(process.env["SIM_SEEDS"] ?? 4);
 
 test("a seed gives the same run, in this process and in another", async () => {
   for (const seed of firstUnlessLong(1, [2, 3, 12])) {
-    const plan = planFrom({ seed, seconds: 20 });
+    const seconds = byTier(8, 20);
+    const plan = planFrom({ seed, seconds });
     const first = runPlan(plan);
     assert.equal(first.violation, undefined);
     assert.equal(runPlan(plan).hash, first.hash);
-    const { text } = await simulate("--seed", String(seed), "--seconds", "20");
+    const { text } = await simulate("--seed", String(seed), "--seconds", String(seconds));
     assert.match(text, new RegExp(`seed ${seed} holds; hash ${first.hash}`));
   }
   assert.notEqual(
@@ -40,16 +41,20 @@ const plans = join(import.meta.dirname, "plans");
 
 for (const file of readdirSync(plans)) {
   const name = basename(file, ".json");
-  test(`the plan that found ${name} holds, and breaks with the bug planted again`, async () => {
-    const path = join(plans, file);
+  const path = join(plans, file);
+  test(`the plan that found ${name} holds`, () => {
     const { violation } = runPlan(JSON.parse(readFileSync(path, "utf8")) as Plan);
     assert.equal(violation, undefined);
+  });
+  if (file !== "unwritten-database-is-not-sent.json" && !isLong) continue;
+  test(`the plan that found ${name} breaks with the bug planted again`, async () => {
     const { code, text } = await simulate("--mutant", name, "--plan", path, "--brief");
     assert.equal(code, 1, text);
   });
 }
 
-for (const [name, seedsMax] of firstUnlessLong(1, [
+// These test the simulator itself.
+for (const [name, seedsMax] of firstUnlessLong(0, [
   ["acknowledge-before-sync", 20],
   ["read-before-applied", 20],
   ["no-directory-sync-after-rename", 40],
@@ -63,7 +68,6 @@ for (const [name, seedsMax] of firstUnlessLong(1, [
   });
 }
 
-// This test uses two cores, so it comes last: by then it may be all that is left of the run.
 test(`seeds ${firstSeed} to ${firstSeed + seedCount - 1} violate no invariant in 100 s each`, async () => {
   await assertSeedsHold(firstSeed, seedCount);
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { after, before, test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import { Client, credentials } from "@grpc/grpc-js";
 import { errorCode } from "../../../src/io/http2/index.ts";
 import { frameFlag, frameType, setting } from "../../../src/io/http2/frame.ts";
@@ -67,6 +68,7 @@ async function under(attack: () => Promise<void>, bytesMax = floodBytesMax): Pro
     while (!isOver) {
       await callGood();
       served++;
+      await pause(5);
     }
     return served;
   })();

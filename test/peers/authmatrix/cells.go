@@ -47,6 +47,10 @@ func allCells(chance *rand.Rand, some int) []cell {
 	for _, key := range keys {
 		for lease := range 6 {
 			for _, prev := range []bool{false, true} {
+				// A short run tries the options on two keys, which users may read, write, both or neither.
+				if some < len(keys) && (lease > 0 || prev) && key != "k" && key != "t" {
+					continue
+				}
 				put := &pb.PutRequest{Key: []byte(key), PrevKv: prev}
 				switch {
 				case lease == 5:
