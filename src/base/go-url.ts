@@ -49,6 +49,10 @@ export function urlProblem(text: string): string | undefined {
   return path === "" ? undefined : `URL must not contain a path: ${text}`;
 }
 
+/** Mirrors net.JoinHostPort: an IPv6 address gets brackets. */
+export const joinHostPort = (host: string, port: number): string =>
+  host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+
 /** Splits `user@host:port`. The host loses its brackets, and a missing port is empty. */
 export function splitHostPort(authority: string): { host: string; port: string } {
   const address = authority.slice(authority.lastIndexOf("@") + 1);

@@ -39,7 +39,7 @@ export { op, type WasmExports, wasmModule, wasmPageBytes } from "./wasm-module.t
 export { escapeForTerminal } from "./escape-for-terminal.ts";
 export { editDistance } from "./edit-distance.ts";
 export { errnoTexts, errorText } from "./error-text.ts";
-export { peerUrls, printedUrl, urlProblem, splitHostPort } from "./go-url.ts";
+export { joinHostPort, peerUrls, printedUrl, splitHostPort, urlProblem } from "./go-url.ts";
 export {
   encodeVarint,
   readCount,

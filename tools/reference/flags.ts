@@ -14,7 +14,7 @@ import {
   type FlagSpec,
   flagTable,
 } from "../../src/server/config/flag-table.ts";
-import { successors } from "../../src/server/config/retired-flags.ts";
+import { successors } from "../../src/server/config/index.ts";
 import { flagDescriptions, gateDescriptions, ignoredFlags } from "./flag-descriptions.ts";
 import { code, fenced, page, plain, table } from "./markdown.ts";
 

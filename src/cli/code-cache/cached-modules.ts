@@ -1,8 +1,7 @@
 // Loads the scripts of dist/ as `require` would, each with a bytecode cache of its own.
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { compileCached } from "./code-cache.ts";
-import { loaderOf, type Require } from "./loader.ts";
+import { compileCached, loaderOf, type Require } from "./code-cache.ts";
 
 type Define = (exports: object, require: Require, ...paths: string[]) => void;
 

@@ -1,3 +1,3 @@
 // cli/launch: what every program does first, whether a shell script, a package manager or `node` started it.
-export { closeUnwantedDebugger, disableDebuggerSignal } from "./debugger.ts";
+export { closeUnwantedDebugger, disableDebuggerSignal } from "./launch.ts";
 export { launch, launchScript } from "./launch.ts";

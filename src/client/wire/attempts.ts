@@ -9,7 +9,7 @@ import type {
 } from "../../io/grpc-client/index.ts";
 import { onAbort } from "./abort.ts";
 import type { Balancer, Requirement } from "./balancer.ts";
-import { abortedError, CallError } from "./call-error.ts";
+import { abortedError, CallError, HandshakeError } from "./call-error.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Health, Movable } from "./health.ts";
 import type { Cancel, Host } from "./host.ts";
@@ -260,14 +260,15 @@ export abstract class Attempts implements Movable {
       this.#report(status);
       return this.abandon(this.#errorOf(status));
     }
-    const { lastError } = this.deps.balancer;
+    const { lastError, isUntrusted } = this.deps.balancer;
     const why =
       lastError === undefined
         ? `${deadlineText} while waiting for connections to become ready`
         : `latest balancer error: ${lastError}`;
     this.health = undefined;
     this.#report({ ...status, message: why });
-    const details = { path, isRetryable: true, cause: new Error(why) };
+    const cause = isUntrusted ? new HandshakeError(why) : new Error(why);
+    const details = { path, isRetryable: true, cause };
     this.#finish(new CallError(status.code, status.message, details));
   }
 

@@ -67,6 +67,9 @@ export function abortedError(signal: AbortSignal, path?: string): CallError {
   );
 }
 
+/** The cause of a call that timed out because the TLS handshake has failed with every endpoint. */
+export class HandshakeError extends Error {}
+
 /** Says why a call that timed out never had a connection: a closed port, or a refused certificate. */
 export function connectionFailureOf(error: unknown): string | undefined {
   if (!(error instanceof Error) || !(error.cause instanceof Error)) return undefined;

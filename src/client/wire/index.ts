@@ -23,3 +23,5 @@ export { exponentialBackoffMs, isInterrupted, isStaleToken } from "./retry.ts";
 export type { WireStream } from "./stream.ts";
 export type { ConnectionState, EndpointStatus } from "./subchannel.ts";
 export { Wire, type WireOptions } from "./wire.ts";
+
+export { HandshakeError } from "./call-error.ts";

@@ -28,7 +28,7 @@ export const program: Program = {
       use: "defrag",
       short: "Defragments the storage of the etcd",
       flags: [dataDirectory("Required. Defragments a data directory not in use by etcd.")],
-      run: async (call) => (await import("./work/defrag.ts")).defrag(call),
+      run: async (call) => (await import("./work/upkeep.ts")).defrag(call),
     },
     snapshotCommand,
     {
@@ -36,7 +36,7 @@ export const program: Program = {
       short: "Prints the KV history hash of a given file",
       arguments: exactly(1),
       flags: [int64("rev", "maximum revision to hash (default: latest revision)")],
-      run: async (call) => (await import("./work/hash-kv.ts")).hashKv(call),
+      run: async (call) => (await import("./work/inspect.ts")).hashKv(call),
     },
     {
       use: "version",
@@ -64,7 +64,7 @@ export const program: Program = {
           "Ignore migration failure and forcefully override storage version. Not recommended.",
         ),
       ],
-      run: async (call) => (await import("./work/migrate.ts")).migrate(call),
+      run: async (call) => (await import("./work/upkeep.ts")).migrate(call),
     },
   ],
 };

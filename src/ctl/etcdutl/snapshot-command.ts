@@ -54,7 +54,7 @@ const status: CommandSpec = {
   long:
     "When --write-out is set to simple, this command prints out comma-separated status lists " +
     "for each endpoint.\nThe items in the lists are hash, revision, total keys, total size.\n",
-  run: async (call) => (await import("./work/status.ts")).status(call),
+  run: async (call) => (await import("./work/inspect.ts")).status(call),
 };
 
 export const snapshotCommand: CommandSpec = {

@@ -3,4 +3,4 @@
 export { bar, Progress } from "./progress.ts";
 export { standardOutput } from "./standard-output.ts";
 export { tableText } from "./table.ts";
-export { isJson, jsonLine } from "./json.ts";
+export { isJson, jsonLine } from "./standard-output.ts";

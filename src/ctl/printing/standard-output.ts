@@ -1,5 +1,6 @@
 // The program's default input and output.
-import type { Shield, Surroundings } from "../command-line/index.ts";
+import { terminalSafeJson } from "../../base/index.ts";
+import type { Call, Shield, Surroundings } from "../command-line/index.ts";
 
 /** After `shield`, a failed write must not change the exit code. */
 let isShielded = false;
@@ -67,3 +68,9 @@ export const standardOutput = {
     await Promise.all([...used].map((stream) => new Promise((done) => stream.write("", done))));
   },
 } satisfies Surroundings & { readonly written: () => Promise<void> };
+
+/** Whether one of `quorate`'s commands was asked for JSON, by `--json` or by etcdctl's `-w json`. */
+export const isJson = ({ flags }: Call): boolean =>
+  flags.bool("json") || flags.string("write-out") === "json";
+
+export const jsonLine = (value: unknown): string => `${terminalSafeJson(value)}\n`;

@@ -49,7 +49,7 @@ const diff: CommandSpec = {
     json,
   ],
   arguments: exactly(1),
-  run: async (call) => (await import("./run/diff.ts")).diff(call),
+  run: async (call) => (await import("./run/revisions.ts")).diff(call),
 };
 
 const show: CommandSpec = {
@@ -57,7 +57,7 @@ const show: CommandSpec = {
   short: "Show the keys below a prefix as they were at a revision",
   flags: [at, full, json],
   arguments: exactly(1),
-  run: async (call) => (await import("./run/show.ts")).show(call),
+  run: async (call) => (await import("./run/revisions.ts")).show(call),
 };
 
 const undelete: CommandSpec = {
@@ -69,7 +69,7 @@ const undelete: CommandSpec = {
     ...undoFlags,
   ],
   arguments: exactly(1),
-  run: async (call) => (await import("./run/undelete.ts")).undelete(call),
+  run: async (call) => (await import("./run/revert.ts")).undelete(call),
 };
 
 const revert: CommandSpec = {
@@ -92,7 +92,7 @@ const undo: CommandSpec = {
   short: "Undo one transaction, or its part below a prefix",
   flags: undoFlags,
   arguments: between(1, 2),
-  run: async (call) => (await import("./run/undo.ts")).undo(call),
+  run: async (call) => (await import("./run/revert.ts")).undo(call),
 };
 
 const revertNamespace: CommandSpec = {
@@ -116,7 +116,7 @@ const top: CommandSpec = {
     int64("limit", "how many prefixes are shown", { default: 20n }),
     json,
   ],
-  run: async (call) => (await import("./run/top.ts")).top(call),
+  run: async (call) => (await import("./run/space.ts")).top(call),
 };
 
 const traffic: CommandSpec = {
@@ -146,7 +146,7 @@ const exportKeys: CommandSpec = {
     bool("json", "has no effect: lines of JSON are the default"),
   ],
   arguments: between(0, 1),
-  run: async (call) => (await import("./run/export.ts")).exportKeys(call),
+  run: async (call) => (await import("./run/transfer.ts")).exportKeys(call),
 };
 
 const importKeys: CommandSpec = {
@@ -171,7 +171,7 @@ const importKeys: CommandSpec = {
     ...writeFlags,
   ],
   arguments: atLeast(1),
-  run: async (call) => (await import("./run/import.ts")).importKeys(call),
+  run: async (call) => (await import("./run/transfer.ts")).importKeys(call),
 };
 
 const space: CommandSpec = {
@@ -190,7 +190,7 @@ const space: CommandSpec = {
         dryRun,
         json,
       ],
-      run: async (call) => (await import("./run/space-recover.ts")).recover(call),
+      run: async (call) => (await import("./run/space.ts")).recover(call),
     },
   ],
 };

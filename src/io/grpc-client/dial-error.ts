@@ -1,5 +1,5 @@
 // Dial errors with the texts of Go's net package and grpc-go, which users and scripts expect.
-import { errnoTexts } from "../../base/index.ts";
+import { errnoTexts, joinHostPort } from "../../base/index.ts";
 
 interface SystemError extends Error {
   readonly code?: string;
@@ -20,8 +20,7 @@ function reasonOf(error: unknown): string {
   if (code === "ENOTFOUND") return `dial tcp: lookup ${hostname}: no such host`;
   const reason = errnoTexts[code];
   if (reason === undefined || address === undefined) return message;
-  const host = address.includes(":") ? `[${address}]` : address;
-  const where = port === undefined ? `unix ${address}` : `tcp ${host}:${port}`;
+  const where = port === undefined ? `unix ${address}` : `tcp ${joinHostPort(address, port)}`;
   return `dial ${where}: connect: ${reason}`;
 }
 

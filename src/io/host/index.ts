@@ -25,3 +25,4 @@ export { gcBoundsSeconds, type ProcessStats, type Quantiles } from "./process-st
 export { type Random, repeatableRandom } from "./random.ts";
 export { redactArguments, redactValue } from "./redact.ts";
 export { stallBoundsSeconds, StallMonitor } from "./stall-monitor.ts";
+export type { RotationOptions } from "./node/rotating-file.ts";

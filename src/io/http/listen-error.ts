@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
-import { isIPv6 } from "node:net";
 import { dirname } from "node:path";
-import { errnoTexts } from "../../base/index.ts";
+import { errnoTexts, joinHostPort } from "../../base/index.ts";
 
 /** Where to listen. Port 0 takes a free one. A unix socket left by a dead process is replaced. */
 export type ListenAddress =
@@ -16,10 +15,7 @@ export function listenError(address: ListenAddress, error: NodeJS.ErrnoException
   const code = isNowhere ? "ENOENT" : String(error.code);
   const why = errnoTexts[code];
   if (why === undefined) return error;
-  const where = isUnix ? `unix ${address.path}` : `tcp ${textOf(address)}`;
+  const where = isUnix ? `unix ${address.path}` : `tcp ${joinHostPort(address.host, address.port)}`;
   const wrapped = new Error(`listen ${where}: bind: ${why}`, { cause: error });
   return Object.assign(wrapped, { code });
 }
-
-const textOf = ({ host, port }: { readonly host: string; readonly port: number }): string =>
-  isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;

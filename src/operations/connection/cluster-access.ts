@@ -35,3 +35,8 @@ export const connectWith = ({ endpoints, login, tls, commandTimeoutMs }: Cluster
       insecureSkipVerify: tls.skipsVerification,
     },
   });
+
+/** An operation cannot be done as it was asked. The message is for a person and safe to print. */
+export class OperationError extends Error {
+  override readonly name: string = "OperationError";
+}

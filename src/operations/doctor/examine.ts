@@ -1,7 +1,7 @@
 // Runs the doctor's checks.
 import { errorText, escapeForTerminal } from "../../base/index.ts";
-import type { Etcd } from "../../client/index.ts";
-import { connectionFailureOf } from "../../client/wire/index.ts";
+import { Code, type Etcd, EtcdError } from "../../client/index.ts";
+import { connectionFailureOf, HandshakeError } from "../../client/wire/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import {
   type EndpointAnswer,
@@ -18,6 +18,7 @@ import {
   leaderFindings,
   memberFindings,
   positionFindings,
+  quorumFindings,
   spaceFindings,
   versionFindings,
 } from "./cluster-findings.ts";
@@ -28,7 +29,6 @@ import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
 import { answering, type Observation, observe } from "./observation.ts";
 import { type MemberMetrics, readMetrics } from "./pages.ts";
 import { checkProgress } from "./progress-findings.ts";
-import { quorumFindings } from "./quorum-findings.ts";
 import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
 import { checkStore, describeStore, type ReadStore } from "./store-findings.ts";
@@ -70,13 +70,24 @@ async function checksOf(etcd: Etcd, options: ExamineOptions): Promise<Checks> {
       throw new Error("none of them gives its status");
     return await clusterChecks(etcd, options, observation, otherEndpoints);
   } catch (error) {
-    return checksWithoutCluster(options, connectionFailureOf(error) ?? errorText(error));
+    return checksWithoutCluster(options, error);
   }
 }
 
+/** etcd answers a wrong password and a missing user with InvalidArgument. The doctor sends no other argument. */
+const credentialCodes: readonly Code[] = [
+  Code.InvalidArgument,
+  Code.Unauthenticated,
+  Code.PermissionDenied,
+];
+
+const isAboutCredentials = (error: unknown): boolean =>
+  error instanceof EtcdError &&
+  (credentialCodes.includes(error.code) || error.cause instanceof HandshakeError);
+
 async function checksWithoutCluster(
   { access, readStore }: ExamineOptions,
-  problem: string,
+  error: unknown,
 ): Promise<Checks> {
   // The metrics need no login, and a login needs a quorum.
   const answers = await Promise.all(
@@ -87,7 +98,7 @@ async function checksWithoutCluster(
   );
   const pages = answers.flatMap(({ page }) => (typeof page === "string" ? [] : page));
   const quorum = quorumFindings(answers);
-  const whileRunning = /auth|permission|user|tls|certificate/i.test(problem)
+  const whileRunning = isAboutCredentials(error)
     ? "members run, so check --user and its password, or --cert and --key"
     : "members run, but do not serve: see the other findings, and the members' logs";
   const advice = quorum
@@ -97,7 +108,7 @@ async function checksWithoutCluster(
       : "check that members run, and check --endpoints, --user and the TLS flags; " +
         "a member that was started without a quorum answers no client";
   const finding = unchecked(
-    `no member can be asked: ${problem}`,
+    `no member can be asked: ${connectionFailureOf(error) ?? errorText(error)}`,
     advice,
     quorum ? "note" : "critical",
   );

@@ -1,7 +1,7 @@
 // Every member looks at the store now and then, so that a wrong setting shows before that member leads.
 import type { Archive } from "../../backup/index.ts";
 import { type Cancel, type Clock, every, type Log } from "../../io/host/index.ts";
-import type { MetricsRegistry } from "../metrics/index.ts";
+import { gauge, type MetricsRegistry } from "../metrics/index.ts";
 
 const probeMs = 60_000;
 
@@ -29,25 +29,14 @@ export function probeStore(
       )
       .finally(() => ([isRunning, mayBeEmpty] = [false, false]));
   };
-  const [info, up] = ["quorate_backup_store_info", "quorate_backup_store_up"];
-  registry.add([
-    {
-      name: info,
-      kind: "gauge",
-      help: "1 for this member's store and the id of its key.",
-      labels: ["location", "key"],
-      bounds: [],
-    },
-    {
-      name: up,
-      kind: "gauge",
-      help: "Whether this member found backups in its store in the last minute.",
-      labels: [],
-      bounds: [],
-    },
-  ]);
-  registry.feed(info, () => [{ labels: [archive.location, archive.keyId], value: 1 }]);
-  registry.feed(up, () => (isUp === undefined ? [] : [{ labels: [], value: Number(isUp) }]));
+  const infoHelp = "1 for this member's store and the id of its key.";
+  const info = gauge("quorate_backup_store_info", infoHelp, { labels: ["location", "key"] });
+  registry.addSamples(info, () => [{ labels: [archive.location, archive.keyId], value: 1 }]);
+  const up = gauge(
+    "quorate_backup_store_up",
+    "Whether this member found backups in its store in the last minute.",
+  );
+  registry.addSamples(up, () => (isUp === undefined ? [] : [{ labels: [], value: Number(isUp) }]));
   probe();
   const cancel = every(clock, probeMs, probe);
   return () => {

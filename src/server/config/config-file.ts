@@ -1,7 +1,7 @@
 // --config-file: YAML or JSON that replaces all flags and variables (embed.ConfigFromFile). Most keys
 // are flag names; some settings have sections, and some flags have no key. Types are JSON's, and
 // durations are integer nanoseconds. Unknown keys are ignored. Errors match encoding/json's.
-import { errorText } from "../../base/index.ts";
+import { errnoTexts, errorText } from "../../base/index.ts";
 import { readFileSync } from "node:fs";
 import { fileOnly } from "./config-security.ts";
 import { type FlagKind, flagTable } from "./flag-table.ts";
@@ -269,15 +269,12 @@ function read(path: string): string {
   try {
     bytes = readFileSync(path);
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
+    const { code = "", message } = error as NodeJS.ErrnoException;
     if (code === "EISDIR") throw new UsageError(`read ${path}: is a directory`, 1);
-    throw new UsageError(`open ${path}: ${systemWords(message)}`, 1);
+    throw new UsageError(`open ${path}: ${errnoTexts[code] ?? message}`, 1);
   }
   return converted(() => yamlText(bytes));
 }
-
-/** Extracts the system's text from `ENOENT: no such file or directory, open '…'`. */
-const systemWords = (message: string): string => /^\w+: (.*?), \w+/.exec(message)?.[1] ?? message;
 
 /** Loads the YAML parser only when a file is given. */
 async function parsed(text: string): Promise<unknown> {

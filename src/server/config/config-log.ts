@@ -1,24 +1,13 @@
 import { errorText } from "../../base/index.ts";
+import type { RotationOptions } from "../../io/host/index.ts";
 // The logging configuration (embed/config_logging.go).
-
-export interface LogRotation {
-  /** A file is rotated before it exceeds this size. */
-  readonly fileBytesMax: number;
-  /** Rotated files older than this are removed; 0 keeps them. */
-  readonly ageDaysMax: number;
-  /** The number of rotated files to keep; 0 keeps all. */
-  readonly backupsMax: number;
-  /** Names rotated files by local time instead of UTC. */
-  readonly localTime: boolean;
-  readonly compress: boolean;
-}
 
 export interface LogConfig {
   readonly logLevel: string;
   readonly logFormat: "json" | "console";
   /** default, stderr, stdout, systemd/journal or file paths. */
   readonly logOutputs: readonly string[];
-  readonly logRotation: LogRotation | undefined;
+  readonly logRotation: RotationOptions | undefined;
 }
 
 const levels = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
@@ -65,7 +54,7 @@ function checkOutputs(outputs: readonly string[]): void {
   }
 }
 
-function readRotation(outputs: readonly string[], json: string): LogRotation {
+function readRotation(outputs: readonly string[], json: string): RotationOptions {
   const files = outputs.filter((output) => !["default", "stderr", "stdout"].includes(output));
   if (files.length > 1 || (outputs.length === 1 && files.length === 0)) {
     throw new Error(

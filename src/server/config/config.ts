@@ -2,7 +2,6 @@
 import type { AuditOptions } from "../audit/index.ts";
 import type { AutopilotSettings } from "../autopilot/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
-import type { CompactionConfig } from "./config-compaction.ts";
 import type { DiscoveryConfig, DnsConfig } from "./config-discovery.ts";
 import type { AuthConfig, readConsole } from "./config-features.ts";
 import type { LogConfig } from "./config-log.ts";
@@ -10,7 +9,7 @@ import type { SecurityConfig } from "./config-security.ts";
 import type { FeatureGates } from "./feature-gates.ts";
 import type { ListenUrl } from "./urls.ts";
 
-export interface Config extends SecurityConfig, AuthConfig, LogConfig, CompactionConfig {
+export interface Config extends SecurityConfig, AuthConfig, LogConfig {
   readonly name: string;
   readonly dataDirectory: string;
   readonly walDirectory: string;
@@ -60,6 +59,9 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig, Compactio
   readonly keepaliveMinTimeMs: number;
   readonly keepaliveIntervalMs: number;
   readonly keepaliveTimeoutMs: number;
+  readonly autoCompactionMode: "periodic" | "revision";
+  /** Milliseconds in periodic mode, revisions in revision mode; 0 and less is off. */
+  readonly autoCompactionRetention: number;
   readonly compactionBatchLimit: number;
   readonly compactionSleepMs: number;
   readonly watchProgressNotifyMs: number;

@@ -3,7 +3,6 @@
 // --name, and giving both is fatal.
 import { editDistance, parseDuration } from "../../base/index.ts";
 import { type FlagSpec, flagTable } from "./flag-table.ts";
-import { retiredFlag } from "./retired-flags.ts";
 
 /** A usage error, printed verbatim. The exit code is 2 for parse errors and 1 for later ones. */
 export class UsageError extends Error {
@@ -200,4 +199,33 @@ export function nearestFlag(name: string): string | undefined {
     if (edits < bestEdits) [best, bestEdits] = [spec.name, edits];
   }
   return best;
+}
+
+/** Flags that etcd 3.7 has removed, and their replacements. */
+export const successors: Readonly<Record<string, string>> = {
+  "experimental-stop-grpc-service-on-defrag": "feature-gates=StopGRPCServiceOnDefrag=true",
+  "experimental-initial-corrupt-check": "feature-gates=InitialCorruptCheck=true",
+  "experimental-compact-hash-check-enabled": "feature-gates=CompactHashCheck=true",
+  "experimental-txn-mode-write-with-shared-buffer":
+    "feature-gates=TxnModeWriteWithSharedBuffer=true",
+  "experimental-enable-lease-checkpoint": "feature-gates=LeaseCheckpoint=true",
+  "experimental-enable-lease-checkpoint-persist":
+    "feature-gates=LeaseCheckpoint=true,LeaseCheckpointPersist=true",
+  "experimental-set-member-localaddr": "feature-gates=SetMemberLocalAddr=true",
+  "experimental-snapshot-catch-up-entries": "snapshot-catchup-entries",
+  discovery: "discovery-token and --discovery-endpoints",
+  debug: "log-level=debug",
+};
+
+/** Advice for a flag that etcd has removed, or that other servers have; undefined for others. */
+function retiredFlag(name: string): string | undefined {
+  if (flagTable.has(`quorate-${name}`)) return `did you mean --quorate-${name}?`;
+  if (["port", "host", "listen", "bind"].includes(name)) {
+    return "set the address with --listen-client-urls=http://HOST:PORT and --advertise-client-urls";
+  }
+  const plain = name.replace(/^experimental-/, "");
+  const successor =
+    successors[name] ?? (plain !== name && flagTable.has(plain) ? plain : undefined);
+  if (successor !== undefined) return `etcd 3.7 has --${successor} for it`;
+  return name.startsWith("enable-v2") ? "etcd 3.7 has no API v2: leave the flag out" : undefined;
 }

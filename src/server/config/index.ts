@@ -6,6 +6,6 @@ export { type DiscoveryConfig, discovers, type DnsConfig } from "./config-discov
 export { readConfigFile, readConfigText } from "./config-file.ts";
 export { type FeatureGates, type GateName, gateStage } from "./feature-gates.ts";
 export { type FlagKind, flagTable } from "./flag-table.ts";
-export { type FlagValues, parseFlags, ShadowedVariable, UsageError } from "./flags.ts";
+export { type FlagValues, parseFlags, ShadowedVariable, successors, UsageError } from "./flags.ts";
 export { flagsText, usageText } from "./help.ts";
 export { type ListenUrl, parseUrl, parseUrls } from "./urls.ts";

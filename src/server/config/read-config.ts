@@ -1,10 +1,15 @@
 // Turns flag values into a checked Config, with etcd's defaults.
-import { errorText, parseDuration } from "../../base/index.ts";
-import { readAudit, readAuth, readBackup, readConsole, readTracing } from "./config-features.ts";
+import { durationProblem, errorText, parseDuration } from "../../base/index.ts";
+import { readFounding } from "./config-discovery.ts";
+import {
+  readAudit,
+  readAuth,
+  readAutopilot,
+  readBackup,
+  readConsole,
+  readTracing,
+} from "./config-features.ts";
 import type { Config } from "./config.ts";
-import { readAutopilot } from "./config-autopilot.ts";
-import { readFounding } from "./config-cluster.ts";
-import { readCompaction } from "./config-compaction.ts";
 import { readLog } from "./config-log.ts";
 import { readSecurity } from "./config-security.ts";
 import { type FeatureGates, gatesText, parseFeatureGates } from "./feature-gates.ts";
@@ -41,64 +46,24 @@ function readGates(values: FlagValues): FeatureGates {
   }
 }
 
-type Peering = Pick<Config, "forceNewCluster" | "raftReadTimeoutMs" | "raftWriteTimeoutMs">;
-
-const readPeering = (
-  bool: (name: string) => boolean,
-  duration: (name: string, zeroMs: number) => number,
-): Peering => ({
-  forceNewCluster: bool("force-new-cluster"),
-  raftReadTimeoutMs: duration("raft-read-timeout", 5000),
-  raftWriteTimeoutMs: duration("raft-write-timeout", 5000),
-});
-
-type Checks = Pick<Config, "checksInitially" | "corruptCheckMs" | "compactHashCheckMs">;
-
-/** Reads the settings of the corruption checks. */
-const readChecks = (gates: FeatureGates, duration: (name: string) => number): Checks => ({
-  checksInitially: gates.InitialCorruptCheck,
-  corruptCheckMs: duration("corrupt-check-time"),
-  compactHashCheckMs: gates.CompactHashCheck ? duration("compact-hash-check-time") : 0,
-});
-
-type Features = Pick<
-  Config,
-  | "gates"
-  | "stopsOnDefrag"
-  | "leaseCheckpoint"
-  | "leaseCheckpointPersist"
-  | "prioritizesRevokes"
-  | "setsLocalAddress"
->;
-
-const readFeatures = (gates: FeatureGates): Features => ({
-  gates,
-  stopsOnDefrag: gates.StopGRPCServiceOnDefrag,
-  leaseCheckpoint: gates.LeaseCheckpoint,
-  leaseCheckpointPersist: gates.LeaseCheckpointPersist,
-  prioritizesRevokes: gates.PriorityRequest,
-  setsLocalAddress: gates.SetMemberLocalAddr,
-});
-
-const readLogged = (
-  text: (name: string) => string,
-  duration: (name: string) => number,
-): Config["onlyLogged"] => ({
-  gates: gatesText(text("feature-gates")),
-  compactHashCheckMs: duration("compact-hash-check-time"),
-  downgradeCheckMs: duration("downgrade-check-time"),
-});
-
-function read(values: FlagValues, gates: FeatureGates): Config {
+/** Returns the readers of each kind of flag. `zeroMs` stands in for a duration of zero. */
+function readersOf(values: FlagValues) {
   const text = (name: string): string => values.text.get(name) ?? "";
-  const number = (name: string): number => Number(text(name));
-  const duration = (name: string, zeroMs = 0): number => parseDuration(text(name)) || zeroMs;
-  const bool = (name: string): boolean => text(name) === "true";
-  const list = (name: string): string[] => [...new Set(text(name).split(","))].toSorted();
-  const urls = (name: string): ListenUrl[] => urlsOf(name, text(name), values);
+  return {
+    text,
+    number: (name: string): number => Number(text(name)),
+    duration: (name: string, zeroMs = 0): number => parseDuration(text(name)) || zeroMs,
+    bool: (name: string): boolean => text(name) === "true",
+    urls: (name: string): ListenUrl[] => urlsOf(name, text(name), values),
+  };
+}
+
+/** Reads what etcd's help calls the member, its cluster and its security. */
+function readMember(values: FlagValues) {
+  const { text, number, duration, bool, urls } = readersOf(values);
   const advertisePeerUrls = urls("initial-advertise-peer-urls");
+  const mode = text("auto-compaction-mode") as Config["autoCompactionMode"];
   const quota = number("quota-backend-bytes");
-  const progressMs = duration("watch-progress-notify-interval", 600_000);
   return {
     name: text("name"),
     dataDirectory: text("data-dir") || `${text("name")}.etcd`,
@@ -114,7 +79,9 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     advertiseClientUrls: urls("advertise-client-urls"),
     ...readFounding(values, advertisePeerUrls),
     initialElectionTickAdvance: bool("initial-election-tick-advance"),
-    ...readPeering(bool, duration),
+    forceNewCluster: bool("force-new-cluster"),
+    raftReadTimeoutMs: duration("raft-read-timeout", 5000),
+    raftWriteTimeoutMs: duration("raft-write-timeout", 5000),
     heartbeatMs: number("heartbeat-interval"),
     electionMs: number("election-timeout"),
     preVote: bool("pre-vote"),
@@ -124,7 +91,6 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     maxSnapshotFiles: number("max-snapshots"),
     maxWalFiles: number("max-wals"),
     quotaBackendBytes: quota === 0 ? quotaDefaultBytes : quota,
-    ...readChecks(gates, duration),
     bootstrapDefragMegabytes: number("bootstrap-defrag-threshold-megabytes"),
     backendBatchMs: duration("backend-batch-interval", 100),
     backendBatchLimit: number("backend-batch-limit") || 10_000,
@@ -134,17 +100,47 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     keepaliveMinTimeMs: duration("grpc-keepalive-min-time"),
     keepaliveIntervalMs: duration("grpc-keepalive-interval"),
     keepaliveTimeoutMs: duration("grpc-keepalive-timeout"),
-    ...readCompaction(text),
+    socketReusePort: bool("socket-reuse-port"),
+    socketReuseAddress: bool("socket-reuse-address"),
+    autoCompactionMode: mode,
+    autoCompactionRetention: retention(mode, text("auto-compaction-retention")),
+  };
+}
+
+function read(values: FlagValues, gates: FeatureGates): Config {
+  const { text, number, duration, bool } = readersOf(values);
+  const progressMs = duration("watch-progress-notify-interval", 600_000);
+  const recoversSpace = bool("quorate-recover-space");
+  const keepRevisions = number("quorate-recover-space-keep");
+  return {
+    ...readMember(values),
+    checksInitially: gates.InitialCorruptCheck,
+    corruptCheckMs: duration("corrupt-check-time"),
+    compactHashCheckMs: gates.CompactHashCheck ? duration("compact-hash-check-time") : 0,
     compactionBatchLimit: number("compaction-batch-limit") || 1000,
     compactionSleepMs: duration("compaction-sleep-interval", 10),
     watchProgressNotifyMs: Math.max(progressMs, progressNotifyMsMin),
     warningApplyMs: duration("warning-apply-duration", 100),
     warningUnaryRequestMs: duration("warning-unary-request-duration", 300),
     maxLearners: number("max-learners"),
-    ...readFeatures(gates),
-    onlyLogged: readLogged(text, duration),
+    gates,
+    stopsOnDefrag: gates.StopGRPCServiceOnDefrag,
+    leaseCheckpoint: gates.LeaseCheckpoint,
+    leaseCheckpointPersist: gates.LeaseCheckpointPersist,
+    prioritizesRevokes: gates.PriorityRequest,
+    setsLocalAddress: gates.SetMemberLocalAddr,
+    onlyLogged: {
+      gates: gatesText(text("feature-gates")),
+      compactHashCheckMs: duration("compact-hash-check-time"),
+      downgradeCheckMs: duration("downgrade-check-time"),
+    },
     unsafeNoFsync: bool("unsafe-no-fsync"),
-    ...readOwn(values.text),
+    pageCacheBytes: number("quorate-page-cache-bytes"),
+    requestMemoryBytes: number("quorate-request-memory-bytes"),
+    limitsFile: text("quorate-limits-file"),
+    heals: bool("quorate-heal"),
+    clearsNoSpaceAlarm: recoversSpace || bool("quorate-disarm-nospace"),
+    spaceRecovery: recoversSpace ? { keepRevisions } : undefined,
     enablePprof: bool("enable-pprof"),
     memoryMlock: bool("memory-mlock"),
     tracing: readTracing(text),
@@ -154,37 +150,9 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     metrics: text("metrics") === "extensive" ? "extensive" : "basic",
     enableGrpcGateway: bool("enable-grpc-gateway"),
     cors: corsOf(text("cors"), values),
-    hostWhitelist: list("host-whitelist"),
+    hostWhitelist: [...new Set(text("host-whitelist").split(","))].toSorted(),
     ...readLog(text),
     given: values.given,
-  };
-}
-
-/** Reads the socket options and Quorate's own flags. */
-function readOwn(
-  text: ReadonlyMap<string, string>,
-): Pick<
-  Config,
-  | "heals"
-  | "pageCacheBytes"
-  | "requestMemoryBytes"
-  | "limitsFile"
-  | "clearsNoSpaceAlarm"
-  | "spaceRecovery"
-  | "socketReusePort"
-  | "socketReuseAddress"
-> {
-  const recoversSpace = text.get("quorate-recover-space") === "true";
-  const keepRevisions = Number(text.get("quorate-recover-space-keep"));
-  return {
-    socketReusePort: text.get("socket-reuse-port") === "true",
-    socketReuseAddress: text.get("socket-reuse-address") === "true",
-    pageCacheBytes: Number(text.get("quorate-page-cache-bytes")),
-    requestMemoryBytes: Number(text.get("quorate-request-memory-bytes")),
-    limitsFile: text.get("quorate-limits-file") ?? "",
-    heals: text.get("quorate-heal") === "true",
-    clearsNoSpaceAlarm: recoversSpace || text.get("quorate-disarm-nospace") === "true",
-    spaceRecovery: recoversSpace ? { keepRevisions } : undefined,
   };
 }
 
@@ -202,4 +170,23 @@ function urlsOf(name: string, list: string, values: FlagValues): ListenUrl[] {
     if (isFile) throw new UsageError(`unexpected error setting up ${name}: ${why}`, 1);
     throw refused(values, name, list, why);
   }
+}
+
+/** How much history is kept (embed.parseCompactionRetention). */
+const nsPerMs = 1e6;
+const intMax = 2n ** 63n - 1n;
+
+/**
+ * A bare number means hours or revisions. In revision mode, a duration counts one revision per nanosecond.
+ */
+function retention(mode: "periodic" | "revision", text: string): number {
+  const isRevision = mode === "revision";
+  if (/^\+?\d+$/.test(text) && BigInt(text.replace("+", "")) <= intMax) {
+    return Number(text) * (isRevision ? 1 : 3_600_000);
+  }
+  const ms = parseDuration(text);
+  if (ms === undefined) {
+    throw new Error(`error parsing CompactionRetention: time: ${durationProblem(text)}`);
+  }
+  return isRevision ? Math.round(ms * nsPerMs) : ms;
 }

@@ -2,7 +2,6 @@
 import { InvariantError, errorText } from "../../base/index.ts";
 import { AlarmType } from "../../core/proto/index.ts";
 import { probeRead, type EtcdMember } from "../member/index.ts";
-import type { HealthCounts } from "./health-counts.ts";
 import { type Handler, onlyGet, replyError } from "./reply.ts";
 
 type Done = (failure: string | undefined) => void;
@@ -171,4 +170,25 @@ function health(member: EtcdMember, counts: HealthCounts): Handler {
       answer(`RANGE ERROR:${failure}`);
     });
   };
+}
+
+/** Results of health probes, read at each scrape. */
+export class HealthCounts {
+  success = 0;
+  failures = 0;
+  /** By `readyz/linearizable_read`: the last result, and how many of each. */
+  readonly checks = new Map<string, { isOk: boolean; success: number; error: number }>();
+
+  health(isHealthy: boolean): void {
+    if (isHealthy) this.success++;
+    else this.failures++;
+  }
+
+  check(name: string, isOk: boolean): void {
+    const counts = this.checks.get(name) ?? { isOk, success: 0, error: 0 };
+    counts.isOk = isOk;
+    if (isOk) counts.success++;
+    else counts.error++;
+    this.checks.set(name, counts);
+  }
 }

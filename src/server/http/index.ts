@@ -1,32 +1,29 @@
 // server/http: the plain HTTP endpoints for probes, dashboards and peers.
-import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
+import type { RequestListener } from "../../io/http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { debugVars, type ProcessVariables } from "./debug-vars.ts";
-import type { HealthCounts } from "./health-counts.ts";
 import { hashKv } from "./hash-kv.ts";
-import { healthRoutes } from "./health.ts";
+import { HealthCounts, healthRoutes } from "./health.ts";
 import { clusterRoutes, routeOf } from "./peer-cluster.ts";
 import { leaseRoutes } from "./peer-lease.ts";
 import { type Handler, onlyGet, replyJson, router } from "./reply.ts";
 
-export { HealthCounts } from "./health-counts.ts";
+export { HealthCounts } from "./health.ts";
 export type { ProcessVariables } from "./debug-vars.ts";
 export { AccessController, type AccessOptions, setFields } from "./access.ts";
 
 export { isProbeUrl, repairingHttp } from "./repairing.ts";
-export { cleanPath, redirect } from "./redirect.ts";
-
-type Listener = (request: IncomingMessage, response: ServerResponse) => void;
+export { cleanPath, redirect } from "./reply.ts";
 
 export interface HttpOptions {
   readonly health: HealthCounts;
   /** Answers /metrics. */
-  readonly metrics: Listener;
+  readonly metrics: RequestListener;
   readonly variables: ProcessVariables;
 }
 
 /** The paths of a client port. */
-export const clientHttp = (member: EtcdMember, options: HttpOptions): Listener =>
+export const clientHttp = (member: EtcdMember, options: HttpOptions): RequestListener =>
   router(
     new Map([
       ["/version", onlyGet(version(member))],
@@ -36,7 +33,7 @@ export const clientHttp = (member: EtcdMember, options: HttpOptions): Listener =
   );
 
 /** The paths of a metrics port. */
-export const metricsHttp = (member: EtcdMember, options: HttpOptions): Listener =>
+export const metricsHttp = (member: EtcdMember, options: HttpOptions): RequestListener =>
   router(new Map(metricsRoutes(member, options)));
 
 const metricsRoutes = (
@@ -45,7 +42,7 @@ const metricsRoutes = (
 ): [string, Handler][] => [["/metrics", metrics], ...healthRoutes(member, health)];
 
 /** The paths of a peer port that the raft transport does not handle. */
-export const peerHttp = (member: EtcdMember): Listener =>
+export const peerHttp = (member: EtcdMember): RequestListener =>
   router(
     new Map([
       ["/version", onlyGet(version(member))],

@@ -13,8 +13,7 @@ import {
 } from "../../core/proto/index.ts";
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
 import { answerRenewalBatch, type EtcdMember, renewalBatchPath } from "../member/index.ts";
-import { readBody } from "./request-body.ts";
-import { type Handler, replyError } from "./reply.ts";
+import { type Handler, readBody, replyError } from "./reply.ts";
 
 /** A request is an id and a flag (maxLeaseHTTPRequestSize). */
 const bodyBytesMax = 64 * 1024;

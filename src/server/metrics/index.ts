@@ -1,15 +1,15 @@
 // server/metrics: the content of /metrics. Modules count in plain fields, which are read at each scrape,
 // so requests allocate nothing. All of etcd's names, kinds, labels and buckets exist from the start. A
 // family is zero until `MetricsRegistry.feed` gives it a source.
-export { addStorageMetrics } from "./storage-metrics.ts";
-export { addAutopilotMetrics } from "./autopilot-metrics.ts";
+export { addStorageMetrics } from "./own-metrics.ts";
+export { addAutopilotMetrics } from "./own-metrics.ts";
 export { etcdFamilies } from "./etcd-families.ts";
 export { counter, type Family, gauge, type Reader, type Sample } from "./family.ts";
 export { addGrpcMetrics, methodCounts } from "./grpc-metrics.ts";
-export { addHandshakeMetrics } from "./handshake-metrics.ts";
+export { addHandshakeMetrics } from "./own-metrics.ts";
 export { metricsListener, type Scrapes } from "./listener.ts";
 export { NetworkMeters } from "./network-metrics.ts";
 export { addProcessMetrics } from "./process-metrics.ts";
 export { MetricsRegistry } from "./registry.ts";
-export { addRepairMetrics } from "./repair-metrics.ts";
+export { addRepairMetrics } from "./own-metrics.ts";
 export { DiskMeters, feedServer, type ServerSources } from "./server-metrics.ts";

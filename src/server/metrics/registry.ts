@@ -27,6 +27,18 @@ export class MetricsRegistry {
     this.#order = undefined;
   }
 
+  /** Adds a family with the reader of its samples. */
+  addSamples(family: Family, read: Reader): void {
+    this.add([family]);
+    this.feed(family.name, read);
+  }
+
+  /** Adds a family without labels, with the reader of its value. */
+  addValue(family: Family, read: () => number | boolean): void {
+    this.add([family]);
+    this.feedValue(family.name, read);
+  }
+
   /** Sets the reader of a family's samples. A later call replaces it. */
   feed(name: string, read: Reader): void {
     const entry = this.#families.get(name);
@@ -40,10 +52,6 @@ export class MetricsRegistry {
       const value = read();
       return [{ labels: noLabels, value: typeof value === "boolean" ? Number(value) : value }];
     });
-  }
-
-  families(): readonly Family[] {
-    return this.#sorted().map(({ family }) => family);
   }
 
   text(format: TextFormat): string {

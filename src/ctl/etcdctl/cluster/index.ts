@@ -2,6 +2,5 @@
 // get the same parsing, errors and precedence.
 export { hintFor } from "./client.ts";
 export { connectionFlags } from "./connection-flags.ts";
-export { pause } from "./pause.ts";
-export { interruption } from "../run/interrupt.ts";
+export { interruption, pause } from "./pause.ts";
 export { loadTls, readSettings, type Settings } from "./settings.ts";

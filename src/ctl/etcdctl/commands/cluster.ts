@@ -30,7 +30,7 @@ export const defrag: CommandSpec = {
   short: "Defragments the storage of the etcd members with given endpoints",
   group,
   sharedFlags: [wholeCluster],
-  run: async (call) => (await import("../run/defrag.ts")).defrag(call),
+  run: async (call) => (await import("../run/endpoint.ts")).defrag(call),
 };
 
 export const endpoint: CommandSpec = {
@@ -68,7 +68,7 @@ export const moveLeader: CommandSpec = {
   use: "move-leader <transferee-member-id>",
   short: "Transfers leadership to another etcd cluster member.",
   group,
-  run: async (call) => (await import("../run/move-leader.ts")).moveLeader(call),
+  run: async (call) => (await import("../run/member.ts")).moveLeader(call),
 };
 
 export const member: CommandSpec = {

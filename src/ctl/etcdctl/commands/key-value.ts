@@ -34,7 +34,7 @@ export const get: CommandSpec = {
     int64("max-mod-rev", "Maximum modification revision"),
     bool("stream", "Use the RangeStream RPC"),
   ],
-  run: async (call) => (await import("../run/get.ts")).get(call),
+  run: async (call) => (await import("../run/key-value.ts")).get(call),
 };
 
 export const put: CommandSpec = {
@@ -66,7 +66,7 @@ will store the content of the file to <key>.
     bool("ignore-value", "updates the key using its current value"),
     bool("ignore-lease", "updates the key using its current lease"),
   ],
-  run: async (call) => (await import("../run/put.ts")).put(call),
+  run: async (call) => (await import("../run/key-value.ts")).put(call),
 };
 
 export const del: CommandSpec = {
@@ -82,7 +82,7 @@ export const del: CommandSpec = {
     ),
     bool("range", "delete range of keys"),
   ],
-  run: async (call) => (await import("../run/del.ts")).del(call),
+  run: async (call) => (await import("../run/key-value.ts")).del(call),
 };
 
 export const txn: CommandSpec = {
@@ -121,7 +121,7 @@ export const compaction: CommandSpec = {
   short: "Compacts the event history in etcd",
   group,
   flags: [bool("physical", "'true' to wait for compaction to physically remove all old revisions")],
-  run: async (call) => (await import("../run/compaction.ts")).compaction(call),
+  run: async (call) => (await import("../run/key-value.ts")).compaction(call),
 };
 
 export const watch: CommandSpec = {
@@ -174,7 +174,7 @@ export const lease: CommandSpec = {
           "Resets the keep-alive time to its original value and cobrautl.Exits immediately",
         ),
       ],
-      run: async (call) => (await import("../run/lease-keep-alive.ts")).keepAlive(call),
+      run: async (call) => (await import("../run/lease.ts")).keepAlive(call),
     },
   ],
 };

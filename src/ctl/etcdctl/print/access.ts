@@ -10,9 +10,7 @@ import {
   type Permission,
   PermissionType,
 } from "../../../core/proto/index.ts";
-import { headerFields, type Headed } from "./header.ts";
-import type { Page } from "./page.ts";
-import { messageView, type View } from "./view.ts";
+import { type Headed, headerFields, messageView, Page, type View } from "./view.ts";
 
 /** An answer that only confirms the request. */
 export const doneView = (fullName: string, said: string): View<Headed> =>

@@ -6,8 +6,7 @@ import {
   type DowngradeResponse,
   type MoveLeaderResponse,
 } from "../../../core/proto/index.ts";
-import { headerFields, identity } from "./header.ts";
-import { messageView, type View } from "./view.ts";
+import { headerFields, identity, messageView, type View } from "./view.ts";
 
 export function alarmName(alarm: number): string {
   const known = Object.entries(AlarmType).find(([, value]) => value === alarm);

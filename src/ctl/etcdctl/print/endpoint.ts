@@ -1,9 +1,8 @@
 // What several endpoints answered, one row each.
 import { humanSize, id64Hex, quoteText } from "../../../base/index.ts";
 import type { HashKVResponse, StatusResponse } from "../../../core/proto/index.ts";
-import { headerFields } from "./header.ts";
 import { messageJson } from "./descriptions.ts";
-import type { Table, View } from "./view.ts";
+import { headerFields, type Table, type View } from "./view.ts";
 
 export interface Health {
   readonly endpoint: string;

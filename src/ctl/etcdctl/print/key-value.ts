@@ -10,10 +10,8 @@ import {
   type TxnResponse,
 } from "../../../core/proto/index.ts";
 import type { WatchUpdate } from "../cluster/watch.ts";
-import { headerFields, headerJson } from "./header.ts";
 import { messageJson } from "./descriptions.ts";
-import type { Page } from "./page.ts";
-import { messageView, type Style, type View } from "./view.ts";
+import { headerFields, headerJson, messageView, Page, type Style, type View } from "./view.ts";
 
 const escapedHex = (bytes: Uint8Array): string => hexOf(bytes).replaceAll(/../g, String.raw`\x$&`);
 

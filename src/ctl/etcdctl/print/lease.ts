@@ -11,9 +11,7 @@ import {
   makeResponseHeader,
 } from "../../../core/proto/index.ts";
 import { ExitError } from "../../command-line/index.ts";
-import { headerFields, headerJson, type Headed } from "./header.ts";
-import type { Page } from "./page.ts";
-import type { Style, View } from "./view.ts";
+import { type Headed, headerFields, headerJson, Page, type Style, type View } from "./view.ts";
 
 export const leaseHex = (id: bigint): string => id64Hex(id).padStart(16, "0");
 

@@ -9,9 +9,16 @@ import type {
   MemberUpdateResponse,
 } from "../../../core/proto/index.ts";
 import type { GoJson } from "./go-json.ts";
-import { headerFields, hexHeaderJson, identity } from "./header.ts";
 import { messageJson } from "./descriptions.ts";
-import { messageView, type Style, type Table, type View } from "./view.ts";
+import {
+  headerFields,
+  hexHeaderJson,
+  identity,
+  messageView,
+  type Style,
+  type Table,
+  type View,
+} from "./view.ts";
 
 /** An answer that may include the member that the request changed. */
 interface MemberAnswer<Answer> {

@@ -1,9 +1,10 @@
 // How an answer looks in each format that `--write-out` knows.
+import { id64Hex, latin1FromBytes } from "../../../base/index.ts";
+import type { ResponseHeader } from "../../../core/proto/index.ts";
 import { ExitError } from "../../command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
 import { type GoJson, goJson } from "./go-json.ts";
 import { messageBytes, messageJson } from "./descriptions.ts";
-import { Page } from "./page.ts";
 
 export const formats = ["simple", "fields", "json", "protobuf", "table"] as const;
 export type Format = (typeof formats)[number];
@@ -53,3 +54,59 @@ export function render<Answer>(view: View<Answer>, answer: Answer, style: Style)
   } else throw new ExitError(4, `${format} not supported as output format`);
   return page.bytes;
 }
+
+/** Buffers a command's output. It mixes text with the raw bytes of keys and values. */
+export class Page {
+  /** Holds one character for each byte. Joining strings is far cheaper than joining many small buffers. */
+  #latin1 = "";
+
+  /** Appends text as UTF-8. */
+  text(text: string): void {
+    this.#latin1 += isAscii.test(text) ? text : Buffer.from(text).toString("latin1");
+  }
+
+  line(text = ""): void {
+    this.text(text);
+    this.#latin1 += "\n";
+  }
+
+  /** Appends raw bytes. */
+  rawBytes(bytes: Uint8Array): void {
+    this.#latin1 += latin1FromBytes(bytes);
+  }
+
+  get bytes(): Uint8Array {
+    return Buffer.from(this.#latin1, "latin1");
+  }
+}
+
+const isAscii = /^\p{ASCII}*$/u;
+
+/** Prints the response header in the formats that show its fields. */
+export interface Headed {
+  readonly header: ResponseHeader | undefined;
+}
+
+export const identity = (id: bigint, { isHex }: Style): string =>
+  isHex ? id64Hex(id) : String(BigInt.asUintN(64, id));
+
+/** The revision is left out where an answer has none. */
+export function headerFields(page: Page, { header }: Headed, style: Style): void {
+  page.line(`"ClusterID" : ${identity(header?.clusterId ?? 0n, style)}`);
+  page.line(`"MemberID" : ${identity(header?.memberId ?? 0n, style)}`);
+  if (header !== undefined && header.revision > 0) page.line(`"Revision" : ${header.revision}`);
+  page.line(`"RaftTerm" : ${header?.raftTerm ?? 0}`);
+}
+
+export const headerJson = ({ header }: Headed): { [name: string]: GoJson } =>
+  header === undefined ? {} : messageJson("etcdserverpb.ResponseHeader", header);
+
+/** Returns the header for `--hex`, which prints ids as hexadecimal strings. */
+export const hexHeaderJson = ({ header }: Headed): GoJson =>
+  header === undefined
+    ? null
+    : {
+        ...headerJson({ header }),
+        cluster_id: id64Hex(header.clusterId),
+        member_id: id64Hex(header.memberId),
+      };

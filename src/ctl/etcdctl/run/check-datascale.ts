@@ -1,6 +1,9 @@
 // check datascale: how much memory a server takes for many keys.
+import { errorText } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
+import { fetchPage, Metrics, pageOptions, urlOf } from "../../../operations/metrics/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
+import { defaultTls } from "../cluster/default-tls.ts";
 import { readSettings, type Settings } from "../cluster/settings.ts";
 import { bar, Progress } from "../../printing/index.ts";
 import {
@@ -9,10 +12,10 @@ import {
   defragmentAll,
   type Load,
   loadOf,
+  manyClients,
   mustBeEmpty,
+  writeLoad,
 } from "./check-common.ts";
-import { residentBytes } from "./resident-bytes.ts";
-import { manyClients, writeLoad } from "./write-load.ts";
 
 const workloads: Readonly<Record<Load, { readonly keys: number; readonly clients: number }>> = {
   s: { keys: 10_000, clients: 50 },
@@ -83,4 +86,29 @@ function countedWrites(keys: number): {
       if (written === keys) progress[Symbol.dispose]();
     },
   };
+}
+
+/** How much memory a server has, from its metrics. */
+const metric = "process_resident_memory_bytes";
+
+/** Returns 0 and prints the reason if the metric cannot be read. */
+async function residentBytes(call: Call, { endpoints, tls }: Settings): Promise<number> {
+  const [endpoint = ""] = endpoints;
+  try {
+    // As in etcdctl, an endpoint without a scheme is asked by plain HTTP.
+    const url = urlOf(endpoint, { tls: undefined });
+    const options = pageOptions({ tls, commandTimeoutMs: 30_000 });
+    const needsRoots = tls === undefined && url.startsWith("https:");
+    const { text } = await fetchPage(
+      url,
+      "/metrics",
+      needsRoots ? { ...options, tls: defaultTls() } : options,
+    );
+    const value = new Metrics(text).value(metric);
+    if (value !== undefined) return value;
+    call.out(`could not find: ${metric}\n`);
+  } catch (error) {
+    call.out(`fetch error: ${errorText(error)}\n`);
+  }
+  return 0;
 }

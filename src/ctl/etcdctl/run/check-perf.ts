@@ -11,9 +11,11 @@ import {
   defragmentAll,
   type Load,
   loadOf,
+  type LoadResult,
+  manyClients,
   mustBeEmpty,
+  writeLoad,
 } from "./check-common.ts";
-import { type LoadResult, manyClients, writeLoad } from "./write-load.ts";
 
 interface Workload {
   readonly perSecond: number;

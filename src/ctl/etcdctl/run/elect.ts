@@ -9,12 +9,11 @@ import {
 } from "../../../core/proto/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
-import { untilAborted } from "../cluster/pause.ts";
+import { interruption, untilAborted } from "../cluster/pause.ts";
 import { waitForTurn } from "../cluster/lock-session.ts";
 import { Watch, type WatchUpdate } from "../cluster/watch.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { rangeView } from "../print/key-value.ts";
-import { interruption } from "./interrupt.ts";
 
 const sessionTtl = 60;
 

@@ -1,4 +1,5 @@
-// endpoint status and hashkv: what each endpoint says of itself.
+// endpoint status, endpoint hashkv and defrag, which ask each endpoint in turn.
+import { formatDuration } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
@@ -54,4 +55,24 @@ export async function hashKv(call: Call): Promise<void> {
     what: "hash",
   });
   if (failure !== undefined) throw new ExitError(1, failure);
+}
+
+/** Defragments one member at a time, because each may block meanwhile. */
+export async function defrag(call: Call): Promise<number> {
+  let status = 0;
+  for (const { endpoint, connect } of await eachEndpoint(call)) {
+    using client = await connect();
+    const startedMs = performance.now();
+    const took = (): string => `took ${formatDuration(performance.now() - startedMs)}`;
+    try {
+      await client.ask(methods.defragment, {});
+      call.out(`Finished defragmenting etcd member[${endpoint}]. ${took()}\n`);
+    } catch (error) {
+      if (!(error instanceof ExitError) || error.exitCode !== 1) throw error;
+      const failure = `${took()}. (${error.message})`;
+      call.err(`Failed to defragment etcd member[${endpoint}]. ${failure}\n`);
+      status = 1;
+    }
+  }
+  return status;
 }

@@ -1,9 +1,20 @@
-// lease grant, revoke, timetolive and list.
+// lease grant, revoke, timetolive, list and keep-alive.
+import { LeaseKeeper } from "../../../client/primitives/index.ts";
 import { methods } from "../../../client/wire/index.ts";
+import { errors } from "../../../core/errors/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
-import { connect } from "../cluster/client.ts";
+import { connect, failureText } from "../cluster/client.ts";
+import { keepAlive as keepLeaseAlive } from "../cluster/lock-session.ts";
+import { untilAborted } from "../cluster/pause.ts";
 import { counterOf, hexLease, readInteger } from "../input/integers.ts";
-import { grantView, leasesView, revokeView, timeToLiveView } from "../print/lease.ts";
+import {
+  grantView,
+  keepAliveView,
+  leaseHex,
+  leasesView,
+  revokeView,
+  timeToLiveView,
+} from "../print/lease.ts";
 
 export function onlyArgument({ arguments: given }: Call, errorPrefix: string): string {
   const [argument, ...more] = given;
@@ -43,4 +54,22 @@ export async function timeToLive(call: Call): Promise<void> {
 export async function list(call: Call): Promise<void> {
   using client = await connect(call);
   client.show(leasesView, await client.ask(methods.leaseLeases, {}, { exitCode: 2 }));
+}
+
+export async function keepAlive(call: Call): Promise<void> {
+  const id = leaseArgument(
+    onlyArgument(call, "lease keep-alive command needs lease ID as argument"),
+  );
+  using client = await connect(call);
+  if (call.flags.bool("once")) {
+    const timeoutMs = client.settings.commandTimeoutMs;
+    const renewal = new LeaseKeeper(client.wire).renewOnce(id, { timeoutMs });
+    const answer = await renewal.catch((error: unknown) => {
+      throw new ExitError(2, failureText(error));
+    });
+    if (answer.TTL <= 0) throw new ExitError(2, errors.leaseNotFound().message);
+    return client.show(keepAliveView, answer);
+  }
+  await untilAborted(keepLeaseAlive(client, id, (answer) => client.show(keepAliveView, answer)));
+  if (client.style.format === "simple") call.out(`lease ${leaseHex(id)} expired or revoked.\n`);
 }

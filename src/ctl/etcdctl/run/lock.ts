@@ -2,11 +2,10 @@ import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { type Turn, waitForTurn } from "../cluster/lock-session.ts";
-import { untilAborted } from "../cluster/pause.ts";
+import { interruption, untilAborted } from "../cluster/pause.ts";
 import { logText } from "../client-log.ts";
 import { rangeView } from "../print/key-value.ts";
 import { runChild } from "./child.ts";
-import { interruption } from "./interrupt.ts";
 
 const defaultTtl = 60;
 

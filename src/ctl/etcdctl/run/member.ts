@@ -1,9 +1,11 @@
-// member add, remove, update, promote and list.
+// member add, remove, update, promote and list, and move-leader.
 import { methods } from "../../../client/wire/index.ts";
 import { quoteText, urlProblem } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { connect } from "../cluster/client.ts";
-import { hexMember } from "../input/integers.ts";
+import { eachEndpoint } from "../cluster/each-endpoint.ts";
+import { hexMember, readInteger } from "../input/integers.ts";
+import { moveLeaderView } from "../print/cluster.ts";
 import {
   memberAddView,
   memberListView,
@@ -77,4 +79,21 @@ export async function list(call: Call): Promise<void> {
   const linearizable = !isSerializable(call.flags);
   using client = await connect(call);
   client.show(memberListView, await client.ask(methods.memberList, { linearizable }));
+}
+
+/** Only the leader can hand over, so it is looked for among the endpoints. */
+export async function moveLeader(call: Call): Promise<void> {
+  const text = onlyArgument(call, "move-leader command needs 1 argument");
+  const { value: to, error } = readInteger(text, { name: "ParseUint", base: 16 });
+  if (error !== undefined) throw new ExitError(128, error);
+  const endpoints = await eachEndpoint(call);
+  for (const { connect } of endpoints) {
+    using client = await connect();
+    const { header, leader: from } = await client.ask(methods.status, {});
+    if (header?.memberId !== from) continue;
+    const answer = await client.ask(methods.moveLeader, { targetID: to });
+    return client.show(moveLeaderView, { from, to, answer });
+  }
+  const names = endpoints.map(({ endpoint }) => endpoint).join(" ");
+  throw new ExitError(128, `no leader endpoint given at [${names}]`);
 }

@@ -10,8 +10,7 @@ import {
 import { ExitError } from "../../command-line/index.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { counterOf, hexLease, readInteger } from "../input/integers.ts";
-import { readQuoted } from "../input/quoted.ts";
-import { curlyQuoteHint } from "../input/words.ts";
+import { curlyQuoteHint, readQuoted } from "../input/quoted.ts";
 
 const targets = {
   ver: "version",

@@ -4,7 +4,7 @@ import { restoreSnapshot } from "../../../offline/restore/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { Progress } from "../../printing/index.ts";
 import { consoleLog } from "./console-log.ts";
-import { exitOnFailure, exitBadArguments } from "./exit-codes.ts";
+import { exitBadArguments, exitOnFailure } from "./output.ts";
 
 export async function restore(call: Call): Promise<void> {
   const { flags, err } = call;

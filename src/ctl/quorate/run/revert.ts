@@ -1,11 +1,15 @@
-import { equalBytes, id64Hex, latin1FromBytes } from "../../../base/index.ts";
+// revert, revert-namespace, undelete and undo.
+import { equalBytes, escapeForTerminal, id64Hex, latin1FromBytes } from "../../../base/index.ts";
 import type { Etcd, Target } from "../../../client/index.ts";
 import {
   contains,
+  parseMoment,
   type Plan,
   planNamespace,
   planRevert,
   planState,
+  planUndelete,
+  planUndo,
   rangeOf,
   scan,
 } from "../../../operations/history/index.ts";
@@ -13,8 +17,8 @@ import { readNamedStore, type StoredMoment } from "../../backup/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { suggestPrefix, targetOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
-import { neededRevisionOf } from "../moments.ts";
-import { planOptionsOf, runPlan } from "../run-plan.ts";
+import { neededRevisionOf, sinceOf } from "../moments.ts";
+import { checkExclusions, planOptionsOf, refusePlan, runPlan } from "../run-plan.ts";
 
 export const revert = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
@@ -82,5 +86,53 @@ export const revertNamespace = (call: Call): Promise<number | void> =>
       call,
       etcd,
       await planNamespace(etcd, namespace, { ...planOptionsOf(call), to, root }),
+    );
+  });
+
+const revertHint = "quorate revert KEY --to REVISION gives an existing key an earlier value";
+
+export const undelete = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd) => {
+    const since = await sinceOf(call, etcd);
+    const plan = await planUndelete(etcd, targetOf(call), { ...planOptionsOf(call), since });
+    const status = await runPlan(call, etcd, plan);
+    if (plan.leftOut.some(({ reason }) => reason === "exists")) call.err(`hint: ${revertHint}\n`);
+    if (plan.changes.length > 0) return status;
+    if (plan.leftOut.length > 0) throw new ExitError(1, "every deleted key was left out");
+    await suggestPrefix(call, etcd);
+    if (!call.flags.bool("prefix") && (await etcd.count(targetOf(call))) > 0) {
+      throw new ExitError(1, "no deletion was found: the key exists", revertHint);
+    }
+    throw new ExitError(1, "no deletion was found: it never existed, or its history was compacted");
+  });
+
+export const undo = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd) => {
+    const [text = "", prefix] = call.arguments;
+    const moment = parseMoment(text, 0, "UTC");
+    if (moment === undefined || !("revision" in moment))
+      throw new ExitError(
+        128,
+        `undo takes a revision, not "${escapeForTerminal(text)}"`,
+        "quorate history KEY lists revisions",
+      );
+    const target = prefix === undefined ? undefined : { prefix };
+    const plan = await planUndo(etcd, moment.revision, { ...planOptionsOf(call), target });
+    if (plan.changes.length + plan.unchanged === 0) {
+      const below = prefix === undefined ? "" : ` that begins with "${escapeForTerminal(prefix)}"`;
+      if (plan.leftOut.length === 0)
+        throw new ExitError(1, `revision ${moment.revision} changed no key${below}`);
+      if (plan.leftOut.some(({ reason }) => reason !== "excluded"))
+        refusePlan(call, plan, "nothing was changed, because every key was left out");
+    }
+    const discardsMore = plan.changes.some(({ isChangedSince }) => isChangedSince === true);
+    if (!discardsMore || call.flags.bool("force") || call.flags.bool("dry-run"))
+      return runPlan(call, etcd, plan);
+    await checkExclusions(call, etcd, plan);
+    return refusePlan(
+      call,
+      plan,
+      "nothing was changed, because later changes would be lost",
+      "--force discards them, and --exclude KEY leaves a key as it is",
     );
   });

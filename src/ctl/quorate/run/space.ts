@@ -1,10 +1,12 @@
-import { humanSize } from "../../../base/index.ts";
-import type { Call } from "../../command-line/index.ts";
+// space, top and space recover.
+import { errorText, escapeForTerminal, humanSize } from "../../../base/index.ts";
+import { planRecovery } from "../../../operations/space/index.ts";
+import { type Call, ExitError } from "../../command-line/index.ts";
 import { isJson, jsonLine, tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { nameOf, seenMembers } from "../../../operations/members/index.ts";
 import { type StoredSize, storedSizes } from "../../../operations/sizes/index.ts";
-import { sizesTable } from "./top.ts";
+import { revisionOf } from "../moments.ts";
 
 const prefixesShown = 5;
 
@@ -53,4 +55,63 @@ export const space = (call: Call): Promise<number | void> =>
         "a defragmentation gives them back to the disk.\n",
     );
     call.err("quorate space recover does both, in the right order\n");
+  });
+
+export const top = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd) => {
+    const [prefix = ""] = call.arguments;
+    const { flags } = call;
+    const separator = flags.string("separator");
+    if (separator === "") throw new ExitError(128, "--separator takes at least one character");
+    const [depth, limit] = [flags.integer("depth"), flags.integer("limit")];
+    if (depth < 1 || limit < 1) throw new ExitError(128, "--depth and --limit are at least 1");
+    const sizes = await storedSizes(etcd, { prefix, separator, depth });
+    const largest = sizes.slice(0, limit);
+    call.out(isJson(call) ? largest.map(jsonLine).join("") : sizesTable(largest));
+  });
+
+const sizesTable = (sizes: readonly StoredSize[]): string =>
+  tableText(
+    ["prefix", "keys", "versions", "size", "old versions"],
+    sizes.map(({ prefix, keys, versions, bytes, liveBytes }) => [
+      prefix,
+      String(keys),
+      String(versions),
+      humanSize(bytes),
+      humanSize(bytes - liveBytes),
+    ]),
+  );
+
+interface StepReport {
+  readonly what: string;
+  status: "planned" | "done" | "failed";
+  result?: string | undefined;
+}
+
+export const recover = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd, { commandTimeoutMs: timeoutMs }) => {
+    const keep = call.flags.integer("keep");
+    if (keep < 0) throw new ExitError(128, "--keep is at least 0");
+    const keepSince = await revisionOf(call, etcd, "keep-since");
+    const isText = !isJson(call);
+    const steps = await planRecovery(etcd, { keep, keepSince, timeoutMs });
+    const reports = steps.map(({ what }): StepReport => ({ what, status: "planned" }));
+    let error: string | undefined;
+    for (const [at, step] of steps.entries()) {
+      const report = reports[at]!;
+      if (isText) call.out(`${step.what}\n`);
+      if (call.flags.bool("dry-run")) continue;
+      try {
+        report.result = (await step.run()) ?? undefined;
+        report.status = "done";
+      } catch (failure) {
+        report.status = "failed";
+        error = errorText(failure);
+        break;
+      }
+      if (isText && report.result !== undefined) call.out(`  ${report.result}\n`);
+    }
+    if (!isText) call.out(jsonLine({ steps: reports, error }));
+    if (error !== undefined)
+      throw new ExitError(1, `${escapeForTerminal(error)}. It is safe to run this command again`);
   });

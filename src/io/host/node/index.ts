@@ -3,7 +3,7 @@ export { logCaller } from "./log-caller.ts";
 export { nodeClock } from "./node-clock.ts";
 export { nodeDisk } from "./node-disk.ts";
 export { nodeHost } from "./node-host.ts";
-export { nodeProcessStats, threadCpuMs } from "./node-process-stats.ts";
+export { nodeProcessStats, openFilesMax, threadCpuMs } from "./node-process-stats.ts";
 export { notifyReady } from "./notify-ready.ts";
 export { nodeRandom } from "./node-random.ts";
 export { drainLogPipes, logPipe } from "./log-pipe.ts";

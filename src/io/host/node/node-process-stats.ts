@@ -177,3 +177,6 @@ export function scheduledMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }
+
+/** The soft limit on open files; Infinity if it is unknown. */
+export const openFilesMax = (): number => readProc().fileLimit || Infinity;

@@ -1,9 +1,9 @@
 // Discovers the first members from a domain's SRV records, _etcd-server-ssl._tcp and _etcd-server._tcp
 // (embed.Config.GetDNSClusterNames, client/pkg/srv).
-import { errorText } from "../../../base/index.ts";
-import type { Resolver } from "../../../io/dns/index.ts";
+import { errorText, joinHostPort } from "../../../base/index.ts";
+import { nodeResolver, type Resolver } from "../../../io/dns/index.ts";
 import type { Log } from "../../../io/host/index.ts";
-import { parseUrl } from "../../config/index.ts";
+import { type Config, parseUrl } from "../../config/index.ts";
 
 export interface DnsCluster {
   readonly domain: string;
@@ -88,7 +88,7 @@ async function nodesOf(
       }
       const mine = own.get(at);
       const member = mine === undefined ? String(numbered++) : options.name;
-      const url = `${scheme}://${hostPort(name.replace(/\.$/, ""), port)}`;
+      const url = `${scheme}://${joinHostPort(name.replace(/\.$/, ""), port)}`;
       if (mine === undefined || mine.startsWith(`${scheme}:`)) nodes.push(`${member}=${url}`);
       else failure = mismatch(url, service, mine);
     }
@@ -116,5 +116,11 @@ async function ownAddresses(
   return own;
 }
 
-const hostPort = (host: string, port: number): string =>
-  host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+/** The members that DNS names, as `--initial-cluster` would say. Throws when it names none. */
+export function membersByDns(
+  { dns, name, advertisePeerUrls: urls }: Config,
+  log: Log,
+): Promise<string> {
+  const advertisePeerUrls = urls.map(({ text }) => text);
+  return dnsCluster({ ...dns, name, advertisePeerUrls }, nodeResolver, log);
+}

@@ -4,10 +4,8 @@ import type { Id64 } from "../../../base/index.ts";
 import { type Log } from "../../../io/host/index.ts";
 import { type ClientTls, clientTls, noTls } from "../../../io/http/index.ts";
 import { GrpcChannel, parseEndpoint } from "../../../io/grpc-client/index.ts";
-import type { ListenUrl, DiscoveryConfig, DnsConfig } from "../../config/index.ts";
+import type { DiscoveryConfig } from "../../config/index.ts";
 import { joinThroughDiscovery } from "./discovery.ts";
-import { dnsCluster } from "./dns-cluster.ts";
-import { nodeResolver } from "../../../io/dns/index.ts";
 import { EtcdRegistryClient } from "./registry-client.ts";
 
 const receiveBytesMax = 4 * 1024 * 1024;
@@ -39,20 +37,4 @@ function tlsOf(config: DiscoveryConfig, log: Log): ClientTls | undefined {
   return clientTls({ ...noTls, certFile, keyFile, trustedCaFile, insecureSkipVerify }, log);
 }
 
-interface NamedByDns {
-  readonly name: string;
-  readonly dns: DnsConfig;
-  readonly advertisePeerUrls: readonly ListenUrl[];
-}
-
-/** The members that DNS names, as `--initial-cluster` would say. Throws when it names none. */
-export const membersByDns = (config: NamedByDns, log: Log): Promise<string> =>
-  dnsCluster(
-    {
-      ...config.dns,
-      name: config.name,
-      advertisePeerUrls: config.advertisePeerUrls.map(({ text }) => text),
-    },
-    nodeResolver,
-    log,
-  );
+export { membersByDns } from "./dns-cluster.ts";

@@ -1,5 +1,5 @@
 // A small client for the discovery service, which is a few keys in another etcd.
-import { decodeUtf8, encodeUtf8 } from "../../../base/index.ts";
+import { decodeUtf8, encodeUtf8, prefixEnd } from "../../../base/index.ts";
 import { type Code, EtcdError, errors } from "../../../core/errors/index.ts";
 import {
   decodeAuthenticateResponse,
@@ -131,10 +131,8 @@ function registrationOf(bytes: Uint8Array): Registration {
 /** Bytes that are not UTF-8 give an empty text, which is no valid registration. */
 const textOf = (bytes: Uint8Array): string => decodeUtf8(bytes)?.trim() ?? "";
 
-/** Returns the range of all keys that begin with `prefix`, which must not end in 0xff. */
+/** Returns the range of all keys that begin with `prefix`. */
 function rangeOf(prefix: string): { key: Uint8Array; rangeEnd: Uint8Array } {
   const key = encodeUtf8(prefix);
-  const rangeEnd = Uint8Array.from(key);
-  rangeEnd[rangeEnd.length - 1] = key[key.length - 1]! + 1;
-  return { key, rangeEnd };
+  return { key, rangeEnd: prefixEnd(key) };
 }

@@ -1,12 +1,12 @@
 // The methods that a member serves: etcd's services, within the audit log, the traffic accounts and tracing.
+import { errorText } from "../../../base/index.ts";
 import type { ByteAccount } from "../../../io/byte-account/index.ts";
 import type { MethodHandler } from "../../../io/grpc/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
+import { counter } from "../../metrics/index.ts";
 import { type ServiceOptions, type Services, services } from "../../rpc/index.ts";
-import { openAudit } from "./audit.ts";
-import { openAccount } from "./request-memory.ts";
-import { traced } from "./tracing.ts";
-import { openTraffic, type TrafficHost } from "./traffic.ts";
+import type { TracingOptions } from "../../tracing/index.ts";
+import { openAccount, openTraffic, type TrafficHost } from "./traffic.ts";
 
 export interface ServedMethods {
   /** The services as the member's own parts call them. */
@@ -41,4 +41,49 @@ export async function openMethods(
     return Promise.all([endTraces(), audit.close()]);
   };
   return { served, methods, account, closeMethods };
+}
+
+interface Audit extends Pick<ServiceOptions, "wrap"> {
+  close(): Promise<void>;
+}
+
+/** Without --quorate-audit-log nothing is loaded and no method is wrapped. */
+async function openAudit(
+  { config, host, log, metrics }: TrafficHost,
+  member: EtcdMember,
+): Promise<Audit> {
+  if (config.audit === undefined) return { close: () => Promise.resolve() };
+  const { AuditFile, AuditLog } = await import("../../audit/index.ts");
+  try {
+    const file = new AuditFile(config.audit, { ...host, log });
+    const audit = new AuditLog(member, file);
+    member.leases.observeExpiries((id) => audit.expiring(id));
+    const dropped = counter("quorate_audit_dropped_lines_total", "Lines the audit log has lost.");
+    metrics.registry.addValue(dropped, () => file.dropped);
+    return { wrap: (path, handler) => audit.wrap(path, handler), close: () => file.close() };
+  } catch (error) {
+    throw new Error(`--quorate-audit-log needs a writable file: ${errorText(error)}`, {
+      cause: error,
+    });
+  }
+}
+
+type Methods = ReadonlyMap<string, MethodHandler>;
+
+/** Wraps the methods in spans if tracing is enabled. Its code is loaded only then. */
+async function traced(
+  methods: Methods,
+  options: TracingOptions | undefined,
+  { host, log }: TrafficHost,
+): Promise<{ methods: Methods; endTraces: () => Promise<void> }> {
+  if (options === undefined) return { methods, endTraces: () => Promise.resolve() };
+  const { CallTracing } = await import("../../tracing/index.ts");
+  const tracing = new CallTracing(options, { ...host, log, environment: process.env });
+  log.debug("distributed tracing enabled", {
+    address: options.address,
+    "service-name": options.serviceName,
+    "service-instance-id": options.instanceId,
+    "sampling-rate": options.samplesPerMillion,
+  });
+  return { methods: tracing.wrap(methods), endTraces: () => tracing.close() };
 }

@@ -9,22 +9,23 @@ import type { Healer } from "../../healing/index.ts";
 import type { HealthCounts, ProcessVariables } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import {
-  addStorageMetrics,
   addAutopilotMetrics,
   addGrpcMetrics,
   addHandshakeMetrics,
   addProcessMetrics,
   addRepairMetrics,
+  addStorageMetrics,
   DiskMeters,
   etcdFamilies,
   feedServer,
+  gauge,
   methodCounts,
   metricsListener,
   MetricsRegistry,
   NetworkMeters,
 } from "../../metrics/index.ts";
 import { type Config, type FeatureGates, type GateName, gateStage } from "../../config/index.ts";
-import type { ListenContext } from "../listen/listen-context.ts";
+import type { ListenContext } from "../listen/listeners.ts";
 import { gitSha, quorateVersion } from "../version.ts";
 
 /** Clients choose this label, so further versions count as unknown. */
@@ -121,12 +122,8 @@ export class ServerMetrics {
 }
 
 function addFreeSpace(registry: MetricsRegistry, { dataDirectory, walDirectory }: Config): void {
-  const [name, help] = [
-    "quorate_disk_free_bytes",
-    "Free space for the data directory, and for --wal-dir.",
-  ];
-  registry.add([{ name, kind: "gauge", help, labels: ["directory"], bounds: [] }]);
-  registry.feed(name, () =>
+  const help = "Free space for the data directory, and for --wal-dir.";
+  registry.addSamples(gauge("quorate_disk_free_bytes", help, { labels: ["directory"] }), () =>
     Object.entries({ data: dataDirectory, wal: walDirectory }).flatMap(([directory, path]) => {
       try {
         return path ? { labels: [directory], value: nodeHost.disk.freeBytes(path) } : [];

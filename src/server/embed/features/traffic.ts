@@ -1,8 +1,16 @@
 // Wires a member's traffic accounting to the clock, the metrics and the file of limits.
-import { errorText } from "../../../base/index.ts";
+import { totalmem } from "node:os";
+import { errorText, humanSize } from "../../../base/index.ts";
 import type { TrafficRow } from "../../../core/proto/index.ts";
-import type { ByteAccount } from "../../../io/byte-account/index.ts";
-import { type Cancel, every, type Host, type Log, readWholeFile } from "../../../io/host/index.ts";
+import { budgetBytesFor, ByteAccount } from "../../../io/byte-account/index.ts";
+import {
+  type Cancel,
+  type Clock,
+  every,
+  type Host,
+  type Log,
+  readWholeFile,
+} from "../../../io/host/index.ts";
 import { threadCpuMs } from "../../../io/host/node/index.ts";
 import { type Config, UsageError } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
@@ -41,8 +49,7 @@ export async function openTraffic(
     "quorate_limits_file_rejected",
     "1 while the limits file cannot be used. The member would not start with it.",
   );
-  deps.metrics.registry.add([rejected]);
-  deps.metrics.registry.feedValue(rejected.name, () => file?.isRejected() === true);
+  deps.metrics.registry.addValue(rejected, () => file?.isRejected() === true);
   const stopTicks = member.loop.ticker.every(trafficTickMs, () => traffic.tick());
   addMetrics(deps.metrics, traffic, member);
   addMemoryMetrics(deps.metrics, account);
@@ -60,17 +67,15 @@ function addMemoryMetrics({ registry }: ServerMetrics, account: ByteAccount): vo
     "quorate_request_memory_resets_total",
     "Stalled calls that were reset to free memory.",
   );
-  registry.add([held, resets]);
-  registry.feedValue(held.name, () => account.bytes + account.cachedBytes);
-  registry.feedValue(resets.name, () => account.evictedCalls);
+  registry.addValue(held, () => account.bytes + account.cachedBytes);
+  registry.addValue(resets, () => account.evictedCalls);
 }
 
 function addMetrics({ registry }: ServerMetrics, traffic: Traffic, member: EtcdMember): void {
   const overloaded = gauge("quorate_traffic_overloaded", "Whether clients overload this member.");
   const waits = counter("quorate_traffic_wait_seconds_total", "Time that calls waited their turn.");
-  registry.add([overloaded, waits]);
-  registry.feedValue(overloaded.name, () => traffic.isOverloaded);
-  registry.feedValue(waits.name, () => traffic.waitMs / 1000);
+  registry.addValue(overloaded, () => traffic.isOverloaded);
+  registry.addValue(waits, () => traffic.waitMs / 1000);
   const rates: Record<string, [help: string, amount: (row: TrafficRow) => number]> = {
     calls_per_second: ["Calls", (row) => row.calls],
     bytes_per_second: ["Bytes received and sent", (row) => row.receivedBytes + row.sentBytes],
@@ -78,8 +83,8 @@ function addMetrics({ registry }: ServerMetrics, traffic: Traffic, member: EtcdM
   };
   for (const [unit, [help, amount]] of Object.entries(rates)) {
     const name = `quorate_traffic_client_${unit}`;
-    registry.add([gauge(name, `${help} of the heaviest clients.`, { labels: ["client"] })]);
-    registry.feed(name, () => {
+    const family = gauge(name, `${help} of the heaviest clients.`, { labels: ["client"] });
+    registry.addSamples(family, () => {
       // Anybody may read metrics, and only root may see who calls.
       const rows = member.auth.isEnabled ? [] : traffic.rows(["client"]);
       const values = new Map<string, number>();
@@ -134,3 +139,25 @@ async function followLimits(
   };
   return { stop: every(host.clock, reloadMs, reload), isRejected: () => problem !== undefined };
 }
+
+const flagBytesMin = 16 * 1024 * 1024;
+
+/** The budget of --quorate-request-memory-bytes, or one that follows the container's memory limit. */
+function budgetOf({ requestMemoryBytes }: Config): number {
+  if (requestMemoryBytes > 0) return Math.max(flagBytesMin, requestMemoryBytes);
+  // Without a limit, Node reports 0, undefined or 2^64.
+  return budgetBytesFor(Math.min(process.constrainedMemory() || Infinity, totalmem()));
+}
+
+export const openAccount = (config: Config, clock: Clock, log: Log): ByteAccount =>
+  new ByteAccount({
+    clock,
+    budgetBytes: budgetOf(config),
+    onEviction: ({ calls, bytes, largest }) =>
+      log.warn("short of memory; reset calls whose clients stopped sending or reading", {
+        calls,
+        freed: humanSize(bytes),
+        remote: largest.peer?.address ?? "",
+        path: largest.path ?? "",
+      }),
+  });

@@ -1,7 +1,8 @@
 // The sockets of a member: gRPC and HTTP on its client addresses, HTTP on its peer addresses, probes
 // and metrics on its metrics addresses.
-import { isIPv6 } from "node:net";
+import { joinHostPort } from "../../../base/index.ts";
 import type { Log } from "../../../io/host/index.ts";
+import { openFilesMax } from "../../../io/host/node/index.ts";
 import {
   type HandshakeCounts,
   isEmptyTls,
@@ -20,10 +21,8 @@ import { asksForWebSocket } from "./client-http.ts";
 import { EarlyClients } from "./early-clients.ts";
 import { Http2Requests } from "./http2-requests.ts";
 import type { Config, ListenUrl } from "../../config/index.ts";
-import { connectionsMax } from "./file-limit.ts";
-import { logRejected, prepareSecurity, tlsOf } from "./security.ts";
+import { logRejected, prepareSecurity, type Security, tlsOf } from "./security.ts";
 import type { Serving } from "./serving.ts";
-import type { ListenContext } from "./listen-context.ts";
 
 export interface Listeners {
   /** Stops accepting, and resolves when the open connections have ended. */
@@ -214,9 +213,7 @@ function listenAddressOf({ scheme, host, port }: ListenUrl, config: Config): Lis
 
 /** Formats a listener's address as Go does. */
 function addressText(address: Awaited<ReturnType<Mux["listen"]>>): string {
-  if (typeof address === "string") return address;
-  const host = isIPv6(address.address) ? `[${address.address}]` : address.address;
-  return `${host}:${address.port}`;
+  return typeof address === "string" ? address : joinHostPort(address.address, address.port);
 }
 
 const together = (
@@ -233,3 +230,26 @@ const together = (
 });
 
 const isRaftPath = (url = ""): boolean => /^\/raft(?:[/?]|$)/.test(url);
+
+// What the client, peer and metrics listeners share.
+/** The settings that all listeners share. */
+export interface ListenContext {
+  readonly config: Config;
+  readonly security: Security;
+  readonly log: Log;
+  readonly handshakes: Readonly<Record<"client" | "peer" | "metrics", HandshakeCounts>>;
+}
+
+/** Derives the connection limit from the limit on open files. As in embed/etcd.go, 150 files are reserved. */
+const reservedFiles = 150;
+
+/** Returns the connection limit of one client listener. Throws if the limit on open files is too low. */
+function connectionsMax(log: Log): number {
+  const limit = openFilesMax();
+  if (limit > reservedFiles) return limit - reservedFiles;
+  log.fatal("file descriptor limit of etcd process is too low; please set higher", {
+    limit,
+    "recommended-limit": reservedFiles,
+  });
+  throw new Error(`file descriptor limit ${limit} is too low`);
+}

@@ -3,8 +3,6 @@ import { join } from "node:path";
 import type { Log } from "../../../io/host/index.ts";
 import {
   checkCipherSuites,
-  type ClientTls,
-  clientTls,
   isEmptyTls,
   type Rejection,
   selfSignedTls,
@@ -22,28 +20,15 @@ export interface Security {
 
 export async function prepareSecurity(config: Config, log: Log): Promise<Security> {
   checkCipherSuites(config.peerTls.cipherSuites);
-  const peer = await selfSignedOrConfigured(
-    "peer",
-    config.peerTls,
-    config.peerAutoTls,
-    config,
-    log,
-    [...config.listenPeerUrls],
-  );
+  const peer = await selfSignedOrConfigured("peer", config, log, config.listenPeerUrls);
   if (!isEmptyTls(peer)) log.info("starting with peer TLS", tlsFields(peer));
   for (const { scheme, text } of config.listenPeerUrls) {
     if (scheme !== "http") continue;
     warnIgnored(log, peer, "HTTP", { "peer-url": text }, "--peer-client-cert-auth");
   }
-  const client = await selfSignedOrConfigured(
-    "client",
-    config.clientTls,
-    config.clientAutoTls,
-    config,
-    log,
-    [...config.listenClientUrls, ...config.listenClientHttpUrls],
-  );
-  for (const { scheme, text } of [...config.listenClientUrls, ...config.listenClientHttpUrls]) {
+  const clientUrls = [...config.listenClientUrls, ...config.listenClientHttpUrls];
+  const client = await selfSignedOrConfigured("client", config, log, clientUrls);
+  for (const { scheme, text } of clientUrls) {
     if (scheme === "http" || scheme === "unix") {
       warnIgnored(log, client, "http or unix", { "client-url": text }, "--client-cert-auth");
     } else if (isEmptyTls(client)) {
@@ -70,10 +55,6 @@ export async function tlsOf(
   return ServerTls.load(info, options);
 }
 
-/** TLS of our own calls to peers: for `PeerClient`. */
-export const peerClientTls = (security: Security, log: Log): ClientTls =>
-  clientTls(security.peer, log);
-
 /** Logs a failed handshake as etcd does (embed/config_logging.go). */
 export function logRejected(log: Log, endpoint: "client" | "peer", rejection: Rejection): void {
   const { names, error } = rejection;
@@ -88,13 +69,12 @@ export function logRejected(log: Log, endpoint: "client" | "peer", rejection: Re
 
 async function selfSignedOrConfigured(
   side: "client" | "peer",
-  given: TlsInfo,
-  isAuto: boolean,
   config: Config,
   log: Log,
   urls: readonly ListenUrl[],
 ): Promise<TlsInfo> {
-  if (!isAuto) return given;
+  const given = config[`${side}Tls`];
+  if (!config[`${side}AutoTls`]) return given;
   if (!isEmptyTls(given)) {
     log.warn(`ignoring ${side} auto TLS since certs given`);
     return given;

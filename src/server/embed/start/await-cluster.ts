@@ -11,8 +11,12 @@ import { addAutopilotMetrics, metricsListener, MetricsRegistry } from "../../met
 import type { ClientDrain } from "../stop/client-drain.ts";
 import { type LinkDeps, type PeerLink, sha1, walDirectoryOf } from "./cluster.ts";
 import { makeDirectories } from "./data-directory.ts";
-import type { ListenContext } from "../listen/listen-context.ts";
-import { type Interceptor, listenForPeers, type PeerListeners } from "../listen/listeners.ts";
+import {
+  type Interceptor,
+  type ListenContext,
+  listenForPeers,
+  type PeerListeners,
+} from "../listen/listeners.ts";
 import type { MemberRun } from "./member-run.ts";
 import { lockDataDirectory } from "./open-backend.ts";
 import { linkOfRun, prepareRepair, probesDuringRefill, servingProbes } from "./repair.ts";

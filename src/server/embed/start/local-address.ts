@@ -8,8 +8,6 @@ const isLoopback = (address: string): boolean =>
   address.startsWith("127.") || address === "::1" || address.startsWith("::ffff:127.");
 const isUnspecified = (address: string): boolean => address === "0.0.0.0" || address === "::";
 
-type AddressConfig = Pick<Config, "setsLocalAddress" | "advertisePeerUrls">;
-
 /** The first usable address among the advertised peer URLs; undefined leaves it to the system. */
 export function inferredAddress(config: AddressConfig): string | undefined {
   if (!config.setsLocalAddress) return undefined;
@@ -30,3 +28,5 @@ export function localAddressOf(config: AddressConfig, log: Log): string | undefi
   }
   return address;
 }
+
+type AddressConfig = Pick<Config, "setsLocalAddress" | "advertisePeerUrls">;

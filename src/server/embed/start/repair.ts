@@ -1,7 +1,7 @@
 // Connects healing to the real network: a damaged member's transport and probes, and the calls it refuses.
 import { errors } from "../../../core/errors/index.ts";
 import type { Log } from "../../../io/host/index.ts";
-import type { RequestListener } from "../../../io/http/index.ts";
+import { clientTls, type RequestListener } from "../../../io/http/index.ts";
 import { Transport } from "../../../io/rafthttp/index.ts";
 import {
   askMembersByHttp,
@@ -13,10 +13,8 @@ import { isProbeUrl, repairingHttp } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { addRepairMetrics, metricsListener, MetricsRegistry } from "../../metrics/index.ts";
 import { type LinkDeps, type PeerLink, peerLink, transportOptions } from "./cluster.ts";
-import type { ListenContext } from "../listen/listen-context.ts";
-import { listenForMetrics, listenForProbes } from "../listen/listeners.ts";
+import { type ListenContext, listenForMetrics, listenForProbes } from "../listen/listeners.ts";
 import type { MemberRun } from "./member-run.ts";
-import { peerClientTls } from "../listen/security.ts";
 import type { Intercept } from "../listen/serving.ts";
 
 const noSnapshots = {
@@ -31,7 +29,7 @@ export function linkOfRun(
   { config, security, log }: ListenContext,
   dialer: LinkDeps["dialer"],
 ): PeerLink {
-  const link = peerLink(config, peerClientTls(security, log), { ...run.host, log, dialer });
+  const link = peerLink(config, clientTls(security.peer, log), { ...run.host, log, dialer });
   run.owned(link.dialer);
   return link;
 }

@@ -1,3 +1,4 @@
+// diff and show: keys as they were at earlier revisions.
 import type { Pair } from "../../../client/index.ts";
 import { changesBetween, leaseText } from "../../../operations/history/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
@@ -5,7 +6,7 @@ import type { Call } from "../../command-line/index.ts";
 import { valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, versionJson } from "../json.ts";
-import { neededRevisionOf, revisionOf } from "../moments.ts";
+import { neededRevisionOf, pagesAt, revisionOf } from "../moments.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 
 /** Exits with 1 where something differs, like diff(1). */
@@ -32,4 +33,13 @@ export const diff = (call: Call): Promise<number | void> =>
       );
     }
     return status;
+  });
+
+export const show = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd) => {
+    const showValue = valueFormatter(call);
+    const lineOf = isJson(call)
+      ? (pair: Pair) => jsonLine({ ...bytesJson("key", pair.keyBytes), ...versionJson(pair) })
+      : (pair: Pair) => `${escapeBytes(pair.keyBytes)}  ${showValue(pair.bytes)}\n`;
+    for await (const pairs of pagesAt(call, etcd)) call.out(pairs.map(lineOf).join(""));
   });

@@ -1,3 +1,4 @@
+// get, put, del and compaction.
 import { methods } from "../../../client/wire/index.ts";
 import {
   makeRangeResponse,
@@ -6,8 +7,10 @@ import {
 } from "../../../core/proto/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { type Client, connect, failureText } from "../cluster/client.ts";
-import { rangeView } from "../print/key-value.ts";
-import { rangeRequest } from "./key-value-requests.ts";
+import { counterOf, readInteger } from "../input/integers.ts";
+import { inputOf } from "../input/standard-input.ts";
+import { deleteView, putView, rangeView } from "../print/key-value.ts";
+import { deleteRequest, putRequest, rangeRequest } from "./key-value-requests.ts";
 
 export async function get(call: Call): Promise<void> {
   const request = rangeRequest(call);
@@ -47,4 +50,30 @@ async function streamed(
     throw new ExitError(1, failureText(error));
   }
   return whole;
+}
+
+/** A value from standard input is stored unchanged, including its last line end. */
+export async function put(call: Call): Promise<void> {
+  const request = await putRequest(call, () => inputOf(call).rest());
+  using client = await connect(call);
+  client.show(putView, await client.ask(methods.put, request));
+}
+
+export async function del(call: Call): Promise<void> {
+  const request = await deleteRequest(call);
+  using client = await connect(call);
+  client.show(deleteView, await client.ask(methods.deleteRange, request));
+}
+
+export async function compaction(call: Call): Promise<void> {
+  const [text, ...more] = call.arguments;
+  if (text === undefined || more.length > 0) {
+    throw new ExitError(128, "compaction command needs 1 argument");
+  }
+  const { value, error } = readInteger(text, { name: "ParseInt", base: 10 });
+  if (error !== undefined) throw new ExitError(1, error);
+  using client = await connect(call);
+  const request = { revision: counterOf(value), physical: call.flags.bool("physical") };
+  await client.ask(methods.compact, request);
+  call.out(`compacted revision ${value}\n`);
 }

@@ -1,11 +1,23 @@
+// import and export.
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { errorText, escapeForTerminal } from "../../../base/index.ts";
-import { planWrites, type Report, type WantedKey } from "../../../operations/history/index.ts";
-import { importFormats, parseImport } from "../../../operations/transfer/index.ts";
+import {
+  keyCount,
+  planWrites,
+  type Report,
+  type WantedKey,
+} from "../../../operations/history/index.ts";
+import {
+  exporter,
+  exportFormats,
+  importFormats,
+  parseImport,
+} from "../../../operations/transfer/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
+import { pagesAt } from "../moments.ts";
 import { planOptionsOf, runPlan } from "../run-plan.ts";
 
 /** All files are read and checked before the first key is put. */
@@ -53,3 +65,23 @@ async function keysOf(call: Call, path: string): Promise<readonly WantedKey[]> {
   for (const note of notes) call.err(`${note}\n`);
   return keys;
 }
+
+export const exportKeys = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd) => {
+    const format = exporter(choiceOf(call, "format", exportFormats) ?? "ndjson");
+    const skipsLeased = call.flags.bool("skip-leased");
+    let [header, leased] = [format.header, 0];
+    for await (const pairs of pagesAt(call, etcd)) {
+      const permanent = pairs.filter(({ lease }) => lease === 0n);
+      leased += pairs.length - permanent.length;
+      call.out(header + (skipsLeased ? permanent : pairs).map(format.textOf).join(""));
+      header = "";
+    }
+    if (leased === 0) return;
+    call.err(
+      skipsLeased
+        ? `${keyCount(leased)} left out for having a lease\n`
+        : `${keyCount(leased)} with a lease, as locks have, would never expire after an ` +
+            `import (--skip-leased leaves them out)\n`,
+    );
+  });

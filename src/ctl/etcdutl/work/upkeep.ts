@@ -1,6 +1,8 @@
+// migrate and defrag.
 import { parseVersion, quoteText } from "../../../base/index.ts";
 import { nodeDisk } from "../../../io/host/node/index.ts";
 import {
+  defragmentFile,
   firstKnownVersion,
   isLess,
   migrateStorage,
@@ -8,7 +10,7 @@ import {
 } from "../../../offline/upkeep/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { consoleLog } from "./console-log.ts";
-import { exitOnFailure, exitBadArguments } from "./exit-codes.ts";
+import { exitBadArguments, exitOnFailure } from "./output.ts";
 
 export async function migrate({ flags, err }: Call): Promise<void> {
   const target = targetOf(flags.string("target-version"));
@@ -41,4 +43,18 @@ function targetOf(text: string): StorageVersion {
   if (!isLess(version, firstKnownVersion)) return version;
   const short = `${version.major}.${version.minor}`;
   return refuse(`target version "${short}" not supported. Minimal "3.5"`);
+}
+
+export async function defrag({ flags, err }: Call): Promise<void> {
+  const dataDirectory = flags.string("data-dir");
+  const file = {
+    disk: nodeDisk,
+    log: consoleLog(err),
+    path: `${dataDirectory}/member/snap/db`,
+    lockTimeoutMs: flags.durationMs("timeout"),
+  };
+  await exitOnFailure(
+    () => defragmentFile(file),
+    `Failed to defragment etcd data[${dataDirectory}]`,
+  );
 }

@@ -1,10 +1,10 @@
+// snapshot status and hashkv.
 import { humanSize } from "../../../base/index.ts";
 import { DiskError } from "../../../io/host/index.ts";
 import { nodeDisk } from "../../../io/host/node/index.ts";
-import { snapshotStatus } from "../../../offline/inspect/index.ts";
+import { hashFile, snapshotStatus } from "../../../offline/inspect/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
-import { exitOnFailure, exitBadArguments } from "./exit-codes.ts";
-import { printerOf } from "./printer.ts";
+import { exitBadArguments, exitOnFailure, printerOf } from "./output.ts";
 
 export async function status(call: Call): Promise<void> {
   const [path] = call.arguments;
@@ -35,5 +35,24 @@ export async function status(call: Call): Promise<void> {
         version,
       },
     });
+  });
+}
+
+export async function hashKv(call: Call): Promise<void> {
+  const print = printerOf(call);
+  const { flags } = call;
+  const [path = ""] = call.arguments;
+  const { hash, revision, compactRevision } = await exitOnFailure(() =>
+    hashFile({
+      disk: nodeDisk,
+      path,
+      revision: flags.integer("rev"),
+      lockTimeoutMs: flags.durationMs("timeout"),
+    }),
+  );
+  print({
+    json: { hash, hashRevision: revision, compactRevision },
+    fields: { Hash: hash, "Hash revision": revision, "Compact revision": compactRevision },
+    columns: { hash, "hash revision": revision, "compact revision": compactRevision },
   });
 }

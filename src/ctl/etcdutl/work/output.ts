@@ -1,7 +1,7 @@
-// One result in the format that --write-out asks for.
+// What a command ends with: its result in the format of --write-out, or an exit code.
+import { EtcdError } from "../../../core/errors/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
-import { exitBadFeature } from "./exit-codes.ts";
 
 type Value = number | string;
 
@@ -34,3 +34,25 @@ export function printerOf({ flags, out }: Call): Print {
   if (format === undefined) throw new ExitError(exitBadFeature, "unsupported output format");
   return (result) => out(format(result));
 }
+
+/** The exit codes of etcdutl (pkg/cobrautl/error.go). */
+const exitBadFeature = 4;
+export const exitBadArguments = 128;
+
+/** Runs `work`. An error that a file, the disk or a flag caused becomes exit code 1 with its message. */
+export async function exitOnFailure<Result>(
+  work: () => Promise<Result>,
+  prefix = "",
+): Promise<Result> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!(error instanceof Error) || error instanceof ExitError || isBug(error)) throw error;
+    const reason =
+      error instanceof EtcdError ? error.message.replace("etcdserver: ", "") : error.message;
+    throw new ExitError(1, prefix === "" ? reason : `${prefix} (${reason})`);
+  }
+}
+
+/** A bug of ours is thrown on with its stack. */
+const isBug = (error: Error): boolean => error instanceof TypeError || error instanceof RangeError;

@@ -1,0 +1,103 @@
+// Metrics that etcd lacks: of repairs, the autopilot, TLS handshakes, compactions and alarms.
+import { AlarmType } from "../../core/proto/index.ts";
+import type { HandshakeCounts } from "../../io/http/index.ts";
+import type { EtcdMember } from "../member/index.ts";
+import { counter, gauge } from "./family.ts";
+import type { MetricsRegistry } from "./registry.ts";
+
+interface RepairStatus {
+  readonly stage: string | undefined;
+  readonly count: number;
+  readonly lastWallMs: number;
+  readonly hasDamagedFiles: boolean;
+}
+
+const stages = ["found", "clearing", "refilling", "disarming"];
+
+/** The counts are stored with the member's data, so they survive restarts (docs/healing.md). */
+export function addRepairMetrics(registry: MetricsRegistry, status: () => RepairStatus): void {
+  registry.add([
+    counter("quorate_repairs_total", "Finished repairs of this data directory."),
+    gauge("quorate_repair_last_timestamp_seconds", "When the last repair finished; 0 for never."),
+    gauge("quorate_repair_stage", "1 for the stage of a repair under way.", { labels: ["stage"] }),
+    gauge("quorate_repair_damaged_files", "1 while the files from before a repair are kept."),
+  ]);
+  registry.feedValue("quorate_repairs_total", () => status().count);
+  registry.feedValue("quorate_repair_last_timestamp_seconds", () => status().lastWallMs / 1000);
+  registry.feedValue("quorate_repair_damaged_files", () => status().hasDamagedFiles);
+  registry.feed("quorate_repair_stage", () => {
+    const current = status().stage;
+    return stages.map((stage) => ({ labels: [stage], value: Number(stage === current) }));
+  });
+}
+
+interface AutopilotStatus {
+  readonly waits: readonly Record<"reason" | "what" | "advice", string>[];
+  readonly changes: ReadonlyMap<string, number>;
+}
+
+const kinds = ["add", "promote", "remove", "update", "transfer"];
+
+/** The doctor shows the labels' texts (docs/autopilot.md). */
+export function addAutopilotMetrics(
+  registry: MetricsRegistry,
+  status: () => AutopilotStatus,
+): void {
+  const waiting = gauge(
+    "quorate_autopilot_waiting",
+    "1 for each thing that the autopilot waits for.",
+    { labels: ["advice", "reason", "what"] },
+  );
+  registry.addSamples(waiting, () =>
+    status().waits.map(({ advice, reason, what }) => ({
+      labels: [advice, reason, what],
+      value: 1,
+    })),
+  );
+  const help = "Changes that this member's autopilot has made.";
+  registry.addSamples(counter("quorate_autopilot_changes_total", help, { labels: ["kind"] }), () =>
+    kinds.map((kind) => ({ labels: [kind], value: status().changes.get(kind) ?? 0 })),
+  );
+}
+
+/** Adds `quorate_tls_handshakes_total`, by the names of the listeners. */
+export function addHandshakeMetrics(
+  registry: MetricsRegistry,
+  byListener: Readonly<Record<string, HandshakeCounts>>,
+): void {
+  const help = "TLS handshakes; crowded_out ones exceeded the listener's limit.";
+  const family = counter("quorate_tls_handshakes_total", help, { labels: ["listener", "result"] });
+  registry.addSamples(family, () =>
+    Object.entries(byListener).flatMap(([listener, { completed, failed, crowdedOut }]) => [
+      { labels: [listener, "completed"], value: completed },
+      { labels: [listener, "failed"], value: failed },
+      { labels: [listener, "crowded_out"], value: crowdedOut },
+    ]),
+  );
+}
+
+export function addStorageMetrics(registry: MetricsRegistry, member: EtcdMember): void {
+  const [waiting, kept] = ["quorate_compaction_waiting", "quorate_compaction_kept_bytes"];
+  registry.add([
+    gauge(waiting, "1 while a compaction waits for reads, or for a hash or an index checkpoint.", {
+      labels: ["reason"],
+    }),
+    gauge(kept, "Memory of compacted records that unfinished reads still need."),
+  ]);
+  registry.feed(waiting, () =>
+    (["reads", "maintenance"] as const).map((reason) => ({
+      labels: [reason],
+      value: Number(member.store.compactionWaitsFor === reason),
+    })),
+  );
+  registry.feedValue(kept, () => member.store.pins.keptBytes);
+  const alarms = gauge("quorate_alarms", "Members for which this alarm is raised.", {
+    labels: ["alarm"],
+  });
+  registry.addSamples(alarms, () =>
+    (["CORRUPT", "NOSPACE"] as const).map((alarm) => ({
+      labels: [alarm],
+      value: member.alarms.list(AlarmType[alarm]).length,
+    })),
+  );
+}
