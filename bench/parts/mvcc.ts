@@ -11,7 +11,7 @@ import {
   encodeResponse,
   HeaderTemplate,
   readRange,
-} from "../../src/core/apply/kv.ts";
+} from "../../src/core/apply/index.ts";
 import { RangeStream, Store } from "../../src/core/mvcc/index.ts";
 import {
   makePutRequest,

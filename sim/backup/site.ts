@@ -12,7 +12,7 @@ import { parseSchedule } from "../../src/backup/record/schedule.ts";
 import type { ObjectStore } from "../../src/backup/store/object-store.ts";
 import type { UnaryMethod, Wire } from "../../src/client/wire/index.ts";
 import { type Random, repeatableRandom, silentLog } from "../../src/io/host/index.ts";
-import { localMember } from "../../src/server/backup/local-member.ts";
+import { localMember } from "../../src/server/backup/index.ts";
 import { localWire } from "../../src/server/backup/local-wire.ts";
 import { SimDisk } from "../disk/disk.ts";
 import { RaftChecks } from "../judge/raft-checks.ts";

@@ -7,7 +7,7 @@ export const rafthttpMutants: readonly Mutant[] = mutantsOf(
     [
       "post-asked-again",
       "a message posted on a connection that breaks is posted once more (the simulator found it)",
-      "http/retry.ts",
+      "http/peer-client.ts",
       'code === "ECONNRESET" && method === "GET"',
       'code === "ECONNRESET"',
     ],

@@ -1,6 +1,7 @@
 // Opens the database of a stopped member, or says why the file is not one.
 import { setTimeout as pause } from "node:timers/promises";
-import { InvariantError } from "../base/index.ts";
+import { emptyBytes, InvariantError, ownBytes } from "../base/index.ts";
+import { type Backend, type BucketName, mainOfKey } from "../core/mvcc/index.ts";
 import { type BackendOptions, FileBackend } from "../io/backend/index.ts";
 import {
   CorruptFileError,
@@ -8,7 +9,7 @@ import {
   type DatabaseOptions,
   InvalidDatabaseError,
 } from "../io/bbolt/index.ts";
-import { isDiskError } from "../io/host/index.ts";
+import { type Disk, isDiskError } from "../io/host/index.ts";
 import { checkFileType, UnusableFileError } from "./foreign-file.ts";
 
 /** The pause between attempts to get the lock; bbolt uses the same. */
@@ -75,5 +76,26 @@ async function whenUnlocked<Opened>(
       throw new UnusableFileError(`timeout: ${path} is in use by another process`);
     }
     await pause(lockRetryMs);
+  }
+}
+
+/** Clears a bucket of a database file, and finds its newest revision. */
+export function clearBucket(backend: Backend, bucket: BucketName): void {
+  const keys: Uint8Array[] = [];
+  backend.visit(bucket, emptyBytes, undefined, (key) => keys.push(ownBytes(key)) > 0);
+  for (const key of keys) backend.delete(bucket, key);
+}
+
+/** The revision of the last record; 0 when there is none. */
+export async function newestRevision(disk: Disk, path: string): Promise<number> {
+  const database = await openDatabase({ disk, path, readOnly: true });
+  try {
+    const { view } = database;
+    const records = view.bucket("key");
+    if (records === undefined) return 0;
+    const cursor = view.cursor(records);
+    return cursor.last() ? mainOfKey(cursor.key) : 0;
+  } finally {
+    database.close();
   }
 }

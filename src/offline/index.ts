@@ -7,6 +7,6 @@
 export * from "./inspect/index.ts";
 export * from "./restore/index.ts";
 export * from "./upkeep/index.ts";
-export { clearBucket, newestRevision } from "./buckets.ts";
+export { clearBucket, newestRevision } from "./database-file.ts";
 export { openBackend } from "./database-file.ts";
 export { commitAll, settled } from "./durability.ts";

@@ -14,11 +14,6 @@ function change(random: RandomSource, batch: Batch, model: Model, operations: nu
   for (let operation = 0; operation < operations; operation++) {
     const name = bucketNames[random.below(bucketNames.length)]!;
     let bucket = model.get(name);
-    if (random.below(200) === 0 && bucket !== undefined) {
-      batch.deleteBucket(name);
-      model.delete(name);
-      continue;
-    }
     if (bucket === undefined) {
       batch.createBucket(name);
       bucket = new Map();

@@ -1,5 +1,5 @@
 // Log lines name the source file and line that wrote them. This builds the table that maps logging
-// lines in dist/ back to the sources. src/io/host/node/log-caller.ts reads it.
+// lines in dist/ back to the sources. src/io/host/node/node-log.ts reads it.
 import { SourceMap } from "node:module";
 
 /** A call such as `log.warn(` or `log[level](`. */

@@ -3,8 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { cacheFolder } from "./cache-folder.ts";
-import { isSupportedNode } from "./launch.ts";
+import { cacheFolder, isSupportedNode } from "./launch.ts";
 
 test("the supported Nodes are 20 from 20.19, and all from 22.12", () => {
   const versions = ["18.20.0", "20.18.3", "20.19.0", "21.7.0", "22.5.0", "22.12.0", "100.0.0"];

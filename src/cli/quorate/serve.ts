@@ -39,10 +39,9 @@ function terminalOutput(): TerminalOutput {
   };
 }
 
-/**
- * The text that a terminal shows when the server is ready: its address, its data directory, what to try
- * and how to stop.
- */
+// The text that a terminal shows when the server is ready: its address, its data directory, what to try
+// and how to stop.
+
 const defaultEndpoint = "http://localhost:2379";
 
 export function greeting(config: Config, client: string, consoleUrl?: string): string {

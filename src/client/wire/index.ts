@@ -15,10 +15,10 @@ export {
 } from "./call-error.ts";
 export { compactedAfter } from "./compacted-revision.ts";
 export type { Login } from "./credentials.ts";
-export { hashTimeoutMs } from "./hash-timeout.ts";
+export { hashTimeoutMs } from "./retry.ts";
 export { type Cancel, type ClientHost, type Connection, type Host, unref } from "./host.ts";
 export { notify } from "./listeners.ts";
-export { type Method, methods, type StreamMethod, type UnaryMethod } from "./methods.ts";
+export { methods, type UnaryMethod } from "./methods.ts";
 export { exponentialBackoffMs, isInterrupted, isStaleToken } from "./retry.ts";
 export type { WireStream } from "./stream.ts";
 export type { ConnectionState, EndpointStatus } from "./subchannel.ts";

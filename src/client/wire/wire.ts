@@ -1,6 +1,14 @@
 // Calls to a cluster as clientv3 makes them.
 import { Code } from "../../core/errors/index.ts";
-import { type Endpoint, parseEndpoint } from "../../io/grpc-client/index.ts";
+import type { RangeRequest, RequestOp, TxnRequest } from "../../core/proto/codecs/index.ts";
+import {
+  after,
+  type ConnectionOptions,
+  type Endpoint,
+  GrpcConnection,
+  nowMs,
+  parseEndpoint,
+} from "../../io/grpc-client/index.ts";
 import type { ClientTls } from "../../io/http/index.ts";
 import type { AttemptFailure, WireCallOptions, CallDeps } from "./attempts.ts";
 import { Balancer } from "./balancer.ts";
@@ -9,8 +17,6 @@ import { type CredentialOptions, Credentials, noCredentials } from "./credential
 import { type Cancel, type ClientHost, type Host, hostFrom } from "./host.ts";
 import { notify } from "./listeners.ts";
 import { methods, type StreamMethod, type UnaryMethod } from "./methods.ts";
-import { nodeHost } from "./node-host.ts";
-import { needsQuorum } from "./quorum.ts";
 import { isInterrupted } from "./retry.ts";
 import { StreamAttempts, type WireStream } from "./stream.ts";
 import type { EndpointStatus } from "./subchannel.ts";
@@ -240,3 +246,55 @@ function parseAll(endpoints: readonly string[]): Endpoint[] {
   if (endpoints.length === 0) throw new Error("etcdclient: no available endpoints");
   return endpoints.map(parseEndpoint);
 }
+
+/** Time, randomness and connections on Node. */
+export function nodeHost(options: ConnectionOptions): Host {
+  let { keepalive } = options;
+  const dialCounts = new WeakMap<object, number>();
+  return {
+    nowMs,
+    after,
+    random: () => Math.random(),
+    dial: (endpoint, signal) => {
+      // Each dial begins with another address of the name, in case the last one was silent.
+      const firstAddress = dialCounts.get(endpoint) ?? 0;
+      dialCounts.set(endpoint, firstAddress + 1);
+      return GrpcConnection.open(endpoint, {
+        ...options,
+        keepalive,
+        signal,
+        firstAddress,
+        // A proxy on the way may tolerate fewer pings than etcd. grpc-go backs off too.
+        onTooManyPings: () => {
+          if (keepalive !== undefined) keepalive = { ...keepalive, timeMs: 2 * keepalive.timeMs };
+        },
+      });
+    },
+  };
+}
+
+const always: ReadonlySet<string> = new Set(
+  [
+    methods.put,
+    methods.deleteRange,
+    methods.compact,
+    methods.leaseGrant,
+    methods.leaseRevoke,
+    methods.leaseTimeToLive,
+    methods.alarm,
+  ].map(({ path }) => path),
+);
+
+/** Tells the calls that need a quorum from those that any running member answers. */
+function needsQuorum(path: string, request: unknown): boolean {
+  if (path === methods.range.path) return !(request as RangeRequest).serializable;
+  if (path === methods.memberList.path) return (request as { linearizable: boolean }).linearizable;
+  if (path === methods.txn.path) {
+    const { success, failure } = request as TxnRequest;
+    return !success.every(isSerializableRead) || !failure.every(isSerializableRead);
+  }
+  return always.has(path) || path.startsWith("/etcdserverpb.Auth/");
+}
+
+const isSerializableRead = ({ request }: RequestOp): boolean =>
+  request?.case === "requestRange" && request.value.serializable;

@@ -1,18 +1,20 @@
 // Everything the page can ask. The page takes its types from this table.
+import { errorText } from "../../base/index.ts";
+import { Code, EtcdError, isCompacted } from "../../client/index.ts";
+import { isStaleToken } from "../../client/wire/index.ts";
+import { errors } from "../../core/errors/index.ts";
 import { preview, run } from "./actions/index.ts";
 import { auditSlackMs, findAuthors } from "./audit-search.ts";
 import type { Context } from "./context.ts";
-import { failureOf } from "./failure.ts";
 import { accounts, identity, mayReadEverything, signIn, whoMay } from "./reads/access.ts";
 import { changes, oldestVersion, watch } from "./reads/changes.ts";
-import { cluster, compareMembers, largest } from "./reads/cluster.ts";
+import { cluster, compareMembers, largest, traffic } from "./reads/cluster.ts";
 import { compare } from "./reads/compare.ts";
-import { draftCalls } from "./reads/drafts.ts";
+import { draftCalls } from "./reads/edit.ts";
 import { exportKeys, search, value, valueAsFile } from "./reads/keys.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
 import { moment, spansOf } from "./reads/times.ts";
-import { traffic } from "./reads/traffic.ts";
 import { tree } from "./reads/tree.ts";
 
 const calls = {
@@ -76,4 +78,32 @@ async function authors(context: Context, { revisions }: { revisions: readonly nu
     ({ revision, latestMs }) => !found.has(revision) && latestMs + auditSlackMs > clock.wallMs(),
   );
   return { asked: revisions, byRevision: Object.fromEntries(found), isPending };
+}
+
+export interface Failure {
+  readonly message: string;
+  /** The page asks for a name and password, then repeats the call. */
+  readonly needsSignIn: boolean;
+}
+
+/** An error as the page shows it. */
+function failureOf(error: unknown): Failure {
+  if (!(error instanceof EtcdError)) return { message: errorText(error), needsSignIn: false };
+  return {
+    message: explained(error),
+    needsSignIn: isStaleToken(error.message),
+  };
+}
+
+function explained(error: EtcdError): string {
+  const { code, message, compactRevision, cause } = error;
+  if (code === Code.PermissionDenied) return `Your roles do not allow this (${message}).`;
+  if (code === Code.DeadlineExceeded || code === Code.Unavailable)
+    return `The cluster did not answer (${errorText(cause ?? error)}).`;
+  if (message === errors.noSpace().message)
+    return "The database is full. Recover space on the Cluster page.";
+  if (!isCompacted(error)) return message;
+  const oldest =
+    compactRevision === undefined ? "" : ` The oldest revision left is ${compactRevision}.`;
+  return `That part of the history was compacted and is gone.${oldest}`;
 }

@@ -1,18 +1,20 @@
 // The console's HTTP server.
+import { randomUUID, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
+import { readFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import type { LoopbackAddress } from "../../base/index.ts";
-import type { ClusterAccess } from "../../operations/connection/index.ts";
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+import { isLoopbackHost, type LoopbackAddress } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import { type ClusterAccess, connectWith } from "../../operations/connection/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { answerLines } from "./calls.ts";
-import { Clients } from "./clients.ts";
 import type { ConsoleOptions, Context } from "./context.ts";
 import { Downloads } from "./downloads.ts";
-import { basePathFor, refusalOf, securityHeaders } from "./guard.ts";
-import { sendPageFile } from "./page-files.ts";
 
 const usualPort = 2378;
 const callBytesMax = 16 * 1024 * 1024;
@@ -122,4 +124,104 @@ async function respondToCall(
     answerLines({ ...state, etcd, user, scope, timeZone, signal: left.signal }, name, args),
     response,
   );
+}
+
+const clientsMax = 32;
+
+/** The console's connections to the cluster: one client for each token that pages use. */
+class Clients {
+  readonly #access: ClusterAccess;
+  /** The one used least recently comes first. */
+  readonly #byToken = new Map<string, Etcd>();
+
+  /** Throws when an endpoint or a TLS file is unusable. */
+  constructor(access: ClusterAccess) {
+    this.#access = access;
+    this.of("");
+  }
+
+  /** Without a token, the client has the credentials that the console was started with. */
+  of(token: string): Etcd {
+    const login = token === "" ? this.#access.login : { username: "", password: "", token };
+    const client = this.#byToken.get(token) ?? connectWith({ ...this.#access, login });
+    this.#byToken.delete(token);
+    this.#byToken.set(token, client);
+    for (const [oldest, unused] of this.#byToken) {
+      if (this.#byToken.size <= clientsMax) break;
+      unused.close();
+      this.#byToken.delete(oldest);
+    }
+    return client;
+  }
+
+  close(): void {
+    for (const client of this.#byToken.values()) client.close();
+  }
+}
+
+/** Keeps other web sites, and other users of this machine, away from the console. */
+const securityHeaders = new Map([
+  [
+    "content-security-policy",
+    // The playground computes checksums in WebAssembly.
+    "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; img-src 'self'; " +
+      "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+  ],
+  ["cross-origin-opener-policy", "same-origin"],
+  ["cross-origin-resource-policy", "same-origin"],
+  ["referrer-policy", "same-origin"],
+  ["x-content-type-options", "nosniff"],
+  ["cache-control", "no-store"],
+]);
+
+/** A console that has credentials, or access to a socket file, is served below a secret path. */
+function basePathFor({ login, tls, endpoints }: ClusterAccess): string {
+  const hasRights =
+    Boolean(login.username || login.token || tls?.cert) ||
+    endpoints.some((url) => url.startsWith("unix"));
+  return hasRights ? `/${randomUUID()}/` : "/";
+}
+
+/** Why the request is refused, if it is. */
+function refusalOf(
+  { headers, method, url = "" }: IncomingMessage,
+  basePath: string,
+): string | undefined {
+  const { host = "", origin } = headers;
+  // After DNS rebinding, a page still sends its own name. Any port is fine: it may be a tunnel's.
+  if (!isLoopbackHost(host.replace(/:\d+$/, "")))
+    return "The console answers only to localhost and loopback addresses.";
+  if ((method === "POST" || origin !== undefined) && origin !== `http://${host}`)
+    return "The console answers only its own page.";
+  const isBelowBase = timingSafeEqual(Buffer.alloc(basePath.length, url), Buffer.from(basePath));
+  return isBelowBase ? undefined : "Open the whole address that quorate console printed.";
+}
+
+// The static files of the console and the playground.
+
+const indexUrl = new URL("../../../dist/console/index.html", import.meta.url);
+
+const contentTypes: Readonly<Record<string, string>> = {
+  html: "text/html; charset=utf-8",
+  js: "text/javascript; charset=utf-8",
+  css: "text/css; charset=utf-8",
+  svg: "image/svg+xml",
+};
+
+/** Returns false when there is no such file. */
+async function sendPageFile(
+  path: string,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<boolean> {
+  const name = path.replace(/(^|\/)$/, "$1index.html");
+  const extension = /^(?:[\w-]+\/)?[\w-]+\.(html|js|css|svg)$/.exec(name)?.[1];
+  if (extension === undefined) return false;
+  const bytes = await readFile(new URL(name, indexUrl)).catch(() => undefined);
+  if (bytes === undefined) return false;
+  const isCompressed = /\bgzip\b/.test(String(request.headers["accept-encoding"]));
+  response.setHeader("content-type", contentTypes[extension]!);
+  if (isCompressed) response.setHeader("content-encoding", "gzip");
+  response.end(isCompressed ? await promisify(gzip)(bytes) : bytes);
+  return true;
 }

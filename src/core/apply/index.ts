@@ -3,9 +3,33 @@
 // membership, which do not know each other. It never waits, and an error means that nothing changed.
 export { type Answer, isPieced, type Outcome, type Response } from "./answer.ts";
 export { Alarms } from "./alarms.ts";
-export { Applier, type ConfChangeTaker, type EntryOutcome } from "./applier.ts";
+export { Applier, type EntryOutcome } from "./applier.ts";
 export { checkPutAuth, checkLeaseRead, checkLeaseWrite, checkTxnAuth } from "./auth-check.ts";
-export { ClusterRecords, type DowngradeRecord, leaseKey } from "./cluster-records.ts";
+export { ClusterRecords, leaseKey } from "./cluster-records.ts";
 export { leaseGrantBytes, putBytes, putCost } from "./gates.ts";
-export * from "./kv.ts";
-export { type Effects, type Machine } from "./machine.ts";
+export type { Machine } from "./machine.ts";
+export type { KvOutcome, LeaseLookup } from "./kv-outcome.ts";
+export { type AppliedCompaction, applyCompaction } from "./compact.ts";
+export { applyDeleteRange } from "./delete-range.ts";
+export { applyPut } from "./put.ts";
+export { mayReadRecords, type Operation, readRecordsOf, visitRecordsRead } from "./records-read.ts";
+export { readRange, readShortRange } from "./range.ts";
+export {
+  checkDeleteRangeRequest,
+  checkPutRequest,
+  checkRangeRequest,
+  checkRangeStreamRequest,
+  checkTxnRequest,
+} from "./request-check.ts";
+export {
+  encodeChunkHead,
+  encodeHead,
+  encodeResponse,
+  encodeWhole,
+  HeaderTemplate,
+  type KvResponse,
+  type PiecedResponse,
+} from "./response.ts";
+export { SlicedTxn } from "./sliced-txn.ts";
+export { applyTxn, readShortTxn } from "./txn.ts";
+export { isReadOnlyTxn, isSerializableTxn } from "./txn-path.ts";

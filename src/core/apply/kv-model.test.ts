@@ -33,7 +33,7 @@ import {
   encodeChunkHead,
   HeaderTemplate,
   readRange,
-} from "./kv.ts";
+} from "./index.ts";
 import {
   encoded,
   type Failure,

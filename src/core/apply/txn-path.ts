@@ -1,3 +1,5 @@
+import type { RequestOp, TxnRequest } from "../proto/index.ts";
+
 /** Yields the chosen branches, in the order in which the nested transactions run. */
 export class PathReader {
   readonly #path: readonly boolean[];
@@ -15,3 +17,17 @@ export class PathReader {
     this.#at = 0;
   }
 }
+
+// Which transactions can be answered without the log.
+/** Whether both branches contain only ranges. A nested transaction does not count as one. */
+export const isReadOnlyTxn = (request: TxnRequest): boolean =>
+  request.success.every(isRange) && request.failure.every(isRange);
+
+/** Whether the transaction is read-only and all its ranges are serializable. */
+export const isSerializableTxn = (request: TxnRequest): boolean =>
+  request.success.every(isSerializable) && request.failure.every(isSerializable);
+
+const isRange = ({ request }: RequestOp): boolean => request?.case === "requestRange";
+
+const isSerializable = ({ request }: RequestOp): boolean =>
+  request?.case === "requestRange" && request.value.serializable;

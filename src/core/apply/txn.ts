@@ -30,12 +30,11 @@ import type { Machine } from "./machine.ts";
 import { prevKvTag, runPut } from "./put.ts";
 import { previousValues } from "./previous-values.ts";
 import { mayBeLarge, readsPerChange, weightOf } from "./txn-weight.ts";
-import { PathReader } from "./txn-path.ts";
+import { isReadOnlyTxn, PathReader } from "./txn-path.ts";
 import { txnRanges, writtenRange } from "./txn-range.ts";
 import { type KvResponse, writeInnerHeader } from "./response.ts";
 import { TxnAnswer } from "./txn-answer.ts";
 import { checkTxn } from "./txn-check.ts";
-import { isReadOnlyTxn } from "./txn-kind.ts";
 
 const succeededTag = 0x10;
 const responsesTag = 0x1a;

@@ -1,10 +1,3 @@
 // core/lease: leases, their keys and their expiry. Time is a parameter, in milliseconds of the host's
 // monotonic clock. The caller stores the records and deletes the keys.
-export {
-  type LeaseCheckpointed,
-  type LeaseRecord,
-  type LeaseStatus,
-  type LeaseView,
-  Lessor,
-  type LessorOptions,
-} from "./lessor.ts";
+export { type LeaseRecord, Lessor, type LessorOptions } from "./lessor.ts";

@@ -5,14 +5,13 @@
 // borrows.
 export {
   type Backend,
-  type BackendReader,
   type RecordBucket,
   type RecordCursor,
   RecordRun,
   type ScanPosition,
 } from "./backend.ts";
 export { ReadAttempts, type RecordLoader, WantedRecords, whenLoaded } from "./cold-reads.ts";
-export { BackendHash, type HashIgnores, memberHashIgnores } from "./hash/backend-hash.ts";
+export { BackendHash, memberHashIgnores } from "./hash/backend-hash.ts";
 export { ByteWriter, headroomBytes } from "./record/byte-writer.ts";
 export { pieceBytes, PiecedWriter } from "./record/pieced-writer.ts";
 export {
@@ -24,17 +23,11 @@ export type { Compaction } from "./compaction/compactor.ts";
 export { type PinnedRange, pinnedRange } from "./compaction/pins.ts";
 export { CheckpointJob, type IndexCheckpoint } from "./index-checkpoint.ts";
 export { type RangeEnd, rangeEndOf } from "./key.ts";
-export {
-  type KeyValueFields,
-  KeyValueView,
-  sizeKeyValue,
-  writeKeyValue,
-} from "./record/key-value.ts";
+export { KeyValueView, sizeKeyValue, writeKeyValue } from "./record/key-value.ts";
 export {
   hasRevisionFilters,
   isDefaultOrdering,
   type RangeChunk,
-  type RangeOutcome,
   RangeStream,
   SlicedRange,
   SlicedSort,
@@ -53,7 +46,7 @@ export {
   writeRevisionKey,
 } from "./record/revision-key.ts";
 export { Store } from "./store.ts";
-export type { Changes, LeaseChange, StoreEvent } from "./store-event.ts";
+export type { Changes, StoreEvent } from "./store-event.ts";
 export { imageBlockBytes, KeyState, TreeIndex } from "./tree/index.ts";
 export { choosePath, choosePathInSteps, comparesRange, comparisonSteps } from "./txn-compare.ts";
 export type { WriteTx } from "./write-tx.ts";

@@ -6,15 +6,15 @@
 export { type AnyConfChange, asV2, decodeChange } from "./conf-change/change.ts";
 export type { Peer } from "./bootstrap.ts";
 export { electionTimeoutTicks } from "./election-timeout.ts";
-export type { Config, ReadOnlyOption } from "./host/config.ts";
+export type { Config } from "./host/config.ts";
 export type { RaftEvent, RaftObserver, Role } from "./host/events.ts";
-export type { Ready, SoftState } from "./host/ready.ts";
-export type { DropReason, Refusal } from "./host/refusal.ts";
-export type { BasicStatus, ProgressStatus, Status } from "./host/status.ts";
+export type { Ready } from "./host/ready.ts";
+export type { Refusal } from "./host/refusal.ts";
+export type { ProgressStatus } from "./host/status.ts";
 export { encodedSize, noLimit, payloadSize } from "./log/entry-size.ts";
 export { LostEntriesError, type RaftLog } from "./log/log.ts";
 export { MemoryStorage } from "./log/memory-storage.ts";
-export { type Storage, type StorageRefusal } from "./log/storage.ts";
+export type { Storage } from "./log/storage.ts";
 export {
   ConfChangeType,
   type ConfState,

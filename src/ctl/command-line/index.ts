@@ -2,20 +2,12 @@
 // program is a tree of commands with their flags. Parsing, help, errors, exit codes and suggestions
 // match cobra's. It generates completion scripts for four shells. It never exits the process.
 export { atLeast, between, exactly } from "./argument-rules.ts";
-export type {
-  ArgumentRule,
-  Call,
-  Command,
-  CommandGroup,
-  CommandSpec,
-  Shield,
-  Surroundings,
-} from "./command.ts";
+export type { Call, CommandSpec, Shield, Surroundings } from "./command.ts";
 export { completionCommand } from "./completion-command.ts";
-export { setFlagsFromEnvironment, type VariableFindings, variableOf } from "./environment.ts";
+export { setFlagsFromEnvironment, variableOf } from "./environment.ts";
 export { ExitError, UsageError } from "./exit-error.ts";
-export { type Flag, type FlagSpec } from "./flag.ts";
-export { FlagSet, flagSetOf, parseArguments, type ParsedArguments } from "./flag-set.ts";
+export type { FlagSpec } from "./flag.ts";
+export { FlagSet, flagSetOf, parseArguments } from "./flag-set.ts";
 export * as flags from "./flag-specs.ts";
 export { flagUsages, helpText } from "./help-text.ts";
 export { type Program, runProgram } from "./run.ts";

@@ -137,7 +137,8 @@ function linesOf(
   return changes.map(lineOf).join("");
 }
 
-/** The flag `--exclude`. */
+// The flag `--exclude`.
+
 type Exclusion = Uint8Array | { readonly prefix: Uint8Array };
 
 const exclusionsOf = ({ flags }: Call): Exclusion[] =>

@@ -17,7 +17,7 @@ import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
 import { FileRecordLoader } from "./record-loader.ts";
 import { RecordPrefetcher } from "./record-prefetcher.ts";
-import { fillOf, packedFillOf } from "./schema.ts";
+import { fillOf, packedFillOf } from "./size-fields.ts";
 import { BackendSnapshot } from "./snapshot.ts";
 
 /** Called when the work is durable, or with the error that prevents it. */

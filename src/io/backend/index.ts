@@ -2,11 +2,11 @@
 // once. Writes between two calls of `maybeCommit` become durable together with the consistent index.
 // Commits and defragmentation run in short steps. A full disk makes the backend wait; any other failed
 // write stops it. The member supplies the time, and values are opaque bytes.
-export type { BackendMeter, BackendOptions } from "./backend-options.ts";
-export { type Done, FileBackend } from "./backend.ts";
-export { defragmentNow, type Defragmented } from "./defrag.ts";
+export type { BackendOptions } from "./backend-options.ts";
+export { FileBackend } from "./backend.ts";
+export { defragmentNow } from "./defrag.ts";
 export { IndexFile } from "./index-file.ts";
-export { packedFillOf } from "./schema.ts";
+export { packedFillOf } from "./size-fields.ts";
 export {
   type DatabaseSize,
   defragmentedFields,

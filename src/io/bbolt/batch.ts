@@ -7,8 +7,6 @@ export interface BucketChanges {
   readonly name: string;
   /** The bucket is created if it is missing. */
   isCreated: boolean;
-  /** What the bucket held before this batch is dropped. */
-  isDropped: boolean;
   operations: Operations;
 }
 
@@ -45,15 +43,6 @@ export class Batch {
     this.#operationCount++;
   }
 
-  /** Deletes the bucket and its contents, if it exists. */
-  deleteBucket(name: string): void {
-    const changes = this.changesOf(name);
-    changes.isDropped = true;
-    changes.isCreated = false;
-    changes.operations = new Operations();
-    this.#operationCount++;
-  }
-
   put(bucket: string, key: Uint8Array, value: Uint8Array): void {
     this.changesOf(bucket).operations.put(key, value);
     this.#operationCount++;
@@ -76,7 +65,7 @@ export class Batch {
     if (changes === undefined) {
       assert(name.length > 0, "a bucket has a name");
       const operations = new Operations(this.#arenaOf?.(name));
-      changes = { name, isCreated: false, isDropped: false, operations };
+      changes = { name, isCreated: false, operations };
       this.#buckets.set(name, changes);
     }
     return changes;

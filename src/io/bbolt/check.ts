@@ -8,13 +8,9 @@ import type { Freelist } from "./pages/freelist.ts";
 import type { Pager } from "./pages/pager.ts";
 import { RunReader } from "./pages/run-reader.ts";
 import { bucketAt, heightMax } from "./tree/walk.ts";
-import type { Work } from "./tree/work.ts";
 
-export interface CheckOptions {
-  /** The check stops after this many problems. Default: 100. */
-  readonly problemsMax?: number;
-}
-
+/** The check stops after this many problems. */
+const problemsMax = 100;
 const owned = 1;
 const free = 2;
 
@@ -25,17 +21,11 @@ interface Subtree {
   at: number;
 }
 
-/** Returns the problems found, each with its page. Yields when the work budget runs out. */
-export function* checkFile(
-  pager: Pager,
-  meta: Meta,
-  freelist: Freelist | undefined,
-  options: CheckOptions,
-  work: Work,
-): Generator<void, string[]> {
-  const check = new Check(pager, meta, options.problemsMax ?? 100);
+/** Returns the problems found, each with its page. */
+export function checkFile(pager: Pager, meta: Meta, freelist: Freelist | undefined): string[] {
+  const check = new Check(pager, meta);
   check.markFree(freelist);
-  yield* check.trees(work);
+  check.trees();
   if (freelist !== undefined) check.findLost();
   return check.problems;
 }
@@ -45,20 +35,18 @@ class Check {
   readonly #pager: Pager;
   readonly #reader: RunReader;
   readonly #meta: Meta;
-  readonly #problemsMax: number;
   readonly #state: Uint8Array;
 
-  constructor(pager: Pager, meta: Meta, problemsMax: number) {
+  constructor(pager: Pager, meta: Meta) {
     this.#pager = pager;
     this.#reader = new RunReader(pager);
     this.#meta = meta;
-    this.#problemsMax = problemsMax;
     this.#state = new Uint8Array(meta.highWater);
     this.#state.fill(owned, 0, 2);
   }
 
   get #isFull(): boolean {
-    return this.problems.length >= this.#problemsMax;
+    return this.problems.length >= problemsMax;
   }
 
   #report(what: string): void {
@@ -82,14 +70,13 @@ class Check {
     }
   }
 
-  *trees(work: Work): Generator<void, void> {
+  trees(): void {
     const roots = [this.#meta.root];
     for (let root = roots.pop(); root !== undefined; root = roots.pop()) {
       const rows: Subtree[] = [{ ids: [root], bounds: [undefined, undefined], at: 0 }];
       for (let row = rows.at(-1); row !== undefined && !this.#isFull; row = rows.at(-1)) {
         if (row.at === row.ids.length) rows.pop();
         else this.#visit(row, rows, roots);
-        if (--work.left <= 0) yield;
       }
     }
   }

@@ -8,7 +8,6 @@ import type { PageSums } from "./pages/page-sums.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Operations } from "./tree/operations.ts";
 import { type NewRoot, TreeUpdate } from "./tree/tree.ts";
-import { walkBuckets } from "./tree/walk.ts";
 import { runToEnd, type View } from "./view.ts";
 import type { Prefetch, Work } from "./tree/work.ts";
 
@@ -135,22 +134,17 @@ export class Commit {
     const changes = this.#batch.inOrder();
     for (const name of this.#options.touch?.keys() ?? []) {
       if (this.#batch.find(name) !== undefined) continue;
-      changes.push({ name, isCreated: false, isDropped: false, operations: new Operations() });
+      changes.push({ name, isCreated: false, operations: new Operations() });
     }
     return changes;
   }
 
   *#rewriteBucket(changes: BucketChanges, roots: Operations): Generator<void, void> {
     const { name, operations } = changes;
-    let bucket = this.#base.view.bucket(name);
-    if (bucket !== undefined && changes.isDropped) {
-      yield* this.#freeTree(bucket);
-      bucket = undefined;
-    }
+    const bucket = this.#base.view.bucket(name);
     const key = Buffer.from(name, "latin1");
     if (bucket === undefined && !changes.isCreated) {
       assert(operations.count === 0, `bucket ${name} exists before it is written to`);
-      if (changes.isDropped) roots.delete(key);
       return;
     }
     const touch = this.#options.touch?.get(name);
@@ -182,14 +176,6 @@ export class Commit {
     const root = yield* this.#update.rewrite(bucket);
     this.#update = undefined;
     return root;
-  }
-
-  *#freeTree(bucket: Bucket): Generator<void, void> {
-    if (bucket.inline !== undefined) return;
-    const { pager, view } = this.#base;
-    yield* walkBuckets(pager, bucket.root, view.meta.highWater, this.#work, (page) =>
-      this.#free(page),
-    );
   }
 
   #free(page: Page): void {

@@ -12,8 +12,6 @@ export interface DatabaseOptions {
   readonly noSync?: boolean;
   /** Page size of a new file. Default: 4096. */
   readonly pageBytes?: number;
-  /** Permission bits of a new file. Default: 0o600. */
-  readonly mode?: number;
   /**
    * Appends all new pages instead of finding free ones, which would read the whole tree. Use it for
    * a few changes to a large file.

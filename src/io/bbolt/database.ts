@@ -1,7 +1,7 @@
 import { assert } from "../../base/index.ts";
 import { type Disk, DiskError, type DiskFile, type DiskLock, type Synced } from "../host/index.ts";
 import type { Batch } from "./batch.ts";
-import { type CheckOptions, checkFile } from "./check.ts";
+import { checkFile } from "./check.ts";
 import { Commit, type CommitOptions } from "./commit.ts";
 import type { DatabaseOptions } from "./database-options.ts";
 import { CorruptFileError } from "./errors.ts";
@@ -14,7 +14,7 @@ import { PageSums } from "./pages/page-sums.ts";
 import { Pager } from "./pages/pager.ts";
 import { ReadTransaction } from "./transaction.ts";
 import { type MoveOptions, type MovePlan, planMoves } from "./tree/move-plan.ts";
-import { runToEnd, View } from "./view.ts";
+import { View } from "./view.ts";
 import type { Prefetch, Work } from "./tree/work.ts";
 
 /**
@@ -104,7 +104,7 @@ export class Database {
     const { disk, path } = options;
     const readOnly = options.readOnly ?? false;
     if (!readOnly && (disk.stat(path)?.size ?? 0) === 0) {
-      createDatabaseFile(disk, path, options.pageBytes ?? 4096, options.mode);
+      createDatabaseFile(disk, path, options.pageBytes ?? 4096);
     }
     const file = disk.open(path, { readOnly });
     let lock: DiskLock | undefined;
@@ -151,9 +151,6 @@ export class Database {
   get #completeFreelist(): Freelist | undefined {
     if (this.#unlisted === undefined) return this.#freelist;
     return this.#unlisted === this.meta ? this.#storedFreelist : undefined;
-  }
-  get cachedBytes(): number {
-    return this.#pager.cachedBytes;
   }
   /** Whether the sidecar's checksums matched this state. If not, they are computed as pages are read. */
   get hasTrustedSums(): boolean {
@@ -286,26 +283,16 @@ export class Database {
   }
 
   /** Returns up to `problemsMax` invariant violations. An empty list means the file is intact. */
-  check(options: CheckOptions = {}): string[] {
+  check(): string[] {
     try {
       if (this.#completeFreelist === undefined) this.listFreePages(Number.POSITIVE_INFINITY);
     } catch (error) {
       // The check finds the same damage and says more about it.
       if (!(error instanceof CorruptFileError)) throw error;
     }
-    return runToEnd(this.checkSteps(options, { left: Number.POSITIVE_INFINITY }));
-  }
-
-  /** Like `check`, in steps, on the state at its start. Reads and commits may continue. */
-  *checkSteps(options: CheckOptions, work: Work): Generator<void, string[]> {
-    const reader = this.beginRead();
-    try {
-      // The freelist matches this state only while no commit is running.
-      const freelist = this.#stage === "idle" ? this.#completeFreelist : undefined;
-      return yield* checkFile(this.#pager, reader.meta, freelist, options, work);
-    } finally {
-      reader.close();
-    }
+    // The freelist matches this state only while no commit is running.
+    const freelist = this.#stage === "idle" ? this.#completeFreelist : undefined;
+    return checkFile(this.#pager, this.meta, freelist);
   }
 
   /** Plans which leaves of the current state to rewrite so that the file can shrink. */

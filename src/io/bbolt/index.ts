@@ -3,23 +3,20 @@
 // sizes, and syncs run off the caller's thread. The page cache is bounded and outside the JavaScript
 // heap. Reading any file gives data or a CorruptFileError with the offset. This module uses no clock or
 // randomness and knows no bucket names.
-export { Batch, type BucketChanges } from "./batch.ts";
-export type { CheckOptions } from "./check.ts";
-export type { CommitOptions } from "./commit.ts";
+export { Batch } from "./batch.ts";
 export type { DatabaseOptions } from "./database-options.ts";
-export { type CommitStage, type Committed, Database } from "./database.ts";
+export { Database } from "./database.ts";
 export { CorruptFileError, InvalidDatabaseError } from "./errors.ts";
 export type { Bucket } from "./format/bucket.ts";
 export { wordSum } from "./pages/page-sum.ts";
 export { compareKeyAt } from "./format/inode.ts";
-export type { Meta } from "./format/meta.ts";
 export type { Page } from "./format/page.ts";
 export type { PageRequest } from "./pages/page-loader.ts";
 export type { FileImage } from "./image.ts";
 export type { ReadTransaction } from "./transaction.ts";
 export type { Cursor } from "./tree/cursor.ts";
-export type { MoveOptions, MovePlan, MovePosition } from "./tree/move-plan.ts";
+export type { MovePlan, MovePosition } from "./tree/move-plan.ts";
 export { deleted, Operations } from "./tree/operations.ts";
-export { type ElementVisitor, type ScanOptions, View } from "./view.ts";
+export { View } from "./view.ts";
 export type { Prefetch, Work } from "./tree/work.ts";
 export { Arena } from "./tree/arena.ts";

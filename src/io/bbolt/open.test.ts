@@ -7,7 +7,7 @@ import { createDatabaseFile } from "./open.ts";
 test("a database that another program has created meanwhile is not replaced", () => {
   const disk = new ManualDisk();
   writeWholeFile(disk, "db", Buffer.from("theirs"));
-  createDatabaseFile(disk, "db", 4096, undefined);
+  createDatabaseFile(disk, "db", 4096);
   assert.equal(Buffer.from(readWholeFile(disk, "db")).toString(), "theirs");
   assert.equal(disk.stat("db.tmp.new"), undefined);
 });

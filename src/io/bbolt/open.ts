@@ -48,15 +48,9 @@ export function readStamp(file: DiskFile, { txid, pageBytes }: Meta): number | u
  * Creates a database atomically and durably, by renaming a temporary file. The temporary name
  * matches `db.tmp…`, which etcd removes at startup.
  */
-export function createDatabaseFile(
-  disk: Disk,
-  path: string,
-  pageBytes: number,
-  mode: number | undefined,
-): void {
+export function createDatabaseFile(disk: Disk, path: string, pageBytes: number): void {
   const temporary = `${path}.tmp.new`;
-  const options = { create: true, truncate: true, ...(mode === undefined ? {} : { mode }) };
-  const file = disk.open(temporary, options);
+  const file = disk.open(temporary, { create: true, truncate: true });
   try {
     file.write(freshPages(pageBytes), 0);
     file.syncNow();

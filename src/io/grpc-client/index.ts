@@ -1,13 +1,7 @@
 // io/grpc-client: gRPC calls over one HTTP/2 connection at a time, by TCP, TLS or a unix socket.
 // Messages are opaque bytes of limited size. Each call ends exactly once, with a status. Optional
 // keepalive detects a silent server. Calls are never retried or compressed.
-export {
-  type CallEvents,
-  type CallRequest,
-  type ClientCall,
-  GrpcChannel,
-  type GrpcChannelOptions,
-} from "./channel.ts";
+export { type CallEvents, type CallRequest, type ClientCall, GrpcChannel } from "./channel.ts";
 export { type ConnectionOptions, GrpcConnection } from "./connection.ts";
 export { dialErrorText, isTlsError } from "./dial-error.ts";
 export { type Endpoint, parseEndpoint } from "./endpoint.ts";

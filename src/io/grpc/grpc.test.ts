@@ -3,12 +3,11 @@ import { test } from "node:test";
 import { ManualClock } from "../../../test/manual-clock.ts";
 import { MessageReader, type MessageSink, seededRandom } from "../../base/index.ts";
 import { HeaderField, RequestHead } from "../http2/index.ts";
-import { readCallHead } from "./call-head.ts";
+import { parseTimeout, readCallHead } from "./call-head.ts";
 import { type Deadlined, DeadlineWheel } from "./deadline-wheel.ts";
 import { FieldMetadata, quoted } from "./metadata.ts";
 import type { MethodHandler } from "./method.ts";
 import { encodeMessage } from "./status.ts";
-import { parseTimeout } from "./timeout.ts";
 
 test("a status message is percent-encoded UTF-8", () => {
   assert.equal(encodeMessage("etcdserver: key is not provided"), "etcdserver: key is not provided");

@@ -2,7 +2,7 @@
 // calls. Behaviour and texts match grpc-go, which etcd's clients expect. A handler sees only whole
 // messages, and gets no callback after its call ends. Slow clients cause back-pressure. This module knows
 // no service and never compresses answers.
-export type { CallCounts, CallStats, Gunzip, SlowCalls } from "./call-host.ts";
+export type { CallStats, SlowCalls } from "./call-host.ts";
 export { unknownMethod as unknownMethodStatus } from "./call-head.ts";
 export { InProcessCall } from "./in-process-call.ts";
 export type { Metadata } from "./metadata.ts";
@@ -15,7 +15,7 @@ export type {
   ServerCall,
 } from "./method.ts";
 export { MethodCounts } from "./method-counts.ts";
-export { GrpcServer, type GrpcServerOptions, type GrpcStats } from "./server.ts";
+export { GrpcServer, type GrpcStats } from "./server.ts";
 export type { Status } from "./status.ts";
-export { parseTimeout } from "./timeout.ts";
+export { parseTimeout } from "./call-head.ts";
 export { observeEnd } from "./call-end.ts";

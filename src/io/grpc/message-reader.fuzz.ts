@@ -8,8 +8,8 @@ import {
   type MessageSink,
   seededRandom,
 } from "../../base/index.ts";
+import { parseTimeout } from "./call-head.ts";
 import { binaryFault, FieldMetadata } from "./metadata.ts";
-import { parseTimeout } from "./timeout.ts";
 
 const messageBytesMax = 1000;
 

@@ -3,9 +3,8 @@
 // module does no routing.
 export type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 export { compressed, gunzip, wantsGzip } from "./gzip.ts";
-export { type ListenerLimits } from "./limits.ts";
-export { Mux, type MuxOptions, type RemotePeer } from "./mux.ts";
-export { PeerClient, type PeerClientOptions } from "./peer-client.ts";
+export { Mux, type MuxOptions } from "./mux.ts";
+export { isRetryable, PeerClient } from "./peer-client.ts";
 export type {
   HeaderFields,
   PeerAnswerHead,
@@ -22,19 +21,14 @@ export type { PlainListener, PlainRequest } from "./plain-connection.ts";
 export { remoteAddressOf } from "./remote-address.ts";
 export { withNormalizedRequests } from "./normalize-request.ts";
 export type { Duplex as UpgradeStream } from "node:stream";
-export {
-  refuseUpgrade,
-  WebSocketConnection,
-  type WebSocketEvents,
-  type WebSocketOptions,
-} from "./websocket.ts";
+export { refuseUpgrade, WebSocketConnection, type WebSocketOptions } from "./websocket.ts";
 export { peerListener } from "./peer-server.ts";
 export { clientCommonName } from "./tls/common-name.ts";
 export { type ClientTls, clientTls, requireEmptyCommonName } from "./tls/client-tls.ts";
 export { checkCipherSuites } from "./tls/cipher-suites.ts";
-export { type SelfSignedOptions, selfSignedTls } from "./tls/self-signed.ts";
-export { ServerTls, type ServerTlsOptions } from "./tls/server-tls.ts";
+export { selfSignedTls } from "./tls/self-signed.ts";
+export { ServerTls } from "./tls/server-tls.ts";
 export type { HandshakeCounts, Rejection } from "./tls/tls-acceptor.ts";
 export { isEmptyTls, noTls, type TlsInfo, tlsInfoText, type TlsVersion } from "./tls/tls-info.ts";
-export type { ListenAddress } from "./listen-error.ts";
+export type { ListenAddress } from "./remote-address.ts";
 export { systemPool } from "./tls/system-pool.ts";

@@ -1,18 +1,20 @@
 import { lstatSync, unlinkSync } from "node:fs";
-import type { Server as Http1Server } from "node:http";
-import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
+import type { IncomingMessage as Message, Server as Http1Server, ServerOptions } from "node:http";
+import type { RequestListener, ServerResponse } from "node:http";
 import { type AddressInfo, createServer, type Server, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { setImmediate as nextRound } from "node:timers/promises";
 import { defaultListenerLimits, type ListenerLimits } from "./limits.ts";
 import { PlainConnection, type PlainListener } from "./plain-connection.ts";
-import { localAddressOf, remoteAddressOf } from "./remote-address.ts";
+import {
+  type ListenAddress,
+  listenError,
+  localAddressOf,
+  remoteAddressOf,
+} from "./remote-address.ts";
 import { withNormalizedRequests, normalizeRequest } from "./normalize-request.ts";
-import { type ListenAddress, listenError } from "./listen-error.ts";
 import { type Protocol, sniff, sniffTls } from "./sniff.ts";
-import { StartQueue } from "./start-queue.ts";
-import { createServer as createHttp1Server } from "./node-http.ts";
-import { upgradeChoice } from "./upgrade-choice.ts";
+import { createServer as createHttp1Server, IncomingMessage } from "./node-http.ts";
 import { commonNameOf } from "./tls/common-name.ts";
 import type { ServerTls } from "./tls/server-tls.ts";
 import { type HandshakeCounts, type Rejection, TlsAcceptor } from "./tls/tls-acceptor.ts";
@@ -33,9 +35,9 @@ export interface MuxOptions {
   /** Gets short, ordinary POSTs before `onHttp1` does, at a lower cost. */
   readonly onPlain?: PlainListener;
   /** Takes over an HTTP/1 connection whose WebSocket upgrade `upgrades` accepts. */
-  readonly onUpgrade?: (request: IncomingMessage, stream: Duplex, first: Buffer) => void;
+  readonly onUpgrade?: (request: Message, stream: Duplex, first: Buffer) => void;
   /** Chooses the upgrade requests for `onUpgrade`. The others are served as plain requests. */
-  readonly upgrades?: (request: IncomingMessage) => boolean;
+  readonly upgrades?: (request: Message) => boolean;
   /** Enables TLS. The listener chooses the ALPN protocols. */
   readonly tls?: ServerTls;
   /** With `tls`: also serve clients that do not begin with a handshake. */
@@ -44,8 +46,6 @@ export interface MuxOptions {
   readonly onRejected?: (rejection: Rejection) => void;
   /** The counters for TLS handshakes. Listeners may share them. */
   readonly handshakes?: HandshakeCounts;
-  /** The listening socket failed. */
-  readonly onError?: (error: Error) => void;
   readonly limits?: Partial<ListenerLimits>;
 }
 
@@ -89,7 +89,8 @@ export class Mux {
       { pauseOnConnect: true, noDelay: true, keepAlive: true },
       (socket) => this.#onSocket(socket),
     );
-    this.#server.on("error", (error) => options.onError?.(error));
+    // A failed accept must not end the process.
+    this.#server.on("error", () => {});
     if (Number.isFinite(this.#limits.connectionsMax)) {
       this.#server.maxConnections = this.#limits.connectionsMax;
     }
@@ -330,4 +331,63 @@ const hasNoIpv6 = (error: unknown): boolean =>
 function removeStaleSocket(path: string): void {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   if (stat?.isSocket() === true) unlinkSync(path);
+}
+
+/**
+ * Starts a few new connections in each round of the event loop. The first request of a connection costs
+ * about 0.1 ms, so a thousand at once would stall the clients that are already connected.
+ */
+export const startsPerRound = 8;
+
+export class StartQueue {
+  /** The limit on connections bounds it. */
+  readonly #waiting: (() => void)[] = [];
+  #left = startsPerRound;
+
+  /** Whether the next start would wait. */
+  get isFull(): boolean {
+    return this.#left === 0;
+  }
+
+  /** Calls `start` now, or in order in a round to come. */
+  run(start: () => void): void {
+    if (this.isFull) return void this.#waiting.push(start);
+    if (--this.#left === 0) setImmediate(this.#onRound);
+    start();
+  }
+
+  readonly #onRound = (): void => {
+    this.#left = startsPerRound;
+    for (const start of this.#waiting.splice(0, startsPerRound)) this.run(start);
+  };
+}
+
+// Chooses which HTTP/1 upgrade requests are accepted. Many clients offer an upgrade to HTTP/2, and accept
+// a plain response.
+
+type Choose = (request: Message) => boolean;
+
+/** Node asks `shouldUpgradeCallback` from 24.9 on. */
+const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+const asks = major > 24 || (major === 24 && minor >= 9);
+
+/** For a server that has a listener for upgrades; requests not chosen are served as plain ones. */
+function upgradeChoice(choose: Choose): ServerOptions {
+  const options = asks ? { shouldUpgradeCallback: choose } : { IncomingMessage: choosing(choose) };
+  return options as ServerOptions;
+}
+
+/** Older Nodes upgrade every request whose `upgrade` property is set once its head is parsed. */
+export function choosing(choose: Choose): typeof Message {
+  return class extends IncomingMessage {
+    declare isAsked: boolean | null;
+
+    get upgrade(): boolean {
+      return this.isAsked === true && (this.method === "CONNECT" || choose(this));
+    }
+
+    set upgrade(isAsked: boolean | null) {
+      this.isAsked = isAsked;
+    }
+  };
 }

@@ -9,11 +9,8 @@ import { Agent } from "./node-http.ts";
 import { nodeHttps } from "./node-tls.ts";
 import type { ClientTls } from "./tls/client-tls.ts";
 
-export interface DialLimits {
-  /** Time limit for connecting, excluding TLS. */
-  readonly dialTimeoutMs: number;
-  readonly handshakeTimeoutMs: number;
-}
+/** etcd's time limit for the TLS handshake. */
+const handshakeTimeoutMs = 10_000;
 
 type Connected = (error: Error | null, stream: Duplex) => void;
 type Connecting = Duplex | null | undefined;
@@ -21,7 +18,7 @@ type Connecting = Duplex | null | undefined;
 /** The agents for one kind of call: on pooled connections, or on a connection each. */
 export class PeerAgents {
   readonly #options: AgentOptions;
-  readonly #limits: DialLimits;
+  readonly #dialTimeoutMs: number;
   readonly #tls: ClientTls | undefined;
   readonly #dialsByAddress = new Map<string, Dials>();
   /** Sockets that are still connecting. No agent owns them yet, so `close` must destroy them. */
@@ -29,9 +26,9 @@ export class PeerAgents {
   readonly #plain: PlainAgent;
   #secure: TlsAgent | undefined;
 
-  constructor(options: AgentOptions, limits: DialLimits, tls: ClientTls | undefined) {
+  constructor(options: AgentOptions, dialTimeoutMs: number, tls: ClientTls | undefined) {
     this.#options = options;
-    this.#limits = limits;
+    this.#dialTimeoutMs = dialTimeoutMs;
     this.#tls = tls;
     const connect = this.#connect.bind(this);
     this.#plain = new (class extends Agent {
@@ -99,11 +96,10 @@ export class PeerAgents {
 
   /** Enforces the dial timeout. Calls `done` once, when the socket connects or fails. */
   #limit(socket: Socket, done: (error: Error | undefined) => void): void {
-    const { dialTimeoutMs, handshakeTimeoutMs } = this.#limits;
     const isTls = "encrypted" in socket;
     let isOver = false;
     const tooLate = (words: string) => (): void => void socket.destroy(new Error(words));
-    let timer = setTimeout(tooLate("dial timeout"), dialTimeoutMs).unref();
+    let timer = setTimeout(tooLate("dial timeout"), this.#dialTimeoutMs).unref();
     const end = (error?: Error): void => {
       if (isOver) return;
       isOver = true;

@@ -1,8 +1,10 @@
 // Makes requests to other members with Node's HTTP client.
 import type { AgentOptions, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
-import { isRetryable } from "./retry.ts";
+import { domainToASCII } from "node:url";
+import { splitHostPort } from "../../base/index.ts";
+import { adoptSocket, decryptIntoShared } from "../node-internals/index.ts";
+import { ChunkReader } from "./chunk-reader.ts";
 import type { Caller, Dials } from "./dials.ts";
-import { type BodyEvents, DirectBody } from "./direct-body.ts";
 import { request as httpRequest } from "./node-http.ts";
 import { nodeHttps } from "./node-tls.ts";
 import { PeerAgents } from "./peer-agents.ts";
@@ -13,19 +15,12 @@ import type {
   PeerCallRequest,
   PeerDialer,
 } from "./peer-exchange.ts";
-import { targetOf } from "./target.ts";
 import type { ClientTls } from "./tls/client-tls.ts";
 import { dialError } from "./tls/handshake-error.ts";
 
 export interface PeerClientOptions {
   /** Time limit for connecting, excluding TLS. etcd uses 1 s plus the election timeout. */
   readonly dialTimeoutMs: number;
-  /** Time limit for the TLS handshake. Default: etcd's. */
-  readonly handshakeTimeoutMs?: number;
-  /** Idle time before a pooled connection is closed. It must be below the server's. */
-  readonly idleTimeoutMs?: number;
-  /** The most idle connections to one host. */
-  readonly idleConnectionsMax?: number;
   /** Called for every new connection, so that renewed certificates apply at once. */
   readonly tls?: ClientTls;
   /** The local address to dial from (feature gate SetMemberLocalAddr). */
@@ -39,18 +34,18 @@ export class PeerClient implements PeerDialer {
 
   constructor(options: PeerClientOptions) {
     this.#options = options;
-    const { dialTimeoutMs, handshakeTimeoutMs = 10_000, tls } = options;
-    const limits = { dialTimeoutMs, handshakeTimeoutMs };
+    const { dialTimeoutMs, tls } = options;
     const settings: AgentOptions & { noDelay: boolean } = {
       keepAlive: true,
-      timeout: options.idleTimeoutMs ?? 240_000,
-      maxFreeSockets: options.idleConnectionsMax ?? 1_024,
+      // An idle connection must close before the server closes it.
+      timeout: 240_000,
+      maxFreeSockets: 1_024,
       noDelay: true,
     };
-    this.#pooled = new PeerAgents(settings, limits, tls);
+    this.#pooled = new PeerAgents(settings, dialTimeoutMs, tls);
     // An agent without keep-alive: an old stream's connection must never serve the next stream.
     const once = { keepAlive: false, noDelay: true };
-    this.#own = new PeerAgents(once, limits, tls);
+    this.#own = new PeerAgents(once, dialTimeoutMs, tls);
   }
 
   open(request: PeerCallRequest, events: PeerCallEvents): PeerCall {
@@ -208,4 +203,94 @@ function headersOf(request: PeerCallRequest): Record<string, string | number> {
     ...request.headers,
     "Content-Length": typeof body === "number" ? body : body.length,
   };
+}
+
+type BodyEvents = Pick<PeerCallEvents, "onBytes" | "onEnd" | "onError">;
+
+const headEnd = "\r\n\r\n";
+
+/**
+ * Reads the body of a peer's stream from its socket, once Node's client has read the head
+ * (docs/adr/0030-short-paths.md).
+ */
+class DirectBody {
+  #firstRead: Buffer | undefined;
+
+  /** The request must have a connection of its own, and no body. */
+  constructor(request: ClientRequest) {
+    request.once("socket", (socket) => {
+      socket.prependOnceListener("data", (bytes: Buffer) => (this.#firstRead = bytes));
+    });
+  }
+
+  /** Returns false if the body is left to Node, as for any unusual answer. */
+  read({ socket, headers }: IncomingMessage, events: BodyEvents): boolean {
+    const first = this.#firstRead;
+    const isOrdinary = first?.indexOf("HTTP/1.1 200 ") === 0 && first.includes(headEnd);
+    if (!isOrdinary || headers["transfer-encoding"] !== "chunked") return false;
+    const chunks = new ChunkReader(events.onBytes);
+    const push = (bytes: Uint8Array, length: number): void => {
+      const outcome = chunks.push(bytes, length);
+      if (outcome === undefined) return;
+      if (outcome === "ended") events.onEnd();
+      else events.onError(new Error("malformed chunked encoding"));
+      socket.destroy();
+    };
+    const adopted = adoptSocket(socket, push);
+    if (adopted !== undefined) {
+      // Request and agent still know the old socket. Node reports its end as an aborted answer.
+      socket.once("close", () => adopted.destroy());
+      adopted.once("close", () => socket.destroy());
+      adopted.on("error", events.onError);
+    } else if (!decryptIntoShared(socket, push)) return false;
+    const rest = first.subarray(first.indexOf(headEnd) + headEnd.length);
+    push(rest, rest.length);
+    return true;
+  }
+}
+
+// Decides when a failed request is retried without telling its caller.
+/**
+ * Whether to retry a call that got no answer on a reused connection. The server may have closed it
+ * before reading the request, or died afterwards. Only idempotent requests are retried (RFC 9110
+ * 9.2.2), so no proposal is made twice.
+ */
+export const isRetryable = ({ method }: PeerCallRequest, code: string | undefined): boolean =>
+  code === "ECONNRESET" && method === "GET";
+
+// Splits a URL as Go's net/http does. WHATWG's parser refuses some unreachable hosts and ports, but a
+// membership can contain them and they must do no harm.
+
+interface Target {
+  readonly isTls: boolean;
+  readonly options: RequestOptions;
+}
+
+/** Never throws. An unusable URL fails when it is dialled. */
+export function targetOf(url: string): Target {
+  const [, scheme = "", authority = "", path = ""] =
+    /^([^:]*):\/\/([^/?#]*)([^#]*)/.exec(url) ?? [];
+  const isTls = /^(?:https|unixs)$/i.test(scheme);
+  const below = path.startsWith("/") ? path : `/${path}`;
+  // The host of a unix URL is the path of the socket, as in etcd (client/pkg/transport).
+  if (/^unix/i.test(scheme)) {
+    return { isTls, options: { socketPath: authority || nowhere, path: below, host: "localhost" } };
+  }
+  const { host: name, port } = splitHostPort(authority);
+  const host = unescaped(name);
+  return { isTls, options: { host, port: port || (isTls ? 443 : 80), path: below } };
+}
+
+/** A path that cannot exist. With an empty path, Node would dial localhost by TCP. */
+const nowhere = "/dev/null/no-socket";
+
+/** Escapes stand for what is not ASCII, and for the % before the zone of an IPv6 address. */
+function unescaped(host: string): string {
+  let text = host;
+  try {
+    text = decodeURIComponent(host);
+  } catch {
+    // A name with invalid UTF-8 will fail when it is dialled.
+  }
+  return /[^ -~]/.test(text) ? domainToASCII(text) || text : text;
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as nextRound } from "node:timers/promises";
-import { StartQueue, startsPerRound } from "./start-queue.ts";
+import { StartQueue, startsPerRound } from "./mux.ts";
 
 test("connections start in order, a few in each round", async () => {
   const queue = new StartQueue();

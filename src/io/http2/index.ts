@@ -9,12 +9,10 @@ export {
   defaultConnectionOptions,
   Http2Connection,
 } from "./connection.ts";
-export { type ErrorCode, errorCode } from "./error-code.ts";
+export { errorCode } from "./error-code.ts";
 export { FieldList } from "./field-list.ts";
-export { type FloodLimits } from "./flood-guard.ts";
 export type { FieldToSend } from "./hpack/encoder.ts";
 export { HeaderField } from "./hpack/header-field.ts";
-export { type KeepalivePolicy } from "./pings.ts";
 export { RequestHead } from "./request-head.ts";
 export { type RequestListener, requestStreams } from "./request-stream.ts";
 export { type DuplexStream, Http2Server, type Http2Stats } from "./server.ts";

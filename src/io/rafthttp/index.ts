@@ -4,15 +4,14 @@
 // decisions.
 export { PeerCounters, TransportCounters } from "./counters.ts";
 export { type AskPeer, type PeerAnswer, peerAsker, type PeerQuestion } from "./peer-asker.ts";
-export {
-  type RaftPort,
-  type Settled,
-  type SnapshotStore,
-  type TransportLimits,
-  type TransportObserver,
-  type TransportOptions,
+export type {
+  RaftPort,
+  Settled,
+  TransportLimits,
+  TransportObserver,
+  TransportOptions,
 } from "./ports.ts";
 export type { OutgoingSnapshot, SnapshotSource } from "./snapshot/snapshot-sender.ts";
 export type { Channel } from "./peer.ts";
-export { typeName } from "./type-name.ts";
+export { typeName } from "./peer-status.ts";
 export { Transport } from "./transport.ts";

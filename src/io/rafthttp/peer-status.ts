@@ -1,6 +1,7 @@
 // Tracks whether a peer is active: from its first success to its next failure (peer_status.go).
 import type { Id64 } from "../../base/index.ts";
 import { id64Hex } from "../../base/index.ts";
+import { MessageType } from "../../core/raft/index.ts";
 import type { PeerCounters } from "./counters.ts";
 import type { TransportContext } from "./ports.ts";
 
@@ -59,3 +60,10 @@ export class PeerStatus {
     this.#counters.active = 0;
   }
 }
+
+const names = new Map<number, string>(
+  Object.entries(MessageType).map(([name, type]) => [type, name]),
+);
+
+/** Names message types for the log. */
+export const typeName = (type: number): string => names.get(type) ?? String(type);

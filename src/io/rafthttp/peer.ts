@@ -4,14 +4,13 @@ import { type Id64, id64Hex } from "../../base/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerResponse } from "../http/index.ts";
 import type { PeerCounters } from "./counters.ts";
-import { PeerStatus } from "./peer-status.ts";
+import { PeerStatus, typeName } from "./peer-status.ts";
 import { Pipeline } from "./pipeline.ts";
 import type { Settled, TransportContext } from "./ports.ts";
 import { type OutgoingSnapshot, SnapshotSender } from "./snapshot/snapshot-sender.ts";
 import { StreamReader } from "./stream/stream-reader.ts";
 import type { StreamType } from "./stream/stream-type.ts";
 import { StreamWriter } from "./stream/stream-writer.ts";
-import { typeName } from "./type-name.ts";
 import { UrlPicker } from "./url-picker.ts";
 
 /** The most messages from one member that may wait for raft. Proposals are counted separately. */

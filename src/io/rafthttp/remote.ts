@@ -2,10 +2,9 @@
 // before its addition reaches our log (remote.go).
 import { type Id64, id64Hex } from "../../base/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
-import { PeerStatus } from "./peer-status.ts";
+import { PeerStatus, typeName } from "./peer-status.ts";
 import { Pipeline } from "./pipeline.ts";
 import type { TransportContext } from "./ports.ts";
-import { typeName } from "./type-name.ts";
 import { UrlPicker } from "./url-picker.ts";
 
 export class Remote {

@@ -3,6 +3,7 @@ import { assert, type Id64, id64Hex, peerUrls, zeroId } from "../../base/index.t
 import type { Message } from "../../core/raft/index.ts";
 import type { PeerRequest, PeerResponse } from "../http/index.ts";
 import { TransportCounters } from "./counters.ts";
+import { typeName } from "./peer-status.ts";
 import { type Channel, Peer } from "./peer.ts";
 import { defaultTransportLimits, type TransportContext, type TransportOptions } from "./ports.ts";
 import { Probe } from "./probe.ts";
@@ -11,7 +12,6 @@ import { Handlers } from "./server/handlers.ts";
 import type { PeerTable } from "./server/stream-handler.ts";
 import type { OutgoingSnapshot } from "./snapshot/snapshot-sender.ts";
 import type { StreamType } from "./stream/stream-type.ts";
-import { typeName } from "./type-name.ts";
 import { parsePeerVersion } from "./version.ts";
 
 export class Transport {

@@ -11,7 +11,6 @@ import {
   type Synced,
   unlinkIfThere,
 } from "../host/index.ts";
-import type { SnapMeter } from "./snap-meter.ts";
 
 export interface DatabaseReceiverOptions {
   readonly disk: Disk;
@@ -142,4 +141,15 @@ export class DatabaseReceiver {
   #warn(error: Error): void {
     this.#options.log.warn("failed to save database snapshot", { path: this.#options.path, error });
   }
+}
+
+// Durations of snapshot work, for the metrics.
+/** Receives durations, in seconds. */
+export interface SnapMeter {
+  encodedSnap(seconds: number): void;
+  syncedSnap(seconds: number): void;
+  savedSnap(seconds: number): void;
+  /** Records the time of a received database's sync, and of its whole transfer. */
+  syncedDatabase(seconds: number): void;
+  savedDatabase(seconds: number): void;
 }

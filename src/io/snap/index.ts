@@ -2,5 +2,5 @@
 // databases received from other members (`.snap.db`). A file gets its final name only when it is
 // complete and durable. The member decides when to make or install a snapshot.
 export { type DatabaseReceiver } from "./database-receiver.ts";
-export { SnapError, Snapshotter, type SnapshotterOptions } from "./snapshotter.ts";
+export { encodeSnapFile, SnapError, Snapshotter } from "./snapshotter.ts";
 export { encodeV2Store, type StoredMembership } from "./v2-store.ts";

@@ -1,6 +1,6 @@
 // The snapshot directory of a member, `member/snap` (etcdserver/api/snap/snapshotter.go, db.go).
-import { assert } from "../../base/index.ts";
-import type { Snapshot } from "../../core/proto/index.ts";
+import { assert, crc32c } from "../../base/index.ts";
+import { encodeSnapshot, encodeSnapSnapshot, type Snapshot } from "../../core/proto/index.ts";
 import {
   type Clock,
   type Disk,
@@ -12,9 +12,7 @@ import {
   type Synced,
   unlinkIfThere,
 } from "../host/index.ts";
-import { DatabaseReceiver } from "./database-receiver.ts";
-import { databaseFileIndex, databaseFileName, encodeSnapFile, snapFileName } from "./snap-file.ts";
-import type { SnapMeter } from "./snap-meter.ts";
+import { DatabaseReceiver, type SnapMeter } from "./database-receiver.ts";
 
 export interface SnapshotterOptions {
   readonly disk: Disk;
@@ -176,4 +174,23 @@ export class Snapshotter {
   #pathOf(name: string): string {
     return `${this.#directory}/${name}`;
   }
+}
+
+// One `.snap` file: a raft snapshot under its checksum (etcdserver/api/snap/snapshotter.go).
+
+const hex16 = (value: number): string => value.toString(16).padStart(16, "0");
+
+const snapFileName = (term: number, index: number): string => `${hex16(term)}-${hex16(index)}.snap`;
+
+const databaseFileName = (index: number): string => `${hex16(index)}.snap.db`;
+
+/** Undefined when the name is not one of a received database. */
+function databaseFileIndex(name: string): number | undefined {
+  const found = /^([0-9a-f]{1,16})\.snap\.db$/i.exec(name);
+  return found === null ? undefined : Number.parseInt(found[1]!, 16);
+}
+
+export function encodeSnapFile(snapshot: Snapshot): Uint8Array {
+  const data = encodeSnapshot(snapshot);
+  return encodeSnapSnapshot({ crc: crc32c(0, data), data });
 }

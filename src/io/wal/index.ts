@@ -1,7 +1,7 @@
 // io/wal: the write-ahead log, in etcd's format. Records confirmed by `done` survive any crash, in
 // order. A damaged log is refused, unless a torn write explains the damage; then it is cut. A failed
 // sync is never retried. Completion is reported by callback.
-export { emptyHardState, isEmptyHardState } from "./hard-state.ts";
+export { emptyHardState, isEmptyHardState } from "./record.ts";
 export {
   newestSnapshotEntry,
   readWal,

@@ -1,5 +1,6 @@
 // The frame of a record: eight bytes of length, a walpb.Record, zeros up to the next multiple of
 // eight, so that no length word ever straddles a sector (server/storage/wal/encoder.go).
+import type { HardState } from "../../core/proto/index.ts";
 
 export const RecordType = { metadata: 1, entry: 2, hardState: 3, crc: 4, snapshot: 5 } as const;
 export type RecordType = (typeof RecordType)[keyof typeof RecordType];
@@ -13,3 +14,9 @@ export const segmentBytesDefault = 64_000_000;
 export const recordBytesMax = 0x7fff_fff0;
 
 export const paddingOf = (recordBytes: number): number => -recordBytes & 7;
+
+export const emptyHardState: Readonly<HardState> = { term: 0, vote: 0n, commit: 0 };
+
+/** raft.IsEmptyHardState: such a state is never written. */
+export const isEmptyHardState = (state: Readonly<HardState>): boolean =>
+  state.term === 0 && state.vote === 0n && state.commit === 0;

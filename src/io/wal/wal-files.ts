@@ -1,7 +1,7 @@
 // Creates a log, or opens one for appending.
 import { concatBytes } from "../../base/index.ts";
 import { encodeWalSnapshot } from "../../core/proto/index.ts";
-import { emptyHardState } from "./hard-state.ts";
+import { emptyHardState } from "./record.ts";
 import { type DiskFile, type DiskLock, parentDirectory, silentLog } from "../host/index.ts";
 import { readRecords, type WalContent, type WalStart } from "./read.ts";
 import { RecordType, segmentBytesDefault } from "./record.ts";

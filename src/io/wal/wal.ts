@@ -6,10 +6,9 @@ import {
   type HardState,
   type WalSnapshot,
 } from "../../core/proto/index.ts";
-import { isEmptyHardState } from "./hard-state.ts";
 import type { DiskFile, DiskLock, Synced } from "../host/index.ts";
 import { LogWriter } from "./log-writer.ts";
-import { RecordType, segmentBytesDefault } from "./record.ts";
+import { isEmptyHardState, RecordType, segmentBytesDefault } from "./record.ts";
 import { segmentName, type SegmentName } from "./segment-name.ts";
 import { WalError } from "./wal-error.ts";
 import type { WalOptions } from "./wal-options.ts";

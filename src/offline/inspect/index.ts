@@ -1,3 +1,3 @@
 // offline/inspect: reports what a database file holds, without changing it.
 export { hashFile } from "./hash-kv.ts";
-export { type SnapshotStatus, snapshotStatus } from "./status.ts";
+export { snapshotStatus } from "./status.ts";

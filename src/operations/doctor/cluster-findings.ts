@@ -89,7 +89,7 @@ export const endpointFindings = (others: readonly EndpointAnswer[]): Finding[] =
         },
   );
 
-export const noLeader: Finding = {
+const noLeader: Finding = {
   severity: "critical",
   what: "there is no leader: nothing can be written",
   advice:
@@ -98,7 +98,7 @@ export const noLeader: Finding = {
 };
 
 /** Gives what an operator needs to choose the member that continues. */
-export const leaderless = (
+const leaderless = (
   member: string,
   { index, revision, isLearner }: { index: number; revision: number; isLearner: boolean },
 ): Finding => ({
@@ -249,7 +249,8 @@ function roleFindings(member: string, status: MemberStatus): Finding[] {
   return found;
 }
 
-/** Explains a lost quorum from the members' metrics, when no call of the client API is answered. */
+// Explains a lost quorum from the members' metrics, when no call of the client API is answered.
+
 interface Answer {
   readonly name: string;
   /** The metrics, or the reason why there are none. */

@@ -25,11 +25,17 @@ import {
 import { checkData } from "./data-findings.ts";
 import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
 import { checkFlags } from "./flag-findings.ts";
-import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
+import {
+  canHeal,
+  clockFindings,
+  diskFindings,
+  freeSpaceOf,
+  repairFindings,
+  repairUnderWay,
+} from "./member-findings.ts";
 import { answering, type Observation, observe } from "./observation.ts";
 import { type MemberMetrics, readMetrics } from "./pages.ts";
 import { checkProgress } from "./progress-findings.ts";
-import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
 import { checkStore, describeStore, type ReadStore } from "./store-findings.ts";
 import { checkTraffic } from "./traffic-findings.ts";
@@ -74,7 +80,7 @@ async function checksOf(etcd: Etcd, options: ExamineOptions): Promise<Checks> {
   }
 }
 
-/** etcd answers a wrong password and a missing user with InvalidArgument. The doctor sends no other argument. */
+/** etcd answers a wrong password and a missing user with InvalidArgument. */
 const credentialCodes: readonly Code[] = [
   Code.InvalidArgument,
   Code.Unauthenticated,

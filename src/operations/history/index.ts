@@ -4,8 +4,8 @@
 export { applyPlan, type ApplyOptions } from "./apply-plan.ts";
 export type { Report } from "./plan.ts";
 export { batchesOf } from "./batches.ts";
-export { checkLimits } from "./check-limits.ts";
-export { changesBetween, type Difference } from "./differences.ts";
+export { checkLimits } from "./apply-plan.ts";
+export { changesBetween } from "./differences.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
 export {
   keyCount,
@@ -16,21 +16,12 @@ export {
   reportNotes,
   splitText,
 } from "./notes.ts";
-export { type NamespaceOptions, planNamespace } from "./plan-namespace.ts";
+export { planNamespace } from "./plan-namespace.ts";
 export { planRevert } from "./plan-revert.ts";
-export { planState, planWrites, type StateOptions } from "./plan-state.ts";
-export { planUndelete, type UndeleteOptions } from "./plan-undelete.ts";
-export { planUndo, type UndoOptions } from "./plan-undo.ts";
-export type {
-  Change,
-  KeyState,
-  LeftOut,
-  LeftOutReason,
-  OtherKeys,
-  Plan,
-  PlanOptions,
-  WantedKey,
-} from "./plan.ts";
+export { planState, planWrites } from "./plan-state.ts";
+export { planUndelete } from "./plan-undelete.ts";
+export { planUndo } from "./plan-undo.ts";
+export type { Change, KeyState, Plan, PlanOptions, WantedKey } from "./plan.ts";
 export { contains, isOneKey, type KeyRange, rangeOf, scan } from "./ranges.ts";
 export { noTimes, revisionAt, type RevisionTime, timesFrom } from "./revision-times.ts";
 export { storedVersions } from "./versions.ts";

@@ -1,10 +1,11 @@
+import { useComputed } from "@preact/signals";
+import { countUntil } from "../engine/recording.ts";
 import { scenes } from "../scenes/index.ts";
 import { ClientPanel } from "./client-panel.tsx";
 import { ClusterPanel } from "./cluster-panel.tsx";
-import { EventsPanel } from "./events-panel.tsx";
 import { Guide } from "./guide.tsx";
 import { LogPanel } from "./log-panel.tsx";
-import { go, type Props } from "./parts.tsx";
+import { Card, go, type Props, Scroll, seconds } from "./parts.tsx";
 import { StorePanel } from "./store-panel.tsx";
 import { Timeline } from "./timeline.tsx";
 import { WatchPanel } from "./watch-panel.tsx";
@@ -51,5 +52,35 @@ function Header({ player }: Props) {
         </button>
       </nav>
     </header>
+  );
+}
+
+const notesShown = 40;
+
+/** What has happened, in words and newest first. Each line leads back to its moment. */
+function EventsPanel({ player }: Props) {
+  const { notes } = player.run.value.recording;
+  const count = useComputed(() =>
+    countUntil(player.moment.value.recording.notes, player.atMs.value),
+  ).value;
+  const visible = notes
+    .slice(Math.max(0, count - notesShown), count)
+    .filter(({ atMs }) => atMs >= player.startMs);
+  return (
+    <Card
+      player={player}
+      name="events"
+      title="What happened"
+      aside="select a line to go back to it"
+    >
+      {visible.length === 0 && <p class="empty">Only heartbeats so far.</p>}
+      <Scroll label="Events">
+        {visible.toReversed().map(({ atMs, kind, text }) => (
+          <button class={`note-${kind}`} onClick={() => player.seek(atMs)}>
+            <span>{seconds(atMs)}</span> {text}
+          </button>
+        ))}
+      </Scroll>
+    </Card>
   );
 }

@@ -21,8 +21,7 @@ import { isSplitOver, splitOf, type Standing, standingOf } from "./standing.ts";
 import { Steering } from "./steering.ts";
 import { isDispensable } from "./stopping.ts";
 import { bareUrl, byName, reportsOf, Survey } from "./survey.ts";
-import { WaitLog } from "./wait-log.ts";
-import { splitWaits, type Wait } from "./waits.ts";
+import { splitWaits, type Wait, WaitLog } from "./waits.ts";
 
 export interface AutopilotStatus {
   readonly waits: readonly Wait[];

@@ -2,3 +2,4 @@
 // continues it. It needs no user or certificate, writes nothing to the cluster, and never stops its
 // member.
 export { type MemberBackup, memberBackup } from "./member-backup.ts";
+export { localMember } from "./leader-backup.ts";

@@ -1,6 +1,5 @@
 // The discovery flags, with which a cluster's first members find each other through another etcd.
 import { parseDuration } from "../../base/index.ts";
-import type { Config } from "./config.ts";
 import type { FlagValues } from "./flags.ts";
 import type { ListenUrl } from "./urls.ts";
 
@@ -28,7 +27,7 @@ export interface DnsConfig {
 }
 
 /** Reads flag values by name; a configuration file's order is kept. */
-export function readDiscovery(
+function readDiscovery(
   text: (name: string) => string,
   { isFile, given }: Pick<FlagValues, "isFile" | "given">,
 ): DiscoveryConfig {
@@ -78,14 +77,10 @@ export function checkDiscovery(
   }
 }
 
-/** The flags that say how a new member finds its cluster. */
-type Founding = Pick<
-  Config,
-  "initialCluster" | "initialClusterState" | "initialClusterToken" | "discovery" | "dns"
->;
+// The flags that say how a new member finds its cluster.
 
 /** Reads the initial members, or the way to discover them. */
-export function readFounding(values: FlagValues, peerUrls: readonly ListenUrl[]): Founding {
+export function readFounding(values: FlagValues, peerUrls: readonly ListenUrl[]) {
   const text = (name: string): string => values.text.get(name) ?? "";
   const discovery = readDiscovery(text, values);
   const dns = { domain: text("discovery-srv"), serviceName: text("discovery-srv-name") };

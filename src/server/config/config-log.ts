@@ -1,5 +1,5 @@
 import { errorText } from "../../base/index.ts";
-import type { RotationOptions } from "../../io/host/index.ts";
+import type { RotationOptions } from "../../io/host/node/index.ts";
 // The logging configuration (embed/config_logging.go).
 
 export interface LogConfig {

@@ -2,7 +2,7 @@
 // value is read as etcd reads it, or refused with etcd's text. The only I/O is reading that file.
 export type { Config } from "./config.ts";
 export { configFrom } from "./read-config.ts";
-export { type DiscoveryConfig, discovers, type DnsConfig } from "./config-discovery.ts";
+export { discovers, type DiscoveryConfig } from "./config-discovery.ts";
 export { readConfigFile, readConfigText } from "./config-file.ts";
 export { type FeatureGates, type GateName, gateStage } from "./feature-gates.ts";
 export { type FlagKind, flagTable } from "./flag-table.ts";

@@ -172,7 +172,8 @@ function urlsOf(name: string, list: string, values: FlagValues): ListenUrl[] {
   }
 }
 
-/** How much history is kept (embed.parseCompactionRetention). */
+// How much history is kept (embed.parseCompactionRetention).
+
 const nsPerMs = 1e6;
 const intMax = 2n ** 63n - 1n;
 

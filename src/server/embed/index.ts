@@ -14,7 +14,6 @@ export {
   flagsText,
 } from "../config/index.ts";
 export { type TerminalOutput, runServer } from "./run.ts";
-export type { StartOptions } from "./start/start.ts";
 export type { RunningServer as RunningMember } from "./start/supervisor.ts";
 export { etcdVersion, gitSha, quorateVersion, versionText } from "./version.ts";
 

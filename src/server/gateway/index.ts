@@ -1,9 +1,9 @@
 // server/gateway: etcd's API as JSON over HTTP and WebSocket, on the gRPC handlers. Paths, JSON,
 // statuses and texts match grpc-gateway. A body's size is checked before parsing, and bad input ends
 // only its own call. The generated descriptors define each method's messages.
-export { Gateway, type GatewayOptions } from "./gateway.ts";
+export { Gateway } from "./gateway.ts";
 export { HttpExchange } from "./http-exchange.ts";
 export { openApi } from "./open-api.ts";
 export { PlainExchange } from "./plain-exchange.ts";
-export { type Route, routes } from "./routes.ts";
+export { routes } from "./routes.ts";
 export { serveWebSocket } from "./websocket.ts";

@@ -21,7 +21,7 @@ import { silentLog } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import { PeerClient } from "../../io/http/index.ts";
 import { flagSetOf, parseArguments } from "../../ctl/command-line/index.ts";
-import { syncEndpoints } from "./endpoints.ts";
+import { syncEndpoints } from "./command.ts";
 import { type ProxyFlags, proxyFlagSpecs, readProxyFlags } from "./flags.ts";
 import { GrpcProxy } from "./grpc-proxy.ts";
 import { ProxyMeters } from "./metrics.ts";

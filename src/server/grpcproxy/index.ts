@@ -3,4 +3,3 @@
 // checks every client's permissions. Other calls pass unchanged, with their errors, deadlines and
 // back-pressure. A call passes the cache, leasing, the namespace and ordering, in that order.
 export { runGrpcProxy } from "./command.ts";
-export { type GrpcProxyOptions } from "./grpc-proxy.ts";

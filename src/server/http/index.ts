@@ -3,14 +3,15 @@ import type { RequestListener } from "../../io/http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { debugVars, type ProcessVariables } from "./debug-vars.ts";
 import { hashKv } from "./hash-kv.ts";
-import { HealthCounts, healthRoutes } from "./health.ts";
+import type { HealthCounts} from "./health.ts";
+import { healthRoutes } from "./health.ts";
 import { clusterRoutes, routeOf } from "./peer-cluster.ts";
 import { leaseRoutes } from "./peer-lease.ts";
 import { type Handler, onlyGet, replyJson, router } from "./reply.ts";
 
 export { HealthCounts } from "./health.ts";
 export type { ProcessVariables } from "./debug-vars.ts";
-export { AccessController, type AccessOptions, setFields } from "./access.ts";
+export { AccessController, setFields } from "./access.ts";
 
 export { isProbeUrl, repairingHttp } from "./repairing.ts";
 export { cleanPath, redirect } from "./reply.ts";

@@ -11,7 +11,7 @@ export {
 export { type Booted, bootstrap, type BootstrapOptions } from "./start/bootstrap.ts";
 export { defragmentedFields, defragmentingFields, sizeFields } from "../../io/backend/index.ts";
 export { hashAt, hashBackend } from "./upkeep/hashing.ts";
-export { type Credentials, noTokens, type PasswordDone, type Passwords } from "./credentials.ts";
+export { type Credentials, noTokens, type PasswordDone } from "./credentials.ts";
 export {
   checkAdvertised,
   memberIdOf,
@@ -20,19 +20,8 @@ export {
   type Sha1,
 } from "../../io/initial-cluster/index.ts";
 export type { LeaseTime } from "./leases/lease-service.ts";
-export {
-  isAlreadyBootstrapped,
-  joinCluster,
-  type JoinedCluster,
-  type JoinOptions,
-} from "./start/join.ts";
-export {
-  isLessMinor,
-  isOneMinorBelow,
-  type Minor,
-  minorOf,
-  minorText,
-} from "./cluster/cluster-version.ts";
+export { isAlreadyBootstrapped, joinCluster, type JoinedCluster } from "./start/join.ts";
+export { isLessMinor, isOneMinorBelow, minorOf, minorText } from "./cluster/cluster-version.ts";
 export type { ResolveHost } from "../../io/initial-cluster/index.ts";
 export { SnapshotPace } from "./snapshot/snapshot-pace.ts";
 export { probeRead } from "./probe-read.ts";

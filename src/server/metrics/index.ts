@@ -4,12 +4,12 @@
 export { addStorageMetrics } from "./own-metrics.ts";
 export { addAutopilotMetrics } from "./own-metrics.ts";
 export { etcdFamilies } from "./etcd-families.ts";
-export { counter, type Family, gauge, type Reader, type Sample } from "./family.ts";
+export { counter, type Family, gauge } from "./family.ts";
 export { addGrpcMetrics, methodCounts } from "./grpc-metrics.ts";
 export { addHandshakeMetrics } from "./own-metrics.ts";
-export { metricsListener, type Scrapes } from "./listener.ts";
+export { metricsListener } from "./listener.ts";
 export { NetworkMeters } from "./network-metrics.ts";
 export { addProcessMetrics } from "./process-metrics.ts";
 export { MetricsRegistry } from "./registry.ts";
 export { addRepairMetrics } from "./own-metrics.ts";
-export { DiskMeters, feedServer, type ServerSources } from "./server-metrics.ts";
+export { DiskMeters, feedServer } from "./server-metrics.ts";

@@ -2,7 +2,7 @@
 // after C was committed later. A member that replays or catches up has no such observation for what it
 // applies.
 
-interface Sighting {
+interface CommitObservation {
   readonly commit: number;
   timeMs: number;
 }
@@ -12,7 +12,7 @@ const sightingsMax = 1024;
 
 export class CommitSightings {
   #term = 0;
-  #sightings: Sighting[] = [];
+  #sightings: CommitObservation[] = [];
 
   saw(term: number, commit: number, timeMs: number): void {
     if (term < this.#term) return;

@@ -3,5 +3,4 @@
 // unreachable.
 export { runProxyCommand } from "./proxy-command.ts";
 export { runGateway } from "./gateway-command.ts";
-export { type Endpoint } from "./tcp-proxy.ts";
 export { type Discovery, discoveryOf, proxyEndpoints } from "./discovery.ts";

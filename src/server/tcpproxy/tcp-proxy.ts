@@ -1,4 +1,5 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
+import { joinHostPort } from "../../base/index.ts";
 import { type Cancel, type Clock, every, type Log } from "../../io/host/index.ts";
 
 export interface Endpoint {
@@ -45,7 +46,7 @@ export class TcpProxy {
       priority,
       share: 100 * weight || 1,
       due: 0,
-      address: joined(host, port),
+      address: joinHostPort(host, port),
       isActive: true,
     }));
     // A client that has finished sending may still expect answers.
@@ -163,6 +164,3 @@ export class TcpProxy {
     }
   }
 }
-
-const joined = (host: string, port: number): string =>
-  host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;

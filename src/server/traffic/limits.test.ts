@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseLimits } from "./limits.ts";
-import { UserRates } from "./user-rates.ts";
+import { UserRates } from "./traffic.ts";
 
 test("sizes take decimal and binary units, and an absent limit is none", () => {
   const limits = parseLimits({

@@ -1,6 +1,12 @@
 // Members, alarms and what fills the database.
 import { id64Hex } from "../../../base/index.ts";
-import { Code, type Etcd, EtcdError, type MemberStatus } from "../../../client/index.ts";
+import {
+  Code,
+  type Etcd,
+  EtcdError,
+  type MemberStatus,
+  type TrafficDimension,
+} from "../../../client/index.ts";
 import {
   alarmsOf,
   checkAutopilot,
@@ -10,6 +16,13 @@ import {
 } from "../../../operations/doctor/index.ts";
 import { nameOf, type SeenMember, seenMembers } from "../../../operations/members/index.ts";
 import { storedSizes } from "../../../operations/sizes/index.ts";
+import {
+  culpritText,
+  quotaTable,
+  trafficDimensions,
+  trafficOfMembers,
+  trafficTable,
+} from "../../../operations/traffic/index.ts";
 import type { Context } from "../context.ts";
 
 const prefixesMax = 20;
@@ -76,3 +89,20 @@ export async function compareMembers({ etcd, access }: Context) {
 
 export const largest = async ({ etcd }: Context) =>
   (await storedSizes(etcd, { prefix: "", separator: "/", depth: 2 })).slice(0, prefixesMax);
+
+const rowsMax = 25;
+
+/** Who calls each member. */
+export async function traffic({ etcd, signal }: Context, { by }: { by: TrafficDimension | "all" }) {
+  const groupBy = trafficDimensions.filter((dimension) => by === "all" || by === dimension);
+  const options = { groupBy, limit: rowsMax, signal };
+  const members = await trafficOfMembers(etcd, await seenMembers(etcd), options);
+  return members
+    .toSorted((a, b) => a.member.localeCompare(b.member))
+    .map((one) => ({
+      member: one.member,
+      problem: one.problem && one.reason,
+      overload: one.report && culpritText(one.report),
+      tables: one.report ? [trafficTable(one.report, groupBy), quotaTable(one.report)] : [],
+    }));
+}

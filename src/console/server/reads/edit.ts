@@ -1,6 +1,15 @@
 // What happened to one key, or is about to.
 import { id64Hex } from "../../../base/index.ts";
-import { difference, type DiffLine, escapeBytes } from "../../../operations/values/index.ts";
+import {
+  bytesOfDraft,
+  difference,
+  type DiffLine,
+  type Draft,
+  draftOf,
+  escapeBytes,
+} from "../../../operations/values/index.ts";
+import type { Context } from "../context.ts";
+import { checkSyntax, layOut, type Layout, type Syntax } from "../syntax.ts";
 
 export interface Edit {
   readonly key: string;
@@ -43,3 +52,16 @@ export const editOfVersions = (
   ...editOf(key, [before?.bytes, after?.bytes], size),
   note: leaseChange(before, after),
 });
+
+/** What the editor asks about a value that is not stored yet. */
+export const draftCalls = {
+  /** The same bytes in another encoding, or without one in the encoding that suits them. */
+  convertDraft: async (_context: Context, asked: { draft: Draft; encoding?: Draft["encoding"] }) =>
+    draftOf(bytesOfDraft(asked.draft), asked.encoding),
+  checkSyntax: async (
+    _context: Context,
+    { name, text, syntax }: { name: string; text: string; syntax: Syntax | undefined },
+  ) => checkSyntax(name, text, syntax),
+  layOut: async (_context: Context, { text, layout }: { text: string; layout: Layout }) =>
+    layOut(text, layout),
+};

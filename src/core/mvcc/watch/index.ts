@@ -19,9 +19,8 @@
 // until `flush`, at most 4 MiB and one revision, shared by all, and 1 MiB and one revision for a
 // slice of history. What a stream may hold unsent is its sink's to decide.
 export type { StoreEvent } from "../store-event.ts";
-export type { WatchCounts } from "./counts.ts";
 export type { EventRun } from "./event-run.ts";
-export { WatchHub, type WatchHubOptions } from "./hub.ts";
+export { WatchHub } from "./hub.ts";
 export type { WatchSink } from "./sink.ts";
 export type { WatchSource } from "./source.ts";
-export type { WatchCreated, WatchSpec, WatchStream } from "./stream.ts";
+export type { WatchStream } from "./stream.ts";

@@ -48,10 +48,9 @@ export function readQuoted(source: string): Quoted | undefined {
   return isValid ? { text, rest: source.slice(whole.length) } : undefined;
 }
 
-/**
- * Splits a line into words as etcdctl does. 'Single quotes' are literal, and "double quotes" allow Go's
- * escapes.
- */
+// Splits a line into words as etcdctl does. 'Single quotes' are literal, and "double quotes" allow Go's
+// escapes.
+
 const word = /"(?:[^"\\]|\\.)*"|'[^']*'|[^'"\s]\S*[^'"\s]?/g;
 
 export function wordsOf(line: string): string[] {

@@ -10,7 +10,8 @@ import {
   type Permission,
   PermissionType,
 } from "../../../core/proto/index.ts";
-import { type Headed, headerFields, messageView, Page, type View } from "./view.ts";
+import type { Page} from "./view.ts";
+import { type Headed, headerFields, messageView, type View } from "./view.ts";
 
 /** An answer that only confirms the request. */
 export const doneView = (fullName: string, said: string): View<Headed> =>

@@ -82,7 +82,8 @@ export class Page {
 
 const isAscii = /^\p{ASCII}*$/u;
 
-/** Prints the response header in the formats that show its fields. */
+// Prints the response header in the formats that show its fields.
+
 export interface Headed {
   readonly header: ResponseHeader | undefined;
 }

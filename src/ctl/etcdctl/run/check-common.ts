@@ -56,7 +56,8 @@ export async function defragmentAll(client: Client): Promise<void> {
   }
 }
 
-/** Runs the concurrent writes of `check`, and measures how long they take. */
+// Runs the concurrent writes of `check`, and measures how long they take.
+
 interface LoadOptions {
   readonly prefix: string;
   /** Length of a key after its prefix. */

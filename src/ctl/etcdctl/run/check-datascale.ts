@@ -88,7 +88,8 @@ function countedWrites(keys: number): {
   };
 }
 
-/** How much memory a server has, from its metrics. */
+// How much memory a server has, from its metrics.
+
 const metric = "process_resident_memory_bytes";
 
 /** Returns 0 and prints the reason if the metric cannot be read. */

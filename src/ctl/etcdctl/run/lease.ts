@@ -22,7 +22,7 @@ export function onlyArgument({ arguments: given }: Call, errorPrefix: string): s
   return argument;
 }
 
-export const leaseArgument = (text: string): bigint => hexLease(text, "bad lease ID arg");
+const leaseArgument = (text: string): bigint => hexLease(text, "bad lease ID arg");
 
 export async function grant(call: Call): Promise<void> {
   const text = onlyArgument(call, "lease grant command needs TTL argument");

@@ -34,7 +34,7 @@ export async function watch(call: Call): Promise<void> {
   throw new ExitError(5, "watch is canceled by the server");
 }
 
-export async function follow(
+async function follow(
   client: Client,
   watch: Watch,
   { command }: WatchArguments,
@@ -89,7 +89,8 @@ async function runFor(
   throw new ExitError(1, "");
 }
 
-/** Reads the range and command of `watch` from its arguments, or from ETCDCTL_WATCH_KEY and _RANGE_END. */
+// Reads the range and command of `watch` from its arguments, or from ETCDCTL_WATCH_KEY and _RANGE_END.
+
 export interface WatchArguments {
   readonly request: Partial<WatchCreateRequest>;
   /** To run for each event. */
@@ -108,7 +109,7 @@ function environmentRange(environment: Call["environment"]): readonly string[] {
 
 const wrongCount = "bad number of arguments";
 
-export function parseWatchArguments(
+function parseWatchArguments(
   { arguments: given, countAtDash, flags }: Pick<Call, "arguments" | "countAtDash" | "flags">,
   environment: readonly string[],
 ): WatchArguments {

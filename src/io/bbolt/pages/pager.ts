@@ -51,9 +51,6 @@ export class Pager {
     this.#fileBytes = file.size();
   }
 
-  get cachedBytes(): number {
-    return this.#cache.bytes;
-  }
   /** False within `withoutWaiting`. */
   get mayWait(): boolean {
     return this.#mayWait;

@@ -27,7 +27,7 @@ export function positionOf(leaf: Page, key: Uint8Array): number {
 }
 
 /**
- * Iterates over a bucket in key order, in either direction, skipping empty pages. It holds page ids
+ * Iterates over a bucket in key order,  skipping empty pages. It holds page ids
  * instead of memory, so any number of cursors may be open. `key` and `value` are valid only until
  * the next page read by any caller.
  */
@@ -49,10 +49,6 @@ export class Cursor {
   constructor(pager: Pager, bucket: Bucket) {
     this.#pager = pager;
     this.#bucket = bucket;
-  }
-
-  get isOnElement(): boolean {
-    return this.#depth >= 0;
   }
 
   #page(depth: number): Page {
@@ -121,13 +117,6 @@ export class Cursor {
   skip(count: number): void {
     this.#at[this.#depth]! += count;
     assert(this.position < this.leaf.count, "it stays in the leaf");
-  }
-
-  previous(): boolean {
-    assert(this.#depth >= 0, "the cursor stands on an element");
-    this.#leavesPassed = 0;
-    this.#at[this.#depth]!--;
-    return this.#settleBackward();
   }
 
   /** Descends from page `id` at `depth` to a leaf: towards `key`, or along one edge. */

@@ -1,11 +1,12 @@
 // io/host/node: the ports of io/host on Node. Only the composition root, tests and tools import it.
-export { logCaller } from "./log-caller.ts";
+export { logCaller } from "./node-log.ts";
 export { nodeClock } from "./node-clock.ts";
 export { nodeDisk } from "./node-disk.ts";
 export { nodeHost } from "./node-host.ts";
 export { nodeProcessStats, openFilesMax, threadCpuMs } from "./node-process-stats.ts";
 export { notifyReady } from "./notify-ready.ts";
-export { nodeRandom } from "./node-random.ts";
+export { nodeRandom } from "./node-host.ts";
 export { drainLogPipes, logPipe } from "./log-pipe.ts";
-export { type LogOptions, nodeLog } from "./node-log.ts";
+export { nodeLog } from "./node-log.ts";
+export type { RotationOptions } from "./rotating-file.ts";
 export { setProcessTitle } from "./process-title.ts";

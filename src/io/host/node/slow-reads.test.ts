@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { SlowReads } from "./slow-reads.ts";
+import { SlowReads } from "./node-disk-file.ts";
 
 const page = { position: 2 ** 33, length: 4096 };
 

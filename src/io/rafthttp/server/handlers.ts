@@ -1,12 +1,19 @@
 // Routes and checks raft's requests on the peer port (Handler in transport.go, http.go).
 import { encodeUtf8 } from "../../../base/index.ts";
+import { minClusterVersion } from "../../../release/index.ts";
 import type { HeaderFields, PeerRequest, PeerResponse } from "../../http/index.ts";
 import type { TransportContext } from "../ports.ts";
-import { probingPath, raftPath, snapshotPath, streamPath } from "../requests.ts";
-import { refusalOf } from "./compatibility.ts";
-import { memberIdOf } from "./member-id.ts";
+import {
+  clusterMismatchText,
+  incompatibleText,
+  probingPath,
+  raftPath,
+  snapshotPath,
+  streamPath,
+} from "../requests.ts";
+import { incompatibility, parsePeerVersion } from "../version.ts";
 import { PostHandler } from "./post-handler.ts";
-import { replyError, replyWrongMethod } from "./replies.ts";
+import { memberIdOf, replyError, replyWrongMethod } from "./replies.ts";
 import { SnapshotHandler, unknownSender } from "./snapshot-handler.ts";
 import { type PeerTable, StreamHandler } from "./stream-handler.ts";
 
@@ -95,4 +102,41 @@ export class Handlers {
     const urls = request.header("X-PeerURLs");
     if (from !== undefined && urls !== "") this.#peers.introduce(from, urls.split(","));
   }
+}
+
+// Checks a request's cluster id and versions (checkClusterCompatibilityFromHeader in http.go).
+/** The text of the refusal (status 412), or undefined. Where Go's parser panics, we refuse. */
+function refusalOf(context: TransportContext, request: PeerRequest): string | undefined {
+  const { options } = context;
+  const name = request.header("X-Server-From");
+  const server = request.header("X-Server-Version");
+  const minCluster = request.header("X-Min-Cluster-Version");
+  const fields = {
+    "local-member-id": context.localHex,
+    "local-member-cluster-id": context.clusterHex,
+    "local-member-server-version": options.serverVersion,
+    "local-member-server-minimum-cluster-version": minClusterVersion,
+    "remote-peer-server-name": name,
+    "remote-peer-server-version": server,
+    "remote-peer-server-minimum-cluster-version": minCluster,
+  };
+  const error = incompatibility(
+    name,
+    { server: parsePeerVersion(server), minCluster: parsePeerVersion(minCluster) },
+    {
+      server: parsePeerVersion(options.serverVersion),
+      minCluster: parsePeerVersion(minClusterVersion),
+    },
+  );
+  if (error !== undefined) {
+    options.log.warn("failed version compatibility check", { ...fields, error });
+    return incompatibleText;
+  }
+  const clusterId = request.header("X-Etcd-Cluster-ID");
+  if (clusterId !== context.clusterHex) {
+    const words = "request cluster ID mismatch";
+    options.log.warn(words, { ...fields, "remote-peer-cluster-id": clusterId });
+    return clusterMismatchText;
+  }
+  return undefined;
 }

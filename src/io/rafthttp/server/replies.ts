@@ -1,6 +1,6 @@
 // Short answers, as Go's http.Error writes them.
 import type { HeaderFields, PeerResponse } from "../../http/index.ts";
-import { encodeUtf8 } from "../../../base/index.ts";
+import { encodeUtf8, type Id64, id64FromHex } from "../../../base/index.ts";
 
 /** Replies with `text` and a newline, as plain text. */
 export function replyError(
@@ -27,4 +27,11 @@ export function replyWrongMethod(response: PeerResponse, allowed: string): void 
 export function replyNoContent(response: PeerResponse, headers: HeaderFields): void {
   response.head(204, headers);
   response.end();
+}
+
+// Member ids as they come in paths and headers.
+/** Parses like Go's ParseUint(text, 16, 64): either case, with any leading zeros. */
+export function memberIdOf(text: string): Id64 | undefined {
+  const found = /^0*([0-9a-f]{1,16})$/i.exec(text);
+  return found === null ? undefined : id64FromHex(found[1]!.toLowerCase());
 }

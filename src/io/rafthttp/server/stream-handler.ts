@@ -4,8 +4,7 @@ import type { HeaderFields, PeerRequest, PeerResponse } from "../../http/index.t
 import type { TransportContext } from "../ports.ts";
 import { streamPath } from "../requests.ts";
 import type { StreamType } from "../stream/stream-type.ts";
-import { memberIdOf } from "./member-id.ts";
-import { replyError } from "./replies.ts";
+import { memberIdOf, replyError } from "./replies.ts";
 
 /** The peers of the transport, as its handlers see them. */
 export interface PeerTable {

@@ -25,7 +25,7 @@ import {
   NetworkMeters,
 } from "../../metrics/index.ts";
 import { type Config, type FeatureGates, type GateName, gateStage } from "../../config/index.ts";
-import type { ListenContext } from "../listen/listeners.ts";
+import type { ListenContext } from "../listen/listen-context.ts";
 import { gitSha, quorateVersion } from "../version.ts";
 
 /** Clients choose this label, so further versions count as unknown. */

@@ -18,10 +18,10 @@ import { peerHttp } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { clientEndpoints } from "./client-endpoints.ts";
 import { asksForWebSocket } from "./client-http.ts";
-import { EarlyClients } from "./early-clients.ts";
 import { Http2Requests } from "./http2-requests.ts";
 import type { Config, ListenUrl } from "../../config/index.ts";
-import { logRejected, prepareSecurity, type Security, tlsOf } from "./security.ts";
+import type { ListenContext } from "./listen-context.ts";
+import { logRejected, prepareSecurity, tlsOf } from "./security.ts";
 import type { Serving } from "./serving.ts";
 
 export interface Listeners {
@@ -231,16 +231,8 @@ const together = (
 
 const isRaftPath = (url = ""): boolean => /^\/raft(?:[/?]|$)/.test(url);
 
-// What the client, peer and metrics listeners share.
-/** The settings that all listeners share. */
-export interface ListenContext {
-  readonly config: Config;
-  readonly security: Security;
-  readonly log: Log;
-  readonly handshakes: Readonly<Record<"client" | "peer" | "metrics", HandshakeCounts>>;
-}
+// Derives the connection limit from the limit on open files. As in embed/etcd.go, 150 files are reserved.
 
-/** Derives the connection limit from the limit on open files. As in embed/etcd.go, 150 files are reserved. */
 const reservedFiles = 150;
 
 /** Returns the connection limit of one client listener. Throws if the limit on open files is too low. */
@@ -252,4 +244,39 @@ function connectionsMax(log: Log): number {
     "recommended-limit": reservedFiles,
   });
   throw new Error(`file descriptor limit ${limit} is too low`);
+}
+
+interface Connection {
+  destroy(): unknown;
+}
+
+type Serve = (serving: Serving) => void;
+
+/** Clients that connect before the member is ready. They wait for it, or are cut off if it never is. */
+class EarlyClients {
+  readonly #waiting = new Map<Connection, Serve>();
+  #serving: Serving | undefined;
+
+  constructor(ready: Promise<Serving>) {
+    void ready.then((serving) => {
+      this.#serving = serving;
+      for (const serve of this.#waiting.values()) serve(serving);
+      this.#waiting.clear();
+    });
+  }
+
+  /** Undefined until the member is ready. */
+  get serving(): Serving | undefined {
+    return this.#serving;
+  }
+
+  serve(connection: Connection, serve: Serve): void {
+    if (this.#serving === undefined) this.#waiting.set(connection, serve);
+    else serve(this.#serving);
+  }
+
+  close(): void {
+    for (const connection of this.#waiting.keys()) connection.destroy();
+    this.#waiting.clear();
+  }
 }

@@ -8,15 +8,11 @@ import { RemovedError } from "../../healing/index.ts";
 import { isProbeUrl, repairingHttp } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { addAutopilotMetrics, metricsListener, MetricsRegistry } from "../../metrics/index.ts";
+import type { ListenContext } from "../listen/listen-context.ts";
 import type { ClientDrain } from "../stop/client-drain.ts";
 import { type LinkDeps, type PeerLink, sha1, walDirectoryOf } from "./cluster.ts";
 import { makeDirectories } from "./data-directory.ts";
-import {
-  type Interceptor,
-  type ListenContext,
-  listenForPeers,
-  type PeerListeners,
-} from "../listen/listeners.ts";
+import { type Interceptor, listenForPeers, type PeerListeners } from "../listen/listeners.ts";
 import type { MemberRun } from "./member-run.ts";
 import { lockDataDirectory } from "./open-backend.ts";
 import { linkOfRun, prepareRepair, probesDuringRefill, servingProbes } from "./repair.ts";

@@ -12,8 +12,9 @@ import {
 import { isProbeUrl, repairingHttp } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { addRepairMetrics, metricsListener, MetricsRegistry } from "../../metrics/index.ts";
+import type { ListenContext } from "../listen/listen-context.ts";
 import { type LinkDeps, type PeerLink, peerLink, transportOptions } from "./cluster.ts";
-import { type ListenContext, listenForMetrics, listenForProbes } from "../listen/listeners.ts";
+import { listenForMetrics, listenForProbes } from "../listen/listeners.ts";
 import type { MemberRun } from "./member-run.ts";
 import type { Intercept } from "../listen/serving.ts";
 

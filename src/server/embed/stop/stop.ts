@@ -1,7 +1,7 @@
 // The order in which a member stops (docs/adr/0035-orderly-stop.md).
 import type { DiskLock } from "../../../io/host/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
-import type { ListenContext } from "../listen/listeners.ts";
+import type { ListenContext } from "../listen/listen-context.ts";
 import type { Admitted } from "../start/await-cluster.ts";
 import type { ClientDrain } from "./client-drain.ts";
 import { closingFields } from "../start/start-log.ts";
