@@ -18,7 +18,6 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   ],
   large: ["large/main.ts", "starts, cold reads and copies of a database of many gigabytes"],
   mvcc: ["parts/mvcc.ts", "the key-value store alone"],
-  neighbours: ["neighbours.ts", "an honest client beside slow and frozen ones"],
   proto: ["parts/proto.ts", "the protobuf codec alone"],
   raft: ["parts/raft.ts", "raft alone"],
   restarts: ["cluster/restarts.ts", "failed calls and waits in rolling restarts and transfers"],
