@@ -27,7 +27,7 @@ export function serve(server: EtcdMember, budgetBytes: number): Served & { sched
     methodCounts: undefined,
     maxReceiveBytes: 2 * options.maxRequestBytes,
     deadlines: new DeadlineWheel(clock),
-    counts: { callsStarted: 0, callsCancelled: 0, messageBytesReceived: 0, messageBytesSent: 0 },
+    counts: { callsStarted: 0, messageBytesReceived: 0, messageBytesSent: 0 },
     gunzip: undefined,
     intercept: undefined,
     slowCalls: undefined,

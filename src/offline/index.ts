@@ -9,4 +9,4 @@ export * from "./restore/index.ts";
 export * from "./upkeep/index.ts";
 export { clearBucket, newestRevision } from "./database-file.ts";
 export { openBackend } from "./database-file.ts";
-export { commitAll, settled } from "./durability.ts";
+export { commitAll } from "./database-file.ts";

@@ -99,6 +99,9 @@ test("it names the survivors and their positions when a login lacks its quorum",
   await cluster.ctl("auth", "enable");
   const doctor = (...login: string[]) =>
     quorate({ endpoints: [cluster.endpoints] }, "doctor", "--command-timeout=2s", ...login);
+  for (const login of [[], ["--user=root:wrong"]]) {
+    assert.match((await doctor(...login)).out, /check --user and its password/);
+  }
   await Promise.all(cluster.members.slice(1).map((member) => member.kill()));
   await until(
     "the leader is missed",

@@ -3,8 +3,8 @@
 import { createHash } from "node:crypto";
 import { humanSize } from "../../base/index.ts";
 import { scheduledCompaction } from "../../core/mvcc/index.ts";
-import { type DiskFile, existsOn } from "../../io/host/index.ts";
-import { newestRevision, openBackend, settled } from "../../offline/index.ts";
+import { type DiskFile, existsOn, settled } from "../../io/host/index.ts";
+import { newestRevision, openBackend } from "../../offline/index.ts";
 import { type AuthImage, readAuth } from "../archive/auth-image.ts";
 import type { Point } from "../archive/names.ts";
 import { sleep } from "../waiting.ts";

@@ -1,4 +1,4 @@
-import { assert } from "../../base/index.ts";
+import { assert, runToEnd } from "../../base/index.ts";
 import type { Batch, BucketChanges } from "./batch.ts";
 import { type Bucket, encodeBucketHeader } from "./format/bucket.ts";
 import { encodeMeta, encodeStamp, type Meta, noFreelist } from "./format/meta.ts";
@@ -8,7 +8,7 @@ import type { PageSums } from "./pages/page-sums.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Operations } from "./tree/operations.ts";
 import { type NewRoot, TreeUpdate } from "./tree/tree.ts";
-import { runToEnd, type View } from "./view.ts";
+import type { View } from "./view.ts";
 import type { Prefetch, Work } from "./tree/work.ts";
 
 export interface CommitOptions {

@@ -1,3 +1,4 @@
+import { runToEnd } from "../../base/index.ts";
 import { bucketElement, type Page } from "./format/page.ts";
 import type { Bucket } from "./format/bucket.ts";
 import type { Meta } from "./format/meta.ts";
@@ -129,12 +130,4 @@ function visitLeaf(page: Page, first: number, visit: ElementVisitor): boolean {
     }
   }
   return true;
-}
-
-/** Runs a generator of steps without pause. */
-export function runToEnd<Result>(steps: Generator<void, Result>): Result {
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
 }

@@ -8,7 +8,6 @@ import type { Status } from "./status.ts";
 /** Plain counters; read at each scrape. */
 export interface CallCounts {
   callsStarted: number;
-  callsCancelled: number;
   /** Message bytes, without prefixes and frames (etcd_network_client_grpc_*_bytes_total). */
   messageBytesReceived: number;
   messageBytesSent: number;

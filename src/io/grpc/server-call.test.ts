@@ -76,7 +76,7 @@ function hostOf(method: MethodHandler): CallHost {
     methodCounts: undefined,
     maxReceiveBytes: 1024,
     deadlines: new DeadlineWheel(clock),
-    counts: { callsStarted: 0, callsCancelled: 0, messageBytesReceived: 0, messageBytesSent: 0 },
+    counts: { callsStarted: 0, messageBytesReceived: 0, messageBytesSent: 0 },
     gunzip: undefined,
     intercept: undefined,
     slowCalls: undefined,

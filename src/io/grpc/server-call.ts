@@ -191,7 +191,6 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   }
 
   #cancel(reason: CancelReason): void {
-    this.host.counts.callsCancelled++;
     this.onCancel?.(reason);
   }
 

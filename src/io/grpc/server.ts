@@ -54,7 +54,6 @@ export class GrpcServer {
   readonly #http2: Http2Server;
   readonly #counts: CallCounts = {
     callsStarted: 0,
-    callsCancelled: 0,
     messageBytesReceived: 0,
     messageBytesSent: 0,
   };

@@ -142,3 +142,9 @@ export function parentDirectory(path: string, platform = globalThis.process?.pla
   const cut = slashed.replace(/\/+$/, "").lastIndexOf("/");
   return path.slice(0, Math.max(cut, rootLength)) || ".";
 }
+
+/** Resolves or rejects when `begin` calls `done`. */
+export const settled = (begin: (done: Synced) => void): Promise<void> =>
+  new Promise((resolve, reject) => {
+    begin((error) => (error === undefined ? resolve() : reject(error)));
+  });

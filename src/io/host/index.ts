@@ -12,6 +12,7 @@ export {
   type OpenOptions,
   parentDirectory,
   readWholeFile,
+  settled,
   type Synced,
   unlinkIfThere,
   writeWholeFile,

@@ -29,6 +29,13 @@ export { checkCipherSuites } from "./tls/cipher-suites.ts";
 export { selfSignedTls } from "./tls/self-signed.ts";
 export { ServerTls } from "./tls/server-tls.ts";
 export type { HandshakeCounts, Rejection } from "./tls/tls-acceptor.ts";
-export { isEmptyTls, noTls, type TlsInfo, tlsInfoText, type TlsVersion } from "./tls/tls-info.ts";
+export {
+  checkTlsVersions,
+  isEmptyTls,
+  noTls,
+  type TlsInfo,
+  tlsInfoText,
+  type TlsVersion,
+} from "./tls/tls-info.ts";
 export type { ListenAddress } from "./remote-address.ts";
 export { systemPool } from "./tls/system-pool.ts";

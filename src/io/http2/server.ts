@@ -15,7 +15,6 @@ const soonMs = 10;
 export interface Http2Stats {
   readonly openConnections: number;
   readonly openStreams: number;
-  readonly bytesReceived: number;
   readonly bytesSent: number;
   /** Answer bytes that wait for windows or sockets. */
   readonly bytesQueued: number;
@@ -34,7 +33,6 @@ export class Http2Server {
   #dirtySoon: ConnectionSocket[] = [];
   #cancelTick: Cancel | undefined;
   #whenEmpty: (() => void)[] = [];
-  #closedReceived = 0;
   #closedSent = 0;
   readonly #flushAll = (): void => this.flush();
   readonly #flushSoon = (): void => {
@@ -118,13 +116,11 @@ export class Http2Server {
     const stats = {
       openConnections: this.#sockets.size,
       openStreams: 0,
-      bytesReceived: this.#closedReceived,
       bytesSent: this.#closedSent,
       bytesQueued: 0,
     };
     for (const { connection, bytesSent } of this.#sockets) {
       stats.openStreams += connection.openStreams;
-      stats.bytesReceived += connection.bytesReceived;
       stats.bytesSent += bytesSent;
       stats.bytesQueued += connection.sender.queuedBytes + connection.sender.output.bytes;
     }
@@ -140,7 +136,6 @@ export class Http2Server {
 
   #onClosed(socket: ConnectionSocket): void {
     this.#sockets.delete(socket);
-    this.#closedReceived += socket.connection.bytesReceived;
     this.#closedSent += socket.bytesSent;
     if (this.#sockets.size > 0) return;
     const waiting = this.#whenEmpty;

@@ -1,7 +1,8 @@
 // Sends the alert `bad certificate` after a handshake, so a refused client learns the cause. node:tls
 // can neither apply our rules during the handshake nor send an alert afterwards. TLS 1.3 allows an
-// alert at any time (RFC 8446 §6), so we encrypt one with the secret from the key log. Three of etcd's
-// end-to-end tests wait for this alert. While the internals are off, the connection is only closed.
+// alert at any time (RFC 8446 §6), so we encrypt one with the secret from the key log. etcd's tests
+// TestEtcdPeerCNAuth and TestEtcdPeerMultiCNAuth wait for this alert. While the internals are off, the
+// connection is only closed.
 import { createCipheriv, createHmac } from "node:crypto";
 import type { Server, TLSSocket } from "node:tls";
 import { rawSocketOf } from "./tls.ts";

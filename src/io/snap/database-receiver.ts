@@ -46,11 +46,6 @@ export class DatabaseReceiver {
     this.#file = options.disk.open(options.temporaryPath, { create: true, exclusive: true });
   }
 
-  /** Bytes written so far. */
-  get received(): number {
-    return this.#received;
-  }
-
   /** Appends `bytes`, which must not change until `done`. After an error, only `abort` may be called. */
   write(bytes: Uint8Array, done: Synced): void {
     assert(!this.#over, "a finished database takes no more bytes");

@@ -56,10 +56,6 @@ export class Wal {
     this.#writer = new LogWriter(options, tail);
   }
 
-  get directory(): string {
-    return this.#options.directory;
-  }
-
   /** The error that ended the log, if one did. */
   get failure(): WalError | undefined {
     return this.#writer.failure;

@@ -1,8 +1,7 @@
 // Copies a snapshot file of any size, and hashes it in the same pass.
 import { createHash } from "node:crypto";
-import type { Disk, DiskFile } from "../../io/host/index.ts";
+import { type Disk, type DiskFile, settled } from "../../io/host/index.ts";
 import { UnusableFileError } from "../foreign-file.ts";
-import { settled } from "../durability.ts";
 
 const digestBytes = 32;
 /** Pages fill whole sectors, so any remainder is the digest (v3_snapshot.go hasChecksum). */

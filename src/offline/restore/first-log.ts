@@ -11,11 +11,10 @@ import {
   makeEntry,
   makeMetadata,
 } from "../../core/proto/index.ts";
-import type { Clock, Disk, Random } from "../../io/host/index.ts";
+import { type Clock, type Disk, type Random, settled } from "../../io/host/index.ts";
 import { encodeV2Store, Snapshotter } from "../../io/snap/index.ts";
 import { createWal } from "../../io/wal/index.ts";
 import type { InitialMembers } from "../../io/initial-cluster/index.ts";
-import { settled } from "../durability.ts";
 
 export interface FirstLogOptions {
   readonly disk: Disk;

@@ -5,8 +5,7 @@ import { revisionKey, setScheduledCompaction } from "../../core/mvcc/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";
 import type { InitialMembers } from "../../io/initial-cluster/index.ts";
-import { clearBucket, newestRevision, openBackend } from "../database-file.ts";
-import { commitAll } from "../durability.ts";
+import { clearBucket, commitAll, newestRevision, openBackend } from "../database-file.ts";
 import { firstTerm } from "./first-log.ts";
 
 export interface FoundingOptions {

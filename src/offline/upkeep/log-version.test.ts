@@ -11,9 +11,9 @@ import {
   makeInternalRaftRequest,
   makePutRequest,
 } from "../../core/proto/index.ts";
+import { settled } from "../../io/host/index.ts";
 import { nodeClock, nodeDisk } from "../../io/host/node/index.ts";
 import { createWal } from "../../io/wal/index.ts";
-import { settled } from "../durability.ts";
 import { oldestReaderOf } from "./migrate.ts";
 
 test("the oldest reader of a log is the etcd that knows its newest kind of request", async () => {

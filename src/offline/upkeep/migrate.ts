@@ -12,8 +12,7 @@ import {
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";
 import { readWal, validSnapshotEntries, type WalLocation } from "../../io/wal/index.ts";
-import { type LockOptions, withFileName, openBackend } from "../database-file.ts";
-import { commitAll } from "../durability.ts";
+import { commitAll, type LockOptions, openBackend, withFileName } from "../database-file.ts";
 import {
   isLess,
   recordsItsVersion,

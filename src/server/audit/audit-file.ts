@@ -8,7 +8,7 @@ import {
   existsOn,
   type Log,
   parentDirectory,
-  type Synced,
+  settled,
 } from "../../io/host/index.ts";
 
 export interface AuditOptions {
@@ -29,11 +29,6 @@ const batchCharacters = 256 * 1024;
 const flushMs = 50;
 const closeMsMax = 5000;
 const newline = 0x0a;
-
-const finished = (begin: (done: Synced) => void): Promise<void> =>
-  new Promise((resolve, reject) =>
-    begin((error) => (error === undefined ? resolve() : reject(error))),
-  );
 
 export class AuditFile {
   /** Lines lost since the start. */
@@ -131,7 +126,7 @@ export class AuditFile {
     const size = this.#open().size();
     if (size > 0 && size + bytes.length > fileBytesMax) await this.#rotate();
     const file = this.#open();
-    await finished((done) =>
+    await settled((done) =>
       file.writeInBackground(bytes.subarray(this.#isTorn ? 0 : 1), file.size(), done),
     );
     this.#isTorn = false;
@@ -146,7 +141,7 @@ export class AuditFile {
     while (age < backupsMax && existsOn(disk, nameAt(age))) age++;
     // Freeing the oldest file's blocks takes time, so it happens in the background.
     const oldest = disk.open(nameAt(age), { create: true });
-    await finished((done) => oldest.truncateInBackground(0, done)).finally(() => oldest.close());
+    await settled((done) => oldest.truncateInBackground(0, done)).finally(() => oldest.close());
     for (; age > 0; age--) disk.rename(nameAt(age - 1), nameAt(age));
   }
 

@@ -60,20 +60,3 @@ export const fileOnly = {
   clientAllowedCommonNames: "client-transport-security.allowed-cn",
   clientSkipSanVerification: "client-transport-security.skip-client-san-verification",
 } as const;
-
-/** Throws with etcd's text; comes last among the checks, as in embed.Config.Validate. */
-export function checkSecurity(config: SecurityConfig): void {
-  const { minVersion, maxVersion, cipherSuites } = config.clientTls;
-  for (const version of [minVersion, maxVersion]) {
-    if (!["", "TLS1.2", "TLS1.3"].includes(version)) {
-      const given = JSON.stringify(version);
-      throw new Error(`unexpected TLS version ${given} (must be one of: TLS1.2, TLS1.3)`);
-    }
-  }
-  if (maxVersion !== "" && minVersion > maxVersion) {
-    throw new Error(`min version (${minVersion}) is greater than max version (${maxVersion})`);
-  }
-  if (minVersion === "TLS1.3" && cipherSuites.length > 0) {
-    throw new Error("cipher suites cannot be configured when only TLS1.3 is enabled");
-  }
-}

@@ -1,8 +1,8 @@
 // Refuses a bad configuration as etcd's embed.Config.Validate does, with the same messages.
 import { formatDuration, parseDuration } from "../../base/index.ts";
+import { checkTlsVersions } from "../../io/http/index.ts";
 import type { Config } from "./config.ts";
 import { checkDiscovery } from "./config-discovery.ts";
-import { checkSecurity } from "./config-security.ts";
 import { type FlagValues, UsageError } from "./flags.ts";
 import { checkBindUrls, checkHostUrls } from "./urls.ts";
 
@@ -56,7 +56,7 @@ export function validate(config: Config, values: FlagValues): void {
     const given = parseDuration(values.text.get("compact-hash-check-time") ?? "") ?? 0;
     throw new Error(`--compact-hash-check-time must be >0 (set to ${formatDuration(given)})`);
   }
-  checkSecurity(config);
+  checkTlsVersions(config.clientTls);
 }
 
 function requireAdvertised({ given, isFile }: FlagValues): void {

@@ -1,8 +1,7 @@
 // Collects a request body that holds one JSON value. A long body is scanned as it arrives, because
 // scanning 32 MiB at once would block other clients.
 import { emptyBytes } from "../../base/index.ts";
-import { JsonError } from "./json-error.ts";
-import { JsonValues } from "./json-values.ts";
+import { JsonError, JsonValues } from "./json-values.ts";
 
 const noValue = new Uint8Array([0x7b, 0x7d]);
 

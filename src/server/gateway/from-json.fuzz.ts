@@ -1,9 +1,8 @@
 // Any bytes at all are cut and read as JSON, or refused in a JsonError; what is read is read alike when it
 // comes in pieces, and comes back as itself.
 import { assert, type RandomSource, seededRandom } from "../../base/index.ts";
-import { JsonError } from "./json-error.ts";
 import { fromJson } from "./from-json.ts";
-import { JsonValues } from "./json-values.ts";
+import { JsonError, JsonValues } from "./json-values.ts";
 import { toJson } from "./to-json.ts";
 
 const types = [

@@ -1,6 +1,7 @@
 // Converts JSON to protobuf bytes, like protojson.Unmarshal with DiscardUnknown. It has the same order of
 // checks and the same errors (encoding/protojson/decode.go). As in Go, fields are ordered by number and
 // zero values are omitted.
+import { runToEnd } from "../../base/index.ts";
 import {
   enumDescriptors,
   type FieldDescriptor,
@@ -17,13 +18,8 @@ const utf8 = new TextEncoder();
 const stepBytes = 128 * 1024;
 
 /** One JSON value as a message of the type; throws JsonError. */
-export function fromJson(type: string, json: Uint8Array): Uint8Array {
-  const steps = fromJsonInSteps(type, json);
-  for (;;) {
-    const { done, value } = steps.next();
-    if (done === true) return value;
-  }
-}
+export const fromJson = (type: string, json: Uint8Array): Uint8Array =>
+  runToEnd(fromJsonInSteps(type, json));
 
 /** Converts in steps, yielding every 1 to 2 ms. */
 export function* fromJsonInSteps(type: string, json: Uint8Array): Generator<void, Uint8Array> {

@@ -29,8 +29,7 @@ import {
 import type { BodyEvents, Exchange } from "./exchange.ts";
 import { fromJson } from "./from-json.ts";
 import { Gateway } from "./gateway.ts";
-import { JsonError } from "./json-error.ts";
-import { JsonValues } from "./json-values.ts";
+import { JsonError, JsonValues } from "./json-values.ts";
 import { openApi } from "./open-api.ts";
 import { routes } from "./routes.ts";
 import { decodedToJson, toJson } from "./to-json.ts";

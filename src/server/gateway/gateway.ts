@@ -18,8 +18,7 @@ import type { Exchange } from "./exchange.ts";
 import { fromJson, fromJsonInSteps } from "./from-json.ts";
 import { errorFields, GatewayCall } from "./gateway-call.ts";
 import { httpStatusOf, statusJson } from "./http-status.ts";
-import { JsonError } from "./json-error.ts";
-import { JsonValues } from "./json-values.ts";
+import { JsonError, JsonValues } from "./json-values.ts";
 import { type Route, servedRoutes } from "./routes.ts";
 import { freeUploadBytes, Upload, type UploadHost } from "./uploads.ts";
 

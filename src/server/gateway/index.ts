@@ -4,6 +4,6 @@
 export { Gateway } from "./gateway.ts";
 export { HttpExchange } from "./http-exchange.ts";
 export { openApi } from "./open-api.ts";
-export { PlainExchange } from "./plain-exchange.ts";
+export { PlainExchange } from "./http-exchange.ts";
 export { routes } from "./routes.ts";
 export { serveWebSocket } from "./websocket.ts";

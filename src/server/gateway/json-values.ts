@@ -1,6 +1,6 @@
 // Splits a body into consecutive JSON values, as Go's json.Decoder does. The errors are encoding/json's
 // (scanner.go), because etcd's gateway passes them on.
-import { JsonError, quotedOctet } from "./json-error.ts";
+import { quoteCharacter } from "../../base/index.ts";
 
 /** Values nested deeper than this are refused; the deepest transaction etcd takes has 400 levels. */
 const jsonDepthMax = 1000;
@@ -281,13 +281,13 @@ export class JsonValues {
   }
 
   #fail(octet: number, where: string): void {
-    this.#throw(`invalid character ${quotedOctet(octet)} ${where}`);
-  }
-
-  #throw(message: string): never {
     this.#isBroken = true;
-    throw new JsonError(message);
+    const character = quoteCharacter(String.fromCharCode(octet));
+    throw new JsonError(`invalid character ${character} ${where}`);
   }
 }
 
 const literals: Readonly<Record<number, string>> = { 0x74: "true", 0x66: "false", 0x6e: "null" };
+
+/** The error for invalid request JSON, with Go's message. */
+export class JsonError extends Error {}

@@ -1,6 +1,6 @@
 // Converts protobuf bytes to JSON bytes as they arrive, without decoding to objects. An answer may be
 // gigabytes, so only the start of a field that spans two parts is buffered.
-import { emptyBytes } from "../../base/index.ts";
+import { emptyBytes, readId } from "../../base/index.ts";
 import { JsonBytes } from "./json-bytes.ts";
 import { type FieldShape, type MessageShape, print, shapeOf } from "./message-shape.ts";
 
@@ -243,16 +243,8 @@ export class JsonWriter {
   }
 }
 
-function bigOf(bytes: Uint8Array, from: number): bigint {
-  let value = 0n;
-  for (let at = from, shift = 0n; ; at++, shift += 7n) {
-    value |= BigInt(bytes[at]! & 0x7f) << shift;
-    if (bytes[at]! < 0x80) return value;
-  }
-}
-
 const int32Of = (bytes: Uint8Array, from: number): number =>
-  Number(BigInt.asIntN(32, bigOf(bytes, from)));
+  Number(BigInt.asIntN(32, readId(bytes, from)));
 
 interface LongText {
   readonly high: number;
@@ -273,7 +265,7 @@ function longText(bytes: Uint8Array, from: number, isSigned: boolean): Uint8Arra
   for (const known of longTexts) {
     if (known.low === low && known.high === high && known.isSigned === isSigned) return known.text;
   }
-  const big = bigOf(bytes, from);
+  const big = readId(bytes, from);
   const text = Buffer.from(String(isSigned ? BigInt.asIntN(64, big) : BigInt.asUintN(64, big)));
   if (longTexts.length >= longTextsMax) longTexts = [];
   longTexts.push({ high, low, isSigned, text });

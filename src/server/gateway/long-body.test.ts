@@ -9,8 +9,8 @@ import { Body } from "./body.ts";
 import type { BodyEvents, Exchange } from "./exchange.ts";
 import { fromJsonInSteps } from "./from-json.ts";
 import { Gateway } from "./gateway.ts";
-import { JsonError } from "./json-error.ts";
-import { decodeLongBase64 } from "./long-base64.ts";
+import { decodeLongBase64 } from "./json-tokens.ts";
+import { JsonError } from "./json-values.ts";
 
 const MiB = 1024 * 1024;
 const chunkBytes = 65_536;

@@ -11,15 +11,6 @@ import { descriptorOf } from "./message-shape.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Precomputed printing data for one field. */
-interface Printed {
-  readonly field: FieldDescriptor;
-  /** `"create_revision":`. */
-  readonly label: string;
-  /** The label with a leading comma. */
-  readonly nextLabel: string;
-}
-
 const bytesExpected = 64 * 1024;
 /** One writer serves all messages that are converted in a single step. */
 let writer: JsonWriter | undefined;
@@ -42,28 +33,14 @@ export function decodedToJson(type: string, bytes: Uint8Array): string {
   return messageJson(descriptor, descriptor.decode(bytes) as Fields);
 }
 
-const printedByDescriptor = new Map<MessageDescriptor, readonly Printed[]>();
-
-function printedOf(descriptor: MessageDescriptor): readonly Printed[] {
-  let printed = printedByDescriptor.get(descriptor);
-  if (printed === undefined) {
-    printed = descriptor.fields.map((field) => {
-      const label = `"${field.name}":`;
-      return { field, label, nextLabel: `,${label}` };
-    });
-    printedByDescriptor.set(descriptor, printed);
-  }
-  return printed;
-}
-
 function messageJson(descriptor: MessageDescriptor, message: Fields): string {
-  let json = "{";
-  for (const { field, label, nextLabel } of printedOf(descriptor)) {
+  const fields: string[] = [];
+  for (const field of descriptor.fields) {
     const value = valueOf(field, message);
     if (value === undefined || (field.oneof === "" && isZero(field, value))) continue;
-    json += (json.length === 1 ? label : nextLabel) + fieldJson(field, value);
+    fields.push(`"${field.name}":${fieldJson(field, value)}`);
   }
-  return `${json}}`;
+  return `{${fields.join(",")}}`;
 }
 
 function valueOf(field: FieldDescriptor, message: Fields): unknown {
@@ -84,11 +61,7 @@ function isZero({ kind, repeated }: FieldDescriptor, value: unknown): boolean {
 
 function fieldJson(field: FieldDescriptor, value: unknown): string {
   if (!field.repeated) return scalarJson(field, value);
-  let json = "[";
-  for (const item of value as readonly unknown[]) {
-    json += (json.length === 1 ? "" : ",") + scalarJson(field, item);
-  }
-  return `${json}]`;
+  return `[${(value as readonly unknown[]).map((item) => scalarJson(field, item)).join(",")}]`;
 }
 
 function scalarJson(field: FieldDescriptor, value: unknown): string {

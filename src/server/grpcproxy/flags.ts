@@ -1,7 +1,9 @@
 // The flags of `etcd grpc-proxy start`: cobra's rules and etcd's names (etcdmain/grpc_proxy.go).
 import { flags, type FlagSet, type FlagSpec } from "../../ctl/command-line/index.ts";
-import { noTls, type TlsInfo, type TlsVersion } from "../../io/http/index.ts";
+import type { ConnectionOptions } from "../../io/grpc-client/index.ts";
+import { checkTlsVersions, noTls, type TlsInfo, type TlsVersion } from "../../io/http/index.ts";
 import { type Discovery, discoveryOf } from "../tcpproxy/index.ts";
+import type { GrpcProxyOptions } from "./grpc-proxy.ts";
 import type { Registration } from "./registry.ts";
 
 export interface ProxyFlags {
@@ -22,19 +24,12 @@ export interface ProxyFlags {
   readonly sendBytesMax: number;
   readonly receiveBytesMax: number;
   readonly maxConcurrentStreams: number;
-  readonly dialKeepalive:
-    | { readonly timeMs: number; readonly timeoutMs: number; readonly withoutCalls?: true }
-    | undefined;
-  readonly keepalive: {
-    readonly minTimeMs: number;
-    readonly timeMs: number;
-    readonly timeoutMs: number;
-  };
+  readonly dialKeepalive: ConnectionOptions["keepalive"];
+  readonly keepalive: GrpcProxyOptions["keepalive"];
   /** TLS for calls to members, if any. */
   readonly upstreamTls: TlsInfo | undefined;
-  /** TLS for the proxy's clients. With `isAuto` it is self-signed. */
+  /** TLS for the proxy's clients. Without files it is self-signed. */
   readonly listenTls: TlsInfo | undefined;
-  readonly isAutoTls: boolean;
   readonly selfSignedCertValidityYears: number;
 }
 
@@ -132,7 +127,6 @@ export function readProxyFlags(given: FlagSet): ProxyFlags {
     },
     upstreamTls: upstreamTlsOf(given),
     listenTls: listenTlsOf(given),
-    isAutoTls: given.bool("auto-tls"),
     selfSignedCertValidityYears: given.integer("self-signed-cert-validity"),
   };
 }
@@ -163,13 +157,15 @@ function listenTlsOf(given: FlagSet): TlsInfo | undefined {
   const keyFile = given.string("key-file");
   const trustedCaFile = given.string("trusted-ca-file");
   if (certFile + keyFile + trustedCaFile === "" && !given.bool("auto-tls")) return undefined;
-  const minVersion = given.string("tls-min-version") as TlsVersion;
-  const maxVersion = given.string("tls-max-version") as TlsVersion;
   const crlFile = given.string("client-crl-file");
-  const cipherSuites = given.strings("listen-cipher-suites");
-  const files = { certFile, keyFile, trustedCaFile, crlFile };
-  return { ...noTls, ...files, cipherSuites, minVersion, maxVersion };
+  return { ...noTls, ...versionsOf(given), certFile, keyFile, trustedCaFile, crlFile };
 }
+
+const versionsOf = (given: FlagSet) => ({
+  minVersion: given.string("tls-min-version") as TlsVersion,
+  maxVersion: given.string("tls-max-version") as TlsVersion,
+  cipherSuites: given.strings("listen-cipher-suites"),
+});
 
 function checkTls(given: FlagSet): void {
   if (given.bool("auto-tls") && given.integer("self-signed-cert-validity") === 0) {
@@ -182,11 +178,5 @@ function checkTls(given: FlagSet): void {
       `${name} is invalid: unexpected TLS version ${quoted} (must be one of: TLS1.2, TLS1.3)`,
     );
   }
-  const [lowest, highest] = [given.string("tls-min-version"), given.string("tls-max-version")];
-  if (highest !== "" && lowest > highest) {
-    throw new Error(`min version (${lowest}) is greater than max version (${highest})`);
-  }
-  if (lowest === "TLS1.3" && given.strings("listen-cipher-suites").length > 0) {
-    throw new Error("cipher suites cannot be configured when only TLS1.3 is enabled");
-  }
+  checkTlsVersions({ ...noTls, ...versionsOf(given) });
 }

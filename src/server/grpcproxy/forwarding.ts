@@ -3,8 +3,7 @@ import { Code } from "../../core/errors/index.ts";
 import { ownServiceDescriptors, serviceDescriptors } from "../../core/proto/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import type { CallRequest, ClientCall } from "../../io/grpc-client/index.ts";
-import { metadataOf } from "./metadata.ts";
-import type { Upstream } from "./upstream.ts";
+import { metadataOf, type Upstream } from "./upstream.ts";
 
 export interface ForwardingOptions {
   readonly channel: Upstream;

@@ -234,10 +234,10 @@ test("flags are etcd's, with cobra's booleans", () => {
   assert.deepEqual(given.endpoints, ["a:1", "b:2", "c:3"]);
   assert.deepEqual(given.dialKeepalive, { timeMs: 1000, timeoutMs: 20_000 });
   assert.equal(flags("--listen-cipher-suites", "").listenTls, undefined);
-  assert.equal(flags("--auto-tls=true").isAutoTls, true);
+  assert.equal(flags("--auto-tls=true").listenTls?.certFile, "");
   assert.equal(flags("--experimental-leasing-prefix=x").leasingPrefix, "x");
   assert.equal(flags("--experimental-serializable-ordering", "--debug=0").isOrdered, true);
-  assert.equal(flags("--auto-tls", "--auto-tls=false").isAutoTls, false);
+  assert.equal(flags("--auto-tls", "--auto-tls=false").listenTls, undefined);
   assert.throws(() => flags("--debug=yes"), /invalid argument "yes" for "--debug" flag/);
   assert.equal(flags("--grpc-keepalive-timeout=0").keepalive.timeoutMs, 20_000);
   assert.equal(flags("--max-send-bytes=-1").sendBytesMax, Infinity);

@@ -6,9 +6,15 @@ import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index
 import type { CallStatus, ClientCall } from "../../io/grpc-client/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { Lru } from "./lru.ts";
-import { credentialsOf, type Metadata, metadataOf } from "./metadata.ts";
 import type { ProxyMeters } from "./metrics.ts";
-import { isMemberLost, statusOf, type Upstream } from "./upstream.ts";
+import {
+  credentialsOf,
+  isMemberLost,
+  type Metadata,
+  metadataOf,
+  statusOf,
+  type Upstream,
+} from "./upstream.ts";
 
 export const keepAlivePath = "/etcdserverpb.Lease/LeaseKeepAlive";
 /** A request for a shared lease waits for others for this long, or for an eighth of the TTL. */

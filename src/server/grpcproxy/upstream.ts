@@ -1,6 +1,12 @@
 import { MalformedError } from "../../core/proto/index.ts";
 import { Code, errors, EtcdError } from "../../core/errors/index.ts";
-import type { CallStatus, ClientCall, GrpcChannel } from "../../io/grpc-client/index.ts";
+import type {
+  CallRequest,
+  CallStatus,
+  ClientCall,
+  GrpcChannel,
+} from "../../io/grpc-client/index.ts";
+import type { ServerCall } from "../../io/grpc/index.ts";
 
 /** Where the proxy's calls go: the channel to the cluster, or a layer before it. */
 export type Upstream = Pick<GrpcChannel, "open">;
@@ -65,3 +71,30 @@ export function statusOf(error: unknown): CallStatus {
 /** Whether a stream ended because its member is gone, so that another member may continue it. */
 export const isMemberLost = ({ code, message }: CallStatus): boolean =>
   code === Code.Canceled || (code === Code.Unavailable && message !== errors.noLeader().message);
+
+/** The request metadata that the proxy passes on, and what it says about the caller. */
+export type Metadata = NonNullable<CallRequest["metadata"]>;
+
+const forwardedNames = ["token", "authorization", "hasleader", "client-api-version"];
+
+export function metadataOf(call: ServerCall): Metadata {
+  const metadata: Record<string, string[]> = {};
+  for (const name of forwardedNames) {
+    const values = call.metadata.getAll(name);
+    if (values.length > 0) metadata[name] = [...values];
+  }
+  return metadata;
+}
+
+/**
+ * Returns a string that is equal for two calls only if they run as the same user. Empty without a token.
+ */
+export function credentialsOf({ token, authorization }: Metadata = {}): string {
+  return token === undefined && authorization === undefined
+    ? ""
+    : JSON.stringify([token, authorization]);
+}
+
+/** Equal for two calls only if a member treats them alike when it has no leader. */
+export const leaderRequirementOf = ({ hasleader }: Metadata): string =>
+  JSON.stringify(hasleader ?? []);

@@ -3,11 +3,8 @@ import { createPrivateKey, generateKeyPairSync, type KeyObject } from "node:cryp
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  type CertificateName,
-  writeCertificate,
-  writeRevocationList,
-} from "../../../src/io/http/tls/certificate.ts";
+import { writeRevocationList } from "../../../src/io/http/tls/certificate.fixture.ts";
+import { type CertificateName, writeCertificate } from "../../../src/io/http/tls/certificate.ts";
 
 export interface Issued {
   readonly name: string;

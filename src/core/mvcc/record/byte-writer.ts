@@ -76,11 +76,6 @@ export class ByteWriter {
     return this.at - this.start;
   }
 
-  /** Takes back what was written after the first `length` bytes. */
-  truncate(length: number): void {
-    this.at = this.start + length;
-  }
-
   /** Makes sure that `bytes` more can be written. */
   ensure(bytes: number): void {
     if (this.at + bytes > this.#end) this.#grow(bytes);

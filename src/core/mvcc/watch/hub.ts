@@ -62,11 +62,6 @@ export class WatchHub {
     this.#host = this.#makeHost();
   }
 
-  /** The newest revision published. */
-  get revision(): number {
-    return this.#revision;
-  }
-
   /** Whether `catchUp` has something to do now. */
   get hasWork(): boolean {
     return this.#catchUp.active;

@@ -44,40 +44,13 @@ export async function writeCertificate(
   return `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`;
 }
 
-/** Revokes serial numbers (RFC 5280 §5.1); DER. */
-export async function writeRevocationList(
-  list: {
-    readonly issuer: CertificateName;
-    readonly serialNumbers: readonly bigint[];
-    readonly thisUpdate: Date;
-    readonly nextUpdate: Date;
-  },
-  signer: KeyObject,
-): Promise<Buffer> {
-  const asn1 = await import("asn1js");
-  const { seq } = writers(asn1);
-  const algorithm = signatureAlgorithm(signer, asn1);
-  const revoked = list.serialNumbers.map((serial) =>
-    seq(asn1.Integer.fromBigInt(serial), timeOf(list.thisUpdate, asn1)),
-  );
-  const body = seq(
-    new asn1.Integer({ value: 1 }),
-    algorithm.identifier,
-    nameOf(list.issuer, asn1),
-    timeOf(list.thisUpdate, asn1),
-    timeOf(list.nextUpdate, asn1),
-    ...(revoked.length > 0 ? [seq(...revoked)] : []),
-  );
-  return signed(body, algorithm, signer, asn1);
-}
-
 interface Algorithm {
   readonly identifier: Asn1.Sequence;
   readonly digest: string;
 }
 
 /** RFC 5758 §3.2 and RFC 4055 §5. */
-function signatureAlgorithm(signer: KeyObject, asn1: typeof Asn1): Algorithm {
+export function signatureAlgorithm(signer: KeyObject, asn1: typeof Asn1): Algorithm {
   const { seq, oid } = writers(asn1);
   if (signer.asymmetricKeyType === "rsa") {
     const identifier = seq(oid("1.2.840.113549.1.1.11"), new asn1.Null());
@@ -90,7 +63,7 @@ function signatureAlgorithm(signer: KeyObject, asn1: typeof Asn1): Algorithm {
   };
 }
 
-function signed(
+export function signed(
   body: Asn1.Sequence,
   { identifier, digest }: Algorithm,
   signer: KeyObject,
@@ -102,7 +75,7 @@ function signed(
 }
 
 /** Shorthands for the common ASN.1 types. */
-function writers(asn1: typeof Asn1): {
+export function writers(asn1: typeof Asn1): {
   readonly seq: (...value: Asn1.AsnType[]) => Asn1.Sequence;
   readonly oid: (value: string) => Asn1.ObjectIdentifier;
   readonly tagged: (tagNumber: number, value: Asn1.AsnType) => Asn1.AsnType;
@@ -115,7 +88,10 @@ function writers(asn1: typeof Asn1): {
   };
 }
 
-function nameOf({ organization, commonName }: CertificateName, asn1: typeof Asn1): Asn1.Sequence {
+export function nameOf(
+  { organization, commonName }: CertificateName,
+  asn1: typeof Asn1,
+): Asn1.Sequence {
   const { seq, oid } = writers(asn1);
   const part = (id: string, value: string | undefined): Asn1.Set[] =>
     value === undefined
@@ -125,7 +101,7 @@ function nameOf({ organization, commonName }: CertificateName, asn1: typeof Asn1
 }
 
 /** RFC 5280 §4.1.2.5: two digits for the year through 2049. */
-function timeOf(valueDate: Date, asn1: typeof Asn1): Asn1.AsnType {
+export function timeOf(valueDate: Date, asn1: typeof Asn1): Asn1.AsnType {
   return valueDate.getUTCFullYear() < 2050
     ? new asn1.UTCTime({ valueDate })
     : new asn1.GeneralizedTime({ valueDate });

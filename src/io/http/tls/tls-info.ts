@@ -84,3 +84,19 @@ export function checkTlsInfo(info: TlsInfo): void {
     );
   }
 }
+
+/** Throws with etcd's text if the versions are unknown, or contradict each other or the suites. */
+export function checkTlsVersions({ minVersion, maxVersion, cipherSuites }: TlsInfo): void {
+  for (const version of [minVersion, maxVersion]) {
+    if (!["", "TLS1.2", "TLS1.3"].includes(version)) {
+      const given = JSON.stringify(version);
+      throw new Error(`unexpected TLS version ${given} (must be one of: TLS1.2, TLS1.3)`);
+    }
+  }
+  if (maxVersion !== "" && minVersion > maxVersion) {
+    throw new Error(`min version (${minVersion}) is greater than max version (${maxVersion})`);
+  }
+  if (minVersion === "TLS1.3" && cipherSuites.length > 0) {
+    throw new Error("cipher suites cannot be configured when only TLS1.3 is enabled");
+  }
+}

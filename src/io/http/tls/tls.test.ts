@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { silentLog } from "../../host/index.ts";
-import { writeRevocationList } from "./certificate.ts";
+import { writeRevocationList } from "./certificate.fixture.ts";
 import { checkCipherSuites, openSslCiphers } from "./cipher-suites.ts";
 import { canonicalIp, namesOf, whyNotValidFor } from "./host-names.ts";
 import { readKeyPair, readPool } from "./pem-files.ts";

@@ -1,6 +1,6 @@
 // Connects healing to the real network: a damaged member's transport and probes, and the calls it refuses.
 import { errors } from "../../../core/errors/index.ts";
-import type { Log } from "../../../io/host/index.ts";
+import { type Log, settled } from "../../../io/host/index.ts";
 import { clientTls, type RequestListener } from "../../../io/http/index.ts";
 import { Transport } from "../../../io/rafthttp/index.ts";
 import {
@@ -52,11 +52,7 @@ export const probesDuringRefill =
 
 /** Rejects if the peers have bootstrapped a new cluster. */
 export const checkFounding = (healer: Healer, member: EtcdMember, link: PeerLink): Promise<void> =>
-  new Promise((resolve, reject) => {
-    healer.checkFounding(member, link.ask, (error) =>
-      error === undefined ? resolve() : reject(error),
-    );
-  });
+  settled((done) => healer.checkFounding(member, link.ask, done));
 
 /** Waits for a sound quorum and sets the damaged files aside, if there are any. Only probes are served. */
 export async function prepareRepair(

@@ -7,7 +7,14 @@ import type { Clock } from "../../../io/host/index.ts";
 import type { ProxyMeters } from "../metrics.ts";
 import { rewriting, type Upstream } from "../upstream.ts";
 import { branchesOf } from "./key-ranges.ts";
-import { handling, kvPaths, sleep, type UnaryCall, type UnaryHandler } from "./unary.ts";
+import {
+  handling,
+  kvPaths,
+  revisionOf,
+  sleep,
+  type UnaryCall,
+  type UnaryHandler,
+} from "./unary.ts";
 
 /** A read fails after this many old answers for each endpoint. */
 const attemptsPerEndpoint = 5;
@@ -108,7 +115,3 @@ export class Ordering {
 
 const linearizableRange = (message: Uint8Array): Uint8Array =>
   proto.encodeRangeRequest({ ...proto.decodeRangeRequest(message), serializable: false });
-
-/** Every answer has its header in field 1. CompactionResponse has nothing else, so it skips the rest. */
-const revisionOf = (answer: Uint8Array): number =>
-  proto.decodeCompactionResponse(answer).header?.revision ?? 0;

@@ -4,11 +4,10 @@ import { latin1FromBytes, ownBytes } from "../../../base/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { Lru } from "../lru.ts";
-import { credentialsOf } from "../metadata.ts";
 import type { ProxyMeters } from "../metrics.ts";
-import type { Upstream } from "../upstream.ts";
+import { credentialsOf, type Upstream } from "../upstream.ts";
 import { type Interval, intervalOf, type KeyRange, overlap, writesOf } from "./key-ranges.ts";
-import { handling, kvPaths, type UnaryCall, type UnaryHandler } from "./unary.ts";
+import { handling, kvPaths, revisionOf, type UnaryCall, type UnaryHandler } from "./unary.ts";
 
 const cacheEntriesMax = 2048;
 const cacheBytesMax = 64 * 1024 * 1024;
@@ -160,6 +159,3 @@ class RangeCache {
 }
 
 const bucketOf = ({ start, end }: Interval): string => (end === `${start}\0` ? start : "");
-
-const revisionOf = (answer: Uint8Array): number =>
-  proto.decodeRangeResponse(answer).header?.revision ?? 0;

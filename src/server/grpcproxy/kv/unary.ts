@@ -1,6 +1,7 @@
 // Lets a layer of the proxy answer unary calls with an async function.
 import { ownBytes } from "../../../base/index.ts";
 import { Code, errors } from "../../../core/errors/index.ts";
+import { decodeCompactionResponse } from "../../../core/proto/index.ts";
 import {
   type CallEvents,
   type CallRequest,
@@ -103,3 +104,7 @@ export const handling = (
     };
   },
 });
+
+/** Every answer has its header in field 1. CompactionResponse has nothing else, so it skips the rest. */
+export const revisionOf = (answer: Uint8Array): number =>
+  decodeCompactionResponse(answer).header?.revision ?? 0;

@@ -1,6 +1,5 @@
-import { credentialsOf, leaderRequirementOf, type Metadata } from "../metadata.ts";
 import type { ProxyMeters } from "../metrics.ts";
-import type { Upstream } from "../upstream.ts";
+import { credentialsOf, leaderRequirementOf, type Metadata, type Upstream } from "../upstream.ts";
 import { UpstreamStream, type UpstreamWatcher } from "./upstream-stream.ts";
 import type { Watcher } from "./watcher.ts";
 

@@ -1,8 +1,7 @@
 import { Code } from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { CallStatus, ClientCall } from "../../../io/grpc-client/index.ts";
-import type { Metadata } from "../metadata.ts";
-import { statusOf, type Upstream } from "../upstream.ts";
+import { type Metadata, statusOf, type Upstream } from "../upstream.ts";
 import { Batch } from "./batch.ts";
 
 export const watchPath = "/etcdserverpb.Watch/Watch";

@@ -1,6 +1,6 @@
 import { latin1FromBytes, ownBytes } from "../../../base/index.ts";
 import * as proto from "../../../core/proto/index.ts";
-import { leaderRequirementOf, type Metadata } from "../metadata.ts";
+import { leaderRequirementOf, type Metadata } from "../upstream.ts";
 import type { Batch } from "./batch.ts";
 import type { UpstreamWatcher } from "./upstream-stream.ts";
 

@@ -102,7 +102,7 @@ class WatchCall implements WatchSink {
         return this.#watchers.requestProgress();
       case undefined:
         // etcd ignores it too: a client may speak a later version of the protocol.
-        return this.#options.onUnknownRequest?.(this.call);
+        return;
     }
   }
 

@@ -38,6 +38,4 @@ export interface WatchServiceOptions {
   readonly countRanges?: (count: number) => void;
   /** The account under which a watcher of this key counts. */
   readonly usageOf?: ((call: ServerCall, key: Uint8Array) => CallUsage) | undefined;
-  /** A request of no kind this version knows; it is otherwise ignored. */
-  readonly onUnknownRequest?: (call: ServerCall) => void;
 }

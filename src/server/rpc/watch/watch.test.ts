@@ -143,11 +143,9 @@ test("a client's cancellation ends the stream as Canceled and takes its watchers
 });
 
 test("a request of an unknown kind is ignored, and a malformed one ends the stream", () => {
-  let unknown = 0;
-  const { connect } = start({ onUnknownRequest: () => void unknown++ });
+  const { connect } = start();
   const client = connect();
   client.message(new Uint8Array(0));
-  assert.equal(unknown, 1);
   assert.equal(client.call.ended, false);
   client.message(Uint8Array.of(0x0a, 0x7f));
   assert.equal(client.call.status?.code, 13);
