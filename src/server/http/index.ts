@@ -3,7 +3,7 @@ import type { RequestListener } from "../../io/http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { debugVars, type ProcessVariables } from "./debug-vars.ts";
 import { hashKv } from "./hash-kv.ts";
-import type { HealthCounts} from "./health.ts";
+import type { HealthCounts } from "./health.ts";
 import { healthRoutes } from "./health.ts";
 import { clusterRoutes, routeOf } from "./peer-cluster.ts";
 import { leaseRoutes } from "./peer-lease.ts";

@@ -10,7 +10,7 @@ import {
   type Permission,
   PermissionType,
 } from "../../../core/proto/index.ts";
-import type { Page} from "./view.ts";
+import type { Page } from "./view.ts";
 import { type Headed, headerFields, messageView, type View } from "./view.ts";
 
 /** An answer that only confirms the request. */

@@ -11,7 +11,7 @@ import {
   makeResponseHeader,
 } from "../../../core/proto/index.ts";
 import { ExitError } from "../../command-line/index.ts";
-import type { Page} from "./view.ts";
+import type { Page } from "./view.ts";
 import { type Headed, headerFields, headerJson, type Style, type View } from "./view.ts";
 
 export const leaseHex = (id: bigint): string => id64Hex(id).padStart(16, "0");

@@ -34,11 +34,7 @@ export async function watch(call: Call): Promise<void> {
   throw new ExitError(5, "watch is canceled by the server");
 }
 
-async function follow(
-  client: Client,
-  watch: Watch,
-  { command }: WatchArguments,
-): Promise<void> {
+async function follow(client: Client, watch: Watch, { command }: WatchArguments): Promise<void> {
   const { call } = client;
   for await (const update of watch.updates()) {
     const { events, canceled, compactRevision, header } = update;
