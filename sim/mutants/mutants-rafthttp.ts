@@ -7,7 +7,7 @@ export const rafthttpMutants: readonly Mutant[] = mutantsOf(
     [
       "post-asked-again",
       "a message posted on a connection that breaks is posted once more (the simulator found it)",
-      "http/peer-client.ts",
+      "http/retry.ts",
       'code === "ECONNRESET" && method === "GET"',
       'code === "ECONNRESET"',
     ],

@@ -2,13 +2,13 @@
 // the same way.
 import type { Cancel } from "../../../src/io/host/index.ts";
 // The folder's index needs Node's sockets, and the playground runs this file in a browser.
-import {
-  isRetryable,
-  type PeerAnswerHead,
-  type PeerCall,
-  type PeerCallEvents,
-  type PeerCallRequest,
-  type PeerDialer,
+import { isRetryable } from "../../../src/io/http/retry.ts";
+import type {
+  PeerAnswerHead,
+  PeerCall,
+  PeerCallEvents,
+  PeerCallRequest,
+  PeerDialer,
 } from "../../../src/io/http/index.ts";
 import type { SimClock } from "../../member/clock.ts";
 import type { Process } from "../../loop.ts";

@@ -15,6 +15,7 @@ import type {
   PeerCallRequest,
   PeerDialer,
 } from "./peer-exchange.ts";
+import { isRetryable } from "./retry.ts";
 import type { ClientTls } from "./tls/client-tls.ts";
 import { dialError } from "./tls/handshake-error.ts";
 
@@ -248,15 +249,6 @@ class DirectBody {
     return true;
   }
 }
-
-// Decides when a failed request is retried without telling its caller.
-/**
- * Whether to retry a call that got no answer on a reused connection. The server may have closed it
- * before reading the request, or died afterwards. Only idempotent requests are retried (RFC 9110
- * 9.2.2), so no proposal is made twice.
- */
-export const isRetryable = ({ method }: PeerCallRequest, code: string | undefined): boolean =>
-  code === "ECONNRESET" && method === "GET";
 
 // Splits a URL as Go's net/http does. WHATWG's parser refuses some unreachable hosts and ports, but a
 // membership can contain them and they must do no harm.
