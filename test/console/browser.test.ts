@@ -99,7 +99,8 @@ test("the leadership is handed over, and the console outlives the member that it
   });
   const leader = await cluster.leader();
   const heir = cluster.members.find((member) => member !== leader)!;
-  using testConsole = await startTestConsole([leader.endpoint, heir.endpoint]);
+  // A poll that has just chosen the leader waits for it this long after the kill. The test must outwait it.
+  using testConsole = await startTestConsole([leader.endpoint, heir.endpoint], {}, waitMsMax / 3);
   await inTab(browser, `${testConsole.url}#cluster`, async (page) => {
     await page.emulateMedia({ colorScheme: "dark" });
     await button(page, "Make leader").nth(1).waitFor();

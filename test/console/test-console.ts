@@ -21,12 +21,13 @@ export interface TestConsole extends Disposable {
 export async function startTestConsole(
   endpoints: string[],
   options?: ConsoleOptions,
+  commandTimeoutMs = waitMsMax,
 ): Promise<TestConsole> {
   const access = {
     endpoints,
     tls: undefined,
     login: { username: "", password: "", token: "" },
-    commandTimeoutMs: waitMsMax,
+    commandTimeoutMs,
   };
   const running = await startConsole(access, nodeClock, { host: "127.0.0.1", port: 0 }, options);
   const etcd = connect({ endpoints, timeoutMs: waitMsMax });

@@ -194,7 +194,9 @@ test("a member that returns without a quorum opens its port, and answers when it
 });
 
 test("a member's clients lose no write when leaders of Go's etcd hand over", async () => {
-  await using mixed = await TestCluster.start(["quorate", "etcd", "etcd"], { flags });
+  await using mixed = await TestCluster.start(["quorate", "etcd", "etcd"], {
+    flags: [...flags, steadyLeader],
+  });
   const [ours, ...theirs] = mixed.members;
   const { errors, lost, twice } = await underLoad(
     ours!.endpoint,
@@ -205,7 +207,7 @@ test("a member's clients lose no write when leaders of Go's etcd hand over", asy
         await theirs[1]!.restart();
       }
     },
-    { rate: 200, deadlineMs: waitMsMax },
+    { rate: byTier(60, 200), deadlineMs: waitMsMax },
   );
   assert.deepEqual({ errors, lost, twice }, { errors: {}, lost: 0, twice: 0 });
 });

@@ -5,13 +5,15 @@ import { globSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";
+import { byTier } from "../tier.ts";
 import { targets } from "./targets.ts";
 
 const root = join(import.meta.dirname, "../..");
 
 test("no input makes a decoder crash, hang, grow, or lose what it read", async (t) => {
   const whole = process.env["QUORATE_FUZZ"];
-  const args = whole === undefined ? ["--executions=1000000", "--seconds=0.2", "--jobs=1"] : [];
+  const args =
+    whole === undefined ? ["--executions=1000000", `--seconds=${byTier(0.2, 1)}`, "--jobs=1"] : [];
   const main = join(import.meta.dirname, "main.ts");
   const done = await run(process.execPath, [main, ...args], {
     waitMillisecondsMax: whole === undefined ? 600_000 : 86_400_000,

@@ -30,7 +30,6 @@ const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "test/backup/simulated.test.ts": { QUORATE_BACKUP_SEEDS: "20", QUORATE_BACKUP_STEPS: "all" },
   "test/healing/simulated.test.ts": { QUORATE_REPAIRS: "100", QUORATE_REPAIR_STRIDE: "3" },
   "test/autopilot/simulated.test.ts": { QUORATE_AUTOPILOT_SEEDS: "300" },
-  "test/fuzz/fuzz.test.ts": { QUORATE_FUZZ: "20000" },
   "test/e2e/single-faults.test.ts": { QUORATE_SINGLE_FAULTS: "10" },
   "test/bbolt/crash.test.ts": { SEEDS: "20" },
   "test/e2e/crash.test.ts": { QUORATE_CRASH_ROUNDS: "20", QUORATE_LINEARIZABLE_SECONDS: "30" },

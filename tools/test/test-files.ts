@@ -46,7 +46,7 @@ export const testFile = (file: string, ...flags: string[]): Stage => ({
  */
 const sharing = [
   /^(src\/(io|server)\/[^/]+|src\/[^/]+|sim|bench|tools)\//,
-  /^(test\/(bbolt|client|deploy|integration\/[^/]+|operations|proxy|raft|released|sim|e2e\/(ctl|utl)))\//,
+  /^(test\/(bbolt|client|deploy|integration\/[^/]+|proxy|raft|released|sim|e2e\/(ctl|utl)))\//,
   // These two test one build.
   /^test\/package\/(?=install|release)/,
 ];
