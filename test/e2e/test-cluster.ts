@@ -1,7 +1,13 @@
 // Runs a cluster of Quorate and etcd members on the loopback, and queries it with etcdctl.
 import assert from "node:assert/strict";
 import { etcdctl, type Finished } from "./command.ts";
-import { freePorts, type Kind, type ServerOptions, ServerProcess } from "./server-process.ts";
+import {
+  executable,
+  freePorts,
+  type Kind,
+  type ServerOptions,
+  ServerProcess,
+} from "./server-process.ts";
 import { until } from "../until.ts";
 
 export interface ClusterOptions {
@@ -65,6 +71,8 @@ export class TestCluster {
 
   /** Starts a cluster with one member for each entry of `kinds`. */
   static async start(kinds: readonly Kind[], options: ClusterOptions = {}): Promise<TestCluster> {
+    // Without Go this skips the test, before our members begin to wait for the others.
+    for (const kind of kinds) executable(kind);
     const ports = await freePorts(2 * kinds.length);
     const addresses = await Promise.all(
       kinds.map(async (_kind, at) => {
