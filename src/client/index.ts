@@ -103,4 +103,3 @@ export type Limits = CallOptions;
 
 /** @deprecated Use {@link LockOptions}. */
 export type LineOptions = LockOptions;
-export { nodeHost } from "./wire/wire.ts";

@@ -4,7 +4,8 @@ import { subscribe, tracingChannel, unsubscribe } from "node:diagnostics_channel
 import { once } from "node:events";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type CallTrace, connect, type EtcdError, nodeHost } from "../../src/client/index.ts";
+import { type CallTrace, connect, type EtcdError } from "../../src/client/index.ts";
+import { nodeHost } from "../../src/client/wire/wire.ts";
 import { methods, Wire } from "../../src/client/wire/index.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
 import { run } from "../e2e/command.ts";
