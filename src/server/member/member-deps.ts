@@ -5,12 +5,22 @@ import type { AskPeer, RaftPort } from "../../io/rafthttp/index.ts";
 import type { Snapshotter } from "../../io/snap/index.ts";
 import type { BackendHost } from "./backend-host.ts";
 import type { Booted } from "./start/bootstrap.ts";
-import type { LeaseOptions } from "./leases/lease-clock.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Sha1 } from "../../io/initial-cluster/index.ts";
 import type { PeerTransport } from "./cluster/peers.ts";
 import type { ReceivedReader } from "./snapshot/received-database.ts";
 import type { CorruptionOptions } from "./upkeep/corruption.ts";
+
+export interface LeaseOptions {
+  readonly heartbeatMs: number;
+  readonly electionMs: number;
+  /** Whether the leader replicates the remaining time of long leases. */
+  readonly leaseCheckpoint?: boolean;
+  /** Interval between checkpoints. Default: five minutes, as in etcd. */
+  readonly leaseCheckpointIntervalMs?: number | undefined;
+  /** Whether every member keeps that on disk, also in clusters older than 3.6. */
+  readonly leaseCheckpointPersist?: boolean;
+}
 
 export interface ServerOptions extends LeaseOptions, CorruptionOptions {
   readonly name: string;

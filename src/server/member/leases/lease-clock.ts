@@ -13,7 +13,7 @@ import { EtcdError, errors } from "../../../core/errors/index.ts";
 import type { AuthStore } from "../../../core/auth/index.ts";
 import { Lessor } from "../../../core/lease/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
-import type { MemberDeps } from "../member-deps.ts";
+import type { LeaseOptions, MemberDeps } from "../member-deps.ts";
 import { LeaseRenewals } from "./lease-renewals.ts";
 import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
 
@@ -33,17 +33,6 @@ const checkpointLeasesMax = 1000;
 const checkpointsPerInterval = 10;
 
 const checkpointIntervalMs = 5 * 60_000;
-
-export interface LeaseOptions {
-  readonly heartbeatMs: number;
-  readonly electionMs: number;
-  /** Whether the leader replicates the remaining time of long leases. */
-  readonly leaseCheckpoint?: boolean;
-  /** Interval between checkpoints. Default: five minutes, as in etcd. */
-  readonly leaseCheckpointIntervalMs?: number | undefined;
-  /** Whether every member keeps that on disk, also in clusters older than 3.6. */
-  readonly leaseCheckpointPersist?: boolean;
-}
 
 /** One and a half election timeouts, in whole ticks (etcdserver.NewServer). */
 const leastTicks = ({ electionMs, heartbeatMs }: LeaseOptions): number =>
