@@ -9,6 +9,7 @@ import { firstUnlessLong, isLong } from "../tier.ts";
 import { assertAccessible, launchBrowser, screenshot } from "../browser.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { editorSteps } from "./editor.steps.ts";
 import { keySteps } from "./keys.steps.ts";
 import { operatorSteps } from "./operator.steps.ts";

@@ -41,17 +41,27 @@ interface Status {
   message?: string;
 }
 
+/** A member that stops closes a connection which has been idle for this long. */
+const drainIdleMs = 200;
+
 export function jsonCalls(endpoint: string): Call {
   const agent = new Agent({ keepAlive: true });
+  const lastUses = new WeakMap<object, number>();
   return async (path, body) => {
+    const begunMs = performance.now();
     const sent = request(`http://${endpoint}${path}`, { method: "POST", agent });
     sent.write(JSON.stringify(body));
     // A stream of renewals lasts as long as its request.
     if (!path.endsWith("/keepalive")) sent.end();
     try {
       const [response] = (await once(sent, "response")) as [IncomingMessage];
+      lastUses.set(response.socket, begunMs);
       return outcomeOf(await text(response));
     } catch (error) {
+      // A client that has waited for a core can meet the close of its idle connection.
+      const lastUseMs = lastUses.get(sent.socket ?? {}) ?? Infinity;
+      const isLate = lastUseMs < begunMs && performance.now() - lastUseMs >= drainIdleMs;
+      if (isLate) return "not sent";
       return (error as NodeJS.ErrnoException).code === "ECONNREFUSED" ? "not sent" : String(error);
     }
   };
