@@ -16,6 +16,7 @@ import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
 import type { LeaseOptions, MemberDeps } from "../member-deps.ts";
 import { LeaseRenewals } from "./lease-renewals.ts";
 import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
+import type { RaftLoopDeps } from "../turn/raft-loop-deps.ts";
 
 const intervalMs = 500;
 /** A tick this much late means that the member stalled, and nobody could renew. */
@@ -74,7 +75,7 @@ export class LeaseClock {
     clock: Clock,
     log: Log,
     auth: AuthStore,
-    hold?: MemberDeps["hold"],
+    hold?: RaftLoopDeps["hold"],
   ) {
     this.#lessor = lessor;
     this.#loop = loop;

@@ -9,8 +9,8 @@ import {
   makeLeaseCheckpointRequest,
 } from "../../../core/proto/index.ts";
 import type { Cancel, Clock } from "../../../io/host/index.ts";
-import type { MemberDeps } from "../member-deps.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
+import type { RaftLoopDeps } from "../turn/raft-loop-deps.ts";
 
 /** Receives the lease's new TTL in seconds, 0 if it does not exist, or an error. */
 export type Renewed = (outcome: number | EtcdError) => void;
@@ -33,14 +33,14 @@ export class LeaseRenewals {
   readonly #lessor: Lessor;
   readonly #loop: RaftLoop;
   readonly #clock: Clock;
-  readonly #hold: MemberDeps["hold"];
+  readonly #hold: RaftLoopDeps["hold"];
   #cancel: Cancel = () => {};
   #lastMs = 0;
   /** The member stalled, and no read has shown since that it leads. */
   #isDoubtful = false;
   #waiting: Waiting[] = [];
 
-  constructor(deps: { lessor: Lessor; loop: RaftLoop; clock: Clock; hold?: MemberDeps["hold"] }) {
+  constructor(deps: { lessor: Lessor; loop: RaftLoop; clock: Clock; hold?: RaftLoopDeps["hold"] }) {
     this.#lessor = deps.lessor;
     this.#loop = deps.loop;
     this.#clock = deps.clock;
