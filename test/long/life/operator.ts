@@ -25,7 +25,7 @@ export interface Operator {
   readonly released: string;
   /** The members that a task may stop. */
   readonly stoppable: readonly ServerProcess[];
-  /** The revision of the last inspection. The judge and the backup have it. */
+  /** The revision of the last inspection. The judge has it. */
   readonly inspected: number;
 }
 
@@ -90,10 +90,11 @@ async function restoresCluster({ site, judge, random }: Operator): Promise<void>
 }
 
 /** Restores the newest moment, or an earlier one, and reads it with Go's etcd where that is built. */
-async function restoresCopy({ site, judge, random, inspected }: Operator): Promise<void> {
+async function restoresCopy({ site, judge, random }: Operator): Promise<void> {
   const backedUp = await caughtUp(site, judge);
   const isNewest = random.below(2) === 0;
-  let revision = inspected;
+  // Retention keeps only three minutes, and on a busy machine the last inspection is older.
+  let revision = backedUp;
   await using copy = await ServerProcess.start({
     kind: backingKind,
     prepare: async ({ dataDirectory, peerUrl }) => {
