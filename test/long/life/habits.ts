@@ -169,13 +169,17 @@ async function uploadsSlowly({ site, judge, etcd, round, signal }: Client): Prom
 }
 
 /** Signs in at a member's console, and opens some of its views. */
-async function browses({ site, etcd, round, signal }: Client): Promise<void> {
-  const origin = site.consoleUrls[round % 3]!;
+export async function browses(etcd: Etcd, origin: string, signal?: AbortSignal): Promise<void> {
   const authorization = await etcd.auth.authenticate("root", passwordOf("root"));
   const views = { cluster: {}, leases: { text: "", page: 0 }, value: { key: `${config}0` } };
   for (const [view, args] of Object.entries(views)) {
     const body = JSON.stringify({ user: "root", args });
-    const options = { method: "POST", headers: { origin, authorization }, body, signal };
+    const options = {
+      method: "POST",
+      headers: { origin, authorization },
+      body,
+      signal: signal ?? null,
+    };
     const answer = await fetch(`${origin}/api/${view}`, options)
       .then((response) => response.text())
       .catch((error: unknown) => String(error));
@@ -249,5 +253,8 @@ export const habits: Readonly<Record<string, Habit>> = {
   "is killed": { pauseMs: 2000, run: dies },
   "is suspended": { pauseMs: 500, run: freezes },
   "uploads slowly": { pauseMs: 1000, run: uploadsSlowly },
-  "uses the console": { pauseMs: 4000, run: browses },
+  "uses the console": {
+    pauseMs: 4000,
+    run: ({ site, etcd, round, signal }) => browses(etcd, site.consoleUrls[round % 3]!, signal),
+  },
 };

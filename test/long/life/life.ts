@@ -11,6 +11,7 @@ import { untilTrue } from "../../until.ts";
 import { Clients, count, witness } from "./clients.ts";
 import { readGauges } from "./gauges.ts";
 import { type Reading, trendsOf } from "./growth.ts";
+import { browses } from "./habits.ts";
 import { askDoctor, expectNothingLeft, inspect } from "./inspection.ts";
 import { Judge } from "./judge.ts";
 import { clusterTasks, dailyTasks, type Operator, rollOut, shuffled } from "./operator.ts";
@@ -33,8 +34,10 @@ export interface Verdict {
 }
 
 const readingMs = 5000;
-/** Half an hour. The console takes a quarter of that to fill its pool of connections. */
-const readingsMin = 330;
+/** A console keeps a connection for each of this many sign-ins. */
+const consoleClientsMax = 32;
+/** In less time, the warm-up and the cycles of compaction look like growth. */
+const gaugedMsMin = 30 * 60_000;
 
 export async function runLife(options: LifeOptions): Promise<Verdict> {
   const released = await releasedServer();
@@ -51,11 +54,12 @@ class Life {
   readonly #judge = new Judge((fault) => this.#fail(fault));
   readonly #clients: Clients;
   readonly #tasksDone = new Map<string, number>();
-  readonly #readings: Reading[][] = [];
+  readonly #readings: Reading[] = [];
   readonly #startedMs = performance.now();
   /** It gets the logs and the gauges' readings. */
   readonly #folder: string;
   #operator: Operator;
+  #gaugedMs = 0;
   #findingsUnjudged = 0;
   #isOver = false;
 
@@ -103,6 +107,9 @@ class Life {
     await this.#round(allTasks, Infinity);
     while (this.#elapsedMs < totalMs / 4) await this.#round(allTasks, totalMs / 4);
     this.#operator = { ...this.#operator, stoppable: site.members.slice(1) };
+    // Filling the console's pool would look like growth, for as long as the machine needs for it.
+    for (let at = 0; at < consoleClientsMax; at++)
+      await browses(site.root, site.consoleUrls[0]!).catch(() => undefined);
     this.#say("m0 and the proxy keep running from now on, and the gauges are read");
     const reading = this.#guarded(this.#readUntil(totalMs));
     while (this.#elapsedMs < totalMs) await this.#round(dailyTasks, totalMs);
@@ -139,12 +146,14 @@ class Life {
   }
 
   async #readUntil(endMs: number): Promise<void> {
+    const startMs = this.#elapsedMs;
     while (this.#elapsedMs < endMs && !this.#isOver) {
       const coreWait = coreWaitOf(this.#site.members[0]!);
       await pause(readingMs);
       const coreWaitShare = coreWait();
       const readings = await readGauges(this.#site, this.#clients, coreWaitShare);
-      this.#readings.push(readings);
+      this.#readings.push(...readings);
+      this.#gaugedMs = this.#elapsedMs - startMs;
       const seconds = Math.round(this.#elapsedMs / 1000);
       const lines = readings.map(
         ({ name, value }) => `${seconds}\t${name}\t${value}\t${coreWaitShare}\n`,
@@ -167,8 +176,8 @@ class Life {
     report(
       `${String(this.#findingsUnjudged).padStart(9)}  not judged: findings about a busy machine`,
     );
-    if (this.#readings.length < readingsMin) return { faults: this.#faults, isGrowthJudged: false };
-    const trends = trendsOf(this.#readings.flat());
+    if (this.#gaugedMs < gaugedMsMin) return { faults: this.#faults, isGrowthJudged: false };
+    const trends = trendsOf(this.#readings);
     report("The gauges, from the second quarter of their readings to the last:");
     for (const { text, verdict } of trends) {
       report(`  ${text}`);
