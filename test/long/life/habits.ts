@@ -114,7 +114,10 @@ async function freezes(client: Client): Promise<void> {
     killSignal: "SIGKILL",
     signal,
   }).on("error", () => undefined);
-  const complaint = text(child.stderr).catch(String);
+  const ending = Promise.all([once(child, "close"), text(child.stderr)]).then(
+    ([[code, signalName], stderr]) => `${code ?? signalName}, ${stderr.trim().split("\n").at(-1)}`,
+    String,
+  );
   const decoded = (base64 = ""): string => Buffer.from(base64, "base64").toString();
   let thawedAt: number | undefined;
   try {
@@ -136,7 +139,7 @@ async function freezes(client: Client): Promise<void> {
       thawedAt = judge.floor;
       child.kill("SIGCONT");
     }
-    throw new Outage(`etcdctl watch exited: ${(await complaint).trim().split("\n").at(-1)}`);
+    throw new Outage(`etcdctl watch exited: ${await ending}`);
   } finally {
     child.kill("SIGKILL");
   }
