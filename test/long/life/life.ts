@@ -108,8 +108,8 @@ class Life {
     while (this.#elapsedMs < totalMs / 4) await this.#round(allTasks, totalMs / 4);
     this.#operator = { ...this.#operator, stoppable: site.members.slice(1) };
     // Filling the console's pool would look like growth, for as long as the machine needs for it.
-    for (let at = 0; at < consoleClientsMax; at++)
-      await browses(site.root, site.consoleUrls[0]!).catch(() => undefined);
+    const signIn = (): Promise<void> => browses(site.root, site.consoleUrls[0]!);
+    await Promise.allSettled(Array.from({ length: consoleClientsMax }, signIn));
     this.#say("m0 and the proxy keep running from now on, and the gauges are read");
     const reading = this.#guarded(this.#readUntil(totalMs));
     while (this.#elapsedMs < totalMs) await this.#round(dailyTasks, totalMs);
