@@ -13,7 +13,7 @@ import { EtcdError, errors } from "../../../core/errors/index.ts";
 import type { AuthStore } from "../../../core/auth/index.ts";
 import { Lessor } from "../../../core/lease/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
-import type { LeaseOptions, MemberDeps } from "../member-deps.ts";
+import type { LeaseOptions } from "../member-deps.ts";
 import { LeaseRenewals } from "./lease-renewals.ts";
 import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
 import type { RaftLoopDeps } from "../turn/raft-loop-deps.ts";
