@@ -5,7 +5,7 @@ import { median } from "../../../bench/report.ts";
 import { type ServerProcess, usageOf } from "../../e2e/server-process.ts";
 import type { Clients } from "./clients.ts";
 import type { Reading } from "./growth.ts";
-import { type Metrics, metricsOf, type Site } from "./site.ts";
+import { type Metrics, metricsOf, type Site, starvedShare } from "./site.ts";
 
 const mib = 1024 * 1024;
 
@@ -17,8 +17,14 @@ export const heldForClients = {
   "bytes of calls": { family: "quorate_request_memory_bytes", noise: mib },
 } as const;
 
-/** Waits tell about the machine once m0 spends this share of its time waiting for a core. */
-const disturbedShare = 0.1;
+/**
+ * In an hour on a busy machine, m0's memory rose by 62, 6 and 2 MiB, and the proxy's by 0, 1 and 0. m0's
+ * descriptors vary by 16 with the console's connections. The proxy's do not vary.
+ */
+const processNoise = {
+  m0: { "MiB resident": 96, "MiB of heap": 8, "MiB of buffers": 16, descriptors: 24 },
+  proxy: { "MiB resident": 16, "MiB of heap": 4, "MiB of buffers": 4, descriptors: 4 },
+} as const;
 
 /** Reads all gauges. Only the first member and the proxy run long enough to show their memory. */
 export async function readGauges(
@@ -29,7 +35,7 @@ export async function readGauges(
   const [first] = site.members as [ServerProcess];
   const metric = await metricsOf(first);
   return [
-    ...processGauges(first.name, first.pid, metric),
+    ...processGauges("m0", first.pid, metric),
     ...processGauges("proxy", site.proxy.child.pid!, await site.proxyMetrics()),
     ...Object.entries(heldForClients).map(([name, { family, noise }]) => ({
       name: `m0: ${name}`,
@@ -42,21 +48,24 @@ export async function readGauges(
       name: `ms that a client waits who ${name}`,
       value: median(waitsMs),
       noise: 25,
-      isDisturbed: coreWaitShare > disturbedShare,
+      isDisturbed: coreWaitShare > starvedShare,
     })),
   ];
 }
 
-const processGauges = (name: string, pid: number, metric: Metrics): Reading[] => [
-  { name: `${name}: MiB resident`, value: usageOf(pid).residentBytes / mib, noise: 64 },
-  { name: `${name}: MiB of heap`, value: metric("go_memstats_heap_alloc_bytes") / mib, noise: 8 },
-  {
-    name: `${name}: MiB of buffers`,
-    value: metric("go_memstats_other_sys_bytes") / mib,
-    noise: 20,
-  },
-  { name: `${name}: descriptors`, value: readdirSync(`/proc/${pid}/fd`).length, noise: 16 },
-];
+function processGauges(name: keyof typeof processNoise, pid: number, metric: Metrics): Reading[] {
+  const values = {
+    "MiB resident": usageOf(pid).residentBytes / mib,
+    "MiB of heap": metric("go_memstats_heap_alloc_bytes") / mib,
+    "MiB of buffers": metric("go_memstats_other_sys_bytes") / mib,
+    descriptors: readdirSync(`/proc/${pid}/fd`).length,
+  };
+  return Object.entries(processNoise[name]).map(([gauge, noise]) => ({
+    name: `${name}: ${gauge}`,
+    value: values[gauge as keyof typeof values],
+    noise,
+  }));
+}
 
 /**
  * After a change of leader, retention spares the old writer's backups for an hour. So the store grows
@@ -88,6 +97,7 @@ function folderGauges(name: string, folder: string): Reading[] {
   }
   return [
     { name: `${name}: files`, value: files, noise: 4 },
+    // The database gains about 2 MiB a minute between two compactions.
     { name: `${name}: MiB on disk`, value: bytes / mib, noise: 24 },
   ];
 }

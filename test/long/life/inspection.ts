@@ -8,10 +8,7 @@ import { type Doctor, expectNoFinding } from "./doctor.ts";
 import { heldForClients } from "./gauges.ts";
 import type { Judge } from "./judge.ts";
 import { list } from "./judged-calls.ts";
-import { coreWaitOf, metricsOf, type Site } from "./site.ts";
-
-/** A member lacks a core if its main thread waits for one during this share of the time. */
-const starvedShare = 0.2;
+import { coreWaitOf, metricsOf, type Site, starvedShare } from "./site.ts";
 
 export const doctorOf =
   (site: Site): Doctor =>

@@ -206,6 +206,9 @@ export class Site implements AsyncDisposable {
   }
 }
 
+/** A member lacks a core if its main thread waits for one during this share of the time. */
+export const starvedShare = 0.2;
+
 /** Returns a function that tells for which share of the time since now the member has waited for a core. */
 export function coreWaitOf({ pid }: ServerProcess): () => number {
   const [startedMs, beforeMs] = [performance.now(), waitedForCoreMs(pid)];
