@@ -111,6 +111,8 @@ async function freezes(client: Client): Promise<void> {
   const args = ["watch", "app/", "--prefix", `--rev=${start + 1}`, "--write-out=json"];
   const child = spawn(tool("etcdctl"), [`--endpoints=${site.urls.join()}`, ...login, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
+    // When the shell that started the test exits, the kernel hangs up on a group with a stopped process.
+    detached: true,
     killSignal: "SIGKILL",
     signal,
   }).on("error", () => undefined);
