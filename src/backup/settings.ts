@@ -1,10 +1,9 @@
 // Reads the flags of a backup, and opens the store that they name.
 import { resolve } from "node:path";
-import { Archive } from "./archive/archive.ts";
+import { Archive, storeCalls } from "./archive/archive.ts";
 import { nodeCodec } from "./archive/compression.ts";
 import { parseKeys } from "./archive/envelope.ts";
 import type { Retention } from "./archive/retention.ts";
-import { storeCalls } from "./archive/store-calls.ts";
 import { readAge, readDuration, readLines, refuse, type Settings } from "./flag-values.ts";
 import { storeFlags } from "./flags/index.ts";
 import type { Policy } from "./record/context.ts";

@@ -36,7 +36,7 @@ export { type RandomSource, seededRandom } from "./random.ts";
 export { decodeUtf8, encodeUtf8, sizeUtf8, writeUtf8 } from "./utf8.ts";
 export { humanSize } from "./human-size.ts";
 export { op, type WasmExports, wasmModule, wasmPageBytes } from "./wasm-module.ts";
-export { escapeForTerminal } from "./escape-for-terminal.ts";
+export { escapeForTerminal, terminalSafeJson } from "./escape-for-terminal.ts";
 export { editDistance } from "./edit-distance.ts";
 export { errnoTexts, errorText } from "./error-text.ts";
 export { joinHostPort, peerUrls, printedUrl, splitHostPort, urlProblem } from "./go-url.ts";
@@ -52,9 +52,9 @@ export {
   writeUint32,
 } from "./varint.ts";
 export { isOpenEnd, keyAfter, openEnd, prefixEnd } from "./key-range.ts";
-export { terminalSafeJson } from "./escape-for-terminal.ts";
 export { parseVersion, type Version } from "./version.ts";
 export { ProtobufFields } from "./protobuf-fields.ts";
 export { MessageReader, type MessageSink, prefixBytes } from "./message-reader.ts";
 export { readUint32BE, readUint64BE, writeUint32BE, writeUint64BE } from "./big-endian.ts";
 export { runToEnd } from "./steps.ts";
+export { firstIndex } from "./binary-search.ts";

@@ -79,7 +79,7 @@ export type { LockOptions } from "./recipes/claim-queue.ts";
 export type { RegisterOptions, Registration, Registry } from "./recipes/registry.ts";
 export type { Permit, Semaphore } from "./recipes/semaphore.ts";
 export type { CallOptions } from "./options.ts";
-export type { ClientStatus } from "./state.ts";
+export type { ClientStatus } from "./etcd.ts";
 export type { TlsOptions } from "./tls.ts";
 export type { Draft } from "./transact.ts";
 export type { Txn, TxnResult } from "./txn.ts";

@@ -1,4 +1,5 @@
 // Keys, ranges of keys, and the part of the key space that a namespace sees.
+import { emptyBytes } from "../base/index.ts";
 import { errors } from "../core/errors/index.ts";
 import { CallError, openEnd, prefixEnd } from "./wire/index.ts";
 
@@ -38,8 +39,6 @@ function checkRange(range: Range): void {
   if (!isWhole) throw new TypeError("a range is { prefix } or { from, to }");
 }
 
-const noBytes = new Uint8Array(0);
-
 /** The keys below one prefix, named without it (client/v3/namespace). */
 export class Scope {
   readonly prefix: Uint8Array;
@@ -62,14 +61,14 @@ export class Scope {
   }
 
   range(target: Target): KeyRange {
-    if (isOneKey(target)) return { key: this.key(target), rangeEnd: noBytes };
+    if (isOneKey(target)) return { key: this.key(target), rangeEnd: emptyBytes };
     checkRange(target);
     if ("prefix" in target) {
       const prefix = Buffer.concat([this.prefix, toBytes(target.prefix)]);
       return { key: prefix.length === 0 ? openEnd : prefix, rangeEnd: prefixEnd(prefix) };
     }
     const from = Buffer.concat([this.prefix, toBytes(target.from)]);
-    const to = toBytes(target.to ?? noBytes);
+    const to = toBytes(target.to ?? emptyBytes);
     const rangeEnd = to.length === 0 ? prefixEnd(this.prefix) : Buffer.concat([this.prefix, to]);
     return { key: from.length === 0 ? openEnd : from, rangeEnd };
   }

@@ -7,6 +7,4 @@
 export * from "./inspect/index.ts";
 export * from "./restore/index.ts";
 export * from "./upkeep/index.ts";
-export { clearBucket, newestRevision } from "./database-file.ts";
-export { openBackend } from "./database-file.ts";
-export { commitAll } from "./database-file.ts";
+export { clearBucket, commitAll, newestRevision, openBackend } from "./database-file.ts";

@@ -12,11 +12,8 @@ import {
   type InternalRaftRequestRequestCase,
   makeAlarmRequest,
   makeAuthDisableRequest,
-  makeAuthRoleDeleteRequest,
-  makeAuthUserDeleteRequest,
   makeCompactionRequest,
   makeDeleteRangeRequest,
-  makeLeaseRevokeRequest,
 } from "../core/proto/index.ts";
 import type { RunningMember } from "../server/embed/index.ts";
 
@@ -64,17 +61,15 @@ export async function removeEverything(server: Server): Promise<void> {
   }
   const all: Promise<void>[] = [];
   for (const name of auth.userNames()) {
-    const request = encodeAuthUserDeleteRequest(makeAuthUserDeleteRequest({ name }));
+    const request = encodeAuthUserDeleteRequest({ name });
     all.push(propose(server, "authUserDelete", request));
   }
   for (const role of auth.roleNames()) {
-    const request = encodeAuthRoleDeleteRequest(makeAuthRoleDeleteRequest({ role }));
+    const request = encodeAuthRoleDeleteRequest({ role });
     all.push(propose(server, "authRoleDelete", request));
   }
   for (const ID of lessor.ids()) {
-    all.push(
-      propose(server, "leaseRevoke", encodeLeaseRevokeRequest(makeLeaseRevokeRequest({ ID }))),
-    );
+    all.push(propose(server, "leaseRevoke", encodeLeaseRevokeRequest({ ID })));
   }
   if (store.keyCount > 0) {
     const request = encodeDeleteRangeRequest(makeDeleteRangeRequest(everyKey));

@@ -1,12 +1,12 @@
 // Reads and writes the objects of a store, with their compression, checksums and encryption.
-import { type ObjectStore, repeat, type RetryPolicy } from "../store/object-store.ts";
+import { listAll, type ObjectStore, repeat, type RetryPolicy } from "../store/object-store.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
 import { DamageError, idOf, unseal } from "./envelope.ts";
-import type { ListOptions } from "./listing.ts";
+import { type ListOptions, listRecent, listStored, listTimelines } from "./listing.ts";
 import { type Changes, changesName, type Snapshot, snapshotName } from "./names.ts";
-import { localCalls, storeCalls, type StoreCalls, type StoreMethod } from "./store-calls.ts";
+import { prune, type Pruning, removeTimeline } from "./retention.ts";
 import { type Timeline, timelinesOf } from "./timeline.ts";
-import { type ArchiveOptions, LocalFileError, type Upload } from "./upload.ts";
+import { type ArchiveOptions, LocalFileError, type Upload, uploadTo } from "./upload.ts";
 
 /** A store may never allow removal. That must not hold up the next snapshot. */
 const removalAttemptsMax = 3;
@@ -114,4 +114,45 @@ export class Archive {
     this.#lastMerged = { changes, content };
     return content;
   }
+}
+
+// What an archive asks of its store. Arguments and results are plain data, so that a writer can make these
+// calls on another thread.
+const callsOf = (store: ObjectStore, options: ArchiveOptions) => ({
+  upload: uploadTo(store, options),
+  get: (name: string) => store.get(name),
+  remove: (name: string) => store.remove(name),
+  folders: () => store.folders(),
+  listAll: (prefix: string) => listAll(store, prefix),
+  listStored: (prefix: string, how: ListOptions) => listStored(store, prefix, how),
+  listTimelines: () => listTimelines(store),
+  listRecent: (id: string) => listRecent(store, id),
+  prune: (pruning: Pruning) => prune(store, pruning),
+  removeTimeline: (id: string) => removeTimeline(store, id),
+});
+
+type Calls = ReturnType<typeof callsOf>;
+export type StoreMethod = keyof Calls;
+
+interface StoreCalls {
+  readonly location: string;
+  call<Method extends StoreMethod>(
+    method: Method,
+    ...values: Parameters<Calls[Method]>
+  ): ReturnType<Calls[Method]>;
+}
+
+/** Gives one function for all methods the types of each. */
+export const storeCalls = (
+  location: string,
+  call: (method: StoreMethod, ...values: never[]) => Promise<unknown>,
+): StoreCalls => ({ location, call: call as unknown as StoreCalls["call"] });
+
+/** Makes the calls on this thread. */
+export function localCalls(store: ObjectStore, options: ArchiveOptions): StoreCalls {
+  const calls: Record<StoreMethod, (...values: never[]) => Promise<unknown>> = callsOf(
+    store,
+    options,
+  );
+  return storeCalls(store.location, (method, ...values) => calls[method](...values));
 }

@@ -1,5 +1,5 @@
 // Users, roles and the auth switch as the database stores them, password hashes included.
-import { bytesFromHex, emptyBytes } from "../../base/index.ts";
+import { bytesFromHex, emptyBytes, hexOf } from "../../base/index.ts";
 import { AuthRecords } from "../../core/auth/index.ts";
 import type { Backend } from "../../core/mvcc/index.ts";
 import { clearBucket } from "../../offline/index.ts";
@@ -31,14 +31,13 @@ export function storedAuthVersion(backend: Backend): number {
 }
 
 export function readAuth(backend: Backend): AuthImage {
-  const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
   const records: AuthImage["records"][number][] = [];
   for (const bucket of buckets) {
     backend.visit(
       bucket,
       emptyBytes,
       undefined,
-      (key, value) => records.push([bucket, hex(key), hex(value)]) > 0,
+      (key, value) => records.push([bucket, hexOf(key), hexOf(value)]) > 0,
     );
   }
   return { version: storedAuthVersion(backend), records };

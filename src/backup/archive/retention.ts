@@ -76,16 +76,11 @@ export interface Pruning {
   readonly bases: readonly Snapshot[];
 }
 
-export interface Pruned {
-  readonly listed: number;
-  readonly removed: number;
-}
-
 /** Removes the scheduled snapshots that the rules do not keep, and the changes before the oldest kept one. */
 export async function prune(
   store: ObjectStore,
   { timeline, rules, bases }: Pruning,
-): Promise<Pruned> {
+): Promise<{ listed: number; removed: number }> {
   const tally = new SnapshotTally();
   for await (const page of storedPages(store, `${timeline}/`))
     for (const object of page)

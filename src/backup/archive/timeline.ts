@@ -1,6 +1,6 @@
 // A timeline: the backups of one history of one cluster. Its runs form a tree, because two writers may
 // continue the same batch. A restore follows one path through the tree, and never mixes branches.
-import { assert } from "../../base/index.ts";
+import { assert, firstIndex } from "../../base/index.ts";
 import {
   byPoint,
   type Changes,
@@ -287,17 +287,6 @@ export class Timeline {
     const end = last !== undefined && byPoint(last, snapshot) > 0 ? last : snapshot;
     return { snapshot, run, first, link, last, objects, from, before, end };
   }
-}
-
-/** A binary search for the first item that has reached something; the length if none has. */
-function firstIndex<Item>(items: readonly Item[], hasReached: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (hasReached(items[middle]!)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }
 
 /** Where a restore from `snapshot` enters the objects of another writer's run, if they can follow it. */

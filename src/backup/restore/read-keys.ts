@@ -1,7 +1,7 @@
 // Reads some keys of a moment from a backup, without making a member.
-import { emptyBytes, humanSize, type Id64, latin1FromBytes, ownBytes } from "../../base/index.ts";
+import { emptyBytes, humanSize, latin1FromBytes, ownBytes } from "../../base/index.ts";
 import { KeyValueView, revisionKey } from "../../core/mvcc/index.ts";
-import { decodeKeyValue } from "../../core/proto/index.ts";
+import { decodeKeyValue, type KeyValue } from "../../core/proto/index.ts";
 import { openBackend } from "../../offline/index.ts";
 import type { Plan } from "./plan.ts";
 import { rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
@@ -10,14 +10,6 @@ import { inScratch } from "./restore.ts";
 const readKeysMax = 1_000_000;
 const readBytesMax = 1 << 30;
 const tombstoneKeyBytes = revisionKey(1, 0, true).length;
-
-export interface StoredKey {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-  readonly lease: Id64;
-  readonly createRevision: number;
-  readonly modRevision: number;
-}
 
 /**
  * The keys that `isWanted` selects, in the order of keys.
@@ -60,3 +52,5 @@ export const readKeys = (
       backend.close();
     }
   });
+
+export type StoredKey = Omit<KeyValue, "version">;

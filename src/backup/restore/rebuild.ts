@@ -121,14 +121,12 @@ async function rebuildFrom(
     const hashes = (): KeyValueHash[] =>
       [mark.hash, replay.hash].filter((hash) => hash !== undefined);
     const objects = mapConcurrently(steps, parallelRequests, read);
-    await replayAll(context, objects, { replay, backend, outlook, hashes }).catch(
-      (error: unknown) => {
-        if (!(error instanceof DamageError)) throw error;
-        // Damage after the wanted moment does not matter.
-        if (replay.isPast || replay.revision === plan.at.revision) return;
-        throw new ReplayError(error, replay);
-      },
-    );
+    await replayAll(context, objects, replay, backend, outlook, hashes).catch((error: unknown) => {
+      if (!(error instanceof DamageError)) throw error;
+      // Damage after the wanted moment does not matter.
+      if (replay.isPast || replay.revision === plan.at.revision) return;
+      throw new ReplayError(error, replay);
+    });
     if (replay.revision !== plan.target.revision)
       throw new ReplayError(
         new DamageError(`the backup lacks revision ${replay.revision + 1}`),
@@ -211,17 +209,13 @@ async function readStep(
   return batches.filter(({ head }) => head.sequence >= from && head.sequence <= to);
 }
 
-interface Replaying {
-  readonly replay: Replay;
-  readonly backend: FileBackend;
-  readonly outlook: Outlook;
-  readonly hashes: () => KeyValueHash[];
-}
-
 async function replayAll(
   { progress, compareHashes }: RestoreContext,
   objects: AsyncIterable<Batch[]>,
-  { replay, backend, outlook, hashes }: Replaying,
+  replay: Replay,
+  backend: FileBackend,
+  outlook: Outlook,
+  hashes: () => KeyValueHash[],
 ): Promise<void> {
   let [bytes, committedBytes, compactedBytes] = [0, 0, 0];
   for await (const batches of objects) {

@@ -1,11 +1,15 @@
 // Backups as objects in an S3-compatible store. It needs PutObject, GetObject, DeleteObject and
 // ListObjectsV2.
+import { createHash } from "node:crypto";
+import * as http from "node:http";
+import * as https from "node:https";
+import { AwsV4Signer } from "aws4fetch";
 import type { XmlElement } from "@rgrove/parse-xml";
 import { quoteText } from "../../base/index.ts";
-import { type HttpAnswer, requestFailure } from "./http.ts";
+import type { Clock } from "../../io/host/index.ts";
+import { type HttpAnswer, type HttpRequest, requestFailure, sendRequest } from "./http.ts";
 import { type Listed, type ObjectStore, repeat, TransientError } from "./object-store.ts";
-import type { CredentialProvider } from "./s3-credentials.ts";
-import { type S3Connection, S3Requests } from "./s3-requests.ts";
+import type { CredentialProvider, S3Credentials } from "./s3-credentials.ts";
 import { childrenOf, textOf, xmlOf } from "./xml.ts";
 
 /** A long listing would seldom end if every failed page began it again. */
@@ -27,8 +31,16 @@ const staleCredentialCodes = new Set([
 const regionalHost = /^s3(?:[.-][a-z]+(?:-[a-z]+)+-\d+)?(\.amazonaws\.com(?:\.cn)?)$/;
 
 export const regionPattern = /^[\w.-]{1,64}$/;
+/** An object holds at least one whole revision, which may delete every key. */
+const answerBytesMax = 2 ** 31 - 1;
 
-export interface S3Options extends S3Connection {
+export interface S3Options {
+  readonly clock: Clock;
+  /** How long a request may make no progress. */
+  readonly timeoutMs: number;
+  readonly tls: HttpRequest["tls"];
+  /** Sent with every upload, such as those that ask for server-side encryption. */
+  readonly uploadHeaders: Readonly<Record<string, string>>;
   readonly endpoint: URL;
   readonly bucket: string;
   readonly folder: string;
@@ -44,7 +56,11 @@ export class S3Store implements ObjectStore {
   readonly #options: S3Options;
   #region: string;
   readonly #prefix: string;
-  readonly #requests: S3Requests;
+  readonly #agent: http.Agent;
+  /** How far the store's clock is ahead of ours. A signature must carry the store's time. */
+  #clockOffsetMs = 0;
+  /** Caches the signing key, which depends on the date and the secret. */
+  readonly #signingKeys = new Map<string, ArrayBuffer>();
 
   constructor(options: S3Options) {
     const { endpoint, folder } = options;
@@ -55,7 +71,8 @@ export class S3Store implements ObjectStore {
       .map((part) => part && `${part}/`)
       .join("");
     this.location = `${bucketUrlOf(options, options.region)}/${this.#prefix}`.slice(0, -1);
-    this.#requests = new S3Requests(endpoint, options);
+    const { Agent } = endpoint.protocol === "https:" ? https : http;
+    this.#agent = new Agent({ keepAlive: true });
   }
 
   async put(name: string, pieces: readonly Uint8Array[]): Promise<void> {
@@ -90,7 +107,7 @@ export class S3Store implements ObjectStore {
   }
 
   close(): void {
-    this.#requests.close();
+    this.#agent.destroy();
   }
 
   async *#pages(query: string): AsyncGenerator<XmlElement, void> {
@@ -134,7 +151,7 @@ export class S3Store implements ObjectStore {
     const storeMs = Date.parse(answer.headers.date ?? "");
     if (region !== signedFor && regionPattern.test(region)) this.#region = region;
     else if (textOf(refusal, "Code") === "RequestTimeTooSkewed" && !Number.isNaN(storeMs))
-      this.#requests.clockOffsetMs = storeMs - this.#options.clock.wallMs();
+      this.#clockOffsetMs = storeMs - this.#options.clock.wallMs();
     else if (credentials.forget && staleCredentialCodes.has(textOf(refusal, "Code")))
       credentials.forget();
     else return answer;
@@ -144,16 +161,46 @@ export class S3Store implements ObjectStore {
   async #sendOnce(method: string, path: string, body: readonly Uint8Array[]): Promise<HttpAnswer> {
     const credentials = await this.#options.credentials.get();
     const region = this.#region;
-    const request = {
+    const url = bucketUrlOf(this.#options, region) + path;
+    const { timeoutMs, tls } = this.#options;
+    const request = { method, body, timeoutMs, tls, answerBytesMax, agent: this.#agent };
+    return await this.#signedHeaders(method, body, { ...credentials, url, region })
+      .then((headers) => sendRequest(url, { ...request, headers }))
+      .catch((error: NodeJS.ErrnoException) => {
+        throw requestFailure(`a request to ${this.location} failed`, error);
+      });
+  }
+
+  async #signedHeaders(
+    method: string,
+    body: readonly Uint8Array[],
+    signed: S3Credentials & { url: string; region: string },
+  ): Promise<Record<string, string>> {
+    const { clock, uploadHeaders } = this.#options;
+    const sha256 = createHash("sha256");
+    // Object Lock asks for a checksum. Every S3-compatible store knows this one.
+    const md5 = method === "PUT" ? createHash("md5") : undefined;
+    for (const piece of body) {
+      sha256.update(piece);
+      md5?.update(piece);
+      await new Promise<void>((resolve) => clock.later(resolve));
+    }
+    if (this.#signingKeys.size > 1) this.#signingKeys.clear();
+    const { headers } = await new AwsV4Signer({
+      ...signed,
       method,
-      url: bucketUrlOf(this.#options, region) + path,
-      body,
-      region,
-      credentials,
-    };
-    return await this.#requests.send(request).catch((error: NodeJS.ErrnoException) => {
-      throw requestFailure(`a request to ${this.location} failed`, error);
-    });
+      service: "s3",
+      headers: {
+        // The store refuses a body that changed on its way.
+        "x-amz-content-sha256": sha256.digest("hex"),
+        ...(md5 && { ...uploadHeaders, "content-md5": md5.digest("base64") }),
+      },
+      datetime: new Date(clock.wallMs() + this.#clockOffsetMs)
+        .toISOString()
+        .replaceAll(/[:-]|\.\d+/g, ""),
+      cache: this.#signingKeys,
+    }).sign();
+    return Object.fromEntries(headers);
   }
 
   /** Returns the body of a success, and throws the store's reason otherwise. */

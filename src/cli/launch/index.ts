@@ -1,3 +1,2 @@
 // cli/launch: what every program does first, whether a shell script, a package manager or `node` started it.
-export { closeUnwantedDebugger, disableDebuggerSignal } from "./launch.ts";
-export { launch, launchScript } from "./launch.ts";
+export { closeUnwantedDebugger, disableDebuggerSignal, launch, launchScript } from "./launch.ts";

@@ -2,10 +2,18 @@
 import { Code } from "../../core/errors/index.ts";
 import type { WatchCreateRequest, WatchResponse } from "../../core/proto/codecs/index.ts";
 import { isCompacted, isRolledBack } from "../error.ts";
-import { abortedError, CallError, type Cancel, isClosed, onAbort } from "../wire/index.ts";
-import type { WatchHub } from "./hub.ts";
+import {
+  abortedError,
+  CallError,
+  type Cancel,
+  type Host,
+  isClosed,
+  onAbort,
+  type Reader,
+  type Wire,
+} from "../wire/index.ts";
 import { SeenHistory } from "./rollback.ts";
-import type { Watcher } from "./watcher.ts";
+import { type Watcher, WatchStream } from "./watch-stream.ts";
 
 /** Above this the watch stops. It resumes from history once the events are read. */
 const waitingBytesMax = 4 << 20;
@@ -20,11 +28,6 @@ export interface FeedOptions {
   readonly onInterruption: "verify" | "resume" | "fail";
   /** An abort ends the feed without an error. */
   readonly signal?: AbortSignal | undefined;
-}
-
-interface Reader {
-  readonly resolve: (response: WatchResponse | undefined) => void;
-  readonly reject: (error: CallError) => void;
 }
 
 const interruptedText = "the watch was interrupted";
@@ -44,13 +47,13 @@ export class Feed implements Watcher, Disposable {
   readonly #hub: WatchHub;
   readonly #failsOnInterruption: boolean;
   readonly #unsubscribe: Cancel;
-  #onReady!: { resolve: (revision: number) => void; reject: (error: CallError) => void };
+  #onReady!: Reader<number>;
   #waiting: WatchResponse[] = [];
   #waitingBytes = 0;
   /** True while the watch is stopped because too much is unread. */
   #isParked = false;
   #isProgressRequested = false;
-  #reader: Reader | undefined;
+  #reader: Reader<WatchResponse | undefined> | undefined;
   #error: CallError | undefined;
   #isOver = false;
 
@@ -167,3 +170,36 @@ export class Feed implements Watcher, Disposable {
 
 const bytesOf = ({ events }: WatchResponse): number =>
   events.reduce((sum, { length }) => sum + length, 0);
+
+// Assigns a client's watches to streams. New watches share one stream. Older streams stay open if their
+// token has expired.
+export class WatchHub {
+  readonly host: Host;
+  readonly #wire: Wire;
+  readonly #streams = new WeakMap<Watcher, WatchStream>();
+  #newest: WatchStream | undefined;
+
+  constructor(wire: Wire) {
+    this.host = wire.host;
+    this.#wire = wire;
+  }
+
+  /** Starts a watch, or resumes one that was removed. */
+  add(watcher: Watcher): void {
+    if (this.#newest?.acceptsWatchers === true) {
+      this.#streams.set(watcher, this.#newest);
+      return this.#newest.add(watcher);
+    }
+    this.#newest = new WatchStream(this.#wire, watcher, (refused) => this.add(refused));
+    this.#streams.set(watcher, this.#newest);
+    void this.#newest.run();
+  }
+
+  remove(watcher: Watcher): void {
+    this.streamOf(watcher)?.remove(watcher);
+  }
+
+  streamOf(watcher: Watcher): WatchStream | undefined {
+    return this.#streams.get(watcher);
+  }
+}

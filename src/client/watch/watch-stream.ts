@@ -2,6 +2,7 @@
 import { Code, codeName, errors } from "../../core/errors/index.ts";
 import {
   makeWatchCreateRequest,
+  type WatchCreateRequest,
   type WatchRequest,
   type WatchResponse,
 } from "../../core/proto/codecs/index.ts";
@@ -21,8 +22,7 @@ import {
   type WireStream,
 } from "../wire/index.ts";
 import { revisionOf } from "./event.ts";
-import { findRollback } from "./rollback.ts";
-import type { Watcher } from "./watcher.ts";
+import { findRollback, type SeenHistory } from "./rollback.ts";
 
 type Stream = WireStream<WatchRequest, WatchResponse>;
 
@@ -269,4 +269,22 @@ function cancelError({ compactRevision, cancelReason }: WatchResponse): CallErro
   const [, name, text] = /^rpc error: code = (\w+) desc = (.*)$/s.exec(cancelReason) ?? [];
   const code = Object.values(Code).find((known) => codeName(known) === name);
   return new CallError(code ?? Code.Unknown, text ?? cancelReason, { path });
+}
+
+// What a watch stream knows of each of its watches.
+export interface Watcher {
+  /** The request without its start revision and id, which the stream sets. */
+  readonly request: Partial<WatchCreateRequest>;
+  /** Set for a watch that must end if the cluster no longer has this history when it resumes. */
+  readonly seen: SeenHistory | undefined;
+  /** The first revision that it has not seen, or 0 for the next one. The stream advances it. */
+  nextRevision: number;
+  onCreated(revision: number): void;
+  /** Returns false if the watcher's buffer is full. It is then removed, and adds itself again later. */
+  onEvents(response: WatchResponse): boolean;
+  onProgress(response: WatchResponse): void;
+  /** The stream has broken. The watch goes on with the next one, unless it removes itself. */
+  onInterrupted(): void;
+  /** The last callback. It has the response if the server has canceled the watch. */
+  onFailed(error: CallError, response?: WatchResponse): void;
 }

@@ -15,12 +15,11 @@ export {
 } from "./call-error.ts";
 export { compactedAfter } from "./compacted-revision.ts";
 export type { Login } from "./credentials.ts";
-export { hashTimeoutMs } from "./retry.ts";
+export { exponentialBackoffMs, hashTimeoutMs, isInterrupted, isStaleToken } from "./retry.ts";
 export { type Cancel, type ClientHost, type Connection, type Host, unref } from "./host.ts";
 export { notify } from "./listeners.ts";
 export { methods, type UnaryMethod } from "./methods.ts";
-export { exponentialBackoffMs, isInterrupted, isStaleToken } from "./retry.ts";
-export type { WireStream } from "./stream.ts";
+export type { Reader, WireStream } from "./stream.ts";
 export type { ConnectionState, EndpointStatus } from "./subchannel.ts";
 export { Wire, type WireOptions } from "./wire.ts";
 

@@ -1,4 +1,4 @@
-// Every method of etcd's services: its path, its messages' codecs, and whether clientv3 repeats it.
+// The methods that we call: their paths, their messages' codecs, and whether clientv3 repeats them.
 import * as proto from "../../core/proto/codecs/index.ts";
 
 export interface Method<Request, Response> {
@@ -191,13 +191,6 @@ export const methods = {
     proto.encodeDefragmentRequest,
     proto.decodeDefragmentResponse,
   ),
-  hash: unary(
-    "/etcdserverpb.Maintenance/Hash",
-    proto.makeHashRequest,
-    proto.encodeHashRequest,
-    proto.decodeHashResponse,
-    repeatable,
-  ),
   hashKV: unary(
     "/etcdserverpb.Maintenance/HashKV",
     proto.makeHashKVRequest,
@@ -336,26 +329,6 @@ export const methods = {
   ),
 
   // grpc.health.v1.Health
-  healthCheck: unary(
-    "/grpc.health.v1.Health/Check",
-    proto.makeHealthCheckRequest,
-    proto.encodeHealthCheckRequest,
-    proto.decodeHealthCheckResponse,
-    repeatable,
-  ),
-  healthList: unary(
-    "/grpc.health.v1.Health/List",
-    proto.makeHealthListRequest,
-    proto.encodeHealthListRequest,
-    proto.decodeHealthListResponse,
-    repeatable,
-  ),
-  healthWatch: oneToMany(
-    "/grpc.health.v1.Health/Watch",
-    proto.makeHealthCheckRequest,
-    proto.encodeHealthCheckRequest,
-    proto.decodeHealthCheckResponse,
-  ),
 
   // quoratepb.History
   revisionTimes: unary(
@@ -383,49 +356,6 @@ export const methods = {
   ),
 
   // v3electionpb.Election
-  campaign: unary(
-    "/v3electionpb.Election/Campaign",
-    proto.makeCampaignRequest,
-    proto.encodeCampaignRequest,
-    proto.decodeCampaignResponse,
-  ),
-  proclaim: unary(
-    "/v3electionpb.Election/Proclaim",
-    proto.makeProclaimRequest,
-    proto.encodeProclaimRequest,
-    proto.decodeProclaimResponse,
-  ),
-  leader: unary(
-    "/v3electionpb.Election/Leader",
-    proto.makeLeaderRequest,
-    proto.encodeLeaderRequest,
-    proto.decodeLeaderResponse,
-    repeatable,
-  ),
-  observe: oneToMany(
-    "/v3electionpb.Election/Observe",
-    proto.makeLeaderRequest,
-    proto.encodeLeaderRequest,
-    proto.decodeLeaderResponse,
-  ),
-  resign: unary(
-    "/v3electionpb.Election/Resign",
-    proto.makeResignRequest,
-    proto.encodeResignRequest,
-    proto.decodeResignResponse,
-  ),
 
   // v3lockpb.Lock
-  lock: unary(
-    "/v3lockpb.Lock/Lock",
-    proto.makeLockRequest,
-    proto.encodeLockRequest,
-    proto.decodeLockResponse,
-  ),
-  unlock: unary(
-    "/v3lockpb.Lock/Unlock",
-    proto.makeUnlockRequest,
-    proto.encodeUnlockRequest,
-    proto.decodeUnlockResponse,
-  ),
 } as const;

@@ -30,9 +30,9 @@ export interface WireStream<Request, Response> extends AsyncIterable<Response>, 
   cancel(): void;
 }
 
-interface Reader {
+export interface Reader<Value> {
   /** Undefined at the end. */
-  readonly resolve: (answer: Uint8Array | undefined) => void;
+  readonly resolve: (answer: Value) => void;
   readonly reject: (error: CallError) => void;
 }
 
@@ -51,7 +51,7 @@ export class StreamAttempts<Request, Response>
   #taken = 0;
   #waitingBytes = 0;
   #isPaused = false;
-  #reader: Reader | undefined;
+  #reader: Reader<Uint8Array | undefined> | undefined;
   #error: CallError | undefined;
   #cancelMove: Cancel | undefined;
 

@@ -11,11 +11,10 @@ import { changes, oldestVersion, watch } from "./reads/changes.ts";
 import { cluster, compareMembers, largest, traffic } from "./reads/cluster.ts";
 import { compare } from "./reads/compare.ts";
 import { draftCalls } from "./reads/edit.ts";
-import { exportKeys, search, value, valueAsFile } from "./reads/keys.ts";
+import { exportKeys, search, tree, value, valueAsFile } from "./reads/keys.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
 import { moment, spansOf } from "./reads/times.ts";
-import { tree } from "./reads/tree.ts";
 
 const calls = {
   ...draftCalls,

@@ -20,11 +20,6 @@ const usualPort = 2378;
 const callBytesMax = 16 * 1024 * 1024;
 const connectionsMax = 128;
 
-export interface RunningConsole {
-  readonly url: string;
-  close(): void;
-}
-
 interface ServerState extends ConsoleOptions, Pick<Context, "access" | "clock" | "downloads"> {
   readonly basePath: string;
   readonly clients: Clients;
@@ -36,7 +31,7 @@ export async function startConsole(
   clock: Clock,
   address?: LoopbackAddress,
   options: ConsoleOptions = {},
-): Promise<RunningConsole> {
+): Promise<{ readonly url: string; close(): void }> {
   const scheme = given.tls === undefined ? "http" : "https";
   const endpoints = given.endpoints
     .filter(Boolean)

@@ -8,7 +8,7 @@ import {
   openEnd,
   prefixEnd,
 } from "../../base/index.ts";
-import type { Etcd } from "../../client/index.ts";
+import type { Etcd, WatchEvent } from "../../client/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";
 import { contains, type KeyRange } from "../../operations/history/index.ts";
 import type { Clock } from "../../io/host/index.ts";
@@ -71,3 +71,16 @@ export const currentRevision = async (
   { etcd, signal }: Context,
   { from }: KeyRange,
 ): Promise<number> => (await etcd.list(from, { keysOnly: true, signal }).first()).revision;
+
+/** The events from revision `first` to `last`. */
+export async function* eventsBetween(
+  { etcd, signal }: Context,
+  range: KeyRange,
+  first: number,
+  last: number,
+): AsyncGenerator<WatchEvent> {
+  for await (const event of etcd.history(range, { revision: first, signal })) {
+    if (event.modRevision > last) return;
+    yield event;
+  }
+}

@@ -1,5 +1,6 @@
 // The answer to an applied request.
-import { PiecedWriter } from "../mvcc/index.ts";
+import type { Id64 } from "../../base/index.ts";
+import { type Changes, PiecedWriter } from "../mvcc/index.ts";
 import type { ResponseHeader } from "../proto/index.ts";
 import type { EtcdError } from "../errors/index.ts";
 import type { KvResponse, PiecedResponse } from "./response.ts";
@@ -27,3 +28,21 @@ export const answer = (
   revision: number,
   encode: (header: ResponseHeader) => Uint8Array,
 ): Answer => ({ revision, encode });
+
+/** What one KV request answers and what it changed. */
+export interface KvOutcome {
+  readonly response: KvResponse;
+  readonly changes: Changes;
+}
+
+/** The lookup that KV requests need in the lease table. */
+export interface LeaseLookup {
+  leaseExists(lease: Id64): boolean;
+}
+
+/** The changes of a request that wrote nothing. */
+export const noChanges = (revision: number): Changes => ({
+  revision,
+  events: [],
+  leaseChanges: [],
+});

@@ -29,18 +29,18 @@ import {
   MalformedError,
   type RequestHeader,
 } from "../proto/index.ts";
-import { applyAlarm } from "./alarm.ts";
 import type { AuthInfo } from "../auth/index.ts";
+import { applyAlarm } from "./alarms.ts";
 import { applyAuth, type AuthRequestCase } from "./auth.ts";
 import { checkDeleteRangeAuth, checkLeaseWrite, checkPutAuth, checkTxnAuth } from "./auth-check.ts";
-import { type Answer, answer, type Outcome, type Response } from "./answer.ts";
-import type { KvOutcome, LeaseLookup } from "./kv-outcome.ts";
+import { answer, type KvOutcome, type LeaseLookup, type Outcome, type Response } from "./answer.ts";
 import {
   applyClusterVersion,
   applyDowngrade,
   applyMemberAttributes,
   applyMembership,
   changeOf,
+  emptyAnswer,
 } from "./cluster.ts";
 import { leaseGrantBytes, putBytes, putCost, refusedBy } from "./gates.ts";
 import { applyCompaction } from "./compact.ts";
@@ -201,7 +201,7 @@ export class Applier {
     this.#machine.records.saveConfState(raft.applyConfChange(change));
     applyMembership(this.#machine, membership);
     this.#advance(index, term);
-    return { requestId, outcome: this.#nothing() };
+    return { requestId, outcome: emptyAnswer(this.#machine) };
   }
 
   #isNew(index: number): boolean {
@@ -211,10 +211,6 @@ export class Applier {
   #advance(index: number, term: number): void {
     this.#consistentIndex = index;
     this.#machine.effects.applied(index, term);
-  }
-
-  #nothing(): Answer {
-    return answer(this.#machine.store.currentRevision, () => new Uint8Array(0));
   }
 
   /** Runs a request. An unknown kind stops the member: skipping it would make its state diverge. */
@@ -295,9 +291,9 @@ export class Applier {
         return applyDowngrade(machine, decodeDowngradeInfoSetRequest(value));
       case "range":
         decodeRangeRequest(value);
-        return this.#nothing();
+        return emptyAnswer(this.#machine);
       case "downgradeVersionTest":
-        return this.#nothing();
+        return emptyAnswer(this.#machine);
       default:
         return this.#auth(kind, value, info);
     }

@@ -13,30 +13,14 @@ import {
   decodeAuthUserGrantRoleRequest,
   decodeAuthUserRevokeRoleRequest,
   decodeInternalAuthenticateRequest,
-  encodeAuthDisableResponse,
   encodeAuthEnableResponse,
   encodeAuthenticateResponse,
-  encodeAuthRoleAddResponse,
-  encodeAuthRoleDeleteResponse,
   encodeAuthRoleGetResponse,
-  encodeAuthRoleGrantPermissionResponse,
   encodeAuthRoleListResponse,
-  encodeAuthRoleRevokePermissionResponse,
   encodeAuthStatusResponse,
-  encodeAuthUserAddResponse,
-  encodeAuthUserChangePasswordResponse,
-  encodeAuthUserDeleteResponse,
   encodeAuthUserGetResponse,
-  encodeAuthUserGrantRoleResponse,
   encodeAuthUserListResponse,
-  encodeAuthUserRevokeRoleResponse,
   type InternalRaftRequestRequestCase,
-  makeAuthenticateResponse,
-  makeAuthRoleGetResponse,
-  makeAuthRoleListResponse,
-  makeAuthStatusResponse,
-  makeAuthUserGetResponse,
-  makeAuthUserListResponse,
   type ResponseHeader,
 } from "../proto/index.ts";
 
@@ -59,12 +43,12 @@ const change =
   <Request>(
     decode: (bytes: Uint8Array) => Request,
     run: (auth: AuthStore, request: Request) => void,
-    encode: (response: { header: ResponseHeader | undefined }) => Uint8Array,
   ): Handler =>
   (auth, { value, info }) => {
     checkAdmin(auth, info);
     run(auth, decode(value));
-    return (header) => encode({ header });
+    // All these responses have the same bytes.
+    return (header) => encodeAuthEnableResponse({ header });
   };
 
 function checkAdmin(auth: AuthStore, info: AuthInfo | undefined): void {
@@ -75,43 +59,27 @@ function checkAdmin(auth: AuthStore, info: AuthInfo | undefined): void {
 const nothing = (): undefined => undefined;
 
 const handlers = {
-  authEnable: change(nothing, (auth) => auth.enable(), encodeAuthEnableResponse),
-  authDisable: change(nothing, (auth) => auth.disable(), encodeAuthDisableResponse),
+  authEnable: change(nothing, (auth) => auth.enable()),
+  authDisable: change(nothing, (auth) => auth.disable()),
   authStatus: (auth) => {
     const { isEnabled: enabled, revision: authRevision } = auth;
-    return (header) =>
-      encodeAuthStatusResponse(makeAuthStatusResponse({ header, enabled, authRevision }));
+    return (header) => encodeAuthStatusResponse({ header, enabled, authRevision });
   },
   authenticate: (auth, { value, index }) => {
     const { name, simpleToken } = decodeInternalAuthenticateRequest(value);
     const token = auth.authenticate(name, simpleToken, index);
-    return (header) =>
-      encodeAuthenticateResponse(makeAuthenticateResponse({ header, token: token() }));
+    return (header) => encodeAuthenticateResponse({ header, token: token() });
   },
-  authUserAdd: change(
-    decodeAuthUserAddRequest,
-    (auth, request) => auth.addUser(request),
-    encodeAuthUserAddResponse,
+  authUserAdd: change(decodeAuthUserAddRequest, (auth, request) => auth.addUser(request)),
+  authUserDelete: change(decodeAuthUserDeleteRequest, (auth, { name }) => auth.deleteUser(name)),
+  authUserChangePassword: change(decodeAuthUserChangePasswordRequest, (auth, request) =>
+    auth.changePassword(request),
   ),
-  authUserDelete: change(
-    decodeAuthUserDeleteRequest,
-    (auth, { name }) => auth.deleteUser(name),
-    encodeAuthUserDeleteResponse,
+  authUserGrantRole: change(decodeAuthUserGrantRoleRequest, (auth, request) =>
+    auth.grantRole(request),
   ),
-  authUserChangePassword: change(
-    decodeAuthUserChangePasswordRequest,
-    (auth, request) => auth.changePassword(request),
-    encodeAuthUserChangePasswordResponse,
-  ),
-  authUserGrantRole: change(
-    decodeAuthUserGrantRoleRequest,
-    (auth, request) => auth.grantRole(request),
-    encodeAuthUserGrantRoleResponse,
-  ),
-  authUserRevokeRole: change(
-    decodeAuthUserRevokeRoleRequest,
-    (auth, request) => auth.revokeRole(request),
-    encodeAuthUserRevokeRoleResponse,
+  authUserRevokeRole: change(decodeAuthUserRevokeRoleRequest, (auth, request) =>
+    auth.revokeRole(request),
   ),
   /** An administrator may see everybody's roles, others their own. */
   authUserGet: (auth, { value, info }) => {
@@ -119,45 +87,33 @@ const handlers = {
     const refusal = auth.adminRefusal(info);
     if (refusal !== undefined && name !== (info?.username ?? "")) throw refusal;
     const roles = [...auth.rolesOf(name)];
-    return (header) => encodeAuthUserGetResponse(makeAuthUserGetResponse({ header, roles }));
+    return (header) => encodeAuthUserGetResponse({ header, roles });
   },
   authUserList: (auth, { info }) => {
     checkAdmin(auth, info);
     const users = auth.userNames();
-    return (header) => encodeAuthUserListResponse(makeAuthUserListResponse({ header, users }));
+    return (header) => encodeAuthUserListResponse({ header, users });
   },
   authRoleList: (auth, { info }) => {
     checkAdmin(auth, info);
     const roles = auth.roleNames();
-    return (header) => encodeAuthRoleListResponse(makeAuthRoleListResponse({ header, roles }));
+    return (header) => encodeAuthRoleListResponse({ header, roles });
   },
-  authRoleAdd: change(
-    decodeAuthRoleAddRequest,
-    (auth, { name }) => auth.addRole(name),
-    encodeAuthRoleAddResponse,
-  ),
-  authRoleDelete: change(
-    decodeAuthRoleDeleteRequest,
-    (auth, { role }) => auth.deleteRole(role),
-    encodeAuthRoleDeleteResponse,
-  ),
+  authRoleAdd: change(decodeAuthRoleAddRequest, (auth, { name }) => auth.addRole(name)),
+  authRoleDelete: change(decodeAuthRoleDeleteRequest, (auth, { role }) => auth.deleteRole(role)),
   /** An administrator may see every role, others those they hold. */
   authRoleGet: (auth, { value, info }) => {
     const { role } = decodeAuthRoleGetRequest(value);
     const refusal = auth.adminRefusal(info);
     if (refusal !== undefined && !auth.hasRole(info?.username ?? "", role)) throw refusal;
     const perm = [...auth.permissionsOf(role)];
-    return (header) => encodeAuthRoleGetResponse(makeAuthRoleGetResponse({ header, perm }));
+    return (header) => encodeAuthRoleGetResponse({ header, perm });
   },
-  authRoleGrantPermission: change(
-    decodeAuthRoleGrantPermissionRequest,
-    (auth, request) => auth.grantPermission(request),
-    encodeAuthRoleGrantPermissionResponse,
+  authRoleGrantPermission: change(decodeAuthRoleGrantPermissionRequest, (auth, request) =>
+    auth.grantPermission(request),
   ),
-  authRoleRevokePermission: change(
-    decodeAuthRoleRevokePermissionRequest,
-    (auth, request) => auth.revokePermission(request),
-    encodeAuthRoleRevokePermissionResponse,
+  authRoleRevokePermission: change(decodeAuthRoleRevokePermissionRequest, (auth, request) =>
+    auth.revokePermission(request),
   ),
 } satisfies Partial<Record<InternalRaftRequestRequestCase, Handler>>;
 

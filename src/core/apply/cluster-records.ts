@@ -4,6 +4,7 @@ import {
   assert,
   bytesFromLatin1,
   decodeUtf8,
+  emptyBytes,
   type Id64,
   id64FromHex,
   id64Hex,
@@ -22,7 +23,6 @@ import {
   encodeAlarmMember,
 } from "../proto/index.ts";
 
-const noBytes = new Uint8Array(0);
 const removedMark = bytesFromLatin1("removed");
 const clusterVersionKey = bytesFromLatin1("clusterVersion");
 const downgradeKey = bytesFromLatin1("downgrade");
@@ -32,9 +32,11 @@ const termKey = bytesFromLatin1("term");
 const confStateKey = bytesFromLatin1("confState");
 
 /** Bucket `lease`: eight bytes, big-endian. */
-export function leaseKey(id: Id64): Uint8Array {
+export const leaseKey = (id: Id64): Uint8Array => uint64Bytes(id);
+
+function uint64Bytes(value: bigint): Uint8Array {
   const bytes = new Uint8Array(8);
-  new DataView(bytes.buffer).setBigUint64(0, id);
+  new DataView(bytes.buffer).setBigUint64(0, value);
   return bytes;
 }
 
@@ -106,7 +108,7 @@ export class ClusterRecords {
   leases(limit = Infinity, after?: Id64): LeaseRecord[] {
     // Avoid copies: there may be 100,000 leases, and reading them blocks the member.
     const leases: LeaseRecord[] = [];
-    const from = after === undefined ? noBytes : keyAfter(leaseKey(after));
+    const from = after === undefined ? emptyBytes : keyAfter(leaseKey(after));
     this.#backend.visit("lease", from, undefined, (_key, value) => {
       const { ID, TTL, remainingTTL } = decodeLease(value);
       leases.push({ id: ID, ttl: TTL, remainingTtl: remainingTTL });
@@ -120,7 +122,7 @@ export class ClusterRecords {
   }
 
   saveAlarm(alarm: AlarmMember): void {
-    this.#backend.put("alarm", encodeAlarmMember(alarm), noBytes);
+    this.#backend.put("alarm", encodeAlarmMember(alarm), emptyBytes);
   }
 
   deleteAlarm(alarm: AlarmMember): void {
@@ -138,8 +140,8 @@ export class ClusterRecords {
 
   /** Must be called in the same commit as the data of entry `index`. */
   saveConsistentIndex(index: number, term: number): void {
-    this.#backend.put("meta", consistentIndexKey, countBytes(index));
-    if (term > 0) this.#backend.put("meta", termKey, countBytes(term));
+    this.#backend.put("meta", consistentIndexKey, uint64Bytes(BigInt(index)));
+    if (term > 0) this.#backend.put("meta", termKey, uint64Bytes(BigInt(term)));
   }
 
   /** JSON of raftpb.ConfState, ids as bare numbers, empty lists left out. */
@@ -157,7 +159,7 @@ export class ClusterRecords {
 
   #all(bucket: BucketName): [key: Uint8Array, value: Uint8Array][] {
     const found: [Uint8Array, Uint8Array][] = [];
-    this.#backend.visit(bucket, noBytes, undefined, (key, value) => {
+    this.#backend.visit(bucket, emptyBytes, undefined, (key, value) => {
       found.push([ownBytes(key), ownBytes(value)]);
       return true;
     });
@@ -174,10 +176,4 @@ export class ClusterRecords {
     if (value === undefined || value.length < 8) return 0;
     return Number(new DataView(value.buffer, value.byteOffset, 8).getBigUint64(0));
   }
-}
-
-function countBytes(count: number): Uint8Array {
-  const bytes = new Uint8Array(8);
-  new DataView(bytes.buffer).setBigUint64(0, BigInt(count));
-  return bytes;
 }

@@ -12,7 +12,7 @@ import { type Answer, answer } from "./answer.ts";
 import type { Machine } from "./machine.ts";
 
 /** These requests have an empty answer. */
-const done = (machine: Machine): Answer =>
+export const emptyAnswer = (machine: Machine): Answer =>
   answer(machine.store.currentRevision, () => new Uint8Array(0));
 
 export function applyClusterVersion(machine: Machine, version: string): Answer {
@@ -20,7 +20,7 @@ export function applyClusterVersion(machine: Machine, version: string): Answer {
   machine.cluster.version = version;
   machine.records.saveClusterVersion(version);
   machine.effects.clusterVersionChanged(version, previous);
-  return done(machine);
+  return emptyAnswer(machine);
 }
 
 export function applyMemberAttributes(
@@ -36,13 +36,13 @@ export function applyMemberAttributes(
     records.saveMember(member);
     effects.memberChanged(id, member, false);
   }
-  return done(machine);
+  return emptyAnswer(machine);
 }
 
 export function applyDowngrade(machine: Machine, request: DowngradeInfoSetRequest): Answer {
   const { enabled, ver } = request;
   machine.records.saveDowngrade({ enabled, targetVersion: enabled ? ver : "" });
-  return done(machine);
+  return emptyAnswer(machine);
 }
 
 /** The membership change in a conf change entry, written by this member or a peer. */

@@ -8,8 +8,7 @@ export { checkPutAuth, checkLeaseRead, checkLeaseWrite, checkTxnAuth } from "./a
 export { ClusterRecords, leaseKey } from "./cluster-records.ts";
 export { leaseGrantBytes, putBytes, putCost } from "./gates.ts";
 export type { Machine } from "./machine.ts";
-export type { KvOutcome, LeaseLookup } from "./kv-outcome.ts";
-export { type AppliedCompaction, applyCompaction } from "./compact.ts";
+export { applyCompaction } from "./compact.ts";
 export { applyDeleteRange } from "./delete-range.ts";
 export { applyPut } from "./put.ts";
 export { mayReadRecords, type Operation, readRecordsOf, visitRecordsRead } from "./records-read.ts";
@@ -28,7 +27,6 @@ export {
   encodeWhole,
   HeaderTemplate,
   type KvResponse,
-  type PiecedResponse,
 } from "./response.ts";
 export { SlicedTxn } from "./sliced-txn.ts";
 export { applyTxn, readShortTxn } from "./txn.ts";

@@ -10,9 +10,7 @@ import {
   type LeaseCheckpointRequest,
   type LeaseGrantRequest,
   makeLease,
-  makeLeaseCheckpointResponse,
   makeLeaseGrantResponse,
-  makeLeaseRevokeResponse,
 } from "../proto/index.ts";
 import { type Answer, answer } from "./answer.ts";
 import { leaseKey } from "./cluster-records.ts";
@@ -50,9 +48,7 @@ export function applyLeaseRevoke(machine: Machine, id: Id64): Answer {
 function endLease(machine: Machine, id: Id64): Answer {
   machine.lessor.drop(id);
   machine.store.backend.delete("lease", leaseKey(id));
-  return answer(machine.store.currentRevision, (header) =>
-    encodeLeaseRevokeResponse(makeLeaseRevokeResponse({ header })),
-  );
+  return answer(machine.store.currentRevision, (header) => encodeLeaseRevokeResponse({ header }));
 }
 
 /** Like `applyLeaseRevoke`, in steps; undefined when few keys are attached. */
@@ -122,6 +118,6 @@ export function applyLeaseCheckpoint(machine: Machine, request: LeaseCheckpointR
     if (record !== undefined && persistsCheckpoints(machine)) save(machine, record);
   }
   return answer(machine.store.currentRevision, (header) =>
-    encodeLeaseCheckpointResponse(makeLeaseCheckpointResponse({ header })),
+    encodeLeaseCheckpointResponse({ header }),
   );
 }

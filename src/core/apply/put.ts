@@ -2,7 +2,7 @@ import { zeroId } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import { ByteWriter, KeyValueView, type Store, type WriteTx } from "../mvcc/index.ts";
 import type { PutRequest } from "../proto/index.ts";
-import type { KvOutcome, LeaseLookup } from "./kv-outcome.ts";
+import type { KvOutcome, LeaseLookup } from "./answer.ts";
 
 export const prevKvTag = 0x12;
 const view = new KeyValueView();

@@ -1,4 +1,5 @@
 // Estimates how much a transaction changes and returns. A large one is applied in steps.
+import { emptyBytes } from "../../base/index.ts";
 import { rangeEndOf, type Store, visitedKeysMax } from "../mvcc/index.ts";
 import { type RequestOp, SortTarget, type TxnRequest } from "../proto/index.ts";
 import { stepBytes } from "./large-change.ts";
@@ -66,7 +67,7 @@ function weigh(store: Store, request: TxnRequest, path: PathReader, weight: TxnW
     else if (operation?.case === "requestPut") {
       weight.keys++;
       weight.putBytes += operation.value.key.length + operation.value.value.length;
-      if (operation.value.prevKv) answers(operation.value.key, noEnd);
+      if (operation.value.prevKv) answers(operation.value.key, emptyBytes);
     } else if (operation?.case === "requestDeleteRange") {
       const { key, rangeEnd, prevKv } = operation.value;
       weight.keys += store.ranges.count(key, rangeEndOf(rangeEnd), store.currentRevision);
@@ -84,5 +85,3 @@ function weigh(store: Store, request: TxnRequest, path: PathReader, weight: TxnW
     }
   }
 }
-
-const noEnd = new Uint8Array(0);

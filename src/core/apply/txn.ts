@@ -22,19 +22,17 @@ import {
   SortTarget,
   type TxnRequest,
 } from "../proto/index.ts";
-import { type KvOutcome, type LeaseLookup, noChanges } from "./kv-outcome.ts";
-import { deleteInSteps, runDeleteRange } from "./delete-range.ts";
+import { type KvOutcome, type LeaseLookup, noChanges } from "./answer.ts";
+import { deleteInSteps, previousValues, runDeleteRange } from "./delete-range.ts";
 import { putBytes } from "./gates.ts";
 import { type LargeWork, stepBytes, stepKeysDefault } from "./large-change.ts";
 import type { Machine } from "./machine.ts";
 import { prevKvTag, runPut } from "./put.ts";
-import { previousValues } from "./previous-values.ts";
 import { mayBeLarge, readsPerChange, weightOf } from "./txn-weight.ts";
-import { isReadOnlyTxn, PathReader } from "./txn-path.ts";
+import { checkTxn, isReadOnlyTxn, PathReader } from "./txn-path.ts";
 import { txnRanges, writtenRange } from "./txn-range.ts";
 import { type KvResponse, writeInnerHeader } from "./response.ts";
 import { TxnAnswer } from "./txn-answer.ts";
-import { checkTxn } from "./txn-check.ts";
 
 const succeededTag = 0x10;
 const responsesTag = 0x1a;

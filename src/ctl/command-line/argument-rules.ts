@@ -1,6 +1,7 @@
 // Rules for a command's arguments. Each returns cobra's error text.
 import { quoteText } from "../../base/index.ts";
-import type { ArgumentRule } from "./command.ts";
+import type { ArgumentRule, Call } from "./command.ts";
+import { ExitError } from "./exit-error.ts";
 import { unknownCommand } from "./find-command.ts";
 
 export const exactly =
@@ -34,3 +35,14 @@ export const offered: ArgumentRule = (command, given) => {
   if (invalid === undefined) return undefined;
   return `invalid argument ${quoteText(invalid)} for ${quoteText(command.path)}`;
 };
+
+/** For commands that count their arguments themselves, and exit with 128. */
+export function onlyArgument({ arguments: given }: Call, complaint: string): string {
+  const [argument, ...more] = given;
+  if (argument === undefined || more.length > 0) throw new ExitError(128, complaint);
+  return argument;
+}
+
+export function noArguments({ arguments: given }: Call, complaint: string): void {
+  if (given.length > 0) throw new ExitError(128, complaint);
+}

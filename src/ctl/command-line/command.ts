@@ -13,7 +13,7 @@ export interface CommandSpec {
   readonly example?: string;
   /** The `id` of one of the parent's groups. */
   readonly group?: string;
-  readonly groups?: readonly CommandGroup[];
+  readonly groups?: readonly { readonly id: string; readonly title: string }[];
   readonly hidesFlagsInUse?: boolean;
   /** Its own commands, for a delegate. One that is typed without this name is suggested with it. */
   readonly delegatedCommands?: readonly string[];
@@ -45,11 +45,6 @@ interface Delegate {
     words: readonly string[],
     io: Surroundings & { readonly isPlain: boolean },
   ) => Promise<number | void>;
-}
-
-export interface CommandGroup {
-  readonly id: string;
-  readonly title: string;
 }
 
 /** Where a program reads and writes. */

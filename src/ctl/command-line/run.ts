@@ -1,7 +1,6 @@
 // One run of a program: find the command, read its flags, check its arguments, do its work.
 import { quoteText } from "../../base/index.ts";
-import type { Call, CommandSpec, Surroundings } from "./command.ts";
-import { Command } from "./command.ts";
+import { type Call, Command, type CommandSpec, type Surroundings } from "./command.ts";
 import { ExitError, UsageError } from "./exit-error.ts";
 import { findCommand, argumentsAfter } from "./find-command.ts";
 import { parseArguments, type ParseOptions } from "./flag-set.ts";
@@ -32,7 +31,7 @@ export async function runProgram(
     const text = program.helpIsUsage === true ? usageText(command) : helpText(command);
     surroundings.out(text + (program.helpFooter === undefined ? "" : `${program.helpFooter}\n`));
   };
-  addHelpCommand(root, { group: program.helpGroup, explain });
+  addHelpCommand(root, program.helpGroup, explain);
   const asked = argumentsAfter(root, given, completionRequests);
   if (asked !== undefined) {
     const isPlain = asked.name === "__completeNoDesc";
@@ -99,13 +98,12 @@ async function execute(
   return (await spec.run(call)) ?? 0;
 }
 
-interface HelpOptions {
-  readonly group: string | undefined;
-  readonly explain: (command: Command) => void;
-}
-
 /** `help [command]`, which every program has. */
-function addHelpCommand(root: Command, options: HelpOptions): void {
+function addHelpCommand(
+  root: Command,
+  group: string | undefined,
+  explain: Context["explain"],
+): void {
   const help = new Command(
     {
       use: "help [command]",
@@ -113,11 +111,11 @@ function addHelpCommand(root: Command, options: HelpOptions): void {
       long:
         "Help provides help for any command in the application.\n" +
         `Simply type ${root.name} help [path to command] for full details.`,
-      ...(options.group === undefined ? {} : { group: options.group }),
+      ...(group === undefined ? {} : { group }),
       run: (call) => {
         const { command, rest, error } = findCommand(root, call.arguments);
         if (command.spec.delegate !== undefined) return command.spec.delegate.help(rest, call);
-        if (error === undefined) return options.explain(command);
+        if (error === undefined) return explain(command);
         const topics = call.arguments.map(backquoted).join(" ");
         call.err(`Unknown help topic [${topics}]\n${usageText(root)}`);
         // As in cobra, an unknown topic exits with 0, unless the program has an exit code for usage

@@ -15,8 +15,7 @@ import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
-import { FileRecordLoader } from "./record-loader.ts";
-import { RecordPrefetcher } from "./record-prefetcher.ts";
+import { FileRecordLoader, RecordPrefetcher } from "./record-loader.ts";
 import { fillOf, packedFillOf } from "./size-fields.ts";
 import { BackendSnapshot } from "./snapshot.ts";
 

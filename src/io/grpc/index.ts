@@ -3,7 +3,7 @@
 // messages, and gets no callback after its call ends. Slow clients cause back-pressure. This module knows
 // no service and never compresses answers.
 export type { CallStats, SlowCalls } from "./call-host.ts";
-export { unknownMethod as unknownMethodStatus } from "./call-head.ts";
+export { parseTimeout, unknownMethod as unknownMethodStatus } from "./call-head.ts";
 export { InProcessCall } from "./in-process-call.ts";
 export type { Metadata } from "./metadata.ts";
 export type {
@@ -17,5 +17,4 @@ export type {
 export { MethodCounts } from "./method-counts.ts";
 export { GrpcServer, type GrpcStats } from "./server.ts";
 export type { Status } from "./status.ts";
-export { parseTimeout } from "./call-head.ts";
 export { observeEnd } from "./call-end.ts";

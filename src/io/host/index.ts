@@ -22,7 +22,7 @@ export { behind, type Failpoint } from "./failpoint.ts";
 export { Fence } from "./fence.ts";
 export type { Host } from "./host.ts";
 export { type Log, type LogFields, type LogLevel, silentLog } from "./log.ts";
-export { gcBoundsSeconds, type ProcessStats } from "./process-stats.ts";
+export { gcBoundsSeconds, type ProcessStats, type Quantiles } from "./process-stats.ts";
 export { type Random, repeatableRandom } from "./random.ts";
 export { redactArguments, redactValue } from "./redact.ts";
 export { stallBoundsSeconds, StallMonitor } from "./stall-monitor.ts";

@@ -18,7 +18,7 @@ export type {
 } from "./peer-exchange.ts";
 export { PlainAnswer } from "./plain-answer.ts";
 export type { PlainListener, PlainRequest } from "./plain-connection.ts";
-export { remoteAddressOf } from "./remote-address.ts";
+export { type ListenAddress, remoteAddressOf } from "./remote-address.ts";
 export { withNormalizedRequests } from "./normalize-request.ts";
 export type { Duplex as UpgradeStream } from "node:stream";
 export { refuseUpgrade, WebSocketConnection, type WebSocketOptions } from "./websocket.ts";
@@ -37,5 +37,4 @@ export {
   tlsInfoText,
   type TlsVersion,
 } from "./tls/tls-info.ts";
-export type { ListenAddress } from "./remote-address.ts";
 export { systemPool } from "./tls/system-pool.ts";

@@ -1,6 +1,5 @@
 // Implements Node's ServerResponse on an HTTP/2 stream.
-import type { Duplex } from "node:stream";
-import { Writable } from "node:stream";
+import { type Duplex, Writable } from "node:stream";
 import { errorCode } from "./error-code.ts";
 import type { FieldToSend } from "./hpack/encoder.ts";
 import type { Http2Stream } from "./stream.ts";

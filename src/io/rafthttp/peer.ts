@@ -3,8 +3,7 @@
 import { type Id64, id64Hex } from "../../base/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerResponse } from "../http/index.ts";
-import type { PeerCounters } from "./counters.ts";
-import { PeerStatus, typeName } from "./peer-status.ts";
+import { PeerCounters, PeerStatus, typeName } from "./peer-status.ts";
 import { Pipeline } from "./pipeline.ts";
 import type { Settled, TransportContext } from "./ports.ts";
 import { type OutgoingSnapshot, SnapshotSender } from "./snapshot/snapshot-sender.ts";
@@ -171,5 +170,44 @@ export class Peer {
       "remote-peer-active": this.#status.isActive,
     });
     this.#counters.receivedFailures++;
+  }
+}
+
+// A member that we know only from its requests. We answer it by POST, so that a new member can catch up
+// before its addition reaches our log (remote.go).
+export class Remote {
+  readonly #context: TransportContext;
+  readonly #id: Id64;
+  readonly #status: PeerStatus;
+  readonly #pipeline: Pipeline;
+
+  constructor(context: TransportContext, id: Id64, urls: readonly string[]) {
+    this.#context = context;
+    this.#id = id;
+    this.#status = new PeerStatus(context, id);
+    this.#pipeline = new Pipeline(context, id, new UrlPicker(urls), this.#status);
+  }
+
+  /** Failures are not reported to raft, which does not track a remote. */
+  send(message: Message): void {
+    if (this.#pipeline.offer(message)) return;
+    const { log } = this.#context.options;
+    const what = this.#status.isActive ? "internal Raft message" : "Raft message";
+    log.warn(`dropped ${what} since sending buffer is full (overloaded network)`, {
+      "message-type": typeName(message.type),
+      "local-member-id": this.#context.localHex,
+      from: id64Hex(message.from),
+      "remote-peer-id": id64Hex(this.#id),
+      "remote-peer-active": this.#status.isActive,
+    });
+    this.#context.counters.of(id64Hex(message.to)).sentFailures++;
+    if (message.type === MessageType.MsgSnap) {
+      this.#context.options.raft.reportSnapshot(message.to, "failed");
+    }
+  }
+
+  stop(): void {
+    this.#pipeline.stop();
+    this.#status.forget();
   }
 }

@@ -2,12 +2,10 @@
 import { assert, type Id64, id64Hex, peerUrls, zeroId } from "../../base/index.ts";
 import type { Message } from "../../core/raft/index.ts";
 import type { PeerRequest, PeerResponse } from "../http/index.ts";
-import { TransportCounters } from "./counters.ts";
-import { typeName } from "./peer-status.ts";
-import { type Channel, Peer } from "./peer.ts";
+import { TransportCounters, typeName } from "./peer-status.ts";
+import { type Channel, Peer, Remote } from "./peer.ts";
 import { defaultTransportLimits, type TransportContext, type TransportOptions } from "./ports.ts";
 import { Probe } from "./probe.ts";
-import { Remote } from "./remote.ts";
 import { Handlers } from "./server/handlers.ts";
 import type { PeerTable } from "./server/stream-handler.ts";
 import type { OutgoingSnapshot } from "./snapshot/snapshot-sender.ts";

@@ -9,9 +9,8 @@ export {
   verifyWal,
   type WalContent,
   type WalLocation,
-  type WalStart,
 } from "./read.ts";
-export { repairWal } from "./repair.ts";
+export { repairWal } from "./wal-files.ts";
 export { walExists } from "./segment-name.ts";
 export { type Wal } from "./wal.ts";
 export { isWalError, WalError, type WalErrorCode } from "./wal-error.ts";

@@ -18,9 +18,8 @@ import {
 } from "../../core/mvcc/index.ts";
 import type { Database, View } from "../../io/bbolt/index.ts";
 import type { Disk } from "../../io/host/index.ts";
-import { type LockOptions, withFileName, openDatabase } from "../database-file.ts";
+import { checkPages, type LockOptions, openDatabase, withFileName } from "../database-file.ts";
 import { UnusableFileError } from "../foreign-file.ts";
-import { checkPages } from "../soundness.ts";
 
 export interface SnapshotStatus {
   /** CRC-32C over the names of all buckets, their keys and values. */

@@ -9,17 +9,13 @@ import {
   makeConfChange,
   makeConfState,
   makeEntry,
-  makeMetadata,
 } from "../../core/proto/index.ts";
-import { type Clock, type Disk, type Random, settled } from "../../io/host/index.ts";
+import { type Host, settled } from "../../io/host/index.ts";
 import { encodeV2Store, Snapshotter } from "../../io/snap/index.ts";
 import { createWal } from "../../io/wal/index.ts";
 import type { InitialMembers } from "../../io/initial-cluster/index.ts";
 
-export interface FirstLogOptions {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly random: Random;
+export interface FirstLogOptions extends Host {
   readonly walDirectory: string;
   readonly snapDirectory: string;
   readonly founders: InitialMembers;
@@ -39,7 +35,7 @@ export async function writeFirstLog(options: FirstLogOptions): Promise<void> {
   const metadata = { confState, index, term: firstTerm };
   await settled((done) => snapshotter.saveSnap({ data, metadata }, done));
 
-  const ids = encodeMetadata(makeMetadata({ nodeID: local.id, clusterID: clusterId }));
+  const ids = encodeMetadata({ nodeID: local.id, clusterID: clusterId });
   // The log is closed at once, so preallocating it would gain nothing.
   const wal = createWal({ disk, clock, directory: walDirectory, zeroAheadBytes: 0 }, ids);
   const hardState = { term: firstTerm, vote: members[0]!.id, commit: index };

@@ -1,26 +1,31 @@
 // Makes a new member's directory from a snapshot (etcdutl's snapshot/v3_snapshot.go).
 import { createHash } from "node:crypto";
 import { lookup } from "node:dns/promises";
-import { id64Hex, urlProblem } from "../../base/index.ts";
-import type { Clock, Disk, Log, Random } from "../../io/host/index.ts";
+import { emptyBytes, id64Hex, urlProblem } from "../../base/index.ts";
+import { ClusterRecords } from "../../core/apply/index.ts";
+import { revisionKey, setScheduledCompaction } from "../../core/mvcc/index.ts";
+import type { FileBackend } from "../../io/backend/index.ts";
+import type { Host, Log } from "../../io/host/index.ts";
 import {
   checkAdvertised,
   type InitialMembers,
   initialMembers,
   type ResolveHost,
 } from "../../io/initial-cluster/index.ts";
-import { openDatabase } from "../database-file.ts";
+import {
+  assertSound,
+  clearBucket,
+  commitAll,
+  newestRevision,
+  openBackend,
+  openDatabase,
+} from "../database-file.ts";
 import { checkFileType } from "../foreign-file.ts";
-import { assertSound } from "../soundness.ts";
 import { copySnapshot } from "./copy-snapshot.ts";
-import { writeFirstLog } from "./first-log.ts";
-import { writeInitialMembers } from "./restored-database.ts";
+import { firstTerm, writeFirstLog } from "./first-log.ts";
 import { Staging } from "./staging.ts";
 
-export interface RestoreOptions extends FounderOptions {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly random: Random;
+export interface RestoreOptions extends FounderOptions, Host {
   readonly log: Log;
   readonly snapshotPath: string;
   /** Must be missing or empty. */
@@ -87,14 +92,14 @@ async function restoreInto(
   options: RestoreOptions,
   founders: InitialMembers,
 ): Promise<void> {
-  const { disk, log, snapshotPath, skipHashCheck = false, revisionBump = 0 } = options;
+  const { disk, snapshotPath, skipHashCheck = false } = options;
   // Open the snapshot before gigabytes are copied. Its first pages show whether it is truncated.
   (await openDatabase({ disk, path: snapshotPath, readOnly: true, isLocked: true })).close();
   const path = `${snapDirectory}/db`;
   const { progress } = options;
   await copySnapshot({ disk, from: snapshotPath, to: path, skipHashCheck, progress });
   if (skipHashCheck) await assertSound({ disk, path, name: snapshotPath });
-  await writeInitialMembers({ disk, log, path, founders, revisionBump });
+  await writeInitialMembers(options, path, founders);
   await writeFirstLog({ ...options, founders, snapDirectory, walDirectory });
 }
 
@@ -134,4 +139,45 @@ function membersOf({ name, initialCluster, initialClusterToken }: FounderOptions
     // Tools omit the prefix that a starting member adds to this message.
     throw new Error((error as Error).message.replace(/^error setting up initial cluster: /, ""));
   }
+}
+
+// Rewrites a database's cluster records, so that a new cluster can start from it.
+/** Replaces the members, and sets the consistent index to the last founding entry. */
+async function writeInitialMembers(
+  { disk, log, revisionBump = 0 }: RestoreOptions,
+  path: string,
+  founders: InitialMembers,
+): Promise<void> {
+  const newest = revisionBump > 0 ? await newestRevision(disk, path) : 0;
+  const backend = await openBackend({ disk, path, onlyGrows: true });
+  try {
+    log.info("Trimming membership information from the backend...");
+    for (const bucket of ["members", "members_removed"] as const) clearBucket(backend, bucket);
+    if (revisionBump > 0) bump(backend, newest, revisionBump, log);
+    const records = new ClusterRecords(backend);
+    for (const member of founders.members) records.saveMember(member);
+    records.saveConsistentIndex(founders.members.length, firstTerm);
+    await commitAll(backend);
+  } finally {
+    backend.close();
+  }
+}
+
+/**
+ * Skips over the lost revisions, so that clients cannot confuse new ones with them. Their watches get
+ * "compacted".
+ */
+function bump(backend: FileBackend, newest: number, amount: number, log: Log): void {
+  const revision = newest + amount;
+  if (!Number.isSafeInteger(revision)) {
+    throw new Error(`--bump-revision=${amount} is too much: there are no revisions beyond 2^53`);
+  }
+  log.info("bumping latest revision", {
+    "latest-revision": newest,
+    "bump-amount": amount,
+    "new-latest-revision": revision,
+  });
+  backend.put("key", revisionKey(revision, 0), emptyBytes);
+  log.info("marking revision compacted", { revision });
+  setScheduledCompaction(backend, revision);
 }

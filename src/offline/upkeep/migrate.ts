@@ -38,7 +38,9 @@ export async function migrateStorage(options: MigrateOptions): Promise<void> {
   const path = `${dataDirectory}/member/snap/db`;
   const backend = await openBackend({ ...options, path });
   try {
-    const current = withFileName(path, () => versionOf(backend));
+    const current = withFileName(path, () =>
+      parseVersion(new ClusterRecords(backend).storageVersion() ?? ""),
+    );
     if (current === undefined) {
       log.error(
         "failed to detect storage version. Please make sure you are using data dir from etcd v3.5 and older",
@@ -61,10 +63,6 @@ export async function migrateStorage(options: MigrateOptions): Promise<void> {
   } finally {
     backend.close();
   }
-}
-
-function versionOf(backend: FileBackend): StorageVersion | undefined {
-  return parseVersion(new ClusterRecords(backend).storageVersion() ?? "");
 }
 
 function readLog({ disk, log, dataDirectory }: MigrateOptions): StorageVersion | undefined {

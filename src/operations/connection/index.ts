@@ -1,4 +1,3 @@
 // operations/connection: what all operations share: a client made from a tool's settings, and the error
 // for work that cannot be done as asked.
-export { type ClusterAccess, connectWith } from "./cluster-access.ts";
-export { OperationError } from "./cluster-access.ts";
+export { type ClusterAccess, connectWith, OperationError } from "./cluster-access.ts";

@@ -27,18 +27,17 @@ import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.
 import { checkFlags } from "./flag-findings.ts";
 import {
   canHeal,
+  checkTraffic,
   clockFindings,
   diskFindings,
   freeSpaceOf,
   repairFindings,
   repairUnderWay,
 } from "./member-findings.ts";
-import { answering, type Observation, observe } from "./observation.ts";
+import { answering, checkProgress, type Observation, observe } from "./observation.ts";
 import { type MemberMetrics, readMetrics } from "./pages.ts";
-import { checkProgress } from "./progress-findings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
 import { checkStore, describeStore, type ReadStore } from "./store-findings.ts";
-import { checkTraffic } from "./traffic-findings.ts";
 
 export interface ExamineOptions {
   readonly access: ClusterAccess;

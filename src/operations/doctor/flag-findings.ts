@@ -16,7 +16,6 @@ interface ConfiguredMember {
 type Flags = ReadonlyMap<string, string>;
 
 const isOn = (value: string): boolean => /^(?:1|t|true)$/i.test(value);
-const isOff = (value: string): boolean => !isOn(value);
 
 const listOf = (members: readonly { name: string }[]): string =>
   members
@@ -29,8 +28,8 @@ type Risk = readonly [flag: string, applies: (value: string) => boolean, effect:
 const risks: readonly Risk[] = [
   ["unsafe-no-fsync", isOn, "a power cut loses acknowledged writes"],
   ["force-new-cluster", isOn, "its next start removes all other members"],
-  ["pre-vote", isOff, "it can depose a healthy leader after a partition"],
-  ["strict-reconfig-check", isOff, "a membership change can cost the quorum"],
+  ["pre-vote", (value) => !isOn(value), "it can depose a healthy leader after a partition"],
+  ["strict-reconfig-check", (value) => !isOn(value), "a membership change can cost the quorum"],
   ["max-wals", (value) => value === "0", "old logs fill the disk"],
   ["quota-backend-bytes", (value) => Number(value) < 0, "the database can fill the disk"],
 ];

@@ -1,10 +1,9 @@
 // operations/history: reads the history of keys and undoes changes, on any etcd. Each kind of undo makes a
 // `Plan`, which is plain data for a preview. `applyPlan` writes it without overwriting a concurrent
 // change, and reports what is done and what remains.
-export { applyPlan, type ApplyOptions } from "./apply-plan.ts";
-export type { Report } from "./plan.ts";
+export { type ApplyOptions, applyPlan, checkLimits } from "./apply-plan.ts";
+export type { Change, KeyState, Plan, PlanOptions, Report, WantedKey } from "./plan.ts";
 export { batchesOf } from "./batches.ts";
-export { checkLimits } from "./apply-plan.ts";
 export { changesBetween } from "./differences.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
 export {
@@ -21,7 +20,6 @@ export { planRevert } from "./plan-revert.ts";
 export { planState, planWrites } from "./plan-state.ts";
 export { planUndelete } from "./plan-undelete.ts";
 export { planUndo } from "./plan-undo.ts";
-export type { Change, KeyState, Plan, PlanOptions, WantedKey } from "./plan.ts";
 export { contains, isOneKey, type KeyRange, rangeOf, scan } from "./ranges.ts";
 export { noTimes, revisionAt, type RevisionTime, timesFrom } from "./revision-times.ts";
 export { storedVersions } from "./versions.ts";

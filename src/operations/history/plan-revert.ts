@@ -1,10 +1,9 @@
 import { type Etcd, isCompacted, type Pair, type Target } from "../../client/index.ts";
 import { changesBetween } from "./differences.ts";
-import { otherKeysOf } from "./other-keys.ts";
+import { otherKeysOf, splitKeysOf } from "./other-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, isOneKey, rangeOf } from "./ranges.ts";
-import { splitKeysOf } from "./split-keys.ts";
 
 /**
  * Plans to make the keys of a target what they were at revision `to`, with their leases.

@@ -1,11 +1,10 @@
 import { bytesFromLatin1, latin1FromBytes } from "../../base/index.ts";
 import { type DeleteEvent, type Etcd, type Target } from "../../client/index.ts";
 import { isEncryptedByKubernetes } from "../values/index.ts";
-import { otherKeysOf } from "./other-keys.ts";
+import { isLeftOutByRule, otherKeysOf } from "./other-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Change, LeftOut, Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
-import { isLeftOutByRule } from "./split-keys.ts";
 import { beforeTermination, storedEvents } from "./versions.ts";
 
 export interface UndeleteOptions extends PlanOptions {

@@ -1,11 +1,10 @@
 import type { Etcd, Target, WatchEvent } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { escapeBytes } from "../values/index.ts";
-import { otherKeysOf } from "./other-keys.ts";
+import { isLeftOutByRule, otherKeysOf } from "./other-keys.ts";
 import { isSameState, noOtherKeys, PlanBuilder, stateOf, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
-import { isLeftOutByRule } from "./split-keys.ts";
 import { beforeTermination } from "./versions.ts";
 
 export interface UndoOptions extends PlanOptions {

@@ -1,4 +1,5 @@
 // When revisions were made, as far as the members know.
+import { firstIndex } from "../../base/index.ts";
 import { Code, type Etcd, EtcdError, type RevisionSpan } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { timeText } from "./moment.ts";
@@ -34,21 +35,12 @@ export async function timesFrom(
   const answers = await askEach(etcd, (at) => etcd.times.spans({ first }, at));
   if (answers.length === 0) return undefined;
   return (revision) => {
-    const spans = answers.flatMap((all) => spanOf(all, revision) ?? []);
+    const isReached = (span: RevisionSpan): boolean => span.lastRevision >= revision;
+    const spans = answers.flatMap((all) => all[firstIndex(all, isReached)] ?? []);
     if (spans.length === 0) return undefined;
     const latestMs = Math.min(...spans.map((span) => span.latestMs));
     return { latestMs, isExact: spans.some(({ isExact }) => isExact) };
   };
-}
-
-function spanOf(spans: readonly RevisionSpan[], revision: number): RevisionSpan | undefined {
-  let [low, high] = [0, spans.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (spans[middle]!.lastRevision >= revision) high = middle;
-    else low = middle + 1;
-  }
-  return spans[low];
 }
 
 /** Asks every endpoint, because each records its own times and Go's etcd none. Throws if all fail. */

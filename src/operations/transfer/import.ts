@@ -3,10 +3,9 @@ import { OperationError } from "../connection/index.ts";
 import type { WantedKey } from "../history/index.ts";
 import { findHeader, readCsv } from "./csv.ts";
 import { assignment, readEnv } from "./env.ts";
-import { ImportFile } from "./import-file.ts";
-import { readNested } from "./nested.ts";
-import { readRecords, recordFormatOf } from "./records.ts";
-import { jsonTrees, yamlTrees } from "./syntax-tree.ts";
+import { ImportFile, quoted } from "./import-file.ts";
+import { isRecord, readRecords, recordFormatOf } from "./records.ts";
+import { jsonLiteral, jsonTrees, type Tree, yamlTrees } from "./syntax-tree.ts";
 
 export const importFormats = [
   "list",
@@ -105,4 +104,68 @@ function flatFormatOf(name: string, start: string, text: string): "env" | "csv" 
   return !/^(?:-|[^\n]*:(?:\s|$))/.test(start) && findHeader(text) !== undefined
     ? "csv"
     : undefined;
+}
+
+// JSON and YAML whose names are the keys. The names of nested maps are joined by a separator.
+function readNested(
+  file: ImportFile,
+  trees: readonly Tree[],
+  { separator, isGuessed }: { separator: string; isGuessed: boolean },
+): void {
+  const lines = new Map<string, number>();
+  const join = (parent: string, name: string): string =>
+    parent.endsWith(separator) || name.startsWith(separator)
+      ? parent + name
+      : parent + separator + name;
+  const read = (key: string, tree: Tree): void => {
+    if (tree.kind === "map" && tree.entries.length > 0) {
+      for (const [name, inner] of tree.entries) read(join(key, name), inner);
+      return;
+    }
+    if (lines.has(key))
+      file.refuse(tree.line, `the key ${quoted(key)} is also in line ${lines.get(key)}`);
+    lines.set(key, tree.line);
+    if (tree.kind === "list") file.note(tree.line, "a list is stored as one value, in JSON");
+    if (tree.kind === "scalar" && tree.style !== "string" && /^(?:null|~)$/i.test(tree.text))
+      file.refuse(
+        tree.line,
+        `${quoted(key)} is null, which etcd cannot store. Write "" for an empty value, or "null"`,
+      );
+    file.add(tree.line, key, tree.kind === "scalar" ? tree.text : jsonOf(file, tree));
+  };
+  for (const tree of trees) {
+    if (tree.kind !== "map")
+      file.refuse(tree.line, 'expected names with their values, such as {"app":{"color":"green"}}');
+    for (const [name, inner] of tree.entries) {
+      if (isGuessed && inner.kind === "list" && isRecord(inner.items[0]))
+        file.refuse(
+          inner.line,
+          `${quoted(name)} holds records with a key and a value. Import that list alone, or ` +
+            `choose the format nested to store it as one value`,
+        );
+      read(name, inner);
+    }
+  }
+}
+
+function jsonOf(file: ImportFile, tree: Tree): string {
+  if (tree.kind === "list") return `[${tree.items.map((item) => jsonOf(file, item)).join(",")}]`;
+  if (tree.kind === "map") {
+    const names = new Set<string>();
+    const members = tree.entries.map(([name, inner]) => {
+      if (names.has(name))
+        file.note(inner.line, `a map in a list has ${quoted(name)} twice. Both are stored`);
+      names.add(name);
+      return `${JSON.stringify(name)}:${jsonOf(file, inner)}`;
+    });
+    return `{${members.join(",")}}`;
+  }
+  if (tree.style === "string") return JSON.stringify(tree.text);
+  // YAML has more ways than JSON to write null and the booleans.
+  if (/^(?:|~|Null|NULL)$/.test(tree.text)) return "null";
+  if (/^(?:True|TRUE|False|FALSE)$/.test(tree.text)) return tree.text.toLowerCase();
+  if (jsonLiteral.test(tree.text)) return tree.text;
+  if (!Number.isNaN(Number(tree.text)))
+    file.note(tree.line, "in a list, a number such as .5 or 010 becomes text");
+  return JSON.stringify(tree.text);
 }

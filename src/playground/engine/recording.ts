@@ -1,4 +1,5 @@
 // Everything a run has shown so far. The page draws any past moment from it without running a member.
+import { firstIndex } from "../../base/index.ts";
 import type { Role } from "../../core/raft/index.ts";
 import type { Channel } from "../../io/rafthttp/index.ts";
 import type { Fault } from "./actions.ts";
@@ -88,13 +89,7 @@ export interface Note {
 
 /** How many of the items, which are in order of time, have happened by `atMs`. */
 export function countUntil(items: readonly { readonly atMs: number }[], atMs: number): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (items[middle]!.atMs <= atMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstIndex(items, (item) => item.atMs > atMs);
 }
 
 /** A value that changes over time. */

@@ -12,8 +12,7 @@ import {
   listText,
   type Report,
 } from "./report.ts";
-import { namesOf, observeMembers } from "./member-observations.ts";
-import { type Answers, reportsOf } from "./survey.ts";
+import { type Answers, namesOf, observeMembers, reportsOf } from "./survey.ts";
 import { leaderlessWait, unlistedWait, wait, type Wait } from "./waits.ts";
 
 /** The cluster in which an empty member starts. */

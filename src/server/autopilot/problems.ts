@@ -1,7 +1,6 @@
 // Finds what only an operator can mend: absent members, wrong flags, and other clusters.
 import { isListed, listText, type Report } from "./report.ts";
-import { namesOf, type MemberObservation } from "./member-observations.ts";
-import { type Answers, reportsOf } from "./survey.ts";
+import { type Answers, type MemberObservation, namesOf, reportsOf } from "./survey.ts";
 import { differentDataWait, wait, type Wait } from "./waits.ts";
 
 /** `self` is the report of a running member, and `members` are those of its cluster. */

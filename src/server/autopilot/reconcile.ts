@@ -5,13 +5,14 @@ import { findProblems } from "./problems.ts";
 import { type Rules, timeouts } from "./options.ts";
 import type { Report } from "./report.ts";
 import {
+  type Answers,
   isVoter,
-  namesOf,
-  quorumOf,
   type MemberObservation,
+  namesOf,
   observeMembers,
-} from "./member-observations.ts";
-import { type Answers, reportsOf } from "./survey.ts";
+  quorumOf,
+  reportsOf,
+} from "./survey.ts";
 import { wait, type Wait } from "./waits.ts";
 
 export interface Change {

@@ -2,9 +2,8 @@
 import { zeroId } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import { hasEveryFork, supersedingFork } from "./forks.ts";
-import { quorumOf } from "./member-observations.ts";
 import { type Fork, hasMember, isListed, type Report, type Side, type Split } from "./report.ts";
-import { type Answers, bareUrl, reportsOf } from "./survey.ts";
+import { type Answers, bareUrl, quorumOf, reportsOf } from "./survey.ts";
 
 export type Standing =
   | { readonly kind: "member" }

@@ -8,8 +8,13 @@ import { forkAt, holdsNothingAfter, lastSharedIndex } from "./forks.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import { type Change, reconcile } from "./reconcile.ts";
 import { type ClusterView, drainPath, type Fork, type Report } from "./report.ts";
-import { isVoter, type MemberObservation, observeMembers } from "./member-observations.ts";
-import { type Answers, bareUrl } from "./survey.ts";
+import {
+  type Answers,
+  bareUrl,
+  isVoter,
+  type MemberObservation,
+  observeMembers,
+} from "./survey.ts";
 import { leaderlessWait, wait, type Wait } from "./waits.ts";
 
 const logLines: Record<Change["kind"], string> = {

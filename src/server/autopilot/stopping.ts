@@ -4,9 +4,8 @@
 // whether it will come back. Only the first member is sure to, if any does. So the others keep a quorum
 // for it, until the list that it brings has removed them.
 import { isLeftOut } from "./lists.ts";
-import { isVoter, observeMembers, quorumOf } from "./member-observations.ts";
 import { hasMember, type Report } from "./report.ts";
-import type { Answers } from "./survey.ts";
+import { type Answers, isVoter, observeMembers, quorumOf } from "./survey.ts";
 
 /** `names` are those of the member's list. `isOverdue` says that any shrink would have shown by now. */
 export function isDispensable(

@@ -2,8 +2,7 @@
 import { id64Hex } from "../../base/index.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import type { ClusterView, Report, Side } from "./report.ts";
-import { isVoter, namesOf, quorumOf, type MemberObservation } from "./member-observations.ts";
-import { byName } from "./survey.ts";
+import { byName, isVoter, type MemberObservation, namesOf, quorumOf } from "./survey.ts";
 
 export interface Wait {
   readonly reason:

@@ -2,8 +2,7 @@
 // statuses and texts match grpc-gateway. A body's size is checked before parsing, and bad input ends
 // only its own call. The generated descriptors define each method's messages.
 export { Gateway } from "./gateway.ts";
-export { HttpExchange } from "./http-exchange.ts";
+export { HttpExchange, PlainExchange } from "./http-exchange.ts";
 export { openApi } from "./open-api.ts";
-export { PlainExchange } from "./http-exchange.ts";
 export { routes } from "./routes.ts";
 export { serveWebSocket } from "./websocket.ts";

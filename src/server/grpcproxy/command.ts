@@ -1,11 +1,7 @@
 // `etcd grpc-proxy start`: wires the proxy to sockets, TLS and the log.
 import { join } from "node:path";
 import { encodeUtf8 } from "../../base/index.ts";
-import {
-  decodeMemberListResponse,
-  encodeMemberListRequest,
-  makeMemberListRequest,
-} from "../../core/proto/index.ts";
+import { decodeMemberListResponse, encodeMemberListRequest } from "../../core/proto/index.ts";
 import { type Clock, every, type Log } from "../../io/host/index.ts";
 import { nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
 import {
@@ -185,7 +181,7 @@ const syncTimeoutMs = 5_000;
 
 /** Replaces the endpoints with the cluster's current members (clientv3's Sync). */
 export async function syncEndpoints(channel: GrpcChannel, log: Log): Promise<void> {
-  const request = encodeMemberListRequest(makeMemberListRequest({ linearizable: true }));
+  const request = encodeMemberListRequest({ linearizable: true });
   try {
     const call = { path: memberList, timeoutMs: syncTimeoutMs };
     const { members } = decodeMemberListResponse(await callUnary(channel, call, request));

@@ -5,7 +5,6 @@ import {
   encodeWatchRequest,
   makeRangeRequest,
   makeWatchCreateRequest,
-  makeWatchRequest,
 } from "../../core/proto/index.ts";
 import { errors } from "../../core/errors/index.ts";
 import type { PeerDialer, RequestListener, ServerResponse } from "../../io/http/index.ts";
@@ -78,7 +77,7 @@ function canWatch(channel: GrpcChannel): Promise<boolean> {
     });
     const value = makeWatchCreateRequest({ key: probeKey });
     const requestUnion = { case: "createRequest", value } as const;
-    call.send(encodeWatchRequest(makeWatchRequest({ requestUnion })));
+    call.send(encodeWatchRequest({ requestUnion }));
   });
 }
 

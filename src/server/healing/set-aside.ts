@@ -1,7 +1,7 @@
 // The second step of a repair: the member's files get the suffix `.damaged`, and an empty log takes their
 // place. Each rename stays within its folder, so it is atomic. The step may be repeated after a crash.
 import { zeroId } from "../../base/index.ts";
-import { encodeMetadata, makeMetadata } from "../../core/proto/index.ts";
+import { encodeMetadata } from "../../core/proto/index.ts";
 import { existsOn, parentDirectory, type Synced } from "../../io/host/index.ts";
 import { createWal } from "../../io/wal/index.ts";
 import type { HealingOptions } from "./ports.ts";
@@ -64,7 +64,7 @@ export function beginLog(
   const { disk, clock, walDirectory: directory, segmentBytes } = options;
   const wal = createWal(
     { disk, clock, directory, ...(segmentBytes && { segmentBytes }) },
-    encodeMetadata(makeMetadata({ nodeID: roster.id, clusterID: roster.clusterId })),
+    encodeMetadata({ nodeID: roster.id, clusterID: roster.clusterId }),
   );
   wal.save({ term: forgottenTerm + 1, vote: zeroId, commit: 0 }, [], (error) => {
     wal.close((closing) => done(error ?? closing));

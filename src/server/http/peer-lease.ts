@@ -6,9 +6,7 @@ import {
   decodeLeaseKeepAliveRequest,
   encodeLeaseInternalResponse,
   encodeLeaseKeepAliveResponse,
-  makeLeaseInternalResponse,
   makeLeaseKeepAliveResponse,
-  makeLeaseTimeToLiveResponse,
   makeResponseHeader,
 } from "../../core/proto/index.ts";
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
@@ -85,14 +83,14 @@ const timeToLive =
       if (time === errors.notPrimaryLessor()) return replyError(response, 500, time.message);
       if (time instanceof EtcdError) return replyFailure(response, time);
       if (time === undefined) return replyError(response, 404, notFoundText);
-      const answer = makeLeaseTimeToLiveResponse({
+      const answer = {
         header: makeResponseHeader(),
         ID,
         TTL: time.ttl,
         grantedTTL: time.grantedTtl,
         keys: [...time.keys],
-      });
-      const internal = makeLeaseInternalResponse({ leaseTimeToLiveResponse: answer });
+      };
+      const internal = { leaseTimeToLiveResponse: answer };
       replyProto(response, encodeLeaseInternalResponse(internal));
     });
   };

@@ -2,25 +2,26 @@
 // and alerts find them. `server-metrics.ts` supplies their values.
 import { counter, type Family, gauge, histogram } from "./family.ts";
 
+/** A histogram with etcd's usual buckets, from 1 ms to 8 s. */
+const latency = (name: string, help: string): Family =>
+  histogram(name, help, { bounds: [0.001, 2, 14] });
+
 export const etcdFamilies: readonly Family[] = [
   gauge("etcd_cluster_version", "1 for the version the cluster works in.", {
     labels: ["cluster_version"],
   }),
   gauge("etcd_debugging_auth_revision", "Revision of the auth store."),
-  histogram(
+  latency(
     "etcd_debugging_disk_backend_commit_rebalance_duration_seconds",
     "Rebalancing in a database commit.",
-    { bounds: [0.001, 2, 14] },
   ),
-  histogram(
+  latency(
     "etcd_debugging_disk_backend_commit_spill_duration_seconds",
     "Spilling in a database commit.",
-    { bounds: [0.001, 2, 14] },
   ),
-  histogram(
+  latency(
     "etcd_debugging_disk_backend_commit_write_duration_seconds",
     "Writing in a database commit.",
-    { bounds: [0.001, 2, 14] },
   ),
   counter("etcd_debugging_lease_granted_total", "Leases granted."),
   counter("etcd_debugging_lease_renewed_total", "Leases renewed on the leader."),
@@ -54,34 +55,27 @@ export const etcdFamilies: readonly Family[] = [
     labels: ["server_id", "alarm_type"],
   }),
   counter("etcd_debugging_server_lease_expired_total", "Leases that expired."),
-  histogram(
+  latency(
     "etcd_debugging_server_watch_send_loop_control_stream_duration_seconds",
     "Sending control responses of watches.",
-    { bounds: [0.001, 2, 14] },
   ),
-  histogram(
+  latency(
     "etcd_debugging_server_watch_send_loop_progress_duration_seconds",
     "Sending progress of watches.",
-    { bounds: [0.001, 2, 14] },
   ),
-  histogram(
+  latency(
     "etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
     "Sending one event of watches.",
-    { bounds: [0.001, 2, 14] },
   ),
-  histogram(
+  latency(
     "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
     "Sending responses of watches.",
-    { bounds: [0.001, 2, 14] },
   ),
-  histogram(
+  latency(
     "etcd_debugging_snap_save_marshalling_duration_seconds",
     "Encoding snapshots of the log.",
-    { bounds: [0.001, 2, 14] },
   ),
-  histogram("etcd_debugging_snap_save_total_duration_seconds", "Saving snapshots of the log.", {
-    bounds: [0.001, 2, 14],
-  }),
+  latency("etcd_debugging_snap_save_total_duration_seconds", "Saving snapshots of the log."),
   counter("etcd_debugging_store_expires_total", "Of the store of API version 2; always zero."),
   counter("etcd_debugging_store_reads_failed_total", "Of the store of API version 2.", {
     labels: ["action"],
@@ -100,9 +94,7 @@ export const etcdFamilies: readonly Family[] = [
   counter("etcd_debugging_store_writes_total", "Of the store of API version 2.", {
     labels: ["action"],
   }),
-  histogram("etcd_disk_backend_commit_duration_seconds", "Commits of the database.", {
-    bounds: [0.001, 2, 14],
-  }),
+  latency("etcd_disk_backend_commit_duration_seconds", "Commits of the database."),
   histogram("etcd_disk_backend_defrag_duration_seconds", "Defragmentations of the database.", {
     bounds: [0.1, 2, 13],
   }),
@@ -112,13 +104,9 @@ export const etcdFamilies: readonly Family[] = [
     { bounds: [0.01, 2, 17] },
   ),
   gauge("etcd_disk_defrag_inflight", "Whether a defragmentation is under way."),
-  histogram("etcd_disk_wal_fsync_duration_seconds", "Syncs of the write-ahead log.", {
-    bounds: [0.001, 2, 14],
-  }),
+  latency("etcd_disk_wal_fsync_duration_seconds", "Syncs of the write-ahead log."),
   gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the write-ahead log."),
-  histogram("etcd_disk_wal_write_duration_seconds", "Writes of the write-ahead log.", {
-    bounds: [0.001, 2, 14],
-  }),
+  latency("etcd_disk_wal_write_duration_seconds", "Writes of the write-ahead log."),
   gauge("etcd_grpc_proxy_cache_hits_total", "Of the gRPC proxy; always zero in a server."),
   gauge("etcd_grpc_proxy_cache_keys_total", "Of the gRPC proxy; always zero in a server."),
   gauge("etcd_grpc_proxy_cache_misses_total", "Of the gRPC proxy; always zero in a server."),
@@ -250,13 +238,9 @@ export const etcdFamilies: readonly Family[] = [
     "Whether a snapshot of a leader is being installed.",
   ),
   gauge("etcd_server_version", "1 for the etcd release this is.", { labels: ["server_version"] }),
-  histogram("etcd_snap_db_fsync_duration_seconds", "Syncs of database snapshots received.", {
-    bounds: [0.001, 2, 14],
-  }),
+  latency("etcd_snap_db_fsync_duration_seconds", "Syncs of database snapshots received."),
   histogram("etcd_snap_db_save_total_duration_seconds", "Saving database snapshots received.", {
     bounds: [0.1, 2, 10],
   }),
-  histogram("etcd_snap_fsync_duration_seconds", "Syncs of snapshots of the log.", {
-    bounds: [0.001, 2, 14],
-  }),
+  latency("etcd_snap_fsync_duration_seconds", "Syncs of snapshots of the log."),
 ];

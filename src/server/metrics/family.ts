@@ -1,5 +1,6 @@
 // Metric families and their samples.
 import { exponentialBounds, type Histogram } from "../../base/index.ts";
+import type { Quantiles } from "../../io/host/index.ts";
 
 export type MetricKind = "counter" | "gauge" | "histogram" | "summary";
 
@@ -13,17 +14,10 @@ export interface Family {
   readonly bounds: readonly number[];
 }
 
-/** Quantiles with their sum and count. */
-export interface Summary {
-  readonly quantiles: readonly (readonly [quantile: number, value: number])[];
-  readonly sum: number;
-  readonly count: number;
-}
-
 export interface Sample {
   /** One for each label of the family, in its order. */
   readonly labels: readonly string[];
-  readonly value: number | Histogram | Summary;
+  readonly value: number | Histogram | Quantiles;
 }
 
 /** Called at each scrape. */

@@ -11,7 +11,7 @@ export interface HealthCounts {
   readonly success: number;
   readonly failures: number;
   /** By `readyz/linearizable_read`. */
-  readonly checks: ReadonlyMap<string, { isOk: boolean; success: number; error: number }>;
+  readonly checks: ReadonlyMap<string, CheckCounts>;
 }
 
 export interface ServerSources {

@@ -1,6 +1,7 @@
 // Prometheus' text format 0.0.4 and OpenMetrics 1.0.0, as client_golang writes them.
 import { Histogram } from "../../base/index.ts";
-import type { Family, Sample, Summary } from "./family.ts";
+import type { Quantiles } from "../../io/host/index.ts";
+import type { Family, Sample } from "./family.ts";
 
 export type TextFormat = "prometheus" | "openmetrics";
 
@@ -62,7 +63,7 @@ function pushSummary(
   lines: string[],
   name: string,
   pairs: string,
-  { quantiles, sum, count }: Summary,
+  { quantiles, sum, count }: Quantiles,
 ): void {
   for (const [quantile, value] of quantiles) {
     const labels = withLast(pairs, `quantile="${floatText(quantile)}"`);

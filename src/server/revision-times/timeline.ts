@@ -1,4 +1,5 @@
 // Revisions and their times, as a bounded list of spans without gaps.
+import { firstIndex } from "../../base/index.ts";
 
 /** These revisions were all made between these wall-clock times. */
 export interface Span {
@@ -77,7 +78,7 @@ export class Timeline {
   /** Forgets the revisions after this one: the store has lost them and uses their numbers again. */
   forgetAfter(revision: number): void {
     if (revision >= this.lastRevision) return;
-    const at = this.#firstWhere((span) => span.lastRevision > revision);
+    const at = firstIndex(this.#spans, (span) => span.lastRevision > revision);
     const span = this.#spans[at]!;
     const kept = span.firstRevision <= revision ? { ...span, lastRevision: revision } : undefined;
     this.#replaceFrom(at, kept);
@@ -85,15 +86,15 @@ export class Timeline {
 
   /** Up to `limit` spans that hold revisions from `first` to `last`. */
   between(first: number, last: number, limit: number): Span[] {
-    const start = this.#firstWhere((span) => span.lastRevision >= first);
-    const end = this.#firstWhere((span) => span.firstRevision > last);
+    const start = firstIndex(this.#spans, (span) => span.lastRevision >= first);
+    const end = firstIndex(this.#spans, (span) => span.firstRevision > last);
     return this.#spans.slice(start, Math.min(end, start + limit));
   }
 
   /** The revisions the store may have been at. An exact span counts once it has ended. */
   revisionAt(timeMs: number): { readonly revision: number; readonly revisionMax: number } {
-    const ended = this.#firstWhere((span) => span.latestMs >= timeMs);
-    const begun = this.#firstWhere((span) => span.earliestMs >= timeMs);
+    const ended = firstIndex(this.#spans, (span) => span.latestMs >= timeMs);
+    const begun = firstIndex(this.#spans, (span) => span.earliestMs >= timeMs);
     const revision = this.#spans[ended - 1]?.lastRevision ?? emptyRevision;
     const doubtful = this.#spans.slice(ended, begun).findLast((span) => !isExact(span));
     return { revision, revisionMax: doubtful?.lastRevision ?? revision };
@@ -103,7 +104,7 @@ export class Timeline {
   #followClockBack(nowMs: number): void {
     const last = this.#spans.at(-1);
     if (last === undefined || last.latestMs <= nowMs + secondMs) return;
-    const at = this.#firstWhere((span) => span.latestMs > nowMs);
+    const at = firstIndex(this.#spans, (span) => span.latestMs > nowMs);
     const earliestMs = this.#spans[at - 1]?.earliestMs ?? 0;
     this.#replaceFrom(at, { ...joined(this.#spans[at]!, last), earliestMs, latestMs: nowMs });
   }
@@ -127,15 +128,5 @@ export class Timeline {
     if (span !== undefined) this.#spans[position] = span;
     this.#spans.length = span === undefined ? position : position + 1;
     this.#changedFrom = Math.min(this.#changedFrom, position);
-  }
-
-  #firstWhere(holds: (span: Span) => boolean): number {
-    let [low, high] = [0, this.#spans.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (holds(this.#spans[middle]!)) high = middle;
-      else low = middle + 1;
-    }
-    return low;
   }
 }

@@ -25,9 +25,8 @@ import type { WatchFailpoints, WatchServiceOptions } from "./watch/watch-options
 
 export { fail, headerOf } from "./context.ts";
 export { ownPeer, requireAdmin, tokenOf, userNameOf } from "./auth/identity.ts";
-export { monitorLeader } from "./cluster/leader-streams.ts";
+export { monitorLeader, requiresLeader } from "./cluster/leader-streams.ts";
 export type { WatchFailpoints } from "./watch/watch-options.ts";
-export { requiresLeader } from "./cluster/leader-streams.ts";
 
 export interface Services {
   readonly methods: ReadonlyMap<string, MethodHandler>;

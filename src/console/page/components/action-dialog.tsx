@@ -7,9 +7,9 @@ import type { ActionArguments, ActionName } from "../../server/index.ts";
 import { type Answer, download, stream } from "../api.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
 import { isReadOnly } from "../session.ts";
-import { counted, Dialog, Pending } from "./basics.tsx";
+import { CopyCommand, counted, Dialog, Pending } from "./basics.tsx";
+import { Edits } from "./edits.tsx";
 import { type Field, Fields, type Values } from "./fields.tsx";
-import { PlanView } from "./plan-view.tsx";
 import { announce } from "./toast.tsx";
 
 interface ActionRequest {
@@ -161,5 +161,61 @@ function OpenDialog(props: ActionRequest) {
         )}
       </div>
     </Dialog>
+  );
+}
+
+// The preview of an action.
+interface PlanProps {
+  readonly plan: Answer<"preview">;
+  readonly values: Values;
+  readonly onChange: (changed: object) => void;
+}
+
+function PlanView({ plan, values, onChange }: PlanProps) {
+  const { conflict, prompt, warnings = [], options = [], count, edits, steps, commands } = plan;
+  return (
+    <>
+      {prompt && <p class="muted">{prompt}</p>}
+      {conflict && (
+        <p class="notice warn row" role="alert">
+          <span class="grow">{conflict.message}</span>
+          <button type="button" onClick={() => onChange(conflict.override)}>
+            Keep my version
+          </button>
+        </p>
+      )}
+      {options.map(({ name, label, warning }) => (
+        <div key={name} class={warning === undefined ? "notice accent" : "notice warn"}>
+          {warning && <p>{warning}</p>}
+          <label class="option">
+            <input
+              type="checkbox"
+              checked={values[name] === true}
+              onChange={({ currentTarget }) => onChange({ [name]: currentTarget.checked })}
+            />
+            {label}
+          </label>
+        </div>
+      ))}
+      {warnings.map((warning) => (
+        <p class="notice warn">{warning}</p>
+      ))}
+      {count !== undefined && edits && (
+        <p>
+          {count === 0
+            ? "There is nothing to change."
+            : `This will change ${counted(count, "key")}:`}
+        </p>
+      )}
+      {edits && <Edits edits={edits} count={count ?? 0} isPlanned />}
+      {steps && (
+        <ol class="steps">
+          {steps.map((step) => (
+            <li>{step}</li>
+          ))}
+        </ol>
+      )}
+      <CopyCommand commands={commands} />
+    </>
   );
 }

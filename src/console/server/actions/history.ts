@@ -9,8 +9,7 @@ import {
   timeText,
 } from "../../../operations/history/index.ts";
 import { type ChangeFilter, passes } from "../change-filter.ts";
-import { type Context, rangeOf, type Selection } from "../context.ts";
-import { eventsBetween } from "../events.ts";
+import { type Context, eventsBetween, rangeOf, type Selection } from "../context.ts";
 import { withTimes } from "../reads/times.ts";
 import { type PlanArguments, planOptions, actionPlanOf } from "./key-changes.ts";
 import type { Plan } from "./plan.ts";

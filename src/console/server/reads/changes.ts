@@ -2,8 +2,7 @@
 import { isCompacted, type WatchEvent } from "../../../client/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type ChangeFilter, passes } from "../change-filter.ts";
-import { type Context, currentRevision, rangeOf } from "../context.ts";
-import { eventsBetween } from "../events.ts";
+import { type Context, currentRevision, eventsBetween, rangeOf } from "../context.ts";
 import { commandsFor, watchRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
 import { type RevisionTime, withTimes } from "./times.ts";

@@ -1,7 +1,7 @@
 // Reads and writes the compaction revisions in bucket `meta` (storage/mvcc/store.go).
 import { bytesFromLatin1 } from "../../../base/index.ts";
 import type { Backend, BackendReader } from "../backend.ts";
-import { neverCompacted } from "../revision.ts";
+import { neverCompacted } from "../key.ts";
 import { isRevisionKey, mainOfKey, revisionKey } from "../record/revision-key.ts";
 
 const scheduledKey = bytesFromLatin1("scheduledCompactRev");

@@ -3,8 +3,7 @@
 // therefore copied into memory, where etcd holds the whole answer.
 import { assert, compareBytes, keyAfter, ownBytes } from "../../../base/index.ts";
 import type { RecordCursor } from "../backend.ts";
-import { rangeEndOf } from "../key.ts";
-import type { Moment } from "../revision.ts";
+import { type Moment, rangeEndOf } from "../key.ts";
 import { KeyState, type Ref, type TreeIndex } from "../tree/index.ts";
 
 /** The keys of [key, end) at one moment. With a `subEnd`, any moment within that revision. */

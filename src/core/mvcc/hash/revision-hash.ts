@@ -1,6 +1,6 @@
 import { bytesFromLatin1, crc32c, crc32cCombine } from "../../../base/index.ts";
 import type { Backend, RecordCursor, ScanPosition } from "../backend.ts";
-import { neverCompacted } from "../revision.ts";
+import { neverCompacted } from "../key.ts";
 import type { TreeIndex } from "../tree/index.ts";
 import { type RecordSums, summedBytes, sumRecord } from "./record-sums.ts";
 

@@ -1,7 +1,6 @@
 import { type RangeRequest, SortTarget } from "../../proto/index.ts";
-import { rangeEndOf } from "../key.ts";
+import { type Moment, rangeEndOf } from "../key.ts";
 import type { PieceSource } from "../record/pieced-writer.ts";
-import type { Moment } from "../revision.ts";
 import type { Store } from "../store.ts";
 import { KeyState } from "../tree/index.ts";
 import { isFiltered, visitedKeysMax } from "./range-options.ts";

@@ -1,6 +1,5 @@
 // Builds a tree bottom-up from entries that are already in key order.
-import type { Arena, Ref } from "./arena.ts";
-import { chunkMask, chunkOf, chunkUnits } from "./arena.ts";
+import { type Arena, chunkMask, chunkOf, chunkUnits, type Ref } from "./arena.ts";
 import type { BTree } from "./b-tree.ts";
 import type { GarbageQueue } from "./garbage-queue.ts";
 import { InnerNode } from "./inner-node.ts";

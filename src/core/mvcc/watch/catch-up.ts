@@ -4,9 +4,8 @@
 import { assert } from "../../../base/index.ts";
 import { ReadAttempts, type WantedRecords, whenLoaded } from "../cold-reads.ts";
 import type { StoreEvent } from "../store-event.ts";
-import type { WatchCounts } from "./counts.ts";
 import { Fanout } from "./fanout.ts";
-import type { WatchSource } from "./source.ts";
+import type { WatchCounts, WatchSource } from "./source.ts";
 import { WatcherState, type Watcher } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";
 

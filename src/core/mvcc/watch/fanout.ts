@@ -1,8 +1,7 @@
 import type { StoreEvent } from "../store-event.ts";
 import { type EncodedEvent, encodeEvent, type EventRun, runsOf } from "./event-run.ts";
 import { FrameMemory } from "./frame-memory.ts";
-import type { WatchSource } from "./source.ts";
-import type { WatchCounts } from "./counts.ts";
+import type { WatchCounts, WatchSource } from "./source.ts";
 import { option, variantCount, variantMask, type Watcher, type WatcherGroup } from "./watcher.ts";
 import type { WatcherIndex } from "./watcher-index.ts";
 

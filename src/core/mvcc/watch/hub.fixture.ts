@@ -4,7 +4,7 @@ import { decodeEvent, decodeKeyValue } from "../../proto/index.ts";
 import type { EventRun } from "./event-run.ts";
 import { WatchHub } from "./hub.ts";
 import { MemoryHistory } from "./memory-history.fixture.ts";
-import type { WatchSink } from "./sink.ts";
+import type { WatchSink } from "./source.ts";
 import type { WatchSpec, WatchStream } from "./stream.ts";
 
 /** One event as a client reads it. */

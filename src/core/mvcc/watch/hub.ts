@@ -1,10 +1,8 @@
 import { assert, type RandomSource } from "../../../base/index.ts";
 import type { StoreEvent } from "../store-event.ts";
 import { CatchUp } from "./catch-up.ts";
-import type { WatchCounts } from "./counts.ts";
 import { Fanout } from "./fanout.ts";
-import type { WatchSink } from "./sink.ts";
-import type { WatchSource } from "./source.ts";
+import type { WatchCounts, WatchSink, WatchSource } from "./source.ts";
 import { type StreamHost, WatchStream } from "./stream.ts";
 import { option, WatcherState, type Watcher } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";

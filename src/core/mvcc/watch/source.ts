@@ -1,6 +1,7 @@
 // The read-only interface of the store that the watch hub uses.
 import type { RecordLoader } from "../cold-reads.ts";
 import type { StoreEvent } from "../store-event.ts";
+import type { EventRun } from "./event-run.ts";
 
 export interface WatchSource {
   /** Undefined if no read waits for a disk. */
@@ -25,4 +26,38 @@ export interface WatchSource {
   readRecord(main: number, sub: number): Uint8Array | undefined;
   /** The stored KeyValue of a key at a main revision, borrowed; undefined when there is none. */
   recordAt(key: Uint8Array, revision: number): Uint8Array | undefined;
+}
+
+/** The watch figures of the etcd_debugging_mvcc_* metrics. */
+export interface WatchCounts {
+  /** Open streams (watch_stream_total). */
+  streams: number;
+  /** Live watchers (watcher_total). */
+  watchers: number;
+  /** Watchers that are not synced (slow_watcher_total). */
+  slowWatchers: number;
+  /** Events handed to streams (events_total). */
+  events: number;
+}
+
+/**
+ * Carries one stream's responses to its client. The hub checks `ready` first. If it is false, the hub
+ * keeps only the revision to resume from.
+ *
+ * The sink must call `WatchStream.drained()` when `ready` becomes true again.
+ */
+export interface WatchSink {
+  /** Whether the sink takes more events now. */
+  readonly ready: boolean;
+  /** Whether it takes this run now. A refusal makes `ready` false. */
+  takes?(run: EventRun): boolean;
+  /**
+   * Sends events to one watcher, and never refuses. `run` and its bytes are borrowed, unless
+   * `run.isLong`.
+   */
+  events(watchId: number, run: EventRun, fragment: boolean): void;
+  /** Sends a response without events: the sink has received every event up to `revision`. */
+  progress(watchId: number, revision: number): void;
+  /** The watcher ended, because the history it needs was compacted at `compactedRevision`. */
+  compacted(watchId: number, compactedRevision: number): void;
 }

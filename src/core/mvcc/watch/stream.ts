@@ -1,6 +1,6 @@
 import { assert, latin1FromBytes } from "../../../base/index.ts";
 import { watchCancelReasons } from "../../errors/index.ts";
-import type { WatchSink } from "./sink.ts";
+import type { WatchSink } from "./source.ts";
 import { openEnd, option, singleKey, Watcher, WatcherState } from "./watcher.ts";
 
 /** A client's watch request. Bytes are borrowed. */

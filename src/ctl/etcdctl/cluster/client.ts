@@ -12,8 +12,7 @@ import {
 } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
 import { logText } from "../client-log.ts";
-import { loadDescriptions } from "../print/descriptions.ts";
-import { render, type Style, type View } from "../print/view.ts";
+import { loadDescriptions, render, type Style, type View } from "../print/view.ts";
 import { loadTls, readSettings, type Settings } from "./settings.ts";
 
 export interface AskOptions {
@@ -195,4 +194,31 @@ const hints: ReadonlyMap<string, string> = new Map([
 export function hintFor(error: unknown): string | undefined {
   const hint = connectionFailureOf(error) ?? hints.get(errorText(error));
   return hint === undefined ? undefined : escapeForTerminal(hint);
+}
+
+// Helps commands that ask members one by one: those of `--endpoints`, or all of the cluster.
+/** A client that is connected to a single member. */
+export interface EndpointClient {
+  readonly endpoint: string;
+  readonly connect: () => Promise<Client>;
+}
+
+export async function eachEndpoint(call: Call): Promise<readonly EndpointClient[]> {
+  const settings = await readSettings(call);
+  const endpoints =
+    call.flags.get("cluster")?.value === true
+      ? await clusterEndpoints(call, settings)
+      : settings.endpoints;
+  return endpoints.map((endpoint) => ({
+    endpoint,
+    connect: () => clientFor(call, { ...settings, endpoints: [endpoint] }),
+  }));
+}
+
+async function clusterEndpoints(call: Call, settings: Settings): Promise<readonly string[]> {
+  using client = await clientFor(call, settings);
+  const wrapError = (failure: string): string =>
+    `failed to fetch endpoints from etcd cluster member list: ${failure}`;
+  const { members } = await client.ask(methods.memberList, { linearizable: true }, { wrapError });
+  return members.flatMap(({ clientURLs }) => clientURLs);
 }

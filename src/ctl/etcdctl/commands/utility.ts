@@ -17,12 +17,11 @@ export const makeMirror: CommandSpec = {
   flags: [
     string("prefix", "Key-value prefix to mirror"),
     int64("rev", "Specify the kv revision to start to mirror"),
-    {
-      name: "max-txn-ops",
-      kind: "uint64",
-      usage: "Maximum number of operations permitted in a transaction during syncing updates.",
-      default: 128n,
-    },
+    flags.uint64(
+      "max-txn-ops",
+      "Maximum number of operations permitted in a transaction during syncing updates.",
+      { default: 128n },
+    ),
     string(
       "dest-prefix",
       "destination prefix to mirror a prefix to a different prefix in the destination cluster",

@@ -2,18 +2,11 @@
 import { quoteText } from "../../../base/index.ts";
 import { ExitError } from "../../command-line/index.ts";
 
-interface Reading {
-  readonly value: bigint;
-  readonly error?: string;
-}
-
-interface Kind {
-  readonly name: "ParseInt" | "ParseUint";
-  readonly base: 10 | 16;
-}
-
 /** strconv.ParseInt and ParseUint with 64 bits. */
-export function readInteger(text: string, { name, base }: Kind): Reading {
+export function readInteger(
+  text: string,
+  { name, base }: { name: "ParseInt" | "ParseUint"; base: 10 | 16 },
+): { value: bigint; error?: string } {
   const [, sign = "", digits = ""] = /^([-+]?)(.*)$/s.exec(text) ?? [];
   const isUnsigned = name === "ParseUint";
   const why = (reason: string): string => `strconv.${name}: parsing ${quoteText(text)}: ${reason}`;

@@ -10,12 +10,12 @@ import {
   type Permission,
   PermissionType,
 } from "../../../core/proto/index.ts";
-import type { Page } from "./view.ts";
-import { type Headed, headerFields, messageView, type View } from "./view.ts";
+import { type Headed, headerFields, messageView, type Page, type View } from "./view.ts";
 
 /** An answer that only confirms the request. */
-export const doneView = (fullName: string, said: string): View<Headed> =>
-  messageView(fullName, {
+export const doneView = (said: string): View<Headed> =>
+  // The responses to all changes of users and roles have a header and nothing else.
+  messageView("etcdserverpb.AuthUserAddResponse", {
     simple: (page) => page.line(said),
     fields: headerFields,
   });

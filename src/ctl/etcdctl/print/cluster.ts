@@ -6,7 +6,14 @@ import {
   type DowngradeResponse,
   type MoveLeaderResponse,
 } from "../../../core/proto/index.ts";
-import { headerFields, identity, messageView, type View } from "./view.ts";
+import {
+  headerFields,
+  identity,
+  messageBytes,
+  messageJson,
+  messageView,
+  type View,
+} from "./view.ts";
 
 export function alarmName(alarm: number): string {
   const known = Object.entries(AlarmType).find(([, value]) => value === alarm);
@@ -29,21 +36,11 @@ export const alarmView: View<AlarmResponse> = messageView("etcdserverpb.AlarmRes
   },
 });
 
-interface Handover {
-  readonly from: bigint;
-  readonly to: bigint;
-  readonly answer: MoveLeaderResponse;
-}
-
-const moved = messageView<MoveLeaderResponse>("etcdserverpb.MoveLeaderResponse", {
-  simple: () => {},
-});
-
-export const moveLeaderView: View<Handover> = {
+export const moveLeaderView: View<{ from: bigint; to: bigint; answer: MoveLeaderResponse }> = {
   simple: (page, { from, to }) =>
     page.line(`Leadership transferred from ${id64Hex(from)} to ${id64Hex(to)}`),
-  json: ({ answer }, style) => moved.json(answer, style),
-  protobuf: ({ answer }) => moved.protobuf!(answer),
+  json: ({ answer }) => messageJson("etcdserverpb.MoveLeaderResponse", answer),
+  protobuf: ({ answer }) => messageBytes("etcdserverpb.MoveLeaderResponse", answer),
 };
 
 export const downgradeView = (action: string): View<DowngradeResponse> =>

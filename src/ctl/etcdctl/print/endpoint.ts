@@ -1,8 +1,7 @@
 // What several endpoints answered, one row each.
 import { humanSize, id64Hex, quoteText } from "../../../base/index.ts";
 import type { HashKVResponse, StatusResponse } from "../../../core/proto/index.ts";
-import { messageJson } from "./descriptions.ts";
-import { headerFields, type Table, type View } from "./view.ts";
+import { headerFields, messageJson, type Table, type View } from "./view.ts";
 
 export interface Health {
   readonly endpoint: string;

@@ -10,9 +10,15 @@ import {
   type TxnResponse,
 } from "../../../core/proto/index.ts";
 import type { WatchUpdate } from "../cluster/watch.ts";
-import { messageJson } from "./descriptions.ts";
-import type { Page } from "./view.ts";
-import { headerFields, headerJson, messageView, type Style, type View } from "./view.ts";
+import {
+  headerFields,
+  headerJson,
+  messageJson,
+  messageView,
+  type Page,
+  type Style,
+  type View,
+} from "./view.ts";
 
 const escapedHex = (bytes: Uint8Array): string => hexOf(bytes).replaceAll(/../g, String.raw`\x$&`);
 

@@ -11,8 +11,7 @@ import {
   makeResponseHeader,
 } from "../../../core/proto/index.ts";
 import { ExitError } from "../../command-line/index.ts";
-import type { Page } from "./view.ts";
-import { type Headed, headerFields, headerJson, type Style, type View } from "./view.ts";
+import { type Headed, headerFields, headerJson, type Page, type Style, type View } from "./view.ts";
 
 export const leaseHex = (id: bigint): string => id64Hex(id).padStart(16, "0");
 
@@ -24,11 +23,7 @@ const idField = (page: Page, id: bigint, { isHex }: Style): void =>
 
 export const grantView: View<LeaseGrantResponse> = {
   simple: (page, { ID, TTL }) => page.line(`lease ${leaseHex(ID)} granted with TTL(${TTL}s)`),
-  fields: (page, answer, style) => {
-    headerFields(page, answer, style);
-    idField(page, answer.ID, style);
-    page.line(`"TTL" : ${answer.TTL}`);
-  },
+  fields: leaseFields,
   json: (answer) => ({
     ...headerJson(answer),
     ID: id64Signed(answer.ID),
@@ -49,21 +44,12 @@ export const revokeView: View<{ readonly id: bigint; readonly answer: LeaseRevok
 
 export const keepAliveView: View<LeaseKeepAliveResponse> = {
   simple: (page, { ID, TTL }) => page.line(`lease ${leaseHex(ID)} keepalived with TTL(${TTL})`),
-  fields: (page, answer, style) => {
-    headerFields(page, answer, style);
-    idField(page, answer.ID, style);
-    page.line(`"TTL" : ${answer.TTL}`);
-  },
+  fields: leaseFields,
   json: (answer) => ({ ...headerJson(answer), ID: id64Signed(answer.ID), TTL: answer.TTL }),
   protobuf: headerOnly,
 };
 
-interface TimeToLive {
-  readonly answer: LeaseTimeToLiveResponse;
-  readonly showsKeys: boolean;
-}
-
-export const timeToLiveView: View<TimeToLive> = {
+export const timeToLiveView: View<{ answer: LeaseTimeToLiveResponse; showsKeys: boolean }> = {
   simple: (page, { answer: { ID, TTL, grantedTTL, keys }, showsKeys }) => {
     if (grantedTTL === 0 && TTL === -1) {
       return page.line(`lease ${leaseHex(ID)} already expired`);
@@ -80,9 +66,7 @@ export const timeToLiveView: View<TimeToLive> = {
     page.line();
   },
   fields: (page, { answer }, style) => {
-    headerFields(page, answer, style);
-    idField(page, answer.ID, style);
-    page.line(`"TTL" : ${answer.TTL}`);
+    leaseFields(page, answer, style);
     page.line(`"GrantedTTL" : ${answer.grantedTTL}`);
     for (const key of answer.keys) page.line(`"Key" : ${quoteBytes(key)}`);
   },
@@ -111,3 +95,9 @@ export const leasesView: View<LeaseLeasesResponse> = {
   }),
   protobuf: headerOnly,
 };
+
+function leaseFields(page: Page, answer: LeaseKeepAliveResponse, style: Style): void {
+  headerFields(page, answer, style);
+  idField(page, answer.ID, style);
+  page.line(`"TTL" : ${answer.TTL}`);
+}

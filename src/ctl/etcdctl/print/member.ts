@@ -9,11 +9,12 @@ import type {
   MemberUpdateResponse,
 } from "../../../core/proto/index.ts";
 import type { GoJson } from "./go-json.ts";
-import { messageJson } from "./descriptions.ts";
 import {
   headerFields,
   hexHeaderJson,
   identity,
+  messageBytes,
+  messageJson,
   messageView,
   type Style,
   type Table,
@@ -63,16 +64,12 @@ export const memberAddView: View<MemberAddResponse> = messageView(
   },
 );
 
-const changedView = (fullName: string, said: string): View<MemberAnswer<Changed>> => {
-  const view = messageView<Changed>(fullName, { simple: () => {} });
-  const json = membersJson(fullName);
-  return {
-    simple: (page, { id, answer }) =>
-      page.line(`Member ${padded(id)} ${said} cluster ${clusterOf(answer)}`),
-    json: ({ answer }, style) => json(answer, style),
-    protobuf: ({ answer }) => view.protobuf!(answer),
-  };
-};
+const changedView = (fullName: string, said: string): View<MemberAnswer<Changed>> => ({
+  simple: (page, { id, answer }) =>
+    page.line(`Member ${padded(id)} ${said} cluster ${clusterOf(answer)}`),
+  json: ({ answer }, style) => membersJson(fullName)(answer, style),
+  protobuf: ({ answer }) => messageBytes(fullName, answer),
+});
 
 export const memberRemoveView = changedView("etcdserverpb.MemberRemoveResponse", "removed from");
 export const memberUpdateView = changedView("etcdserverpb.MemberUpdateResponse", "updated in");

@@ -4,7 +4,7 @@ import type { ResponseHeader } from "../../../core/proto/index.ts";
 import { ExitError } from "../../command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
 import { type GoJson, goJson } from "./go-json.ts";
-import { messageBytes, messageJson } from "./descriptions.ts";
+import type * as messageTables from "./message-json.ts";
 
 export const formats = ["simple", "fields", "json", "protobuf", "table"] as const;
 export type Format = (typeof formats)[number];
@@ -111,3 +111,24 @@ export const hexHeaderJson = ({ header }: Headed): GoJson =>
         cluster_id: id64Hex(header.clusterId),
         member_id: id64Hex(header.memberId),
       };
+
+// Prints whole messages with the descriptor tables. Only formats that need the tables load them,
+// because they cost a tenth of a start.
+type Tables = typeof messageTables;
+let tables: Tables | undefined;
+
+/** To be awaited before anything is printed as JSON or protobuf. */
+export async function loadDescriptions(): Promise<void> {
+  tables ??= await import("./message-json.ts");
+}
+
+function loaded(): Tables {
+  if (tables === undefined) throw new Error("the descriptions of messages are not loaded");
+  return tables;
+}
+
+export const messageJson = (fullName: string, message: object): { [name: string]: GoJson } =>
+  loaded().messageJson(fullName, message);
+
+export const messageBytes = (fullName: string, message: object): Uint8Array =>
+  loaded().messageBytes(fullName, message);

@@ -1,18 +1,13 @@
 // auth enable, disable and status.
 import { methods } from "../../../client/wire/index.ts";
 import { errors } from "../../../core/errors/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError, noArguments } from "../../command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { authStatusView } from "../print/access.ts";
 
-function noArguments(call: Call, name: string): void {
-  if (call.arguments.length === 0) return;
-  throw new ExitError(128, `auth ${name} command does not accept any arguments`);
-}
-
 /** Grants the role `root` to the user `root` if it lacks it. */
 export async function enable(call: Call): Promise<void> {
-  noArguments(call, "enable");
+  noArguments(call, "auth enable command does not accept any arguments");
   using client = await connect(call);
   for (;;) {
     try {
@@ -30,14 +25,14 @@ export async function enable(call: Call): Promise<void> {
 }
 
 export async function disable(call: Call): Promise<void> {
-  noArguments(call, "disable");
+  noArguments(call, "auth disable command does not accept any arguments");
   using client = await connect(call);
   await client.ask(methods.authDisable, {});
   call.out("Authentication Disabled\n");
 }
 
 export async function status(call: Call): Promise<void> {
-  noArguments(call, "status");
+  noArguments(call, "auth status command does not accept any arguments");
   using client = await connect(call);
   client.show(authStatusView, await client.ask(methods.authStatus, {}));
 }

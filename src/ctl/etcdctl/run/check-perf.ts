@@ -17,12 +17,7 @@ import {
   writeLoad,
 } from "./check-common.ts";
 
-interface Workload {
-  readonly perSecond: number;
-  readonly clients: number;
-}
-
-const workloads: Readonly<Record<Load, Workload>> = {
+const workloads: Readonly<Record<Load, { perSecond: number; clients: number }>> = {
   s: { perSecond: 150, clients: 50 },
   m: { perSecond: 1000, clients: 200 },
   l: { perSecond: 8000, clients: 500 },

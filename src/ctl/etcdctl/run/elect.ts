@@ -62,7 +62,7 @@ async function observe(client: Client, name: string): Promise<void> {
     const revision = found.header?.revision ?? 0;
     const [leader] = found.kvs;
     if (leader === undefined) {
-      await firstPut(client, { prefix, from: revision + 1, signal: interrupted });
+      await firstPut(client, prefix, revision + 1, interrupted);
       continue;
     }
     client.show(rangeView, makeRangeResponse({ header: found.header, kvs: [leader] }));
@@ -82,13 +82,12 @@ function showLeader(client: Client, { header, events, canceled }: WatchUpdate): 
   return true;
 }
 
-interface PutWait {
-  readonly prefix: Uint8Array;
-  readonly from: number;
-  readonly signal: AbortSignal;
-}
-
-async function firstPut(client: Client, { prefix, from, signal }: PutWait): Promise<void> {
+async function firstPut(
+  client: Client,
+  prefix: Uint8Array,
+  from: number,
+  signal: AbortSignal,
+): Promise<void> {
   const request = { key: prefix, rangeEnd: prefixEnd(prefix), startRevision: from };
   for await (const { events, canceled } of new Watch(client, request, signal).updates()) {
     if (canceled) throw new ExitError(1, "elect: observer lost");

@@ -2,8 +2,7 @@
 import { formatDuration } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
-import type { Client } from "../cluster/client.ts";
-import { eachEndpoint } from "../cluster/each-endpoint.ts";
+import { type Client, eachEndpoint } from "../cluster/client.ts";
 import { type EndpointAnswer, hashView, statusView } from "../print/endpoint.ts";
 import { render, type View } from "../print/view.ts";
 

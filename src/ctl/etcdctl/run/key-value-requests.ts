@@ -29,13 +29,8 @@ export function isSerializable(flags: FlagSet): boolean {
   return consistency === "s";
 }
 
-interface KeyRange {
-  readonly key: Uint8Array;
-  readonly rangeEnd?: Uint8Array;
-}
-
 /** An empty prefix, or an empty first key, stands for every key. */
-function rangeOf({ arguments: [first = "", end], flags }: Call): KeyRange {
+function rangeOf({ arguments: [first = "", end], flags }: Call): Partial<DeleteRangeRequest> {
   const key = first === "" ? openEnd : bytesOf(first);
   if (flags.bool("from-key") || (flags.bool("prefix") && first === "")) {
     return { key, rangeEnd: openEnd };

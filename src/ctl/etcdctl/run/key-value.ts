@@ -5,7 +5,7 @@ import {
   type RangeRequest,
   type RangeResponse,
 } from "../../../core/proto/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
 import { type Client, connect, failureText } from "../cluster/client.ts";
 import { counterOf, readInteger } from "../input/integers.ts";
 import { inputOf } from "../input/standard-input.ts";
@@ -66,10 +66,7 @@ export async function del(call: Call): Promise<void> {
 }
 
 export async function compaction(call: Call): Promise<void> {
-  const [text, ...more] = call.arguments;
-  if (text === undefined || more.length > 0) {
-    throw new ExitError(128, "compaction command needs 1 argument");
-  }
+  const text = onlyArgument(call, "compaction command needs 1 argument");
   const { value, error } = readInteger(text, { name: "ParseInt", base: 10 });
   if (error !== undefined) throw new ExitError(1, error);
   using client = await connect(call);

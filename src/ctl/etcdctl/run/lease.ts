@@ -2,7 +2,7 @@
 import { LeaseKeeper } from "../../../client/primitives/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { errors } from "../../../core/errors/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
 import { connect, failureText } from "../cluster/client.ts";
 import { keepAlive as keepLeaseAlive } from "../cluster/lock-session.ts";
 import { untilAborted } from "../cluster/pause.ts";
@@ -15,12 +15,6 @@ import {
   revokeView,
   timeToLiveView,
 } from "../print/lease.ts";
-
-export function onlyArgument({ arguments: given }: Call, errorPrefix: string): string {
-  const [argument, ...more] = given;
-  if (argument === undefined || more.length > 0) throw new ExitError(128, errorPrefix);
-  return argument;
-}
 
 const leaseArgument = (text: string): bigint => hexLease(text, "bad lease ID arg");
 

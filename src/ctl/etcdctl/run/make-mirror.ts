@@ -9,7 +9,7 @@ import {
   makePutRequest,
   type RequestOp,
 } from "../../../core/proto/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
 import { type Client, clientFor } from "../cluster/client.ts";
 import { pause } from "../cluster/pause.ts";
 import { readSettings, type Settings, userAndPassword } from "../cluster/settings.ts";
@@ -21,10 +21,7 @@ const putsAtOnce = 64;
 const reportMs = 30_000;
 
 export async function makeMirror(call: Call): Promise<void> {
-  const [destination, ...more] = call.arguments;
-  if (destination === undefined || more.length > 0) {
-    throw new ExitError(128, "make-mirror takes one destination argument");
-  }
+  const destination = onlyArgument(call, "make-mirror takes one destination argument");
   const { flags } = call;
   if (flags.bool("no-dest-prefix") && flags.string("dest-prefix") !== "") {
     throw new ExitError(

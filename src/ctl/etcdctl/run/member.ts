@@ -1,9 +1,8 @@
 // member add, remove, update, promote and list, and move-leader.
 import { methods } from "../../../client/wire/index.ts";
 import { quoteText, urlProblem } from "../../../base/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
-import { connect } from "../cluster/client.ts";
-import { eachEndpoint } from "../cluster/each-endpoint.ts";
+import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
+import { connect, eachEndpoint } from "../cluster/client.ts";
 import { hexMember, readInteger } from "../input/integers.ts";
 import { moveLeaderView } from "../print/cluster.ts";
 import {
@@ -14,7 +13,6 @@ import {
   memberUpdateView,
 } from "../print/member.ts";
 import { isSerializable } from "./key-value-requests.ts";
-import { onlyArgument } from "./lease.ts";
 
 const memberArgument = (call: Call): bigint =>
   hexMember(onlyArgument(call, "member ID is not provided"));

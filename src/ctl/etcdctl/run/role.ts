@@ -1,24 +1,24 @@
 // The role commands.
+import { emptyBytes } from "../../../base/index.ts";
 import { methods, openEnd, prefixEnd } from "../../../client/wire/index.ts";
-import { PermissionType } from "../../../core/proto/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Permission, PermissionType } from "../../../core/proto/index.ts";
+import { type Call, ExitError, noArguments, onlyArgument } from "../../command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { doneView, revokedView, roleListView, roleView } from "../print/access.ts";
-import { onlyArgument } from "./lease.ts";
 
 export async function add(call: Call): Promise<void> {
   const name = onlyArgument(call, "role add command requires role name as its argument");
   using client = await connect(call);
   const answer = await client.ask(methods.roleAdd, { name });
-  client.show(doneView("etcdserverpb.AuthRoleAddResponse", `Role ${name} created`), answer);
+  client.show(doneView(`Role ${name} created`), answer);
 }
 
 export async function remove(call: Call): Promise<void> {
   const role = onlyArgument(call, "role delete command requires role name as its argument");
   using client = await connect(call);
   const answer = await client.ask(methods.roleDelete, { role });
-  client.show(doneView("etcdserverpb.AuthRoleDeleteResponse", `Role ${role} deleted`), answer);
+  client.show(doneView(`Role ${role} deleted`), answer);
 }
 
 export async function get(call: Call): Promise<void> {
@@ -28,9 +28,7 @@ export async function get(call: Call): Promise<void> {
 }
 
 export async function list(call: Call): Promise<void> {
-  if (call.arguments.length > 0) {
-    throw new ExitError(128, "role list command requires no arguments");
-  }
+  noArguments(call, "role list command requires no arguments");
   using client = await connect(call);
   client.show(roleListView, await client.ask(methods.roleList, {}));
 }
@@ -54,8 +52,7 @@ export async function grantPermission(call: Call): Promise<void> {
   const perm = { permType, ...permittedRange(call, keys) };
   using client = await connect(call);
   const answer = await client.ask(methods.roleGrantPermission, { name, perm });
-  const confirmation = `Role ${name} updated`;
-  client.show(doneView("etcdserverpb.AuthRoleGrantPermissionResponse", confirmation), answer);
+  client.show(doneView(`Role ${name} updated`), answer);
 }
 
 export async function revokePermission(call: Call): Promise<void> {
@@ -73,20 +70,17 @@ export async function revokePermission(call: Call): Promise<void> {
   client.show(revokedView({ key, rangeEnd: range.rangeEnd }, role), answer);
 }
 
-interface PermittedRange {
-  readonly key: Uint8Array;
-  readonly rangeEnd: Uint8Array;
-}
-
-function permittedRange({ flags }: Call, [first = "", end]: readonly string[]): PermittedRange {
+function permittedRange(
+  { flags }: Call,
+  [first = "", end]: readonly string[],
+): Pick<Permission, "key" | "rangeEnd"> {
   const isPrefix = flags.bool("prefix");
   const isFromKey = flags.bool("from-key");
-  const nothing = new Uint8Array(0);
   if (isPrefix && isFromKey && (first === "" || end === undefined)) {
     throw new ExitError(128, "--from-key and --prefix flags are mutually exclusive");
   }
   // An empty key stands for the smallest possible key.
-  if (first === "") return { key: openEnd, rangeEnd: isPrefix || isFromKey ? openEnd : nothing };
+  if (first === "") return { key: openEnd, rangeEnd: isPrefix || isFromKey ? openEnd : emptyBytes };
   const key = bytesOf(first);
   if (end !== undefined && (isPrefix || isFromKey)) {
     const flag = isPrefix ? "prefix" : "from-key";
@@ -94,5 +88,5 @@ function permittedRange({ flags }: Call, [first = "", end]: readonly string[]): 
   }
   if (isPrefix) return { key, rangeEnd: prefixEnd(key) };
   if (isFromKey) return { key, rangeEnd: openEnd };
-  return { key, rangeEnd: end === undefined ? nothing : bytesOf(end) };
+  return { key, rangeEnd: end === undefined ? emptyBytes : bytesOf(end) };
 }

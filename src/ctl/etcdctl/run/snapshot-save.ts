@@ -5,7 +5,7 @@ import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { errnoTexts, formatDuration, hexOf, humanSize } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { errorByMessage, EtcdError, statusText } from "../../../core/errors/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
 import { logText } from "../client-log.ts";
 import { type Client, clientFor, failureText } from "../cluster/client.ts";
 import { readSettings } from "../cluster/settings.ts";
@@ -16,10 +16,7 @@ const checksumBytes = 32;
 const sectorBytes = 512;
 
 export async function save(call: Call): Promise<void> {
-  const [path, ...more] = call.arguments;
-  if (path === undefined || more.length > 0) {
-    throw new ExitError(128, "snapshot save expects one argument <filename>");
-  }
+  const path = onlyArgument(call, "snapshot save expects one argument <filename>");
   const settings = await readSettings(call);
   const { endpoints } = settings;
   if (endpoints.length !== 1) {

@@ -1,21 +1,15 @@
 // The user commands.
 import { methods } from "../../../client/wire/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError, noArguments, onlyArgument } from "../../command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { askNewPassword, readPassword } from "../input/password.ts";
 import { doneView, roleView, userListView, userView } from "../print/access.ts";
-import { onlyArgument } from "./lease.ts";
-
-interface NewUser {
-  readonly name: string;
-  readonly password: string;
-}
 
 /**
  * Takes the password from `--new-user-password`, or else `name:password`, or else a prompt or standard
  * input.
  */
-async function newUser(call: Call, given: string): Promise<NewUser> {
+async function newUser(call: Call, given: string): Promise<{ name: string; password: string }> {
   const { flags } = call;
   if (flags.bool("no-password")) return { name: given, password: "" };
   const fromFlag = flags.string("new-user-password");
@@ -35,14 +29,14 @@ export async function add(call: Call): Promise<void> {
   using client = await connect(call);
   const options = { noPassword: call.flags.bool("no-password") };
   const answer = await client.ask(methods.userAdd, { name, password, options });
-  client.show(doneView("etcdserverpb.AuthUserAddResponse", `User ${name} created`), answer);
+  client.show(doneView(`User ${name} created`), answer);
 }
 
 export async function remove(call: Call): Promise<void> {
   const name = onlyArgument(call, "user delete command requires user name as its argument");
   using client = await connect(call);
   const answer = await client.ask(methods.userDelete, { name });
-  client.show(doneView("etcdserverpb.AuthUserDeleteResponse", `User ${name} deleted`), answer);
+  client.show(doneView(`User ${name} deleted`), answer);
 }
 
 export async function get(call: Call): Promise<void> {
@@ -58,9 +52,7 @@ export async function get(call: Call): Promise<void> {
 }
 
 export async function list(call: Call): Promise<void> {
-  if (call.arguments.length > 0) {
-    throw new ExitError(128, "user list command requires no arguments");
-  }
+  noArguments(call, "user list command requires no arguments");
   using client = await connect(call);
   client.show(userListView, await client.ask(methods.userList, {}));
 }
@@ -70,7 +62,7 @@ export async function changePassword(call: Call): Promise<void> {
   const password = await passwordFor(call, name);
   using client = await connect(call);
   const answer = await client.ask(methods.userChangePassword, { name, password });
-  client.show(doneView("etcdserverpb.AuthUserChangePasswordResponse", "Password updated"), answer);
+  client.show(doneView("Password updated"), answer);
 }
 
 function userAndRole(call: Call, errorPrefix: string): { user: string; role: string } {
@@ -86,8 +78,7 @@ export async function grantRole(call: Call): Promise<void> {
   );
   using client = await connect(call);
   const answer = await client.ask(methods.userGrantRole, { user, role });
-  const confirmation = `Role ${role} is granted to user ${user}`;
-  client.show(doneView("etcdserverpb.AuthUserGrantRoleResponse", confirmation), answer);
+  client.show(doneView(`Role ${role} is granted to user ${user}`), answer);
 }
 
 export async function revokeRole(call: Call): Promise<void> {
@@ -97,6 +88,5 @@ export async function revokeRole(call: Call): Promise<void> {
   );
   using client = await connect(call);
   const answer = await client.ask(methods.userRevokeRole, { name: user, role });
-  const confirmation = `Role ${role} is revoked from user ${user}`;
-  client.show(doneView("etcdserverpb.AuthUserRevokeRoleResponse", confirmation), answer);
+  client.show(doneView(`Role ${role} is revoked from user ${user}`), answer);
 }

@@ -1,5 +1,5 @@
 // watch: prints events as they come, or runs a command for each.
-import { quoteBytes, quoteText } from "../../../base/index.ts";
+import { emptyBytes, quoteBytes, quoteText } from "../../../base/index.ts";
 import { openEnd, prefixEnd } from "../../../client/wire/index.ts";
 import { errorByMessage, errors } from "../../../core/errors/index.ts";
 import {
@@ -44,9 +44,8 @@ async function follow(client: Client, watch: Watch, { command }: WatchArguments)
       call.out(`progress notify: ${revision}\n`);
     }
     client.show(watchView, update);
-    for (const event of command === undefined ? [] : events) {
-      await runFor(call, command ?? [], { event, revision });
-    }
+    if (command === undefined) continue;
+    for (const event of events) await runFor(call, command, event, revision);
   }
 }
 
@@ -59,25 +58,20 @@ function cancelText({ header, created, compactRevision, cancelReason }: WatchUpd
   return `rpc error: code = FailedPrecondition desc = ${cancelReason}`;
 }
 
-interface WatchedEvent {
-  readonly event: Uint8Array;
-  readonly revision: number;
-}
-
 /** The command reads the event from its environment. */
 async function runFor(
   call: Call,
   command: readonly string[],
-  watched: WatchedEvent,
+  event: Uint8Array,
+  revision: number,
 ): Promise<void> {
-  const { type, kv } = decodeEvent(watched.event);
+  const { type, kv } = decodeEvent(event);
   const pair = kv && decodeKeyValue(kv);
-  const nothing = new Uint8Array(0);
   const { failure } = await runChild(command, {
-    ETCD_WATCH_REVISION: String(watched.revision),
+    ETCD_WATCH_REVISION: String(revision),
     ETCD_WATCH_EVENT_TYPE: quoteText(type === EventType.DELETE ? "DELETE" : "PUT"),
-    ETCD_WATCH_KEY: quoteBytes(pair?.key ?? nothing),
-    ETCD_WATCH_VALUE: quoteBytes(pair?.value ?? nothing),
+    ETCD_WATCH_KEY: quoteBytes(pair?.key ?? emptyBytes),
+    ETCD_WATCH_VALUE: quoteBytes(pair?.value ?? emptyBytes),
   });
   if (failure === undefined) return;
   const words = command.map((word) => quoteText(word)).join(" ");
@@ -161,15 +155,11 @@ async function watchInteractively(call: Call, environment: readonly string[]): P
       call.err(`Invalid command ${text} (command type or key is not provided)\n`);
     } else {
       const asked = argumentsOf(watchCommand, words, environment);
-      watches.push(begin(client, asked, fail));
+      const watch = new Watch(client, asked.request);
+      follow(client, watch, asked).catch(fail);
+      watches.push(watch);
     }
   }
-}
-
-function begin(client: Client, asked: WatchArguments, failed: (error: unknown) => void): Watch {
-  const watch = new Watch(client, asked.request);
-  follow(client, watch, asked).catch(failed);
-  return watch;
 }
 
 function argumentsOf(

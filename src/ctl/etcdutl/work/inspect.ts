@@ -3,14 +3,11 @@ import { humanSize } from "../../../base/index.ts";
 import { DiskError } from "../../../io/host/index.ts";
 import { nodeDisk } from "../../../io/host/node/index.ts";
 import { hashFile, snapshotStatus } from "../../../offline/inspect/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
-import { exitBadArguments, exitOnFailure, printerOf } from "./output.ts";
+import { type Call, onlyArgument } from "../../command-line/index.ts";
+import { exitOnFailure, printerOf } from "./output.ts";
 
 export async function status(call: Call): Promise<void> {
-  const [path] = call.arguments;
-  if (path === undefined || call.arguments.length > 1) {
-    throw new ExitError(exitBadArguments, "snapshot status requires exactly one argument");
-  }
+  const path = onlyArgument(call, "snapshot status requires exactly one argument");
   await exitOnFailure(async () => {
     // A missing file is reported before an invalid format.
     if (nodeDisk.stat(path) === undefined) throw new DiskError("stat", path, "ENOENT");

@@ -1,17 +1,14 @@
 import { humanSize } from "../../../base/index.ts";
 import { nodeClock, nodeDisk, nodeRandom } from "../../../io/host/node/index.ts";
 import { restoreSnapshot } from "../../../offline/restore/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
 import { Progress } from "../../printing/index.ts";
 import { consoleLog } from "./console-log.ts";
 import { exitBadArguments, exitOnFailure } from "./output.ts";
 
 export async function restore(call: Call): Promise<void> {
   const { flags, err } = call;
-  const [snapshotPath] = call.arguments;
-  if (snapshotPath === undefined || call.arguments.length > 1) {
-    throw new ExitError(exitBadArguments, "snapshot restore requires exactly one argument");
-  }
+  const snapshotPath = onlyArgument(call, "snapshot restore requires exactly one argument");
   const revisionBump = flags.integer("bump-revision");
   if (revisionBump > 0 !== flags.bool("mark-compacted")) {
     throw new ExitError(exitBadArguments, "--mark-compacted required if --revision-bump > 0");

@@ -1,12 +1,10 @@
 // io/host/node: the ports of io/host on Node. Only the composition root, tests and tools import it.
-export { logCaller } from "./node-log.ts";
+export { logCaller, nodeLog } from "./node-log.ts";
 export { nodeClock } from "./node-clock.ts";
 export { nodeDisk } from "./node-disk.ts";
-export { nodeHost } from "./node-host.ts";
+export { nodeHost, nodeRandom } from "./node-host.ts";
 export { nodeProcessStats, openFilesMax, threadCpuMs } from "./node-process-stats.ts";
 export { notifyReady } from "./notify-ready.ts";
-export { nodeRandom } from "./node-host.ts";
 export { drainLogPipes, logPipe } from "./log-pipe.ts";
-export { nodeLog } from "./node-log.ts";
 export type { RotationOptions } from "./rotating-file.ts";
 export { setProcessTitle } from "./process-title.ts";

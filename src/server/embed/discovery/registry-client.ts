@@ -11,11 +11,9 @@ import {
   encodePutRequest,
   encodeRangeRequest,
   encodeWatchRequest,
-  makeAuthenticateRequest,
   makePutRequest,
   makeRangeRequest,
   makeWatchCreateRequest,
-  makeWatchRequest,
 } from "../../../core/proto/index.ts";
 import { callUnary, type CallRequest, type GrpcChannel } from "../../../io/grpc-client/index.ts";
 import type { Registration } from "./found-peers.ts";
@@ -87,7 +85,7 @@ export class EtcdRegistryClient implements RegistryClient {
         onEnd: ({ code, message }) => reject(new EtcdError(code as Code, message)),
       });
       const requestUnion = { case: "createRequest", value: create } as const;
-      call.send(encodeWatchRequest(makeWatchRequest({ requestUnion })));
+      call.send(encodeWatchRequest({ requestUnion }));
     });
   }
 
@@ -111,7 +109,7 @@ export class EtcdRegistryClient implements RegistryClient {
   async #authenticate(): Promise<string> {
     const { user: name, password, channel, requestTimeoutMs: timeoutMs } = this.#options;
     if (name === "" || password === "") return "";
-    const message = encodeAuthenticateRequest(makeAuthenticateRequest({ name, password }));
+    const message = encodeAuthenticateRequest({ name, password });
     try {
       const request = { path: "/etcdserverpb.Auth/Authenticate", timeoutMs };
       return decodeAuthenticateResponse(await callUnary(channel, request, message)).token;

@@ -5,11 +5,8 @@ import {
   encodeAuthRoleAddRequest,
   encodeAuthUserDeleteRequest,
   encodeAuthUserGrantRoleRequest,
-  makeAuthRoleAddRequest,
   makeAuthUserAddRequest,
   makeAuthUserChangePasswordRequest,
-  makeAuthUserDeleteRequest,
-  makeAuthUserGrantRoleRequest,
 } from "../../../core/proto/index.ts";
 import type { EtcdMember, Settled } from "../../member/index.ts";
 
@@ -69,11 +66,9 @@ type Step = (settle: (outcome: Settled | Error | undefined) => void) => void;
 
 function stepsOf({ auth, authenticator, loop }: EtcdMember, password: string): Step[] {
   const user = { name: root, password };
-  const role = encodeAuthRoleAddRequest(makeAuthRoleAddRequest({ name: root }));
-  const grant = encodeAuthUserGrantRoleRequest(
-    makeAuthUserGrantRoleRequest({ user: root, role: root }),
-  );
-  const deletion = encodeAuthUserDeleteRequest(makeAuthUserDeleteRequest({ name: root }));
+  const role = encodeAuthRoleAddRequest({ name: root });
+  const grant = encodeAuthUserGrantRoleRequest({ user: root, role: root });
+  const deletion = encodeAuthUserDeleteRequest({ name: root });
   return [
     // A user that was made without a password cannot be given one.
     (settle) =>

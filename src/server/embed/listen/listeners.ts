@@ -16,7 +16,6 @@ import {
 } from "../../../io/http/index.ts";
 import { peerHttp } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
-import { clientEndpoints } from "./client-endpoints.ts";
 import { asksForWebSocket } from "./client-http.ts";
 import { Http2Requests } from "./http2-requests.ts";
 import type { Config, ListenUrl } from "../../config/index.ts";
@@ -280,3 +279,43 @@ class EarlyClients {
     this.#waiting.clear();
   }
 }
+
+// Decides the protocols of each client address (embed/etcd.go, configureClientListeners). URLs with the
+// same address share a socket, even with and without TLS. --listen-client-http-urls separates HTTP from
+// gRPC.
+interface ClientEndpoint {
+  readonly url: ListenUrl;
+  /** The URL that asks for TLS, when one does. */
+  readonly secure: ListenUrl | undefined;
+  readonly insecure: boolean;
+  readonly traffic: "grpc+http" | "grpc" | "http";
+}
+
+type Urls = Pick<Config, "listenClientUrls" | "listenClientHttpUrls">;
+
+/** Throws with etcd's text when one address is given for both gRPC and HTTP. */
+function clientEndpoints({ listenClientUrls, listenClientHttpUrls }: Urls): ClientEndpoint[] {
+  const endpoints = new Map<string, ClientEndpoint>();
+  const add = (url: ListenUrl, traffic: ClientEndpoint["traffic"]): void => {
+    const isSecure = url.scheme.endsWith("s");
+    const before = endpoints.get(addressOf(url));
+    if (before !== undefined && before.traffic !== traffic) {
+      throw new Error(
+        "cannot bind both --listen-client-urls and --listen-client-http-urls on the same url " +
+          url.text,
+      );
+    }
+    endpoints.set(addressOf(url), {
+      url,
+      secure: isSecure ? url : before?.secure,
+      insecure: !isSecure || before?.insecure === true,
+      traffic,
+    });
+  };
+  const isSplit = listenClientHttpUrls.length > 0;
+  for (const url of listenClientUrls) add(url, isSplit ? "grpc" : "grpc+http");
+  for (const url of listenClientHttpUrls) add(url, "http");
+  return [...endpoints.values()];
+}
+
+const addressOf = ({ host, port }: ListenUrl): string => `${host}:${port}`;

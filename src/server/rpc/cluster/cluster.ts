@@ -8,15 +8,8 @@ import {
   decodeMemberUpdateRequest,
   encodeMemberAddResponse,
   encodeMemberListResponse,
-  encodeMemberPromoteResponse,
-  encodeMemberRemoveResponse,
-  encodeMemberUpdateResponse,
   makeMember,
   makeMemberAddResponse,
-  makeMemberListResponse,
-  makeMemberPromoteResponse,
-  makeMemberRemoveResponse,
-  makeMemberUpdateResponse,
   type Member as MemberMessage,
   type ResponseHeader,
 } from "../../../core/proto/index.ts";
@@ -42,6 +35,9 @@ interface MemberListing {
   readonly members: MemberMessage[];
 }
 
+/** The responses of MemberList, MemberRemove, MemberUpdate and MemberPromote have the same fields. */
+const encodeListing: (answer: MemberListing) => Uint8Array = encodeMemberListResponse;
+
 const listingOf = (context: RpcContext, members: readonly Member[]): MemberListing => ({
   header: headerOf(context, 0),
   members: members.map(messageOf),
@@ -49,7 +45,7 @@ const listingOf = (context: RpcContext, members: readonly Member[]): MemberListi
 
 /** Answers a call with the member list after a change, or with the error. */
 const changing =
-  (context: RpcContext, call: ServerCall, encode: (answer: MemberListing) => Uint8Array) =>
+  (context: RpcContext, call: ServerCall, encode = encodeListing) =>
   (outcome: readonly Member[] | EtcdError): void => {
     if (call.ended) return;
     if (outcome instanceof EtcdError) return call.end(outcome);
@@ -69,13 +65,7 @@ const list = (context: RpcContext): MethodHandler =>
     const { member } = context;
     const answer = (): void => {
       requireUser(context, call);
-      const members = member.cluster.members().map(messageOf);
-      const header = headerOf(context, 0);
-      replyBytes(
-        context,
-        call,
-        encodeMemberListResponse(makeMemberListResponse({ header, members })),
-      );
+      replyBytes(context, call, encodeListing(listingOf(context, member.cluster.members())));
     };
     if (!linearizable) return answer();
     member.loop.readIndex((error) => {
@@ -104,9 +94,7 @@ const add = (context: RpcContext): MethodHandler =>
 const remove = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberRemoveRequest, (call, { ID }) => {
     requireAdmin(context, call);
-    const encode = (answer: MemberListing): Uint8Array =>
-      encodeMemberRemoveResponse(makeMemberRemoveResponse(answer));
-    context.member.duties.membership.remove(ID, changing(context, call, encode));
+    context.member.duties.membership.remove(ID, changing(context, call));
   });
 
 const update = (context: RpcContext): MethodHandler =>
@@ -114,16 +102,12 @@ const update = (context: RpcContext): MethodHandler =>
     requireAdmin(context, call);
     // etcd does not check the URLs, and all its members panic when they apply invalid ones.
     if (peerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
-    const encode = (answer: MemberListing): Uint8Array =>
-      encodeMemberUpdateResponse(makeMemberUpdateResponse(answer));
-    context.member.duties.membership.update(ID, peerURLs, changing(context, call, encode));
+    context.member.duties.membership.update(ID, peerURLs, changing(context, call));
   });
 
 const promote = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberPromoteRequest, (call, { ID }) => {
     requireAdmin(context, call);
-    const encode = (answer: MemberListing): Uint8Array =>
-      encodeMemberPromoteResponse(makeMemberPromoteResponse(answer));
     const { membership } = context.member.duties;
-    membership.promote(ID, { token: tokenOf(call) }, changing(context, call, encode));
+    membership.promote(ID, { token: tokenOf(call) }, changing(context, call));
   });

@@ -13,18 +13,14 @@ import {
   encodeProclaimResponse,
   encodeResignResponse,
   type LeaderRequest,
-  makeCampaignResponse,
   makeLeaderKey,
-  makeLeaderResponse,
-  makeProclaimResponse,
   makeRangeRequest,
-  makeResignResponse,
   type ProclaimRequest,
   type ResignRequest,
   type ResponseHeader,
 } from "../../../core/proto/index.ts";
 import type { MethodHandler } from "../../../io/grpc/index.ts";
-import { type ConcurrencyContext, scripted } from "./answer.ts";
+import { type ConcurrencyContext, scripted } from "./inner-call.ts";
 import { observe } from "./observe.ts";
 import type { Script } from "./script.ts";
 import {
@@ -78,7 +74,7 @@ function* campaign(caller: Caller, request: CampaignRequest): Script<Uint8Array>
   const elected = makeLeaderKey({ name, key, rev: revision, lease });
   // The header is that of the entry into the queue, however long the wait was (Election.Campaign).
   const { header } = entered;
-  return encodeCampaignResponse(makeCampaignResponse({ header, leader: elected }));
+  return encodeCampaignResponse({ header, leader: elected });
 }
 
 /**
@@ -120,18 +116,18 @@ function* proclaim(caller: Caller, request: ProclaimRequest): Script<Uint8Array>
   const lease = yield* sessionLease(caller, elected.lease);
   const { key, rev: revision } = elected;
   const header = yield* announce(caller, { key, revision, lease }, request.value);
-  return encodeProclaimResponse(makeProclaimResponse({ header }));
+  return encodeProclaimResponse({ header });
 }
 
 function* leader(caller: Caller, { name }: LeaderRequest): Script<Uint8Array> {
   const { header, bytes } = yield* get(caller, oldest(prefixOf(name)));
   if (bytes === undefined) throw errors.electionNoLeader();
-  return encodeLeaderResponse(makeLeaderResponse({ header, kv: bytes }));
+  return encodeLeaderResponse({ header, kv: bytes });
 }
 
 function* resign(caller: Caller, request: ResignRequest): Script<Uint8Array> {
   if (request.leader === undefined) throw errors.leaderFieldMissing();
   const { key, rev } = request.leader;
   const { header } = yield* withdraw(caller, key, rev, { isCleanUp: false });
-  return encodeResignResponse(makeResignResponse({ header }));
+  return encodeResignResponse({ header });
 }

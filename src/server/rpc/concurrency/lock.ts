@@ -8,13 +8,11 @@ import {
   encodeLockResponse,
   encodeUnlockResponse,
   type LockRequest,
-  makeLockResponse,
   makeRangeRequest,
-  makeUnlockResponse,
   type ResponseHeader,
 } from "../../../core/proto/index.ts";
 import type { MethodHandler } from "../../../io/grpc/index.ts";
-import { type ConcurrencyContext, scripted } from "./answer.ts";
+import { type ConcurrencyContext, scripted } from "./inner-call.ts";
 import type { Script } from "./script.ts";
 import {
   type Caller,
@@ -39,7 +37,7 @@ export const lockMethods = (context: ConcurrencyContext): [string, MethodHandler
     "/v3lockpb.Lock/Unlock",
     scripted(context, decodeUnlockRequest, function* (caller, { key }): Script<Uint8Array> {
       const header = yield* deleteKey(caller, key);
-      return encodeUnlockResponse(makeUnlockResponse({ header }));
+      return encodeUnlockResponse({ header });
     }),
   ],
 ];
@@ -59,9 +57,10 @@ function* lock(caller: Caller, { name, lease }: LockRequest): Script<Uint8Array>
   const prefix = prefixOf(name);
   const entry = yield* queue(caller, prefix, yield* sessionLease(caller, lease));
   const { key } = entry;
-  const header = entry.heldSince ?? (yield* waitForLock(caller, prefix, entry));
+  const header =
+    entry.heldSince ?? (yield* orWithdraw(caller, entry, waitForLock(caller, prefix, entry)));
   if (entry.isNew) yield* orWithdraw(caller, entry, stillAsked());
-  return encodeLockResponse(makeLockResponse({ header, key }));
+  return encodeLockResponse({ header, key });
 }
 
 function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<QueueEntry> {
@@ -85,14 +84,6 @@ function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<QueueEn
  * it was not recreated.
  */
 function* waitForLock(
-  caller: Caller,
-  prefix: Uint8Array,
-  entry: QueueEntry,
-): Script<ResponseHeader | undefined> {
-  return yield* orWithdraw(caller, entry, afterOlder(caller, prefix, entry));
-}
-
-function* afterOlder(
   caller: Caller,
   prefix: Uint8Array,
   { key, revision }: QueueEntry,

@@ -1,6 +1,6 @@
 // Election.Observe reports the current leader, then each change of leader or value. A short-lived
 // leader may be missed, but the newest is always reported.
-import { emptyBytes, ownBytes } from "../../../base/index.ts";
+import { emptyBytes, ownBytes, prefixEnd } from "../../../base/index.ts";
 import { errors, type EtcdError } from "../../../core/errors/index.ts";
 import {
   decodeEvent,
@@ -8,15 +8,14 @@ import {
   decodeLeaderRequest,
   encodeLeaderResponse,
   EventType,
-  makeLeaderResponse,
   type ResponseHeader,
   type WatchResponse,
 } from "../../../core/proto/index.ts";
 import type { MethodHandler } from "../../../io/grpc/index.ts";
 import { fail, serverStream } from "../context.ts";
-import { callerOf, type ConcurrencyContext, outward } from "./answer.ts";
+import { callerOf, type ConcurrencyContext, outward } from "./inner-call.ts";
 import { runScript, type Script, type Step } from "./script.ts";
-import { type Caller, get, oldest, openWatch, prefixEnd, prefixOf, refusalOf } from "./steps.ts";
+import { type Caller, get, oldest, openWatch, prefixOf, refusalOf } from "./steps.ts";
 
 export function observe(context: ConcurrencyContext): MethodHandler {
   return serverStream(context, (call, bytes) => {
@@ -56,7 +55,7 @@ const sendLeader = (
   { call }: Caller,
   header: ResponseHeader | undefined,
   kv: Uint8Array,
-): boolean => call.send(encodeLeaderResponse(makeLeaderResponse({ header, kv })));
+): boolean => call.send(encodeLeaderResponse({ header, kv }));
 
 /** Waits for the first key under the prefix and reports it; undefined when the watch is lost. */
 function* firstLeader(caller: Caller, prefix: Uint8Array, from: number): Script<Seen | undefined> {

@@ -6,6 +6,7 @@ import {
   type Id64,
   id64Signed,
   ownBytes,
+  prefixEnd,
 } from "../../../base/index.ts";
 import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
 import {
@@ -30,10 +31,8 @@ import {
   makeLeaseGrantRequest,
   makePutRequest,
   makeRangeRequest,
-  makeRequestOp,
   makeTxnRequest,
   makeWatchCreateRequest,
-  makeWatchRequest,
   type RangeRequest,
   type RequestOp,
   type ResponseHeader,
@@ -43,7 +42,7 @@ import {
   type WatchResponse,
 } from "../../../core/proto/index.ts";
 import type { InProcessCall, ServerCall } from "../../../io/grpc/index.ts";
-import { callStream, callUnary, innerCall, type Methods } from "./inner-call.ts";
+import { callUnary, innerCall, type Methods } from "./inner-call.ts";
 import type { Script, Step } from "./script.ts";
 
 /** The client's call, and the services that its steps use. */
@@ -80,13 +79,6 @@ export const sessionKey = (prefix: Uint8Array, lease: Id64): Uint8Array =>
 /** Returns `name/`, the prefix of all session keys of a name. */
 export const prefixOf = (name: Uint8Array): Uint8Array => concatBytes([name, bytesFromLatin1("/")]);
 
-/** The first key that no longer begins with `name/`. */
-export function prefixEnd(prefix: Uint8Array): Uint8Array {
-  const end = ownBytes(prefix);
-  end[end.length - 1] = prefix.at(-1)! + 1;
-  return end;
-}
-
 const byCreation = (prefix: Uint8Array, sortOrder: SortOrder): RangeRequest =>
   makeRangeRequest({
     key: prefix,
@@ -99,18 +91,17 @@ const byCreation = (prefix: Uint8Array, sortOrder: SortOrder): RangeRequest =>
 /** The oldest key under a prefix: whoever put it holds the lock or leads. */
 export const oldest = (prefix: Uint8Array): RangeRequest => byCreation(prefix, SortOrder.ASCEND);
 
-export const getOp = (value: RangeRequest): RequestOp =>
-  makeRequestOp({ request: { case: "requestRange", value } });
+export const getOp = (value: RangeRequest): RequestOp => ({
+  request: { case: "requestRange", value },
+});
 
-export const putOp = (key: Uint8Array, value: Uint8Array, lease: Id64): RequestOp =>
-  makeRequestOp({
-    request: { case: "requestPut", value: makePutRequest({ key, value, lease }) },
-  });
+export const putOp = (key: Uint8Array, value: Uint8Array, lease: Id64): RequestOp => ({
+  request: { case: "requestPut", value: makePutRequest({ key, value, lease }) },
+});
 
-const deleteOp = (key: Uint8Array): RequestOp =>
-  makeRequestOp({
-    request: { case: "requestDeleteRange", value: makeDeleteRangeRequest({ key }) },
-  });
+const deleteOp = (key: Uint8Array): RequestOp => ({
+  request: { case: "requestDeleteRange", value: makeDeleteRangeRequest({ key }) },
+});
 
 const createdAt = (key: Uint8Array, revision: number): Compare =>
   makeCompare({
@@ -253,15 +244,15 @@ export function openWatch(
 ): InProcessCall {
   const path = "/etcdserverpb.Watch/Watch";
   const value = makeWatchCreateRequest(watched);
-  const request = encodeWatchRequest(
-    makeWatchRequest({ requestUnion: { case: "createRequest", value } }),
+  const request = encodeWatchRequest({ requestUnion: { case: "createRequest", value } });
+  const call = innerCall(
+    path,
+    caller.call,
+    (bytes) => onResponse(decodeWatchResponse(ownBytes(bytes))),
+    onEnd,
   );
-  return callStream(caller.methods, path, request, () =>
-    innerCall(
-      path,
-      caller.call,
-      (bytes) => onResponse(decodeWatchResponse(ownBytes(bytes))),
-      onEnd,
-    ),
-  );
+  const handler = caller.methods.get(path);
+  if (handler?.kind === "stream") handler.open(call).message(request);
+  else call.end(errors.unknownMethod());
+  return call;
 }

@@ -7,7 +7,6 @@ import { EtcdError } from "../../../core/errors/index.ts";
 import {
   decodeLeaseKeepAliveRequest,
   encodeLeaseKeepAliveResponse,
-  makeLeaseKeepAliveResponse,
 } from "../../../core/proto/index.ts";
 import type { RequestSink, ServerCall } from "../../../io/grpc/index.ts";
 import { fail, headerOf, type ServerContext } from "../context.ts";
@@ -82,7 +81,7 @@ export class KeepAliveStream implements RequestSink {
       ID,
       (outcome) => {
         if (outcome instanceof EtcdError) return this.#failIn(turn, outcome);
-        const response = makeLeaseKeepAliveResponse({ header, ID, TTL: outcome });
+        const response = { header, ID, TTL: outcome };
         this.#settle(turn, () => {
           this.#isUnread = !this.#call.send(encodeLeaseKeepAliveResponse(response));
         });

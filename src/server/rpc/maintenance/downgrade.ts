@@ -7,7 +7,6 @@ import {
   encodeDowngradeInfoSetRequest,
   encodeDowngradeResponse,
   makeDowngradeInfoSetRequest,
-  makeDowngradeResponse,
 } from "../../../core/proto/index.ts";
 import type { AuthInfo } from "../../../core/auth/index.ts";
 import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
@@ -40,7 +39,7 @@ const replying =
     if (call.ended) return;
     if (error !== undefined) return fail(context, call, error);
     const version = (context.member.cluster.version ?? "").replace(/\.\d+$/, "");
-    const response = makeDowngradeResponse({ header: headerOf(context), version });
+    const response = { header: headerOf(context), version };
     call.reply(encodeDowngradeResponse(response));
   };
 

@@ -4,7 +4,6 @@ import {
   decodeHealthCheckRequest,
   decodeHealthListRequest,
   encodeHealthCheckResponse,
-  makeHealthCheckResponse,
   ServingStatus,
 } from "../../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
@@ -50,7 +49,7 @@ export class HealthService {
   }
 
   #message(status: number): Uint8Array {
-    return encodeHealthCheckResponse(makeHealthCheckResponse({ status }));
+    return encodeHealthCheckResponse({ status });
   }
 
   #check(): MethodHandler {

@@ -13,10 +13,7 @@ import {
   encodeMoveLeaderResponse,
   encodeStatusResponse,
   makeDowngradeInfo,
-  makeHashKVResponse,
-  makeHashResponse,
   makeMoveLeaderResponse,
-  makeStatusResponse,
 } from "../../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import { type Job, stepMs } from "../../load/index.ts";
@@ -42,7 +39,7 @@ const status = (context: RpcContext): MethodHandler =>
     const { member } = context;
     const { loop, options } = member;
     const noLeader = loop.lead === 0n ? [errors.noLeader().message] : [];
-    const response = makeStatusResponse({
+    const response = {
       header: headerOf(context),
       version: options.serverVersion,
       dbSize: member.backend.sizeBytes(),
@@ -56,7 +53,7 @@ const status = (context: RpcContext): MethodHandler =>
       isLearner: member.cluster.member(member.memberId)?.isLearner ?? false,
       storageVersion: member.storageVersion ?? "",
       downgradeInfo: makeDowngradeInfo(member.downgradeInfo()),
-    });
+    };
     call.reply(encodeStatusResponse(response));
   });
 
@@ -107,7 +104,7 @@ const hash = (context: RpcContext): MethodHandler =>
     const answer = (sum: number | Error): void => {
       if (sum instanceof Error) return fail(context, call, sum);
       member.loop.meters.hashSeconds.observe((member.clock.nowMs() - startMs) / 1000);
-      call.reply(encodeHashResponse(makeHashResponse({ header: headerOf(context), hash: sum })));
+      call.reply(encodeHashResponse({ header: headerOf(context), hash: sum }));
     };
     const job = hashing(context, call, answer, (done, caller) => hashBackend(member, done, caller));
     context.scheduler.start(call, job);
@@ -121,12 +118,12 @@ const hashKv = (context: RpcContext): MethodHandler =>
     const answer = (done: KeyValueHash | Error): void => {
       if (done instanceof Error) return fail(context, call, done);
       member.loop.meters.hashRevisionSeconds.observe((member.clock.nowMs() - startMs) / 1000);
-      const response = makeHashKVResponse({
+      const response = {
         header: headerOf(context),
         hash: done.hash,
         compactRevision: done.compactRevision,
         hashRevision: done.revision,
-      });
+      };
       call.reply(encodeHashKVResponse(response));
     };
     const job = hashing(context, call, answer, (done, caller) =>

@@ -1,14 +1,13 @@
 // Encodes WatchResponses on the hot path. Responses with the same events differ only in the watch id, so
 // the events are joined once and the id is overwritten for each watcher. That is safe because io/grpc
 // copies a message before `send` returns.
-import { concatBytes, sizeCount, writeCount } from "../../../base/index.ts";
+import { concatBytes, emptyBytes, sizeCount, writeCount } from "../../../base/index.ts";
 import { encodeWatchResponse, makeWatchResponse } from "../../../core/proto/index.ts";
 import type { EventRun } from "../../../core/mvcc/watch/index.ts";
 
 const headerTag = 0x0a;
 const watchIdTag = 0x10;
 const fragmentField = Uint8Array.of(0x38, 0x01);
-const noBytes: Uint8Array = new Uint8Array(0);
 /** The least size of a piece of a long response. */
 const pieceBytes = 128 * 1024;
 // Ids past this are rare, and encoded the slow way.
@@ -16,7 +15,7 @@ const smallIdMax = 0x0fffffff;
 
 /** The bytes of field 2; none for id 0, as proto3 has it. */
 function watchIdField(watchId: number): Uint8Array {
-  if (watchId === 0) return noBytes;
+  if (watchId === 0) return emptyBytes;
   // Negative and huge ids fill ten bytes: leave those to the generated codec.
   return encodeWatchResponse(makeWatchResponse({ watchId }));
 }
@@ -60,7 +59,7 @@ function writeParts(parts: readonly Uint8Array[], bytes: Uint8Array, start: numb
 /** Space before the events for the longest header and id. */
 const headBytesMax = 64;
 /** The events of the last run sent, at offset `headBytesMax`. */
-const shared = { bytes: noBytes, owner: undefined as RunResponses | undefined };
+const shared = { bytes: emptyBytes, owner: undefined as RunResponses | undefined };
 const sharedBytesMax = 320 * 1024;
 /** A run gets its own buffer after being displaced from the shared one this often. */
 const joinsMax = 4;
@@ -73,7 +72,7 @@ export class RunResponses {
   #own: Uint8Array | undefined;
   #joins = 0;
   /** The last response, and the length of its id field. */
-  #last: Uint8Array = noBytes;
+  #last: Uint8Array = emptyBytes;
   #lastIdLength = -1;
 
   /** `header` is the ResponseHeader of the run's header revision. */
@@ -109,7 +108,7 @@ export class RunResponses {
     const length = headBytesMax + this.#run.byteLength;
     if (length > sharedBytesMax || ++this.#joins > joinsMax) this.#own = Buffer.allocUnsafe(length);
     else {
-      if (shared.bytes === noBytes) shared.bytes = new Uint8Array(sharedBytesMax);
+      if (shared.bytes === emptyBytes) shared.bytes = new Uint8Array(sharedBytesMax);
       shared.owner = this;
     }
     const bytes = this.#own ?? shared.bytes;
@@ -157,7 +156,10 @@ export class RunResponses {
   }
 
   /** The frames of each fragment. */
-  *#cut(overhead: number, bytesMax: number): Generator<Cut> {
+  *#cut(
+    overhead: number,
+    bytesMax: number,
+  ): Generator<{ from: number; to: number; bytes: number }> {
     const { frames } = this.#run;
     const limit = bytesMax - overhead - fragmentField.length;
     let from = 0;
@@ -172,12 +174,6 @@ export class RunResponses {
     }
     yield { from, to: frames.length, bytes };
   }
-}
-
-interface Cut {
-  readonly from: number;
-  readonly to: number;
-  readonly bytes: number;
 }
 
 export interface ResponsePiece {
