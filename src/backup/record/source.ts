@@ -12,17 +12,13 @@ import { errors } from "../../core/errors/index.ts";
 import type { KeyValueHash } from "../../core/mvcc/index.ts";
 import { makeWatchCreateRequest, type SnapshotResponse } from "../../core/proto/index.ts";
 import { authVersionOf } from "../archive/auth-image.ts";
+import type { Mark } from "../archive/batch.ts";
 import { type Change, changeOf } from "../archive/change.ts";
 
 /** The lowest key. At the end of a range it means all keys. */
 const zero = Uint8Array.of(0);
 
-export interface Position {
-  readonly clusterId: string;
-  readonly term: number;
-  readonly revision: number;
-  readonly raftIndex?: number;
-}
+export type Position = Pick<Mark, "clusterId" | "term" | "revision" | "raftIndex">;
 
 const compactedError = (revision: number): Error =>
   new Error(

@@ -3,9 +3,8 @@ import { errorText, humanSize } from "../../base/index.ts";
 import { type Disk, existsOn, parentDirectory, silentLog } from "../../io/host/index.ts";
 import { checkRestore, defragmentFile, openBackend, restoreSnapshot } from "../../offline/index.ts";
 import { Scratch } from "../scratch.ts";
-import { compact, lackOfRoom } from "./compaction.ts";
 import type { Plan } from "./plan.ts";
-import { rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
+import { compact, lackOfRoom, rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
 
 export interface NewMember {
   readonly name: string;

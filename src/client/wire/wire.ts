@@ -10,7 +10,7 @@ import {
   parseEndpoint,
 } from "../../io/grpc-client/index.ts";
 import type { ClientTls } from "../../io/http/index.ts";
-import type { AttemptFailure, WireCallOptions, CallDeps } from "./attempts.ts";
+import { type AttemptFailure, type CallDeps, UnaryCall, type WireCallOptions } from "./attempts.ts";
 import { Balancer } from "./balancer.ts";
 import { CallError, closedError, isClosed, withCallerStack } from "./call-error.ts";
 import { type CredentialOptions, Credentials, noCredentials } from "./credentials.ts";
@@ -20,7 +20,6 @@ import { methods, type StreamMethod, type UnaryMethod } from "./methods.ts";
 import { isInterrupted } from "./retry.ts";
 import { StreamAttempts, type WireStream } from "./stream.ts";
 import type { EndpointStatus } from "./subchannel.ts";
-import { UnaryCall } from "./unary-call.ts";
 
 export interface WireOptions extends CredentialOptions {
   /** `http://host:port`, `https://…`, `unix:///file`, or a bare `host:port`. At least one. */

@@ -1,6 +1,6 @@
 // Calls to the console's server.
-import type { Calls, Failure } from "../server/index.ts";
-import { askToSignIn, login, scope, timeZone } from "./session.ts";
+import { signal } from "@preact/signals";
+import type { Calls, Failure, Scope } from "../server/index.ts";
 
 export type CallName = keyof Calls;
 export type Arguments<Name extends CallName> =
@@ -74,4 +74,24 @@ export async function call<Name extends CallName>(
 
 export function download(link: string): void {
   Object.assign(document.createElement("a"), { href: link, download: "" }).click();
+}
+
+// The page's user. The token lives in this module's memory and nowhere else.
+export const login = signal<{ readonly user: string; readonly token: string } | undefined>();
+
+/** For a user who may not read every key: the permission that the views show. */
+export const scope = signal<Scope | undefined>();
+
+export const timeZone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/** What this console offers its user. The server enforces both. */
+export const isReadOnly = signal(false);
+export const showsAuthors = signal(false);
+
+/** Set while calls wait for the user to sign in. */
+export const signInRequest = signal<PromiseWithResolvers<void> | undefined>();
+
+function askToSignIn(): Promise<void> {
+  signInRequest.value ??= Promise.withResolvers();
+  return signInRequest.value.promise;
 }

@@ -2,8 +2,9 @@
 // (etcdserver/apply/uber_applier.go).
 import { assert, type Id64, zeroId } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
-import { ReadAttempts, whenLoaded } from "../mvcc/index.ts";
+import { type Compaction, ReadAttempts, type Store, whenLoaded } from "../mvcc/index.ts";
 import {
+  type CompactionRequest,
   type ConfChange,
   type ConfState,
   decodeAlarmRequest,
@@ -30,7 +31,7 @@ import {
   type RequestHeader,
 } from "../proto/index.ts";
 import type { AuthInfo } from "../auth/index.ts";
-import { applyAlarm } from "./alarms.ts";
+import { applyAlarm } from "./alarm.ts";
 import { applyAuth, type AuthRequestCase } from "./auth.ts";
 import { checkDeleteRangeAuth, checkLeaseWrite, checkPutAuth, checkTxnAuth } from "./auth-check.ts";
 import { answer, type KvOutcome, type LeaseLookup, type Outcome, type Response } from "./answer.ts";
@@ -43,7 +44,6 @@ import {
   emptyAnswer,
 } from "./cluster.ts";
 import { leaseGrantBytes, putBytes, putCost, refusedBy } from "./gates.ts";
-import { applyCompaction } from "./compact.ts";
 import { applyDeleteRange, largeDeletion } from "./delete-range.ts";
 import { LargeChange } from "./large-change.ts";
 import {
@@ -55,6 +55,7 @@ import {
 import { publishChanges, type Machine } from "./machine.ts";
 import { applyPut } from "./put.ts";
 import { mayReadRecords, type Operation, readRecordsOf, visitRecordsRead } from "./records-read.ts";
+import type { KvResponse } from "./response.ts";
 import { applyTxn, largeTxn } from "./txn.ts";
 
 export interface EntryOutcome {
@@ -339,3 +340,17 @@ export class Applier {
 
 const infoOf = (header: RequestHeader | undefined): AuthInfo | undefined =>
   header === undefined ? undefined : { username: header.username, revision: header.authRevision };
+
+/**
+ * Compaction: the logical step (apply/backend.go Compaction). `store.compactStep` does the rest.
+ * @throws compacted, futureRev
+ */
+export function applyCompaction(
+  store: Store,
+  request: CompactionRequest,
+): { response: KvResponse; compaction: Compaction } {
+  const compaction = store.compact(request.revision);
+  // etcd reads the header's revision with a range, which its metrics count.
+  store.counts.ranges++;
+  return { response: { revision: store.currentRevision, body: undefined }, compaction };
+}

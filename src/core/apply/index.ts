@@ -8,7 +8,7 @@ export { checkPutAuth, checkLeaseRead, checkLeaseWrite, checkTxnAuth } from "./a
 export { ClusterRecords, leaseKey } from "./cluster-records.ts";
 export { leaseGrantBytes, putBytes, putCost } from "./gates.ts";
 export type { Machine } from "./machine.ts";
-export { applyCompaction } from "./compact.ts";
+export { applyCompaction } from "./applier.ts";
 export { applyDeleteRange } from "./delete-range.ts";
 export { applyPut } from "./put.ts";
 export { mayReadRecords, type Operation, readRecordsOf, visitRecordsRead } from "./records-read.ts";

@@ -2,11 +2,6 @@
 // the log and keeps them in memory for a while after their last use (auth/simple_token.go).
 import type { AuthInfo, TokenProvider } from "./ports.ts";
 
-interface Token {
-  readonly username: string;
-  expiresMs: number;
-}
-
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const prefixLength = 16;
 /** How often expired tokens are removed. */
@@ -23,7 +18,7 @@ export class SimpleTokens implements TokenProvider {
   readonly refusal = undefined;
   readonly wantsPrefix = true;
   readonly #options: SimpleTokenOptions;
-  readonly #tokens = new Map<string, Token>();
+  readonly #tokens = new Map<string, { readonly username: string; expiresMs: number }>();
   #enabled = false;
   #sweptMs = 0;
 

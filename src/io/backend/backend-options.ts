@@ -1,8 +1,7 @@
-import type { Disk, Failpoint } from "../host/index.ts";
+import type { DatabaseOptions } from "../bbolt/index.ts";
+import type { Failpoint } from "../host/index.ts";
 
-export interface BackendOptions {
-  readonly disk: Disk;
-  readonly path: string;
+export interface BackendOptions extends Pick<DatabaseOptions, "disk" | "path" | "sumsPath"> {
   /** etcd's `--backend-batch-interval`. Default: 100. */
   readonly batchIntervalMs?: number | undefined;
   /** The interval while a small batch keeps growing. Default: `batchIntervalMs`. */
@@ -17,8 +16,6 @@ export interface BackendOptions {
   readonly readOnly?: boolean | undefined;
   /** See `DatabaseOptions.onlyGrows`. It suits a few changes to a large file. */
   readonly onlyGrows?: boolean | undefined;
-  /** Path of the file with page checksums. By default none is kept. */
-  readonly sumsPath?: string | undefined;
   /** etcd's `--quota-backend-bytes`. Near it, commits wait for the freelist instead of growing the file. */
   readonly quotaBytes?: number | undefined;
   /** Most pages that one `maybeCommit` may touch. Default: 64, about 1 to 2 ms. */

@@ -5,8 +5,7 @@ import type { Meta } from "./format/meta.ts";
 import type { PageRequest } from "./pages/page-loader.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Cursor, leafFor, positionOf } from "./tree/cursor.ts";
-import { pagesAhead, pagesOfKeys } from "./tree/scan-ahead.ts";
-import { bucketAt, walkTree } from "./tree/walk.ts";
+import { bucketAt, pagesAhead, pagesOfKeys, walkTree } from "./tree/walk.ts";
 import { leafLowerBound } from "./format/inode.ts";
 import type { Work } from "./tree/work.ts";
 

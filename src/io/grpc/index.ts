@@ -15,6 +15,6 @@ export type {
   ServerCall,
 } from "./method.ts";
 export { MethodCounts } from "./method-counts.ts";
-export { GrpcServer, type GrpcStats } from "./server.ts";
+export { GrpcServer, type GrpcServerOptions, type GrpcStats } from "./server.ts";
 export type { Status } from "./status.ts";
 export { observeEnd } from "./call-end.ts";

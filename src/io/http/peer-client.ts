@@ -253,13 +253,8 @@ class DirectBody {
 // Splits a URL as Go's net/http does. WHATWG's parser refuses some unreachable hosts and ports, but a
 // membership can contain them and they must do no harm.
 
-interface Target {
-  readonly isTls: boolean;
-  readonly options: RequestOptions;
-}
-
 /** Never throws. An unusable URL fails when it is dialled. */
-export function targetOf(url: string): Target {
+export function targetOf(url: string): { isTls: boolean; options: RequestOptions } {
   const [, scheme = "", authority = "", path = ""] =
     /^([^:]*):\/\/([^/?#]*)([^#]*)/.exec(url) ?? [];
   const isTls = /^(?:https|unixs)$/i.test(scheme);

@@ -26,14 +26,9 @@ export interface PeerAnswerHead {
 }
 
 /** The events of a call. None fires before `open` has returned, or after `abort`. */
-export interface PeerCallEvents {
+/** No event follows `onEnd` or `onError`, which also tells of a call that failed. */
+export interface PeerCallEvents extends PeerBodyEvents {
   onHead(head: PeerAnswerHead): void;
-  /** A piece of the answer's body; the bytes belong to the receiver. */
-  onBytes(bytes: Uint8Array): void;
-  /** The response is complete. No event follows. */
-  onEnd(): void;
-  /** The call failed, or the response was cut short. No event follows. */
-  onError(error: Error): void;
   /**
    * Fires after `write` returned false, once everything is sent. The written buffers may then be reused.
    */

@@ -8,7 +8,6 @@ import { frameFlag, frameType, setting } from "./frame.ts";
 import { blockBytesMax, continuationsMax } from "./header-reader.ts";
 import { longHeadBytesMax } from "./header-reader.ts";
 import { defaultKeepalive } from "./pings.ts";
-import { phaseOf, stateAfter, streamEvent, streamState, verdicts } from "./stream-state.ts";
 import {
   frame,
   goodRequest,
@@ -19,6 +18,7 @@ import {
   TestConnection,
   uint32,
 } from "./http2.fixture.ts";
+import { phaseOf, stateAfter, streamEvent, streamState, verdicts } from "./stream.ts";
 
 function opened(options = {}): { peer: TestConnection; client: TestClient } {
   const peer = new TestConnection(options);

@@ -31,11 +31,6 @@ const turnBytes = 2 * framePayloadBytesMax;
 
 type Fields = FieldList | readonly FieldToSend[];
 
-interface KeptBlock {
-  readonly generation: number;
-  readonly block: Uint8Array;
-}
-
 /** The sender's callbacks to its connection. */
 export interface SenderEvents {
   /** There are bytes to write, or there will be when `pump` is called. */
@@ -64,7 +59,7 @@ export class Sender {
   readonly #events: SenderEvents;
   readonly #pings: Pings;
   readonly #guard: FloodGuard;
-  readonly #kept: (KeptBlock | undefined)[] = [];
+  readonly #kept: ({ generation: number; block: Uint8Array } | undefined)[] = [];
   #ready: Http2Stream[] = [];
   #readyAt = 0;
 

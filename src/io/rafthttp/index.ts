@@ -2,7 +2,7 @@
 // are sent in chunks. Messages of one stream arrive in order, at most once. Possible losses are reported
 // to raft. Every queue, buffer and wait has a limit. This module owns no socket and makes no raft
 // decisions.
-export { PeerCounters, TransportCounters } from "./peer-status.ts";
+export { PeerCounters, TransportCounters } from "./counters.ts";
 export { type AskPeer, type PeerAnswer, peerAsker, type PeerQuestion } from "./peer-asker.ts";
 export type {
   RaftPort,

@@ -3,7 +3,8 @@
 import { type Id64, id64Hex } from "../../base/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerResponse } from "../http/index.ts";
-import { PeerCounters, PeerStatus, typeName } from "./peer-status.ts";
+import type { PeerCounters } from "./counters.ts";
+import { PeerStatus, typeName } from "./peer-status.ts";
 import { Pipeline } from "./pipeline.ts";
 import type { Settled, TransportContext } from "./ports.ts";
 import { type OutgoingSnapshot, SnapshotSender } from "./snapshot/snapshot-sender.ts";

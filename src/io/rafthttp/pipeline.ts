@@ -4,7 +4,8 @@ import { BoundedQueue, type Id64, id64Hex } from "../../base/index.ts";
 import { encodeMessage } from "../../core/proto/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerCall } from "../http/index.ts";
-import { PeerCounters, type PeerStatus } from "./peer-status.ts";
+import type { PeerCounters } from "./counters.ts";
+import type { PeerStatus } from "./peer-status.ts";
 import type { TransportContext } from "./ports.ts";
 import {
   type Answer,

@@ -4,7 +4,7 @@ import type { Message } from "../../core/raft/index.ts";
 import type { Clock, Log } from "../host/index.ts";
 import type { PeerDialer } from "../http/index.ts";
 import type { DatabaseReceiver } from "../snap/index.ts";
-import { TransportCounters } from "./peer-status.ts";
+import type { TransportCounters } from "./counters.ts";
 
 /** Called once: without an error when raft has stepped the message, or with the reason for refusing it. */
 export type Settled = (error: Error | undefined) => void;

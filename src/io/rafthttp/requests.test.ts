@@ -3,7 +3,6 @@ import { test } from "node:test";
 import { decodeUtf8, peerUrls } from "../../base/index.ts";
 import { decodeMessage, encodeMessage } from "../../core/proto/index.ts";
 import { type Message, MessageType, newMessage } from "../../core/raft/index.ts";
-import { TransportCounters } from "./peer-status.ts";
 import {
   ask,
   type FakeCall,
@@ -14,6 +13,7 @@ import {
   peerId,
 } from "./rafthttp.fixture.ts";
 import { UrlPicker } from "./url-picker.ts";
+import { TransportCounters } from "./counters.ts";
 
 const url = "http://10.0.0.2:2380";
 

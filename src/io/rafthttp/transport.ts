@@ -2,7 +2,8 @@
 import { assert, type Id64, id64Hex, peerUrls, zeroId } from "../../base/index.ts";
 import type { Message } from "../../core/raft/index.ts";
 import type { PeerRequest, PeerResponse } from "../http/index.ts";
-import { TransportCounters, typeName } from "./peer-status.ts";
+import { TransportCounters } from "./counters.ts";
+import { typeName } from "./peer-status.ts";
 import { type Channel, Peer, Remote } from "./peer.ts";
 import { defaultTransportLimits, type TransportContext, type TransportOptions } from "./ports.ts";
 import { Probe } from "./probe.ts";

@@ -2,22 +2,18 @@
 import { assert, crc32c } from "../../base/index.ts";
 import { encodeSnapshot, encodeSnapSnapshot, type Snapshot } from "../../core/proto/index.ts";
 import {
-  type Clock,
   type Disk,
   existsOn,
   type Failpoint,
+  type Host,
   type Log,
-  type Random,
   silentLog,
   type Synced,
   unlinkIfThere,
 } from "../host/index.ts";
 import { DatabaseReceiver, type SnapMeter } from "./database-receiver.ts";
 
-export interface SnapshotterOptions {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly random: Random;
+export interface SnapshotterOptions extends Host {
   /** `member/snap`; it exists. */
   readonly directory: string;
   readonly log?: Log;

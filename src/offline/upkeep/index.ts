@@ -2,4 +2,4 @@
 // safe to interrupt.
 export { defragmentFile } from "./defragment.ts";
 export { migrateStorage } from "./migrate.ts";
-export { firstKnownVersion, isLess, type StorageVersion } from "./storage-version.ts";
+export { firstKnownVersion, isLess, type StorageVersion } from "./migrate.ts";

@@ -9,8 +9,7 @@ import {
 } from "../../client/index.ts";
 import { noOtherKeys } from "./plan-builder.ts";
 import type { Change, LeftOut, OtherKeys, Plan } from "./plan.ts";
-import { contains, type KeyRange } from "./ranges.ts";
-import { storedEvents } from "./versions.ts";
+import { contains, type KeyRange, storedEvents } from "./ranges.ts";
 
 const listedKeysMax = 1000;
 /** The search reads the history of all keys, so it is bounded. */

@@ -4,8 +4,7 @@ import { isEncryptedByKubernetes } from "../values/index.ts";
 import { isLeftOutByRule, otherKeysOf } from "./other-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Change, LeftOut, Plan, PlanOptions } from "./plan.ts";
-import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
-import { beforeTermination, storedEvents } from "./versions.ts";
+import { beforeTermination, currentRevision, rangeOf, storedEvents, withPairs } from "./ranges.ts";
 
 export interface UndeleteOptions extends PlanOptions {
   /** The first and the last revision whose deletions count. Default: all that history still has. */

@@ -8,4 +8,4 @@ export {
   seenMembers,
   surveyMembers,
 } from "./members.ts";
-export { nextPoll, pollMs } from "./members.ts";
+export { nextPoll, pollMs } from "./poll.ts";

@@ -111,9 +111,3 @@ function withLeader(members: readonly Omit<SeenMember, "isLeader">[]): SeenMembe
     .toSorted((a, b) => b.raftTerm - a.raftTerm);
   return members.map((seen) => ({ ...seen, isLeader: seen.member.id === newest?.leaderId }));
 }
-
-/** The pause between two samples of the members' statuses. */
-export const pollMs = 100;
-
-/** Unlike a Clock's timer, this one keeps the process alive while no call is under way. */
-export const nextPoll = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, pollMs));

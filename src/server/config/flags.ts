@@ -89,12 +89,7 @@ export function refused(values: FlagValues, name: string, value: string, why: st
   return isVariable ? badVariable(variable, value, why) : badFlag(name, value, why);
 }
 
-interface CommandLine {
-  readonly values: Map<string, string>;
-  readonly help: boolean;
-}
-
-function parseArguments(argv: readonly string[]): CommandLine {
+function parseArguments(argv: readonly string[]): { values: Map<string, string>; help: boolean } {
   const values = new Map<string, string>();
   for (let at = 0; at < argv.length; at++) {
     const argument = argv[at]!;

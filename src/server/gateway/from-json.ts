@@ -1,7 +1,7 @@
 // Converts JSON to protobuf bytes, like protojson.Unmarshal with DiscardUnknown. It has the same order of
 // checks and the same errors (encoding/protojson/decode.go). As in Go, fields are ordered by number and
 // zero values are omitted.
-import { runToEnd } from "../../base/index.ts";
+import { encodeVarint, runToEnd } from "../../base/index.ts";
 import {
   enumDescriptors,
   type FieldDescriptor,
@@ -9,7 +9,6 @@ import {
 } from "../../core/proto/index.ts";
 import { JsonTokens, type TokenKind } from "./json-tokens.ts";
 import { descriptorOf } from "./message-shape.ts";
-import { flatten, joined, lengthField, varint, varintField, type WirePart } from "./wire-tree.ts";
 
 const utf8 = new TextEncoder();
 
@@ -51,7 +50,7 @@ const snakeCase = (property: string): string =>
 function* readMessage(descriptor: MessageDescriptor, tokens: JsonTokens): Reading<WirePart> {
   if (tokens.read() !== "{") throw tokens.unexpected();
   const fields = fieldsOf(descriptor);
-  const found: FoundField[] = [];
+  const found: { number: number; part: WirePart }[] = [];
   // A message has few fields, and each can come only once: lists are searched faster than sets are made.
   const seen: number[] = [];
   let seenOneofs: Set<string> | undefined;
@@ -85,11 +84,6 @@ function* readMessage(descriptor: MessageDescriptor, tokens: JsonTokens): Readin
   }
   if (found.length > 1) found.sort((a, b) => a.number - b.number);
   return joined(found.map(({ part }) => part));
-}
-
-interface FoundField {
-  readonly number: number;
-  readonly part: WirePart;
 }
 
 const isMessage = ({ kind }: FieldDescriptor): boolean => kind === "message" || kind === "raw";
@@ -251,3 +245,73 @@ function shrink(digits: string, part: string, exponent: number): string | undefi
   if (part !== "" || kept < 0 || !/^0*$/.test(digits.slice(kept))) return undefined;
   return digits.slice(0, kept);
 }
+
+// Builds protobuf bytes from the inside out. A length precedes its content, so the pieces are collected in
+// a tree and copied once.
+export interface WirePart {
+  readonly bytes: number;
+  readonly pieces: readonly (Uint8Array | WirePart)[];
+}
+
+export const joined = (pieces: readonly (Uint8Array | WirePart)[]): WirePart => {
+  let bytes = 0;
+  for (const piece of pieces) bytes += sizeOf(piece);
+  return { bytes, pieces };
+};
+
+const sizeOf = (piece: Uint8Array | WirePart): number =>
+  piece instanceof Uint8Array ? piece.length : piece.bytes;
+
+/** Copied between two pauses. */
+const copyStepBytes = 1024 * 1024;
+
+/**
+ * Concatenates a tree's bytes, and yields between steps. It does not recurse, because the tree may be
+ * deep.
+ */
+export function* flatten(root: WirePart): Generator<void, Uint8Array> {
+  // From Node's pool: V8 moves a short Uint8Array off its heap when a decoder first takes a view of it.
+  const { buffer, byteOffset } = Buffer.allocUnsafe(root.bytes);
+  const target = new Uint8Array(buffer, byteOffset, root.bytes);
+  const open: (Uint8Array | WirePart)[] = [root];
+  let at = 0;
+  let pauseAt = copyStepBytes;
+  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+    if (next instanceof Uint8Array) {
+      if (next.length > copyStepBytes) {
+        open.push(next.subarray(copyStepBytes), next.subarray(0, copyStepBytes));
+        continue;
+      }
+      target.set(next, at);
+      at += next.length;
+      if (at < pauseAt) continue;
+      pauseAt = at + copyStepBytes;
+      yield;
+      continue;
+    }
+    for (let child = next.pieces.length - 1; child >= 0; child--) open.push(next.pieces[child]!);
+  }
+  return target;
+}
+
+/** Tags and lengths are nearly always of one octet: these are made once, and shared. */
+const singleOctets = Array.from({ length: 0x80 }, (_, octet) => Uint8Array.of(octet));
+
+/** A varint; negative numbers take ten octets, as their 64-bit two's complement. Not to be changed. */
+function varint(value: bigint): Uint8Array {
+  if (value >= 0n && value < 0x80n) return singleOctets[Number(value)]!;
+  return encodeVarint(value);
+}
+
+/** Encodes a tag or a length. */
+const smallVarint = (value: number): Uint8Array =>
+  value < 0x80 ? singleOctets[value]! : varint(BigInt(value));
+
+const wireTypeVarint = 0;
+const wireTypeLength = 2;
+
+export const varintField = (number: number, value: bigint): WirePart =>
+  joined([smallVarint(number * 8 + wireTypeVarint), varint(value)]);
+
+export const lengthField = (number: number, content: Uint8Array | WirePart): WirePart =>
+  joined([smallVarint(number * 8 + wireTypeLength), smallVarint(sizeOf(content)), content]);

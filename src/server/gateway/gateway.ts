@@ -4,6 +4,7 @@ import { InvariantError } from "../../base/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import { ByteAccount, stalledText } from "../../io/byte-account/index.ts";
 import {
+  type GrpcServerOptions,
   type MethodCounts,
   type MethodHandler,
   parseTimeout,
@@ -12,7 +13,6 @@ import {
   type Status,
   unknownMethodStatus,
 } from "../../io/grpc/index.ts";
-import type { Clock } from "../../io/host/index.ts";
 import { Body } from "./body.ts";
 import type { Exchange } from "./exchange.ts";
 import { fromJson, fromJsonInSteps } from "./from-json.ts";
@@ -22,21 +22,15 @@ import { JsonError, JsonValues } from "./json-values.ts";
 import { type Route, servedRoutes } from "./routes.ts";
 import { freeUploadBytes, Upload, type UploadHost } from "./uploads.ts";
 
-export interface GatewayOptions {
+export interface GatewayOptions extends Pick<
+  GrpcServerOptions,
+  "maxReceiveBytes" | "clock" | "account" | "intercept" | "onFault"
+> {
   /** The methods gRPC serves, by path; what is not here is Unimplemented. */
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly counts?: ReadonlyMap<string, MethodCounts>;
-  /** The largest request message; etcd: --max-request-bytes and 512 KiB more. */
-  readonly maxReceiveBytes: number;
-  readonly clock: Clock;
-  /** Bounds the memory of all calls. By default the gateway has one of its own. */
-  readonly account?: ByteAccount;
   /** Runs one step of a long request at its turn. By default that is the next round of the event loop. */
   readonly later?: (step: () => void) => void;
-  /** Runs before each handler, and may refuse the call, as in the gRPC server. */
-  readonly intercept?: (call: ServerCall) => Status | undefined;
-  /** A handler threw something; the call has failed with Internal. */
-  readonly onFault?: (call: ServerCall, error: unknown) => void;
 }
 
 /** JSON that is not base64: names, braces and numbers of a large transaction. */

@@ -3,10 +3,10 @@ import { test } from "node:test";
 import { seedOf } from "../../../test/seed.ts";
 import { concatBytes, type RandomSource, seededRandom } from "../../base/index.ts";
 import { type FieldDescriptor, messageDescriptors } from "../../core/proto/index.ts";
+import { flatten, joined, lengthField, varintField, type WirePart } from "./from-json.ts";
 import { JsonWriter } from "./json-writer.ts";
 import { routes } from "./routes.ts";
 import { decodedToJson, toJson } from "./to-json.ts";
-import { flatten, joined, lengthField, varintField, type WirePart } from "./wire-tree.ts";
 
 const answers = [...new Set([...routes.values()].map(({ response }) => response))];
 const texts = ["", "plain", 'a"b\\c', "<é&>", "\u2028", "😀\n", "\u007f"];

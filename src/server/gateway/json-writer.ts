@@ -17,7 +17,6 @@ const exactMax = Number.MAX_SAFE_INTEGER;
 const mark = {
   quote: 0x22,
   comma: 0x2c,
-  openList: 0x5b,
   closeList: 0x5d,
   openObject: 0x7b,
   closeObject: 0x7d,

@@ -8,15 +8,10 @@ import {
 import type { MetricsRegistry } from "./registry.ts";
 import { contentTypes } from "./text-format.ts";
 
-export interface Scrapes {
-  ok: number;
-  failed: number;
-}
-
 /** Serves /metrics, in the OpenMetrics format if the client asks for it (as promhttp does). */
 export function metricsListener(
   registry: MetricsRegistry,
-  scrapes: Scrapes,
+  scrapes: { ok: number; failed: number },
   log: Log,
 ): (request: IncomingMessage, response: ServerResponse) => void {
   return ({ headers }, response) => {

@@ -133,20 +133,12 @@ export class RevisionTimes {
   }
 }
 
-// Lower bounds for the times of changes. If the leader's commit index was C at some time, then every entry
-// after C was committed later. A member that replays or catches up has no such observation for what it
-// applies.
-interface CommitObservation {
-  readonly commit: number;
-  timeMs: number;
-}
-
 /** A member that is further behind skips sightings, which only widens its bounds. */
 const sightingsMax = 1024;
 
 class CommitSightings {
   #term = 0;
-  #sightings: CommitObservation[] = [];
+  #sightings: { commit: number; timeMs: number }[] = [];
 
   saw(term: number, commit: number, timeMs: number): void {
     if (term < this.#term) return;

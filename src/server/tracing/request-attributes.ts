@@ -13,11 +13,6 @@ import {
 } from "../../core/proto/index.ts";
 import type { Attributes } from "./span.ts";
 
-export interface Described {
-  readonly name: string;
-  readonly attributes: Attributes;
-}
-
 type Describe = (request: Uint8Array) => Attributes;
 
 const decoder = new TextDecoder();
@@ -119,7 +114,10 @@ const described: Readonly<Record<string, readonly [name: string, of: Describe]>>
 };
 
 /** Returns undefined for methods without attributes, and for malformed requests. */
-export function describe(path: string, request: Uint8Array): Described | undefined {
+export function describe(
+  path: string,
+  request: Uint8Array,
+): { name: string; attributes: Attributes } | undefined {
   const entry = described[path];
   if (entry === undefined) return undefined;
   const [name, attributesOf] = entry;

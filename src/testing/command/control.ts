@@ -77,13 +77,10 @@ async function answer(target: Target, method: string, url: string): Promise<[num
   }
 }
 
-export interface Control {
-  readonly url: string;
-  close(): void;
-}
-
 /** Listens on a free port of the loopback. */
-export async function openControl(target: Target): Promise<Control> {
+export async function openControl(
+  target: Target,
+): Promise<{ readonly url: string; close(): void }> {
   const server: Server = createServer((request, response) => {
     // A page that a developer looks at meanwhile must not drive the server.
     if (request.headers.origin !== undefined) return void response.writeHead(403).end();

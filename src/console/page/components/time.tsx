@@ -1,6 +1,6 @@
 // Times in the browser's zone. They are written in a form that can be typed back, and name their offset.
 import type { RevisionTime } from "../../server/index.ts";
-import { timeZone } from "../session.ts";
+import { timeZone } from "../api.ts";
 
 const format = new Intl.DateTimeFormat("en-US", {
   timeZone,

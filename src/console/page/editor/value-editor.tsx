@@ -61,16 +61,10 @@ function useCodeEditor({ draft: { encoding, text }, takesFocus, onChange }: Edit
   return { host, endings, ...state };
 }
 
-interface Check {
-  readonly syntax: Syntax;
-  readonly isBad?: boolean;
-  readonly verdict?: string;
-}
-
 /** Checks the text once typing pauses. A syntax that was recognized stays, so that a typo is reported. */
 function useSyntaxCheck(editor: CodeEditor | undefined, { draft, name }: EditorProps) {
   const [chosen, choose] = useState<Syntax>();
-  const [check, setCheck] = useState<Check>();
+  const [check, setCheck] = useState<{ syntax: Syntax; isBad?: boolean; verdict?: string }>();
   const syntax = chosen ?? check?.syntax ?? "Text";
   useLayoutEffect(() => editor?.setSyntax(syntax), [editor, syntax]);
   useTask(

@@ -1,13 +1,13 @@
 // Recent changes with undo, and deleted keys.
 import type { ComponentChildren } from "preact";
 import type { ChangeSet } from "../../server/index.ts";
+import { timeZone } from "../api.ts";
 import { useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { CopyCommand, Heading, Icon } from "../components/basics.tsx";
 import { Feed, PauseButton, useFeed } from "../components/feed.tsx";
 import { DateAndTime } from "../components/time.tsx";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
-import { timeZone } from "../session.ts";
 
 const useFilter = () =>
   useSettled({

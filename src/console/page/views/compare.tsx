@@ -1,13 +1,12 @@
 // Two revisions side by side.
 import type { Selection } from "../../server/index.ts";
-import type { Answer } from "../api.ts";
+import { type Answer, timeZone } from "../api.ts";
 import { useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { CopyCommand, Heading, More, Pending } from "../components/basics.tsx";
 import { EditTitle, SideBySide } from "../components/edits.tsx";
 import { DateAndTime } from "../components/time.tsx";
 import { bound, setting } from "../route.ts";
-import { timeZone } from "../session.ts";
 
 export function Compare() {
   const isOneKey = setting("key") !== "";

@@ -4,14 +4,14 @@ import { quoteText, urlProblem } from "../../../base/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
 import { connect, eachEndpoint } from "../cluster/client.ts";
 import { hexMember, readInteger } from "../input/integers.ts";
-import { moveLeaderView } from "../print/cluster.ts";
 import {
   memberAddView,
   memberListView,
   memberPromoteView,
   memberRemoveView,
   memberUpdateView,
-} from "../print/member.ts";
+  moveLeaderView,
+} from "../print/cluster.ts";
 import { isSerializable } from "./key-value-requests.ts";
 
 const memberArgument = (call: Call): bigint =>

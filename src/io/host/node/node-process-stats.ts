@@ -106,14 +106,10 @@ function readStats(): Omit<
   };
 }
 
-interface ProcFigures {
-  readonly virtualBytes: number;
-  readonly virtualLimit: number;
-  readonly fileLimit: number;
-  readonly receivedBytes: number;
-  readonly sentBytes: number;
-  readonly threads: number;
-}
+type ProcFigures = Pick<
+  ProcessStats,
+  "virtualBytes" | "virtualLimit" | "fileLimit" | "receivedBytes" | "sentBytes" | "threads"
+>;
 
 function readProc(): ProcFigures {
   const status = read("/proc/self/status");

@@ -9,10 +9,9 @@ import { writeRevocationList } from "./certificate.fixture.ts";
 import { checkCipherSuites, openSslCiphers } from "./cipher-suites.ts";
 import { canonicalIp, namesOf, whyNotValidFor } from "./host-names.ts";
 import { readKeyPair, readPool } from "./pem-files.ts";
-import { type Resolver, whyNotFrom } from "./remote-names.ts";
 import { RevocationFile } from "./revocation.ts";
 import { selfSignedTls } from "./self-signed.ts";
-import { ServerTls } from "./server-tls.ts";
+import { type Resolver, ServerTls, whyNotFrom } from "./server-tls.ts";
 import { noTls } from "./tls-info.ts";
 
 function folderOf(context: TestContext): string {

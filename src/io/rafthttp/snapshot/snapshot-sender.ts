@@ -6,7 +6,8 @@ import type { Cancel } from "../../host/index.ts";
 import type { PeerCall } from "../../http/index.ts";
 import { appendMessage } from "../codec/message-codec.ts";
 import { FrameBuffer } from "../codec/frame-buffer.ts";
-import { PeerCounters, type PeerStatus } from "../peer-status.ts";
+import type { PeerCounters } from "../counters.ts";
+import type { PeerStatus } from "../peer-status.ts";
 import type { TransportContext } from "../ports.ts";
 import {
   type Answer,

@@ -5,7 +5,8 @@ import type { Message } from "../../../core/raft/index.ts";
 import type { Cancel } from "../../host/index.ts";
 import type { PeerAnswerHead, PeerCall } from "../../http/index.ts";
 import { isLinkHeartbeat, type StreamDecoder } from "../codec/stream-codec.ts";
-import { PeerCounters, type PeerStatus } from "../peer-status.ts";
+import type { PeerCounters } from "../counters.ts";
+import type { PeerStatus } from "../peer-status.ts";
 import type { TransportContext } from "../ports.ts";
 import {
   clusterMismatchText,

@@ -6,7 +6,8 @@ import type { Cancel } from "../../host/index.ts";
 import type { PeerResponse } from "../../http/index.ts";
 import { FrameBuffer } from "../codec/frame-buffer.ts";
 import { linkHeartbeat, type StreamEncoder } from "../codec/stream-codec.ts";
-import { PeerCounters, type PeerStatus } from "../peer-status.ts";
+import type { PeerCounters } from "../counters.ts";
+import type { PeerStatus } from "../peer-status.ts";
 import type { TransportContext } from "../ports.ts";
 import { newEncoder, streamName, type StreamType } from "./stream-type.ts";
 

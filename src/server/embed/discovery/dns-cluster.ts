@@ -59,16 +59,11 @@ export async function dnsCluster(
   return found.join(",");
 }
 
-interface Service {
-  readonly scheme: "http" | "https";
-  readonly service: string;
-}
-
 /** Looks up one service. A member at one of our addresses gets our name, and the others get numbers. */
 async function nodesOf(
   options: DnsCluster,
   resolver: Resolver,
-  { scheme, service }: Service,
+  { scheme, service }: { scheme: "http" | "https"; service: string },
 ): Promise<{ nodes: string[]; failure: string | undefined }> {
   const nodes: string[] = [];
   let failure: string | undefined;

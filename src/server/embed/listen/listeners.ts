@@ -1,8 +1,9 @@
 // The sockets of a member: gRPC and HTTP on its client addresses, HTTP on its peer addresses, probes
 // and metrics on its metrics addresses.
+import type { Duplex } from "node:stream";
 import { joinHostPort } from "../../../base/index.ts";
 import type { Log } from "../../../io/host/index.ts";
-import { openFilesMax } from "../../../io/host/node/index.ts";
+import { nodeClock, openFilesMax } from "../../../io/host/node/index.ts";
 import {
   type HandshakeCounts,
   isEmptyTls,
@@ -13,11 +14,17 @@ import {
   type PeerRequest,
   type PeerResponse,
   type RequestListener,
+  withNormalizedRequests,
 } from "../../../io/http/index.ts";
+import {
+  type ConnectionHost,
+  defaultConnectionOptions,
+  Http2Server,
+  requestStreams,
+} from "../../../io/http2/index.ts";
 import { peerHttp } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { asksForWebSocket } from "./client-http.ts";
-import { Http2Requests } from "./http2-requests.ts";
 import type { Config, ListenUrl } from "../../config/index.ts";
 import type { ListenContext } from "./listen-context.ts";
 import { logRejected, prepareSecurity, tlsOf } from "./security.ts";
@@ -319,3 +326,40 @@ function clientEndpoints({ listenClientUrls, listenClientHttpUrls }: Urls): Clie
 }
 
 const addressOf = ({ host, port }: ListenUrl): string => `${host}:${port}`;
+
+// Serves plain HTTP requests to clients that chose HTTP/2 over TLS. Without TLS, HTTP/2 carries only
+// gRPC, as in etcd.
+type OpenStream = ConnectionHost["openStream"];
+
+class Http2Requests {
+  readonly #listener: RequestListener;
+  readonly #server = new Http2Server(
+    (connection, ...request) => (connection.owner as OpenStream)(connection, ...request),
+    defaultConnectionOptions,
+    nodeClock,
+  );
+
+  constructor(listener: RequestListener) {
+    this.#listener = withNormalizedRequests(listener);
+  }
+
+  /** Serves a connection that carries only plain HTTP requests. */
+  readonly accept: NonNullable<MuxOptions["onHttp2"]> = (stream, _peer, first) => {
+    const listener = this.listenerFor(stream);
+    if (listener === undefined) return void stream.destroy();
+    this.#server.accept(stream, requestStreams(listener, stream), first).disablePingPolicy();
+  };
+
+  /** The listener for plain requests on a gRPC connection; undefined without TLS. */
+  listenerFor(stream: Duplex): RequestListener | undefined {
+    return "encrypted" in stream ? this.#listener : undefined;
+  }
+
+  drain(): Promise<void> {
+    return this.#server.drain(Infinity);
+  }
+
+  close(): void {
+    this.#server.close();
+  }
+}

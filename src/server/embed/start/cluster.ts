@@ -1,11 +1,8 @@
 // Bootstraps a member into its cluster, and creates its peer transport.
 import { createHash } from "node:crypto";
-import { lookup } from "node:dns/promises";
 import { join } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Clock, Disk, Failpoint, Host, Log } from "../../../io/host/index.ts";
-import { nodeClock } from "../../../io/host/node/index.ts";
 import { type ClientTls, PeerClient, type PeerDialer } from "../../../io/http/index.ts";
 import {
   type AskPeer,
@@ -32,7 +29,6 @@ import {
   minorText,
   namedMembers,
   requestTimeoutMs,
-  type ResolveHost,
 } from "../../member/index.ts";
 import { type Admission, bootstrapOptionsOf } from "../../autopilot/index.ts";
 import { type Config, discovers } from "../../config/index.ts";
@@ -40,6 +36,7 @@ import type { Healer } from "../../healing/index.ts";
 import { localAddressOf } from "./local-address.ts";
 import type { OpenedBackend } from "./open-backend.ts";
 import { etcdVersion } from "../version.ts";
+import { hostResolver } from "./resolve-host.ts";
 
 export const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
 
@@ -280,25 +277,3 @@ export const transportOf =
     metrics.network.attach(transport.counters);
     return transport;
   };
-
-// Resolves peers' host names. DNS may list a member only some time after its start, as in Kubernetes, so a
-// lookup is retried every second for 30 seconds (pkg/netutil's resolveURL).
-const waitMsMax = 30_000;
-const retryMs = 1000;
-
-function hostResolver(log: Log): ResolveHost {
-  const endMs = nodeClock.nowMs() + waitMsMax;
-  return async (host, url) => {
-    for (;;) {
-      try {
-        const { address } = await lookup(host);
-        log.info("resolved URL Host", { url, host, "resolved-addr": address });
-        return address;
-      } catch (error) {
-        log.warn("failed to resolve URL Host", { url, host, "retry-interval": "1s", error });
-        if (nodeClock.nowMs() + retryMs > endMs) throw error;
-        await pause(retryMs);
-      }
-    }
-  };
-}

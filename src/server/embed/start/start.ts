@@ -207,18 +207,13 @@ const openRevisionTimes = ({ config, host, log, booted }: TransportDeps): Revisi
 
 const sha256 = (): Digest => createHash("sha256");
 
-interface Background {
-  readonly alive: NodeJS.Timeout;
-  readonly stop: () => void;
-}
-
 /** Starts the tasks that run as long as the member serves. */
 function startBackground(
   config: Config,
   log: Log,
   member: EtcdMember,
   { served, metrics }: { served: Services; metrics: ServerMetrics },
-): Background {
+): { alive: NodeJS.Timeout; stop: () => void } {
   const stalls = new StallMonitor(nodeClock, log, threadCpuMs);
   const { heartbeatMs } = member.options;
   const stopSampling = member.loop.ticker.every(heartbeatMs, () => stalls.sample(heartbeatMs));

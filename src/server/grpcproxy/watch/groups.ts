@@ -10,11 +10,6 @@ interface SharedWatcher {
   passedRevision: number;
 }
 
-interface Group {
-  readonly members: Set<Watcher>;
-  shared: SharedWatcher | undefined;
-}
-
 /**
  * `alone`: there is nothing to join. `waiting`: the shared watcher does not exist yet. `behind`: the
  * watcher must first prove that it has seen what the shared one has passed.
@@ -29,7 +24,10 @@ type JoinOutcome = "joined" | "alone" | "waiting" | "behind";
 export class WatchGroups {
   readonly #upstream: Upstream;
   readonly #meters: ProxyMeters;
-  readonly #groups = new Map<string, Group>();
+  readonly #groups = new Map<
+    string,
+    { members: Set<Watcher>; shared: SharedWatcher | undefined }
+  >();
   /** The streams of the shared watchers, by the metadata of the client that opened them. */
   readonly #streams = new Map<string, UpstreamStream>();
 

@@ -13,7 +13,7 @@ import {
 } from "../../../core/proto/index.ts";
 import type { MethodHandler } from "../../../io/grpc/index.ts";
 import { fail, serverStream } from "../context.ts";
-import { callerOf, type ConcurrencyContext, outward } from "./inner-call.ts";
+import { callerOf, type ConcurrencyContext, outward } from "./answer.ts";
 import { runScript, type Script, type Step } from "./script.ts";
 import { type Caller, get, oldest, openWatch, prefixOf, refusalOf } from "./steps.ts";
 

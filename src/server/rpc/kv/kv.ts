@@ -3,20 +3,30 @@
 import { ownBytes } from "../../../base/index.ts";
 import {
   checkDeleteRangeRequest,
+  checkPutAuth,
   checkPutRequest,
   checkRangeRequest,
   checkRangeStreamRequest,
+  checkTxnAuth,
   checkTxnRequest,
   isReadOnlyTxn,
   isSerializableTxn,
 } from "../../../core/apply/index.ts";
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import {
+  choosePathInSteps,
+  comparesRange,
+  comparisonSteps,
+  type Store,
+} from "../../../core/mvcc/index.ts";
+import {
   decodeCompactionRequest,
   decodeDeleteRangeRequest,
   decodePutRequest,
   decodeRangeRequest,
   decodeTxnRequest,
+  type DeleteRangeRequest,
+  type PutRequest,
   type RangeRequest,
   TooDeepError,
   type TxnRequest,
@@ -26,10 +36,10 @@ import type { Job } from "../../load/index.ts";
 import type { Settled } from "../../member/index.ts";
 import { fail, type RpcContext, serverStream, unary } from "../context.ts";
 import { identify, requireAdmin } from "../auth/identity.ts";
+import { rangeBytes, storedBytesOf, txnAnswerBytes } from "./answer-size.ts";
 import { type Read, reading, streaming } from "./kv-reads.ts";
-import { deletions, puts, type Quotas, txns } from "./kv-writes.ts";
 import { replying } from "../large-answer.ts";
-import { propose } from "./proposals.ts";
+import { propose, type Write, type WriteKind } from "./proposals.ts";
 
 export interface KvOptions {
   readonly maxTxnOps: number;
@@ -186,4 +196,72 @@ function firstField(
     if (byte < 0x80) return at + length <= end ? [at, at + length] : undefined;
   }
   return undefined;
+}
+
+// The writes of etcdserverpb.KV: what each reads, and how it is proposed.
+interface Quotas {
+  /** Throws if a prefix is over its quota. Call the returned function when the write has completed. */
+  reserve(write: PutRequest | TxnRequest): (() => void) | undefined;
+}
+
+type Settle = (outcome: Settled) => void;
+
+const puts = (context: RpcContext, quotas: Quotas | undefined): WriteKind<PutRequest> => ({
+  decode: decodePutRequest,
+  reads: { operation: (value) => ({ case: "requestPut", value }), answerBytes: storedBytesOf },
+  propose: (write, settle) =>
+    context.member.writes.put(write, withinQuotas(context, quotas, write, settle)),
+});
+
+const deletions = ({ member }: RpcContext): WriteKind<DeleteRangeRequest> => ({
+  decode: decodeDeleteRangeRequest,
+  reads: {
+    operation: (value) => ({ case: "requestDeleteRange", value }),
+    answerBytes: (store, request) => (request.prevKv ? rangeBytes(store, request) : 0),
+  },
+  propose: ({ bytes, info, origin }, settle) =>
+    member.loop.propose("deleteRange", bytes, settle, info, origin),
+});
+
+const txns = (context: RpcContext, quotas: Quotas | undefined): WriteKind<TxnRequest> => ({
+  decode: decodeTxnRequest,
+  reads: {
+    operation: (value) => ({ case: "requestTxn", value }),
+    answerBytes: (_, request) => txnAnswerBytes(context, request),
+    isSlow: hasLongComparisons,
+  },
+  propose: (write, settle) =>
+    context.member.writes.txn(write, withinQuotas(context, quotas, write, settle)),
+});
+
+/** Many comparisons of a long range end at their first key. */
+function hasLongComparisons(store: Store, request: TxnRequest): boolean {
+  if (!comparesRange(request) || comparisonSteps(store, request) <= 1) return false;
+  const { ranges } = store.counts;
+  const { done } = choosePathInSteps(store, request).next();
+  store.counts.ranges = ranges;
+  return done !== true;
+}
+
+/** Reserves a write's growth against the quotas of its prefixes until it has completed. */
+function withinQuotas(
+  { member }: RpcContext,
+  quotas: Quotas | undefined,
+  { request, info }: Write<PutRequest> | Write<TxnRequest>,
+  settle: Settle,
+): Settle {
+  let release: (() => void) | undefined;
+  try {
+    release = quotas?.reserve(request);
+  } catch (error) {
+    // Who may not write there must not learn about the prefix.
+    if ("success" in request) checkTxnAuth(member, info, request);
+    else checkPutAuth(member, info, request);
+    throw error;
+  }
+  if (release === undefined) return settle;
+  return (outcome) => {
+    release();
+    settle(outcome);
+  };
 }

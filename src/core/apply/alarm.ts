@@ -1,0 +1,41 @@
+// Alarm requests: they go through the log, so that every member refuses the same writes.
+import {
+  AlarmAction,
+  type AlarmMember,
+  type AlarmRequest,
+  AlarmType,
+  encodeAlarmResponse,
+  makeAlarmMember,
+} from "../proto/index.ts";
+import { type Answer, answer } from "./answer.ts";
+import type { Machine } from "./machine.ts";
+
+export function applyAlarm(machine: Machine, request: AlarmRequest): Answer {
+  const alarms = changed(machine, request);
+  // As in etcd, the header stays empty here. The RPC layer fills it.
+  return answer(machine.store.currentRevision, (header) => encodeAlarmResponse({ header, alarms }));
+}
+
+function changed(machine: Machine, request: AlarmRequest): AlarmMember[] {
+  const { alarms, records, effects } = machine;
+  const { action, alarm, memberID } = request;
+  const member = makeAlarmMember({ memberID, alarm });
+  switch (action) {
+    case AlarmAction.GET:
+      return alarms.list(alarm);
+    case AlarmAction.ACTIVATE:
+      if (alarm === AlarmType.NONE) return [];
+      // An alarm that is already raised is still part of the answer (AlarmStore.Activate).
+      if (!alarms.raise(alarm, memberID)) return [member];
+      records.saveAlarm(member);
+      effects.alarmChanged(member, true);
+      return [member];
+    case AlarmAction.DEACTIVATE:
+      if (!alarms.disarm(alarm, memberID)) return [];
+      records.deleteAlarm(member);
+      effects.alarmChanged(member, false);
+      return [member];
+    default:
+      return [];
+  }
+}
