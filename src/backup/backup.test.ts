@@ -13,8 +13,8 @@ import { DamageError, KeyError, parseKeys, sealer, unseal } from "./archive/enve
 import { changesName, nameParser, partNames, type Run, snapshotName } from "./archive/names.ts";
 import { basesInUse, expiredOnDemand, prune, type Rules } from "./archive/retention.ts";
 import { stepsOf, type Timeline, timelinesOf } from "./archive/timeline.ts";
-import { pruneTimelines } from "./record/pruner.ts";
 import { parseSchedule } from "./record/schedule.ts";
+import { pruneTimelines } from "./record/snapshot-keeper.ts";
 import { planRestore } from "./restore/plan.ts";
 import { Replay } from "./restore/replay.ts";
 import { memoryStore } from "./store/memory-store.fixture.ts";

@@ -42,13 +42,13 @@ export {
   isPermissionDenied,
   isRolledBack,
 } from "./error.ts";
-export { connect, type ConnectOptions, type Etcd } from "./etcd.ts";
+export { type ClientStatus, connect, type ConnectOptions, type Etcd } from "./etcd.ts";
 export type { HistoryOptions } from "./history.ts";
 export type { Bytes, Range, Target } from "./keys.ts";
 export { bytes, type Codec, json, text, validated } from "./keyspace/codec.ts";
-export type { Entry, EntryEvent, InvalidValueOptions } from "./keyspace/entries.ts";
+export type { Entry, EntryEvent, InvalidValueOptions } from "./keyspace/keyspace.ts";
 export type { Keyspace, KeyspaceWatch } from "./keyspace/keyspace.ts";
-export type { KeyspaceView } from "./keyspace/keyspace-view.ts";
+export type { KeyspaceView } from "./keyspace/keyspace.ts";
 export type { StandardSchema } from "./keyspace/standard-schema.ts";
 export type { Lease, LeaseOptions } from "./lease/lease.ts";
 export type { Listing, Page } from "./listing.ts";
@@ -79,7 +79,6 @@ export type { LockOptions } from "./recipes/claim-queue.ts";
 export type { RegisterOptions, Registration, Registry } from "./recipes/registry.ts";
 export type { Permit, Semaphore } from "./recipes/semaphore.ts";
 export type { CallOptions } from "./options.ts";
-export type { ClientStatus } from "./etcd.ts";
 export type { TlsOptions } from "./tls.ts";
 export type { Draft } from "./transact.ts";
 export type { Txn, TxnResult } from "./txn.ts";

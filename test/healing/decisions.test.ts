@@ -7,7 +7,7 @@ import { DiskError, existsOn, silentLog, writeWholeFile } from "../../src/io/hos
 import { nodeHost } from "../../src/io/host/node/index.ts";
 import { WalError } from "../../src/io/wal/index.ts";
 import { configFrom, parseFlags } from "../../src/server/config/index.ts";
-import { Supervisor } from "../../src/server/embed/start/supervisor.ts";
+import { Supervisor } from "../../src/server/embed/index.ts";
 import { verdictOf } from "../../src/server/healing/alarm-check.ts";
 import {
   Healer,

@@ -1,22 +1,17 @@
 // Entries with typed keys and values: `keyspace("/svc/{env}/{name}", codec)`.
+import { isUtf8 } from "node:buffer";
+import { errorText } from "../../base/index.ts";
+import { Code } from "../../core/errors/index.ts";
 import { closing } from "../generators.ts";
 import type { Scope } from "../keys.ts";
 import type { DeleteGuard, GetOptions, Guard, Kv, NotWritten, PutOptions, Written } from "../kv.ts";
-import { type CallOptions, checkOptions } from "../options.ts";
+import { type CallOptions, checkOptions, is } from "../options.ts";
+import type { Keyed, Pair } from "../pair.ts";
 import type { Session } from "../session.ts";
-import type { ViewOptions } from "../view.ts";
+import { View, type ViewOptions, type ViewSource } from "../view.ts";
 import type { Watch, WatchOptions } from "../watch/watch.ts";
+import { CallError, notify } from "../wire/index.ts";
 import { type Codec, encodeWith } from "./codec.ts";
-import {
-  decodeEntry,
-  decodeOrSkip,
-  type Entry,
-  type EntryEvent,
-  type InvalidValueOptions,
-  invalidValueRules,
-  match,
-} from "./entries.ts";
-import { KeyspaceView } from "./keyspace-view.ts";
 import { type Parameters, Template } from "./template.ts";
 
 export interface KeyspaceDeps {
@@ -143,5 +138,205 @@ export class Keyspace<Text extends string, Value, Input> {
         if (entry !== undefined) yield { type: "put", ...entry };
       }
     }
+  }
+}
+
+// A view whose keys and values are those of a keyspace.
+interface Selection<Text extends string, Value> {
+  readonly template: Template<Text>;
+  readonly codec: Pick<Codec<Value>, "decode">;
+  readonly parameters: Partial<Parameters<Text>>;
+}
+
+/** The entry of each pair that belongs to the view, or the error of its malformed value. */
+type Decoded<Text extends string, Value> = WeakMap<Pair, Entry<Text, Value> | { error: unknown }>;
+
+/**
+ * The entries of a keyspace in memory, which follow the cluster like a `View`. With `onInvalid` it keeps
+ * the last good entry of a key whose value is malformed. Without it, reading that entry throws.
+ */
+export class KeyspaceView<Text extends string, Value>
+  implements Iterable<Entry<Text, Value>>, AsyncDisposable
+{
+  readonly #view: View;
+  readonly #selection: Selection<Text, Value>;
+  readonly #decoded: Decoded<Text, Value>;
+
+  private constructor(
+    view: View,
+    selection: Selection<Text, Value>,
+    decoded: Decoded<Text, Value>,
+  ) {
+    this.#view = view;
+    this.#selection = selection;
+    this.#decoded = decoded;
+  }
+
+  static async open<Text extends string, Value>(
+    source: Pick<ViewSource, "session" | "scope">,
+    selection: Selection<Text, Value>,
+    options: ViewOptions & InvalidValueOptions,
+  ): Promise<KeyspaceView<Text, Value>> {
+    checkOptions("view", options, invalidValueRules);
+    const { template, codec, parameters } = selection;
+    const decoded: Decoded<Text, Value> = new WeakMap();
+    const admit = async (pair: Pair): Promise<boolean> => {
+      const found = match(template, pair, parameters);
+      if (found === undefined) return false;
+      const entry = await decodeOrSkip(codec, pair, found, options).catch((error: unknown) => ({
+        error,
+      }));
+      if (entry !== undefined) decoded.set(pair, entry);
+      return entry !== undefined;
+    };
+    const target = { prefix: template.prefix(parameters) };
+    const view = await View.open({ ...source, target, admit }, options);
+    return new KeyspaceView(view, selection, decoded);
+  }
+
+  /** The view shows the cluster as it was at this revision. */
+  get revision(): number {
+    return this.#view.revision;
+  }
+
+  /** True while the view follows a member that serves. */
+  get isCurrent(): boolean {
+    return this.#view.isCurrent;
+  }
+
+  /** The number of entries. */
+  get size(): number {
+    return this.#view.size;
+  }
+
+  /** Returns an entry, or undefined. */
+  get(parameters: Parameters<Text>): Entry<Text, Value> | undefined {
+    return this.#entryOf(this.#view.get(this.#selection.template.key(parameters)));
+  }
+
+  /** Returns true if the entry exists, even if reading it would throw. */
+  has(parameters: Parameters<Text>): boolean {
+    return this.#view.has(this.#selection.template.key(parameters));
+  }
+
+  /** Iterates over the entries, in no particular order. */
+  *values(): Generator<Entry<Text, Value>, void, undefined> {
+    for (const pair of this.#view.values()) yield this.#entryOf(pair)!;
+  }
+
+  [Symbol.iterator](): Generator<Entry<Text, Value>, void, undefined> {
+    return this.values();
+  }
+
+  /** Yields what changes after this call. A slow loop gets only the last state of each entry. */
+  changes(
+    options: Pick<ViewOptions, "signal"> = {},
+  ): AsyncGenerator<EntryEvent<Text, Value>, void, undefined> {
+    const changes = this.#view.changes(options);
+    return closing(this.#eventsOf(changes), () => void changes.return());
+  }
+
+  /**
+   * Resolves as soon as `holds` is true of the view.
+   * @throws {EtcdError} At the timeout, on an abort, or when the view is closed.
+   */
+  until(holds: (view: this) => boolean, options: ViewOptions = {}): Promise<void> {
+    return this.#view.until(() => holds(this), options);
+  }
+
+  /** Stops following the cluster. The contents stay as they are. */
+  close(): void {
+    this.#view.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#view[Symbol.asyncDispose]();
+  }
+
+  #entryOf(pair: Pair | undefined): Entry<Text, Value> | undefined {
+    const decoded = pair && this.#decoded.get(pair);
+    if (decoded !== undefined && "error" in decoded) throw decoded.error;
+    return decoded;
+  }
+
+  async *#eventsOf(
+    changes: ReturnType<View["changes"]>,
+  ): AsyncGenerator<EntryEvent<Text, Value>, void, undefined> {
+    for await (const change of changes) {
+      const parameters = match(this.#selection.template, change, this.#selection.parameters);
+      if (parameters === undefined) continue;
+      const entry = this.#entryOf(change.pair);
+      yield entry === undefined ? { type: "delete", parameters } : { type: "put", ...entry };
+    }
+  }
+}
+
+// Turns the pairs of a keyspace into entries.
+/** A key's parameters and its decoded value. */
+export interface Entry<Text extends string, Value> {
+  readonly parameters: Parameters<Text>;
+  readonly value: Value;
+  /** The stored pair, with its revisions. */
+  readonly pair: Pair;
+}
+
+/** An entry that was written or deleted. */
+export type EntryEvent<Text extends string, Value> =
+  | ({ readonly type: "put" } & Entry<Text, Value>)
+  | { readonly type: "delete"; readonly parameters: Parameters<Text> };
+
+/** The option of a keyspace's `list`, `watch` and `view` that lets them go on after a malformed value. */
+export interface InvalidValueOptions {
+  /**
+   * Called with the error of each malformed value, whose `key` names it. The value is then skipped, so a
+   * view keeps the key's last good entry. Without this option, reading the value throws.
+   */
+  readonly onInvalid?: ((error: CallError) => void) | undefined;
+}
+
+/** Returns the key's parameters, or undefined if it does not fit the template and the wanted values. */
+function match<Text extends string>(
+  template: Template<Text>,
+  keyed: Keyed,
+  wanted: Partial<Parameters<Text>>,
+): Parameters<Text> | undefined {
+  const found = isUtf8(keyed.keyBytes) ? template.read(keyed.key) : undefined;
+  if (found === undefined) return undefined;
+  const entries = Object.entries(wanted) as [keyof Parameters<Text>, string | undefined][];
+  return entries.every(([name, value]) => value === undefined || found[name] === value)
+    ? found
+    : undefined;
+}
+
+/** Like `decodeEntry`, but with `onInvalid` it reports a malformed value and returns undefined. */
+async function decodeOrSkip<Text extends string, Value>(
+  codec: Pick<Codec<Value>, "decode">,
+  pair: Pair,
+  parameters: Parameters<Text>,
+  { onInvalid }: InvalidValueOptions,
+): Promise<Entry<Text, Value> | undefined> {
+  return await decodeEntry(codec, pair, parameters).catch((error: CallError) => {
+    if (onInvalid === undefined) throw error;
+    notify(onInvalid, error);
+    return undefined;
+  });
+}
+
+const invalidValueRules = { onInvalid: is.function };
+
+/** Throws an error that names the key if the codec refuses the value. */
+async function decodeEntry<Text extends string, Value>(
+  codec: Pick<Codec<Value>, "decode">,
+  pair: Pair,
+  parameters: Parameters<Text>,
+): Promise<Entry<Text, Value>> {
+  const { key } = pair;
+  try {
+    return { parameters, value: await codec.decode(pair.bytes), pair };
+  } catch (cause) {
+    // A validator's error keeps its message and its issues.
+    if (cause instanceof CallError) throw cause.with({ key });
+    const message = `invalid value of the key ${JSON.stringify(key)}: ${errorText(cause)}`;
+    throw new CallError(Code.InvalidArgument, message, { key, cause });
   }
 }

@@ -12,8 +12,7 @@ import {
   type Reader,
   type Wire,
 } from "../wire/index.ts";
-import { SeenHistory } from "./rollback.ts";
-import { type Watcher, WatchStream } from "./watch-stream.ts";
+import { SeenHistory, type Watcher, WatchStream } from "./watch-stream.ts";
 
 /** Above this the watch stops. It resumes from history once the events are read. */
 const waitingBytesMax = 4 << 20;

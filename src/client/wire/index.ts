@@ -11,9 +11,10 @@ export {
   CallError,
   closedError,
   connectionFailureOf,
+  HandshakeError,
   isClosed,
 } from "./call-error.ts";
-export { compactedAfter } from "./compacted-revision.ts";
+export { compactedAfter, Wire, type WireOptions } from "./wire.ts";
 export type { Login } from "./credentials.ts";
 export { exponentialBackoffMs, hashTimeoutMs, isInterrupted, isStaleToken } from "./retry.ts";
 export { type Cancel, type ClientHost, type Connection, type Host, unref } from "./host.ts";
@@ -21,6 +22,3 @@ export { notify } from "./listeners.ts";
 export { methods, type UnaryMethod } from "./methods.ts";
 export type { Reader, WireStream } from "./stream.ts";
 export type { ConnectionState, EndpointStatus } from "./subchannel.ts";
-export { Wire, type WireOptions } from "./wire.ts";
-
-export { HandshakeError } from "./call-error.ts";

@@ -3,12 +3,11 @@
 // membership, which do not know each other. It never waits, and an error means that nothing changed.
 export { type Answer, isPieced, type Outcome, type Response } from "./answer.ts";
 export { Alarms } from "./alarms.ts";
-export { Applier, type EntryOutcome } from "./applier.ts";
+export { Applier, applyCompaction, type EntryOutcome } from "./applier.ts";
 export { checkPutAuth, checkLeaseRead, checkLeaseWrite, checkTxnAuth } from "./auth-check.ts";
 export { ClusterRecords, leaseKey } from "./cluster-records.ts";
 export { leaseGrantBytes, putBytes, putCost } from "./gates.ts";
 export type { Machine } from "./machine.ts";
-export { applyCompaction } from "./applier.ts";
 export { applyDeleteRange } from "./delete-range.ts";
 export { applyPut } from "./put.ts";
 export { mayReadRecords, type Operation, readRecordsOf, visitRecordsRead } from "./records-read.ts";

@@ -1,5 +1,5 @@
 // Users, roles and the state of auth as the backend keeps them.
-import { bytesFromLatin1, encodeUtf8, ownBytes } from "../../base/index.ts";
+import { bytesFromLatin1, emptyBytes, encodeUtf8, ownBytes } from "../../base/index.ts";
 import {
   decodeRole,
   decodeUser,
@@ -12,7 +12,6 @@ import type { AuthBackend, AuthBucket } from "./ports.ts";
 
 const enabledKey = bytesFromLatin1("authEnabled");
 const revisionKey = bytesFromLatin1("authRevision");
-const noBytes = new Uint8Array(0);
 
 export class AuthRecords {
   readonly #backend: AuthBackend;
@@ -70,7 +69,7 @@ export class AuthRecords {
 
   #all<Message>(bucket: AuthBucket, decode: (bytes: Uint8Array) => Message): Message[] {
     const found: Message[] = [];
-    this.#backend.visit(bucket, noBytes, undefined, (_key, value) => {
+    this.#backend.visit(bucket, emptyBytes, undefined, (_key, value) => {
       found.push(decode(ownBytes(value)));
       return true;
     });

@@ -1,5 +1,5 @@
 // The auth store: users, roles, and permission checks (etcd's auth.authStore).
-import { latin1FromBytes } from "../../base/index.ts";
+import { emptyBytes, latin1FromBytes } from "../../base/index.ts";
 import { type EtcdError, errors } from "../errors/index.ts";
 import type {
   AuthRoleGrantPermissionRequest,
@@ -20,8 +20,6 @@ import {
 } from "./roles.ts";
 import { AuthState, rootRole, rootUser } from "./state.ts";
 import { addUser, changePassword, deleteUser, grantRole, revokeRole, userOf } from "./users.ts";
-
-const noBytes = new Uint8Array(0);
 
 /** What Authenticate must know of a user before it looks at the password. */
 export interface StoredPassword {
@@ -162,7 +160,7 @@ export class AuthStore {
 
   /** @throws userEmpty, authOldRevision, permissionDenied */
   checkPut(info: AuthInfo | undefined, key: Uint8Array): void {
-    this.checkDeleteRange(info, key, noBytes);
+    this.checkDeleteRange(info, key, emptyBytes);
   }
 
   /** @throws userEmpty, authOldRevision, permissionDenied */

@@ -1,5 +1,5 @@
 // Applies requests about users. Each is checked fully before anything changes (auth/store.go, User*).
-import { encodeUtf8 } from "../../base/index.ts";
+import { emptyBytes, encodeUtf8 } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import {
   type AuthUserAddRequest,
@@ -12,8 +12,6 @@ import {
 } from "../proto/index.ts";
 import { decodeBase64 } from "./base64.ts";
 import { type AuthState, compareNames, rootRole, rootUser } from "./state.ts";
-
-const noBytes = new Uint8Array(0);
 
 /** @throws userNotFound */
 export function userOf(state: AuthState, name: string): User {
@@ -38,7 +36,7 @@ export function addUser(state: AuthState, request: AuthUserAddRequest): void {
   if (name.length === 0) throw errors.userEmpty();
   if (state.user(name) !== undefined) throw errors.userAlreadyExist();
   const options = request.options ?? makeUserAddOptions();
-  const password = options.noPassword ? noBytes : passwordOf(request.hashedPassword);
+  const password = options.noPassword ? emptyBytes : passwordOf(request.hashedPassword);
   state.saveUser(makeUser({ name: encodeUtf8(name), password, options }));
   state.commitRevision();
   state.log.info("added a user", { "user-name": name });
@@ -61,7 +59,7 @@ export function deleteUser(state: AuthState, name: string): void {
 export function changePassword(state: AuthState, request: AuthUserChangePasswordRequest): void {
   const { name } = request;
   const user = userOf(state, name);
-  const password = user.options?.noPassword ? noBytes : passwordOf(request.hashedPassword);
+  const password = user.options?.noPassword ? emptyBytes : passwordOf(request.hashedPassword);
   state.saveUser({ ...user, password });
   state.commitRevision();
   state.tokens.invalidateUser(name);

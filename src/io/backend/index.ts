@@ -6,10 +6,10 @@ export type { BackendOptions } from "./backend-options.ts";
 export { FileBackend } from "./backend.ts";
 export { defragmentNow } from "./defrag.ts";
 export { IndexFile } from "./index-file.ts";
-export { packedFillOf } from "./size-fields.ts";
 export {
   type DatabaseSize,
   defragmentedFields,
   defragmentingFields,
+  packedFillOf,
   sizeFields,
 } from "./size-fields.ts";

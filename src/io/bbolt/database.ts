@@ -12,9 +12,8 @@ import { Freelist } from "./pages/freelist.ts";
 import { PageLoader, type PageRequest } from "./pages/page-loader.ts";
 import { PageSums } from "./pages/page-sums.ts";
 import { Pager } from "./pages/pager.ts";
-import { ReadTransaction } from "./transaction.ts";
 import { type MoveOptions, type MovePlan, planMoves } from "./tree/move-plan.ts";
-import { View } from "./view.ts";
+import { ReadTransaction, View } from "./view.ts";
 import type { Prefetch, Work } from "./tree/work.ts";
 
 /**

@@ -1,5 +1,5 @@
 // Handles each received frame (RFC 9113 §6).
-import { readUint32BE } from "../../base/index.ts";
+import { emptyBytes, readUint32BE } from "../../base/index.ts";
 import type { Http2Connection } from "./connection.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
 import type { FloodGuard } from "./flood-guard.ts";
@@ -144,7 +144,7 @@ export class Receiver implements FrameSink {
       return this.#abort(stream, protocolError);
     }
     stream.moveTo(streamEvent.receiveEnd);
-    stream.onBody(noBytes, 0, 0, true);
+    stream.onBody(emptyBytes, 0, 0, true);
   }
 
   #onRequest(section: HeaderSection): void {
@@ -322,8 +322,6 @@ export class Receiver implements FrameSink {
     this.#guard.onResetSent(this.#connection.nowMs);
   }
 }
-
-const noBytes = new Uint8Array(0);
 
 const lengthFits = (stream: Http2Stream): boolean =>
   stream.head.contentLength < 0 || stream.head.contentLength === stream.bodyBytes;

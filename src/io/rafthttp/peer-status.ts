@@ -1,6 +1,5 @@
 // Tracks whether a peer is active: from its first success to its next failure (peer_status.go).
-import type { Id64 } from "../../base/index.ts";
-import { id64Hex } from "../../base/index.ts";
+import { type Id64, id64Hex } from "../../base/index.ts";
 import { MessageType } from "../../core/raft/index.ts";
 import type { PeerCounters } from "./counters.ts";
 import type { TransportContext } from "./ports.ts";

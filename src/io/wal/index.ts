@@ -10,9 +10,8 @@ export {
   type WalContent,
   type WalLocation,
 } from "./read.ts";
-export { repairWal } from "./wal-files.ts";
+export { createWal, openOrRepairWal, openWal, repairWal } from "./wal-files.ts";
 export { walExists } from "./segment-name.ts";
 export { type Wal } from "./wal.ts";
 export { isWalError, WalError, type WalErrorCode } from "./wal-error.ts";
-export { createWal, openOrRepairWal, openWal } from "./wal-files.ts";
 export type { WalMeter, WalOptions } from "./wal-options.ts";

@@ -148,7 +148,7 @@ function versionsIn({ type, data }: Entry): string[] {
 /** An etcd version. Only major and minor matter for files. */
 type StorageVersion = Version;
 
-const firstKnownVersion: StorageVersion = { major: 3, minor: 5, patch: 0 };
+export const firstKnownVersion: StorageVersion = { major: 3, minor: 5, patch: 0 };
 /** The first minor version whose database records its storage version. */
 const firstNamedMinor = 6;
 /** The newest minor version whose schema changes are known. */

@@ -1,4 +1,7 @@
 // Runs the doctor's checks.
+import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { connect } from "node:tls";
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import { Code, type Etcd, EtcdError } from "../../client/index.ts";
 import { connectionFailureOf, HandshakeError } from "../../client/wire/index.ts";
@@ -10,9 +13,9 @@ import {
   type SeenMember,
   surveyMembers,
 } from "../members/index.ts";
+import { urlOf } from "../metrics/index.ts";
 import { checkAutopilot } from "./autopilot-findings.ts";
 import { backupFindings, eventFindings, writesBackup } from "./backup-findings.ts";
-import { checkCertificates } from "./certificate-findings.ts";
 import {
   endpointFindings,
   leaderFindings,
@@ -260,4 +263,77 @@ async function repairsUnderWay(
     }),
   );
   return repairs;
+}
+
+// Checks the expiry of the certificates that members serve, and of the command's own.
+const dayMs = 86_400_000;
+
+async function checkCertificates(
+  members: readonly SeenMember[],
+  access: ClusterAccess,
+): Promise<Outcome> {
+  const { endpoints, tls, commandTimeoutMs } = access;
+  const advertised = members.flatMap(({ member, endpoint }) =>
+    member.peerUrls.concat(endpoint ?? []),
+  );
+  const urls = [
+    ...new Set([...endpoints, ...advertised].map((endpoint) => urlOf(endpoint, access))),
+  ].filter((url) => /^(?:https|unixs):/.test(url));
+  const files = [tls?.cert, tls?.cacert].filter(Boolean);
+  if (urls.length + files.length === 0) return notApplicable("no URL uses TLS");
+  const served = await Promise.all(
+    urls.map((url) => servedCertificateFindings(url, commandTimeoutMs)),
+  );
+  return {
+    detail: [...urls, ...files].join(", "),
+    findings: [
+      ...served.flat(),
+      ...fileCertificateFindings(tls?.cert ?? "", "chain"),
+      ...fileCertificateFindings(tls?.cacert ?? "", "authorities"),
+    ],
+  };
+}
+
+async function servedCertificateFindings(url: string, timeoutMs: number): Promise<Finding[]> {
+  const isTcp = url.startsWith("https://") && URL.canParse(url);
+  const end = isTcp ? await servedEnd(new URL(url), timeoutMs) : undefined;
+  if (end !== undefined) return endFindings(`the certificate of ${url}`, end);
+  const what = `the certificate of ${url} cannot be read from here`;
+  return [unchecked(what, "run the doctor on a member's machine", "note")];
+}
+
+/** Findings for a file of --cert or --cacert. A bundle of authorities is good until its last one ends. */
+function fileCertificateFindings(path: string, kind: "chain" | "authorities"): Finding[] {
+  if (path === "") return [];
+  const blocks = readFileSync(path, "utf8").match(
+    /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
+  );
+  if (blocks === null) return [unchecked(`${path} holds no PEM certificate`, "check the file")];
+  const ends = blocks.map((block) => Date.parse(new X509Certificate(block).validTo));
+  return endFindings(
+    `the certificate in ${path}`,
+    kind === "chain" ? Math.min(...ends) : Math.max(...ends),
+  );
+}
+
+/** Nothing is sent, so nothing is verified: an expired certificate must be readable, too. */
+function servedEnd({ hostname, port }: URL, timeout: number): Promise<number | undefined> {
+  return new Promise((resolve) => {
+    const host = hostname.replaceAll(/[[\]]/g, "");
+    const socket = connect({ host, port: Number(port || 443), timeout, rejectUnauthorized: false });
+    const end = (endMs?: number): void => {
+      socket.destroy();
+      resolve(endMs);
+    };
+    socket.on("secureConnect", () => end(Date.parse(socket.getPeerCertificate().valid_to)));
+    for (const event of ["error", "timeout", "close"]) socket.on(event, () => end());
+  });
+}
+
+function endFindings(subject: string, endMs: number): Finding[] {
+  const days = Math.floor((endMs - Date.now()) / dayMs);
+  if (days >= 30) return [];
+  const what = days < 0 ? `${subject} has expired` : `${subject} ends in ${days} days`;
+  const advice = "renew the file: members read their own at each handshake";
+  return [{ severity: days < 7 ? "critical" : "warning", what, advice }];
 }

@@ -2,9 +2,9 @@ import { humanSize } from "../../base/index.ts";
 import { Code, type Etcd, EtcdError, isPermissionDenied, op, when } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { escapeBytes } from "../values/index.ts";
-import { batchesOf, isTooLarge, isTooManyOperations, requestBytesOf } from "./batches.ts";
 import { splitText } from "./notes.ts";
 import type { Change, Plan, Report } from "./plan.ts";
+import { batchesOf, isTooLarge, isTooManyOperations, requestBytesOf } from "./ranges.ts";
 
 export interface ApplyOptions {
   /**

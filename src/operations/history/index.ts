@@ -3,7 +3,7 @@
 // change, and reports what is done and what remains.
 export { type ApplyOptions, applyPlan, checkLimits } from "./apply-plan.ts";
 export type { Change, KeyState, Plan, PlanOptions, Report, WantedKey } from "./plan.ts";
-export { batchesOf } from "./batches.ts";
+export { batchesOf, contains, isOneKey, type KeyRange, rangeOf, scan } from "./ranges.ts";
 export { changesBetween } from "./differences.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
 export {
@@ -20,6 +20,5 @@ export { planRevert } from "./plan-revert.ts";
 export { planState, planWrites } from "./plan-state.ts";
 export { planUndelete } from "./plan-undelete.ts";
 export { planUndo } from "./plan-revert.ts";
-export { contains, isOneKey, type KeyRange, rangeOf, scan } from "./ranges.ts";
 export { noTimes, revisionAt, type RevisionTime, timesFrom } from "./revision-times.ts";
 export { storedVersions } from "./ranges.ts";

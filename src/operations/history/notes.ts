@@ -2,8 +2,8 @@
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { kubernetesMetadata, escapeBytes } from "../values/index.ts";
-import { batchesOf } from "./batches.ts";
 import type { Change, LeftOutReason, Plan, Report } from "./plan.ts";
+import { batchesOf } from "./ranges.ts";
 
 const namedKeysMax = 5;
 

@@ -9,14 +9,16 @@ import {
 } from "../../base/index.ts";
 import {
   type Etcd,
+  EtcdError,
   isCompacted,
   op,
   type Pair,
   type Target,
   type WatchEvent,
 } from "../../client/index.ts";
+import { errors } from "../../core/errors/index.ts";
 import { kubernetesMetadata } from "../values/index.ts";
-import { changesMax, isTooManyOperations } from "./batches.ts";
+import type { Change } from "./plan.ts";
 
 /** From `from` up to, not including, `to`, which may be the open end. */
 export interface KeyRange {
@@ -164,3 +166,38 @@ export async function beforeTermination(
   }
   return version;
 }
+
+// Splits changes into transactions that a server accepts.
+/** The default of --max-txn-ops. */
+const changesMax = 128;
+/** Well below the default of --max-request-bytes. A larger change goes alone. */
+const bytesMax = 1024 * 1024;
+
+/** Estimates a change's size. Its key appears three times: in the condition and in both branches. */
+export const requestBytesOf = ({ key, wanted }: Change): number =>
+  3 * key.length + (wanted?.value.length ?? 0);
+
+/** The transactions for a server with default limits. */
+export function* batchesOf(changes: readonly Change[]): Generator<Change[]> {
+  let batch: Change[] = [];
+  let bytes = 0;
+  for (const change of changes) {
+    const size = requestBytesOf(change);
+    if (batch.length === changesMax || (batch.length > 0 && bytes + size > bytesMax)) {
+      yield batch;
+      [batch, bytes] = [[], 0];
+    }
+    batch.push(change);
+    bytes += size;
+  }
+  if (batch.length > 0) yield batch;
+}
+
+export const isTooManyOperations = (error: unknown): boolean =>
+  error instanceof EtcdError && error.message === errors.tooManyOps().message;
+
+/** Far above its limit, a request is refused by gRPC before etcd sees it. */
+export const isTooLarge = (error: unknown): error is EtcdError =>
+  error instanceof EtcdError &&
+  (error.message === errors.requestTooLarge().message ||
+    error.message.includes("message larger than max"));

@@ -14,7 +14,7 @@ export {
   flagsText,
 } from "../config/index.ts";
 export { type TerminalOutput, runServer } from "./run.ts";
-export type { RunningServer as RunningMember } from "./start/supervisor.ts";
+export { type RunningServer as RunningMember, Supervisor } from "./start/start.ts";
 export { etcdVersion, gitSha, quorateVersion, versionText } from "./version.ts";
 
 /** Loads the member's code lazily, because --version and a refused flag need none of it. */

@@ -21,14 +21,13 @@ import { withProfiles } from "../debugging/index.ts";
 import { methodCounts } from "../metrics/index.ts";
 import { proxyEndpoints, runProxyCommand } from "../tcpproxy/index.ts";
 import { type ProxyFlags, proxyFlagSpecs, readProxyFlags } from "./flags.ts";
-import { GrpcProxy } from "./grpc-proxy.ts";
+import { GrpcProxy, keepRegistered } from "./grpc-proxy.ts";
 import { Ordering } from "./kv/ordering.ts";
 import { cached } from "./kv/range-cache.ts";
 import { Leasing } from "./leasing/leasing.ts";
 import { ProxyMeters, proxyMetrics } from "./metrics.ts";
 import { namespaced } from "./namespace.ts";
 import { probes } from "./probes.ts";
-import { keepRegistered } from "./registry.ts";
 import type { Upstream } from "./upstream.ts";
 
 const dialTimeoutMs = 5_000;

@@ -1,12 +1,10 @@
 // server/metrics: the content of /metrics. Modules count in plain fields, which are read at each scrape,
 // so requests allocate nothing. All of etcd's names, kinds, labels and buckets exist from the start. A
 // family is zero until `MetricsRegistry.feed` gives it a source.
-export { addStorageMetrics } from "./own-metrics.ts";
-export { addAutopilotMetrics } from "./own-metrics.ts";
+export { addAutopilotMetrics, addHandshakeMetrics, addStorageMetrics } from "./own-metrics.ts";
 export { etcdFamilies } from "./etcd-families.ts";
 export { counter, type Family, gauge } from "./family.ts";
 export { addGrpcMetrics, methodCounts } from "./grpc-metrics.ts";
-export { addHandshakeMetrics } from "./own-metrics.ts";
 export { metricsListener } from "./listener.ts";
 export { NetworkMeters } from "./network-metrics.ts";
 export { addProcessMetrics } from "./process-metrics.ts";

@@ -94,7 +94,7 @@ export async function exportKeys(
 }
 
 // One level of the key tree. etcd has no folders, so the listing jumps over the keys inside each one.
-interface TreeEntry {
+export interface TreeEntry {
   /** The whole key, or a folder's prefix. */
   readonly path: string;
   readonly name: string;

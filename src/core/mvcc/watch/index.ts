@@ -21,6 +21,5 @@
 export type { StoreEvent } from "../store-event.ts";
 export type { EventRun } from "./event-run.ts";
 export { WatchHub } from "./hub.ts";
-export type { WatchSink } from "./source.ts";
-export type { WatchSource } from "./source.ts";
+export type { WatchSink, WatchSource } from "./source.ts";
 export type { WatchStream } from "./stream.ts";

@@ -1,5 +1,6 @@
 // Routes and checks raft's requests on the peer port (Handler in transport.go, http.go).
-import { encodeUtf8 } from "../../../base/index.ts";
+import { BytePieces, encodeUtf8, type Id64, id64Hex } from "../../../base/index.ts";
+import { decodeMessage, type Message } from "../../../core/proto/index.ts";
 import { minClusterVersion } from "../../../release/index.ts";
 import type { HeaderFields, PeerRequest, PeerResponse } from "../../http/index.ts";
 import type { TransportContext } from "../ports.ts";
@@ -11,11 +12,10 @@ import {
   snapshotPath,
   streamPath,
 } from "../requests.ts";
+import type { StreamType } from "../stream/stream-type.ts";
 import { incompatibility, parsePeerVersion } from "../version.ts";
-import { PostHandler } from "./post-handler.ts";
-import { memberIdOf, replyError, replyWrongMethod } from "./replies.ts";
+import { memberIdOf, replyError, replyNoContent, replyWrongMethod } from "./replies.ts";
 import { SnapshotHandler, unknownSender } from "./snapshot-handler.ts";
-import { type PeerTable, StreamHandler } from "./stream-handler.ts";
 
 export class Handlers {
   readonly #context: TransportContext;
@@ -139,4 +139,176 @@ function refusalOf(context: TransportContext, request: PeerRequest): string | un
     return clusterMismatchText;
   }
   return undefined;
+}
+
+// GET /raft/stream/<type>/<id>: a peer opens the stream on which we send to it (streamHandler in http.go).
+/** The peers of the transport, as its handlers see them. */
+export interface PeerTable {
+  hasPeer(id: Id64): boolean;
+  /** Gives a peer the connection it dialled. */
+  attach(id: Id64, type: StreamType, response: PeerResponse): void;
+  /** Registers an unknown member's URLs. Invalid URLs are ignored. */
+  introduce(id: Id64, urls: readonly string[]): void;
+}
+
+class StreamHandler {
+  readonly #context: TransportContext;
+  readonly #peers: PeerTable;
+  readonly #headers: HeaderFields;
+
+  constructor(context: TransportContext, peers: PeerTable, headers: HeaderFields) {
+    this.#context = context;
+    this.#peers = peers;
+    this.#headers = headers;
+  }
+
+  /** Handles a request that has passed the compatibility check. */
+  handle(request: PeerRequest, response: PeerResponse): void {
+    const refuse = (status: number, text: string): void =>
+      replyError(response, status, text, this.#headers);
+    const type = typeOf(request.path);
+    if (type === undefined) {
+      this.#debug(request.path);
+      refuse(404, "invalid path");
+      return;
+    }
+    const fromText = baseOf(request.path);
+    const from = memberIdOf(fromText);
+    if (from === undefined) {
+      this.#warn("failed to parse path into ID", { path: fromText });
+      refuse(404, "invalid from");
+      return;
+    }
+    const fromField = { "remote-peer-id-from": id64Hex(from) };
+    if (this.#context.options.raft.isIdRemoved(from)) {
+      this.#warn("rejected stream from remote peer because it was removed", fromField);
+      refuse(410, "removed member");
+      return;
+    }
+    const cluster = { "cluster-id": this.#context.clusterHex };
+    if (!this.#peers.hasPeer(from)) {
+      const urls = request.header("X-PeerURLs");
+      if (urls !== "") this.#peers.introduce(from, urls.split(","));
+      this.#warn("failed to find remote peer in cluster", { ...fromField, ...cluster });
+      refuse(404, "error sender not found");
+      return;
+    }
+    const to = request.header("X-Raft-To");
+    if (to !== this.#context.localHex) {
+      const fields = { "remote-peer-id-header": to, ...fromField, ...cluster };
+      this.#warn("ignored streaming request; ID mismatch", fields);
+      refuse(412, "to field mismatch");
+      return;
+    }
+    response.head(200, this.#headers);
+    this.#peers.attach(from, type, response);
+  }
+
+  #warn(words: string, fields: Record<string, string>): void {
+    this.#context.options.log.warn(words, { ...this.#ids(), ...fields });
+  }
+
+  #debug(path: string): void {
+    const words = "ignored unexpected streaming request path";
+    this.#context.options.log.debug(words, { ...this.#ids(), path });
+  }
+
+  #ids(): Record<string, string> {
+    const { localHex } = this.#context;
+    return { "local-member-id": localHex, "remote-peer-id-stream-handler": localHex };
+  }
+}
+
+function typeOf(path: string): StreamType | undefined {
+  const directory = path.slice(0, path.lastIndexOf("/"));
+  if (directory === `${streamPath}/msgapp`) return "msgapp";
+  return directory === `${streamPath}/message` ? "message" : undefined;
+}
+
+const baseOf = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
+
+// POST /raft: one message in a body of its own (pipelineHandler of http.go).
+class PostHandler {
+  readonly #context: TransportContext;
+  readonly #headers: HeaderFields;
+  /** The total size of the bodies that are still being read. */
+  #reading = 0;
+
+  constructor(context: TransportContext) {
+    this.#context = context;
+    this.#headers = { "X-Etcd-Cluster-ID": context.clusterHex };
+  }
+
+  /** Handles a request that has passed the compatibility check. */
+  handle(request: PeerRequest, response: PeerResponse): void {
+    const { postBytesMax, postBytesMaxTogether } = this.#context.limits;
+    const chunks = new BytePieces();
+    let size = 0;
+    let isOver = false;
+    const finish = (): void => {
+      isOver = true;
+      this.#reading -= size;
+    };
+    request.read({
+      onBytes: (bytes) => {
+        if (isOver) return;
+        size += bytes.length;
+        this.#reading += bytes.length;
+        if (size <= postBytesMax && this.#reading <= postBytesMaxTogether) {
+          chunks.push(bytes);
+          return;
+        }
+        finish();
+        this.#unreadable(request, response, new Error("request body too large"));
+        response.abort();
+      },
+      onEnd: () => {
+        if (isOver) return;
+        finish();
+        this.#process(request, response, chunks.take());
+      },
+      onError: (error) => {
+        if (isOver) return;
+        finish();
+        this.#unreadable(request, response, error);
+      },
+    });
+  }
+
+  #process(request: PeerRequest, response: PeerResponse, body: Uint8Array): void {
+    const { options, counters } = this.#context;
+    let message: Message;
+    try {
+      message = decodeMessage(body);
+    } catch (error) {
+      this.#warn("failed to unmarshal Raft message", error as Error);
+      replyError(response, 400, "error unmarshalling raft message", this.#headers);
+      counters.of(request.remoteAddress).receivedFailures++;
+      return;
+    }
+    counters.of(id64Hex(message.from)).receivedBytes += body.length;
+    options.raft.process(message, (error) => {
+      if (error === undefined) {
+        // Reply only after raft has stepped the message, so that success means delivered.
+        replyNoContent(response, this.#headers);
+        return;
+      }
+      this.#warn("failed to process Raft message", error);
+      // Never answer 403: a Go sender would conclude that it was removed, and stop.
+      replyError(response, 500, "error processing raft message", {
+        ...this.#headers,
+        Connection: "close",
+      });
+    });
+  }
+
+  #unreadable(request: PeerRequest, response: PeerResponse, error: Error): void {
+    this.#warn("failed to read Raft message", error);
+    replyError(response, 400, "error reading raft message", this.#headers);
+    this.#context.counters.of(request.remoteAddress).receivedFailures++;
+  }
+
+  #warn(words: string, error: Error): void {
+    this.#context.options.log.warn(words, { "local-member-id": this.#context.localHex, error });
+  }
 }

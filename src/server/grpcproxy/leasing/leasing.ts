@@ -10,8 +10,7 @@ import { credentialsOf, type Upstream } from "../upstream.ts";
 import { guardedWrite } from "./guarded-write.ts";
 import { answerOf, isPlainRead, readTxn } from "./local-read.ts";
 import { acquireTxn, rangeAt } from "./markers.ts";
-import { type LeasingDeps, type OwnedKey, OwnedKeys } from "./owned-keys.ts";
-import { isRefusal, Session } from "./session.ts";
+import { isRefusal, type LeasingDeps, type OwnedKey, OwnedKeys, Session } from "./owned-keys.ts";
 
 interface LeasingOptions extends Omit<LeasingDeps, "session"> {
   readonly log: Log;

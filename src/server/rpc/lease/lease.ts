@@ -24,13 +24,12 @@ import {
 import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { LeaseTime, EtcdMember } from "../../member/index.ts";
-import { type RpcContext, unary } from "../context.ts";
+import { awaited, charge, type RpcContext, unary } from "../context.ts";
 import { requireUser } from "../auth/identity.ts";
 import { KeepAliveStream } from "./keep-alive.ts";
 import type { LeaderStreams } from "../cluster/leader-streams.ts";
 import { replyLarge } from "../large-answer.ts";
 import { propose, type WriteKind } from "../kv/proposals.ts";
-import { awaited, charge } from "../waits.ts";
 
 export const leaseMethods = (
   context: RpcContext,
