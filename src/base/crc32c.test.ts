@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { crc32c, crc32cCombine, fold, foldBytesMax, foldBytesMin } from "./crc32c.ts";
+import { fold, foldBytesMax, foldBytesMin } from "./crc32c-fold.ts";
+import { crc32c, crc32cCombine } from "./crc32c.ts";
 import { seededRandom } from "./random.ts";
 
 const random = seededRandom(1);

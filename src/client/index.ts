@@ -33,7 +33,7 @@ export type {
   TrafficReport,
   TrafficRow,
 } from "./admin/traffic.ts";
-export { type Condition, type Operator, when } from "./conditions.ts";
+export { type Condition, type Operator, type Txn, type TxnResult, when } from "./txn.ts";
 export type { CallTrace } from "./diagnostics.ts";
 export {
   isCompacted,
@@ -45,7 +45,7 @@ export {
 export { type ClientStatus, connect, type ConnectOptions, type Etcd } from "./etcd.ts";
 export type { HistoryOptions } from "./history.ts";
 export type { Bytes, Range, Target } from "./keys.ts";
-export { bytes, type Codec, json, text, validated } from "./keyspace/codec.ts";
+export { bytes, type Codec, json, text, validated } from "./keyspace/keyspace.ts";
 export type { Entry, EntryEvent, InvalidValueOptions } from "./keyspace/keyspace.ts";
 export type { Keyspace, KeyspaceWatch } from "./keyspace/keyspace.ts";
 export type { KeyspaceView } from "./keyspace/keyspace.ts";
@@ -81,7 +81,6 @@ export type { Permit, Semaphore } from "./recipes/semaphore.ts";
 export type { CallOptions } from "./options.ts";
 export type { TlsOptions } from "./tls.ts";
 export type { Draft } from "./transact.ts";
-export type { Txn, TxnResult } from "./txn.ts";
 export type { Change, View, ViewOptions } from "./view.ts";
 export type { DeleteEvent, PutEvent, WatchEvent } from "./watch/event.ts";
 export type { Batch, Watch, WatchOptions } from "./watch/watch.ts";

@@ -1,6 +1,5 @@
 // Reads, writes, watches and leases below one prefix. The recipes are built on these.
 import { makeDeleteRangeRequest } from "../core/proto/codecs/index.ts";
-import { type Condition, when } from "./conditions.ts";
 import { conflict, retryOnConflict } from "./conflicts.ts";
 import { isOutcomeUnknown } from "./error.ts";
 import { history, type HistoryOptions } from "./history.ts";
@@ -29,7 +28,7 @@ import {
 import { Pair, pairOf } from "./pair.ts";
 import type { Session } from "./session.ts";
 import { type Draft, transact } from "./transact.ts";
-import { Txn } from "./txn.ts";
+import { type Condition, Txn, when } from "./txn.ts";
 import { View, type ViewOptions } from "./view.ts";
 import type { WatchEvent } from "./watch/event.ts";
 import { Watch, type WatchOptions } from "./watch/watch.ts";

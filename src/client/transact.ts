@@ -2,7 +2,6 @@
 // read has changed.
 import { compareBytes, isOpenEnd, latin1FromBytes } from "../base/index.ts";
 import { makeKeyValue, type PutRequest } from "../core/proto/codecs/index.ts";
-import { type Condition, when } from "./conditions.ts";
 import { conflict, retryOnConflict } from "./conflicts.ts";
 import { isCompacted } from "./error.ts";
 import type { Bytes, KeyRange, Scope, Target } from "./keys.ts";
@@ -17,7 +16,7 @@ import {
 import { type CallOptions, callRules, checkNoOptions, checkOptions } from "./options.ts";
 import { Pair, pairOf } from "./pair.ts";
 import type { Session } from "./session.ts";
-import { Txn } from "./txn.ts";
+import { type Condition, Txn, when } from "./txn.ts";
 import { abortable, methods } from "./wire/index.ts";
 
 /** The reads and writes of one run of `transact`. The writes are sent together at the end. */

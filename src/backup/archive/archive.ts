@@ -1,9 +1,18 @@
 // Reads and writes the objects of a store, with their compression, checksums and encryption.
+import { equalBytes } from "../../base/index.ts";
 import { listAll, type ObjectStore, repeat, type RetryPolicy } from "../store/object-store.ts";
-import { type Batch, batchesOf, type Mark } from "./batch.ts";
+import { type Batch, batchesOf, eventsOf, type Mark } from "./batch.ts";
+import { type Change, changeOf } from "./change.ts";
 import { DamageError, idOf, unseal } from "./envelope.ts";
 import { type ListOptions, listRecent, listStored, listTimelines } from "./listing.ts";
-import { type Changes, changesName, type Snapshot, snapshotName } from "./names.ts";
+import {
+  type Changes,
+  changesName,
+  manifestName,
+  type Run,
+  type Snapshot,
+  snapshotName,
+} from "./names.ts";
 import { prune, type Pruning, removeTimeline } from "./retention.ts";
 import { type Timeline, timelinesOf } from "./timeline.ts";
 import { type ArchiveOptions, LocalFileError, type Upload, uploadTo } from "./upload.ts";
@@ -155,4 +164,115 @@ export function localCalls(store: ObjectStore, options: ArchiveOptions): StoreCa
     options,
   );
   return storeCalls(store.location, (method, ...values) => calls[method](...values));
+}
+
+// Reads stored changes for comparisons. Two clusters that were equal when the second joined a timeline can
+// go on differently. The timeline has then forked, and a restore must not choose a branch by itself.
+/** A comparison reads the newest objects until it has this many changes, or this many objects. */
+const comparedChanges = 1000;
+const comparedObjects = 8;
+
+interface Fork {
+  /** The runs may differ in any revision after this one. */
+  readonly revision: number;
+  readonly runs: readonly [Run, Run];
+}
+
+/**
+ * The last changes in `objects` up to a revision, in whole revisions and without a gap. They end early at
+ * an object that is damaged or missing, so the result may be empty.
+ */
+export async function changesUpTo(
+  archive: Archive,
+  objects: readonly Changes[],
+  { last, after = 0 }: { last: number; after?: number },
+): Promise<Change[]> {
+  let found: Change[] = [];
+  let wanted = last;
+  for (let reads = 0; reads < comparedObjects; reads++) {
+    if (found.length >= comparedChanges || wanted <= after) break;
+    // The first object that reaches a revision holds its events.
+    const object = objects.find(({ revision, run }) => revision >= wanted && run.revision < wanted);
+    const all = object === undefined ? [] : await changesIn(archive, object);
+    const older = all.filter(({ revision }) => revision <= wanted);
+    if (older.at(-1)?.revision !== wanted) break;
+    found = [...older, ...found];
+    wanted = older[0]!.revision - 1;
+  }
+  const first = Math.max(after + 1, found.at(-comparedChanges)?.revision ?? 0);
+  return found.filter(({ revision }) => revision >= first);
+}
+
+async function changesIn(archive: Archive, object: Changes): Promise<Change[]> {
+  try {
+    const batches = await archive.readBatches(object);
+    return batches.flatMap((batch) => Array.from(eventsOf(batch), ({ event }) => changeOf(event)));
+  } catch (error) {
+    if (error instanceof DamageError) return [];
+    throw error;
+  }
+}
+
+/**
+ * Compares the end of each run with the other runs that stored the same revisions, and returns the earliest
+ * fork. `agreed` remembers the pairs that were equal, so that a second call reads only what is new.
+ */
+export async function findFork(
+  archive: Archive,
+  timeline: Timeline,
+  agreed = new Set<string>(),
+): Promise<Fork | undefined> {
+  const runs = timeline.changesOfRuns().map((objects) => ({ objects, ...objects.at(-1)! }));
+  runs.sort((a, b) => a.revision - b.revision);
+  const forks: Fork[] = [];
+  for (const [at, shorter] of runs.entries()) {
+    for (const longer of runs.slice(at + 1)) {
+      const after = Math.max(shorter.run.revision, longer.run.revision);
+      if (shorter.revision <= after) continue;
+      const range = { after, last: shorter.revision };
+      const pair = `${shorter.run.id} ${longer.run.id} ${range.last}`;
+      if (agreed.has(pair)) continue;
+      const one = await changesUpTo(archive, shorter.objects, range);
+      const other = await changesUpTo(archive, longer.objects, range);
+      if (endAlike(one, other)) agreed.add(pair);
+      else forks.push({ revision: after, runs: [shorter.run, longer.run] });
+    }
+  }
+  return forks.toSorted((a, b) => a.revision - b.revision)[0];
+}
+
+const endAlike = (one: readonly Change[], other: readonly Change[]): boolean =>
+  Array.from({ length: Math.min(one.length, other.length) }).every((_, back) =>
+    equalBytes(one.at(-1 - back)!.event, other.at(-1 - back)!.event),
+  );
+
+// A manifest: a small object in which a writer names itself and its cluster.
+export interface Manifest {
+  /** The cluster's state when the run began. */
+  readonly mark: Mark;
+  /** The names of the cluster's members. */
+  readonly members: readonly string[];
+  /** A member's name, or a command and its host. */
+  readonly writer: string;
+  /** How often the writer uploads changes; absent for `backup save`. */
+  readonly intervalMs?: number | undefined;
+  /** The writer keeps a head, so its absence is a loss. */
+  readonly keepsHead?: boolean;
+  /** When a writer last found that a part of the history cannot be restored; 0 for never. */
+  readonly lastGapMs: number;
+  /** The first revision of each hole that has been reported. */
+  readonly holes: readonly number[];
+}
+
+/**
+ * The manifest of the run that wrote last. Undefined in a timeline of release 0.2.
+ * @throws DamageError, KeyError
+ */
+export async function readManifest(
+  archive: Archive,
+  { manifests, lastWrite }: Timeline,
+): Promise<Manifest | undefined> {
+  const named = manifests.findLast(({ run }) => run.id === lastWrite.run.id) ?? manifests.at(-1);
+  const content = named && (await archive.find(manifestName(named)));
+  return content && (JSON.parse(content.toString()) as Manifest);
 }

@@ -1,11 +1,9 @@
 // Makes sure that a run has a recent snapshot to be restored from. It also reviews the store: it notices
 // lost objects and other clusters' writes.
 import { abortable } from "../../client/wire/index.ts";
-import type { Archive } from "../archive/archive.ts";
+import { type Archive, findFork, type Manifest } from "../archive/archive.ts";
 import { readDataLosses } from "../archive/data-loss.ts";
 import { DamageError } from "../archive/envelope.ts";
-import { findFork } from "../archive/forks.ts";
-import type { Manifest } from "../archive/manifest.ts";
 import {
   byPoint,
   changesName,

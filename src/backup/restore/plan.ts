@@ -1,10 +1,8 @@
 // Chooses the snapshot and the changes that lead to a moment. It refuses where it would have to guess.
 import type { Clock } from "../../io/host/index.ts";
-import type { Archive } from "../archive/archive.ts";
+import { type Archive, findFork, readManifest } from "../archive/archive.ts";
 import { heartbeatMs } from "../archive/batch.ts";
 import { DamageError } from "../archive/envelope.ts";
-import { findFork } from "../archive/forks.ts";
-import { readManifest } from "../archive/manifest.ts";
 import { byPoint, type Point, pointText, timeText } from "../archive/names.ts";
 import type { Span, Timeline } from "../archive/timeline.ts";
 import { follows, inspectTimeline, inspectTimelines, timelineText } from "../inspect.ts";

@@ -10,11 +10,10 @@ import {
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import { clearBucket, commitAll, openBackend } from "../../offline/index.ts";
-import type { Archive } from "../archive/archive.ts";
+import { type Archive, changesUpTo } from "../archive/archive.ts";
 import { storedAuthVersion } from "../archive/auth-image.ts";
 import type { Batch } from "../archive/batch.ts";
 import { DamageError } from "../archive/envelope.ts";
-import { changesUpTo } from "../archive/forks.ts";
 import {
   byPoint,
   onDemand,

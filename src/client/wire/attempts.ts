@@ -1,5 +1,6 @@
 // The base of all calls. It gets a connection and a token, and retries where that is safe, until the
 // deadline or an abort.
+import { errorText } from "../../base/index.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import type {
   CallEvents,
@@ -13,7 +14,6 @@ import { abortedError, CallError, HandshakeError } from "./call-error.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Health, Movable } from "./health.ts";
 import type { Cancel, Host } from "./host.ts";
-import { notify } from "./listeners.ts";
 import {
   attemptsMax,
   backoffMs,
@@ -366,5 +366,15 @@ export class UnaryCall extends Attempts {
 
   protected override ended(error: CallError | undefined): void {
     this.#done(error ?? this.#answer ?? new CallError(Code.Internal, "the answer has no message"));
+  }
+}
+
+// Callbacks of the client's user.
+/** Calls a listener. What it throws becomes a process warning, so that it cannot break a call. */
+export function notify<Value>(listener: ((value: Value) => void) | undefined, value: Value): void {
+  try {
+    listener?.(value);
+  } catch (error) {
+    process.emitWarning(`a listener of the etcd client threw: ${errorText(error)}`);
   }
 }

@@ -5,7 +5,7 @@
 export { openEnd, prefixEnd } from "../../base/index.ts";
 export { after } from "../../io/grpc-client/index.ts";
 export { abortable, abortScope, onAbort, sleep, timeoutError } from "./abort.ts";
-export type { AttemptFailure, WireCallOptions } from "./attempts.ts";
+export { type AttemptFailure, notify, type WireCallOptions } from "./attempts.ts";
 export {
   abortedError,
   CallError,
@@ -18,7 +18,6 @@ export { compactedAfter, Wire, type WireOptions } from "./wire.ts";
 export type { Login } from "./credentials.ts";
 export { exponentialBackoffMs, hashTimeoutMs, isInterrupted, isStaleToken } from "./retry.ts";
 export { type Cancel, type ClientHost, type Connection, type Host, unref } from "./host.ts";
-export { notify } from "./listeners.ts";
 export { methods, type UnaryMethod } from "./methods.ts";
 export type { Reader, WireStream } from "./stream.ts";
 export type { ConnectionState, EndpointStatus } from "./subchannel.ts";

@@ -15,12 +15,17 @@ import {
   parseEndpoint,
 } from "../../io/grpc-client/index.ts";
 import type { ClientTls } from "../../io/http/index.ts";
-import { type AttemptFailure, type CallDeps, UnaryCall, type WireCallOptions } from "./attempts.ts";
+import {
+  type AttemptFailure,
+  type CallDeps,
+  notify,
+  UnaryCall,
+  type WireCallOptions,
+} from "./attempts.ts";
 import { Balancer } from "./balancer.ts";
 import { CallError, closedError, isClosed, withCallerStack } from "./call-error.ts";
 import { type CredentialOptions, Credentials, noCredentials } from "./credentials.ts";
 import { type Cancel, type ClientHost, type Host, hostFrom } from "./host.ts";
-import { notify } from "./listeners.ts";
 import { methods, type StreamMethod, type UnaryMethod } from "./methods.ts";
 import { isInterrupted } from "./retry.ts";
 import { StreamAttempts, type WireStream } from "./stream.ts";

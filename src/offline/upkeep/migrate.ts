@@ -146,7 +146,7 @@ function versionsIn({ type, data }: Entry): string[] {
 
 // Versions of the storage, and the steps between them (storage/schema/migration.go).
 /** An etcd version. Only major and minor matter for files. */
-type StorageVersion = Version;
+export type StorageVersion = Version;
 
 export const firstKnownVersion: StorageVersion = { major: 3, minor: 5, patch: 0 };
 /** The first minor version whose database records its storage version. */

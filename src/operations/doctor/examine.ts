@@ -13,8 +13,7 @@ import {
   type SeenMember,
   surveyMembers,
 } from "../members/index.ts";
-import { urlOf } from "../metrics/index.ts";
-import { checkAutopilot } from "./autopilot-findings.ts";
+import { type Metrics, urlOf } from "../metrics/index.ts";
 import { backupFindings, eventFindings, writesBackup } from "./backup-findings.ts";
 import {
   endpointFindings,
@@ -26,7 +25,7 @@ import {
   versionFindings,
 } from "./cluster-findings.ts";
 import { checkData } from "./data-findings.ts";
-import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
+import { type Finding, notApplicable, type Outcome, type Severity, unchecked } from "./finding.ts";
 import { checkFlags } from "./flag-findings.ts";
 import {
   canHeal,
@@ -336,4 +335,41 @@ function endFindings(subject: string, endMs: number): Finding[] {
   const what = days < 0 ? `${subject} has expired` : `${subject} ends in ${days} days`;
   const advice = "renew the file: members read their own at each handshake";
   return [{ severity: days < 7 ? "critical" : "warning", what, advice }];
+}
+
+// Reports what the autopilot waits for (docs/autopilot.md), from the metrics of Quorate's members.
+const severities = new Map<string | undefined, Severity>([
+  ["quorum-lost", "critical"],
+  ["no-quorum", "critical"],
+  ["conflict", "critical"],
+  ["catching-up", "note"],
+]);
+
+/** Several members often wait for the same thing. It is listed once. */
+export function autopilotFindings(pages: readonly Metrics[]): Finding[] {
+  const waits = pages.flatMap((page) => page.labelsOf("quorate_autopilot_waiting"));
+  const findings = waits.map(({ reason, what = "", advice = "" }) => ({
+    severity: severities.get(reason) ?? "warning",
+    what: `the autopilot waits: ${escapeForTerminal(what)}`,
+    advice: escapeForTerminal(advice),
+  }));
+  return [...new Map(findings.map((finding) => [finding.what, finding])).values()];
+}
+
+/** Reads `endpoints` beside `pages`. A member that waits gives no status, but serves its metrics. */
+export async function checkAutopilot(
+  pages: readonly MemberMetrics[],
+  endpoints: readonly string[],
+  access: ClusterAccess,
+): Promise<Outcome> {
+  const read = [...new Set(endpoints)].map((endpoint) =>
+    readMetrics({ name: escapeForTerminal(endpoint), isLeader: false }, endpoint, access),
+  );
+  const piloted = [...pages, ...(await Promise.all(read))]
+    .filter((page) => typeof page !== "string")
+    .filter(({ metrics }) => metrics.value("quorate_autopilot_changes_total") !== undefined);
+  if (piloted.length === 0) return notApplicable("no member reports an autopilot");
+  const names = piloted.map(({ name }) => name).toSorted();
+  const findings = autopilotFindings(piloted.map(({ metrics }) => metrics));
+  return { detail: names.join(", "), findings };
 }

@@ -4,7 +4,7 @@
 export { type ApplyOptions, applyPlan, checkLimits } from "./apply-plan.ts";
 export type { Change, KeyState, Plan, PlanOptions, Report, WantedKey } from "./plan.ts";
 export { batchesOf, contains, isOneKey, type KeyRange, rangeOf, scan } from "./ranges.ts";
-export { changesBetween } from "./differences.ts";
+export { changesBetween } from "./plan-revert.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
 export {
   keyCount,

@@ -4,8 +4,8 @@ import { escapeForTerminal, latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { kubernetesMetadata } from "../values/index.ts";
-import { type Difference, readAtBoth, sideBySide } from "./differences.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
+import { type Difference, readAtBoth, sideBySide } from "./plan-revert.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 import { currentRevision } from "./ranges.ts";
 

@@ -1,6 +1,7 @@
 // The proxy's sockets: gRPC and HTTP on one address, as a member has them.
 import { hostname } from "node:os";
 import { encodeUtf8, formatDuration, prefixEnd } from "../../base/index.ts";
+import * as proto from "../../core/proto/index.ts";
 import { ByteAccount } from "../../io/byte-account/index.ts";
 import { callUnary } from "../../io/grpc-client/index.ts";
 import {

@@ -20,8 +20,7 @@ import {
 } from "../member/index.ts";
 import { AlarmCheck } from "./alarm-check.ts";
 import { checkLogEnd, damagedPart, loggedTerm } from "./diagnosis.ts";
-import { FoundingMonitor } from "./founding-monitor.ts";
-import { FoundedAnewError } from "./founding.ts";
+import { FoundedAnewError, FoundingMonitor } from "./founding-monitor.ts";
 import { Inquiry, type InquiryResult } from "./inquiry.ts";
 import type { HealingOptions, RepairLink } from "./ports.ts";
 import {

@@ -20,7 +20,6 @@ import {
   setLive,
 } from "./leaf-pool.ts";
 import { Separators } from "./separators.ts";
-import type { TreePath } from "./tree-path.ts";
 
 /** A node with fewer entries is merged with a sibling, if the result has at most `mergedMax`. */
 const mergeBelow = 16;
@@ -362,4 +361,13 @@ interface NewChild {
 function leftOfPair(parent: InnerNode, index: number): number {
   if (index + 1 < parent.count) return index;
   return index - 1;
+}
+
+/** The path from the root to one position in a leaf. It is valid until the tree changes. */
+export class TreePath {
+  /** The inner nodes passed, root first, and the child taken in each. */
+  readonly inners: InnerNode[] = [];
+  readonly taken: number[] = [];
+  leaf: LeafId = 0;
+  position = 0;
 }

@@ -1,9 +1,8 @@
 // Counts the keys of a range: in O(log n) by rank for the present, and for an older revision by visiting
 // the subtrees that changed since.
-import type { BTree } from "./b-tree.ts";
+import { type BTree, TreePath } from "./b-tree.ts";
 import type { InnerNode } from "./inner-node.ts";
 import { leafRefs } from "./leaf-pool.ts";
-import { TreePath } from "./tree-path.ts";
 
 const low = new TreePath();
 const high = new TreePath();

@@ -1,8 +1,7 @@
 import { compareBytes } from "../../../base/index.ts";
 import type { Ref } from "./arena.ts";
-import type { BTree } from "./b-tree.ts";
+import { type BTree, TreePath } from "./b-tree.ts";
 import { isLive, leafRefs } from "./leaf-pool.ts";
-import { TreePath } from "./tree-path.ts";
 
 /**
  * Iterates over a key range in key order. It is valid until the tree's shape changes, which a tombstone

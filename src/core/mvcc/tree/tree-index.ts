@@ -1,14 +1,13 @@
 // All keys in order with all revisions that are kept: etcd's treeIndex (storage/mvcc/index.go).
 import { assert, compareBytes } from "../../../base/index.ts";
 import { Arena, type Ref } from "./arena.ts";
-import { BTree } from "./b-tree.ts";
+import { BTree, TreePath } from "./b-tree.ts";
 import { BulkLoad } from "./bulk-load.ts";
 import { GarbageQueue } from "./garbage-queue.ts";
 import { assertSub, KeyIndex } from "./key-index.ts";
 import { KeyState } from "./key-state.ts";
 import { countAt, countLive } from "./live-count.ts";
 import { TreeCursor } from "./tree-cursor.ts";
-import { TreePath } from "./tree-path.ts";
 
 /** One change: its revision, and whether its record has a lease. */
 export interface Change {

@@ -1,7 +1,7 @@
 // v3electionpb.Election (etcdserver/api/v3election over client/v3/concurrency): candidates queue under
 // `name/`, the oldest key leads, and its value is what the leader proclaims.
 import { emptyBytes, equalBytes, type Id64, ownBytes, prefixEnd } from "../../../base/index.ts";
-import { errors, type EtcdError } from "../../../core/errors/index.ts";
+import { Code, errorByMessage, errors, EtcdError } from "../../../core/errors/index.ts";
 import {
   type CampaignRequest,
   decodeCampaignRequest,
@@ -28,9 +28,11 @@ import {
   type ResponseHeader,
   type WatchResponse,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler } from "../../../io/grpc/index.ts";
-import { fail, serverStream } from "../context.ts";
-import { callerOf, type ConcurrencyContext, outward, scripted } from "./answer.ts";
+import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import type { LeaderStreams } from "../cluster/leader-streams.ts";
+import { fail, type RpcContext, serverStream, unary } from "../context.ts";
+import type { OpenCalls } from "../open-calls.ts";
+import type { Methods } from "./inner-call.ts";
 import { runScript, type Script, type Step } from "./script.ts";
 import {
   type Caller,
@@ -318,3 +320,47 @@ function watching(
     },
   };
 }
+
+/** The member and its other services. */
+interface ConcurrencyContext extends RpcContext {
+  readonly methods: Methods;
+  readonly leaderStreams: LeaderStreams;
+  readonly openCalls: OpenCalls;
+}
+
+const callerOf = ({ methods, member }: ConcurrencyContext, call: ServerCall): Caller => ({
+  methods,
+  call,
+  soon: (fn) => member.clock.soon(fn),
+});
+
+/**
+ * etcd's in-process client loses the gRPC code of an etcd error, so callers see Unknown with the text.
+ * Other errors keep their code, and so does a stop, after which a client should try another member.
+ */
+const outward = (error: unknown): unknown =>
+  error instanceof EtcdError &&
+  error !== errors.stopped() &&
+  errorByMessage(error.message) !== undefined
+    ? new EtcdError(Code.Unknown, error.message)
+    : error;
+
+/** Makes a unary method from a script that returns the response. */
+const scripted = <Request>(
+  context: ConcurrencyContext,
+  decode: (bytes: Uint8Array) => Request,
+  script: (caller: Caller, request: Request) => Script<Uint8Array>,
+): MethodHandler =>
+  unary(
+    context,
+    // The request outlives the frame it came in.
+    (bytes) => decode(ownBytes(bytes)),
+    (call, request) => {
+      context.openCalls.scriptBegan();
+      runScript(call, script(callerOf(context, call), request), (outcome) => {
+        context.openCalls.scriptEnded();
+        if ("error" in outcome) fail(context, call, outward(outcome.error));
+        else call.reply(outcome.result);
+      });
+    },
+  );

@@ -143,7 +143,7 @@ type Done = (error: EtcdError | undefined) => void;
 const downgrade = (context: RpcContext): MethodHandler =>
   unary(context, decodeDowngradeRequest, (call, { action, version }) => {
     const info = requireAdmin(context, call);
-    const reply = replying(context, call);
+    const reply = answeringVersion(context, call);
     switch (action) {
       case DowngradeAction.VALIDATE:
         return validate(context, targetOf(version), reply);
@@ -157,7 +157,7 @@ const downgrade = (context: RpcContext): MethodHandler =>
   });
 
 /** Every action is answered with the cluster's major and minor version. */
-const replying =
+const answeringVersion =
   (context: RpcContext, call: ServerCall): Done =>
   (error) => {
     if (call.ended) return;
