@@ -1,7 +1,7 @@
 // Waits for a change of keys, for recipes that then read those keys again.
 import type { WatchCreateRequest } from "../../core/proto/codecs/index.ts";
 import { abortedError, closedError, sleep } from "../wire/index.ts";
-import { Feed, needsReload, WatchHub } from "./feed.ts";
+import { Feed, needsReload, type WatchHub } from "./feed.ts";
 
 /** How long a member may be behind the caller's read before the caller reads again. */
 const lagMsMax = 1000;

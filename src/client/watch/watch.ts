@@ -5,7 +5,7 @@ import type { Scope, Target } from "../keys.ts";
 import { checkOptions, is, oneOf, waitRules } from "../options.ts";
 import { CallError, closedError } from "../wire/index.ts";
 import { eventOf, type WatchEvent } from "./event.ts";
-import { Feed, WatchHub } from "./feed.ts";
+import { Feed, type WatchHub } from "./feed.ts";
 
 /** The options of `watch`. */
 export interface WatchOptions {

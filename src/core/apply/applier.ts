@@ -350,6 +350,7 @@ const infoOf = (header: RequestHeader | undefined): AuthInfo | undefined =>
 
 /**
  * Compaction: the logical step (apply/backend.go Compaction). `store.compactStep` does the rest.
+ * A `physical` request is answered once `compaction.done`.
  * @throws compacted, futureRev
  */
 export function applyCompaction(

@@ -73,7 +73,7 @@ export class FileRecordLoader implements RecordLoader {
 }
 
 /** Pins the current state, and loads what `plan` asks for, one request after another. */
-export function loadPages(
+function loadPages(
   database: Database,
   plan: (reader: ReadTransaction) => Generator<PageRequest, void>,
   done: () => void,

@@ -15,7 +15,7 @@ export {
   reportNotes,
   splitText,
 } from "./notes.ts";
-export { planNamespace } from "./plan-namespace.ts";
+export { planNamespace } from "./plan-revert.ts";
 export { planRevert } from "./plan-revert.ts";
 export { planState, planWrites } from "./plan-state.ts";
 export { planUndelete } from "./plan-undelete.ts";

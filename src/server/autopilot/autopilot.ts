@@ -4,8 +4,7 @@ import { type Cancel, DiskError, every } from "../../io/host/index.ts";
 import { clusterIdOf, parseInitialCluster } from "../../io/initial-cluster/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
-import { type Admission, decideEmpty } from "./admission.ts";
-import { hasEveryFork } from "./forks.ts";
+import { type Admission, decideEmpty, hasEveryFork } from "./admission.ts";
 import { Memory } from "./memory.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import {

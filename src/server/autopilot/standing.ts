@@ -1,7 +1,7 @@
 // Decides whether a running member still belongs to the cluster that should serve. These are pure functions.
 import { zeroId } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
-import { hasEveryFork, supersedingFork } from "./forks.ts";
+import { hasEveryFork, supersedingFork } from "./admission.ts";
 import { type Fork, hasMember, isListed, type Report, type Side, type Split } from "./report.ts";
 import { type Answers, bareUrl, quorumOf, reportsOf } from "./survey.ts";
 

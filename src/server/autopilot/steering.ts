@@ -4,7 +4,7 @@ import { EtcdError } from "../../core/errors/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
-import { forkAt, holdsNothingAfter, lastSharedIndex } from "./forks.ts";
+import { forkAt, holdsNothingAfter, lastSharedIndex } from "./admission.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import { type Change, reconcile } from "./reconcile.ts";
 import { type ClusterView, drainPath, type Fork, type Report } from "./report.ts";

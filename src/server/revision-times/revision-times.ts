@@ -133,6 +133,10 @@ export class RevisionTimes {
   }
 }
 
+// Lower bounds for the times of changes. If the leader's commit index was C at some time, then every entry
+// after C was committed later. A member that replays or catches up has no such observation for what it
+// applies.
+
 /** A member that is further behind skips sightings, which only widens its bounds. */
 const sightingsMax = 1024;
 

@@ -74,7 +74,7 @@ export function childrenOf(page: Page, from = 0, to = page.count): number[] {
  * Returns the number of branches on the way from `root` to the leaf of `key`, or to the first leaf. Yields
  * each page before it reads it.
  */
-export function* pathTo(
+function* pathTo(
   pager: Pager,
   root: number,
   key: Uint8Array | undefined,
