@@ -164,7 +164,7 @@ async function touchedKeys(
   return [...keys].toSorted().map(bytesFromLatin1);
 }
 
-export async function* readAtBoth(
+async function* readAtBoth(
   etcd: Etcd,
   keys: readonly Uint8Array[],
   [from, to]: Revisions,
@@ -179,7 +179,7 @@ export async function* readAtBoth(
 }
 
 /** Merges both states in key order, without holding either in memory. */
-export async function* sideBySide(
+async function* sideBySide(
   etcd: Etcd,
   target: Target,
   [from, to]: Revisions,
