@@ -17,7 +17,7 @@ const latencyFloorMs = 250;
 /** V8 grows its two semi-spaces to this under any steady load. */
 const youngGenerationBytes = 32 * MiB;
 /** Where latency is not judged, the other client need not keep a core busy. */
-const bystanderPauseMs = 100;
+const bystanderPauseMs = 20;
 const attemptsMax = 4;
 const settleMs = 15_000;
 
@@ -78,7 +78,7 @@ export class AttackedMember implements Arena {
     const server = await ServerProcess.start({ kind: "quorate", address, flags });
     const member = new AttackedMember(server, [client, peer, tls], folder);
     const quiet: number[] = [];
-    for (let round = 0; round < (isLong ? 300 : 5); round++) quiet.push(await member.#use());
+    for (let round = 0; round < (isLong ? 300 : 30); round++) quiet.push(await member.#use());
     member.#quietP99Ms = percentile99(quiet);
     member.#term = await member.#raftTerm();
     return member;
