@@ -14,8 +14,10 @@ const growthMax = 64 * MiB;
 const growthMeanwhileMax = 96 * MiB;
 /** A p99 below this always passes, because test machines are busy. */
 const latencyFloorMs = 250;
-/** V8 grows its two semi-spaces to this under any steady load. */
-const youngGenerationBytes = 32 * MiB;
+/** What V8 and malloc may keep of a flood's garbage. It varies from run to run, with the timing of collections. */
+const garbageMax = 96 * MiB;
+/** What calls may hold of the budget after an attack: the other client's, and the scrape. */
+const heldMax = MiB;
 /** Where latency is not judged, the other client need not keep a core busy. */
 const bystanderPauseMs = 20;
 const attemptsMax = 4;
@@ -23,8 +25,8 @@ const settleMs = 15_000;
 
 /** One attack, and the response that it must get. */
 export interface Attack {
-  /** It makes so much garbage that the heap's young generation grows to its full size, and stays so. */
-  readonly growsHeap?: boolean;
+  /** It makes so much garbage that the heap grows, and stays so. */
+  readonly makesGarbage?: boolean;
   readonly id: string;
   /** Runs the attack, and returns a short description of the response. */
   readonly run: (arena: Arena) => Promise<string>;
@@ -101,7 +103,7 @@ export class AttackedMember implements Arena {
   }
 
   /** Returns the other client's p99, in milliseconds. */
-  async #suffer({ id, run, answer, growsHeap = false }: Attack): Promise<number> {
+  async #suffer({ id, run, answer, makesGarbage = false }: Attack): Promise<number> {
     const before = this.#residentBytes();
     const latencies: number[] = [];
     let isOver = false;
@@ -124,10 +126,11 @@ export class AttackedMember implements Arena {
     }
     assert.match(said, answer, id);
     assert.equal(this.#server.pid, this.#pid, id);
-    const settled = before + (growsHeap ? youngGenerationBytes : 0);
+    const settled = before + (makesGarbage ? garbageMax : 0);
     const grown = most - settled;
     assert.ok(grown <= growthMeanwhileMax, `${id}: ${(grown / MiB).toFixed(1)} MiB meanwhile`);
     await this.#settled(id, settled);
+    await this.#budgetGivenBack(id);
     assert.equal(await this.#raftTerm(), this.#term, `${id}: an election`);
     return percentile99(latencies);
   }
@@ -147,6 +150,22 @@ export class AttackedMember implements Arena {
       grown = this.#residentBytes() - before;
     }
     assert.ok(grown <= growthMax, `${id}: ${(grown / MiB).toFixed(1)} MiB more than before`);
+  }
+
+  /** Resident memory includes garbage, so it hides a small leak. The member's own account does not. */
+  async #budgetGivenBack(id: string): Promise<void> {
+    const deadline = Date.now() + settleMs;
+    let held = await this.#heldBytes();
+    while (held >= heldMax && Date.now() < deadline) {
+      await pause(100);
+      held = await this.#heldBytes();
+    }
+    assert.ok(held < heldMax, `${id}: calls still hold ${held} bytes`);
+  }
+
+  async #heldBytes(): Promise<number> {
+    const metrics = await (await fetch(`http://127.0.0.1:${this.clientPort}/metrics`)).text();
+    return Number(/^quorate_request_memory_bytes (\S+)$/m.exec(metrics)?.[1]);
   }
 
   #residentBytes(): number {

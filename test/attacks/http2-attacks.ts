@@ -233,7 +233,7 @@ const rapidResets: readonly Attack[] = [
     const reset = frame(frameType.rstStream, 0, id, uint32(8));
     return Buffer.concat([rangeHeaders(raw, id), message, reset]);
   }),
-].map((attack) => ({ ...attack, growsHeap: true }));
+].map((attack) => ({ ...attack, makesGarbage: true }));
 
 const floods: readonly Attack[] = [
   ...rapidResets,

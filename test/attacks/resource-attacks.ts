@@ -199,7 +199,7 @@ export const resourceAttacks: readonly Attack[] = [
   {
     id: "much: 5,000 messages that stop half way, on 50 connections, and a large put",
     answer: /^grpc 0$/,
-    growsHeap: true,
+    makesGarbage: true,
     run: ({ clientPort }) => unfinished(clientPort, 50, 100),
   },
 ];

@@ -37,7 +37,7 @@ const served = /^HTTP\/1\.1 200$/;
 const whileStalled = (id: string, count: number, bytes: Uint8Array): Attack => ({
   id: `TLS: ${id}`,
   answer: served,
-  growsHeap: true,
+  makesGarbage: true,
   run: async ({ tlsPort }) => {
     const sockets = stalled(tlsPort, count, bytes);
     const said = await secureGet(tlsPort);
