@@ -14,7 +14,7 @@ const growthMax = 64 * MiB;
 const growthMeanwhileMax = 96 * MiB;
 /** A p99 below this always passes, because test machines are busy. */
 const latencyFloorMs = 250;
-/** What V8 and malloc may keep of a flood's garbage. It varies from run to run, with the timing of collections. */
+/** What V8 and malloc may keep of a flood's garbage. It varies with the timing of collections. */
 const garbageMax = 96 * MiB;
 /** What calls may hold of the budget after an attack: the other client's, and the scrape. */
 const heldMax = MiB;
