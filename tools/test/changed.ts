@@ -4,8 +4,9 @@ import { readFileSync, watch } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { runOnAllCores } from "./cores.ts";
 import { dependentsOf, projectImports } from "./import-graph.ts";
-import { conclude, root, runStages } from "./stages.ts";
+import { conclude, root } from "./stages.ts";
 import { integrationTests, longTests, testFile, unitTests } from "./test-files.ts";
 
 const usage = `npm run test:changed -- [FILE…] [FLAGS]
@@ -69,7 +70,7 @@ async function run(changed: () => readonly string[]): Promise<void> {
   const stages = files.map((file) => testFile(file, ...filter));
   const bails = flags.bail === true;
   console.log(`test files to run: ${files.length}`);
-  const outcomes = await runStages(stages, 2, { bails });
+  const outcomes = await runOnAllCores(stages, { bails });
   if (outcomes.length < stages.length) console.log("stopped after the first failure");
   conclude(outcomes);
 }

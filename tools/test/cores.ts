@@ -9,24 +9,34 @@ const cores = availableParallelism();
 
 const machineIdleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
 
-/** `lanesMin` stages always run. One more begins whenever half a core has been idle, up to `lanesMax`. */
+/**
+ * `lanesMin` stages always run. One more begins whenever half a core has been idle, up to `lanesMax`.
+ * With `bails`, none begins after a failure.
+ */
 export async function runOnAllCores(
   stages: readonly Stage[],
   {
     lanesMin = Number(process.env["QUORATE_LANES"] ?? Math.min(cores + 1, 8)),
     lanesMax = Math.min(4 * cores, 12),
     idleMs = machineIdleMs,
+    bails = false,
   } = {},
 ): Promise<Outcome[]> {
   const running = new Set<Promise<unknown>>();
   const outcomes: Promise<Outcome>[] = [];
+  let hasFailed = false;
   for (const stage of stages) {
     while (running.size >= lanesMin) {
       const before = idleMs();
       await Promise.race([pause(sampleMs), ...running]);
       if (running.size < lanesMax && idleMs() - before > sampleMs / 2) break;
     }
-    const outcome = runStage(stage).finally(() => running.delete(outcome));
+    if (bails && hasFailed) break;
+    const outcome = runStage(stage).then((ended) => {
+      hasFailed ||= !ended.hasPassed;
+      running.delete(outcome);
+      return ended;
+    });
     running.add(outcome);
     outcomes.push(outcome);
   }

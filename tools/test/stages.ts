@@ -112,21 +112,10 @@ function describe({ name, wallSeconds, cpuSeconds, skips }: Outcome): string {
   return `${name} (${wallSeconds.toFixed(1)} s${cpu}${skipped})`;
 }
 
-/** Runs the stages in their order, `concurrency` at a time. With `bails`, none begins after a failure. */
-export async function runStages(
-  stages: readonly Stage[],
-  concurrency = 1,
-  { bails = false } = {},
-): Promise<Outcome[]> {
+/** Runs the stages one after another. */
+export async function runStages(stages: readonly Stage[]): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
-  const waiting = stages.values();
-  const work = async (): Promise<void> => {
-    for (const stage of waiting) {
-      if (bails && outcomes.some(({ hasPassed }) => !hasPassed)) return;
-      outcomes.push(await runStage(stage));
-    }
-  };
-  await Promise.all(Array.from({ length: concurrency }, work));
+  for (const stage of stages) outcomes.push(await runStage(stage));
   return outcomes;
 }
 
