@@ -5,7 +5,8 @@ import { createSocket } from "node:dgram";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
 
-const lowest = 10_000;
+/** `fetch` and browsers refuse a list of ports, of which 10080 is the highest. */
+const lowest = 10_081;
 const outgoingUsual = 32_768;
 const triesMax = 1000;
 
