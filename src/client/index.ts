@@ -45,10 +45,10 @@ export {
 export { type ClientStatus, connect, type ConnectOptions, type Etcd } from "./etcd.ts";
 export type { HistoryOptions } from "./history.ts";
 export type { Bytes, Range, Target } from "./keys.ts";
-export { bytes, type Codec, json, text, validated } from "./keyspace/keyspace.ts";
-export type { Entry, EntryEvent, InvalidValueOptions } from "./keyspace/keyspace.ts";
+export { bytes, type Codec, json, text, validated } from "./keyspace/codec.ts";
+export type { Entry, EntryEvent, InvalidValueOptions } from "./keyspace/entries.ts";
 export type { Keyspace, KeyspaceWatch } from "./keyspace/keyspace.ts";
-export type { KeyspaceView } from "./keyspace/keyspace.ts";
+export type { KeyspaceView } from "./keyspace/keyspace-view.ts";
 export type { StandardSchema } from "./keyspace/standard-schema.ts";
 export type { Lease, LeaseOptions } from "./lease/lease.ts";
 export type { Listing, Page } from "./listing.ts";

@@ -1,6 +1,7 @@
 // Everything that a client does below one prefix: keys and values, and the recipes on top of them.
 import type { Bytes } from "./keys.ts";
-import { type Codec, codecOf, Keyspace } from "./keyspace/keyspace.ts";
+import { type Codec, codecOf } from "./keyspace/codec.ts";
+import { Keyspace } from "./keyspace/keyspace.ts";
 import type { StandardSchema } from "./keyspace/standard-schema.ts";
 import { Kv } from "./kv.ts";
 import { checkNoOptions } from "./options.ts";

@@ -1,18 +1,11 @@
 // The replicated state machine. It applies a committed entry, and returns the answer and the changes
 // (etcdserver/apply/uber_applier.go).
-import { assert, decodeUtf8, type Id64, zeroId } from "../../base/index.ts";
+import { assert, type Id64, zeroId } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
-import {
-  type ConfChangeContext,
-  type MembershipChange,
-  parseConfChangeContext,
-} from "../membership/index.ts";
 import { type Compaction, ReadAttempts, type Store, whenLoaded } from "../mvcc/index.ts";
 import {
-  type ClusterMemberAttrSetRequest,
   type CompactionRequest,
   type ConfChange,
-  ConfChangeType,
   type ConfState,
   decodeAlarmRequest,
   decodeClusterMemberAttrSetRequest,
@@ -28,7 +21,6 @@ import {
   decodePutRequest,
   decodeRangeRequest,
   decodeTxnRequest,
-  type DowngradeInfoSetRequest,
   type InternalRaftRequestRequest,
   isLegacyMetadata,
   type LegacyRequest,
@@ -42,14 +34,15 @@ import type { AuthInfo } from "../auth/index.ts";
 import { applyAlarm } from "./alarm.ts";
 import { applyAuth, type AuthRequestCase } from "./auth.ts";
 import { checkDeleteRangeAuth, checkLeaseWrite, checkPutAuth, checkTxnAuth } from "./auth-check.ts";
+import { answer, type KvOutcome, type LeaseLookup, type Outcome, type Response } from "./answer.ts";
 import {
-  answer,
-  type Answer,
-  type KvOutcome,
-  type LeaseLookup,
-  type Outcome,
-  type Response,
-} from "./answer.ts";
+  applyClusterVersion,
+  applyDowngrade,
+  applyMemberAttributes,
+  applyMembership,
+  changeOf,
+  emptyAnswer,
+} from "./cluster.ts";
 import { leaseGrantBytes, putBytes, putCost, refusedBy } from "./gates.ts";
 import { applyDeleteRange, largeDeletion } from "./delete-range.ts";
 import { LargeChange } from "./large-change.ts";
@@ -361,63 +354,4 @@ export function applyCompaction(
   // etcd reads the header's revision with a range, which its metrics count.
   store.counts.ranges++;
   return { response: { revision: store.currentRevision, body: undefined }, compaction };
-}
-
-// Requests about the cluster itself: its version, its members' attributes, downgrade, conf changes.
-/** These requests have an empty answer. */
-const emptyAnswer = (machine: Machine): Answer =>
-  answer(machine.store.currentRevision, () => new Uint8Array(0));
-
-function applyClusterVersion(machine: Machine, version: string): Answer {
-  const previous = machine.cluster.version;
-  machine.cluster.version = version;
-  machine.records.saveClusterVersion(version);
-  machine.effects.clusterVersionChanged(version, previous);
-  return emptyAnswer(machine);
-}
-
-function applyMemberAttributes(machine: Machine, request: ClusterMemberAttrSetRequest): Answer {
-  const attributes = request.memberAttributes;
-  const { cluster, records, effects } = machine;
-  const id = request.memberID;
-  const { name = "", clientUrls = [] } = attributes ?? {};
-  const member = cluster.setAttributes(id, name, clientUrls);
-  if (member !== undefined) {
-    records.saveMember(member);
-    effects.memberChanged(id, member, false);
-  }
-  return emptyAnswer(machine);
-}
-
-function applyDowngrade(machine: Machine, request: DowngradeInfoSetRequest): Answer {
-  const { enabled, ver } = request;
-  machine.records.saveDowngrade({ enabled, targetVersion: enabled ? ver : "" });
-  return emptyAnswer(machine);
-}
-
-/** The membership change in a conf change entry, written by this member or a peer. */
-function changeOf(change: ConfChange): MembershipChange {
-  const id = change.nodeId;
-  if (change.type === ConfChangeType.ConfChangeRemoveNode) return { kind: "remove", id };
-  const context = contextOf(change);
-  assert(context.member.id === id, "a conf change is about the member in its context");
-  if (change.type === ConfChangeType.ConfChangeUpdateNode) return { kind: "update", context };
-  return { kind: "add", context };
-}
-
-function contextOf(change: ConfChange): ConfChangeContext {
-  const context = parseConfChangeContext(decodeUtf8(change.context) ?? "");
-  assert(context !== undefined, "a conf change says which member it is about");
-  return context;
-}
-
-/** Applies a validated membership change, and stores it. */
-function applyMembership(machine: Machine, change: MembershipChange): void {
-  const { cluster, records, effects } = machine;
-  const id: Id64 = change.kind === "remove" ? change.id : change.context.member.id;
-  const previous = cluster.member(id);
-  const member = cluster.apply(change);
-  if (member === undefined) records.removeMember(id);
-  else records.saveMember(member);
-  effects.memberChanged(id, member, previous === undefined, previous);
 }

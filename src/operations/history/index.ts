@@ -4,7 +4,7 @@
 export { type ApplyOptions, applyPlan, checkLimits } from "./apply-plan.ts";
 export type { Change, KeyState, Plan, PlanOptions, Report, WantedKey } from "./plan.ts";
 export { batchesOf, contains, isOneKey, type KeyRange, rangeOf, scan } from "./ranges.ts";
-export { changesBetween } from "./plan-revert.ts";
+export { changesBetween } from "./differences.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
 export {
   keyCount,
@@ -15,10 +15,10 @@ export {
   reportNotes,
   splitText,
 } from "./notes.ts";
-export { planNamespace } from "./plan-revert.ts";
+export { planNamespace } from "./plan-namespace.ts";
 export { planRevert } from "./plan-revert.ts";
 export { planState, planWrites } from "./plan-state.ts";
 export { planUndelete } from "./plan-undelete.ts";
-export { planUndo } from "./plan-revert.ts";
+export { planUndo } from "./plan-undo.ts";
 export { noTimes, revisionAt, type RevisionTime, timesFrom } from "./revision-times.ts";
 export { storedVersions } from "./ranges.ts";

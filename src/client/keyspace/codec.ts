@@ -1,0 +1,88 @@
+// Codecs convert a keyspace's typed values to bytes and back.
+import { isDeepStrictEqual } from "node:util";
+import { Code } from "../../core/errors/index.ts";
+import { type Bytes, toBytes } from "../keys.ts";
+import { parseJson, textOf } from "../pair.ts";
+import { CallError } from "../wire/index.ts";
+import { issuesText, type StandardSchema } from "./standard-schema.ts";
+
+/** Converts the values of a keyspace to bytes and back. Either function may throw to refuse a value. */
+export interface Codec<Value, Input = Value> {
+  readonly encode: (value: Input) => Bytes | Promise<Bytes>;
+  readonly decode: (bytes: Uint8Array) => Value | Promise<Value>;
+}
+
+/** The codec for UTF-8 text. It refuses other bytes. */
+export const text: Codec<string> = {
+  encode: (value) => value,
+  decode: (bytes) => textOf(bytes, "the value"),
+};
+
+/** The codec that leaves bytes as they are. */
+export const bytes: Codec<Uint8Array> = { encode: (value) => value, decode: (value) => value };
+
+/**
+ * Returns a codec for JSON that does not check the shape of a value.
+ * @example etcd.keyspace("/svc/{name}", json<{ port: number }>());
+ */
+export const json = <Value>(): Codec<Value> => ({
+  encode: (value) => JSON.stringify(value),
+  decode: (stored) => parseJson(textOf(stored, "the value")) as Value,
+});
+
+const notReadBack = "the value could not be read back from its JSON";
+
+/** JSON writes these as {} or null, which a schema may accept. */
+const isLostInJson = (part: unknown): boolean =>
+  part instanceof Set ||
+  part instanceof Map ||
+  (typeof part === "number" && !Number.isFinite(part));
+
+/**
+ * Returns a codec for JSON that a validator checks, when it is written and when it is read. It also refuses
+ * a value that would be invalid after its way through JSON. The `EtcdError`'s `cause` has the issues.
+ */
+export const validated = <Input, Output>(
+  schema: StandardSchema<Input, Output>,
+): Codec<Output, Input> => ({
+  encode: async (value) => {
+    const meant = await validate(schema, value);
+    let isLossy = false;
+    // Store the schema's input, so that it validates again when read.
+    const stored =
+      JSON.stringify(value, (_, part: unknown) => {
+        isLossy ||= isLostInJson(part);
+        return part;
+      }) ?? "null";
+    const read = await validate(schema, JSON.parse(stored), notReadBack);
+    // Only then are the outputs compared, because a default may be random or the time.
+    if (isLossy && !isDeepStrictEqual(read, meant))
+      throw new CallError(
+        Code.InvalidArgument,
+        `${notReadBack}: it has a Set, a Map, NaN or Infinity`,
+      );
+    return stored;
+  },
+  decode: (stored) => validate(schema, parseJson(textOf(stored, "the value"))),
+});
+
+async function validate<Input, Output>(
+  schema: StandardSchema<Input, Output>,
+  value: unknown,
+  problem = "invalid value",
+): Promise<Output> {
+  const result = await schema["~standard"].validate(value);
+  if (result.issues === undefined) return result.value;
+  throw new CallError(Code.InvalidArgument, `${problem}: ${issuesText(result.issues)}`, {
+    cause: result.issues,
+  });
+}
+
+export const codecOf = <Value, Input>(
+  given: Codec<Value, Input> | StandardSchema<Input, Value>,
+): Codec<Value, Input> => ("~standard" in given ? validated(given) : given);
+
+export const encodeWith = async <Value, Input>(
+  codec: Codec<Value, Input>,
+  value: Input,
+): Promise<Uint8Array> => toBytes(await codec.encode(value));

@@ -1,0 +1,53 @@
+import { ownBytes } from "../../../base/index.ts";
+import { Code, errorByMessage, errors, EtcdError } from "../../../core/errors/index.ts";
+import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import { fail, type RpcContext, unary } from "../context.ts";
+import type { LeaderStreams } from "../cluster/leader-streams.ts";
+import type { OpenCalls } from "../open-calls.ts";
+import type { Methods } from "./inner-call.ts";
+import { runScript, type Script } from "./script.ts";
+import type { Caller } from "./steps.ts";
+
+/** The member and its other services. */
+export interface ConcurrencyContext extends RpcContext {
+  readonly methods: Methods;
+  readonly leaderStreams: LeaderStreams;
+  readonly openCalls: OpenCalls;
+}
+
+export const callerOf = ({ methods, member }: ConcurrencyContext, call: ServerCall): Caller => ({
+  methods,
+  call,
+  soon: (fn) => member.clock.soon(fn),
+});
+
+/**
+ * etcd's in-process client loses the gRPC code of an etcd error, so callers see Unknown with the text.
+ * Other errors keep their code, and so does a stop, after which a client should try another member.
+ */
+export const outward = (error: unknown): unknown =>
+  error instanceof EtcdError &&
+  error !== errors.stopped() &&
+  errorByMessage(error.message) !== undefined
+    ? new EtcdError(Code.Unknown, error.message)
+    : error;
+
+/** Makes a unary method from a script that returns the response. */
+export const scripted = <Request>(
+  context: ConcurrencyContext,
+  decode: (bytes: Uint8Array) => Request,
+  script: (caller: Caller, request: Request) => Script<Uint8Array>,
+): MethodHandler =>
+  unary(
+    context,
+    // The request outlives the frame it came in.
+    (bytes) => decode(ownBytes(bytes)),
+    (call, request) => {
+      context.openCalls.scriptBegan();
+      runScript(call, script(callerOf(context, call), request), (outcome) => {
+        context.openCalls.scriptEnded();
+        if ("error" in outcome) fail(context, call, outward(outcome.error));
+        else call.reply(outcome.result);
+      });
+    },
+  );
