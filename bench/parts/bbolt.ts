@@ -128,7 +128,7 @@ function scan(database: Database): void {
   let sum = 0;
   for (const round of ["first", "second"]) {
     const before = microseconds();
-    view.scan(bucket, {}, (bytes, keyStart, valueStart, valueEnd) => {
+    view.scan(bucket, (bytes, keyStart, valueStart, valueEnd) => {
       sum += bytes[keyStart + 7]! + valueEnd - valueStart;
     });
     row(`scan of all keys, ${round}`, keys / (microseconds() - before), "million keys/s");

@@ -1,7 +1,7 @@
 // One member of a test: the real server on a disk in memory and a clock that can be moved on. It may be
 // stopped and started again, and keeps its disk and its ports.
 import type { PeerDialer } from "../io/http/index.ts";
-import { type Disk, type Log, silentLog } from "../io/host/index.ts";
+import { type Disk, silentLog } from "../io/host/index.ts";
 import { nodeRandom } from "../io/host/node/index.ts";
 import { MemoryDisk } from "../io/memory-disk/index.ts";
 import { configFrom, loadStart, parseFlags, type RunningMember } from "../server/embed/index.ts";
@@ -16,7 +16,6 @@ export interface MemberOptions {
   readonly clock: VirtualClock;
   /** More of etcd's flags, without dashes. */
   readonly flags: Readonly<Record<string, string | number | boolean>>;
-  readonly log?: Log | undefined;
   readonly dialer?: ((dialer: PeerDialer) => PeerDialer) | undefined;
 }
 
@@ -59,7 +58,7 @@ export class TestMember {
     const words = Object.entries(given).map(([flag, value]) => `--${flag}=${value}`);
     const config = configFrom(parseFlags(words, {}));
     const { startServer } = await loadStart();
-    this.#running = await startServer(config, this.options.log ?? silentLog, {
+    this.#running = await startServer(config, silentLog, {
       fail: (error) => void (this.#failure = error),
       removed: () => void this.stop(),
       host: { clock, disk: withPosixPaths(this.#disk), random: nodeRandom },

@@ -18,7 +18,7 @@ export function readModel(view: View): Model {
       elements.push([cursor.key.toString("latin1"), cursor.value.toString("latin1")]);
     }
     let scanned = 0;
-    view.scan(view.bucket(name)!, {}, (bytes, keyStart, valueStart, valueEnd) => {
+    view.scan(view.bucket(name)!, (bytes, keyStart, valueStart, valueEnd) => {
       const [key, value] = elements[scanned++] ?? [];
       if (
         key !== bytes.toString("latin1", keyStart, valueStart) ||

@@ -69,7 +69,7 @@ function writeEtcdFile(path: string): Map<string, string> {
 function keysOf(database: Database): Map<string, string> {
   const found = new Map<string, string>();
   const { view } = database;
-  view.scan(view.bucket("key")!, {}, (bytes, keyStart, valueStart, valueEnd) => {
+  view.scan(view.bucket("key")!, (bytes, keyStart, valueStart, valueEnd) => {
     const key = bytes.toString("hex", keyStart, valueStart);
     found.set(key, bytes.toString("hex", valueStart, valueEnd));
   });

@@ -33,7 +33,6 @@ function messageLines(message: MessageModel): string[] {
     `  ${quote(message.fullName)}: {`,
     `    fullName: ${quote(message.fullName)},`,
     ...(rows.length === 0 ? ["    fields: [],"] : ["    fields: [", ...rows, "    ],"]),
-    `    since: ${quote(message.since)},`,
     `    make: make${message.name},`,
     `    decode: decode${message.name},`,
     `    encode: encode${message.name},`,
@@ -52,12 +51,7 @@ export function emitDescriptors({ messages, enums, services }: Schema): string {
     "export const enumDescriptors: Readonly<Record<string, EnumDescriptor>> = {",
     ...enums.flatMap((model) => [
       `  ${quote(model.fullName)}: {`,
-      `    fullName: ${quote(model.fullName)},`,
       `    values: ${model.name},`,
-      `    since: ${quote(model.since)},`,
-      `    valuesSince: {${model.valuesSince
-        .map(([name, since]) => ` ${name}: ${quote(since)} `)
-        .join(",")}},`,
       "  },",
     ]),
     "};",

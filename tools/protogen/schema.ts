@@ -54,7 +54,6 @@ export interface MessageModel {
   wireOrder: { field: FieldModel; oneof: OneofModel | undefined }[];
   /** The union of raw sub-messages, where the message has one. */
   rawUnion: OneofModel | undefined;
-  since: string;
   /** Contains itself, directly or not. */
   recursive: boolean;
   /** Is a singular sub-message somewhere, so that a second occurrence merges into the first. */
@@ -67,8 +66,6 @@ export interface EnumModel {
   name: string;
   fullName: string;
   values: [string, number][];
-  since: string;
-  valuesSince: [string, string][];
 }
 
 export interface MethodModel {
@@ -215,7 +212,6 @@ function messageModel(type: protobuf.Type): MessageModel {
       ),
     ],
     rawUnion: union === undefined ? undefined : oneofs[0],
-    since: version(option(type, "since_message")),
     recursive: false,
     merged: false,
     small: false,
@@ -260,11 +256,6 @@ export function readSchema(folder: string): Schema {
         name: enumName(at),
         fullName: plain(at.fullName),
         values: Object.entries(at.values),
-        since: version(option(at, "since_enum")),
-        valuesSince: Object.entries(at.valuesOptions ?? {}).map(([value, options]) => [
-          value,
-          version(options["(quorate.since_value)"]),
-        ]),
       });
     } else if (at instanceof protobuf.Service) {
       schema.services.push({

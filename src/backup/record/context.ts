@@ -1,6 +1,7 @@
 // The options of a running backup, which all its tasks share.
 import type { Wire } from "../../client/wire/index.ts";
 import type { Backend, KeyValueHash } from "../../core/mvcc/index.ts";
+import type { FileImage } from "../../io/backend/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import type { Retention } from "../archive/retention.ts";
@@ -31,22 +32,13 @@ export const defaultSizes = {
   replayBytesMax: 1 << 30,
 };
 
-/** The database as it was at one commit. */
-export interface DatabaseCopy {
-  readonly size: number;
-  /** Returns true if the next bytes are still on the disk. `done` is called when they are loaded. */
-  prefetch(done: () => void): boolean;
-  /** Returns up to `bytesMax` bytes, which are valid until the next call. Empty at the end. */
-  next(bytesMax: number): Uint8Array;
-  close(): void;
-}
-
 /** The member in which the backup runs. Its users and its database are read directly, without an RPC. */
 export interface LocalMember {
   backend(): Backend;
   revision(): number;
   authVersion(): number;
-  copy(): Promise<DatabaseCopy>;
+  /** The database as it was at one commit. */
+  copy(): Promise<FileImage>;
   /** HashKV, in steps that let writes go first. Rejects as that call does, and when `signal` aborts. */
   hash(revision: number, signal: AbortSignal): Promise<KeyValueHash>;
 }

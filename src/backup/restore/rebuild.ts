@@ -48,7 +48,6 @@ export interface RestoreContext {
 }
 
 export interface Rebuilt extends Point {
-  readonly snapshot: Snapshot;
   readonly changes: number;
   readonly clusterId: string;
   /** A compaction that the cluster made after the snapshot. The file may still lack a part of it. */
@@ -137,7 +136,6 @@ async function rebuildFrom(
     replay.compacted = Math.max(replay.compacted, outlook.compacted);
     const { revision, timeMs, changes, compacted } = replay;
     return {
-      snapshot,
       revision,
       timeMs,
       changes,

@@ -328,8 +328,6 @@ export const methods = {
     proto.decodeAuthRoleRevokePermissionResponse,
   ),
 
-  // grpc.health.v1.Health
-
   // quoratepb.History
   revisionTimes: unary(
     "/quoratepb.History/RevisionTimes",
@@ -354,8 +352,4 @@ export const methods = {
     proto.decodeTrafficResponse,
     repeatable,
   ),
-
-  // v3electionpb.Election
-
-  // v3lockpb.Lock
 } as const;

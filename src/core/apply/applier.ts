@@ -2,9 +2,8 @@
 // (etcdserver/apply/uber_applier.go).
 import { assert, type Id64, zeroId } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
-import { type Compaction, ReadAttempts, type Store, whenLoaded } from "../mvcc/index.ts";
+import { ReadAttempts, type Store, whenLoaded } from "../mvcc/index.ts";
 import {
-  type CompactionRequest,
   type ConfChange,
   type ConfState,
   decodeAlarmRequest,
@@ -26,7 +25,6 @@ import {
   type LegacyRequest,
   legacyRequestOf,
   legacyText,
-  makeCompactionRequest,
   MalformedError,
   type RequestHeader,
 } from "../proto/index.ts";
@@ -325,7 +323,7 @@ export class Applier {
 
   #compact(revision: number): Response {
     const { store, effects } = this.#machine;
-    const { response } = applyCompaction(store, makeCompactionRequest({ revision }));
+    const response = applyCompaction(store, revision);
     effects.compactionAccepted(revision);
     return response;
   }
@@ -343,15 +341,11 @@ const infoOf = (header: RequestHeader | undefined): AuthInfo | undefined =>
 
 /**
  * Compaction: the logical step (apply/backend.go Compaction). `store.compactStep` does the rest.
- * A `physical` request is answered once `compaction.done`.
  * @throws compacted, futureRev
  */
-export function applyCompaction(
-  store: Store,
-  request: CompactionRequest,
-): { response: KvResponse; compaction: Compaction } {
-  const compaction = store.compact(request.revision);
+export function applyCompaction(store: Store, revision: number): KvResponse {
+  store.compact(revision);
   // etcd reads the header's revision with a range, which its metrics count.
   store.counts.ranges++;
-  return { response: { revision: store.currentRevision, body: undefined }, compaction };
+  return { revision: store.currentRevision, body: undefined };
 }

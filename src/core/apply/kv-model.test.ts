@@ -196,15 +196,14 @@ class History extends RandomRequests {
     const revision = this.model.revision + 1 - this.random.below(12);
     const previous = this.model.compacted;
     const expected = this.model.compact(revision);
-    const request = { revision, physical: false };
     if (expected !== undefined) {
       assert.equal(
-        failureOf(() => applyCompaction(this.store, request)),
+        failureOf(() => applyCompaction(this.store, revision)),
         expected,
       );
       return;
     }
-    const { response } = applyCompaction(this.store, request);
+    const response = applyCompaction(this.store, revision);
     assert.equal(response.revision, this.model.revision);
     this.pending.push({ revision, previous, hashed: this.pending.length === 0 });
   }

@@ -44,7 +44,6 @@ export interface TokenProvider {
 
 /** The log of auth events, with etcd's lines and fields. */
 export interface AuthLog {
-  debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
   info(message: string, fields?: Readonly<Record<string, unknown>>): void;
   warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
   error(message: string, fields?: Readonly<Record<string, unknown>>): void;

@@ -19,7 +19,6 @@ export {
   scheduledCompaction,
   setScheduledCompaction,
 } from "./compaction/compact-marks.ts";
-export type { Compaction } from "./compaction/compactor.ts";
 export { type PinnedRange, pinnedRange } from "./compaction/pins.ts";
 export { CheckpointJob, type IndexCheckpoint } from "./index-checkpoint.ts";
 export { type RangeEnd, rangeEndOf } from "./key.ts";

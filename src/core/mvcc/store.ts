@@ -5,7 +5,7 @@ import { errors } from "../errors/index.ts";
 import type { Backend, RecordCursor, ScanPosition } from "./backend.ts";
 import type { RecordLoader } from "./cold-reads.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
-import { type Compaction, Compactor } from "./compaction/compactor.ts";
+import { Compactor } from "./compaction/compactor.ts";
 import type { OnKept, PinnedRange, Pins } from "./compaction/pins.ts";
 import { RecordSums, type StoredRecord } from "./hash/record-sums.ts";
 import { HistoricEvent } from "./historic-event.ts";
@@ -218,12 +218,12 @@ export class Store {
    * Makes everything below `revision` unreadable at once; `compactStep` deletes it.
    * @throws compacted, futureRev
    */
-  compact(revision: number): Compaction {
+  compact(revision: number): void {
     if (revision <= this.#compacted) throw errors.compacted();
     if (revision > this.#current) throw errors.futureRev();
     const previous = this.#compacted;
     this.#compacted = revision;
-    return this.#compactor.accept(revision, previous);
+    this.#compactor.accept(revision, previous);
   }
 
   /** Continues the compaction for about `budget` µs. Returns true when nothing is left to delete. */

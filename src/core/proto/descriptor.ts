@@ -36,18 +36,13 @@ export interface FieldDescriptor {
 export interface MessageDescriptor {
   readonly fullName: string;
   readonly fields: readonly FieldDescriptor[];
-  readonly since: string;
   readonly make: () => object;
   readonly decode: (bytes: Uint8Array) => object;
   readonly encode: (message: never) => Uint8Array;
 }
 
 export interface EnumDescriptor {
-  readonly fullName: string;
   readonly values: Readonly<Record<string, number>>;
-  readonly since: string;
-  /** The versions of the values that were added after the enum. */
-  readonly valuesSince: Readonly<Record<string, string>>;
 }
 
 export interface MethodDescriptor {

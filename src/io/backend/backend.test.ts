@@ -219,7 +219,7 @@ test("the consistent index is in the same commit as what it describes, at every 
     assert.equal(lease && view.get(lease, bytesFromLatin1("last"))?.toString(), stored);
     const records = view.bucket("key");
     let count = 0;
-    if (records !== undefined) view.scan(records, {}, () => void count++);
+    if (records !== undefined) view.scan(records, () => void count++);
     assert.equal(count, Number(stored ?? 0));
     states += stored === undefined ? 0 : 1;
   }

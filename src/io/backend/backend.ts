@@ -7,6 +7,7 @@ import {
   Database,
   deleted,
   type Prefetch,
+  type FileImage,
 } from "../bbolt/index.ts";
 import { DiskError, type Failpoint, isOutOfSpace } from "../host/index.ts";
 import type { BackendOptions } from "./backend-options.ts";
@@ -17,7 +18,6 @@ import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
 import { FileRecordLoader, RecordPrefetcher } from "./record-loader.ts";
 import { fillOf, packedFillOf } from "./size-fields.ts";
-import { BackendSnapshot } from "./snapshot.ts";
 
 /** Called when the work is durable, or with the error that prevents it. */
 export type Done = (error: Error | undefined) => void;
@@ -118,9 +118,6 @@ export class FileBackend implements Backend {
 
   get loader(): FileRecordLoader | undefined {
     return this.#database.prefetches ? this.#loader : undefined;
-  }
-  get path(): string {
-    return this.#options.path;
   }
   /** What Status calls dbSize and the quota counts: the last commit's high-water mark. */
   sizeBytes(): number {
@@ -304,9 +301,9 @@ export class FileBackend implements Backend {
   }
 
   /** Commits, then pins that state for a copy of the file. Closing the copy ends the pin. */
-  snapshot(done: (snapshot: BackendSnapshot | Error) => void): void {
+  snapshot(done: (copy: FileImage | Error) => void): void {
     this.commit((error) => {
-      done(error ?? new BackendSnapshot(this.#database.beginRead()));
+      done(error ?? this.#database.beginRead().image());
     });
   }
 

@@ -115,7 +115,7 @@ test("reads and writes go on during a defragmentation, and a crash at any moment
     const database = Database.open({ disk: crashed, path });
     assert.deepEqual(database.check(), []);
     const found: number[] = [];
-    database.view.scan(database.view.bucket("key")!, {}, (bytes, keyStart) => {
+    database.view.scan(database.view.bucket("key")!, (bytes, keyStart) => {
       found.push(bytes.readUInt32BE(keyStart + 4));
     });
     return found;

@@ -50,10 +50,6 @@ export class Defragmentation {
     this.#wake = wake;
   }
 
-  get isOver(): boolean {
-    return this.#phase === "over";
-  }
-
   /** The keys whose leaves the next commit must rewrite. */
   get touch(): ReadonlyMap<string, Operations> | undefined {
     return this.#plan?.touch;
@@ -173,7 +169,7 @@ export class Defragmentation {
   }
 }
 
-const noPlan: MovePlan = { touch: new Map(), pages: 0, next: undefined };
+const noPlan: MovePlan = { touch: new Map(), next: undefined };
 
 function usedPages(database: Database): number {
   return database.meta.highWater - database.freePages - database.pendingPages;

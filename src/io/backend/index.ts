@@ -2,6 +2,7 @@
 // once. Writes between two calls of `maybeCommit` become durable together with the consistent index.
 // Commits and defragmentation run in short steps. A full disk makes the backend wait; any other failed
 // write stops it. The member supplies the time, and values are opaque bytes.
+export type { FileImage } from "../bbolt/index.ts";
 export type { BackendOptions } from "./backend-options.ts";
 export { FileBackend } from "./backend.ts";
 export { defragmentNow } from "./defrag.ts";

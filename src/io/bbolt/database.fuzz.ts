@@ -53,7 +53,7 @@ function readAll(view: View): void {
       assert(elements < elementsMax, "a cursor comes to its end");
     }
     let scanned = 0;
-    view.scan(bucket, {}, () => ++scanned < elementsMax);
+    view.scan(bucket, () => ++scanned < elementsMax);
     assert(scanned < elementsMax, "a scan comes to its end");
     cursor.seek(Buffer.from("k2"));
     cursor.last();

@@ -168,7 +168,7 @@ test("the image of a pinned transaction is a sound file, whatever is committed m
   assert.deepEqual(restored.check(), []);
   assert.equal(restored.meta.txid, reader.meta.txid);
   let count = 0;
-  restored.view.scan(restored.view.bucket("key")!, {}, (bytes, _keyStart, valueStart) => {
+  restored.view.scan(restored.view.bucket("key")!, (bytes, _keyStart, valueStart) => {
     assert.equal(bytes[valueStart], 97);
     count++;
   });

@@ -124,9 +124,6 @@ export class Database {
   get meta(): Meta {
     return this.#view.meta;
   }
-  get path(): string {
-    return this.#options.path;
-  }
   /** Bytes up to the high-water mark: what etcd calls the size of the database. */
   get size(): number {
     return this.meta.highWater * this.meta.pageBytes;

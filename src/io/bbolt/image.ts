@@ -22,6 +22,8 @@ export interface SeenPages {
  */
 export class FileImage {
   readonly size: number;
+  /** Closes the transaction. Until then, none of its pages is reused. */
+  readonly close: () => void;
   readonly #pager: Pager;
   readonly #seen: SeenPages;
   /** Pages with a wrong checksum that may turn out to be free. They are judged before the last bytes. */
@@ -34,10 +36,11 @@ export class FileImage {
   #position = 0;
   #prefetchedTo = 0;
 
-  constructor(pager: Pager, meta: Meta, seen: SeenPages) {
+  constructor(pager: Pager, meta: Meta, seen: SeenPages, close: () => void) {
     const { pageBytes } = pager;
     this.#pager = pager;
     this.#seen = seen;
+    this.close = close;
     this.size = meta.highWater * pageBytes;
     this.#metas = Buffer.alloc(2 * pageBytes);
     const [first, second] = [this.#metas.subarray(0, pageBytes), this.#metas.subarray(pageBytes)];

@@ -7,8 +7,6 @@ import type { PageRequest } from "./pages/page-loader.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Cursor, leafFor, positionOf } from "./tree/cursor.ts";
 import { bucketAt, pagesAhead, pagesOfKeys, walkTree } from "./tree/walk.ts";
-import { leafLowerBound } from "./format/inode.ts";
-import type { Work } from "./tree/work.ts";
 
 /**
  * Called with each element of a bucket that is not itself a bucket, in key order; the value follows
@@ -20,11 +18,6 @@ export type ElementVisitor = (
   valueStart: number,
   valueEnd: number,
 ) => boolean | void;
-
-export interface ScanOptions {
-  /** The first key wanted. */
-  readonly from?: Uint8Array | undefined;
-}
 
 /** The database as one meta page describes it. Valid while its pages are not written over. */
 export class View {
@@ -77,27 +70,12 @@ export class View {
     return at < 0 || leaf.leafFlags(at) === bucketElement ? undefined : leaf.value(at);
   }
 
-  /** Visits all elements with read-ahead, bypassing the cache. Yields when the work budget runs out. */
-  *scanSteps(
-    bucket: Bucket,
-    options: ScanOptions,
-    work: Work,
-    visit: ElementVisitor,
-  ): Generator<void, void> {
-    let { from } = options;
-    const onPage = (page: Page): boolean => {
-      if (!page.isLeaf) return true;
-      const first = from === undefined ? 0 : leafLowerBound(page, from);
-      // Only the leftmost leaf can hold smaller keys.
-      from = undefined;
-      return visitLeaf(page, first, visit);
-    };
-    if (bucket.inline !== undefined) {
-      onPage(bucket.inline);
-      return;
-    }
-    const pagesMax = this.meta.highWater;
-    yield* walkTree(this.#pager, bucket.root, { from: options.from, pagesMax }, work, onPage);
+  /** Visits all elements with read-ahead, bypassing the cache. */
+  scan(bucket: Bucket, visit: ElementVisitor): void {
+    const onPage = (page: Page): boolean => !page.isLeaf || visitLeaf(page, visit);
+    if (bucket.inline !== undefined) return void onPage(bucket.inline);
+    const options = { pagesMax: this.meta.highWater };
+    runToEnd(walkTree(this.#pager, bucket.root, options, { left: Infinity }, onPage));
   }
 
   /** See `pagesAhead`. The view must stay valid until it returns. */
@@ -113,15 +91,11 @@ export class View {
   ): Generator<PageRequest, void> {
     return pagesOfKeys(this.#pager, bucket, keys, pagesMax);
   }
-
-  scan(bucket: Bucket, options: ScanOptions, visit: ElementVisitor): void {
-    runToEnd(this.scanSteps(bucket, options, { left: Number.POSITIVE_INFINITY }, visit));
-  }
 }
 
-function visitLeaf(page: Page, first: number, visit: ElementVisitor): boolean {
+function visitLeaf(page: Page, visit: ElementVisitor): boolean {
   const { bytes, count } = page;
-  for (let at = first; at < count; at++) {
+  for (let at = 0; at < count; at++) {
     if (page.leafFlags(at) === bucketElement) continue;
     const keyStart = page.leafKeyStart(at);
     const valueStart = keyStart + page.leafKeyLength(at);
@@ -152,7 +126,7 @@ export class ReadTransaction extends View {
   /** A consistent copy of the file, to be read while this is open. */
   image(): FileImage {
     assert(this.#isOpen, "an image is read from an open transaction");
-    return new FileImage(this.#pager, this.meta, this.#seen);
+    return new FileImage(this.#pager, this.meta, this.#seen, () => this.close());
   }
 
   /** Closing twice is harmless. */

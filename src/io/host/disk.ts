@@ -114,8 +114,8 @@ export function readWholeFile(disk: Disk, path: string): Uint8Array {
 }
 
 /** Creates or replaces the file in place and syncs it. The caller syncs the directory. */
-export function writeWholeFile(disk: Disk, path: string, bytes: Uint8Array, mode = 0o600): void {
-  const file = disk.open(path, { create: true, truncate: true, mode });
+export function writeWholeFile(disk: Disk, path: string, bytes: Uint8Array): void {
+  const file = disk.open(path, { create: true, truncate: true, mode: 0o600 });
   try {
     file.write(bytes, 0);
     file.syncNow();

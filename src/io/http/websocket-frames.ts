@@ -4,7 +4,7 @@ import { BytePieces } from "../../base/index.ts";
 export const opcode = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 } as const;
 
 /** Close codes (RFC 6455 §7.4.1). */
-export const closeCode = { normal: 1000, protocol: 1002, invalidData: 1007, tooBig: 1009 } as const;
+export const closeCode = { normal: 1000, protocol: 1002, tooBig: 1009 } as const;
 
 /** A protocol error. Its code goes into the close frame. */
 export class WebSocketError extends Error {

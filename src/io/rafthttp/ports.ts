@@ -73,8 +73,6 @@ export interface TransportLimits {
   /** Time limit from a pipeline post to its answer. */
   readonly postTimeoutMs: number;
   readonly probeIntervalMs: number;
-  /** The rate limit for sending one snapshot. */
-  readonly snapshotBytesPerSecond: number;
   /** A snapshot that makes no progress for this long has failed. */
   readonly snapshotStallMs: number;
   /** Time limit from a snapshot's last byte to its answer: the receiver syncs its disk in this time. */
@@ -95,7 +93,6 @@ export const defaultTransportLimits: TransportLimits = {
   dialIntervalMs: 100,
   postTimeoutMs: 30_000,
   probeIntervalMs: 4_000,
-  snapshotBytesPerSecond: Infinity,
   snapshotStallMs: 30_000,
   snapshotAnswerMs: 300_000,
   snapshotReceptionsMax: 4,

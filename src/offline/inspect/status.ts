@@ -54,7 +54,7 @@ function statusOf(database: Database, path: string): SnapshotStatus {
   for (const name of view.bucketNames()) {
     hash = crc32c(hash, bytesFromLatin1(name));
     const isKeySpace = name === "key";
-    view.scan(view.bucket(name)!, {}, (bytes, keyStart, valueStart, valueEnd) => {
+    view.scan(view.bucket(name)!, (bytes, keyStart, valueStart, valueEnd) => {
       // Keys and values are adjacent here, in the order in which they are hashed.
       hash = crc32c(hash, bytes, keyStart, valueEnd);
       if (isKeySpace) records.take(bytes, keyStart, valueStart, valueEnd);

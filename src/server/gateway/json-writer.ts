@@ -4,7 +4,7 @@ import { emptyBytes, readId } from "../../base/index.ts";
 import { JsonBytes } from "./json-bytes.ts";
 import { type FieldShape, type MessageShape, print, shapeOf } from "./message-shape.ts";
 
-const wire = { varint: 0, fixed64: 1, length: 2, fixed32: 5 } as const;
+const wire = { varint: 0, fixed64: 1, length: 2 } as const;
 
 /** The longest tag with its number or length. */
 const headBytesMax = 20;
@@ -16,7 +16,6 @@ const exactMax = Number.MAX_SAFE_INTEGER;
 
 const mark = {
   quote: 0x22,
-  comma: 0x2c,
   closeList: 0x5d,
   openObject: 0x7b,
   closeObject: 0x7d,

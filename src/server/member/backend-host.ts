@@ -1,20 +1,11 @@
 // The member's interface to its database.
 import type { Backend, IndexCheckpoint, ScanPosition } from "../../core/mvcc/index.ts";
+import type { FileImage } from "../../io/backend/index.ts";
 
 export type BackendDone = (error: Error | undefined) => void;
 
 /** A copy of the database as it was at one commit; closing it releases the pages it holds. */
-export interface BackendCopy {
-  readonly size: number;
-  readonly remaining: number;
-  /** Returns true if the next bytes are still on the disk. `done` is called when they are loaded. */
-  prefetch(done: () => void): boolean;
-  /** Fills `target` with the next bytes; returns how many, 0 at the end. */
-  read(target: Uint8Array): number;
-  /** Some of the next bytes, borrowed until the next call; none at the end. */
-  next(bytesMax: number): Uint8Array;
-  close(): void;
-}
+export type BackendCopy = FileImage;
 
 /** A running hash over bytes, from the host. */
 export interface Digest {

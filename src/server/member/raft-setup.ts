@@ -28,7 +28,6 @@ export function startRaft({ options, booted, random, log }: MemberDeps): RawNode
 
 export const loopSettings = ({ options, booted }: MemberDeps): MemberSettings => ({
   id: booted.id,
-  clusterId: booted.clusterId,
   heartbeatMs: options.heartbeatMs,
   requestTimeoutMs: requestTimeoutMs(options.electionMs),
   maxRequestBytes: options.maxRequestBytes,

@@ -17,19 +17,12 @@ const sortedPerUnit = 16;
 const rangesPerUnit = 16;
 const copiedBytesPerUnit = 1024;
 
-/** One accepted compaction. `done` turns true when its records are deleted. */
-export interface Compaction {
-  readonly revision: number;
-  readonly done: boolean;
-}
-
 interface Job {
   readonly revision: number;
   readonly previous: number;
   readonly hashed: boolean;
   /** How many of the superseded records have been offered to the pins; undefined after the last. */
   offered: number | undefined;
-  done: boolean;
 }
 
 /**
@@ -76,13 +69,11 @@ export class Compactor {
   }
 
   /** Notes in the backend that `revision` is compacted, and queues the deletion. */
-  accept(revision: number, previous: number): Compaction {
+  accept(revision: number, previous: number): void {
     // As in etcd, a compaction has no hash if the previous one was unfinished.
     const hashed = scheduledCompaction(this.#backend) === finishedCompaction(this.#backend);
     setScheduledCompaction(this.#backend, revision);
-    const job: Job = { revision, previous, hashed, offered: 0, done: false };
-    this.#jobs.push(job);
-    return job;
+    this.#jobs.push({ revision, previous, hashed, offered: 0 });
   }
 
   /** Makes compactions above revision `after` wait, until the returned function is called. */
@@ -124,7 +115,6 @@ export class Compactor {
     setFinishedCompaction(this.#backend, job.revision);
     if (this.#hash !== undefined) this.#hashes.store(this.#hash.result());
     this.#hash = undefined;
-    job.done = true;
     return left;
   }
 

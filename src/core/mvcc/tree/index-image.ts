@@ -30,7 +30,6 @@ export class IndexImageWriter {
   #block = 0;
   #unit = 1;
   #last: Uint8Array | undefined;
-  #records = 0;
   isPossible = true;
 
   constructor(index: TreeIndex, revision: number, compacted: number) {
@@ -38,11 +37,6 @@ export class IndexImageWriter {
     this.#revision = revision;
     this.#compacted = compacted;
     this.#cursor = index.cursor();
-  }
-
-  /** Revisions written so far. */
-  get records(): number {
-    return this.#records;
   }
 
   /** Writes about `count` keys; true when it is over: the last block is then among `blocks`. */
@@ -86,7 +80,6 @@ export class IndexImageWriter {
       if (!this.#copyNode(keys.arena, ref)) return false;
       const slot = (this.#unit << 1) + 5;
       this.#unit += units;
-      this.#records++;
       if (older === 0) {
         this.#words[slot] = 0;
         return true;

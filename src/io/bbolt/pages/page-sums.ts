@@ -41,7 +41,6 @@ export class PageSums {
   #chain = 0;
   #isRewritten = false;
   #mustRewrite = false;
-  #faults = 0;
   #isDetached = false;
 
   constructor(disk: Disk, path: string, pageBytes: number) {
@@ -53,10 +52,6 @@ export class PageSums {
   /** The chain value of the last record, for the next meta page. */
   get chain(): number {
     return this.#chain;
-  }
-  /** The number of checksum mismatches found. */
-  get faults(): number {
-    return this.#faults;
   }
   /** Whether the page has a checksum. */
   knows(id: number): boolean {
@@ -179,7 +174,6 @@ export class PageSums {
       if (known === 0) continue;
       const from = (start >> 2) + at * this.#pageWords;
       if (wordSum(id + at, words, from, this.#pageWords) === known) continue;
-      this.#faults++;
       return id + at;
     }
     return -1;

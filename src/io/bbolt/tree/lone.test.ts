@@ -47,7 +47,7 @@ function commit({ database }: Traffic, change: (batch: Batch) => void): void {
 
 function lengths({ database }: Traffic): string {
   const found: string[] = [];
-  database.view.scan(database.view.bucket("key")!, {}, (bytes, start, valueStart, valueEnd) => {
+  database.view.scan(database.view.bucket("key")!, (bytes, start, valueStart, valueEnd) => {
     const name = bytes.toString("latin1", start + 7, valueStart);
     const [first, last] = [bytes[valueStart], bytes[valueEnd - 1]];
     assert.equal(first, last);

@@ -34,7 +34,6 @@ export interface MoveOptions {
 export interface MovePlan {
   /** Keys, by bucket, whose leaves must be rewritten: for a commit's `touch`. */
   readonly touch: Map<string, Operations>;
-  readonly pages: number;
   /** Where the next plan resumes; undefined at the end. */
   readonly next: MovePosition | undefined;
 }
@@ -90,7 +89,7 @@ class MovePlanner {
   }
 
   get plan(): MovePlan {
-    return { touch: this.#touch, pages: this.#moved, next: this.next };
+    return { touch: this.#touch, next: this.next };
   }
 
   enter(bucket: string): void {

@@ -9,7 +9,7 @@ import {
   writeSync,
 } from "node:fs";
 import { assert } from "../../../base/index.ts";
-import { asDiskError } from "../disk-error.ts";
+import { asDiskError, withDiskError } from "../disk-error.ts";
 import type { DiskFile, Extent, Synced } from "../disk.ts";
 import { errorCodeOf, linuxAddon } from "./addon.ts";
 import { closeFile } from "./background-close.ts";
@@ -121,19 +121,11 @@ export class NodeDiskFile implements DiskFile {
   }
 
   syncNow(): void {
-    try {
-      fdatasyncSync(this.#open());
-    } catch (error) {
-      throw asDiskError("sync", this.path, error);
-    }
+    withDiskError("sync", this.path, () => fdatasyncSync(this.#open()));
   }
 
   truncate(size: number): void {
-    try {
-      ftruncateSync(this.#open(), size);
-    } catch (error) {
-      throw asDiskError("truncate", this.path, error);
-    }
+    withDiskError("truncate", this.path, () => ftruncateSync(this.#open(), size));
   }
 
   truncateInBackground(size: number, done: Synced): void {

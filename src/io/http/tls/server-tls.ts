@@ -15,7 +15,6 @@ export interface ServerTlsOptions {
   readonly log: Log;
   /** Checks a client's address against its certificate. Peer and metrics ports do; client ports do not. */
   readonly checksRemoteAddress?: boolean;
-  readonly resolver?: Resolver;
 }
 
 /** A certificate on no allow list. The client gets an alert, as from Go's VerifyPeerCertificate. */
@@ -36,7 +35,6 @@ export class ServerTls {
   readonly #files: WatchedFiles;
   readonly #revoked: RevocationFile | undefined;
   readonly #checksAddress: boolean;
-  readonly #resolver: Resolver;
 
   private constructor(
     info: TlsInfo,
@@ -48,7 +46,6 @@ export class ServerTls {
     this.#files = files;
     this.#revoked = revoked;
     this.#checksAddress = options.checksRemoteAddress === true && !info.skipClientSanVerify;
-    this.#resolver = options.resolver ?? systemResolver;
   }
 
   /** Reads and checks the configuration. Throws with etcd's text. */
@@ -109,7 +106,7 @@ export class ServerTls {
   }
 
   async #checkAddress(socket: TLSSocket, names: CertificateNames): Promise<Verdict> {
-    const why = await whyNotFrom(names, socket.remoteAddress, this.#resolver);
+    const why = await whyNotFrom(names, socket.remoteAddress, systemResolver);
     return why === undefined ? this.#checkRevoked(socket) : new Error(why);
   }
 

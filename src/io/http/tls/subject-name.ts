@@ -1,7 +1,7 @@
 // Reads the common name of a certificate's subject from its DER (RFC 5280 §4.1), as Go's crypto/x509 does.
 // Node's text form of a subject is ambiguous for multi-valued and unusual names.
 
-const tag = { sequence: 0x30, set: 0x31, version: 0xa0 };
+const versionTag = 0xa0;
 /** The encoding of each string type that a name may have (RFC 5280 §4.1.2.4), by tag. */
 const encodings: ReadonlyMap<number, string> = new Map([
   [0x0c, "utf-8"],
@@ -25,7 +25,7 @@ export function commonNameIn(certificate: Uint8Array): string {
   const [body] = partsOf(only(certificate));
   const fields = partsOf(body);
   // Version, when given, comes before serial number, algorithm, issuer and validity.
-  const subject = fields[fields[0]?.tag === tag.version ? 5 : 4];
+  const subject = fields[fields[0]?.tag === versionTag ? 5 : 4];
   let name = "";
   for (const set of partsOf(subject)) {
     for (const attribute of partsOf(set)) {

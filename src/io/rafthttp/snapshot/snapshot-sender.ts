@@ -216,10 +216,9 @@ class Sending {
     if (this.#isOver) return;
     const { source } = this.#snapshot;
     const pauseMs = this.#hasPaused ? 0 : (source.pauseMs?.() ?? 0);
-    const waitMs = Math.max(this.#paceMs(), pauseMs);
-    if (waitMs > 0) {
+    if (pauseMs > 0) {
       this.#hasPaused = true;
-      this.#cancelPace = this.#context.options.clock.after(waitMs, () => this.#next());
+      this.#cancelPace = this.#context.options.clock.after(pauseMs, () => this.#next());
       return;
     }
     if (source.prefetch?.(() => this.#next()) === true) return;
@@ -260,14 +259,6 @@ class Sending {
     this.#cancelStall();
     // A fast connection drains before the event loop has served anybody else.
     this.#context.options.clock.later(() => this.#next());
-  }
-
-  /** Returns the delay that keeps the transfer within its rate limit. */
-  #paceMs(): number {
-    const { clock } = this.#context.options;
-    const { snapshotBytesPerSecond } = this.#context.limits;
-    const dueMs = this.#startMs + (this.#sent / snapshotBytesPerSecond) * 1_000;
-    return dueMs - clock.nowMs();
   }
 
   #reportProgress(): void {

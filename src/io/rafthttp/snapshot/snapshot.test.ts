@@ -90,17 +90,6 @@ test("no more is read than the connection takes", () => {
   assert.deepEqual(fake.raft.notes, ["unreachable 187", "snapshot to 187 failed"]);
 });
 
-test("the rate limit holds, with and without back-pressure", () => {
-  const { fake, call } = sending({ limits: { snapshotBytesPerSecond: 262_144 } });
-  const sentAt: number[] = [];
-  for (let second = 0; second < 4; second++) {
-    fake.clock.advance(1_000);
-    sentAt.push(Math.round(bytesOf(call) / 262_144));
-  }
-  // A chunk is sent once the rate limit has allowed the earlier ones.
-  assert.deepEqual(sentAt, [2, 3, 4, 4]);
-});
-
 test("a failed or stopped transfer closes its database exactly once", () => {
   const first = sending();
   first.call.fail("ECONNRESET");

@@ -30,7 +30,6 @@ type Deps = Pick<MemberState, "store" | "backend" | "clock" | "log">;
 interface Running {
   readonly job: CheckpointJob;
   readonly writer: CheckpointWriter;
-  readonly store: Deps["store"];
   readonly putBytes: number;
 }
 
@@ -133,7 +132,7 @@ export class Checkpoints {
     const { store, backend } = this.#deps;
     if (job === undefined) return undefined;
     const writer = backend.checkpoints!.begin();
-    if (writer !== undefined) return { job, writer, store, putBytes: store.counts.putBytes };
+    if (writer !== undefined) return { job, writer, putBytes: store.counts.putBytes };
     job.cancel();
     return undefined;
   }

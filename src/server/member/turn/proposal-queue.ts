@@ -26,9 +26,6 @@ export class ProposalQueue {
   get hasUrgent(): boolean {
     return this.#urgent.size > 0;
   }
-  get bytes(): number {
-    return this.#bytes;
-  }
 
   fits(bytes: number): boolean {
     return this.#bytes + bytes <= waitingProposalBytesMax;

@@ -11,7 +11,6 @@ export type Settled = Outcome;
 
 export interface MemberSettings {
   readonly id: Id64;
-  readonly clusterId: Id64;
   readonly heartbeatMs: number;
   readonly requestTimeoutMs: number;
   readonly maxRequestBytes: number;
