@@ -38,6 +38,7 @@ export { humanSize } from "./human-size.ts";
 export { op, type WasmExports, wasmModule, wasmPageBytes } from "./wasm-module.ts";
 export { escapeForTerminal, terminalSafeJson } from "./escape-for-terminal.ts";
 export { editDistance } from "./edit-distance.ts";
+export { enumName } from "./enum-name.ts";
 export { errnoTexts, errorText } from "./error-text.ts";
 export { joinHostPort, peerUrls, printedUrl, splitHostPort, urlProblem } from "./go-url.ts";
 export {

@@ -15,7 +15,7 @@ test("a watcher that reads the store's history gets the same events as a synced 
   const random = seededRandom(3);
   const store = new Store(testBackend());
   const hub = new WatchHub({
-    source: store,
+    source: () => store,
     random: seededRandom(4),
     progressIntervalMs: 1000,
   });

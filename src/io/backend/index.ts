@@ -7,10 +7,4 @@ export type { BackendOptions } from "./backend-options.ts";
 export { FileBackend } from "./backend.ts";
 export { defragmentNow } from "./defrag.ts";
 export { IndexFile } from "./index-file.ts";
-export {
-  type DatabaseSize,
-  defragmentedFields,
-  defragmentingFields,
-  packedFillOf,
-  sizeFields,
-} from "./size-fields.ts";
+export { type DatabaseSize, logDefragmenting, packedFillOf, sizeFields } from "./size-fields.ts";

@@ -43,7 +43,7 @@ class Member {
     this.#backend = FileBackend.open(options);
     this.store = new Store(this.#backend);
     this.hub = new WatchHub({
-      source: this.store,
+      source: () => this.store,
       random: seededRandom(1),
       progressIntervalMs: 1e9,
     });

@@ -1,18 +1,12 @@
 // The size of the database as etcd's log lines give it.
 import { formatDuration, humanSize } from "../../base/index.ts";
-import type { LogFields } from "../host/index.ts";
+import type { Clock, Log, LogFields } from "../host/index.ts";
 
 export interface DatabaseSize {
   readonly path?: string | undefined;
   sizeBytes(): number;
   inUseBytes(): number;
 }
-
-/** Log fields for a defragmentation that begins (backend.go defrag). */
-export const defragmentingFields = (database: DatabaseSize): LogFields => ({
-  path: database.path ?? "",
-  ...sizeFields(database),
-});
 
 export function sizeFields(database: DatabaseSize): LogFields {
   const size = database.sizeBytes();
@@ -25,23 +19,28 @@ export function sizeFields(database: DatabaseSize): LogFields {
   };
 }
 
-/** Log fields for a defragmentation that ends now (backend.go defrag). */
-export function defragmentedFields(
+/** Logs the start of a defragmentation. The returned function logs its success. */
+export function logDefragmenting(
   database: DatabaseSize,
-  before: { readonly size: number; readonly inUse: number },
-  tookMs: number,
-): LogFields {
-  const size = database.sizeBytes();
-  const inUse = database.inUseBytes();
-  return {
-    path: database.path ?? "",
-    "current-db-size-bytes-diff": size - before.size,
-    "current-db-size-bytes": size,
-    "current-db-size": humanSize(size),
-    "current-db-size-in-use-bytes-diff": inUse - before.inUse,
-    "current-db-size-in-use-bytes": inUse,
-    "current-db-size-in-use": humanSize(inUse),
-    took: formatDuration(tookMs),
+  log: Log,
+  clock: Pick<Clock, "nowMs">,
+): () => void {
+  const { path = "" } = database;
+  const before = { size: database.sizeBytes(), inUse: database.inUseBytes(), ms: clock.nowMs() };
+  log.info("defragmenting", { path, ...sizeFields(database) });
+  return () => {
+    const size = database.sizeBytes();
+    const inUse = database.inUseBytes();
+    log.info("finished defragmenting directory", {
+      path,
+      "current-db-size-bytes-diff": size - before.size,
+      "current-db-size-bytes": size,
+      "current-db-size": humanSize(size),
+      "current-db-size-in-use-bytes-diff": inUse - before.inUse,
+      "current-db-size-in-use-bytes": inUse,
+      "current-db-size-in-use": humanSize(inUse),
+      took: formatDuration(clock.nowMs() - before.ms),
+    });
   };
 }
 

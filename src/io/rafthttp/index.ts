@@ -13,5 +13,4 @@ export type {
 } from "./ports.ts";
 export type { OutgoingSnapshot, SnapshotSource } from "./snapshot/snapshot-sender.ts";
 export type { Channel } from "./peer.ts";
-export { typeName } from "./peer-status.ts";
 export { Transport } from "./transport.ts";

@@ -2,7 +2,13 @@
 // live.
 import { BytePieces } from "../../base/index.ts";
 import type { Cancel, Clock } from "../host/index.ts";
-import type { HeaderFields, PeerAnswerHead, PeerDialer } from "../http/index.ts";
+import type {
+  HeaderFields,
+  PeerAnswerHead,
+  PeerCall,
+  PeerCallRequest,
+  PeerDialer,
+} from "../http/index.ts";
 
 export interface PeerQuestion {
   readonly method: "GET" | "POST";
@@ -13,10 +19,7 @@ export interface PeerQuestion {
   readonly timeoutMs: number;
 }
 
-export interface PeerAnswer {
-  readonly status: number;
-  /** The field's value, or "" when there is none. */
-  header(name: string): string;
+export interface PeerAnswer extends PeerAnswerHead {
   readonly body: Uint8Array;
 }
 
@@ -31,43 +34,53 @@ const answerBytesMax = 64 * 1024 * 1024;
 
 /** Makes requests on pooled connections. Redirects are returned, not followed. */
 export function peerAsker(dialer: PeerDialer, clock: Clock): AskPeer {
-  return (question, done) => {
-    const { method, url, headers = {}, body, timeoutMs } = question;
-    let head: PeerAnswerHead | undefined;
-    const pieces = new BytePieces();
-    let bytes = 0;
-    let isOver = false;
-    const finish = (answer: PeerAnswer | Error): void => {
-      if (isOver) return;
-      isOver = true;
-      cancelTimer();
-      if (answer instanceof Error) call.abort();
-      done(answer);
-    };
-    const cancelTimer = clock.after(timeoutMs, () => finish(new Error("i/o timeout")));
-    const events = {
-      onHead: (arrived: PeerAnswerHead) => {
-        head = arrived;
-      },
-      onBytes: (piece: Uint8Array) => {
-        bytes += piece.length;
-        if (bytes > answerBytesMax) finish(new Error("answer too large"));
-        else pieces.push(piece);
-      },
-      onEnd: () => {
-        const { status = 0 } = head ?? {};
-        const header = (name: string): string => head?.header(name) ?? "";
-        finish({ status, header, body: pieces.take() });
-      },
-      onError: (error: Error) => finish(error),
-      onDrain: () => {},
-    };
-    const options = { method, url, headers, connection: "pooled" as const };
-    const call = dialer.open(body === undefined ? options : { ...options, body }, events);
-    return () => {
-      isOver = true;
-      cancelTimer();
+  return ({ timeoutMs, headers = {}, ...question }, done) => {
+    const request = { ...question, headers, connection: "pooled" } as const;
+    const call = exchange({ dialer, clock }, request, { timeoutMs, answerBytesMax }, done);
+    return () => call.abort();
+  };
+}
+
+/**
+ * Makes a request, collects its response, and calls `done` once, asynchronously. A timeout of Infinity
+ * means none. After `abort` on the returned call, `done` is not called.
+ */
+export function exchange(
+  { dialer, clock }: { readonly dialer: PeerDialer; readonly clock: Clock },
+  request: PeerCallRequest,
+  limits: { readonly timeoutMs: number; readonly answerBytesMax: number },
+  done: (answer: PeerAnswer | Error) => void,
+  onDrain: () => void = () => {},
+): PeerCall {
+  const pieces = new BytePieces();
+  let head: PeerAnswerHead;
+  const finish = (answer: PeerAnswer | Error): void => {
+    cancelTimer?.();
+    done(answer);
+  };
+  const giveUp = (why: string): void => {
+    call.abort();
+    finish(new Error(why));
+  };
+  const call = dialer.open(request, {
+    onHead: (arrived) => (head = arrived),
+    onBytes: (piece) => {
+      if (pieces.length + piece.length > limits.answerBytesMax) giveUp("answer too large");
+      else pieces.push(piece);
+    },
+    onEnd: () => finish({ ...head, body: pieces.take() }),
+    onError: finish,
+    onDrain,
+  });
+  const { timeoutMs } = limits;
+  const cancelTimer =
+    timeoutMs === Infinity ? undefined : clock.after(timeoutMs, () => giveUp("i/o timeout"));
+  return {
+    write: (bytes) => call.write(bytes),
+    end: () => call.end(),
+    abort: () => {
+      cancelTimer?.();
       call.abort();
-    };
+    },
   };
 }

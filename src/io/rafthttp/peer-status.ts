@@ -1,6 +1,6 @@
 // Tracks whether a peer is active: from its first success to its next failure (peer_status.go).
-import { type Id64, id64Hex } from "../../base/index.ts";
-import { MessageType } from "../../core/raft/index.ts";
+import { enumName, type Id64, id64Hex } from "../../base/index.ts";
+import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerCounters } from "./counters.ts";
 import type { TransportContext } from "./ports.ts";
 
@@ -58,11 +58,14 @@ export class PeerStatus {
     this.#sinceMs = undefined;
     this.#counters.active = 0;
   }
+
+  logDropped(words: string, message: Message, remote: Id64): void {
+    this.#context.options.log.warn(words, {
+      "message-type": enumName(MessageType, message.type),
+      "local-member-id": this.#context.localHex,
+      from: id64Hex(message.from),
+      "remote-peer-id": id64Hex(remote),
+      "remote-peer-active": this.isActive,
+    });
+  }
 }
-
-const names = new Map<number, string>(
-  Object.entries(MessageType).map(([name, type]) => [type, name]),
-);
-
-/** Names message types for the log. */
-export const typeName = (type: number): string => names.get(type) ?? String(type);

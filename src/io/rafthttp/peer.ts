@@ -5,11 +5,11 @@ import { encodeMessage } from "../../core/proto/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerCall, PeerResponse } from "../http/index.ts";
 import type { PeerCounters } from "./counters.ts";
-import { PeerStatus, typeName } from "./peer-status.ts";
+import { exchange } from "./peer-asker.ts";
+import { PeerStatus } from "./peer-status.ts";
 import type { Settled, TransportContext } from "./ports.ts";
 import {
-  type Answer,
-  ask,
+  answerBytesMax,
   MemberRemovedError,
   postFailure,
   postHeaders,
@@ -76,16 +76,14 @@ export class Peer {
   /** Queues the message for `flush`. If the queue is full, drops it and reports that to raft. */
   send(message: Message): void {
     if (this.#pick(message)) return;
-    const { log, raft } = this.#context.options;
+    const { raft } = this.#context.options;
     raft.reportUnreachable(message.to);
     if (message.type === MessageType.MsgSnap) raft.reportSnapshot(message.to, "failed");
-    log.warn("dropped internal Raft message since sending buffer is full", {
-      "message-type": typeName(message.type),
-      "local-member-id": this.#context.localHex,
-      from: id64Hex(message.from),
-      "remote-peer-id": id64Hex(this.#id),
-      "remote-peer-active": this.#status.isActive,
-    });
+    this.#status.logDropped(
+      "dropped internal Raft message since sending buffer is full",
+      message,
+      this.#id,
+    );
     this.#counters.sentFailures++;
   }
 
@@ -171,13 +169,7 @@ export class Peer {
   #drop(message: Message): void {
     const what = this.#status.isActive ? "internal Raft message" : "Raft message";
     const words = `dropped ${what} since receiving buffer is full (overloaded network)`;
-    this.#context.options.log.warn(words, {
-      "message-type": typeName(message.type),
-      "local-member-id": this.#context.localHex,
-      from: id64Hex(message.from),
-      "remote-peer-id": id64Hex(message.to),
-      "remote-peer-active": this.#status.isActive,
-    });
+    this.#status.logDropped(words, message, message.to);
     this.#counters.receivedFailures++;
   }
 }
@@ -200,15 +192,12 @@ export class Remote {
   /** Failures are not reported to raft, which does not track a remote. */
   send(message: Message): void {
     if (this.#pipeline.offer(message)) return;
-    const { log } = this.#context.options;
     const what = this.#status.isActive ? "internal Raft message" : "Raft message";
-    log.warn(`dropped ${what} since sending buffer is full (overloaded network)`, {
-      "message-type": typeName(message.type),
-      "local-member-id": this.#context.localHex,
-      from: id64Hex(message.from),
-      "remote-peer-id": id64Hex(this.#id),
-      "remote-peer-active": this.#status.isActive,
-    });
+    this.#status.logDropped(
+      `dropped ${what} since sending buffer is full (overloaded network)`,
+      message,
+      this.#id,
+    );
     this.#context.counters.of(id64Hex(message.to)).sentFailures++;
     if (message.type === MessageType.MsgSnap) {
       this.#context.options.raft.reportSnapshot(message.to, "failed");
@@ -268,13 +257,13 @@ class Pipeline {
     const url = base + raftPath;
     const body = encodeMessage(message);
     const headers = postHeaders(this.#context, "application/protobuf");
-    const call = ask(
-      this.#context,
+    const call = exchange(
+      this.#context.options,
       { method: "POST", url, headers, connection: "pooled", body },
-      this.#context.limits.postTimeoutMs,
-      (error, answer) => {
+      { timeoutMs: this.#context.limits.postTimeoutMs, answerBytesMax },
+      (answer) => {
         this.#calls.delete(call);
-        const failure = error ?? postFailure(this.#context, answer as Answer, url, this.#hex);
+        const failure = postFailure(this.#context, answer, url, this.#hex);
         if (failure === undefined) this.#sent(message, body.length);
         else {
           this.#picker.unreachable(base);

@@ -1,10 +1,11 @@
 // Measures a peer's round-trip time and clock drift every few seconds, for the log and metrics only
 // (github.com/xiang90/probing, probing_status.go).
-import { formatDuration, type Id64, id64Hex } from "../../base/index.ts";
+import { formatDuration, type Id64, id64Hex, latin1FromBytes } from "../../base/index.ts";
 import type { Cancel } from "../host/index.ts";
 import type { PeerCall } from "../http/index.ts";
+import { exchange, type PeerAnswer } from "./peer-asker.ts";
 import type { TransportContext } from "./ports.ts";
-import { type Answer, ask, probingPath } from "./requests.ts";
+import { answerBytesMax, probingPath } from "./requests.ts";
 
 /** Weight of the newest round trip in the smoothed one. */
 const weight = 0.125;
@@ -85,13 +86,13 @@ export class Probe {
     const startMs = clock.nowMs();
     this.#probedMs = startMs;
     const url = this.#urls[this.#pinned]! + probingPath;
-    this.#call = ask(
-      this.#context,
+    this.#call = exchange(
+      this.#context.options,
       { method: "GET", url, headers: {}, connection: this.#kind },
-      this.#context.limits.dialTimeoutMs,
-      (error, answer) => {
+      { timeoutMs: this.#context.limits.dialTimeoutMs, answerBytesMax },
+      (answer) => {
         this.#call = undefined;
-        const failure = error ?? this.#record(answer as Answer, url, clock.nowMs() - startMs);
+        const failure = this.#record(answer, url, clock.nowMs() - startMs);
         if (failure === undefined) return;
         this.#isHealthy = false;
         this.#error = failure;
@@ -100,10 +101,11 @@ export class Probe {
     );
   }
 
-  #record(answer: Answer, url: string, roundTripMs: number): Error | undefined {
-    const { status } = answer.head;
+  #record(answer: PeerAnswer | Error, url: string, roundTripMs: number): Error | undefined {
+    if (answer instanceof Error) return answer;
+    const { status } = answer;
     if (status !== 200) return new Error(`got unexpected HTTP status code ${status} from ${url}`);
-    const remoteMs = remoteTimeOf(answer.body);
+    const remoteMs = remoteTimeOf(latin1FromBytes(answer.body));
     if (remoteMs === undefined) return new Error(`got no health from ${url}`);
     const last = this.#smoothedMs === 0 ? roundTripMs : this.#smoothedMs;
     this.#smoothedMs = (1 - weight) * last + weight * roundTripMs;

@@ -1,7 +1,8 @@
 // Makes requests to other members and interprets their responses (rafthttp util.go).
 import { latin1FromBytes } from "../../base/index.ts";
 import { minClusterVersion } from "../../release/index.ts";
-import type { HeaderFields, PeerAnswerHead, PeerCall, PeerCallRequest } from "../http/index.ts";
+import type { HeaderFields } from "../http/index.ts";
+import type { PeerAnswer } from "./peer-asker.ts";
 import type { TransportContext } from "./ports.ts";
 
 export const raftPath = "/raft";
@@ -29,64 +30,8 @@ export function postHeaders(context: TransportContext, contentType: string): Hea
   return { "Content-Type": contentType, ...identityHeaders(context) };
 }
 
-/** A response with a short body. */
-export interface Answer {
-  readonly head: PeerAnswerHead;
-  readonly body: string;
-}
-
-export type Answered = (error: Error | undefined, answer: Answer | undefined) => void;
-
-const answerBytesMax = 64 * 1024;
-
-/**
- * Makes a request that has a short response, and calls `done` once, asynchronously. A timeout of
- * Infinity means none. After `abort` on the returned call, `done` is not called.
- */
-export function ask(
-  context: TransportContext,
-  request: PeerCallRequest,
-  timeoutMs: number,
-  done: Answered,
-  onDrain: () => void = () => {},
-): PeerCall {
-  const { clock, dialer } = context.options;
-  let head: PeerAnswerHead | undefined;
-  let body = "";
-  const finish = (error: Error | undefined): void => {
-    cancel();
-    if (error === undefined) done(undefined, { head: head!, body });
-    else done(error, undefined);
-  };
-  const call = dialer.open(request, {
-    onHead: (arrived) => {
-      head = arrived;
-    },
-    onBytes: (bytes) => {
-      if (body.length + bytes.length <= answerBytesMax) body += latin1FromBytes(bytes);
-      else {
-        call.abort();
-        finish(new Error("answer too large"));
-      }
-    },
-    onEnd: () => finish(undefined),
-    onError: finish,
-    onDrain,
-  });
-  const tooLate = (): void => {
-    call.abort();
-    finish(new Error("i/o timeout"));
-  };
-  const cancel = timeoutMs === Infinity ? () => {} : clock.after(timeoutMs, tooLate);
-  return {
-    write: (bytes) => call.write(bytes),
-    end: () => call.end(),
-    abort: () => {
-      cancel();
-      call.abort();
-    },
-  };
-}
+/** The responses to raft's own requests are short. */
+export const answerBytesMax = 64 * 1024;
 
 export class MemberRemovedError extends Error {
   override readonly name = "MemberRemovedError";
@@ -99,13 +44,14 @@ export class MemberRemovedError extends Error {
 /** Returns the error that a response to POST /raft stands for, or undefined on success. */
 export function postFailure(
   context: TransportContext,
-  answer: Answer,
+  answer: PeerAnswer | Error,
   url: string,
   remoteHex: string,
 ): Error | undefined {
+  if (answer instanceof Error) return answer;
   const { log } = context.options;
-  const { status } = answer.head;
-  const bodyText = answer.body.replace(/\n$/, "");
+  const { status } = answer;
+  const bodyText = latin1FromBytes(answer.body).replace(/\n$/, "");
   if (status === 204) return undefined;
   if (status === 403) return new MemberRemovedError();
   if (status !== 412) {
@@ -118,7 +64,7 @@ export function postFailure(
   if (bodyText === clusterMismatchText) {
     log.error("request sent was ignored due to cluster ID mismatch", {
       "remote-peer-id": remoteHex,
-      "remote-peer-cluster-id": answer.head.header("X-Etcd-Cluster-ID"),
+      "remote-peer-cluster-id": answer.header("X-Etcd-Cluster-ID"),
       "local-member-cluster-id": context.clusterHex,
     });
     return new Error(clusterMismatchText);

@@ -1,9 +1,8 @@
 // The transport between this member and its peers (rafthttp transport.go).
-import { assert, type Id64, id64Hex, peerUrls, zeroId } from "../../base/index.ts";
-import type { Message } from "../../core/raft/index.ts";
+import { assert, enumName, type Id64, id64Hex, peerUrls, zeroId } from "../../base/index.ts";
+import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerRequest, PeerResponse } from "../http/index.ts";
 import { TransportCounters } from "./counters.ts";
-import { typeName } from "./peer-status.ts";
 import { type Channel, Peer, Remote } from "./peer.ts";
 import { defaultTransportLimits, type TransportContext, type TransportOptions } from "./ports.ts";
 import { Probe } from "./probe.ts";
@@ -170,7 +169,7 @@ export class Transport {
     const { log } = this.#context.options;
     if (!log.debugging) return;
     log.debug("ignored message send request; unknown remote peer target", {
-      type: typeName(message.type),
+      type: enumName(MessageType, message.type),
       "unknown-target-peer-id": id64Hex(message.to),
     });
   }

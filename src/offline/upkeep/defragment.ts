@@ -1,10 +1,5 @@
 // Defragments the database of a stopped member (etcdutl's defrag).
-import {
-  defragmentedFields,
-  defragmentingFields,
-  defragmentNow,
-  packedFillOf,
-} from "../../io/backend/index.ts";
+import { logDefragmenting, defragmentNow, packedFillOf } from "../../io/backend/index.ts";
 import { Batch, type Database } from "../../io/bbolt/index.ts";
 import type { Disk, Log } from "../../io/host/index.ts";
 import { type LockOptions, withFileName, openDatabase } from "../database-file.ts";
@@ -22,12 +17,9 @@ export async function defragmentFile(
   };
   try {
     withFileName(path, () => database.listFreePages(Number.POSITIVE_INFINITY));
-    const before = { size: database.size, inUse: database.sizeInUse };
-    log.info("defragmenting", defragmentingFields(size));
-    const startedMs = performance.now();
+    const logFinished = logDefragmenting(size, log, { nowMs: () => performance.now() });
     withFileName(path, () => pack(database));
-    const tookMs = performance.now() - startedMs;
-    log.info("finished defragmenting directory", defragmentedFields(size, before, tookMs));
+    logFinished();
   } finally {
     database.close();
   }

@@ -1,8 +1,8 @@
 // The network between the members. It applies their faults and records each message of the real transport.
-import { hexOf, seededRandom } from "../../base/index.ts";
+import { enumName, hexOf, seededRandom } from "../../base/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerRequest, PeerResponse } from "../../io/http/index.ts";
-import { type Transport, typeName } from "../../io/rafthttp/index.ts";
+import type { Transport } from "../../io/rafthttp/index.ts";
 import {
   ByteNetwork,
   byteTransport,
@@ -120,7 +120,7 @@ export class Links {
       from,
       to,
       channel: isSnapshot ? "snapshot" : this.#transports[from]!.channelOf(message.to, type),
-      type: typeName(type),
+      type: enumName(MessageType, type),
       label: labelOf(message),
       delayMs: this.#delayMs(from, to),
     };

@@ -1,6 +1,6 @@
 // One member and its state: log, store, watches, leases and membership. It starts these in order,
 // publishes itself to the cluster, and serves every RPC service (etcdserver.EtcdServer).
-import { type Id64, id64Hex, seededRandom } from "../../base/index.ts";
+import { enumName, type Id64, id64Hex, seededRandom } from "../../base/index.ts";
 import {
   Alarms,
   Applier,
@@ -33,7 +33,6 @@ import {
   invalidDowngrade,
   isLessMinor,
 } from "./cluster/cluster-version.ts";
-import { CurrentStore } from "./current-store.ts";
 import { type Credentials, noCredentials } from "./credentials.ts";
 import { FullDiskPolicy } from "./upkeep/full-disk.ts";
 import { GuardedWrites } from "./guarded-writes.ts";
@@ -121,7 +120,7 @@ export class EtcdMember implements MemberState {
       booted.storage.setConfState(membersConfState(this.cluster.members()));
     }
     this.hub = new WatchHub({
-      source: new CurrentStore(() => this.store),
+      source: () => this.store,
       random: seededRandom(deps.random.bits32()),
       progressIntervalMs: options.watchProgressNotifyMs,
       onWork: (inMs) => {
@@ -407,9 +406,11 @@ export class EtcdMember implements MemberState {
     return quota > 0 && this.backend.sizeBytes() + bytes >= quota;
   }
 
-  /** The current alarms, as Status reports them. */
+  /** The current alarms, as Status reports them, in protobuf's text format. */
   alarmTexts(): string[] {
-    return alarmTexts(this.alarms);
+    return this.alarms
+      .list(AlarmType.NONE)
+      .map(({ memberID, alarm }) => `memberID:${memberID} alarm:${enumName(AlarmType, alarm)}`);
   }
 }
 
@@ -427,15 +428,6 @@ function stopBackend(durable: DurableBackend, clock: Clock, done: BackendDone): 
   };
   step();
 }
-
-// Alarm texts for Status (in protobuf's text format) and for the log.
-const alarmName = (alarm: number): string =>
-  alarm === AlarmType.NOSPACE ? "NOSPACE" : alarm === AlarmType.CORRUPT ? "CORRUPT" : String(alarm);
-
-const alarmTexts = (alarms: Alarms): string[] =>
-  alarms
-    .list(AlarmType.NONE)
-    .map(({ memberID, alarm }) => `memberID:${memberID} alarm:${alarmName(alarm)}`);
 
 function logAlarm(log: Log, { alarm, memberID }: AlarmMember, raised: boolean): void {
   const fields = {

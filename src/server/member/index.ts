@@ -9,7 +9,7 @@ export {
   type DurableBackend,
 } from "./backend-host.ts";
 export { type Booted, bootstrap, type BootstrapOptions } from "./start/bootstrap.ts";
-export { defragmentedFields, defragmentingFields, sizeFields } from "../../io/backend/index.ts";
+export { logDefragmenting, sizeFields } from "../../io/backend/index.ts";
 export { hashAt, hashBackend } from "./upkeep/hashing.ts";
 export { type Credentials, noTokens, type PasswordDone } from "./credentials.ts";
 export {

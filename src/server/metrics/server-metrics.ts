@@ -1,5 +1,5 @@
 // Connects each metric to its source in a running member.
-import { exponentialBounds, Histogram, id64Hex } from "../../base/index.ts";
+import { enumName, exponentialBounds, Histogram, id64Hex } from "../../base/index.ts";
 import { AlarmType } from "../../core/proto/index.ts";
 import type { GrpcStats } from "../../io/grpc/index.ts";
 import type { Clock } from "../../io/host/index.ts";
@@ -25,11 +25,6 @@ export interface ServerSources {
   readonly runtime: string;
   readonly build: readonly [version: string, commit: string];
 }
-
-const alarmNames: Readonly<Record<number, string>> = {
-  [AlarmType.NOSPACE]: "NOSPACE",
-  [AlarmType.CORRUPT]: "CORRUPT",
-};
 
 export function feedServer(registry: MetricsRegistry, sources: ServerSources): void {
   feedMember(registry, sources);
@@ -63,7 +58,7 @@ function feedMember(registry: MetricsRegistry, sources: ServerSources): void {
   );
   registry.feed("etcd_debugging_server_alarms", () =>
     member.alarms.list(AlarmType.NONE).map(({ memberID, alarm }) => ({
-      labels: [id64Hex(memberID), alarmNames[alarm] ?? String(alarm)],
+      labels: [id64Hex(memberID), enumName(AlarmType, alarm)],
       value: 1,
     })),
   );

@@ -47,7 +47,7 @@ interface Sweep {
 }
 
 export class CatchUp {
-  readonly #source: WatchSource;
+  readonly #source: () => WatchSource;
   readonly #counts: WatchCounts;
   readonly #synced: WatcherIndex;
   readonly #wake: () => void;
@@ -72,7 +72,12 @@ export class CatchUp {
   readonly #visit = (event: StoreEvent): boolean => this.#read(event);
 
   /** `wake` is called when a sweep that waited for the disk can go on. */
-  constructor(source: WatchSource, counts: WatchCounts, synced: WatcherIndex, wake: () => void) {
+  constructor(
+    source: () => WatchSource,
+    counts: WatchCounts,
+    synced: WatcherIndex,
+    wake: () => void,
+  ) {
     this.#wake = wake;
     this.#source = source;
     this.#counts = counts;
@@ -147,8 +152,8 @@ export class CatchUp {
   }
 
   #join(watcher: Watcher): void {
-    if (watcher.nextRevision < this.#source.compactedRevision) return this.#end(watcher);
-    const head = this.#source.currentRevision;
+    if (watcher.nextRevision < this.#source().compactedRevision) return this.#end(watcher);
+    const head = this.#source().currentRevision;
     // A watcher that starts in the future has nothing to read, and joins at the head.
     const from = Math.min(watcher.nextRevision, head + 1);
     const below = this.#sweepBelow(from);
@@ -184,8 +189,8 @@ export class CatchUp {
   }
 
   #advance(sweep: Sweep, budget: number): number {
-    if (sweep.position < this.#source.compactedRevision) this.#skipCompacted(sweep);
-    const head = this.#source.currentRevision;
+    if (sweep.position < this.#source().compactedRevision) this.#skipCompacted(sweep);
+    const head = this.#source().currentRevision;
     let work = 1;
     if (sweep.position <= head && sweep.watchers.size > 0) work += this.#slice(sweep, head, budget);
     if (sweep.position > head) {
@@ -205,12 +210,12 @@ export class CatchUp {
     this.#recordsMax = overrun * records;
     const { position, sub } = sweep;
     const read = (): void => {
-      const end = this.#source.eventsBetween(position, head, records, this.#visit, sub);
+      const end = this.#source().eventsBetween(position, head, records, this.#visit, sub);
       assert(end > position || this.#endSub > sub, "a slice reads something");
       sweep.position = end;
       sweep.sub = this.#endSub;
     };
-    const isRead = sweep.attempts.run(this.#source, read, (wanted) => this.#want(sweep, wanted));
+    const isRead = sweep.attempts.run(this.#source(), read, (wanted) => this.#want(sweep, wanted));
     if (!isRead) this.#load(sweep);
     if (sweep.sub > 0) return this.#records;
     const sendUnits = Math.floor(sweep.fanout.bytesToSend / bytesPerUnit);
@@ -233,14 +238,20 @@ export class CatchUp {
       }
       return bytes < sliceReadBytesMax;
     };
-    this.#source.eventsBetween(position, this.#source.currentRevision, sliceRecordsMax, visit, sub);
+    this.#source().eventsBetween(
+      position,
+      this.#source().currentRevision,
+      sliceRecordsMax,
+      visit,
+      sub,
+    );
   }
 
   #load(sweep: Sweep): void {
     // Reset the count of misses if the sweep made progress.
     if (this.#records > 0) sweep.attempts.progressed();
     sweep.isLoading = true;
-    whenLoaded(this.#source, () => {
+    whenLoaded(this.#source(), () => {
       sweep.isLoading = false;
       this.#wake();
     });
@@ -285,7 +296,7 @@ export class CatchUp {
 
   /** Compaction overtook the sweep. Watchers that needed the removed history end; the others continue. */
   #skipCompacted(sweep: Sweep): void {
-    const compacted = this.#source.compactedRevision;
+    const compacted = this.#source().compactedRevision;
     // The rest of a half-read revision is gone, so drop the first half too.
     sweep.fanout.drop();
     sweep.sub = 0;
@@ -301,7 +312,7 @@ export class CatchUp {
     watcher.stream.behindCount--;
     this.#counts.slowWatchers--;
     this.#counts.watchers--;
-    watcher.stream.sink.compacted(watcher.id, this.#source.compactedRevision);
+    watcher.stream.sink.compacted(watcher.id, this.#source().compactedRevision);
   }
 
   #close(sweep: Sweep): void {

@@ -10,7 +10,7 @@ import type { WatcherIndex } from "./watcher-index.ts";
  * gathers once for all its watchers, and what one variant of them receives is built once.
  */
 export class Fanout {
-  readonly #source: WatchSource;
+  readonly #source: () => WatchSource;
   readonly #counts: WatchCounts;
   #dirty: WatcherGroup[] = [];
   readonly #memory = new FrameMemory();
@@ -23,7 +23,7 @@ export class Fanout {
   /** Whether a sink got a long run in this delivery. It sends that after the delivery. */
   #isKept = false;
 
-  constructor(source: WatchSource, counts: WatchCounts) {
+  constructor(source: () => WatchSource, counts: WatchCounts) {
     this.#source = source;
     this.#counts = counts;
   }
@@ -90,14 +90,15 @@ export class Fanout {
    * compacted, even if the record itself still is (etcd reads at mod_revision - 1, v3rpc/watch.go).
    */
   #previousOf(event: StoreEvent): Uint8Array | undefined {
-    if (event.created || event.mainRevision - 1 < this.#source.compactedRevision) return undefined;
+    if (event.created || event.mainRevision - 1 < this.#source().compactedRevision)
+      return undefined;
     const { previousMain } = event;
     if (previousMain === 0) return undefined;
     // Nested transactions may change a key twice in one revision. etcd sends the value before both.
     if (previousMain === event.mainRevision) {
-      return this.#source.recordAt(event.key, event.mainRevision - 1);
+      return this.#source().recordAt(event.key, event.mainRevision - 1);
     }
-    return this.#source.readRecord(previousMain, event.previousSub);
+    return this.#source().readRecord(previousMain, event.previousSub);
   }
 
   /**

@@ -126,7 +126,7 @@ export class World {
   constructor(progressIntervalMs = 1000, history: MemoryHistory = new MemoryHistory()) {
     this.history = history;
     this.hub = new WatchHub({
-      source: this.history,
+      source: () => this.history,
       random: seededRandom(1),
       progressIntervalMs,
       onWork: (inMs) => {

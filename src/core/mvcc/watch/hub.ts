@@ -21,7 +21,8 @@ const tickedIntervalMs = 1000;
 const timerEarlyMs = 1;
 
 export interface WatchHubOptions {
-  readonly source: WatchSource;
+  /** Returns the current store, which a snapshot may replace. */
+  readonly source: () => WatchSource;
   readonly random: RandomSource;
   /** --watch-progress-notify-interval; raised to 100 ms, the least etcd allows. */
   readonly progressIntervalMs: number;
@@ -32,7 +33,7 @@ export interface WatchHubOptions {
 /** All watchers of one member. index.ts describes the order of calls. */
 export class WatchHub {
   readonly counts: WatchCounts = { streams: 0, watchers: 0, slowWatchers: 0, events: 0 };
-  readonly #source: WatchSource;
+  readonly #source: () => WatchSource;
   readonly #random: RandomSource;
   readonly #progressIntervalMs: number;
   readonly #onWork: ((inMs: number) => void) | undefined;
@@ -54,7 +55,7 @@ export class WatchHub {
     this.#random = options.random;
     this.#progressIntervalMs = Math.max(options.progressIntervalMs, progressIntervalMinMs);
     this.#onWork = options.onWork;
-    this.#revision = options.source.currentRevision;
+    this.#revision = options.source().currentRevision;
     this.#live = new Fanout(options.source, this.counts);
     this.#catchUp = new CatchUp(options.source, this.counts, this.#synced, () => this.#onWork?.(0));
     this.#host = this.#makeHost();
@@ -93,7 +94,7 @@ export class WatchHub {
 
   /** Returns false, with nothing gathered, if a watcher needs a previous value that is cold. */
   #gather(events: readonly StoreEvent[]): boolean {
-    const [live, synced, { loader }] = [this.#live, this.#synced, this.#source];
+    const [live, synced, { loader }] = [this.#live, this.#synced, this.#source()];
     const [first] = events;
     if (events.length === 1 && loader !== undefined) {
       return loader.isLoaded(() => live.gather(first!, synced));
@@ -160,7 +161,7 @@ export class WatchHub {
   storeReplaced(): void {
     this.flush();
     const from = this.#revision + 1;
-    this.#revision = this.#source.currentRevision;
+    this.#revision = this.#source().currentRevision;
     this.#markUnsynced(this.#synced.take(Number.MAX_SAFE_INTEGER), from);
   }
 
@@ -188,7 +189,7 @@ export class WatchHub {
 
   #admit(watcher: Watcher, startRevision: number): void {
     this.counts.watchers++;
-    const current = this.#source.currentRevision;
+    const current = this.#source().currentRevision;
     if (startRevision === 0 || startRevision > current) {
       watcher.state = WatcherState.synced;
       watcher.nextRevision = Math.max(current + 1, startRevision);
@@ -214,7 +215,7 @@ export class WatchHub {
   }
 
   #progressRevision(): number | undefined {
-    return this.#source.currentRevision === this.#revision ? this.#revision : undefined;
+    return this.#source().currentRevision === this.#revision ? this.#revision : undefined;
   }
 
   #watchProgress(stream: WatchStream): void {

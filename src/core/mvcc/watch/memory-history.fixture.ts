@@ -1,5 +1,5 @@
 // A store's history in memory: what the watch machine's tests, benches and simulations read from.
-import { assert, equalBytes, latin1FromBytes, ownBytes } from "../../../base/index.ts";
+import { assert, equalBytes, firstIndex, latin1FromBytes, ownBytes } from "../../../base/index.ts";
 import { encodeKeyValue, makeKeyValue } from "../../proto/index.ts";
 import type { StoreEvent } from "../store-event.ts";
 import type { WatchSource } from "./source.ts";
@@ -131,13 +131,9 @@ export class MemoryHistory implements WatchSource {
 
   /** Where the first record at or above (main, sub) stands. */
   #firstFrom(main: number, sub: number): number {
-    let [low, high] = [0, this.#events.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const { mainRevision, subRevision } = this.#events[middle]!;
-      if (mainRevision < main || (mainRevision === main && subRevision < sub)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(
+      this.#events,
+      ({ mainRevision, subRevision }) => (mainRevision - main || subRevision - sub) >= 0,
+    );
   }
 }

@@ -1,5 +1,5 @@
 // Answers about users and roles.
-import { equalBytes, isOpenEnd, quoteBytes, quoteText } from "../../../base/index.ts";
+import { enumName, equalBytes, isOpenEnd, quoteBytes, quoteText } from "../../../base/index.ts";
 import { prefixEnd } from "../../../client/wire/index.ts";
 import {
   type AuthRoleGetResponse,
@@ -75,10 +75,8 @@ export const roleView = (name: string): View<AuthRoleGetResponse> =>
     },
     fields: (page, answer, style) => {
       headerFields(page, answer, style);
-      const names = Object.entries(PermissionType);
       for (const { permType, key, rangeEnd } of answer.perm) {
-        const type = names.find(([, value]) => value === permType)?.[0] ?? String(permType);
-        page.line(`"PermType" :  ${type}`);
+        page.line(`"PermType" :  ${enumName(PermissionType, permType)}`);
         page.line(`"Key" : ${quoteBytes(key)}`);
         page.line(`"RangeEnd" : ${quoteBytes(rangeEnd)}`);
       }

@@ -1,5 +1,5 @@
 // Answers about the cluster as a whole: alarms, its leader, its version.
-import { id64Hex, quoteText } from "../../../base/index.ts";
+import { enumName, id64Hex, quoteText } from "../../../base/index.ts";
 import {
   type AlarmResponse,
   AlarmType,
@@ -25,10 +25,7 @@ import {
   type View,
 } from "./view.ts";
 
-export function alarmName(alarm: number): string {
-  const known = Object.entries(AlarmType).find(([, value]) => value === alarm);
-  return known === undefined ? String(alarm) : known[0];
-}
+export const alarmName = (alarm: number): string => enumName(AlarmType, alarm);
 
 export const alarmView: View<AlarmResponse> = messageView("etcdserverpb.AlarmResponse", {
   simple: (page, { alarms }) => {

@@ -7,11 +7,11 @@ import type { PeerCall } from "../../http/index.ts";
 import { appendMessage } from "../codec/message-codec.ts";
 import { FrameBuffer } from "../codec/frame-buffer.ts";
 import type { PeerCounters } from "../counters.ts";
+import { exchange } from "../peer-asker.ts";
 import type { PeerStatus } from "../peer-status.ts";
 import type { TransportContext } from "../ports.ts";
 import {
-  type Answer,
-  ask,
+  answerBytesMax,
   MemberRemovedError,
   postFailure,
   postHeaders,
@@ -179,13 +179,13 @@ class Sending {
     this.#startMs = clock.nowMs();
     this.#progressMs = this.#startMs;
     const headers = postHeaders(this.#context, "application/octet-stream");
-    this.#call = ask(
-      this.#context,
+    this.#call = exchange(
+      this.#context.options,
       { method: "POST", url: this.#url, headers, connection: "pooled", body: this.size },
       // The transfer has no total timeout. Stalls are detected below.
-      Infinity,
-      (error, answer) => {
-        this.#end(error ?? postFailure(this.#context, answer as Answer, this.#url, this.#hex));
+      { timeoutMs: Infinity, answerBytesMax },
+      (answer) => {
+        this.#end(postFailure(this.#context, answer, this.#url, this.#hex));
       },
       () => this.#drained(),
     );

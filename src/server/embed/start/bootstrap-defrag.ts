@@ -1,12 +1,7 @@
 // --bootstrap-defrag-threshold-megabytes: a database with much free space is defragmented at start.
 import { humanSize } from "../../../base/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
-import {
-  type BackendHost,
-  defragmentedFields,
-  defragmentingFields,
-  sizeFields,
-} from "../../member/index.ts";
+import { type BackendHost, logDefragmenting, sizeFields } from "../../member/index.ts";
 
 const bytesPerMegabyte = 1024 * 1024;
 
@@ -20,10 +15,8 @@ export function defragmentAtStart(
   { clock, log }: { readonly clock: Clock; readonly log: Log },
 ): void {
   if (thresholdMegabytes === 0) return;
-  const size = host.sizeBytes();
-  const inUse = host.inUseBytes();
   const threshold = thresholdMegabytes * bytesPerMegabyte;
-  if (size - inUse < threshold) {
+  if (host.sizeBytes() - host.inUseBytes() < threshold) {
     log.info("Skipping defragmentation", {
       ...sizeFields(host),
       "bootstrap-defrag-threshold-bytes": threshold,
@@ -31,12 +24,9 @@ export function defragmentAtStart(
     });
     return;
   }
-  const startedMs = clock.nowMs();
-  log.info("defragmenting", defragmentingFields(host));
+  const logFinished = logDefragmenting(host, log, clock);
   host.durable.defragment((error) => {
-    if (error !== undefined) return log.error("failed to defragment", { error });
-    const tookMs = clock.nowMs() - startedMs;
-    const fields = defragmentedFields(host, { size, inUse }, tookMs);
-    log.info("finished defragmenting directory", fields);
+    if (error === undefined) logFinished();
+    else log.error("failed to defragment", { error });
   });
 }

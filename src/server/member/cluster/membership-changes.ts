@@ -1,5 +1,5 @@
 // Checks and proposes membership changes (EtcdServer.AddMember and related methods).
-import { encodeUtf8, type Id64, id64Hex } from "../../../base/index.ts";
+import { encodeUtf8, enumName, type Id64, id64Hex } from "../../../base/index.ts";
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import {
   type Cluster,
@@ -116,7 +116,7 @@ export class MembershipChanges {
       if (outcome instanceof EtcdError) return done(outcome);
       log.info("applied a configuration change through raft", {
         "local-member-id": id64Hex(loop.settings.id),
-        "raft-conf-change": confChangeName(change.type),
+        "raft-conf-change": enumName(ConfChangeType, change.type),
         "raft-conf-change-node-id": id64Hex(change.nodeId),
       });
       done(cluster.members());
@@ -210,6 +210,3 @@ const quorumOf = (size: number): number => Math.trunc(size / 2) + 1;
 
 /** A member counts as started once it has published its name. */
 const isStarted = ({ name }: Member): boolean => name !== "";
-
-const confChangeName = (type: number): string =>
-  Object.entries(ConfChangeType).find(([, value]) => value === type)?.[0] ?? String(type);

@@ -1,10 +1,9 @@
 // Turns raft's events into the log lines of etcd's raft, which operators and test suites read.
-import { type Id64, id64Hex, unreachable } from "../../../base/index.ts";
+import { enumName, type Id64, id64Hex, unreachable } from "../../../base/index.ts";
 import { MessageType, type RaftEvent, type RaftObserver } from "../../../core/raft/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 
-const messageNames = Object.keys(MessageType);
-const nameOf = (type: number): string => messageNames[type] ?? String(type);
+const nameOf = (type: number): string => enumName(MessageType, type);
 
 /** Writes raft's lines under the logger name `raft`. `termOf` reads the node's present term. */
 export function raftLog(log: Log, id: Id64, termOf: () => number): RaftObserver {

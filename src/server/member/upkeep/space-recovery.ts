@@ -7,7 +7,7 @@ import {
 } from "../../../core/proto/index.ts";
 import type { Cancel } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
-import { defragmentedFields, defragmentingFields } from "../../../io/backend/index.ts";
+import { logDefragmenting } from "../../../io/backend/index.ts";
 
 const intervalMs = 500;
 /** History is compacted until the data takes at most this share of the quota. */
@@ -102,22 +102,19 @@ class SpaceRecovery {
     const startedMs = clock.nowMs();
     const isPaused = startedMs < this.#pause.untilMs && this.#freeBytes() < this.#pause.freeBytes;
     if (isPaused) return;
-    const before = { size: backend.sizeBytes(), inUse: backend.inUseBytes() };
-    log.info("defragmenting", defragmentingFields(backend));
+    const sizeBefore = backend.sizeBytes();
+    const logFinished = logDefragmenting(backend, log, clock);
     this.#isBusy = true;
     backend.durable.defragment((error) => {
       this.#isBusy = false;
       this.#wastefulSinceMs = undefined;
-      if (error !== undefined || backend.sizeBytes() >= before.size) {
+      if (error !== undefined || backend.sizeBytes() >= sizeBefore) {
         const worthTrying = this.#freeBytes() + backend.sizeBytes() * freeShareMin;
         const freeBytes = error === undefined ? worthTrying : Infinity;
         this.#pause = { untilMs: clock.nowMs() + retryMs, freeBytes };
       }
       if (error !== undefined) return log.warn("failed to defragment", { error });
-      log.info(
-        "finished defragmenting directory",
-        defragmentedFields(backend, before, clock.nowMs() - startedMs),
-      );
+      logFinished();
     });
   }
 

@@ -17,10 +17,9 @@ import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import {
   type BackendCopy,
-  defragmentedFields,
   type Digest,
   type DurableBackend,
-  defragmentingFields,
+  logDefragmenting,
   SnapshotPace,
 } from "../../member/index.ts";
 import { drained, fail, fits, memory, type RpcContext, serverStream, unary } from "../context.ts";
@@ -62,19 +61,14 @@ function runDefragment(
   durable: DurableBackend,
   done: (error: Error | undefined) => void,
 ): void {
-  const startedMs = member.clock.nowMs();
-  const { backend } = member;
-  const before = { size: backend.sizeBytes(), inUse: backend.inUseBytes() };
   member.log.info("starting defragment");
-  member.log.info("defragmenting", defragmentingFields(backend));
+  const logFinished = logDefragmenting(member.backend, member.log, member.clock);
   durable.defragment((error) => {
     if (error !== undefined) {
       member.log.warn("failed to defragment", { error });
       return done(error);
     }
-    const tookMs = member.clock.nowMs() - startedMs;
-    const fields = defragmentedFields(backend, before, tookMs);
-    member.log.info("finished defragmenting directory", fields);
+    logFinished();
     member.log.info("finished defragment");
     done(undefined);
   });
