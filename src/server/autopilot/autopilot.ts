@@ -16,7 +16,7 @@ import {
   listText,
   type Report,
 } from "./report.ts";
-import { isSplitOver, splitOf, type Standing, standingOf } from "./standing.ts";
+import { isSplitOver, splitOf, type Standing, standingOf, withOtherFigures } from "./standing.ts";
 import { Steering } from "./steering.ts";
 import { isDispensable } from "./stopping.ts";
 import { bareUrl, byName, reportsOf, Survey } from "./survey.ts";
@@ -330,6 +330,7 @@ export class Autopilot {
   /** The member stays closed until the other side has gone. */
   #stepSplit(listenedMs: number, resume: () => void): void {
     const { electionMs, log } = this.#options;
+    this.#memory.update({ split: withOtherFigures(this.#memory.split!, this.#survey.answers) });
     this.#wait([]);
     if (listenedMs < timeouts.listen * electionMs) return;
     if (!isSplitOver(this.#report(), this.#survey.answers)) return;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { answersOf, idOf, running } from "./autopilot.fixture.ts";
 import type { ClusterView, Fork, Report } from "./report.ts";
-import { standingOf } from "./standing.ts";
+import { splitOf, standingOf, withOtherFigures } from "./standing.ts";
 
 const fork = (name: string, wallMs: number): Fork => ({ id: idOf(name), wallMs, index: 9 });
 
@@ -30,6 +30,25 @@ test("an old member is replaced only if it holds nothing that came after the for
 test("an old member is superseded while the forced member starts", () => {
   const starting = member("a", "a", { ...removesB, isReady: false }, [fork("a", 1)]);
   assert.equal(judged(b, [starting]), "superseded");
+});
+
+test("a split gives no figures for a side that still replays its log, and adds them later", () => {
+  const forced = (view: Partial<ClusterView>): Report => member("a", "a", view, [fork("a", 1)]);
+  const answers = answersOf([forced({ isReady: false, revision: 2 })]);
+  const standing = standingOf({
+    self: b,
+    answers,
+    isRefused: true,
+    holdsNothingAfter: () => false,
+  });
+  assert.equal(standing.kind, "split");
+  const early = withOtherFigures(splitOf(b, standing.other, answers), answers);
+  const known = withOtherFigures(early, answersOf([forced({ revision: 3 })]));
+  const later = withOtherFigures(known, answersOf([forced({ revision: 4 })]));
+  assert.deepEqual(
+    [early, known, later].map(({ other }) => other.revision),
+    [undefined, 3, 3],
+  );
 });
 
 test("removed members that serve as a quorum of their own keep their data", () => {

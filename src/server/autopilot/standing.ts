@@ -27,6 +27,12 @@ function sideOf({ cluster }: Report): Side {
   return { clusterId, members, revision, keyCount };
 }
 
+/** A member that is not ready may still replay its log, so its figures may be too low. */
+function otherSideOf(report: Report): Side {
+  const { clusterId, members, isReady } = report.cluster!;
+  return isReady ? sideOf(report) : { clusterId, members };
+}
+
 const serves = ({ cluster }: Report): boolean => cluster!.isReady && cluster!.leaderId !== zeroId;
 
 const hasServed = ({ founding, cluster }: Report): boolean => !founding || cluster!.isReady;
@@ -39,14 +45,14 @@ export function standingOf(view: StandingView): Standing {
     (one) => !peers.includes(one) && hasServed(one) && hasServed(self),
   );
   const larger = foreign.find((one) => isOutnumbered(self, one, foreign));
-  if (larger !== undefined) return { kind: "split", other: sideOf(larger) };
+  if (larger !== undefined) return { kind: "split", other: otherSideOf(larger) };
   const others = peers.filter(({ cluster }) => !hasMember(cluster, self.id));
   const forked = others.flatMap((peer) => {
     const fork = supersedingFork(self.forks, peer.forks);
     return fork === undefined ? [] : { peer, fork };
   });
   const lacking = forked.find(({ fork }) => !view.holdsNothingAfter(fork));
-  if (lacking !== undefined) return { kind: "split", other: sideOf(lacking.peer) };
+  if (lacking !== undefined) return { kind: "split", other: otherSideOf(lacking.peer) };
   if (forked.some(({ peer }) => serves(peer))) return { kind: "removed", isProved: true };
   const removal = removalOf(view, others);
   return removal.kind === "member" && forked.length > 0 ? { kind: "superseded" } : removal;
@@ -137,6 +143,16 @@ export function isSplitOver(self: Report, answers: Answers): boolean {
     if (report !== undefined) return report.id !== zeroId;
     return !isListed(self.list, name) && peerUrls.every(isSilent);
   });
+}
+
+/** Adds the figures of the other side, if they were unknown and one of its members is ready now. */
+export function withOtherFigures(split: Split, answers: Answers): Split {
+  const { own, other } = split;
+  const ready = reportsOf(answers).find(
+    ({ id, cluster }) => hasMember(other, id) && cluster?.isReady,
+  );
+  if (other.revision !== undefined || ready === undefined) return split;
+  return { own, other: { ...sideOf(ready), members: other.members } };
 }
 
 /** A side's member list may still name machines that have gone over to the other side. */
