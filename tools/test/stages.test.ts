@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { runOnAllCores } from "./cores.ts";
-import { type Outcome, runStages, skipSummary } from "./stages.ts";
+import { failureSummary, type Outcome, runStages, skipSummary } from "./stages.ts";
 import { longestFirst, recordTimes } from "./times.ts";
 
 const script = (source: string): string[] => [process.execPath, "--eval", source];
@@ -31,6 +31,14 @@ test("a stage's processor time includes that of its children", async (t) => {
   const [outcome] = await runStages([{ name: "parent", command }]);
   if (process.platform === "win32") assert.equal(outcome?.cpuSeconds, undefined);
   else assert.ok((outcome?.cpuSeconds ?? 0) >= 0.19, `${outcome?.cpuSeconds}`);
+});
+
+test("a failure's first lines are repeated at the end, and a stage that bails is the last", async (t) => {
+  t.mock.method(console, "log", () => {});
+  const command = script("console.log('noise\\nFAIL a.ts:1: a test\\n  why')");
+  const stages = ["first", "second"].map((name) => ({ name, command }));
+  const outcomes = await runOnAllCores(stages, { lanesMin: 1, lanesMax: 1, bails: true });
+  assert.deepEqual(failureSummary(outcomes), ["first:", "FAIL a.ts:1: a test", "  why"]);
 });
 
 test("the next run starts with new stages, and then with the longest", (t) => {

@@ -24,9 +24,13 @@ export interface Outcome {
   readonly cpuSeconds: number | undefined;
   /** The reason of each skipped test. */
   readonly skips: readonly string[];
+  /** The output of a stage that failed. */
+  readonly output?: readonly string[];
 }
 
 const linesKeptMax = 2000;
+const linesRepeatedMax = 20;
+const isFailureLine = (line: string): boolean => /^FAIL \S+:\d+: /.test(line);
 const isPosix = process.platform !== "win32";
 
 /** Node cannot ask for a child's processor time. The shell's `times` prints it, here to descriptor 3. */
@@ -74,7 +78,7 @@ export async function runStage(stage: Stage): Promise<Outcome> {
   const take = (line: string): void => {
     const reason = /^SKIP .*\t(.*)$/.exec(line)?.[1];
     if (reason !== undefined) skips.push(reason);
-    hasFailed ||= /^FAIL \S+:\d+: /.test(line);
+    hasFailed ||= isFailureLine(line);
     if (isLive) console.log(line);
     else if (kept.push(line) > linesKeptMax) kept.shift();
   };
@@ -102,8 +106,9 @@ export async function runStage(stage: Stage): Promise<Outcome> {
     skips,
   };
   console.log(`${outcome.hasPassed ? "ok  " : "FAIL"} ${describe(outcome)}`);
-  if (!outcome.hasPassed && kept.length > 0) console.log(kept.join("\n"));
-  return outcome;
+  if (outcome.hasPassed || kept.length === 0) return outcome;
+  console.log(kept.join("\n"));
+  return { ...outcome, output: kept };
 }
 
 function describe({ name, wallSeconds, cpuSeconds, skips }: Outcome): string {
@@ -129,12 +134,21 @@ export function skipSummary(outcomes: readonly Outcome[]): string[] {
   });
 }
 
+/** Repeats the beginning of each failure, because CI services keep only the end of a long log. */
+export function failureSummary(outcomes: readonly Outcome[]): string[] {
+  return outcomes.flatMap(({ name, output }) => {
+    if (output === undefined) return [];
+    const first = Math.max(0, output.findIndex(isFailureLine));
+    return [`${name}:`, ...output.slice(first, first + linesRepeatedMax)];
+  });
+}
+
 /** Prints the closing lines and sets the exit code. Under `CI` a skipped test fails the run. */
 export function conclude(outcomes: readonly Outcome[]): void {
   const failed = outcomes.filter(({ hasPassed }) => !hasPassed).map(({ name }) => name);
   const skipped = outcomes.flatMap(({ skips }) => skips).length;
   const cpuSeconds = outcomes.reduce((sum, outcome) => sum + (outcome.cpuSeconds ?? 0), 0);
-  for (const line of skipSummary(outcomes)) console.log(line);
+  for (const line of [...skipSummary(outcomes), ...failureSummary(outcomes)]) console.log(line);
   if (failed.length > 0) console.log(`failed: ${failed.join(", ")}`);
   const counts = `${outcomes.length - failed.length} passed, ${failed.length} failed`;
   const skips = skipped > 0 ? `, ${skipped} tests skipped` : "";
