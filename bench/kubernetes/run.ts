@@ -32,6 +32,8 @@ const quotaBytes = 32 * 2 ** 30;
 /** New members that demand client certificates. */
 export interface Members extends AsyncDisposable {
   readonly cluster: TestCluster;
+  /** The flags with which a kube-apiserver reaches them. */
+  readonly apiServerFlags: readonly string[];
   /** Runs kubeload with these flags. Throws if kubeload fails. */
   load(flags: readonly string[]): Promise<Report>;
 }
@@ -102,8 +104,14 @@ export async function startMembers(
     if (done.code !== 0) throw new Error(`kubeload on ${kind}: ${done.stderr}`);
     return JSON.parse(done.stdout) as Report;
   };
+  const apiServerFlags = [
+    `--etcd-servers=${endpoints.join(",")}`,
+    `--etcd-cafile=${ca.certFile}`,
+    `--etcd-certfile=${client.certFile}`,
+    `--etcd-keyfile=${client.keyFile}`,
+  ];
   const kept = owned.move();
-  return { cluster, load, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  return { cluster, apiServerFlags, load, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
 /** Starts the members, runs kubeload with these flags, and removes them. Throws if kubeload fails. */

@@ -60,7 +60,10 @@ export class ApiServer {
     this.#end = end;
   }
 
-  /** Starts one over these endpoints, separated by commas, and returns when it is ready. */
+  /**
+   * Starts one over these plain endpoints, separated by commas, and returns when it is ready.
+   * With none, `more` must name them.
+   */
   static async start(
     program: string,
     endpoints: string,
@@ -73,9 +76,9 @@ export class ApiServer {
     await run("openssl", ["rsa", "-in", key, "-pubout", "-out", publicKey]);
     const tokens = join(home, "tokens.csv");
     writeFileSync(tokens, `${token},admin,admin,"system:masters"\n`);
-    const urls = endpoints.split(",").map((each) => `http://${each}`);
+    const urls = endpoints.split(",").filter(Boolean);
     const flags = [
-      `--etcd-servers=${urls.join(",")}`,
+      ...urls.map((each) => `--etcd-servers=http://${each}`),
       "--etcd-compaction-interval=10s",
       `--cert-dir=${join(home, "certs")}`,
       "--bind-address=127.0.0.1",
