@@ -194,7 +194,7 @@ const watchMutants = mutantsOf("seeds", [
     "compaction-not-told",
     "W10: a watch that needs compacted history ends without a word",
     "core/mvcc/watch/catch-up.ts",
-    "    watcher.stream.sink.compacted(watcher.id, this.#source.compactedRevision);\n",
+    "    watcher.stream.sink.compacted(watcher.id, this.#source().compactedRevision);\n",
     "",
   ],
   [
@@ -215,8 +215,8 @@ const watchMutants = mutantsOf("seeds", [
     "previous-is-the-new",
     "W9: the previous value is read at the event's own revision",
     "core/mvcc/watch/fanout.ts",
-    "return this.#source.readRecord(previousMain, event.previousSub);",
-    "return this.#source.readRecord(event.mainRevision, event.subRevision);",
+    "return this.#source().readRecord(previousMain, event.previousSub);",
+    "return this.#source().readRecord(event.mainRevision, event.subRevision);",
   ],
   [
     "cancelled-watch-lives",
