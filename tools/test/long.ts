@@ -2,6 +2,7 @@
 // `npm run test:long -- WORD…` runs only the stages whose name has one of the words.
 import { randomInt } from "node:crypto";
 import { buildPeers } from "./checks.ts";
+import { runOnAllCores } from "./cores.ts";
 import { dependentsOf, projectImports } from "./import-graph.ts";
 import { conclude, runStages, type Stage } from "./stages.ts";
 import {
@@ -87,4 +88,11 @@ const all: Stage[] = [
 
 const stages = selected(all, process.argv.slice(2));
 console.log(`QUORATE_SEED=${seed} repeats this run.`);
-conclude(await runStages([buildPeers, ...stages]));
+
+/** The files of `npm test` bear a busy machine, except that the attacks now judge latency. */
+const bearsLoad = ({ name }: Stage): boolean => /^search (?!test\/attacks)/.test(name);
+conclude([
+  ...(await runStages([buildPeers])),
+  ...(await runOnAllCores(stages.filter(bearsLoad))),
+  ...(await runStages(stages.filter((stage) => !bearsLoad(stage)))),
+]);
