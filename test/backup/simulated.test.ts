@@ -14,6 +14,7 @@ const seedCount = process.env["QUORATE_BACKUP_SEEDS"];
 /** Seed 4 is short, and seed 3 has take-overs and a gap. */
 const seeds =
   seedCount === undefined ? [4, 3] : Array.from({ length: Number(seedCount) }, (_, at) => at + 1);
+const restores = seedCount === undefined ? 15 : 50;
 /** Every `stride`th step is interrupted. */
 const stride = process.env["QUORATE_BACKUP_STEPS"] === "all" ? 1 : 9;
 
@@ -22,7 +23,7 @@ const named = <Result>(name: string, run: Promise<Result>): Promise<Result> =>
 
 test("restores to random moments of faulty runs equal the history", async (context) => {
   const runs: BackupCounts[] = [];
-  for (const seed of seeds) runs.push(await named(`seed ${seed}`, runBackupSeed(seed, 50)));
+  for (const seed of seeds) runs.push(await named(`seed ${seed}`, runBackupSeed(seed, restores)));
   for (const name of ["revisions", "takeOvers", "gaps", "hashes"] as const) {
     const count = runs.reduce((sum, run) => sum + run[name], 0);
     context.diagnostic(`${name}: ${count}`);

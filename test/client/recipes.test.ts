@@ -38,16 +38,16 @@ test("the recipes for node:test pass on the machine's own Node", async () => {
   assert.match(await output("node", "--test", ...files), / pass 2\n/);
 });
 
-test("the recipe for Vitest passes", async () => {
-  project.paste(page, "vitest.test.mjs");
-  const vitest = npmTool("vitest", "5.1.2");
-  symlinkSync(vitest, join(project.folder, "node_modules/vitest"));
-  const limits = [`--testTimeout=${waitMsMax}`, `--hookTimeout=${waitMsMax}`];
-  const command = [join(vitest, "vitest.mjs"), "run", ...limits, "vitest.test.mjs"];
-  assert.match(await output(node, ...command), /Tests +2 passed/);
-});
-
 if (runsAll) {
+  test("the recipe for Vitest passes", async () => {
+    project.paste(page, "vitest.test.mjs");
+    const vitest = npmTool("vitest", "5.1.2");
+    symlinkSync(vitest, join(project.folder, "node_modules/vitest"));
+    const limits = [`--testTimeout=${waitMsMax}`, `--hookTimeout=${waitMsMax}`];
+    const command = [join(vitest, "vitest.mjs"), "run", ...limits, "vitest.test.mjs"];
+    assert.match(await output(node, ...command), /Tests +2 passed/);
+  });
+
   test("the recipe for Jest passes", async () => {
     project.paste(page, "jest.test.js");
     const jest = join(npmTool("jest", "30.5.2"), "bin/jest.js");

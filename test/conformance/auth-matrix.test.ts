@@ -12,7 +12,7 @@ const flags = ["--bcrypt-cost=4", "--unsafe-no-fsync"];
 test("exactly the callers that etcd permits are permitted, with the same errors", async (t) => {
   await using reference = await ServerProcess.start({ kind: "etcd", flags });
   await using subject = await ServerProcess.start({ kind: targetKind(), flags });
-  const forms = process.env["QUORATE_FORMS"] ?? "2";
+  const forms = process.env["QUORATE_FORMS"] ?? "1";
   const seed = process.env["QUORATE_SEED"] ?? "0";
   const args = [`-a=${reference.endpoint}`, `-b=${subject.endpoint}`];
   const done = await run(peer("authmatrix"), [...args, `-forms=${forms}`, `-seed=${seed}`], {

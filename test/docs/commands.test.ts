@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { untilTrue } from "../until.ts";
 import { type Block, blocksOf, isShown, userPages } from "./shell-page.ts";
 import { canOpenTerminal, Terminal, type Typed } from "./terminal.ts";
+import { firstUnlessLong } from "../tier.ts";
 
 const skip = !canOpenTerminal() && "a network namespace needs root, iproute2 and util-linux";
 
@@ -35,12 +36,14 @@ async function follow(terminal: Terminal, page: string, block: Block): Promise<v
 }
 
 test(
-  "an ordinary user can follow all pages in their order, in one terminal",
+  "an ordinary user can follow the pages in their order, in one terminal",
   { skip },
   async (t) => {
     await using terminal = new Terminal();
     const before = (await terminal.type(leftovers))().stdout;
-    for (const page of userPages().filter((each) => blocksOf(each).length > 0)) {
+    const pages = userPages().filter((each) => blocksOf(each).length > 0);
+    // The commands of the later pages have tests of their own.
+    for (const page of firstUnlessLong(2, pages)) {
       let isFollowed = false;
       await t.test(page, async () => {
         for (const block of blocksOf(page)) await follow(terminal, page, block);

@@ -6,6 +6,7 @@ import { byTier } from "../tier.ts";
 import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import type { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
+import { longTest } from "../long-test.ts";
 
 const sentSnapshot = /sent snapshot index/;
 
@@ -52,11 +53,13 @@ test("the cluster writes while a follower is frozen, and it catches up from the 
     assert.doesNotMatch(leader.log, sentSnapshot);
   }));
 
-test("a follower too far behind is sent the database, and writes go on meanwhile", () =>
+// cluster.test.ts also sends the database to late members.
+longTest("a follower too far behind is sent the database, and writes go on meanwhile", () =>
   withLoad(50, async ({ leader, follower, load }) => {
     await follower.kill();
     await load.more(300);
     await follower.restart();
     await load.more(30);
     assert.match(leader.log, sentSnapshot);
-  }));
+  }),
+);

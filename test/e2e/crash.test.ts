@@ -83,7 +83,8 @@ longTest("the crash checker finds faults that are planted in its record", async 
   }
 });
 
-test("a concurrent history under kill -9 is linearizable", async (t) => {
+// cluster-faults.test.ts checks the same with three members.
+longTest("a concurrent history under kill -9 is linearizable", async (t) => {
   const seconds = Number(process.env["QUORATE_LINEARIZABLE_SECONDS"] ?? 2);
   await using server = await ServerProcess.start({ kind: targetKind() });
   let running = true;

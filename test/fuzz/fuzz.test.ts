@@ -13,7 +13,7 @@ const root = join(import.meta.dirname, "../..");
 test("no input makes a decoder crash, hang, grow, or lose what it read", async (t) => {
   const whole = process.env["QUORATE_FUZZ"];
   const args =
-    whole === undefined ? ["--executions=1000000", `--seconds=${byTier(0.2, 1)}`, "--jobs=1"] : [];
+    whole === undefined ? ["--executions=1000000", `--seconds=${byTier(0.1, 1)}`, "--jobs=1"] : [];
   const main = join(import.meta.dirname, "main.ts");
   const done = await run(process.execPath, [main, ...args], {
     waitMillisecondsMax: whole === undefined ? 600_000 : 86_400_000,

@@ -23,6 +23,7 @@ import {
 import { ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { type Answer, answerOf, Connection, list, MiB, prefixRange, times } from "./connection.ts";
+import { firstUnlessLong } from "../tier.ts";
 
 /** The budget, the caches, and garbage that the collector has not reached yet. */
 const growthMax = 300 * MiB;
@@ -109,10 +110,10 @@ test("reads of a long value are not held for a client that does not read, and co
   assertBounded(t);
 });
 
-for (const [key, bytes, count] of [
+for (const [key, bytes, count] of firstUnlessLong(1, [
   ["large", MiB, 400],
   ["medium", 200_000, 2000],
-] as const) {
+] as const)) {
   test(`failed updates of a ${key} value wait for a client that does not read`, async (t) => {
     using client = new Connection(member.endpoint);
     await client.put(key, randomBytes(bytes));

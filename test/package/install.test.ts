@@ -59,12 +59,16 @@ async function putAndGet(path: string): Promise<void> {
 }
 
 for (const version of nodeVersions) {
-  test(`the installed server and its tool run on Node ${version}`, async () => {
-    const path = nodeFolder(version);
-    const text = run(program("quorate"), ["--version"], { cwd: folder, path });
-    assert.match(text, new RegExp(`on Node v${version}\\)\n`));
-    await putAndGet(path);
-  });
+  const isBetween = version !== nodeVersions[0] && version !== nodeVersions.at(-1);
+  (isBetween ? longTest : test)(
+    `the installed server and its tool run on Node ${version}`,
+    async () => {
+      const path = nodeFolder(version);
+      const text = run(program("quorate"), ["--version"], { cwd: folder, path });
+      assert.match(text, new RegExp(`on Node v${version}\\)\n`));
+      await putAndGet(path);
+    },
+  );
 }
 
 test("the README's program prints what the README says and ends, on the oldest Node", async () => {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runClients } from "../../sim/client/run.ts";
+import { longTest } from "../long-test.ts";
 
 const [first = 1, last = first] = (process.env["QUORATE_CLIENT_SEEDS"] ?? "3")
   .split("-")
@@ -14,8 +15,12 @@ for (let seed = first; seed <= last; seed++) {
   });
 }
 
-test("a seed gives the same run twice, with failed calls and watched events in it", async () => {
-  const run = await runClients(1);
-  assert.deepEqual(await runClients(1), run);
-  assert.ok(run.failures > 0 && run.events > 0, JSON.stringify(run));
-});
+// This tests the simulator itself.
+longTest(
+  "a seed gives the same run twice, with failed calls and watched events in it",
+  async () => {
+    const run = await runClients(1);
+    assert.deepEqual(await runClients(1), run);
+    assert.ok(run.failures > 0 && run.events > 0, JSON.stringify(run));
+  },
+);

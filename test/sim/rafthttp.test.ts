@@ -13,7 +13,8 @@ const firstSeed = Number(process.env["SIM_BYTES_FROM"] ?? 3);
 const seedCount = Number(process.env["SIM_BYTES_SEEDS"] ?? 1);
 
 test(`seeds ${firstSeed} to ${firstSeed + seedCount - 1} pass over byte streams`, async () => {
-  await assertSeedsHold(firstSeed, seedCount, "--transport", "rafthttp");
+  const seconds = `${byTier(40, 100)}`;
+  await assertSeedsHold(firstSeed, seedCount, "--transport", "rafthttp", "--seconds", seconds);
 });
 
 test("over byte streams a seed gives the same run, also from its plan as JSON", () => {

@@ -16,6 +16,7 @@ import type { SnapshotSource, TransportLimits } from "../../../src/io/rafthttp/i
 import { CuttingProxy } from "./cutting-proxy.ts";
 import { RecordingRaft, TransportNode } from "./transport-node.ts";
 import { untilTrue } from "../../until.ts";
+import { byTier } from "../../tier.ts";
 
 const limits: Partial<TransportLimits> = { dialIntervalMs: 5, readTimeoutMs: 600 };
 
@@ -106,6 +107,7 @@ function checkWhole(message: Message): void {
 
 test("connections cut at any byte lose messages, but never duplicate, reorder or corrupt them", async () => {
   const seed = 7;
+  const [cuts, arrivals] = byTier([30, 750], [80, 2000]);
   const random = seededRandom(seed);
   const pair = await Pair.start();
   try {
@@ -113,10 +115,10 @@ test("connections cut at any byte lose messages, but never duplicate, reorder or
     pair.toB.budget = () => random.below(3_000);
     pair.connect();
     let sent = 0;
-    await untilTrue(`80 cuts and 2000 arrivals (seed ${seed})`, () => {
+    await untilTrue(`${cuts} cuts and ${arrivals} arrivals (seed ${seed})`, () => {
       const batch = Array.from({ length: 20 }, () => numbered(++sent, random.below(700)));
       pair.a.transport.send(batch);
-      return pair.toA.cuts >= 80 && pair.raftB.messages.length >= 2_000;
+      return pair.toA.cuts >= cuts && pair.raftB.messages.length >= arrivals;
     });
     pair.toA.budget = () => Infinity;
     pair.toB.budget = () => Infinity;
