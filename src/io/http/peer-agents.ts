@@ -4,6 +4,7 @@ import type { Agent as TlsAgent } from "node:https";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
+import { RefusalAlert } from "../node-internals/index.ts";
 import { type Dial, Dials } from "./dials.ts";
 import { Agent } from "./node-http.ts";
 import { nodeHttps } from "./node-tls.ts";
@@ -62,7 +63,10 @@ export class PeerAgents {
     const connect = this.#connect.bind(this);
     return new (class extends NodeTlsAgent {
       override createConnection(to: RequestOptions, done?: Connected): Connecting {
-        const socket = super.createConnection({ ...to, ...tls?.() }) as TLSSocket;
+        const alert = new RefusalAlert();
+        const how = alert.optionsFor({ ...to, ...tls?.() });
+        const socket = super.createConnection(how) as TLSSocket;
+        alert.watch(socket, how);
         return connect(to, socket, done);
       }
     })({ ...this.#options, maxCachedSessions: 0 });

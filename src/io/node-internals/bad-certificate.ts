@@ -1,8 +1,7 @@
 // Sends the alert `bad certificate` after a handshake, so a refused client learns the cause. node:tls
 // can neither apply our rules during the handshake nor send an alert afterwards. TLS 1.3 allows an
-// alert at any time (RFC 8446 §6), so we encrypt one with the secret from the key log. etcd's tests
-// TestEtcdPeerCNAuth and TestEtcdPeerMultiCNAuth wait for this alert. While the internals are off, the
-// connection is only closed.
+// alert at any time (RFC 8446 §6), so we encrypt one with the secret from the key log. etcd's
+// TestEtcdPeerMultiCNAuth waits for this alert. While the internals are off, the connection is only closed.
 import { createCipheriv, createHmac } from "node:crypto";
 import type { Server, TLSSocket } from "node:tls";
 import { rawSocketOf } from "./tls.ts";
@@ -28,7 +27,7 @@ function expandLabel(hash: string, secret: Uint8Array, label: string, length: nu
 }
 
 /** Encrypts the alert as a TLS 1.3 record. Returns undefined for other suites. */
-function badCertificateRecord(
+export function badCertificateRecord(
   suite: string,
   secret: Uint8Array,
   sequence: number,

@@ -144,7 +144,7 @@ test("a member verifies servers by CA, name and CRL, as etcd's transport does", 
   }
 });
 
-test("a member that rejects a server says why", async (context) => {
+test("a member that rejects a server says why, and sends the same TLS alert as Go", async (context) => {
   const { ca, otherCa, server, clients } = certs;
   for (const [bearer, info] of [
     [clients.get("good")!, { trustedCaFile: ca.certFile, allowedCommonNames: ["server"] }],
@@ -153,7 +153,9 @@ test("a member that rejects a server says why", async (context) => {
   ] as const) {
     for (const demands of [{}, { trustedCaFile: ca.certFile, clientCertAuth: true }]) {
       const served = await listen(context, infoOf(bearer, demands));
+      const rejected = new Promise<string>((resolve) => served.onRejected.push(resolve));
       assert.match(await dial(served.port, infoOf(server, info)), /x509: |authentication failed/);
+      if (usesNodeInternals()) assert.equal(await rejected, "remote error: tls: bad certificate");
     }
   }
 });
