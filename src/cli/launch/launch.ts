@@ -33,7 +33,11 @@ function limitSemiSpaces(): void {
   if (isChosen || process.send !== undefined || platform === "win32" || "bun" in versions) return;
   if (Number.parseInt(versions.node, 10) < 23) return;
   const { execve } = process as { execve?: (file: string, args: string[], env: object) => void };
-  execve?.(execPath, [execPath, "--max-semi-space-size=16", ...argv.slice(1)], env);
+  try {
+    execve?.(execPath, [execPath, "--max-semi-space-size=16", ...argv.slice(1)], env);
+  } catch {
+    // The kernel cannot start a Node that runs in an emulator. The server keeps V8's own limit.
+  }
 }
 
 /** Runs dist/run-PROGRAM.js with Node's own compile cache, which Node 20 lacks. */
