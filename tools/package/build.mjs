@@ -57,7 +57,7 @@ const shared = await bundle(
     "run-quorate": "src/cli/quorate/main.ts",
   }),
   builtSeparately(libraries.client, "./client.js"),
-  embeddable(),
+  embeddable(commit()),
 );
 
 // Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0029).
@@ -95,7 +95,6 @@ function write(directory, chunks, pageChunks) {
     writeFileSync(join(directory, fileName), text, { mode: 0o755 });
   }
   cpSync(join(root, "src/io/host/node/addon"), join(directory, "addon"), { recursive: true });
-  put("commit.txt", commit());
   put("client.js", facadeOf(client));
   put("etcdctl-script.js", oneScript(etcdctlChunks));
   put("log-callers.json", JSON.stringify(logCallers(chunks)));

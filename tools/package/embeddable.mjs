@@ -18,20 +18,22 @@ const inject = {
 };
 
 const readsManifest = /readFileSync\(new URL\("[./]*package\.json", import\.meta\.url\), "utf8"\)/;
+const unknownCommit = /(?<=gitSha: string = )"unknown"/;
 
 /** A plugin for the bundler. No change moves a line, so the source map stays right. */
-export const embeddable = () => ({
+export const embeddable = (commit) => ({
   name: "embeddable",
   options: ({ transform, ...options }) => ({
     ...options,
     transform: { ...transform, inject: { ...transform.inject, ...inject } },
   }),
-  // The server reads its version when it loads, and a bundle has no package.json beside it.
+  // The server needs its version and commit when it loads, and a bundle has no files beside it.
   transform(code, id) {
     if (id.includes("node_modules") || !readsManifest.test(code)) return null;
     const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
     const text = JSON.stringify(JSON.stringify({ version }));
-    return { code: code.replace(readsManifest, text), map: null };
+    const versioned = code.replace(readsManifest, text);
+    return { code: versioned.replace(unknownCommit, JSON.stringify(commit)), map: null };
   },
   // An ES module has no `require`, and esbuild leaves those of built-in modules in place.
   renderChunk: (code) => ({

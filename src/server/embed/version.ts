@@ -1,5 +1,5 @@
 // The versions that the server reports.
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { etcdVersion } from "../../release/index.ts";
 
 export { etcdVersion } from "../../release/index.ts";
@@ -10,17 +10,13 @@ export function quorateVersion(): string {
   return (JSON.parse(text) as { version: string }).version;
 }
 
-/** The build writes this file. A run from the sources has none. */
-function builtCommit(): string {
-  const file = new URL("commit.txt", import.meta.url);
-  return existsSync(file) ? readFileSync(file, "utf8") : "unknown";
-}
+/** The build puts its commit here (tools/package/embeddable.mjs). */
+export const gitSha: string = "unknown";
 
 /** etcd's names for the machine. */
 export const goArch = process.arch === "x64" ? "amd64" : process.arch;
 export const goOs = process.platform === "win32" ? "windows" : process.platform;
 export const goVersion = `none (Quorate ${quorateVersion()} on Node ${process.version})`;
-export const gitSha = builtCommit();
 
 /** The four lines of `etcd --version`. */
 export const versionText = (): string =>
