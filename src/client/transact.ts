@@ -24,13 +24,15 @@ export class Draft {
   readonly #session: Session;
   readonly #scope: Scope;
   readonly #options: CallOptions;
-  /** The revision of the first read. Later reads use it too. */
-  #revision: Promise<number> | undefined;
+  /** The revision of the first read that succeeded, or 0. Later reads use it too. */
+  #revision = 0;
+  /** The read that may yet give that revision. It never rejects. */
+  #firstRead: Promise<void> | undefined;
   readonly #conditions = new Map<string, Condition>();
   /** The last put of each key that was not deleted afterwards. */
   readonly #puts = new Map<string, PutRequest>();
-  /** The keys that were read, and do not exist. */
-  readonly #absent = new Set<string>();
+  /** The lease of each key that was read, or undefined if the key does not exist. */
+  readonly #leases = new Map<string, bigint | undefined>();
   readonly #deletes: KeyRange[] = [];
   #committed: Promise<boolean> | undefined;
 
@@ -42,6 +44,7 @@ export class Draft {
 
   /**
    * Reads a key, and sees this draft's own writes. A pair that the draft has put has the revisions 0.
+   * A lease that `keepLease` keeps is known only if the key was read before the put.
    * @throws {EtcdError} If the read fails.
    */
   async get(key: Bytes): Promise<Pair | undefined> {
@@ -50,16 +53,21 @@ export class Draft {
     const id = latin1FromBytes(stored);
     const put = this.#puts.get(id);
     if (put !== undefined) {
-      const { value, lease } = put;
-      return new Pair(makeKeyValue({ key: stored, value, lease }), this.#scope);
+      const lease = put.ignoreLease ? (this.#leases.get(id) ?? 0n) : put.lease;
+      return new Pair(makeKeyValue({ key: stored, value: put.value, lease }), this.#scope);
     }
-    if (this.#deletes.some((range) => contains(range, stored))) return undefined;
-    const revision = this.#revision === undefined ? 0 : await this.#revision;
-    const request = rangeRequest(this.#scope, key, { revision });
+    if (this.#isDeleted(stored)) return undefined;
+    while (this.#firstRead !== undefined) await this.#firstRead;
+    const request = rangeRequest(this.#scope, key, { revision: this.#revision });
     const reading = this.#session.send(methods.range, request, this.#options);
-    this.#revision ??= reading.then(({ header }) => header?.revision ?? 0).catch(() => 0);
+    if (this.#revision === 0) {
+      this.#firstRead = Promise.allSettled([reading]).then(([read]) => {
+        if (read.status === "fulfilled") this.#revision = read.value.header?.revision ?? 0;
+        this.#firstRead = undefined;
+      });
+    }
     const pair = pairOf((await reading).kvs[0], this.#scope);
-    if (pair === undefined) this.#absent.add(id);
+    this.#leases.set(id, pair?.lease);
     this.#conditions.set(id, when.modRevision(key, "=", pair?.modRevision ?? 0));
     return pair;
   }
@@ -75,8 +83,9 @@ export class Draft {
     const id = latin1FromBytes(request.key);
     const earlier = this.#puts.get(id);
     const keepsEarlier = request.ignoreLease && earlier !== undefined;
-    // etcd refuses to keep the lease of a key that does not exist.
-    if (this.#absent.has(id)) request.ignoreLease = false;
+    // A key that does not exist has no lease to keep, and etcd would refuse the put.
+    const isAbsent = this.#leases.has(id) && this.#leases.get(id) === undefined;
+    if (isAbsent || this.#isDeleted(request.key)) request.ignoreLease = false;
     this.#puts.set(id, keepsEarlier ? { ...earlier, value: request.value } : request);
   }
 
@@ -95,6 +104,10 @@ export class Draft {
   /** Sends the writes, once. Returns false if a key that was read has changed. `transact` calls it. */
   commit(): Promise<boolean> {
     return (this.#committed ??= this.#send());
+  }
+
+  #isDeleted(key: Uint8Array): boolean {
+    return this.#deletes.some((range) => contains(range, key));
   }
 
   #checkOpen(): void {

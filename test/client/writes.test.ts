@@ -119,6 +119,40 @@ onEach("transact reads its own writes, and may write a key twice", async (fixtur
   assert.deepEqual(stored, ["d/2=new", "e=new", "n=2"]);
 });
 
+onEach("a draft's deletion of a range spares the key at its end", async (fixture) => {
+  const etcd = fixture.connect();
+  await etcd.put("spared0", "old");
+  await etcd.transact(async (draft) => {
+    draft.delete({ prefix: "spared/" });
+    assert.equal((await draft.get("spared0"))?.text, "old");
+  });
+});
+
+onEach("a draft's reads see one revision, also if the first of them fails", async (fixture) => {
+  const etcd = fixture.connect().namespace("one revision/");
+  const putBoth = (text: string) => etcd.txn().then(op.put("a", text), op.put("b", text)).commit();
+  await putBoth("old");
+  const seen = await etcd.transact(async (draft) => {
+    await assert.rejects(draft.get("k".repeat(4 * 1024 * 1024)));
+    const a = await draft.get("a");
+    await putBoth("new");
+    return [a?.text, (await draft.get("b"))?.text];
+  });
+  assert.deepEqual(seen, ["old", "old"]);
+});
+
+onEach("a draft shows a lease that it keeps, and keeps none of a deleted key", async (fixture) => {
+  const etcd = fixture.connect();
+  for (const key of ["kept", "replaced"]) await etcd.put(key, "old", { ttlSeconds: 600 });
+  await etcd.transact(async (draft) => {
+    const { lease } = (await draft.get("kept"))!;
+    draft.delete("replaced");
+    for (const key of ["kept", "replaced"]) draft.put(key, "new", { keepLease: true });
+    assert.equal((await draft.get("kept"))?.lease, lease);
+  });
+  assert.equal((await etcd.get("replaced"))?.lease, 0n);
+});
+
 onEach("a draft is committed once, and refuses later writes", async (fixture) => {
   const etcd = fixture.connect();
   const ended = await etcd.transact(async (draft) => {
