@@ -93,6 +93,17 @@ test("a checkpoint changes no expiry, and a new leader resumes from it", () => {
   assert.equal(lessor.checkpoint(9n, 1, 0), undefined);
 });
 
+test("a lease that is renewed before the promotion reaches it is checkpointed too", () => {
+  const lessor = new Lessor({ minTtl: 2, checkpointIntervalMs: 300_000 });
+  const count = 10_002;
+  for (let id = 1; id <= count; id++) lessor.grant(BigInt(id), 1000, 0);
+  lessor.promote(0, 0);
+  assert.ok(lessor.isPromoting);
+  lessor.renew(BigInt(count), 0);
+  lessor.promoteMore(count);
+  assert.equal(lessor.checkpointsDue(400_000, 2 * count).length, count);
+});
+
 test("a long lease is checkpointed every interval, a short or renewed one is not", () => {
   const lessor = new Lessor({ minTtl: 2, checkpointIntervalMs: 300_000 });
   lessor.promote(0, 0);

@@ -240,11 +240,10 @@ export class Lessor {
     const lease = this.#leases.get(id);
     const now = this.#own(nowMs);
     if (lease === undefined || !this.#primary || lease.expiryMs <= now) return undefined;
-    // A lease that the promotion has not reached yet gets its deadline then.
-    const isNew = lease.expiryMs === Infinity;
-    lease.expiryMs = now + lease.ttl * 1000;
+    // A lease that the promotion has not reached yet gets its deadline and checkpoint now.
+    if (lease.expiryMs === Infinity) this.#begin(lease, now, lease.ttl * 1000);
+    else lease.expiryMs = now + lease.ttl * 1000;
     this.counts.renewed++;
-    if (isNew) this.#expiries.add(lease, lease.expiryMs);
     return { ttl: lease.ttl };
   }
 
