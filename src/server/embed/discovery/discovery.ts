@@ -178,7 +178,6 @@ interface RegistryOptions {
 /** The client for a real discovery etcd. */
 export class EtcdRegistryClient implements RegistryClient {
   readonly #options: RegistryOptions;
-  #token: string | undefined;
 
   constructor(options: RegistryOptions) {
     this.#options = options;
@@ -239,8 +238,9 @@ export class EtcdRegistryClient implements RegistryClient {
   }
 
   async #request(method: string): Promise<CallRequest> {
-    this.#token ??= await this.#authenticate();
-    const metadata = this.#token === "" ? {} : { token: this.#token };
+    // Calls are few, and a token would expire during a long wait for the peers.
+    const token = await this.#authenticate();
+    const metadata = token === "" ? {} : { token };
     return { path: `/etcdserverpb.${method}`, metadata };
   }
 
