@@ -1,4 +1,4 @@
-// The checks that read the source without running it, and the build of the Go programs.
+// The checks that read the source without running it, and the set-up that tests share.
 import { join } from "node:path";
 import { root, type Stage } from "./stages.ts";
 
@@ -35,4 +35,9 @@ export const checks: readonly Stage[] = [
 export const buildPeers: Stage = {
   name: "Go's etcd and the other peers",
   command: [process.execPath, "tools/setup.mjs", "--peers"],
+};
+
+export const installSite: Stage = {
+  name: "the manual's tools",
+  command: [process.execPath, "tools/setup.mjs", "--site"],
 };

@@ -1,7 +1,7 @@
 // npm test: `npm run ok`, and every behaviour once with real processes, beside etcd if Go is installed.
 // `npm test -- WORD…` runs only the test files whose path has one of the words.
 import { spawnSync } from "node:child_process";
-import { buildPeers, checks } from "./checks.ts";
+import { buildPeers, checks, installSite } from "./checks.ts";
 import { runOnAllCores } from "./cores.ts";
 import { conclude, runStages, type Stage } from "./stages.ts";
 import {
@@ -35,7 +35,12 @@ const slowFirst = stages.toSorted((a, b) => Number(slow.test(b.name)) - Number(s
 const needsPeers = stages.some(({ name }) => name.startsWith("test/"));
 const hasGo = spawnSync("go", ["version"]).status === 0;
 if (needsPeers && hasGo) console.log("Building Go's etcd; the first time takes minutes.");
-const built = await runStages(needsPeers && hasGo ? [buildPeers] : []);
+// Two tests need the manual's tools, and must not install them at the same time.
+const needsSite = stages.some(({ name }) => name.startsWith("test/docs/"));
+const built = await runStages([
+  ...(needsPeers && hasGo ? [buildPeers] : []),
+  ...(needsSite ? [installSite] : []),
+]);
 
 // The checks fail most often, so they run first.
 const all = [
