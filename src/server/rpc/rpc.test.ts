@@ -282,6 +282,21 @@ test("Status without a leader says so", () => {
   assert.deepEqual(errors, ["etcdserver: no leader"]);
 });
 
+test("without a leader only serializable reads are answered, also in a transaction", () => {
+  const test = testServer({}, { peerIds: [testMemberId, 2n, 3n] });
+  const all = serving(test);
+  for (const serializable of [true, false]) {
+    const value = makeRangeRequest({ key: encodeUtf8("a"), serializable });
+    const success = [makeRequestOp({ request: { case: "requestRange", value } })];
+    const calls = [
+      call(all, "/etcdserverpb.KV/Range", encodeRangeRequest(value)),
+      call(all, "/etcdserverpb.KV/Txn", encodeTxnRequest(makeTxnRequest({ success }))),
+    ];
+    test.clock.settle();
+    for (const { status } of calls) assert.deepEqual(status, serializable ? ok : undefined);
+  }
+});
+
 test("the hash of an empty store is that of its bucket's name, at revision one", () => {
   const test = leadingServer();
   const one = call(serving(test), "/etcdserverpb.Maintenance/HashKV");
