@@ -325,7 +325,7 @@ function orFail({ fail }: Hooks, run: () => void): void {
   }
 }
 
-/** Ignores disk errors of a write that is retried later. A full disk must not stop the member. */
+/** Ignores disk errors of a write that is retried or only counts. A full disk must not stop the member. */
 function unlessDiskRefuses(write: () => void): void {
   try {
     write();

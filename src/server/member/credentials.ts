@@ -2,7 +2,7 @@
 import type { TokenProvider } from "../../core/auth/index.ts";
 import { errors } from "../../core/errors/index.ts";
 
-/** Called once, later. */
+/** Called once, possibly before the call returns. */
 export type PasswordDone<Result> = (result: Result | Error) => void;
 
 export interface Passwords {

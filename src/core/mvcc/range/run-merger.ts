@@ -32,6 +32,7 @@ export class RunMerger {
     const descending = sortOrder === SortOrder.DESCEND;
     const compare = compareItems(sortTarget, descending);
     this.#heap = new MinHeap((a, b) => {
+      // Only descending keys need a sort, and each run holds higher keys than the one before.
       if (sortTarget === SortTarget.KEY) return a.number > b.number;
       let order = compare(a.next, b.next);
       if (order === 0 && a.next.end === valueHeadBytes) {
