@@ -136,22 +136,37 @@ export class ApiServer {
     });
   }
 
-  /** Reports each event of a watch, until the returned function is called. */
+  /**
+   * Reports each event of a watch, until the returned function is called. The API server ends a watch
+   * that falls behind in a burst, so this resumes at the last event, as Kubernetes' own clients do.
+   */
   watch(path: string, told: (event: KubeEvent) => void): () => void {
     const agent = new Agent({ rejectUnauthorized: false });
-    const asked = request(this.#options("GET", path, agent), (answer) => {
+    let next = path;
+    const take = (answer: IncomingMessage): void => {
       let rest = "";
       answer.setEncoding("utf8");
       answer.on("error", () => undefined);
       answer.on("data", (text: string) => {
         const lines = (rest + text).split("\n");
         rest = lines.pop() ?? "";
-        for (const line of lines) if (line !== "") told(JSON.parse(line) as KubeEvent);
+        for (const line of lines.filter(Boolean)) {
+          const event = JSON.parse(line) as KubeEvent;
+          next = path.replace(
+            /(?<=resourceVersion=)\d+/,
+            `${event.object.metadata.resourceVersion}`,
+          );
+          told(event);
+        }
       });
-    });
-    asked.on("error", () => undefined);
-    asked.end();
-    return () => asked.destroy();
+      answer.on("end", open);
+    };
+    const open = (): void => {
+      const asked = request(this.#options("GET", next, agent), take);
+      asked.on("error", () => undefined).end();
+    };
+    open();
+    return () => agent.destroy();
   }
 
   /** Polls until the condition holds. An error counts as false. */
