@@ -131,7 +131,7 @@ const lessorMutants = bugs("core/lease/lessor.ts", [
   [
     "renewal-gives-no-time",
     "a renewal is answered and the lease ends when it would have",
-    "    lease.expiryMs = now + lease.ttl * 1000;\n    this.counts.renewed++;",
+    "    else lease.expiryMs = now + lease.ttl * 1000;\n    this.counts.renewed++;",
     "    this.counts.renewed++;",
   ],
   [
