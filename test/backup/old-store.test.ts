@@ -22,11 +22,14 @@ import { Store } from "../../src/core/mvcc/index.ts";
 import { decodeKeyValue } from "../../src/core/proto/index.ts";
 import { openBackend } from "../../src/offline/index.ts";
 import { type History, oldStore, startMs, timeline } from "./old-store.ts";
+import { byTier } from "../tier.ts";
 
 const [dayMs, MiB] = [86_400_000, 1 << 20];
+/** `npm test` makes a third of the year, which has every kind of object and takes a third of the time. */
+const days = byTier(120, 365);
 /** An object every 15 minutes, two snapshots a day, and a new leader every week. */
 const year: History = {
-  batches: 365 * 96,
+  batches: days * 96,
   batchMs: dayMs / 96,
   batchesPerSnapshot: 48,
   batchesPerRun: 7 * 96,
@@ -49,7 +52,7 @@ async function restored(base: RestoreContext, at: Moment = {}, capacityBytes = I
   return { revision, compacted, version };
 }
 
-test("the store of a year is listed, verified, pruned and restored", async () => {
+test(`the store of ${days} days is listed, verified, pruned and restored`, async () => {
   const { store, names } = await oldStore(year);
   const context = restoreContext({ keys: [] }, store);
   const { archive } = context;
@@ -63,15 +66,16 @@ test("the store of a year is listed, verified, pruned and restored", async () =>
   assert.ok(recent.objects.length < 1800, `a writer holds ${recent.objects.length} objects`);
   assert.deepEqual([recent.newestRestorable()!.revision, recent.holes()], [last, []]);
 
-  const rules = { count: 5, ageMs: 3 * dayMs, nowMs: startMs + 365 * dayMs };
+  const rules = { count: 5, ageMs: 3 * dayMs, nowMs: startMs + days * dayMs };
   await archive.store.call("prune", { timeline, rules, bases: basesInUse(recent, rules.nowMs) });
   const pruned = (await archive.timeline(timeline))!;
   // Three days before the third newest snapshot.
-  assert.equal(pruned.snapshots[0]!.timeMs, startMs + 360.5 * dayMs);
+  assert.equal(pruned.snapshots[0]!.timeMs, startMs + (days - 4.5) * dayMs);
   assert.ok(names.size < 5 * 96, `${names.size} objects are left`);
   assert.deepEqual([pruned.holes(), await findDamage(archive, pruned)], [[], []]);
   assert.equal((await restored(context)).version, year.batches);
-  assert.equal((await restored(context, { revision: 361 * 96 })).revision, 361 * 96);
+  const revision = (days - 4) * 96;
+  assert.equal((await restored(context, { revision })).revision, revision);
 });
 
 test("a writer sees a way from an old snapshot to the end, and a recent hole", async () => {
@@ -102,10 +106,10 @@ test("a writer's share of a timeline does not grow with its runs and snapshots",
   assert.deepEqual([recent.newestRestorable()!.revision, recent.holes()], [6001, []]);
 });
 
-test("a year of hourly saves restores the newest and is pruned to its count", async () => {
+test(`of ${days} days of hourly saves the newest is restored, and the count is kept`, async () => {
   const context = restoreContext({ keys: [] }, memoryStore());
   const { archive } = context;
-  const [hours, random] = [365 * 24, repeatableRandom(1)];
+  const [hours, random] = [days * 24, repeatableRandom(1)];
   for (let hour = 1; hour <= hours; hour++) {
     const point = { revision: 10 * hour, timeMs: startMs + (hour * dayMs) / 24, sequence: 0 };
     const run = {
@@ -119,7 +123,7 @@ test("a year of hourly saves restores the newest and is pruned to its count", as
   }
   const { target, timeline: newest } = await planOf(context);
   assert.equal(target.revision, 10 * hours);
-  await pruneSaved(archive, newest.id, { count: 5, nowMs: startMs + 365 * dayMs });
+  await pruneSaved(archive, newest.id, { count: 5, nowMs: startMs + days * dayMs });
   assert.deepEqual(
     (await archive.timelines()).map((each) => hours - each.newest.revision / 10),
     [4, 3, 2, 1, 0],

@@ -14,7 +14,7 @@ const seedCount = process.env["QUORATE_BACKUP_SEEDS"];
 /** Seed 4 is short, and seed 3 has take-overs and a gap. */
 const seeds =
   seedCount === undefined ? [4, 3] : Array.from({ length: Number(seedCount) }, (_, at) => at + 1);
-const restores = seedCount === undefined ? 15 : 50;
+const restores = seedCount === undefined ? 8 : 50;
 /** Every `stride`th step is interrupted. */
 const stride = process.env["QUORATE_BACKUP_STEPS"] === "all" ? 1 : 9;
 

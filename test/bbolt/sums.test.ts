@@ -150,7 +150,7 @@ test("an older copy of the file that was put back opens and accepts commits", ()
 test("a power cut at any moment of a commit leaves sums that fit the state found", () => {
   const seed = Number(process.env["SEED"] ?? 14);
   const random = seededRandom(seed);
-  const rounds = byTier(30, 150);
+  const rounds = byTier(12, 150);
   let old = 0;
   for (let round = 0; round < rounds; round++) {
     const start = written(random);

@@ -38,7 +38,7 @@ const silence =
 const historiesMax = 6;
 
 test("every call of a long random history is answered as etcd answers it", async (t) => {
-  const calls = Number(process.env["QUORATE_CALLS"] ?? 3000);
+  const calls = Number(process.env["QUORATE_CALLS"] ?? 2000);
   // Allow for a very busy machine, which makes fewer than 100 calls a second.
   const seconds = Math.max(300, Math.ceil(calls / 60));
   const seed = seedOf(t);

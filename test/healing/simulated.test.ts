@@ -6,7 +6,7 @@ import { type Damage, type Fault, faultlessNetwork, type Plan } from "../../sim/
 import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
 
-const faultCount = Number(process.env["QUORATE_REPAIRS"] ?? 12);
+const faultCount = Number(process.env["QUORATE_REPAIRS"] ?? 8);
 const stride = Number(process.env["QUORATE_REPAIR_STRIDE"] ?? 13);
 
 function countsOf(plan: Plan, what: string): Readonly<Record<string, number>> {

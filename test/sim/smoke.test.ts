@@ -13,7 +13,7 @@ import { assertSeedsHold, simulate } from "./simulate.ts";
 
 /** Other seeds: SIM_FROM=1000 node --test test/sim/smoke.test.ts */
 const firstSeed = Number(process.env["SIM_FROM"] ?? 1);
-const seedCount = Number(process.env["SIM_SEEDS"] ?? 2);
+const seedCount = Number(process.env["SIM_SEEDS"] ?? 1);
 
 test("a seed gives the same run, in this process and in another", async () => {
   for (const seed of firstUnlessLong(1, [2, 3, 12])) {

@@ -29,10 +29,13 @@ const reporter = pathToFileURL(join(import.meta.dirname, "reporter.ts")).href;
 /** Without this cache, each of some hundred processes strips the types of the same sources again. */
 const compileCache = { NODE_COMPILE_CACHE: join(root, ".cache/compile") };
 
+/** A test's process is short and shares its core, so early and parallel collections only cost time. */
+const collectLate = ["--initial-old-space-size=400", "--single-threaded-gc"];
+
 /** Runs a test file in one process. `node --test` would start a second one for it. */
 export const testFile = (file: string, ...flags: string[]): Stage => ({
   name: file,
-  command: [process.execPath, `--test-reporter=${reporter}`, ...flags, file],
+  command: [process.execPath, ...collectLate, `--test-reporter=${reporter}`, ...flags, file],
   // An installed package must find a place for its cache by itself.
   environment: {
     QUORATE_REPORTS_SKIPS: "1",
