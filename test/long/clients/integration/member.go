@@ -169,9 +169,21 @@ func (m *Member) Launch() error {
 	return err
 }
 
-type dialer string
+type dialer struct {
+	address string
+	server  *Server
+}
 
-func (d dialer) Dial() (net.Conn, error) { return net.Dial("tcp", string(d)) }
+// Dial waits for the port. The bridge closes for good after one refusal, and a member of Quorate
+// that returns to its cluster opens its client port only when it can answer.
+func (d dialer) Dial() (net.Conn, error) {
+	for end := time.Now().Add(patience); ; time.Sleep(tick) {
+		conn, err := net.Dial("tcp", d.address)
+		if err == nil || d.server.isEnded() || time.Now().After(end) {
+			return conn, err
+		}
+	}
+}
 
 // openBridge opens it where it was before.
 func (m *Member) openBridge() error {
@@ -183,7 +195,7 @@ func (m *Member) openBridge() error {
 	if err != nil {
 		return err
 	}
-	m.bridge = newBridge(dialer(m.clientAddress), listener)
+	m.bridge = newBridge(dialer{m.clientAddress, m.Server}, listener)
 	m.GRPCURL = schemeOf(m.ClientTLSInfo) + listener.Addr().String()
 	return nil
 }
