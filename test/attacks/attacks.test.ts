@@ -23,6 +23,9 @@ test("there are at least 120 attacks, with unique names", () => {
   assert.ok(attacks.length >= 120, `${attacks.length}`);
 });
 
+/** Each is costly, and differs from another attack only in the method that it calls. */
+const variations = new Set(["flood: rapid reset of ranges"]);
+
 // Each family has its own member, whose memory it measures. Latency is judged with one at a time.
 describe("attacks", { concurrency: !isLong }, () => {
   for (const [name, family] of Object.entries(families)) {
@@ -32,7 +35,7 @@ describe("attacks", { concurrency: !isLong }, () => {
         member = await AttackedMember.start();
       });
       after(() => member.stop());
-      for (const attack of family) {
+      for (const attack of family.filter(({ id }) => isLong || !variations.has(id))) {
         test(`a member withstands ${attack.id}`, () => member.withstand(attack));
       }
     });

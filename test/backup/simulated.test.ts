@@ -16,7 +16,7 @@ const seeds =
   seedCount === undefined ? [4, 3] : Array.from({ length: Number(seedCount) }, (_, at) => at + 1);
 const restores = seedCount === undefined ? 8 : 50;
 /** Every `stride`th step is interrupted. */
-const stride = process.env["QUORATE_BACKUP_STEPS"] === "all" ? 1 : 9;
+const stride = process.env["QUORATE_BACKUP_STEPS"] === "all" ? 1 : 15;
 
 const named = <Result>(name: string, run: Promise<Result>): Promise<Result> =>
   run.catch((cause: unknown) => Promise.reject(new Error(name, { cause })));

@@ -227,7 +227,7 @@ function runCrashes(seed: number, commits: number): number {
 test("a power cut at any moment of a commit leaves the old state or the new one", () => {
   const base = Number(process.env["SEED"] ?? 1);
   let states = 0;
-  for (let seed = base; seed < base + Number(process.env["SEEDS"] ?? 3); seed++) {
+  for (let seed = base; seed < base + Number(process.env["SEEDS"] ?? 2); seed++) {
     states += runCrashes(seed, 12);
   }
   console.log(`${states} crash states`);

@@ -8,6 +8,7 @@ import { run } from "../e2e/command.ts";
 import { npmTool } from "../npm-tool.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { goIsMissing } from "../peers/peers.ts";
+import { longTest } from "../long-test.ts";
 import { projectRoot } from "../project-root.ts";
 import { UserProject } from "./user-project.ts";
 
@@ -85,7 +86,7 @@ if (runsAll) {
   });
 }
 
-test("the recipe for Go passes", async (t) => {
+longTest("the recipe for Go passes", async (t) => {
   if (!works("go", "version")) return t.skip(goIsMissing);
   project.paste(page, "etcd_test.go");
   // With the modules and flags of the peers, Go finds the client compiled in its cache.

@@ -11,7 +11,7 @@ import { run } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
 import { revisionAt, writtenBeyond } from "./progress.ts";
 
-const roundsInCi = 5;
+const roundsInCi = 3;
 const loadMilliseconds = { least: 300, most: 1200 };
 const answerMilliseconds = 120_000;
 

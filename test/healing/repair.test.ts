@@ -11,6 +11,7 @@ import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { type ClusterOptions, TestCluster } from "../e2e/test-cluster.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
+import { longTest } from "../long-test.ts";
 import { tool } from "../peers/peers.ts";
 import { until } from "../until.ts";
 import { damages, linesWith, marker, nextLine, repairedLine } from "./damage.ts";
@@ -264,7 +265,8 @@ describe("a damaged member", { concurrency: 2 }, () => {
   test("is repaired by a Go leader under load, and Go's etcd starts on the result", underGoLeader);
   test("that leads and serves is repaired inside its process, and can lead again", whileServing);
   test("with a new disk is repaired while auth and peer certificates are required", withAuthAndTls);
-  test("touches no file without a quorum, and its repair survives kills", withoutQuorum);
+  // simulated.test.ts has repairs that wait for a member, and that are interrupted.
+  longTest("touches no file without a quorum, and its repair survives kills", withoutQuorum);
   test("that raised CORRUPT against a sound one repairs itself and disarms the alarm", afterAlarm);
   test("whose whole directory is an older copy comes back with the newest write", fromOlderCopy);
   test("that is a learner is repaired by the only voter; an empty twin is refused", asLearner);

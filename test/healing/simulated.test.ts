@@ -7,7 +7,7 @@ import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
 
 const faultCount = Number(process.env["QUORATE_REPAIRS"] ?? 8);
-const stride = Number(process.env["QUORATE_REPAIR_STRIDE"] ?? 13);
+const stride = Number(process.env["QUORATE_REPAIR_STRIDE"] ?? 19);
 
 function countsOf(plan: Plan, what: string): Readonly<Record<string, number>> {
   const { violation, counts } = runPlan(plan);

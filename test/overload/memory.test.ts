@@ -23,6 +23,7 @@ import {
 import { ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { type Answer, answerOf, Connection, list, MiB, prefixRange, times } from "./connection.ts";
+import { longTest } from "../long-test.ts";
 import { firstUnlessLong } from "../tier.ts";
 
 /** The budget, the caches, and garbage that the collector has not reached yet. */
@@ -69,7 +70,8 @@ async function metric(name: string): Promise<number> {
   return Number(line!.split(" ").at(-1));
 }
 
-test("lists that arrive together are all answered", async (t) => {
+// test/neighbours has overlapping lists too, and a test below has lists in transactions.
+longTest("lists that arrive together are all answered", async (t) => {
   using client = new Connection(member.endpoint);
   assertWhole(await Promise.all(times(40, () => client.call("KV/Range", list("pods/")))), podBytes);
   assertBounded(t);

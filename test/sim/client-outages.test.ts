@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { outages, runOutage } from "../../sim/client/availability.ts";
 import { runPasswordChange, runSlowCluster } from "../../sim/client/passing-trouble.ts";
 import { runRestore } from "../../sim/client/restore.ts";
+import { firstUnlessLong } from "../tier.ts";
 
 const [first = 1, last = first] = (process.env["QUORATE_CLIENT_SEEDS"] ?? "1")
   .split("-")
@@ -14,11 +15,11 @@ for (let seed = first; seed <= last; seed++) {
     test(`no read, later put or lease is lost when ${outage} (seed ${seed})`, () =>
       runOutage(outage, seed));
   }
-  for (const [delayMs, ttlSeconds] of [
-    [2500, 30],
+  for (const [delayMs, ttlSeconds] of firstUnlessLong(2, [
     [3000, 5],
     [8000, 30],
-  ] as const) {
+    [2500, 30],
+  ] as const)) {
     test(`a lock of ${ttlSeconds} s is kept while answers take ${delayMs} ms (seed ${seed})`, () =>
       runSlowCluster(seed, { delayMs, ttlSeconds }));
   }

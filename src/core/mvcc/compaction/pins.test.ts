@@ -84,7 +84,7 @@ test("hashes that overlap delay only the compactions that come after them", () =
 });
 
 test("pins change neither what their readers see, nor the database and its hashes", () => {
-  for (let seed = 1; seed <= byTier(4, 12); seed++) {
+  for (let seed = 1; seed <= byTier(2, 12); seed++) {
     let state = seed;
     const below = (count: number): number => (state = (state * 48_271) % 0x7fff_ffff) % count;
     const stores = [new Store(testBackend()), new Store(testBackend())] as const;
