@@ -16,8 +16,7 @@ export const doctorOf =
     site.quorate("doctor", "-w", "json", "--command-timeout=30s", ...site.storeFlags);
 
 /** Waits until the judge and the backup have every revision that a client knows. Returns the newest. */
-export async function caughtUp(site: Site, judge: Judge): Promise<number> {
-  const revision = judge.floor;
+export async function caughtUp(site: Site, judge: Judge, revision = judge.floor): Promise<number> {
   await untilTrue(`watches: the judge gets ${revision}`, () => judge.history.revision >= revision);
   await untilTrue(
     `restores: the backup reaches ${revision}`,

@@ -127,8 +127,8 @@ async function undoes({ site, judge, random }: Operator): Promise<void> {
   const logs = site.members.flatMap(({ name }) => [1, 0].map((old) => auditLog(site, name, old)));
   const line = new RegExp(`"user":"root".*"ops/c".*"revision":${revision}\\b`);
   await untilTrue("the audit log has the mistake", () => logs.some((read) => line.test(read())));
-  await untilTrue("the judge has the mistake", () => judge.history.revision >= revision);
-  await caughtUp(site, judge);
+  // The judge's floor does not include the operator's own writes.
+  await caughtUp(site, judge, revision);
   const revert = ["revert", "ops/", "--prefix", `--to=${before}`];
   const ways = [["undo", `${revision}`], revert, [...revert, ...site.storeFlags]];
   await site.outputOf(...ways[random.below(ways.length)]!);
