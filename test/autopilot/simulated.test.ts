@@ -11,7 +11,7 @@ const first = search === undefined ? 1 : Number(process.env["QUORATE_SEED"] ?? 1
 
 test("no second cluster is founded, no write is lost, and the wanted members remain", () => {
   let changes = 0;
-  for (let seed = first; seed < first + Number(search ?? 2); seed++) {
+  for (let seed = first; seed < first + Number(search ?? 4); seed++) {
     const { violation, counts } = runAutopilotSeed(seed);
     assert.equal(violation?.message, undefined, `npm run sim -- --autopilot --seed ${seed}`);
     assert.ok(counts.writes > 0, `seed ${seed} has acknowledged writes`);

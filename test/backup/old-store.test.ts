@@ -25,7 +25,7 @@ import { type History, oldStore, startMs, timeline } from "./old-store.ts";
 import { byTier } from "../tier.ts";
 
 const [dayMs, MiB] = [86_400_000, 1 << 20];
-/** `npm test` makes a third of the year, which has every kind of object and takes a third of the time. */
+/** The long tier makes a whole year. */
 const days = byTier(120, 365);
 /** An object every 15 minutes, two snapshots a day, and a new leader every week. */
 const year: History = {

@@ -80,7 +80,7 @@ function runHistory(seed: number, pageBytes: number): void {
 
 test("after any history the file passes its check and matches the model", () => {
   const base = Number(process.env["SEED"] ?? 1);
-  for (let seed = base; seed < base + Number(process.env["SEEDS"] ?? 2); seed++) {
+  for (let seed = base; seed < base + Number(process.env["SEEDS"] ?? 3); seed++) {
     runHistory(seed, [1024, 4096, 16384][seed % 3]!);
   }
 });

@@ -12,7 +12,7 @@ import { run } from "./command.ts";
 import { write } from "./handover.ts";
 import { ServerProcess } from "./server-process.ts";
 
-const rounds = Number(process.env["QUORATE_SINGLE_FAULTS"] ?? 2);
+const rounds = Number(process.env["QUORATE_SINGLE_FAULTS"] ?? 3);
 const sectorBytes = 512;
 const readyMilliseconds = 120_000;
 /** The revisions to compare, counted back from the newest. */

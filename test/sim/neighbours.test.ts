@@ -4,7 +4,7 @@ import { runNeighbourSeed } from "../../sim/neighbours/scenario.ts";
 import { byTier } from "../tier.ts";
 
 // Sixteen seeds in a row have every kind of neighbour.
-for (let seed = 1; seed <= byTier(5, 160); seed++) {
+for (let seed = 1; seed <= byTier(8, 160); seed++) {
   test(`a member keeps its promises beside the neighbours of seed ${seed}`, () => {
     const { violation, plan } = runNeighbourSeed(seed);
     assert.equal(violation?.message, undefined, JSON.stringify(plan));
