@@ -33,7 +33,8 @@ export type {
   TrafficReport,
   TrafficRow,
 } from "./admin/traffic.ts";
-export { type Condition, type Operator, type Txn, type TxnResult, when } from "./txn.ts";
+export type { Txn, TxnResult } from "./txn.ts";
+export { type Condition, type Operator, when } from "./conditions.ts";
 export type { CallTrace } from "./diagnostics.ts";
 export {
   isCompacted,
@@ -42,7 +43,8 @@ export {
   isPermissionDenied,
   isRolledBack,
 } from "./error.ts";
-export { type ClientStatus, connect, type ConnectOptions, type Etcd } from "./etcd.ts";
+export { connect, type ConnectOptions, type Etcd } from "./etcd.ts";
+export type { ClientStatus } from "./status.ts";
 export type { HistoryOptions } from "./history.ts";
 export type { Bytes, Range, Target } from "./keys.ts";
 export { bytes, type Codec, json, text, validated } from "./keyspace/codec.ts";

@@ -28,7 +28,8 @@ import {
 import { Pair, pairOf } from "./pair.ts";
 import type { Session } from "./session.ts";
 import { type Draft, transact } from "./transact.ts";
-import { type Condition, Txn, when } from "./txn.ts";
+import { Txn } from "./txn.ts";
+import { type Condition, when } from "./conditions.ts";
 import { View, type ViewOptions } from "./view.ts";
 import type { WatchEvent } from "./watch/event.ts";
 import { Watch, type WatchOptions } from "./watch/watch.ts";

@@ -2,7 +2,7 @@
 import { traceCall } from "./diagnostics.ts";
 import { LeaseKeeper } from "./lease/keeper.ts";
 import { type CallOptions, callRules, checkOptions } from "./options.ts";
-import { WatchHub } from "./watch/feed.ts";
+import { WatchHub } from "./watch/hub.ts";
 import {
   abortScope,
   exponentialBackoffMs,

@@ -16,7 +16,8 @@ import {
 import { type CallOptions, callRules, checkNoOptions, checkOptions } from "./options.ts";
 import { Pair, pairOf } from "./pair.ts";
 import type { Session } from "./session.ts";
-import { type Condition, Txn, when } from "./txn.ts";
+import { Txn } from "./txn.ts";
+import { type Condition, when } from "./conditions.ts";
 import { abortable, methods } from "./wire/index.ts";
 
 /** The reads and writes of one run of `transact`. The writes are sent together at the end. */

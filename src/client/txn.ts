@@ -1,28 +1,23 @@
 // Transactions in etcd's own form: if all conditions hold, do this, or else that, atomically.
 import { Code } from "../core/errors/index.ts";
 import {
-  type Compare,
-  CompareResult,
-  CompareTarget,
-  type CompareTargetUnion,
   makeRangeRequest,
   type RequestOp,
   type TxnRequest,
   type TxnResponse,
 } from "../core/proto/codecs/index.ts";
+import { type Condition, encodeCondition } from "./conditions.ts";
 import { isOutcomeUnknown } from "./error.ts";
-import { type Bytes, Scope, type Target, toBytes } from "./keys.ts";
+import { Scope } from "./keys.ts";
 import type { Operation, OperationResults } from "./operations.ts";
 import {
   type CallOptions,
   callRules,
   checkArgument,
   checkOptions,
-  is,
   isObject,
   rule,
 } from "./options.ts";
-import { Pair } from "./pair.ts";
 import type { Session } from "./session.ts";
 import { CallError, methods, type WireCallOptions } from "./wire/index.ts";
 
@@ -186,84 +181,3 @@ function joined<First extends Operations, More extends Operations>(
   for (const operation of more) checkArgument("an operation", operation, anOperation);
   return [...first, ...more];
 }
-
-// The conditions that choose the branch of a transaction.
-/** Compares what is stored, on the left, with the given value. */
-export type Operator = "=" | "!=" | "<" | ">";
-
-/** A condition of a transaction, made by `when`. For a range it must hold for each key. */
-export interface Condition {
-  readonly target: Target;
-  readonly operator: Operator;
-  readonly compares: CompareTargetUnion;
-  /** The prefix of the target's namespace. Default: that of the transaction. */
-  readonly prefix?: Uint8Array | undefined;
-}
-
-const results: Readonly<Record<Operator, number>> = {
-  "=": CompareResult.EQUAL,
-  "!=": CompareResult.NOT_EQUAL,
-  "<": CompareResult.LESS,
-  ">": CompareResult.GREATER,
-};
-
-const targets: Readonly<Record<CompareTargetUnion["case"], number>> = {
-  version: CompareTarget.VERSION,
-  createRevision: CompareTarget.CREATE,
-  modRevision: CompareTarget.MOD,
-  value: CompareTarget.VALUE,
-  lease: CompareTarget.LEASE,
-};
-
-function encodeCondition(condition: Condition, own: Scope): Compare {
-  const { target, operator, compares, prefix } = condition;
-  const scope = prefix === undefined ? own : new Scope(prefix);
-  const result = results[operator];
-  if (result === undefined) {
-    throw new CallError(Code.InvalidArgument, `unknown operator ${JSON.stringify(operator)}`);
-  }
-  return { ...scope.range(target), result, target: targets[compares.case], targetUnion: compares };
-}
-
-const numeric =
-  (of: "version" | "createRevision" | "modRevision") =>
-  (target: Target, operator: Operator, value: number): Condition => {
-    checkArgument(`the ${of}`, value, is.integer);
-    return { target, operator, compares: { case: of, value } };
-  };
-
-const createRevision = numeric("createRevision");
-const modRevision = numeric("modRevision");
-
-/**
- * Builders for the conditions of a transaction. They throw a `TypeError` for a value of the wrong type.
- * @example await etcd.txn().if(when.value("owner", "=", "eve")).then(op.delete("owner")).commit();
- */
-export const when = {
-  /** True if the key does not exist, or the range is empty. */
-  absent: (target: Target): Condition => createRevision(target, "=", 0),
-  /** True if the key exists, or the range has a key. */
-  present: (target: Target): Condition => createRevision(target, ">", 0),
-  /** True if the key was neither written nor deleted since it was read, from whichever namespace. */
-  unchanged: (pair: Pair): Condition => {
-    checkArgument("the pair", pair, is.object);
-    return { ...modRevision(pair.keyBytes, "=", pair.modRevision), prefix: Pair.prefixOf(pair) };
-  },
-  /** Compares the value, byte by byte. False if the key does not exist. */
-  value: (target: Target, operator: Operator, value: Bytes): Condition => ({
-    target,
-    operator,
-    compares: { case: "value", value: toBytes(value) },
-  }),
-  /** Compares how often the key was written. A missing key has 0. */
-  version: numeric("version"),
-  /** Compares the revision that created the key. A missing key has 0. */
-  createRevision,
-  /** Compares the revision that last wrote the key. A missing key has 0. */
-  modRevision,
-  /** Compares the id of the key's lease. A key without a lease has 0n. */
-  lease: (target: Target, operator: Operator, lease: bigint): Condition => {
-    checkArgument("the lease", lease, is.bigint);
-    return { target, operator, compares: { case: "lease", value: lease } };
-  },
-} as const;

@@ -2,4 +2,5 @@
 // etcdctl uses them as `quorate/client` does, without loading the rest of the client.
 export { LeaseKeeper } from "../lease/keeper.ts";
 export { WaitQueue } from "../recipes/wait-queue.ts";
-export { Feed, WatchHub } from "../watch/feed.ts";
+export { Feed } from "../watch/feed.ts";
+export { WatchHub } from "../watch/hub.ts";

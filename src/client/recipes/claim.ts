@@ -1,7 +1,7 @@
 // A held lock, permit or leadership.
 import type { Lease } from "../lease/lease.ts";
 import { type CallOptions, callRules, checkArgument, checkOptions, is } from "../options.ts";
-import { type Condition, when } from "../txn.ts";
+import { type Condition, when } from "../conditions.ts";
 import type { Contender } from "./contender.ts";
 
 /** The longest wait for the cluster after the work: for the check of the claim, and for its release. */

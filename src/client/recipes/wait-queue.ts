@@ -21,7 +21,7 @@ import {
   type TxnResponse,
 } from "../../core/proto/codecs/index.ts";
 import type { KeyRange } from "../keys.ts";
-import type { WatchHub } from "../watch/feed.ts";
+import type { WatchHub } from "../watch/hub.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
 
 /** What the queue needs of a client. Every transaction that it sends is safe to repeat. */

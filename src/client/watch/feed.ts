@@ -6,13 +6,13 @@ import {
   abortedError,
   CallError,
   type Cancel,
-  type Host,
   isClosed,
   onAbort,
   type Reader,
-  type Wire,
 } from "../wire/index.ts";
-import { SeenHistory, type Watcher, WatchStream } from "./watch-stream.ts";
+import { WatchHub } from "./hub.ts";
+import type { Watcher } from "./watcher.ts";
+import { SeenHistory } from "./rollback.ts";
 
 /** Above this the watch stops. It resumes from history once the events are read. */
 const waitingBytesMax = 4 << 20;
@@ -169,36 +169,3 @@ export class Feed implements Watcher, Disposable {
 
 const bytesOf = ({ events }: WatchResponse): number =>
   events.reduce((sum, { length }) => sum + length, 0);
-
-// Assigns a client's watches to streams. New watches share one stream. Older streams stay open if their
-// token has expired.
-export class WatchHub {
-  readonly host: Host;
-  readonly #wire: Wire;
-  readonly #streams = new WeakMap<Watcher, WatchStream>();
-  #newest: WatchStream | undefined;
-
-  constructor(wire: Wire) {
-    this.host = wire.host;
-    this.#wire = wire;
-  }
-
-  /** Starts a watch, or resumes one that was removed. */
-  add(watcher: Watcher): void {
-    if (this.#newest?.acceptsWatchers === true) {
-      this.#streams.set(watcher, this.#newest);
-      return this.#newest.add(watcher);
-    }
-    this.#newest = new WatchStream(this.#wire, watcher, (refused) => this.add(refused));
-    this.#streams.set(watcher, this.#newest);
-    void this.#newest.run();
-  }
-
-  remove(watcher: Watcher): void {
-    this.streamOf(watcher)?.remove(watcher);
-  }
-
-  streamOf(watcher: Watcher): WatchStream | undefined {
-    return this.#streams.get(watcher);
-  }
-}

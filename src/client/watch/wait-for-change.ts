@@ -1,7 +1,8 @@
 // Waits for a change of keys, for recipes that then read those keys again.
 import type { WatchCreateRequest } from "../../core/proto/codecs/index.ts";
 import { abortedError, closedError, sleep } from "../wire/index.ts";
-import { Feed, needsReload, type WatchHub } from "./feed.ts";
+import { Feed, needsReload } from "./feed.ts";
+import type { WatchHub } from "./hub.ts";
 
 /** How long a member may be behind the caller's read before the caller reads again. */
 const lagMsMax = 1000;

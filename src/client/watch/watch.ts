@@ -5,7 +5,8 @@ import type { Scope, Target } from "../keys.ts";
 import { checkOptions, is, oneOf, waitRules } from "../options.ts";
 import { CallError, closedError } from "../wire/index.ts";
 import { eventOf, type WatchEvent } from "./event.ts";
-import { Feed, type WatchHub } from "./feed.ts";
+import { Feed } from "./feed.ts";
+import type { WatchHub } from "./hub.ts";
 
 /** The options of `watch`. */
 export interface WatchOptions {

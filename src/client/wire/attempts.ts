@@ -1,6 +1,5 @@
 // The base of all calls. It gets a connection and a token, and retries where that is safe, until the
 // deadline or an abort.
-import { errorText } from "../../base/index.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import type {
   CallEvents,
@@ -14,6 +13,7 @@ import { abortedError, CallError, HandshakeError } from "./call-error.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Health, Movable } from "./health.ts";
 import type { Cancel, Host } from "./host.ts";
+import { notify } from "./notify.ts";
 import {
   attemptsMax,
   backoffMs,
@@ -310,71 +310,4 @@ function merged(own: Metadata, more: Metadata): Metadata {
   let both = byMore.get(more);
   if (both === undefined) byMore.set(more, (both = { ...own, ...more }));
   return both;
-}
-
-// A call with one request and one answer.
-/**
- * A call moves to another member only this often. If all members are slow, it must stay to get an
- * answer.
- */
-const movesMax = 3;
-
-export class UnaryCall extends Attempts {
-  protected override readonly events: Pick<CallEvents, "onMessage">;
-  readonly #request: Uint8Array;
-  readonly #done: (outcome: Uint8Array | CallError) => void;
-  #answer: Uint8Array | undefined;
-  #moves = 0;
-
-  constructor(
-    deps: CallDeps,
-    kind: CallKind,
-    options: WireCallOptions,
-    request: Uint8Array,
-    done: (outcome: Uint8Array | CallError) => void,
-  ) {
-    super(deps, kind, options);
-    this.#request = request;
-    this.#done = done;
-    this.events = { onMessage: (bytes) => (this.#answer = Buffer.from(bytes)) };
-  }
-
-  override move(): void {
-    this.#moves++;
-    this.interrupt();
-  }
-
-  /** An answer counts only with an OK status, so the call can still be retried. */
-  protected override get isCommitted(): boolean {
-    return false;
-  }
-
-  protected override attemptBegan(call: ClientCall, health: Health): void {
-    this.#answer = undefined;
-    if (this.kind.failover) {
-      health.callBegan(this.options.timeoutMs);
-      if (this.kind.isRepeatable && this.#moves < movesMax) health.movable.add(this);
-    }
-    call.sendLast(this.#request);
-  }
-
-  protected override attemptEnded(health: Health): void {
-    if (!this.kind.failover) return;
-    health.callEnded();
-    health.movable.delete(this);
-  }
-
-  protected override ended(error: CallError | undefined): void {
-    this.#done(error ?? this.#answer ?? new CallError(Code.Internal, "the answer has no message"));
-  }
-}
-
-// Callbacks of the client's user.
-/** Calls a listener. What it throws becomes a process warning, so that it cannot break a call. */
-export function notify<Value>(listener: ((value: Value) => void) | undefined, value: Value): void {
-  try {
-    listener?.(value);
-  } catch (error) {
-    process.emitWarning(`a listener of the etcd client threw: ${errorText(error)}`);
-  }
 }

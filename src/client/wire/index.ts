@@ -5,7 +5,8 @@
 export { openEnd, prefixEnd } from "../../base/index.ts";
 export { after } from "../../io/grpc-client/index.ts";
 export { abortable, abortScope, onAbort, sleep, timeoutError } from "./abort.ts";
-export { type AttemptFailure, notify, type WireCallOptions } from "./attempts.ts";
+export type { AttemptFailure, WireCallOptions } from "./attempts.ts";
+export { notify } from "./notify.ts";
 export {
   abortedError,
   CallError,
@@ -14,7 +15,8 @@ export {
   HandshakeError,
   isClosed,
 } from "./call-error.ts";
-export { compactedAfter, Wire, type WireOptions } from "./wire.ts";
+export { Wire, type WireOptions } from "./wire.ts";
+export { compactedAfter } from "./compaction.ts";
 export type { Login } from "./credentials.ts";
 export { exponentialBackoffMs, hashTimeoutMs, isInterrupted, isStaleToken } from "./retry.ts";
 export { type Cancel, type ClientHost, type Connection, type Host, unref } from "./host.ts";

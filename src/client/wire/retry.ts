@@ -72,8 +72,7 @@ const unserved: ReadonlySet<string> = new Set([
 export const isMemberUnavailable = (status: CallStatus): boolean =>
   unserved.has(status.message) || isRefusedWithoutLeader(status);
 
-// How long to wait for HashKV, which reads the whole database.
-/** The disk may be slow and busy. */
+/** HashKV reads the whole database, from a disk that may be slow and busy. */
 const hashedBytesPerMsMin = 10_000;
 
 /** Returns `baseMs`, plus the time to read a database of this size. */

@@ -1,11 +1,6 @@
 // Calls to a cluster as clientv3 makes them.
-import { Code, errors } from "../../core/errors/index.ts";
-import {
-  makeWatchCreateRequest,
-  type RangeRequest,
-  type RequestOp,
-  type TxnRequest,
-} from "../../core/proto/codecs/index.ts";
+import { Code } from "../../core/errors/index.ts";
+import type { RangeRequest, RequestOp, TxnRequest } from "../../core/proto/codecs/index.ts";
 import {
   after,
   type ConnectionOptions,
@@ -15,13 +10,9 @@ import {
   parseEndpoint,
 } from "../../io/grpc-client/index.ts";
 import type { ClientTls } from "../../io/http/index.ts";
-import {
-  type AttemptFailure,
-  type CallDeps,
-  notify,
-  UnaryCall,
-  type WireCallOptions,
-} from "./attempts.ts";
+import type { AttemptFailure, CallDeps, WireCallOptions } from "./attempts.ts";
+import { UnaryCall } from "./unary-call.ts";
+import { notify } from "./notify.ts";
 import { Balancer } from "./balancer.ts";
 import { CallError, closedError, isClosed, withCallerStack } from "./call-error.ts";
 import { type CredentialOptions, Credentials, noCredentials } from "./credentials.ts";
@@ -307,37 +298,3 @@ function needsQuorum(path: string, request: unknown): boolean {
 
 const isSerializableRead = ({ request }: RequestOp): boolean =>
   request?.case === "requestRange" && request.value.serializable;
-
-// Finds the revision of the last compaction. No call reports it; only a watch that begins before it does.
-interface Probe {
-  /** Any key that the user may read. It need not exist. */
-  readonly key: Uint8Array;
-  readonly revision: number;
-  readonly serializable?: boolean;
-}
-
-/** Returns the revision of the last compaction, or undefined if the probe's revision can still be read. */
-export async function compactedAfter(
-  wire: Wire,
-  probe: Probe,
-  options: WireCallOptions,
-): Promise<number | undefined> {
-  let endpoint: string | undefined;
-  try {
-    await wire.call(methods.range, { ...probe, countOnly: true }, options);
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof CallError) || error.message !== errors.compacted().message) throw error;
-    // Another member may not have applied the compaction yet, and would accept the watch.
-    endpoint = options.endpoint ?? error.endpoint;
-  }
-  const stream = wire.stream(methods.watch, { ...options, endpoint });
-  const value = makeWatchCreateRequest({ key: probe.key, startRevision: probe.revision });
-  stream.send({ requestUnion: { case: "createRequest", value } });
-  for await (const { compactRevision, canceled, cancelReason, events } of stream) {
-    if (compactRevision > 0) return compactRevision;
-    if (canceled) throw new CallError(errors.permissionDenied().code, cancelReason);
-    if (events.length > 0) return undefined;
-  }
-  throw new CallError(Code.Unavailable, "the watch ended without naming the compacted revision");
-}

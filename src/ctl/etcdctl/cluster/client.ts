@@ -176,7 +176,7 @@ export async function clientFor(call: Call, settings: Settings): Promise<Client>
   }
 }
 
-// Advice that is printed on a line of its own after etcd's error.
+/** Advice that is printed on a line of its own after etcd's error. */
 const hints: ReadonlyMap<string, string> = new Map([
   [
     errors.noSpace().message,
@@ -194,31 +194,4 @@ const hints: ReadonlyMap<string, string> = new Map([
 export function hintFor(error: unknown): string | undefined {
   const hint = connectionFailureOf(error) ?? hints.get(errorText(error));
   return hint === undefined ? undefined : escapeForTerminal(hint);
-}
-
-// Helps commands that ask members one by one: those of `--endpoints`, or all of the cluster.
-/** A client that is connected to a single member. */
-export interface EndpointClient {
-  readonly endpoint: string;
-  readonly connect: () => Promise<Client>;
-}
-
-export async function eachEndpoint(call: Call): Promise<readonly EndpointClient[]> {
-  const settings = await readSettings(call);
-  const endpoints =
-    call.flags.get("cluster")?.value === true
-      ? await clusterEndpoints(call, settings)
-      : settings.endpoints;
-  return endpoints.map((endpoint) => ({
-    endpoint,
-    connect: () => clientFor(call, { ...settings, endpoints: [endpoint] }),
-  }));
-}
-
-async function clusterEndpoints(call: Call, settings: Settings): Promise<readonly string[]> {
-  using client = await clientFor(call, settings);
-  const wrapError = (failure: string): string =>
-    `failed to fetch endpoints from etcd cluster member list: ${failure}`;
-  const { members } = await client.ask(methods.memberList, { linearizable: true }, { wrapError });
-  return members.flatMap(({ clientURLs }) => clientURLs);
 }

@@ -1,12 +1,12 @@
 // Acquires the lock or leadership of `lock` and `elect`, with the client's wait queue
 // (client/v3/concurrency).
 import { id64Hex } from "../../../base/index.ts";
-import { LeaseKeeper, WaitQueue, WatchHub } from "../../../client/primitives/index.ts";
+import { WaitQueue, WatchHub } from "../../../client/primitives/index.ts";
 import { CallError, methods, onAbort } from "../../../client/wire/index.ts";
-import type { LeaseKeepAliveResponse } from "../../../core/proto/index.ts";
 import { ExitError } from "../../command-line/index.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { type Client, failureText } from "./client.ts";
+import { keepAlive } from "./keep-alive.ts";
 
 export interface TurnRequest {
   /** The name of a lock or an election. Its keys are below `NAME/`. */
@@ -56,21 +56,4 @@ export async function waitForTurn(client: Client, request: TurnRequest): Promise
     await release();
     throw error instanceof CallError ? new ExitError(1, failureText(error)) : error;
   }
-}
-
-// Keeps a lease alive with the client's lease keeper.
-/** How long a lease is assumed alive before the server has answered once. */
-const firstAnswerMs = 5000;
-
-/** Renews a lease until the client is closed. The signal aborts when the lease has ended, or may have. */
-export function keepAlive(
-  { wire }: Client,
-  id: bigint,
-  onRenewed: (response: LeaseKeepAliveResponse) => void = () => {},
-): AbortSignal {
-  const lost = new AbortController();
-  const nowMs = wire.host.nowMs();
-  const times = { renewsMs: nowMs, endsMs: nowMs + firstAnswerMs };
-  new LeaseKeeper(wire).keep({ id, ...times, onRenewed, onLost: () => lost.abort() });
-  return lost.signal;
 }

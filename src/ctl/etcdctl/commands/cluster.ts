@@ -43,7 +43,7 @@ export const endpoint: CommandSpec = {
     {
       use: "health",
       short: "Checks the healthiness of endpoints specified in `--endpoints` flag",
-      run: async (call) => (await import("../run/endpoint.ts")).health(call),
+      run: async (call) => (await import("../run/endpoint-health.ts")).health(call),
     },
     {
       use: "status",

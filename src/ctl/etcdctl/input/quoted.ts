@@ -48,11 +48,9 @@ export function readQuoted(source: string): Quoted | undefined {
   return isValid ? { text, rest: source.slice(whole.length) } : undefined;
 }
 
-// Splits a line into words as etcdctl does. 'Single quotes' are literal, and "double quotes" allow Go's
-// escapes.
-
 const word = /"(?:[^"\\]|\\.)*"|'[^']*'|[^'"\s]\S*[^'"\s]?/g;
 
+/** Splits a line as etcdctl does. 'Single quotes' are literal, and "double quotes" allow Go's escapes. */
 export function wordsOf(line: string): string[] {
   return [...line.matchAll(word)].map(([text]) => {
     if (text.startsWith("'")) return text.slice(1, -1);

@@ -82,8 +82,6 @@ export class Page {
 
 const isAscii = /^\p{ASCII}*$/u;
 
-// Prints the response header in the formats that show its fields.
-
 export interface Headed {
   readonly header: ResponseHeader | undefined;
 }
@@ -112,9 +110,8 @@ export const hexHeaderJson = ({ header }: Headed): GoJson =>
         member_id: id64Hex(header.memberId),
       };
 
-// Prints whole messages with the descriptor tables. Only formats that need the tables load them,
-// because they cost a tenth of a start.
 type Tables = typeof messageTables;
+/** Only formats that need the descriptor tables load them, because they cost a tenth of a start. */
 let tables: Tables | undefined;
 
 /** To be awaited before anything is printed as JSON or protobuf. */

@@ -12,10 +12,9 @@ import {
   defragmentAll,
   type Load,
   loadOf,
-  manyClients,
   mustBeEmpty,
-  writeLoad,
 } from "./check-common.ts";
+import { manyClients, writeLoad } from "./check-load.ts";
 
 const workloads: Readonly<Record<Load, { readonly keys: number; readonly clients: number }>> = {
   s: { keys: 10_000, clients: 50 },
@@ -87,8 +86,6 @@ function countedWrites(keys: number): {
     },
   };
 }
-
-// How much memory a server has, from its metrics.
 
 const metric = "process_resident_memory_bytes";
 

@@ -11,11 +11,9 @@ import {
   defragmentAll,
   type Load,
   loadOf,
-  type LoadResult,
-  manyClients,
   mustBeEmpty,
-  writeLoad,
 } from "./check-common.ts";
+import { type LoadResult, manyClients, writeLoad } from "./check-load.ts";
 
 const workloads: Readonly<Record<Load, { perSecond: number; clients: number }>> = {
   s: { perSecond: 150, clients: 50 },

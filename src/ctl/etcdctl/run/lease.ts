@@ -4,7 +4,7 @@ import { methods } from "../../../client/wire/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
 import { connect, failureText } from "../cluster/client.ts";
-import { keepAlive as keepLeaseAlive } from "../cluster/lock-session.ts";
+import { keepAlive as keepLeaseAlive } from "../cluster/keep-alive.ts";
 import { untilAborted } from "../cluster/pause.ts";
 import { counterOf, hexLease, readInteger } from "../input/integers.ts";
 import {

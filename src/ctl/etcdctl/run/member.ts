@@ -2,16 +2,17 @@
 import { methods } from "../../../client/wire/index.ts";
 import { quoteText, urlProblem } from "../../../base/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
-import { connect, eachEndpoint } from "../cluster/client.ts";
+import { connect } from "../cluster/client.ts";
+import { eachEndpoint } from "../cluster/each-member.ts";
 import { hexMember, readInteger } from "../input/integers.ts";
+import { moveLeaderView } from "../print/cluster.ts";
 import {
   memberAddView,
   memberListView,
   memberPromoteView,
   memberRemoveView,
   memberUpdateView,
-  moveLeaderView,
-} from "../print/cluster.ts";
+} from "../print/member.ts";
 import { isSerializable } from "./key-value-requests.ts";
 
 const memberArgument = (call: Call): bigint =>

@@ -79,8 +79,6 @@ async function runFor(
   throw new ExitError(1, "");
 }
 
-// Reads the range and command of `watch` from its arguments, or from ETCDCTL_WATCH_KEY and _RANGE_END.
-
 export interface WatchArguments {
   readonly request: Partial<WatchCreateRequest>;
   /** To run for each event. */

@@ -1,0 +1,92 @@
+// The conditions that choose the branch of a transaction.
+import { Code } from "../core/errors/index.ts";
+import {
+  type Compare,
+  CompareResult,
+  CompareTarget,
+  type CompareTargetUnion,
+} from "../core/proto/codecs/index.ts";
+import { type Bytes, Scope, type Target, toBytes } from "./keys.ts";
+import { checkArgument, is } from "./options.ts";
+import { Pair } from "./pair.ts";
+import { CallError } from "./wire/index.ts";
+
+/** Compares what is stored, on the left, with the given value. */
+export type Operator = "=" | "!=" | "<" | ">";
+
+/** A condition of a transaction, made by `when`. For a range it must hold for each key. */
+export interface Condition {
+  readonly target: Target;
+  readonly operator: Operator;
+  readonly compares: CompareTargetUnion;
+  /** The prefix of the target's namespace. Default: that of the transaction. */
+  readonly prefix?: Uint8Array | undefined;
+}
+
+const results: Readonly<Record<Operator, number>> = {
+  "=": CompareResult.EQUAL,
+  "!=": CompareResult.NOT_EQUAL,
+  "<": CompareResult.LESS,
+  ">": CompareResult.GREATER,
+};
+
+const targets: Readonly<Record<CompareTargetUnion["case"], number>> = {
+  version: CompareTarget.VERSION,
+  createRevision: CompareTarget.CREATE,
+  modRevision: CompareTarget.MOD,
+  value: CompareTarget.VALUE,
+  lease: CompareTarget.LEASE,
+};
+
+export function encodeCondition(condition: Condition, own: Scope): Compare {
+  const { target, operator, compares, prefix } = condition;
+  const scope = prefix === undefined ? own : new Scope(prefix);
+  const result = results[operator];
+  if (result === undefined) {
+    throw new CallError(Code.InvalidArgument, `unknown operator ${JSON.stringify(operator)}`);
+  }
+  return { ...scope.range(target), result, target: targets[compares.case], targetUnion: compares };
+}
+
+const numeric =
+  (of: "version" | "createRevision" | "modRevision") =>
+  (target: Target, operator: Operator, value: number): Condition => {
+    checkArgument(`the ${of}`, value, is.integer);
+    return { target, operator, compares: { case: of, value } };
+  };
+
+const createRevision = numeric("createRevision");
+const modRevision = numeric("modRevision");
+
+/**
+ * Builders for the conditions of a transaction. They throw a `TypeError` for a value of the wrong type.
+ * @example await etcd.txn().if(when.value("owner", "=", "eve")).then(op.delete("owner")).commit();
+ */
+export const when = {
+  /** True if the key does not exist, or the range is empty. */
+  absent: (target: Target): Condition => createRevision(target, "=", 0),
+  /** True if the key exists, or the range has a key. */
+  present: (target: Target): Condition => createRevision(target, ">", 0),
+  /** True if the key was neither written nor deleted since it was read, from whichever namespace. */
+  unchanged: (pair: Pair): Condition => {
+    checkArgument("the pair", pair, is.object);
+    return { ...modRevision(pair.keyBytes, "=", pair.modRevision), prefix: Pair.prefixOf(pair) };
+  },
+  /** Compares the value, byte by byte. False if the key does not exist. */
+  value: (target: Target, operator: Operator, value: Bytes): Condition => ({
+    target,
+    operator,
+    compares: { case: "value", value: toBytes(value) },
+  }),
+  /** Compares how often the key was written. A missing key has 0. */
+  version: numeric("version"),
+  /** Compares the revision that created the key. A missing key has 0. */
+  createRevision,
+  /** Compares the revision that last wrote the key. A missing key has 0. */
+  modRevision,
+  /** Compares the id of the key's lease. A key without a lease has 0n. */
+  lease: (target: Target, operator: Operator, lease: bigint): Condition => {
+    checkArgument("the lease", lease, is.bigint);
+    return { target, operator, compares: { case: "lease", value: lease } };
+  },
+} as const;

@@ -1,0 +1,36 @@
+// Assigns a client's watches to streams. New watches share one stream. Older streams stay open if their
+// token has expired.
+import type { Host, Wire } from "../wire/index.ts";
+import { WatchStream } from "./watch-stream.ts";
+import type { Watcher } from "./watcher.ts";
+
+export class WatchHub {
+  readonly host: Host;
+  readonly #wire: Wire;
+  readonly #streams = new WeakMap<Watcher, WatchStream>();
+  #newest: WatchStream | undefined;
+
+  constructor(wire: Wire) {
+    this.host = wire.host;
+    this.#wire = wire;
+  }
+
+  /** Starts a watch, or resumes one that was removed. */
+  add(watcher: Watcher): void {
+    if (this.#newest?.acceptsWatchers === true) {
+      this.#streams.set(watcher, this.#newest);
+      return this.#newest.add(watcher);
+    }
+    this.#newest = new WatchStream(this.#wire, watcher, (refused) => this.add(refused));
+    this.#streams.set(watcher, this.#newest);
+    void this.#newest.run();
+  }
+
+  remove(watcher: Watcher): void {
+    this.streamOf(watcher)?.remove(watcher);
+  }
+
+  streamOf(watcher: Watcher): WatchStream | undefined {
+    return this.#streams.get(watcher);
+  }
+}

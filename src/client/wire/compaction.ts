@@ -1,0 +1,40 @@
+// Finds the revision of the last compaction. No call reports it; only a watch that begins before it does.
+import { Code, errors } from "../../core/errors/index.ts";
+import { makeWatchCreateRequest } from "../../core/proto/codecs/index.ts";
+import type { WireCallOptions } from "./attempts.ts";
+import { CallError } from "./call-error.ts";
+import { methods } from "./methods.ts";
+import { Wire } from "./wire.ts";
+
+interface Probe {
+  /** Any key that the user may read. It need not exist. */
+  readonly key: Uint8Array;
+  readonly revision: number;
+  readonly serializable?: boolean;
+}
+
+/** Returns the revision of the last compaction, or undefined if the probe's revision can still be read. */
+export async function compactedAfter(
+  wire: Wire,
+  probe: Probe,
+  options: WireCallOptions,
+): Promise<number | undefined> {
+  let endpoint: string | undefined;
+  try {
+    await wire.call(methods.range, { ...probe, countOnly: true }, options);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof CallError) || error.message !== errors.compacted().message) throw error;
+    // Another member may not have applied the compaction yet, and would accept the watch.
+    endpoint = options.endpoint ?? error.endpoint;
+  }
+  const stream = wire.stream(methods.watch, { ...options, endpoint });
+  const value = makeWatchCreateRequest({ key: probe.key, startRevision: probe.revision });
+  stream.send({ requestUnion: { case: "createRequest", value } });
+  for await (const { compactRevision, canceled, cancelReason, events } of stream) {
+    if (compactRevision > 0) return compactRevision;
+    if (canceled) throw new CallError(errors.permissionDenied().code, cancelReason);
+    if (events.length > 0) return undefined;
+  }
+  throw new CallError(Code.Unavailable, "the watch ended without naming the compacted revision");
+}

@@ -1,0 +1,62 @@
+// A call with one request and one answer.
+import { Code } from "../../core/errors/index.ts";
+import type { CallEvents, ClientCall } from "../../io/grpc-client/index.ts";
+import { Attempts, type CallDeps, type CallKind, type WireCallOptions } from "./attempts.ts";
+import { CallError } from "./call-error.ts";
+import type { Health } from "./health.ts";
+
+/**
+ * A call moves to another member only this often. If all members are slow, it must stay to get an
+ * answer.
+ */
+const movesMax = 3;
+
+export class UnaryCall extends Attempts {
+  protected override readonly events: Pick<CallEvents, "onMessage">;
+  readonly #request: Uint8Array;
+  readonly #done: (outcome: Uint8Array | CallError) => void;
+  #answer: Uint8Array | undefined;
+  #moves = 0;
+
+  constructor(
+    deps: CallDeps,
+    kind: CallKind,
+    options: WireCallOptions,
+    request: Uint8Array,
+    done: (outcome: Uint8Array | CallError) => void,
+  ) {
+    super(deps, kind, options);
+    this.#request = request;
+    this.#done = done;
+    this.events = { onMessage: (bytes) => (this.#answer = Buffer.from(bytes)) };
+  }
+
+  override move(): void {
+    this.#moves++;
+    this.interrupt();
+  }
+
+  /** An answer counts only with an OK status, so the call can still be retried. */
+  protected override get isCommitted(): boolean {
+    return false;
+  }
+
+  protected override attemptBegan(call: ClientCall, health: Health): void {
+    this.#answer = undefined;
+    if (this.kind.failover) {
+      health.callBegan(this.options.timeoutMs);
+      if (this.kind.isRepeatable && this.#moves < movesMax) health.movable.add(this);
+    }
+    call.sendLast(this.#request);
+  }
+
+  protected override attemptEnded(health: Health): void {
+    if (!this.kind.failover) return;
+    health.callEnded();
+    health.movable.delete(this);
+  }
+
+  protected override ended(error: CallError | undefined): void {
+    this.#done(error ?? this.#answer ?? new CallError(Code.Internal, "the answer has no message"));
+  }
+}
