@@ -56,6 +56,20 @@ test("a reader that never ends keeps one record of each of its keys, and every c
   assert.deepEqual([store.pins.keptBytes, store.isPinned], [0, false]);
 });
 
+test("a read within a transaction keeps the records that the same transaction replaces later", () => {
+  const store = new Store(testBackend());
+  for (let at = 0; at < 3; at++) put(store, at, "before");
+  const tx = store.write();
+  tx.put(keyOf(0), bytesFromLatin1("seen"), zeroId);
+  const within = reader(store, keysOf(0, 3));
+  tx.put(keyOf(1), bytesFromLatin1("not seen"), zeroId);
+  tx.end();
+  assert.ok(compact(store));
+  within.check();
+  within.release();
+  assert.deepEqual([store.pins.keptBytes, store.isPinned], [0, false]);
+});
+
 test("a compaction waits for reads only while their records do not fit", () => {
   const store = new Store(testBackend());
   store.pins.keptBytesMax = 25_000;
