@@ -1,5 +1,5 @@
-// A saved key index, which spares a start from reading every record. It is used only if it matches the
-// backend.
+// A saved key index, which spares a start from reading every record. The caller proves that it was made
+// from the backend's history.
 import { assert } from "../../base/index.ts";
 import type { Backend } from "./backend.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
@@ -15,10 +15,10 @@ export interface IndexCheckpoint {
 }
 
 /**
- * Whether the checkpoint matches the backend: its newest record survived any power loss, and no
+ * Whether a checkpoint of this history is still usable: the backend has its newest record, and no
  * compaction has gone beyond it. That would have removed tombstones of keys that it takes to be alive.
  */
-export function isOfBackend(checkpoint: IndexCheckpoint, backend: Backend): boolean {
+export function isUsable(checkpoint: IndexCheckpoint, backend: Backend): boolean {
   const { revision, compacted, blocks } = checkpoint;
   if (blocks.length === 0 || revision < compacted) return false;
   const finished = finishedCompaction(backend);

@@ -12,7 +12,7 @@ import { HistoricEvent } from "./historic-event.ts";
 import { firstRevision, leastKey, type Moment, neverCompacted } from "./key.ts";
 import { KeyValueView } from "./record/key-value.ts";
 import { RangeWriter } from "./range/index.ts";
-import { type IndexCheckpoint, isOfBackend } from "./index-checkpoint.ts";
+import { type IndexCheckpoint, isUsable } from "./index-checkpoint.ts";
 import { IndexRestore } from "./restore.ts";
 import { HashStorage, type KeyValueHash, RevisionHash } from "./hash/revision-hash.ts";
 import type { StoreEvent } from "./store-event.ts";
@@ -168,7 +168,8 @@ export class Store {
   recordAt(key: Uint8Array, revision: number): Uint8Array | undefined {
     if (revision < this.#compacted || revision > this.readRevision) return undefined;
     if (!this.index.get(key, revision, this.#state)) return undefined;
-    return this.readRecord(this.#state.main, this.#state.sub);
+    const { buffer, start, end } = this.pins.recordOf(this.recordCursor, this.#state);
+    return buffer.subarray(start, end);
   }
 
   /** The revision of the record that (main, sub) replaced; 0 if there was none or it is compacted. */
@@ -313,9 +314,9 @@ export class Store {
     for (const at of orderOf(leased.map((entry) => keys.main(entry)))) {
       const entry = leased[at]!;
       keys.get(entry, this.#state);
-      const record = this.readRecord(this.#state.main, this.#state.sub);
-      assert(record !== undefined, "an indexed record is in the backend");
-      this.#view.read(record, 0, record.length);
+      this.#state.entry = entry;
+      const { buffer, start, end } = this.pins.recordOf(this.recordCursor, this.#state);
+      this.#view.read(buffer, start, end);
       visit(ownBytes(keys.key(entry)), this.#view.lease);
     }
   }
@@ -323,7 +324,7 @@ export class Store {
   /** Returns the newest main revision. */
   #restoreIndex(checkpoint: IndexCheckpoint | undefined): number {
     const known =
-      checkpoint !== undefined && isOfBackend(checkpoint, this.backend) ? checkpoint : undefined;
+      checkpoint !== undefined && isUsable(checkpoint, this.backend) ? checkpoint : undefined;
     if (known !== undefined) {
       this.index.restoreImage(known.blocks);
       this.index.dropCompacted(finishedCompaction(this.backend));

@@ -174,7 +174,7 @@ function holdsForKey(store: Store, compare: Compare): boolean {
 }
 
 function readState(store: Store): void {
-  const { buffer, start, end } = store.pins.seek(store.recordCursor, state.main, state.sub);
+  const { buffer, start, end } = store.pins.recordOf(store.recordCursor, state);
   view.read(buffer, start, end);
 }
 

@@ -4,6 +4,7 @@
 import { assert, compareBytes, keyAfter, ownBytes } from "../../../base/index.ts";
 import type { RecordCursor } from "../backend.ts";
 import { type Moment, rangeEndOf } from "../key.ts";
+import { assertKeyOf } from "../record/record-key.ts";
 import { KeyState, type Ref, type TreeIndex } from "../tree/index.ts";
 
 /** The keys of [key, end) at one moment. With a `subEnd`, any moment within that revision. */
@@ -86,6 +87,16 @@ export class Pins {
   seek(cursor: RecordCursor, main: number, sub: number): RecordBytes {
     const record = cursor.seek(main, sub) ? cursor : this.#records.get(`${main}_${sub}`);
     assert(record !== undefined, "an indexed record is in the backend");
+    return record;
+  }
+
+  /** Like `seek`, and checks that the record has the key of `entry`. */
+  recordOf(
+    cursor: RecordCursor,
+    { entry, main, sub }: Pick<KeyState, "entry" | "main" | "sub">,
+  ): RecordBytes {
+    const record = this.seek(cursor, main, sub);
+    assertKeyOf(this.#index, entry, record.buffer, record.start, record.end);
     return record;
   }
 

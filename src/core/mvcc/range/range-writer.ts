@@ -142,6 +142,7 @@ export class RangeWriter {
     keyCursor.start(key, end);
     for (let entry = keyCursor.nextLive(); entry !== 0; entry = keyCursor.nextLive()) {
       index.keys.get(entry, this.#state);
+      this.#state.entry = entry;
       this.#writeRecord(tag, writer);
     }
   }
@@ -174,7 +175,7 @@ export class RangeWriter {
 
   /** Reads a record that the index names, and returns its length. */
   readLength(main: number, sub: number): number {
-    const record = this.#seek({ main, sub });
+    const record = this.#store.pins.seek(this.#record, main, sub);
     return record.end - record.start;
   }
 
@@ -197,6 +198,7 @@ export class RangeWriter {
       const entry = keyCursor.nextLive();
       if (entry === 0) break;
       index.keys.get(entry, state);
+      state.entry = entry;
       const record = this.#seek(state);
       bytes += record.end - record.start;
     }
@@ -394,8 +396,8 @@ export class RangeWriter {
     if (fits) this.#valuesEnd = item.end;
   }
 
-  #seek({ main, sub }: Pick<KeyState, "main" | "sub">): RecordBytes {
-    return this.#store.pins.seek(this.#record, main, sub);
+  #seek(state: Pick<KeyState, "entry" | "main" | "sub">): RecordBytes {
+    return this.#store.pins.recordOf(this.#record, state);
   }
 
   #writeKeyValue(request: RangeRequest, state: KeyState, writer: ByteWriter): void {

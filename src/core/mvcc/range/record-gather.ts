@@ -4,8 +4,9 @@ import { writeCount } from "../../../base/index.ts";
 import { type RecordCursor, RecordRun } from "../backend.ts";
 import type { Pins, RecordBytes } from "../compaction/pins.ts";
 import type { ByteWriter } from "../record/byte-writer.ts";
+import { assertKeyOf } from "../record/record-key.ts";
 import type { Store } from "../store.ts";
-import type { Ref } from "../tree/index.ts";
+import type { Ref, TreeIndex } from "../tree/index.ts";
 import { CopyMemory } from "./copy-memory.ts";
 import { HotWriter } from "./hot-writer.ts";
 
@@ -39,6 +40,7 @@ export class RecordGather {
   readonly #tag: number;
   readonly #cursor: RecordCursor;
   readonly #pins: Pins;
+  readonly #index: TreeIndex;
   /** What `#seek` has found: the cursor, or a record that is kept for a pin. */
   #record: RecordBytes;
   readonly #mains = new Float64Array(gatherKeysMax);
@@ -67,9 +69,10 @@ export class RecordGather {
   #ascends = true;
   readonly #hot: HotWriter;
 
-  constructor({ backend, pins }: Store, tag: number) {
+  constructor({ backend, pins, index }: Store, tag: number) {
     this.#record = this.#cursor = backend.records.borrowingCursor();
     this.#pins = pins;
+    this.#index = index;
     this.#tag = tag;
     this.#hot = new HotWriter(tag, gatherKeysMax);
   }
@@ -133,7 +136,7 @@ export class RecordGather {
       const isNear = this.#seek(at, isPositioned);
       isPositioned = true;
       const { buffer, start, end } = this.#record;
-      writer.bytesField(this.#tag, buffer, start, end);
+      this.#writeChecked(at, this.#record, writer);
       if (!isNear) hot.offer(this.#mains[at]!, this.#subs[at]!, buffer, start, end);
     }
     hot.flush(writer);
@@ -144,7 +147,7 @@ export class RecordGather {
     for (let at = 0; at < count; at++) {
       if (writer.length >= lengthMax) return at;
       this.#seek(at, at > 0);
-      writer.bytesField(this.#tag, this.#record.buffer, this.#record.start, this.#record.end);
+      this.#writeChecked(at, this.#record, writer);
     }
     return count;
   }
@@ -166,6 +169,7 @@ export class RecordGather {
         this.#writeLong(at, bytes, writer);
         continue;
       }
+      assertKeyOf(this.#index, this.#entries[at]!, bytes, start, start + length);
       bytes[filled] = this.#tag;
       filled = writeCount(length, bytes, filled + 1);
       memory.copy(filled, start, length);
@@ -177,12 +181,18 @@ export class RecordGather {
     writer.bytes(bytes, 0, filled);
   }
 
+  #writeChecked(at: number, { buffer, start, end }: RecordBytes, writer: ByteWriter): void {
+    assertKeyOf(this.#index, this.#entries[at]!, buffer, start, end);
+    writer.bytesField(this.#tag, buffer, start, end);
+  }
+
   #writeLong(at: number, held: Uint8Array, writer: ByteWriter): void {
     const start = this.#starts[at]!;
-    if (start !== 0) return writer.bytesField(this.#tag, held, start, this.#ends[at]!);
+    if (start !== 0)
+      return this.#writeChecked(at, { buffer: held, start, end: this.#ends[at]! }, writer);
     // This record is not buffered.
     this.#seek(at, false);
-    writer.bytesField(this.#tag, this.#record.buffer, this.#record.start, this.#record.end);
+    this.#writeChecked(at, this.#record, writer);
   }
 
   /**

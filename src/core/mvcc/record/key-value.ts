@@ -13,7 +13,7 @@ import {
   zeroId,
 } from "../../../base/index.ts";
 
-const keyTag = 0x0a;
+export const keyTag = 0x0a;
 const createTag = 0x10;
 const modTag = 0x18;
 const versionTag = 0x20;

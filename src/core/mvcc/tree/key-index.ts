@@ -66,6 +66,15 @@ export class KeyIndex {
     return this.arena.bytes[chunkOf(ref)]!.subarray(start, start + this.keyLength(ref));
   }
 
+  /** Whether the key equals bytes[start, start + length). It allocates nothing. */
+  hasKey(ref: Ref, bytes: Uint8Array, start: number, length: number): boolean {
+    if (length !== this.keyLength(ref)) return false;
+    const own = this.arena.bytes[chunkOf(ref)]!;
+    const from = ((ref & chunkMask) << 3) + nodeBytes;
+    for (let at = 0; at < length; at++) if (own[from + at] !== bytes[start + at]) return false;
+    return true;
+  }
+
   main(ref: Ref): number {
     return this.arena.doubles[chunkOf(ref)]![ref & chunkMask]!;
   }
