@@ -75,6 +75,9 @@ export class FileBackend implements Backend {
   /** The memory of the records committed last. Reusing it avoids page faults and collections. */
   readonly #spareChunks: Buffer[] = [];
   #commits = 0;
+  #checkpointSum: number | undefined;
+  /** Waits for the open batch, because a running commit may lack records that the checkpoint names. */
+  #newCheckpointSum: number | undefined;
   /** The error from building the freelist, if any. Nothing is committed after it. */
   #damage: Error | undefined;
   #isClosed = false;
@@ -82,6 +85,7 @@ export class FileBackend implements Backend {
   private constructor(options: BackendOptions, database: Database) {
     this.#options = options;
     this.#database = database;
+    if (database.hasTrustedSums) this.#checkpointSum = database.readCheckpointSum();
     this.#schedule = new CommitSchedule(options);
     this.#stepPages = options.stepPages ?? 64;
     this.#commitWait = new PrefetchWait(database, options.wake);
@@ -127,9 +131,14 @@ export class FileBackend implements Backend {
   inUseBytes(): number {
     return this.#database.sizeInUse;
   }
-  /** Whether the sidecar files belong to this database, and no other program has written to it. */
-  get isKnown(): boolean {
-    return this.#database.hasTrustedSums;
+  /** The checksum of the only index checkpoint that is known to be of this database's history. */
+  get checkpointSum(): number | undefined {
+    return this.#checkpointSum;
+  }
+  /** Names a new checkpoint, from the commit on that holds all writes so far. */
+  adoptCheckpoint(sum: number): void {
+    this.#newCheckpointSum = sum;
+    this.commit(() => {});
   }
   /** Commits since it was opened. */
   get commits(): number {
@@ -391,10 +400,12 @@ export class FileBackend implements Backend {
     this.#committingFor = this.#waiting;
     this.#waiting = [];
     const { active } = this.#buffer;
-    if (active.isEmpty && !isMoving) {
+    if (active.isEmpty && !isMoving && this.#newCheckpointSum === undefined) {
       this.#notify(undefined);
       return false;
     }
+    this.#checkpointSum = this.#newCheckpointSum ?? this.#checkpointSum;
+    this.#newCheckpointSum = undefined;
     this.#buffer.committing = active;
     failpoint?.("beforeStartDBTxn");
     this.#buffer.active = new Batch((bucket) =>
@@ -421,6 +432,7 @@ export class FileBackend implements Backend {
       fillOf: isMoving ? packedFillOf : fillOf,
       touch: moving?.touch,
       mayShrink: isMoving,
+      checkpointSum: this.#checkpointSum,
     };
     this.#commitStartedMs = this.#options.meter?.nowMs() ?? 0;
     this.#database.startCommit(batch, options, (error) => this.#onCommitted(error));

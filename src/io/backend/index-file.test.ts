@@ -7,17 +7,21 @@ import { IndexFile } from "./index-file.ts";
 
 const path = "db.index";
 const revision = 2 ** 40 + 5;
+const owner = {
+  checkpointSum: 0,
+  adoptCheckpoint: (sum: number): void => void (owner.checkpointSum = sum),
+};
 
 function written(blocks: number): ManualDisk {
   const disk = new ManualDisk();
-  const writer = new IndexFile(disk, path).begin()!;
+  const writer = new IndexFile(disk, path, owner).begin()!;
   for (let at = 0; at < blocks; at++) writer.append(new Uint8Array(imageBlockBytes).fill(at + 1));
   assert.ok(writer.finish(revision, -1));
   return disk;
 }
 
 test("what was written is read, and only under its name", () => {
-  const checkpoint = new IndexFile(written(3), path).load();
+  const checkpoint = new IndexFile(written(3), path, owner).load();
   assert.deepEqual([checkpoint?.revision, checkpoint?.compacted], [revision, -1]);
   assert.deepEqual(
     checkpoint?.blocks.map((block) => [block[0], block.at(-1), block.length]),
@@ -25,8 +29,8 @@ test("what was written is read, and only under its name", () => {
   );
   const disk = written(1);
   disk.rename(path, `${path}.tmp`);
-  assert.equal(new IndexFile(disk, path).load(), undefined);
-  assert.equal(new IndexFile(new ManualDisk(), path).load(), undefined);
+  assert.equal(new IndexFile(disk, path, owner).load(), undefined);
+  assert.equal(new IndexFile(new ManualDisk(), path, owner).load(), undefined);
 });
 
 test("a file with any single fault is none", () => {
@@ -44,13 +48,13 @@ test("a file with any single fault is none", () => {
     if (what === 0) file.write(Uint8Array.of(byte[0]! ^ (1 << random.below(8))), at);
     else if (what === 1) file.truncate(at);
     else file.write(new Uint8Array(512), Math.min(at - (at % 512), 2 * imageBlockBytes - 512));
-    assert.equal(new IndexFile(disk, path).load(), undefined, `seed ${seed} round ${round}`);
+    assert.equal(new IndexFile(disk, path, owner).load(), undefined, `seed ${seed} round ${round}`);
   }
 });
 
 test("one that was begun and left leaves the one before", () => {
   const disk = written(1);
-  const file = new IndexFile(disk, path);
+  const file = new IndexFile(disk, path, owner);
   const writer = file.begin()!;
   writer.append(new Uint8Array(imageBlockBytes));
   assert.equal(file.load()?.revision, revision);
@@ -59,4 +63,11 @@ test("one that was begun and left leaves the one before", () => {
   file.remove();
   file.remove();
   assert.equal(file.load(), undefined);
+});
+
+test("an intact file that the database does not name is removed", () => {
+  const disk = written(1);
+  written(2);
+  assert.equal(new IndexFile(disk, path, owner).load(), undefined);
+  assert.equal(disk.stat(path), undefined);
 });

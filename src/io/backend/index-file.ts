@@ -1,8 +1,10 @@
 // The index checkpoint file: 1 MiB blocks and a trailer with their checksums. It is written without a
-// sync and used only if every checksum matches. Without it, a start reads the records.
+// sync and used only if every checksum matches, and the database names the checksum of the trailer.
+// Without it, a start reads the records.
 import { type IndexCheckpoint, imageBlockBytes } from "../../core/mvcc/index.ts";
 import { wordSum } from "../bbolt/index.ts";
 import { type Disk, DiskError, type DiskFile, unlinkIfThere } from "../host/index.ts";
+import type { FileBackend } from "./backend.ts";
 
 const magic = 0x58494e51;
 const version = 1;
@@ -12,22 +14,33 @@ const headWords = 7;
 const endWords = 4;
 const blocksMax = 1 << 15;
 
+type Owner = Pick<FileBackend, "checkpointSum" | "adoptCheckpoint">;
+
 export class IndexFile {
   readonly #disk: Disk;
   readonly #path: string;
+  readonly #owner: Owner;
 
-  constructor(disk: Disk, path: string) {
+  constructor(disk: Disk, path: string, owner: Owner) {
+    this.#owner = owner;
     this.#disk = disk;
     this.#path = path;
   }
 
-  /** Returns undefined if the file is missing or damaged. */
+  /** Returns undefined if the file is missing, damaged or of another history. */
   load(): IndexCheckpoint | undefined {
+    const checkpoint = this.#read();
+    // After a rollback, version 0.3.0 would trust a file that is left here.
+    if (checkpoint === undefined) this.remove();
+    return checkpoint;
+  }
+
+  #read(): IndexCheckpoint | undefined {
     if (this.#disk.stat(this.#path) === undefined) return undefined;
     try {
       const file = this.#disk.open(this.#path, { readOnly: true });
       try {
-        return readCheckpoint(file);
+        return readCheckpoint(file, this.#owner.checkpointSum);
       } finally {
         file.close();
       }
@@ -51,7 +64,10 @@ export class IndexFile {
     try {
       const temporary = `${this.#path}.tmp`;
       const file = this.#disk.open(temporary, { create: true, truncate: true });
-      const take = (): void => this.#disk.rename(temporary, this.#path);
+      const take = (sum: number): void => {
+        this.#disk.rename(temporary, this.#path);
+        this.#owner.adoptCheckpoint(sum);
+      };
       return new IndexFileWriter(file, take, () => unlinkIfThere(this.#disk, temporary));
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
@@ -63,12 +79,12 @@ export class IndexFile {
 /** Writes the blocks in order. After a disk error it gives up, and the previous file stays. */
 export class IndexFileWriter {
   readonly #file: DiskFile;
-  readonly #take: () => void;
+  readonly #take: (sum: number) => void;
   readonly #drop: () => void;
   readonly #sums: number[] = [];
   #isFailed = false;
 
-  constructor(file: DiskFile, take: () => void, drop: () => void) {
+  constructor(file: DiskFile, take: (sum: number) => void, drop: () => void) {
     this.#file = file;
     this.#take = take;
     this.#drop = drop;
@@ -90,7 +106,7 @@ export class IndexFileWriter {
     words[length - 3] = wordSum(magic, words, 0, length);
     this.#attempt(() => this.#file.write(bytesOf(words), blocks * imageBlockBytes));
     this.#file.close();
-    this.#attempt(this.#take);
+    if (!this.#isFailed) this.#attempt(() => this.#take(words[length - 3]!));
     if (this.#isFailed) this.#attempt(this.#drop);
     return !this.#isFailed;
   }
@@ -110,8 +126,11 @@ export class IndexFileWriter {
   }
 }
 
-function readCheckpoint(file: DiskFile): IndexCheckpoint | undefined {
-  const trailer = readTrailer(file);
+function readCheckpoint(
+  file: DiskFile,
+  wantedSum: number | undefined,
+): IndexCheckpoint | undefined {
+  const trailer = readTrailer(file, wantedSum);
   if (trailer === undefined) return undefined;
   const count = trailer[2]!;
   const blocks: Uint8Array[] = [];
@@ -127,12 +146,13 @@ function readCheckpoint(file: DiskFile): IndexCheckpoint | undefined {
   return { revision, compacted, blocks };
 }
 
-function readTrailer(file: DiskFile): Uint32Array | undefined {
+function readTrailer(file: DiskFile, wantedSum: number | undefined): Uint32Array | undefined {
   const size = file.size();
   const end = new Uint32Array(endWords);
   if (size < 4 * (headWords + endWords) || size % 16 !== 0) return undefined;
   file.readInto(bytesOf(end), 0, 4 * endWords, size - 4 * endWords);
   const [length = 0, sum = 0, found, last] = end;
+  if (sum !== wantedSum) return undefined;
   if (last !== magic || found !== version || length % 4 !== 0) return undefined;
   if (length > headWords + blocksMax + 8 || 4 * length > size) return undefined;
   const words = new Uint32Array(length);

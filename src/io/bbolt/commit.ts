@@ -18,6 +18,8 @@ export interface CommitOptions {
   readonly touch?: ReadonlyMap<string, Operations> | undefined;
   /** Lets the high-water mark fall when the pages below it are free. */
   readonly mayShrink?: boolean | undefined;
+  /** Stamps the meta page with the checksum of an index checkpoint that was made from this history. */
+  readonly checkpointSum?: number | undefined;
 }
 
 /** What a commit needs to know of the database. */
@@ -95,7 +97,9 @@ export class Commit {
     const { pager, sums } = this.#base;
     const page = Buffer.allocUnsafe(pager.pageBytes);
     encodeMeta(page, this.meta);
-    if (sums !== undefined) encodeStamp(page, this.#txid, sums.chain);
+    if (sums !== undefined) encodeStamp(page, "sums", this.#txid, sums.chain);
+    const { checkpointSum } = this.#options;
+    if (checkpointSum !== undefined) encodeStamp(page, "checkpoint", this.#txid, checkpointSum);
     pager.file.write(page, (this.#txid % 2) * pager.pageBytes);
   }
 

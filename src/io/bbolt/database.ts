@@ -93,7 +93,7 @@ export class Database {
     const { disk, sumsPath } = this.#options;
     if (sumsPath === undefined) return undefined;
     const sums = new PageSums(disk, sumsPath, meta.pageBytes);
-    const chain = readStamp(file, meta);
+    const chain = readStamp(file, "sums", meta);
     this.#hasTrustedSums = sums.load(chain === undefined ? undefined : { txid: meta.txid, chain });
     return sums;
   }
@@ -151,6 +151,10 @@ export class Database {
   /** Whether the sidecar's checksums matched this state. If not, they are computed as pages are read. */
   get hasTrustedSums(): boolean {
     return this.#hasTrustedSums;
+  }
+  /** Reads the `checkpointSum` of the last commit. Another program's commit has none. */
+  readCheckpointSum(): number | undefined {
+    return readStamp(this.#disk, "checkpoint", this.meta);
   }
   get openReaders(): number {
     let count = 0;

@@ -8,6 +8,7 @@ import {
   type Meta,
   metaBytes,
   stampEnd,
+  type StampKind,
 } from "./format/meta.ts";
 import { pageFlag, wordsOf, writePageHeader } from "./format/page.ts";
 
@@ -37,11 +38,15 @@ function metaAt(file: DiskFile, position: number): Meta | MetaProblem {
   return got < metaBytes ? "invalid database" : decodeMeta(page);
 }
 
-/** Returns the checksum chain value stamped on the current meta page, if there is one. */
-export function readStamp(file: DiskFile, { txid, pageBytes }: Meta): number | undefined {
+/** Returns the checksum stamped on the current meta page, if there is one. */
+export function readStamp(
+  file: DiskFile,
+  kind: StampKind,
+  { txid, pageBytes }: Meta,
+): number | undefined {
   const page = Buffer.alloc(stampEnd);
   const got = file.readInto(page, 0, page.length, (txid % 2) * pageBytes);
-  return got < page.length ? undefined : decodeStamp(page, txid);
+  return got < page.length ? undefined : decodeStamp(page, kind, txid);
 }
 
 /**

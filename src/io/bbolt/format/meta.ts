@@ -9,10 +9,14 @@ const version = 2;
 const checksummedBytes = 56;
 /** The used bytes of a meta page: its header, 56 bytes of fields and their checksum. */
 export const metaBytes = headerBytes + checksummedBytes + 8;
-/** The offset of our stamp: three words and their checksum, in bytes that other programs leave zero. */
-const stampAt = metaBytes + 8;
+/**
+ * The offsets of our stamps, in bytes that other programs leave zero. Each is three words and their
+ * checksum, and names a file beside the database: the page checksums, or the index checkpoint.
+ */
+const stampAt = { sums: metaBytes + 8, checkpoint: metaBytes + 24 } as const;
+export type StampKind = keyof typeof stampAt;
 const stampMagic = 0x5153544d;
-export const stampEnd = stampAt + 16;
+export const stampEnd = stampAt.checkpoint + 16;
 /** "No freelist was written": every page that the tree does not reach is free. */
 export const noFreelist = -1;
 
@@ -89,22 +93,21 @@ export function encodeMeta(page: Uint8Array, meta: Meta): void {
   data.setUint32(headerBytes + 60, high, true);
 }
 
-/** Stamps a meta page as written by Quorate, with the checksum file's chain value for this transaction. */
-export function encodeStamp(page: Uint8Array, txid: number, chain: number): void {
-  const words = stampOf(txid, chain);
-  page.set(new Uint8Array(words.buffer), stampAt);
+/** Stamps a meta page with the checksum of the file that belongs to this transaction. */
+export function encodeStamp(page: Uint8Array, kind: StampKind, txid: number, sum: number): void {
+  page.set(new Uint8Array(stampOf(txid, sum).buffer), stampAt[kind]);
 }
 
-/** The chain that a meta page of this transaction is stamped with; undefined without a stamp. */
-export function decodeStamp(page: Uint8Array, txid: number): number | undefined {
+/** The checksum that a meta page of this transaction is stamped with; undefined without a stamp. */
+export function decodeStamp(page: Uint8Array, kind: StampKind, txid: number): number | undefined {
   if (page.length < stampEnd) return undefined;
-  const chain = view(page).getUint32(stampAt + 8, true);
-  const expected = new Uint8Array(stampOf(txid, chain).buffer);
-  return expected.every((byte, at) => page[stampAt + at] === byte) ? chain : undefined;
+  const sum = view(page).getUint32(stampAt[kind] + 8, true);
+  const expected = new Uint8Array(stampOf(txid, sum).buffer);
+  return expected.every((byte, at) => page[stampAt[kind] + at] === byte) ? sum : undefined;
 }
 
-function stampOf(txid: number, chain: number): Uint32Array {
-  const words = Uint32Array.of(stampMagic, txid % 2 ** 32, chain, 0);
+function stampOf(txid: number, sum: number): Uint32Array {
+  const words = Uint32Array.of(stampMagic, txid % 2 ** 32, sum, 0);
   words[3] = wordSum(stampMagic, words, 0, 4);
   return words;
 }

@@ -32,21 +32,17 @@ export class OpenedBackend {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #open: Open;
-  readonly #indexFile: IndexFile;
   #file: FileBackend;
   #host: BackendHost;
   #beforeCommit: () => void = () => {};
 
   constructor(path: string, { disk, clock }: Host, log: Log, open: Open, file: FileBackend) {
-    this.#indexFile = new IndexFile(disk, join(dirname(dirname(path)), "db.index"));
     this.#path = path;
     this.#disk = disk;
     this.#clock = clock;
     this.#log = log;
     this.#open = open;
     this.#file = file;
-    // Another program has written to the database, or made it: the stored index may not match it.
-    if (!file.isKnown) this.#indexFile.remove();
     this.#host = this.#hostOf(file);
   }
 
@@ -68,7 +64,7 @@ export class OpenedBackend {
   /** Replaces the database with the file `received`. The old one closes when its readers are done. */
   replace(received: string): BackendHost {
     const old = this.#file;
-    this.#indexFile.remove();
+    this.#indexFileOf(old).remove();
     this.#disk.rename(received, this.#path);
     old.detachSums();
     this.#file = this.#open("own");
@@ -93,6 +89,10 @@ export class OpenedBackend {
     this.#log.info("closed old backend file");
   }
 
+  #indexFileOf(file: FileBackend): IndexFile {
+    return new IndexFile(this.#disk, join(dirname(dirname(this.#path)), "db.index"), file);
+  }
+
   #hostOf(file: FileBackend): BackendHost {
     const path = this.#path;
     return {
@@ -103,7 +103,7 @@ export class OpenedBackend {
       isDiskFull: diskFullCheck(file, path, { disk: this.#disk, clock: this.#clock }),
       openReaders: () => file.openReaders,
       durable: file,
-      checkpoints: this.#indexFile,
+      checkpoints: this.#indexFileOf(file),
     };
   }
 }

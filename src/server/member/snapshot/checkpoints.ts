@@ -100,7 +100,6 @@ export class Checkpoints {
     );
   }
 
-  /** Starts a checkpoint when writes pause, or when the last one is old or far behind. */
   /** Begins a checkpoint if one is due. Call it every few seconds. */
   consider(): void {
     const { store, clock } = this.#deps;
