@@ -6,6 +6,7 @@ import { encodeConfChangeContext } from "../src/core/membership/index.ts";
 import { type ConfChange, ConfChangeType, makeConfChange } from "../src/core/proto/index.ts";
 import { damage } from "./damage/fault.ts";
 import type { SimMember } from "./member/member.ts";
+import { ByteNetwork } from "./network/rafthttp/network.ts";
 import { type Fault, seedFor } from "./plan.ts";
 import { Violation } from "./judge/violation.ts";
 import type { Stage } from "./stage.ts";
@@ -148,9 +149,14 @@ export class Faults {
     this.#cut(pairs, ms, flapMs);
   }
 
-  #isolate({ oneWay, ms }: FaultOf<"isolate leader">): void {
+  #isolate({ oneWay, ms, rejects }: FaultOf<"isolate leader">): void {
     const leader = this.#leader();
     if (leader === undefined) return;
+    if (rejects === true) {
+      const { network, connections } = this.#world;
+      if (network instanceof ByteNetwork) return this.#later(ms, network.reject(leader.index));
+      connections.processEnded(leader.index);
+    }
     const side = [leader.index];
     this.#partition({ atMs: 0, kind: "partition", side, oneWay, ms, flapMs: 0 });
   }

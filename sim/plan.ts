@@ -241,7 +241,13 @@ export type Fault = { readonly atMs: number } &
         /** The partition toggles with this period. 0 keeps it constant. */
         readonly flapMs: number;
       }
-    | { readonly kind: "isolate leader"; readonly oneWay: boolean; readonly ms: number }
+    | {
+        readonly kind: "isolate leader";
+        readonly oneWay: boolean;
+        readonly ms: number;
+        /** Its connections are reset and new ones refused, as by a firewall. Otherwise it falls silent. */
+        readonly rejects?: boolean;
+      }
     | { readonly kind: "pause leader"; readonly ms: number }
     | {
         readonly kind: "slow link";

@@ -284,7 +284,7 @@ function planFault(random: RandomSource, name: FaultName, members: number): With
         flapMs: chance(random, 30) ? between(random, 10, 2000) : 0,
       };
     case "isolate leader":
-      return { kind: "isolate leader", oneWay: chance(random, 30), ms };
+      return { kind: "isolate leader", oneWay: chance(random, 30), ms, rejects: ms % 2 === 0 };
     case "slow link":
       return { kind: "slow link", from: member, to: other, delayMs: between(random, 5, 3000), ms };
     case "reset":

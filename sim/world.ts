@@ -60,6 +60,7 @@ export class World implements Stage {
     this.plan = plan;
     this.oracle = new Oracle({
       electionMs: plan.cluster.electionMs,
+      clockRateMax: clockRateMaxOf(plan),
       nowUs: () => this.loop.nowUs,
     });
     const founders = Array.from({ length: plan.members }, (_, index) =>
@@ -264,7 +265,7 @@ export class World implements Stage {
   #connectionLost(at: number, other: number): void {
     const { member } = this.#endpoints[at]!;
     const { member: gone } = this.#endpoints[other]!;
-    if (gone !== undefined) member?.server?.peers?.connectionLost(gone.id, true);
+    if (gone !== undefined) member?.server?.peers?.reportDown(gone.id);
   }
 
   readonly #carrier: DatabaseCarrier = {
@@ -374,6 +375,13 @@ export class World implements Stage {
     this.loop.after(hashCheckUs, undefined, "hashes", check);
   }
 }
+
+const clockRateMaxOf = ({ cluster, faults }: Plan): number =>
+  Math.max(
+    1,
+    ...cluster.clockRates,
+    ...faults.map((fault) => (fault.kind === "clock rate" ? fault.rate : 1)),
+  );
 
 const failed = (who: string, error: unknown): Violation =>
   new Violation("members do not fail by themselves", `${who}: ${String(error)}`, error);

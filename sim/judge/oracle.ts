@@ -57,8 +57,6 @@ export interface Answering {
 }
 
 const nobody: Asking = { username: "", revision: 0 };
-/** Member clocks run at most twice as fast as simulated time. The rest is a margin for inexact rates. */
-const fastestClock = 2.05;
 /** How long a leader may take to apply the end of a lease. */
 const earlierEndUs = 20_000_000;
 
@@ -109,7 +107,15 @@ export class Oracle {
   readonly #ended = new Map<Id64, { readonly grant: Grant; readonly endedUs: number }[]>();
   readonly #nowUs: () => number;
 
-  constructor(options: { readonly electionMs: number; readonly nowUs: () => number }) {
+  /** The speed of the fastest member clock, relative to simulated time. */
+  readonly #clockRateMax: number;
+
+  constructor(options: {
+    readonly electionMs: number;
+    readonly clockRateMax: number;
+    readonly nowUs: () => number;
+  }) {
+    this.#clockRateMax = options.clockRateMax;
     this.#nowUs = options.nowUs;
     this.#minTtl = Math.ceil((1.5 * options.electionMs) / 1000);
   }
@@ -194,7 +200,8 @@ export class Oracle {
     const grant = this.#grants.get(ID);
     if (grant === undefined || this.askedRevokes.has(requestId)) return;
     const nowUs = this.#nowUs();
-    const isOver = ({ atUs, ttl }: Grant): boolean => nowUs - atUs >= (ttl * 1e6) / fastestClock;
+    const isOver = ({ atUs, ttl }: Grant): boolean =>
+      nowUs - atUs >= (ttl * 1e6) / this.#clockRateMax;
     const seconds = (nowUs - grant.atUs) / 1e6;
     // A lagging leader may expire an earlier lease with the same id, and so revoke the new one.
     // etcd does the same.

@@ -1,5 +1,6 @@
 // Tracks the connection state that members can observe. It does not affect message delivery. It models what
-// the kernel reports: a reset or a dead peer process (RaftPort.connectionLost), and a later reconnect.
+// the kernel reports: a reset or a dead peer process, and a later reconnect. Each reset is reported as a dead
+// peer (RaftPort.reportDown), so members meet more false alarms here than with the real transport.
 import type { Loop, Process } from "../loop.ts";
 
 /** The redial interval of rafthttp. */

@@ -42,6 +42,8 @@ export class ByteNetwork extends Network {
   readonly #hosts = new Map<string, Host>();
   /** The dialling end of every connection. */
   readonly #ends = new Set<ByteEnd>();
+  /** The hosts from and to which a firewall refuses connections. */
+  readonly #rejected = new Set<number>();
   #isQuiet = false;
 
   constructor(
@@ -89,6 +91,7 @@ export class ByteNetwork extends Network {
 
   override calm(): void {
     this.#isQuiet = true;
+    this.#rejected.clear();
     for (const link of this.#links.flat()) {
       link.blocked = 0;
       link.extraDelayUs = 0;
@@ -119,6 +122,16 @@ export class ByteNetwork extends Network {
         if (!this.happens(this.bytes.halfOpenPpm)) end.breakOff();
       }
     }
+  }
+
+  /** Resets all connections of a host, and refuses new ones until the returned function is called. */
+  reject(hostIndex: number): () => void {
+    this.#rejected.add(hostIndex);
+    for (const dialled of this.#ends) {
+      const ends = [dialled, dialled.peer!];
+      if (ends.some((end) => end.hostIndex === hostIndex)) for (const end of ends) end.breakOff();
+    }
+    return () => void this.#rejected.delete(hostIndex);
   }
 
   override send(): void {
@@ -191,7 +204,13 @@ export class ByteNetwork extends Network {
     const { loop } = this;
     const backUs = this.arrivalUs({ from: host.hostIndex, to: dial.hostIndex }, 0);
     const { process, accept } = host;
-    if (process === undefined || process.isDead || this.happens(this.bytes.refusePpm)) {
+    const isRejected = this.#rejected.has(dial.hostIndex) || this.#rejected.has(host.hostIndex);
+    if (
+      process === undefined ||
+      process.isDead ||
+      isRejected ||
+      this.happens(this.bytes.refusePpm)
+    ) {
       this.dials.refused++;
       const error = errorOf("ECONNREFUSED", `connect ECONNREFUSED ${dial.target}`);
       loop.at(backUs, dial.process, "refused", () => end.fail(error));

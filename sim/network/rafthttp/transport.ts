@@ -120,6 +120,6 @@ function observedPort(
       port.reportSnapshot(id, outcome);
     },
     localMemberRemoved: () => port.localMemberRemoved(),
-    connectionLost: (id, isReset) => port.connectionLost?.(id, isReset),
+    reportDown: (id) => port.reportDown?.(id),
   };
 }

@@ -56,6 +56,10 @@ export class RawNode {
   get term(): number {
     return this.#raft.term;
   }
+  /** On a follower, the ticks since its leader's last message. */
+  get electionElapsed(): number {
+    return this.#raft.electionElapsed;
+  }
   /** Whether this node leads with no transfer under way, so a proposal enters its own log. */
   get takesProposals(): boolean {
     return this.#raft.lead === this.#raft.id && this.#raft.leadTransferee === zeroId;

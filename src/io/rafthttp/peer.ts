@@ -24,6 +24,9 @@ import { UrlPicker } from "./url-picker.ts";
 /** The most messages from one member that may wait for raft. Proposals are counted separately. */
 const receiveQueueMax = 4_096;
 
+/** The first dial follows the loss at once, and may meet a proxy that is being reloaded. */
+const downAfterDials = 2;
+
 export type Channel = StreamType | "pipeline";
 
 export class Peer {
@@ -62,6 +65,9 @@ export class Peer {
           picker: this.#picker,
           status: this.#status,
           receive: (message) => this.#receive(message),
+          dialFailed: (count) => {
+            if (type === "message") this.#dialFailed(count);
+          },
         }),
     );
     for (const reader of this.#readers) reader.start();
@@ -125,6 +131,12 @@ export class Peer {
     if (type === MessageType.MsgSnap) return "pipeline";
     if (type === MessageType.MsgApp && this.#msgAppWriter.isWorking) return "msgapp";
     return this.#writer.isWorking ? "message" : "pipeline";
+  }
+
+  /** A peer that still reads one of our streams is alive, and can reach us by its pipeline. */
+  #dialFailed(count: number): void {
+    if (count !== downAfterDials || this.#writer.isWorking || this.#msgAppWriter.isWorking) return;
+    this.#context.options.raft.reportDown?.(this.#id);
   }
 
   #pick(message: Message): boolean {

@@ -24,10 +24,10 @@ export interface RaftPort {
   /** Called when a peer reports that this member was removed. The server must stop. */
   localMemberRemoved(): void;
   /**
-   * The other side ended a stream. `isReset` means that its process or machine closed it, which hints
-   * at its death sooner than any timeout.
+   * The member's streams have ended, it has not dialled again, and our dials fail. That hints at its death
+   * sooner than any timeout. It is reported once for each loss of the streams.
    */
-  connectionLost?(id: Id64, isReset: boolean): void;
+  reportDown?(id: Id64): void;
 }
 
 /** Stores databases received from other members. `Snapshotter` of io/snap implements it. */

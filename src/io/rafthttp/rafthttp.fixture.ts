@@ -175,8 +175,8 @@ class RecordingRaft implements RaftPort {
   localMemberRemoved(): void {
     this.notes.push("removed");
   }
-  connectionLost(id: bigint, isReset: boolean): void {
-    this.notes.push(`lost ${id}${isReset ? " by reset" : ""}`);
+  reportDown(id: bigint): void {
+    this.notes.push(`down ${id}`);
   }
 }
 

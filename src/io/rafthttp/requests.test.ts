@@ -98,7 +98,7 @@ test("a post without an answer is given up", () => {
   fake.transport.send([toPeer(1)]);
   fake.clock.advance(30_000);
   assert.equal(posts(fake)[0]!.isAborted, true);
-  assert.deepEqual(fake.raft.notes, ["unreachable 187"]);
+  assert.deepEqual(fake.raft.notes, ["down 187", "unreachable 187"]);
 });
 
 test("a message that is posted is answered when raft has taken it", () => {

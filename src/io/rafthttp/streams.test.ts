@@ -126,11 +126,10 @@ for (const scheme of ["http", "https"]) {
   });
 }
 
-test("the end of a stream is reported to raft with its cause, and an orderly end is no failure", () => {
+test("the end of a stream does not count as the death of its peer, and an orderly end is no failure", () => {
   const fake = withPeer();
   lastCall(fake, messagePath).accept();
   lastCall(fake, messagePath).events.onEnd();
-  assert.deepEqual(fake.raft.notes, ["lost 187 by reset"]);
   assert.equal(fake.transport.activePeers(), 1);
   fake.clock.advance(0);
   lastCall(fake, messagePath).accept();
@@ -139,7 +138,7 @@ test("the end of a stream is reported to raft with its cause, and an orderly end
   fake.clock.advance(100);
   lastCall(fake, messagePath).accept();
   lastCall(fake, messagePath).events.onBytes(new Uint8Array(8).fill(255));
-  assert.equal(fake.raft.notes.at(-1), "lost 187");
+  assert.deepEqual(fake.raft.notes, []);
   assert.equal(lastCall(fake, messagePath).isAborted, true);
 });
 
@@ -257,7 +256,7 @@ test("a newer connection replaces the older one and starts afresh", () => {
   first.events!.onClose();
   assert.deepEqual(fake.raft.notes, []);
   second.events!.onClose();
-  assert.deepEqual(fake.raft.notes, ["unreachable 187", "lost 187"]);
+  assert.deepEqual(fake.raft.notes, ["unreachable 187"]);
 });
 
 test("a member that is busy is given 4096 messages and as many proposals of one peer", () => {
@@ -291,4 +290,18 @@ test("after the stop nothing is open, nothing is dialled and nothing waits", () 
   const before = fake.dialer.calls.length;
   fake.clock.advance(60_000);
   assert.equal(fake.dialer.calls.length, before);
+});
+
+test("a peer is reported down once, at the second failed dial, unless it still reads our stream", () => {
+  for (const isReading of [false, true]) {
+    const fake = withPeer();
+    lastCall(fake, messagePath).accept();
+    if (isReading) attach(fake, "message");
+    const reports = [1, 2, 3, 4].map(() => {
+      lastCall(fake, messagePath).fail("ECONNRESET");
+      fake.clock.advance(100);
+      return fake.raft.notes.filter((note) => note === "down 187").length;
+    });
+    assert.deepEqual(reports, isReading ? [0, 0, 0, 0] : [0, 0, 1, 1]);
+  }
 });

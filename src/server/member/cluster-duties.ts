@@ -31,21 +31,14 @@ export class ClusterDuties {
   readonly #state: MemberState;
   #cancels: Cancel[] = [];
 
-  constructor(state: MemberState, deps: Pick<MemberDeps, "ask" | "sha1" | "random">) {
+  constructor(state: MemberState, deps: Pick<MemberDeps, "ask" | "sha1">) {
     const { ask, sha1 = noSha1 } = deps;
     this.#state = state;
     const { loop, memberId, cluster, peers, raft, clock, log, options } = state;
     const { electionMs, heartbeatMs, serverVersion, strictReconfigCheck = true } = options;
     const forwarding = forwardingOf(state, ask);
-    this.lostLeader = new LostLeader({
-      loop,
-      clock,
-      log,
-      electionMs,
-      random: deps.random,
-      preVote: options.preVote,
-      isActive: (id) => peers?.transport.activeSinceMs(id) !== undefined,
-    });
+    const { preVote } = options;
+    this.lostLeader = new LostLeader({ loop, raft, clock, log, electionMs, heartbeatMs, preVote });
     this.leadership = new Leadership({ loop, raft, cluster, peers, clock, log, electionMs });
     const { leadership } = this;
     this.#hungDisk = new HungDisk({ memberId, raft, leadership, clock, log, electionMs });
@@ -94,7 +87,6 @@ export class ClusterDuties {
     this.corruption.stop();
     this.checkpoints.stop();
     this.#advance.stop();
-    this.lostLeader.stop();
   }
 }
 

@@ -172,8 +172,7 @@ export class EtcdMember implements MemberState {
       loop: () => this.loop,
       sendSnapshot: (message: Message) => this.#snapshots.send(message),
       removed: () => this.#removed(),
-      connectionLost: (id: Id64, isReset: boolean) =>
-        this.duties.lostLeader.connectionLost(id, isReset),
+      lostLeader: () => this.duties.lostLeader,
     };
     return new Peers(deps, connect);
   }
@@ -303,7 +302,7 @@ export class EtcdMember implements MemberState {
   /** All entries of earlier terms are applied, so a leader now knows every lease. */
   #termBegan(): void {
     if (!this.loop.isLeader) return;
-    this.lessor.promote(this.clock.nowMs(), this.options.electionMs);
+    this.lessor.promote(this.clock.nowMs(), this.duties.lostLeader.leaseExtensionMs);
     this.duties.versions.check();
   }
 

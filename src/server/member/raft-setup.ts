@@ -29,6 +29,7 @@ export function startRaft({ options, booted, random, log }: MemberDeps): RawNode
 export const loopSettings = ({ options, booted }: MemberDeps): MemberSettings => ({
   id: booted.id,
   heartbeatMs: options.heartbeatMs,
+  electionMs: options.electionMs,
   requestTimeoutMs: requestTimeoutMs(options.electionMs),
   maxRequestBytes: options.maxRequestBytes,
   snapshotCatchUpEntries: options.snapshotCatchUpEntries,
@@ -38,8 +39,7 @@ export const loopSettings = ({ options, booted }: MemberDeps): MemberSettings =>
   prioritizesRevokes: options.prioritizesRevokes,
 });
 
-// How much a leader sends to one follower without an acknowledgement.
-/** Settings of raft; sizes in bytes. */
+/** How much a leader sends to one follower without an acknowledgement. Sizes are in bytes. */
 const replicationLimits = {
   /** Size limit of one append (maxSizePerMsg of etcd's raft.go). */
   messageSizeMax: 512 * 1024,

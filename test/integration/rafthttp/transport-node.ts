@@ -110,7 +110,6 @@ export class RecordingRaft implements RaftPort {
   readonly unreachable: bigint[] = [];
   readonly snapshots: string[] = [];
   readonly removed = new Set<bigint>();
-  lost = 0;
   isLocalRemoved = false;
   /** The error that `process` reports. If undefined, it succeeds at once. */
   refusal: Error | undefined;
@@ -130,8 +129,5 @@ export class RecordingRaft implements RaftPort {
   }
   localMemberRemoved(): void {
     this.isLocalRemoved = true;
-  }
-  connectionLost(): void {
-    this.lost++;
   }
 }

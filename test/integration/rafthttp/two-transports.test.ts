@@ -143,7 +143,6 @@ test("connections cut at any byte lose messages, but never duplicate, reorder or
     }
     assert.ok(streamed > 100 && pair.posted.size > 0, "both ways were taken");
     assert.ok(pair.raftA.unreachable.includes(2n), "raft is told that messages were lost");
-    assert.ok(pair.raftA.lost + pair.raftB.lost > 0, "and that connections ended");
   } finally {
     await pair.stop();
   }

@@ -43,6 +43,8 @@ export interface StreamReaderDeps {
   readonly status: PeerStatus;
   /** Receives each decoded message. */
   readonly receive: (message: Message) => void;
+  /** Called when a dial fails, with the number of dials that have failed in a row. */
+  readonly dialFailed: (count: number) => void;
 }
 
 export class StreamReader {
@@ -51,6 +53,7 @@ export class StreamReader {
   readonly #counters: PeerCounters;
   #dial: Dial | undefined;
   #isStopped = false;
+  #failedDials = 0;
   /** The earliest time of the dial after the next. */
   #nextDialMs = -Infinity;
   #cancelDial: Cancel = () => {};
@@ -123,6 +126,7 @@ export class StreamReader {
     dial.heardMs = context.options.clock.nowMs();
     dial.cancelSilence();
     this.#watchSilence(dial, context.limits.readTimeoutMs);
+    this.#failedDials = 0;
     status.streamOpened();
     const words = "established TCP streaming connection with remote peer";
     context.options.log.info(words, this.#fields());
@@ -156,7 +160,7 @@ export class StreamReader {
 
   #failed(dial: Dial, error: Error): void {
     if (dial.decoder !== undefined) {
-      this.#lost(dial, error, isReset(error) ? "reset" : "broken");
+      this.#lost(dial, error, "broken");
       return;
     }
     this.#deps.picker.unreachable(dial.url);
@@ -196,17 +200,17 @@ export class StreamReader {
     this.#close();
     this.#deps.status.deactivate(streamName[this.#deps.type], "dial", reason);
     this.#openLater();
+    this.#deps.dialFailed(++this.#failedDials);
   }
 
   /** Handles the end of an established stream. An orderly end by the peer is not a failure. */
-  #lost(dial: Dial, error: Error, how: "ended" | "reset" | "broken"): void {
-    const { context, status, type, peer } = this.#deps;
+  #lost(dial: Dial, error: Error, how: "ended" | "broken"): void {
+    const { context, status, type } = this.#deps;
     const words = "lost TCP streaming connection with remote peer";
     context.options.log.warn(words, { ...this.#fields(), error });
     if (this.#dial === dial) this.#close();
     if (how !== "ended") status.deactivate(streamName[type], "read", error.message);
     this.#openLater();
-    context.options.raft.connectionLost?.(peer, how !== "broken");
   }
 
   /** One timer per stream checks when bytes last arrived. */
@@ -253,9 +257,5 @@ export class StreamReader {
     return { "stream-reader-type": streamName[this.#deps.type], ...this.#ids() };
   }
 }
-
-/** Whether the peer's process closed the connection, or its machine reset it. */
-const isReset = (error: Error): boolean =>
-  ["ECONNRESET", "EPIPE", "ECONNREFUSED"].includes(String((error as { code?: unknown }).code));
 
 const noCall: PeerCall = { write: () => true, end: () => {}, abort: () => {} };

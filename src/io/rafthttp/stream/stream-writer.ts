@@ -120,7 +120,6 @@ export class StreamWriter {
   #closed(response: PeerResponse): void {
     if (this.#attached?.response !== response) return;
     this.#lost("write", "connection closed");
-    this.#context.options.raft.connectionLost?.(this.#peer, false);
   }
 
   /** Heartbeats are sent even while other messages flow, as etcd's readers expect. */

@@ -1,117 +1,105 @@
+// Whom a follower supports before its election timeout. test/sim/failover.test.ts runs whole elections.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualClock } from "../../../../test/manual-clock.ts";
-import type { RawNode } from "../../../core/raft/index.ts";
-import { repeatableRandom, silentLog } from "../../../io/host/index.ts";
+import { bytesFromLatin1 } from "../../../base/index.ts";
+import { type Message, MessageType, newMessage, type RawNode } from "../../../core/raft/index.ts";
+import { silentLog } from "../../../io/host/index.ts";
 import { LostLeader } from "./lost-leader.ts";
 
+const { MsgPreVote, MsgPreVoteResp, MsgVote } = MessageType;
 const leader = 7n;
+const early = bytesFromLatin1("CampaignEarly");
 
-interface Scene {
+const message = (type: MessageType, fields: Partial<Message> = {}): Message => ({
+  ...newMessage(type, 0n),
+  from: 9n,
+  logTerm: 3,
+  index: 10,
+  ...fields,
+});
+
+/** Member 5, which heard from its leader two ticks ago. It stands in for raft, too. */
+class Follower {
+  readonly clock = new ManualClock();
   readonly lost: LostLeader;
-  readonly clock: ManualClock;
-  /** What raft was asked. */
-  readonly asked: string[];
-  lead: bigint;
-  isActive: boolean;
+  readonly requests: Message[] = [];
+  readonly electionElapsed = 2;
+  lead = leader;
+  term = 3;
+
+  constructor({ preVote = true, down = leader } = {}) {
+    this.lost = new LostLeader({
+      loop: { request: (ask) => ask(this as unknown as RawNode) },
+      raft: this,
+      clock: this.clock,
+      log: silentLog,
+      electionMs: 1000,
+      heartbeatMs: 100,
+      preVote,
+    });
+    this.lost.peerDown(down);
+  }
+
+  forgetLeader(): void {
+    this.lead = 0n;
+  }
+
+  campaign(): void {
+    this.requests.push(message(MsgPreVote, { from: 5n }));
+    this.lost.sending(this.requests.at(-1)!);
+  }
 }
 
-function scene({ preVote = true, lead = leader } = {}): Scene {
-  const clock = new ManualClock();
-  const asked: string[] = [];
-  const raft = {
-    get lead(): bigint {
-      return it.lead;
-    },
-    forgetLeader: () => {
-      asked.push("forget");
-      it.lead = 0n;
-    },
-    campaign: () => asked.push("campaign"),
-  };
-  const loop = {
-    get lead(): bigint {
-      return it.lead;
-    },
-    isLeader: false,
-    isStopped: false,
-    request: (ask: (raft: RawNode) => void) => ask(raft as unknown as RawNode),
-  };
-  const lost = new LostLeader({
-    loop,
-    clock,
-    log: silentLog,
-    random: repeatableRandom(5),
-    electionMs: 1000,
-    preVote,
-    isActive: () => it.isActive,
-  });
-  const it: Scene = { lost, clock, asked, lead, isActive: false };
-  return it;
-}
-
-test("a follower whose leader shut its connections and stays away campaigns in a fifth of the time", () => {
-  const it = scene();
-  it.lost.connectionLost(leader, true);
-  it.lost.connectionLost(leader, true);
-  assert.deepEqual(it.asked, []);
-  it.clock.advance(200);
-  assert.deepEqual(it.asked, ["forget", "campaign"]);
+test("an early campaign is marked, and extends leases by the time that it has saved", () => {
+  const { lost, requests, clock } = new Follower();
+  assert.deepEqual(requests[0]?.context, early);
+  clock.advance(300);
+  assert.equal(lost.leaseExtensionMs, 1700);
+  clock.advance(5000);
+  assert.equal(lost.leaseExtensionMs, 1000);
 });
 
-test("a campaign that was refused, or split the votes, is tried again within the election timeout", () => {
-  const it = scene();
-  it.lost.connectionLost(leader, true);
-  it.clock.advance(550);
-  assert.deepEqual(it.asked.slice(0, 3), ["forget", "campaign", "campaign"]);
-  it.lead = 8n;
-  const campaigns = it.asked.length;
-  it.clock.advance(1000);
-  assert.equal(it.asked.length, campaigns, "somebody leads");
+test("a candidate that would not extend the leases gets its vote at the election timeout", () => {
+  const { lost, clock } = new Follower();
+  const requests = [message(MsgPreVote, { index: 11 }), message(MsgVote, { index: 11 })];
+  clock.advance(799);
+  for (const request of requests) assert.equal(lost.admits(request), false);
+  clock.advance(1);
+  for (const request of requests) assert.equal(lost.admits(request), true);
 });
 
-test("four campaigns that fail leave the next to raft's own timeout", () => {
-  const it = scene();
-  it.lost.connectionLost(leader, true);
-  it.clock.advance(5000);
-  assert.equal(it.asked.length, 1 + 4);
+test("the successor that a stopping leader has chosen gets its vote at once", () => {
+  const context = bytesFromLatin1("CampaignTransfer");
+  assert.equal(new Follower().lost.admits(message(MsgVote, { context })), true);
 });
 
-test("a leader that is connected again is kept", () => {
-  const it = scene();
-  it.lost.connectionLost(leader, true);
-  it.isActive = true;
-  it.clock.advance(1000);
-  assert.deepEqual(it.asked, []);
-});
-
-test("a follower that found a leader meanwhile does not campaign", () => {
-  const it = scene();
-  it.lost.connectionLost(leader, true);
-  it.clock.advance(50);
-  assert.deepEqual(it.asked, ["forget"]);
-  it.lead = 8n;
-  it.clock.advance(1000);
-  assert.deepEqual(it.asked, ["forget"]);
-});
-
-test("silence, a connection to a follower, and a cluster without pre-vote change nothing", () => {
-  const silent = scene();
-  silent.lost.connectionLost(leader, false);
-  const other = scene();
-  other.lost.connectionLost(8n, true);
-  const without = scene({ preVote: false });
-  without.lost.connectionLost(leader, true);
-  for (const it of [silent, other, without]) {
-    it.clock.advance(1000);
-    assert.deepEqual(it.asked, []);
+test("a follower gives way to a later log term, a longer log or a lower id", () => {
+  for (const better of [{ logTerm: 4, index: 9 }, { index: 11 }, { from: 4n }]) {
+    const { lost } = new Follower();
+    assert.equal(lost.admits(message(MsgPreVote, { ...better, context: early })), true);
+    assert.equal(lost.admits(message(MsgPreVoteResp)), false);
+    assert.equal(lost.admits(message(MsgVote, better)), true);
   }
 });
 
-test("a member that stops asks nothing more", () => {
-  const it = scene();
-  it.lost.connectionLost(leader, true);
-  it.lost.stop();
-  it.clock.advance(1000);
-  assert.deepEqual(it.asked, []);
+test("a worse candidate is asked again instead", () => {
+  const { lost, requests } = new Follower();
+  assert.equal(lost.admits(message(MsgPreVote, { context: early })), false);
+  assert.equal(requests.length, 2);
+  assert.equal(lost.admits(message(MsgPreVoteResp)), true);
+});
+
+test("a new term, or the leader's return, ends the early election", () => {
+  for (const change of [{ term: 4 }, { lead: leader }]) {
+    const { lost, requests }: Follower = Object.assign(new Follower(), change);
+    assert.equal(lost.admits(message(MsgPreVote)), true);
+    assert.equal(requests.length, 1);
+  }
+});
+
+test("a follower that is down, and a cluster without pre-vote, cause no campaign", () => {
+  for (const follower of [new Follower({ down: 8n }), new Follower({ preVote: false })]) {
+    assert.deepEqual([follower.lead, follower.requests], [leader, []]);
+  }
 });

@@ -7,6 +7,7 @@ import { type Message, MessageType } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
 import type { RaftPort, Transport } from "../../../io/rafthttp/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
+import type { LostLeader } from "./lost-leader.ts";
 
 export interface PeersDeps {
   readonly memberId: Id64;
@@ -21,8 +22,7 @@ export interface PeersDeps {
   /** Another member says that this one is no longer in the cluster. */
   readonly removed: () => void;
   readonly onMessage?: ((message: Message) => void) | undefined;
-  /** See RaftPort.connectionLost. */
-  readonly connectionLost: (id: Id64, isReset: boolean) => void;
+  readonly lostLeader: () => LostLeader;
 }
 
 /** The part of the transport that this file uses. The simulator and tests implement only this. */
@@ -71,6 +71,7 @@ export class Peers implements RaftPort {
     }
     const loop = this.#deps.loop();
     if (loop.isStopped) return settled(new Error("raft: stopped"));
+    if (!this.#deps.lostLeader().admits(message)) return settled(undefined);
     this.#deps.onMessage?.(message);
     loop.receive(message, settled);
   }
@@ -87,8 +88,8 @@ export class Peers implements RaftPort {
     this.#deps.loop().request((raft) => raft.reportSnapshot(id, outcome));
   }
 
-  connectionLost(id: Id64, isReset: boolean): void {
-    this.#deps.connectionLost(id, isReset);
+  reportDown(id: Id64): void {
+    this.#deps.lostLeader().peerDown(id);
   }
 
   localMemberRemoved(): void {
@@ -111,10 +112,13 @@ export class Peers implements RaftPort {
           this.#deps.sendSnapshot(message);
           continue;
         case MessageType.MsgAppResp:
-          if (isOutdone(message, messages[at + 1])) continue;
+          if (isSuperseded(message, messages[at + 1])) continue;
           break;
         case MessageType.MsgHeartbeat:
           this.#observeHeartbeat(message.to);
+          break;
+        case MessageType.MsgPreVote:
+          this.#deps.lostLeader().sending(message);
           break;
         default:
       }
@@ -212,7 +216,7 @@ export class Peers implements RaftPort {
 }
 
 /** Whether `next` acknowledges to the same member all that `message` does. */
-const isOutdone = (message: Message, next: Message | undefined): boolean =>
+const isSuperseded = (message: Message, next: Message | undefined): boolean =>
   next !== undefined &&
   next.type === MessageType.MsgAppResp &&
   next.to === message.to &&

@@ -25,6 +25,7 @@ interface Proposed {
 
 class FakeMember {
   isStopped = false;
+  hasRecentQuorum = true;
   readonly settings = { heartbeatMs: 100, requestTimeoutMs: 7000 };
   readonly meters = { leasesExpired: 0 };
   appliedIndex = 10;
@@ -329,4 +330,21 @@ test("the least time of a lease is of whole heartbeats, rounded up to seconds", 
     const lessor = lessorFor({ heartbeatMs, electionMs });
     assert.equal(lessor.grant(7n, 1, 0).ttl, seconds, `${heartbeatMs} ${electionMs}`);
   }
+});
+
+test("a renewal waits for a silent quorum, and its lease does not expire meanwhile", () => {
+  const { clock, member, leaseClock } = host(1);
+  const answers: unknown[] = [];
+  clock.advance(1900);
+  member.hasRecentQuorum = false;
+  leaseClock.renewals.renew(
+    1n,
+    (outcome) => answers.push(outcome),
+    () => false,
+  );
+  clock.advance(900);
+  assert.deepEqual([answers, member.revoked], [[], []]);
+  member.hasRecentQuorum = true;
+  clock.advance(100);
+  assert.deepEqual(answers, [2]);
 });

@@ -83,7 +83,7 @@ export class LeaseRenewals {
   /** Renews a lease if that needs no waiting. Returns its new TTL, or 0. */
   renewAtOnce(id: Id64): number {
     this.#poll();
-    if (!this.#lessor.isPrimary || this.#isDoubtful) return 0;
+    if (!this.#lessor.isPrimary || this.#isDoubtful || !this.#loop.hasRecentQuorum) return 0;
     const nowMs = this.#clock.nowMs();
     if (this.#lessor.status(id, nowMs) !== "alive") return 0;
     return this.#lessor.renew(id, nowMs)?.ttl ?? 0;
@@ -93,8 +93,14 @@ export class LeaseRenewals {
     const nowMs = this.#clock.nowMs();
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
     switch (this.#lessor.status(id, nowMs)) {
-      case "alive":
-        return done(this.#lessor.renew(id, nowMs)?.ttl ?? 0);
+      case "alive": {
+        const ttl = this.#lessor.renew(id, nowMs)?.ttl ?? 0;
+        if (this.#loop.hasRecentQuorum) return done(ttl);
+        // Another member may lead, and its leases cover only one election timeout of our renewals. The
+        // lease is extended here all the same, so that it does not expire while the answer waits.
+        this.#waiting.push({ id, done, isOver, index: 0, endMs: nowMs });
+        return;
+      }
       case "checkpointed":
         return this.#clearCheckpoint(id, done);
       case "expired":

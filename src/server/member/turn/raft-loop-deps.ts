@@ -12,6 +12,7 @@ export type Settled = Outcome;
 export interface MemberSettings {
   readonly id: Id64;
   readonly heartbeatMs: number;
+  readonly electionMs: number;
   readonly requestTimeoutMs: number;
   readonly maxRequestBytes: number;
   readonly snapshotCatchUpEntries: number;

@@ -29,6 +29,7 @@ import { FlowControl } from "./flow-control.ts";
 import type { Stepped } from "./held-messages.ts";
 import { MemoryCompaction } from "./memory-compaction.ts";
 import { MemberMeters } from "./meters.ts";
+import { QuorumContact } from "./quorum-contact.ts";
 import { type ReadDone, ReadIndex, slowReadLog } from "./read-index.ts";
 import type { RaftLoopDeps, MemberSettings, Settled } from "./raft-loop-deps.ts";
 import { contextOf, RequestIds } from "./request-ids.ts";
@@ -80,11 +81,13 @@ export class RaftLoop {
   readonly #memory: MemoryCompaction;
   readonly #terms: TermGuard;
   readonly #appending: AppendThread;
+  readonly #contact: QuorumContact;
 
   constructor(deps: RaftLoopDeps) {
     this.#deps = deps;
     this.#terms = new TermGuard(deps.storage.initialState().hardState, deps.send);
     this.settings = deps.settings;
+    this.#contact = new QuorumContact(deps.settings.id);
     this.#memory = new MemoryCompaction(deps);
     const applyGap = (): number => this.#committedIndex - this.#applied.index;
     const appliedTerm = (): number => this.#applied.term;
@@ -154,6 +157,11 @@ export class RaftLoop {
     if (this.#lead !== 0n) return false;
     const sinceMs = this.#deps.clock.nowMs() - this.#transferMs;
     return sinceMs > transferHeartbeatsMax * this.settings.heartbeatMs;
+  }
+  /** Whether a quorum has answered this leader within the last election timeout. */
+  get hasRecentQuorum(): boolean {
+    const sinceMs = this.#deps.clock.nowMs() - this.settings.electionMs;
+    return this.#contact.hasQuorumSince(sinceMs, this.confState.voters);
   }
   /** Whether this member has applied an entry of the current term. */
   get hasTermBegun(): boolean {
@@ -283,6 +291,9 @@ export class RaftLoop {
    */
   receive(message: Message, stepped?: Stepped): void {
     if (isOfTransfer(message)) this.#transferMs = this.#deps.clock.nowMs();
+    if (message.type === MessageType.MsgHeartbeatResp && message.term === this.term) {
+      this.#contact.heard(message.from, this.#deps.clock.nowMs());
+    }
     this.#messages.push(message);
     this.#stepped.push(stepped);
     this.wake();
@@ -421,6 +432,7 @@ export class RaftLoop {
   #noteLeader(lead: Id64): void {
     if (lead === this.#lead) return;
     this.#lead = lead;
+    if (this.isLeader) this.#contact.elected(this.#deps.clock.nowMs());
     this.#flow.leaderChanged();
     if (lead !== 0n) {
       this.meters.leaderChangesSeen++;
