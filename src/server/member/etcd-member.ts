@@ -307,6 +307,7 @@ export class EtcdMember implements MemberState {
   }
 
   #removed(): void {
+    if (this.cluster.isRemoved(this.memberId)) this.loop.refuseRequests();
     if (this.#isRemoved) return;
     this.#isRemoved = true;
     endRemoved(this, () => this.#deps.removed?.());

@@ -14,6 +14,7 @@ import {
 } from "../../../core/proto/index.ts";
 import {
   EntryType,
+  isConfChange,
   type Message,
   MessageType,
   newEntry,
@@ -69,6 +70,8 @@ export class RaftLoop {
   #late: Message[] = [];
   #turnIsDue = false;
   #stopped = false;
+  /** False once the member is removed or stopped. */
+  #takesRequests = true;
   /** True from the start until it is known whether this member is the only voter. */
   #mayCampaignAlone = false;
   #lead: Id64 = 0n;
@@ -194,11 +197,20 @@ export class RaftLoop {
     this.wake();
   }
 
+  /**
+   * Call it when this member's removal is applied. Raft goes on, so that the others learn of the commit.
+   * But it would answer reads without a quorum if one voter is left, although that is another member.
+   */
+  refuseRequests(): void {
+    this.#takesRequests = false;
+    this.#reads.stop();
+  }
+
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
     this.ticker.stop();
-    this.#reads.stop();
+    this.refuseRequests();
     this.current.settle();
     this.#wait.settleAll(errors.stopped());
   }
@@ -246,7 +258,7 @@ export class RaftLoop {
     isUrgent: boolean,
     origin?: Origin,
   ): Waiting<Settled> | void {
-    if (this.#stopped) return settle(errors.stopped());
+    if (!this.#takesRequests) return settle(errors.stopped());
     const suffix = this.ids.nextSuffix();
     const header = makeRequestHeader({ ID: this.ids.whole(suffix) });
     if (info !== undefined) {
@@ -267,7 +279,7 @@ export class RaftLoop {
 
   /** Proposes a change of the configuration, ahead of waiting writes. The change's id is set here. */
   proposeConfChange(change: ConfChange, settle: (outcome: Settled) => void): void {
-    if (this.#stopped) return settle(errors.stopped());
+    if (!this.#takesRequests) return settle(errors.stopped());
     const suffix = this.ids.nextSuffix();
     const data = encodeConfChange({ ...change, id: this.ids.whole(suffix) });
     const waiting = this.#wait.open(suffix, this.#deps.clock.nowMs(), settle);
@@ -279,7 +291,7 @@ export class RaftLoop {
 
   /** Calls back when a read of this member's state is linearizable. */
   readIndex(done: ReadDone): void {
-    if (this.#stopped) return done(errors.stopped());
+    if (!this.#takesRequests) return done(errors.stopped());
     if (this.#reads.isFull) return done(errors.requestTooManyRequests());
     this.#reads.join(done);
     this.wake();
@@ -290,6 +302,8 @@ export class RaftLoop {
    * refusal.
    */
   receive(message: Message, stepped?: Stepped): void {
+    if (!this.#takesRequests && message.type === MessageType.MsgReadIndex)
+      return stepped?.(undefined);
     if (isOfTransfer(message)) this.#transferMs = this.#deps.clock.nowMs();
     if (message.type === MessageType.MsgHeartbeatResp && message.term === this.term) {
       this.#contact.heard(message.from, this.#deps.clock.nowMs());
@@ -412,7 +426,7 @@ export class RaftLoop {
       this.#deps.failpoint?.("raftBeforeSave");
       for (const message of local) {
         if (message.type === MessageType.MsgStorageAppend) this.#appending.append(message);
-        else this.#applying.apply(message);
+        else this.#apply(message);
       }
       for (const { index, requestContext } of ready.readStates) {
         this.#reads.confirm(index, requestContext);
@@ -420,6 +434,12 @@ export class RaftLoop {
       // Reads that came during a round must not wait for some later turn.
       if (this.#knowsCommit()) this.#reads.start();
     }
+  }
+
+  #apply(message: Message): void {
+    // A member must hear that its removal is committed, and applying that closes the way to it.
+    if (message.entries.some(isConfChange)) this.#sendLate();
+    this.#applying.apply(message);
   }
 
   #sendLate(): void {
