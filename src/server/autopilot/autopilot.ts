@@ -5,6 +5,7 @@ import { clusterIdOf, parseInitialCluster } from "../../io/initial-cluster/index
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
 import { type Admission, decideEmpty, hasEveryFork } from "./admission.ts";
+import { forkGuard } from "./fork-guard.ts";
 import { Memory } from "./memory.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import {
@@ -146,6 +147,7 @@ export class Autopilot {
       ask: this.#hooks.ask,
     });
     this.#steering = steering;
+    member.peers?.checkSendersWith(forkGuard(member, this.#memory, this.#survey));
     this.#repeat(() => this.#stepRunning(steering));
   }
 

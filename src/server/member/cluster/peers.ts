@@ -45,6 +45,7 @@ export class Peers implements RaftPort {
   readonly transport: PeerTransport;
   /** When each member was last sent a heartbeat. */
   readonly #heartbeatMs = new Map<Id64, number>();
+  #sharesHistory: (from: Id64) => boolean = () => true;
   #leadElectedMs = -Infinity;
   /** Heartbeats that went out late (etcd_server_heartbeat_send_failures_total). */
   lateHeartbeats = 0;
@@ -55,6 +56,10 @@ export class Peers implements RaftPort {
   }
 
   // Incoming messages.
+
+  checkSendersWith(sharesHistory: (from: Id64) => boolean): void {
+    this.#sharesHistory = sharesHistory;
+  }
 
   process(message: Message, settled: (error: Error | undefined) => void): void {
     const { cluster, memberId, log } = this.#deps;
@@ -68,6 +73,12 @@ export class Peers implements RaftPort {
       const fields = { ...local(), "mismatch-member-id": id64Hex(message.to) };
       log.warn("rejected Raft message to mismatch member", fields);
       return settled(new Error("cannot process message to mismatch member"));
+    }
+    if (!this.#sharesHistory(message.from)) {
+      const sender = id64Hex(message.from);
+      return settled(
+        new Error(`member ${sender} is not known to share the history of this forced member`),
+      );
     }
     const loop = this.#deps.loop();
     if (loop.isStopped) return settled(new Error("raft: stopped"));

@@ -1,0 +1,34 @@
+// Keeps the other side of a fork from writing into the member that was forced. That member keeps its id, so
+// both sides address it. It has removed the old members, but not those that the old side has added since.
+import type { Id64 } from "../../base/index.ts";
+import type { EtcdMember } from "../member/index.ts";
+import { hasEveryFork } from "./admission.ts";
+import type { Memory } from "./memory.ts";
+import { hasMember } from "./report.ts";
+import { reportsOf, type Survey } from "./survey.ts";
+
+/** Returns whether a sender is shown to share this member's history. Call it before the member starts. */
+export function forkGuard(
+  member: EtcdMember,
+  memory: Memory,
+  survey: Survey,
+): (from: Id64) => boolean {
+  const { cluster, loop, memberId, clusterId } = member;
+  const startIndex = member.raft.committed;
+  const hasOwnFork = (): boolean => memory.forks.some(({ id }) => id === memberId);
+  return (from) => {
+    // Until the log is replayed, the membership may still have the members that the forced start removes.
+    if (loop.appliedIndex < startIndex) return !memory.isForcing && !hasOwnFork();
+    if (cluster.member(from) !== undefined) return true;
+    // The fork is recorded only when the member is ready.
+    if (memory.wasForcedIfAlone && cluster.members().length === 1) return false;
+    if (!hasOwnFork()) return true;
+    // The sender may have joined this side while this member was down.
+    return reportsOf(survey.answers).some(
+      (peer) =>
+        peer.cluster?.clusterId === clusterId &&
+        hasMember(peer.cluster, from) &&
+        hasEveryFork(peer.forks, memory.forks),
+    );
+  };
+}
