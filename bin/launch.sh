@@ -1,6 +1,9 @@
 # Starts a program of a clone or of a release archive, on the Node that came with it. The scripts beside this
 # one set `root` and `program`. Package managers link dist/PROGRAM.js instead, which needs no shell.
 
+# In a clone, tests name another Node. It runs the built program, as it would after `npm install`.
+[ -n "$QUORATE_NODE" ] && [ -d "$root/src" ] && exec "$QUORATE_NODE" "$root/dist/$program.js" "$@"
+
 # The pinned Node where it is installed, else the machine's. In a clone it may not start: it needs glibc and
 # libatomic, which slim images lack.
 for node in "$root"/runtime/node_modules/node-*/bin/node; do [ -x "$node" ] || node=; done

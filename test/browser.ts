@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
-import { skipBecause } from "./missing.ts";
 import { waitMsMax } from "./wait-limit.ts";
 
 function chromiumPath(): string {
@@ -12,7 +11,7 @@ function chromiumPath(): string {
     folders.map((folder) => join(folder, name)),
   );
   const path = process.env["CHROMIUM"] ?? candidates.find((each) => existsSync(each));
-  return path ?? skipBecause("needs Chromium, on PATH (apt-get install chromium) or in CHROMIUM");
+  return path ?? assert.fail("needs Chromium, on PATH (apt-get install chromium) or in CHROMIUM");
 }
 
 /** This list replaces Playwright's own. */
@@ -59,7 +58,7 @@ export async function openPage(
     ...options,
   });
   const problems: string[] = [];
-  page.setDefaultTimeout(Number(process.env["BROWSER_PATIENCE_MS"] ?? waitMsMax));
+  page.setDefaultTimeout(waitMsMax);
   page.on("pageerror", (error) => problems.push(error.stack ?? error.message));
   page.on("console", (message) => {
     if (/Content.Security.Policy/.test(message.text())) problems.push(message.text());

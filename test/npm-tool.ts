@@ -31,3 +31,16 @@ export function npmTool(name: string, version: string, moreFlags: readonly strin
   }
   return installed;
 }
+
+/** The tools of the end-to-end tests, which may not download. `npm run test:fetch` installs them. */
+export const fetchedVersions = {
+  "@arethetypeswrong/cli": "0.18.5",
+  "@bufbuild/buf": "1.75.0",
+  "@opentelemetry/api": "1.9.0",
+  jest: "30.5.2",
+  publint: "0.3.25",
+  vitest: "5.1.2",
+} as const;
+
+export const fetchedTool = (name: keyof typeof fetchedVersions): string =>
+  npmTool(name, fetchedVersions[name]);

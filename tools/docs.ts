@@ -46,7 +46,7 @@ const words = new Set(sources.flatMap((file) => readFileSync(file, "utf8").match
 const notInCode =
   /^(actionlint|log_unstable\.go|pkijs|pread|x\.fuzz\.ts|site\/dist|bench\/results|(member|quorate)\/.*)$/;
 
-/** Checks a code span that is a file's name, a folder, or a name such as `Store.put()` or `SEEDS=20`. */
+/** Checks a code span that is a file's name, a folder, or a name such as `Store.put()` or `CI=true`. */
 function checkName(span: string): string | undefined {
   if (notInCode.test(span)) return undefined;
   const [, file] = /^([\w.-]+\.(?:tsx?|mjs))(?:: |$)/.exec(span) ?? [];

@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [search, test/long]
+        stages: [test/long, scaled, no-internals, node-20, node-22, node-24, node-26]
     runs-on: ubuntu-latest
     timeout-minutes: 360
     container:
@@ -41,6 +41,6 @@ jobs:
             fonts-dejavu-core prometheus umoci runc
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm run test:long -- ${{ matrix.stages }}
-      # The long tier runs one round of the life test, which is too short to show growth.
-      - if: matrix.stages == 'search'
+      # The long tier runs one round of the life test, which is too short to show growth. This job is the shortest.
+      - if: matrix.stages == 'no-internals'
         run: npm run life -- --minutes 60

@@ -13,7 +13,7 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  ok:
+  check:
     strategy:
       fail-fast: false
       matrix:
@@ -25,12 +25,12 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version-file: .node-version
-      - run: npm run ok
+      - run: npm run check
 
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    # The tests make network namespaces, loop devices and containers, and .ci/run installs Debian's packages.
+    # The tests make network namespaces and loop devices, and .ci/run installs Debian's packages.
     container:
       image: node:20-bookworm
       options: --privileged

@@ -1,5 +1,5 @@
 // A workload that porcupine can check: puts, reads, deletes and compare-and-swaps of single keys.
-// Every hundredth seed runs it (test/sim/porcupine.test.ts).
+// Every hundredth seed runs it (test/conformance/porcupine.test.ts).
 import { seededRandom } from "../../src/base/index.ts";
 import { CompareResult } from "../../src/core/proto/index.ts";
 import { type Fault, type PlannedAction, type PlannedOp, seedFor } from "../plan.ts";

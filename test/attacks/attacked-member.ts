@@ -5,7 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Client, credentials } from "@grpc/grpc-js";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { freePorts, ServerProcess, waitedForCoreMs } from "../e2e/server-process.ts";
-import { isLong } from "../tier.ts";
+import type { Judging } from "../judging.ts";
 
 const MiB = 1024 * 1024;
 /** The most memory growth that may remain after an attack. */
@@ -20,7 +20,6 @@ const garbageMax = 96 * MiB;
 const heldMax = MiB;
 /** Where latency is not judged, the other client need not keep a core busy. */
 const bystanderPauseMs = 20;
-const attemptsMax = 4;
 const settleMs = 15_000;
 
 /** One attack, and the response that it must get. */
@@ -48,6 +47,7 @@ export class AttackedMember implements Arena {
   readonly #server: ServerProcess;
   readonly #bystander: Client;
   readonly #pid: number;
+  readonly #measures: boolean;
   #term = "";
   #quietP99Ms = 0;
 
@@ -55,7 +55,9 @@ export class AttackedMember implements Arena {
     server: ServerProcess,
     ports: readonly [number, number, number],
     folder: CertificateFolder,
+    { measures }: Judging,
   ) {
+    this.#measures = measures;
     this.#server = server;
     this.#folder = folder;
     this.#pid = server.pid;
@@ -64,7 +66,7 @@ export class AttackedMember implements Arena {
   }
 
   /** Starts the member, and measures the client's baseline latency. */
-  static async start(): Promise<AttackedMember> {
+  static async start({ measures }: Judging): Promise<AttackedMember> {
     const [client, peer, tls] = (await freePorts(3)) as [number, number, number];
     const initialCluster = `default=http://127.0.0.1:${peer}`;
     const ports = [client, peer] as const;
@@ -78,32 +80,16 @@ export class AttackedMember implements Arena {
       `--quorate-request-memory-bytes=${growthMax}`,
     ];
     const server = await ServerProcess.start({ kind: "quorate", address, flags });
-    const member = new AttackedMember(server, [client, peer, tls], folder);
+    const member = new AttackedMember(server, [client, peer, tls], folder, { measures });
     const quiet: number[] = [];
-    for (let round = 0; round < (isLong ? 300 : 30); round++) quiet.push(await member.#use());
+    for (let round = 0; round < (measures ? 300 : 30); round++) quiet.push(await member.#use());
     member.#quietP99Ms = percentile99(quiet);
     member.#term = await member.#raftTerm();
     return member;
   }
 
-  /**
-   * Runs the attack beside the client, and checks its response and every bound. Other programs can delay
-   * the client too, so only the long tier judges latency, which fails if it is high in every attempt.
-   */
-  async withstand(attack: Attack): Promise<void> {
-    const { id } = attack;
-    const bound = Math.max(3 * this.#quietP99Ms, latencyFloorMs);
-    const slow: number[] = [];
-    do {
-      const p99 = await this.#suffer(attack);
-      if (p99 <= bound || !isLong) return;
-      slow.push(Math.round(p99));
-    } while (slow.length < attemptsMax);
-    assert.fail(`${id}: the other client's p99 was ${slow.join(", ")} ms of ${bound}`);
-  }
-
-  /** Returns the other client's p99, in milliseconds. */
-  async #suffer({ id, run, answer, makesGarbage = false }: Attack): Promise<number> {
+  /** Runs the attack beside the client, and checks its response and every bound. */
+  async withstand({ id, run, answer, makesGarbage = false }: Attack): Promise<void> {
     const before = this.#residentBytes();
     const latencies: number[] = [];
     let isOver = false;
@@ -113,7 +99,7 @@ export class AttackedMember implements Arena {
       do {
         latencies.push(await this.#use());
         most = Math.max(most, this.#residentBytes());
-        if (!isLong) await Promise.race([pause(bystanderPauseMs), over.promise]);
+        if (!this.#measures) await Promise.race([pause(bystanderPauseMs), over.promise]);
       } while (!isOver);
     })();
     let said: string;
@@ -126,13 +112,15 @@ export class AttackedMember implements Arena {
     }
     assert.match(said, answer, id);
     assert.equal(this.#server.pid, this.#pid, id);
+    await this.#budgetGivenBack(id);
+    assert.equal(await this.#raftTerm(), this.#term, `${id}: an election`);
+    if (!this.#measures) return;
     const settled = before + (makesGarbage ? garbageMax : 0);
     const grown = most - settled;
     assert.ok(grown <= growthMeanwhileMax, `${id}: ${(grown / MiB).toFixed(1)} MiB meanwhile`);
     await this.#settled(id, settled);
-    await this.#budgetGivenBack(id);
-    assert.equal(await this.#raftTerm(), this.#term, `${id}: an election`);
-    return percentile99(latencies);
+    const [p99, bound] = [percentile99(latencies), Math.max(3 * this.#quietP99Ms, latencyFloorMs)];
+    assert.ok(p99 <= bound, `${id}: the other client's p99 was ${Math.round(p99)} ms of ${bound}`);
   }
 
   async stop(): Promise<void> {

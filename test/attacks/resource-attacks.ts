@@ -6,11 +6,12 @@ import { frame, uint32 } from "../../src/io/http2/http2.fixture.ts";
 import { envelope, RawClient, requestTo } from "../integration/http2/raw-client.ts";
 import type { Arena, Attack } from "./attacked-member.ts";
 import { waitMsMax } from "../wait-limit.ts";
+import { scaled } from "../scale.ts";
 
 const MiB = 1024 * 1024;
 const callsOfBystander = 1;
 /** QUORATE_GIVEN_UP=100000 for a long run. */
-const givenUpCount = Number(process.env["QUORATE_GIVEN_UP"] ?? 20_000);
+const givenUpCount = scaled(20_000, 100_000);
 const rangePath = "/etcdserverpb.KV/Range";
 const watchPath = "/etcdserverpb.Watch/Watch";
 const getB = Buffer.from("0a0162", "hex");

@@ -4,7 +4,6 @@ import { cpSync } from "node:fs";
 import { test } from "node:test";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
-import { longTest } from "../long-test.ts";
 import { Fleet } from "./fleet.ts";
 
 const keysOf = async (fleet: Fleet, name: string): Promise<string> =>
@@ -49,8 +48,7 @@ test("old members keep the writes that a forced member lacks, and a person choos
   assert.equal(await keysOf(fleet, "a"), "old-1,old-2,shared");
 });
 
-// The first test also has old members that stop serving and keep their writes.
-longTest("old copies of removed members keep the writes that they have acknowledged", async () => {
+test("old copies of removed members keep the writes that they have acknowledged", async () => {
   await using fleet = await Fleet.of("abc");
   fleet.start("abc");
   await fleet.settled("abc");

@@ -14,7 +14,6 @@ import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
 import { Fleet, quick } from "./fleet.ts";
-import { longTest } from "../long-test.ts";
 
 const valueOf = (fleet: Fleet, name: string): Promise<string> =>
   fleet.ctl(name, "get", "key", "--print-value-only");
@@ -46,44 +45,40 @@ test("three members found a cluster when all are there, refill a wiped one, and 
   assert.equal(await valueOf(fleet, "c"), "kept");
 });
 
-// simulated.test.ts grows and shrinks clusters too, and the next test removes a real member.
-longTest(
-  "a cluster grows before its old members know, shrinks, and keeps the surplus out",
-  async () => {
-    await using fleet = await Fleet.of("abc");
-    fleet.start("a");
-    await fleet.settled("a");
-    await using load = new PutLoad(() => fleet.endpoints("abc"), { writers: 2 });
-    fleet.start("bc", "abc");
-    await fleet.settled("abc");
-    await fleet.roll("a", "abc");
-    await fleet.roll("c", "c");
-    await fleet.settled("c");
-    await load.more(5);
-    await load.stop();
-    await load.check(fleet.at("c").endpoint);
-    assert.match(
-      fleet.changes("abc").join(),
-      /promoted [bc],removed [ab],(transferred c,)*removed [ab]$/,
-    );
+test("a cluster grows before its old members know, shrinks, and keeps the surplus out", async () => {
+  await using fleet = await Fleet.of("abc");
+  fleet.start("a");
+  await fleet.settled("a");
+  await using load = new PutLoad(() => fleet.endpoints("abc"), { writers: 2 });
+  fleet.start("bc", "abc");
+  await fleet.settled("abc");
+  await fleet.roll("a", "abc");
+  await fleet.roll("c", "c");
+  await fleet.settled("c");
+  await load.more(5);
+  await load.stop();
+  await load.check(fleet.at("c").endpoint);
+  assert.match(
+    fleet.changes("abc").join(),
+    /promoted [bc],removed [ab],(transferred c,)*removed [ab]$/,
+  );
 
-    // Its supervisor starts a surplus member again, with the old list.
-    const b = fleet.at("b");
-    await b.waitsFor(/was taken off the list of c/);
-    assert.ok(existsSync(join(b.dataDirectory, "member/removed/snap/db")));
-    await b.stop();
-    fleet.start("b", "abc");
-    await b.waitsFor(/was taken off the list of c/);
-    using page = await startTestConsole(fleet.endpoints("c"));
-    await untilTrue("the console shows the surplus", async () => {
-      const { findings } = await ask<{ findings: { what: string }[] }>(page.url, "cluster", {});
-      return findings.some(({ what }) => what.includes("b runs, but was taken off the list"));
-    });
-    await fleet.at("a").stop();
-    await fleet.roll("c", "bc");
-    await fleet.settled("bc");
-  },
-);
+  // Its supervisor starts a surplus member again, with the old list.
+  const b = fleet.at("b");
+  await b.waitsFor(/was taken off the list of c/);
+  assert.ok(existsSync(join(b.dataDirectory, "member/removed/snap/db")));
+  await b.stop();
+  fleet.start("b", "abc");
+  await b.waitsFor(/was taken off the list of c/);
+  using page = await startTestConsole(fleet.endpoints("c"));
+  await untilTrue("the console shows the surplus", async () => {
+    const { findings } = await ask<{ findings: { what: string }[] }>(page.url, "cluster", {});
+    return findings.some(({ what }) => what.includes("b runs, but was taken off the list"));
+  });
+  await fleet.at("a").stop();
+  await fleet.roll("c", "bc");
+  await fleet.settled("bc");
+});
 
 test("clientv3 notices nothing when a running member is removed", async () => {
   await using fleet = await Fleet.of("abc", ["--unsafe-no-fsync"]);
@@ -166,8 +161,7 @@ test("with most disks lost nothing is founded, and the advised command brings al
   assert.equal(fleet.linesOf("a", /ignores --force-new-cluster.*has a leader/).length, 1);
 });
 
-// simulated.test.ts has spares too.
-longTest("a spare replaces a dead voter, which returns as the spare", async () => {
+test("a spare replaces a dead voter, which returns as the spare", async () => {
   const spare = ["--quorate-autopilot-voters=3", "--quorate-autopilot-dead-after=3s"];
   await using fleet = await Fleet.of("abcd", [...quick, ...spare]);
   fleet.start("abcd");

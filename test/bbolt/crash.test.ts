@@ -13,6 +13,8 @@ import type {
 } from "../../src/io/memory-disk/index.ts";
 import { ManualDisk } from "../manual-disk.ts";
 import { type Model, modelOf, readModel } from "./model.ts";
+import { scaled } from "../scale.ts";
+import { seedOr } from "../seed.ts";
 
 const path = "db";
 const pageBytes = 1024;
@@ -225,9 +227,9 @@ function runCrashes(seed: number, commits: number): number {
 }
 
 test("a power cut at any moment of a commit leaves the old state or the new one", () => {
-  const base = Number(process.env["SEED"] ?? 1);
+  const base = seedOr(1);
   let states = 0;
-  for (let seed = base; seed < base + Number(process.env["SEEDS"] ?? 2); seed++) {
+  for (let seed = base; seed < base + scaled(2); seed++) {
     states += runCrashes(seed, 12);
   }
   console.log(`${states} crash states`);

@@ -9,6 +9,8 @@ import {
 } from "../../src/io/bbolt/index.ts";
 import { ManualDisk } from "../manual-disk.ts";
 import { readModel } from "./model.ts";
+import { scaled } from "../scale.ts";
+import { seedOr } from "../seed.ts";
 
 const path = "db";
 
@@ -77,12 +79,12 @@ function useAll(bytes: Uint8Array): "sound" | "found" | "unseen" {
 }
 
 test("a damaged file gives data or an error with its offset, and never anything else", () => {
-  const seed = Number(process.env["SEED"] ?? 5);
+  const seed = seedOr(5);
   const random = seededRandom(seed);
   const sound = soundFile(random);
   assert.equal(useAll(sound), "unseen");
   const counts = { sound: 0, found: 0, unseen: 0 };
-  for (let round = 0; round < Number(process.env["ROUNDS"] ?? 400); round++) {
+  for (let round = 0; round < scaled(400); round++) {
     const bytes = Uint8Array.from(sound);
     damage(random, bytes);
     try {

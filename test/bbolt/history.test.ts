@@ -4,6 +4,8 @@ import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 import { Batch, Database } from "../../src/io/bbolt/index.ts";
 import { ManualDisk } from "../manual-disk.ts";
 import { type Model, modelOf, readModel } from "./model.ts";
+import { scaled } from "../scale.ts";
+import { seedOr } from "../seed.ts";
 
 const path = "db";
 const bucketNames = ["alarm", "key", "lease", "meta"];
@@ -79,8 +81,8 @@ function runHistory(seed: number, pageBytes: number): void {
 }
 
 test("after any history the file passes its check and matches the model", () => {
-  const base = Number(process.env["SEED"] ?? 1);
-  for (let seed = base; seed < base + Number(process.env["SEEDS"] ?? 3); seed++) {
+  const base = seedOr(1);
+  for (let seed = base; seed < base + scaled(3); seed++) {
     runHistory(seed, [1024, 4096, 16384][seed % 3]!);
   }
 });

@@ -11,6 +11,7 @@ import {
 } from "../../src/io/bbolt/index.ts";
 import { ManualDisk } from "../manual-disk.ts";
 import { type Model, readModel } from "./model.ts";
+import { seedOr } from "../seed.ts";
 
 const path = "db";
 const pageBytes = 1024;
@@ -57,7 +58,7 @@ function modelOfCopy(bytes: Buffer): Model {
 }
 
 test("none of a thousand single faults gets into a copy undetected", () => {
-  const seed = Number(process.env["SEED"] ?? 21);
+  const seed = seedOr(21);
   const random = seededRandom(seed);
   const sound = written(random);
   const database = open(sound);
@@ -88,7 +89,7 @@ test("none of a thousand single faults gets into a copy undetected", () => {
 });
 
 test("a copy read while commits run, fail and shorten the file is whole, and no page is suspected", () => {
-  const seed = Number(process.env["SEED"] ?? 22);
+  const seed = seedOr(22);
   const random = seededRandom(seed);
   for (let round = 0; round < 60; round++) {
     const disk = written(random);

@@ -5,6 +5,8 @@ import { test } from "node:test";
 import { type DiskHost, diskHost } from "../../sim/disk/disk-host.ts";
 import { bytesFromLatin1, type RandomSource, seededRandom } from "../../src/base/index.ts";
 import { FileBackend } from "../../src/io/backend/index.ts";
+import { scaled } from "../scale.ts";
+import { seedOr } from "../seed.ts";
 
 const folder = "/member/snap";
 const path = `${folder}/db`;
@@ -139,9 +141,9 @@ function runLife(seed: number): number {
 }
 
 test("no power loss loses an acknowledged entry or leaves half of one", () => {
-  const base = Number(process.env["SEED"] ?? 1);
+  const base = seedOr(1);
   let states = 0;
-  for (let seed = base; seed < base + Number(process.env["SEEDS"] ?? 4); seed++) {
+  for (let seed = base; seed < base + scaled(4); seed++) {
     states += runLife(seed);
   }
   console.log(`${states} crash states`);

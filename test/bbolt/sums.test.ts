@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { byTier } from "../tier.ts";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 import {
   Batch,
@@ -14,6 +13,8 @@ import { type Disk, readWholeFile, writeWholeFile } from "../../src/io/host/inde
 import { diskHost } from "../../sim/disk/disk-host.ts";
 import { ManualDisk } from "../manual-disk.ts";
 import { type Model, readModel } from "./model.ts";
+import { scaled } from "../scale.ts";
+import { seedOr } from "../seed.ts";
 
 const path = "db";
 const sumsPath = "db.sum";
@@ -72,7 +73,7 @@ function damage(random: RandomSource, disk: ManualDisk, size: number): void {
 const metaPagesOf = (disk: ManualDisk): Uint8Array => disk.contentOf(path).slice(0, 2 * pageBytes);
 
 test("no single fault changes a read undetected", () => {
-  const seed = Number(process.env["SEED"] ?? 11);
+  const seed = seedOr(11);
   const random = seededRandom(seed);
   const sound = written(random);
   const expected = readAll(sound);
@@ -80,7 +81,7 @@ test("no single fault changes a read undetected", () => {
   const database = open(sound);
   const { size } = database;
   database.close();
-  const rounds = byTier(300, 1000);
+  const rounds = scaled(300, 1000);
   let found = 0;
   for (let round = 0; round < rounds; round++) {
     const disk = sound.clone();
@@ -95,11 +96,11 @@ test("no single fault changes a read undetected", () => {
 });
 
 test("a damaged, truncated or missing checksum file is ignored, and no intact page is refused", () => {
-  const seed = Number(process.env["SEED"] ?? 12);
+  const seed = seedOr(12);
   const random = seededRandom(seed);
   const sound = written(random);
   const expected = readAll(sound);
-  for (let round = 0; round < byTier(100, 300); round++) {
+  for (let round = 0; round < scaled(100, 300); round++) {
     const disk = sound.clone();
     const file = disk.contentOf(sumsPath);
     if (round === 0) disk.unlink(sumsPath);
@@ -128,7 +129,7 @@ test("checksums are discarded after a commit that did not update them", () => {
 });
 
 test("an older copy of the file that was put back opens and accepts commits", () => {
-  const seed = Number(process.env["SEED"] ?? 15);
+  const seed = seedOr(15);
   const random = seededRandom(seed);
   for (let round = 0; round < 20; round++) {
     const disk = written(random);
@@ -148,9 +149,9 @@ test("an older copy of the file that was put back opens and accepts commits", ()
 });
 
 test("a power cut at any moment of a commit leaves sums that fit the state found", () => {
-  const seed = Number(process.env["SEED"] ?? 14);
+  const seed = seedOr(14);
   const random = seededRandom(seed);
-  const rounds = byTier(12, 150);
+  const rounds = scaled(12, 150);
   let old = 0;
   for (let round = 0; round < rounds; round++) {
     const start = written(random);

@@ -4,15 +4,14 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, op, when } from "../../src/client/index.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
-import { longTest } from "../long-test.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
 import { UserProject } from "./user-project.ts";
+import { test } from "node:test";
 
 const jobsEachRound = 20;
 
-// cluster.test.ts and the simulator kill members under the client too.
-longTest("every job gets one result, and the configuration follows", async (t) => {
+test("every job gets one result, and the configuration follows", async (t) => {
   using project = new UserProject();
   await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"]);
   await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: waitMsMax });

@@ -10,12 +10,11 @@ import {
   type Socket,
 } from "node:net";
 import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
-import { type Kind, ServerProcess } from "../e2e/server-process.ts";
-import { kindsOfTier } from "../tier.ts";
+import { bothKinds, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
-/** The long tier repeats each scenario on Go's etcd. */
-export const kinds = kindsOfTier;
+/** Each scenario runs on Go's etcd too. */
+export const kinds = bothKinds;
 
 /** One server, and clients to it that are closed after the test. */
 export interface Fixture {

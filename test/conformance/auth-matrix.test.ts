@@ -1,19 +1,20 @@
-// Calls every method as every kind of user, over many range shapes, on etcd and on Quorate. QUORATE_SEED
-// repeats a run. QUORATE_FORMS sets the number of range shapes for the methods with other options.
+// Calls every method as every kind of user, over many range shapes, on etcd and on Quorate.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";
 import { ServerProcess, targetKind } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { peer } from "../peers/peers.ts";
+import { scaled } from "../scale.ts";
+import { seedOf } from "../seed.ts";
 
 const flags = ["--bcrypt-cost=4", "--unsafe-no-fsync"];
 
 test("exactly the callers that etcd permits are permitted, with the same errors", async (t) => {
   await using reference = await ServerProcess.start({ kind: "etcd", flags });
   await using subject = await ServerProcess.start({ kind: targetKind(), flags });
-  const forms = process.env["QUORATE_FORMS"] ?? "1";
-  const seed = process.env["QUORATE_SEED"] ?? "0";
+  const forms = scaled(1);
+  const seed = seedOf();
   const args = [`-a=${reference.endpoint}`, `-b=${subject.endpoint}`];
   const done = await run(peer("authmatrix"), [...args, `-forms=${forms}`, `-seed=${seed}`], {
     waitMillisecondsMax: 5 * waitMsMax,

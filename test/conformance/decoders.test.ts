@@ -1,5 +1,5 @@
 // Feeds the fuzz targets' inputs to etcd's decoders and to ours. Both must accept an input, or both refuse
-// it. QUORATE_SEED repeats a run, and QUORATE_INPUTS sets the inputs per decoder (500).
+// it.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,18 +9,18 @@ import { run } from "../e2e/command.ts";
 import { peer } from "../peers/peers.ts";
 import { type Case, comparisons } from "./decoders.ts";
 import { isKnown } from "./decoder-differences.ts";
+import { scaled } from "../scale.ts";
+import { seedOr } from "../seed.ts";
 
-const inputs = Number(process.env["QUORATE_INPUTS"] ?? 500);
-const seed = Number(process.env["QUORATE_SEED"] ?? 20261123);
+const inputs = scaled(500);
+const seed = seedOr(20261123);
 
 test("our decoders accept and refuse the same inputs as etcd's", async (t) => {
   t.diagnostic(`seed ${seed}, ${inputs} inputs of each of ${comparisons.size} targets`);
-  const only = process.env["QUORATE_ONLY"];
   // etcd opens what `log-outputs` names as it reads a configuration.
   const directory = mkdtempSync(join(tmpdir(), "quorate-decoders-"));
   t.after(() => rmSync(directory, { recursive: true }));
   for (const [name, make] of comparisons) {
-    if (only !== undefined && only !== name) continue;
     const cases: Case[] = [];
     for (let at = seed; at < seed + inputs; at++) cases.push(await make(at));
     const done = await run(peer("decoders"), [], {

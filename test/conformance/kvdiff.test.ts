@@ -1,13 +1,12 @@
 // Sends one random history to etcd and to Quorate through Go's clientv3, and compares every response.
-// QUORATE_SEED repeats a history, QUORATE_CALLS sets its length, and QUORATE_LEASES=0 leaves out leases.
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 import { run } from "../e2e/command.ts";
 import { type Kind, ServerProcess, targetKind } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { peer } from "../peers/peers.ts";
+import { scaled } from "../scale.ts";
 import { seedOf } from "../seed.ts";
-import { longTest } from "../long-test.ts";
 
 const minute = 60_000;
 
@@ -38,19 +37,14 @@ const silence =
 const historiesMax = 6;
 
 test("every call of a long random history is answered as etcd answers it", async (t) => {
-  const calls = Number(process.env["QUORATE_CALLS"] ?? 2000);
+  const calls = scaled(8000);
   // Allow for a very busy machine, which makes fewer than 100 calls a second.
   const seconds = Math.max(300, Math.ceil(calls / 60));
   const seed = seedOf(t);
   for (let history = 1; ; history++) {
     const done = await compare(
       targetKind(),
-      [
-        `-calls=${calls}`,
-        `-seconds=${seconds}`,
-        `-seed=${seed + history - 1}`,
-        `-leases=${process.env["QUORATE_LEASES"] !== "0"}`,
-      ],
+      [`-calls=${calls}`, `-seconds=${seconds}`, `-seed=${seed + history - 1}`, "-leases=true"],
       seconds * 1000 + waitMsMax,
     );
     t.diagnostic(done.stdout.trim().replaceAll("\n", "; ").slice(0, 4000));
@@ -64,7 +58,7 @@ test("every call of a long random history is answered as etcd answers it", async
 
 const plantedHistory = (t: TestContext): string[] => ["-calls=6000", `-seed=${seedOf(t)}`];
 
-longTest("the comparison finds a planted fault, and says how to reproduce it", async (t) => {
+test("the comparison finds a planted fault, and says how to reproduce it", async (t) => {
   const args = [...plantedHistory(t), "-raw=false", "-plant=count"];
   const planted = await compare("etcd", args, 10 * minute);
   assert.equal(planted.code, 1);
@@ -72,7 +66,7 @@ longTest("the comparison finds a planted fault, and says how to reproduce it", a
   assert.match(planted.stdout, /reproduce: kvdiff .* -seed \d+/);
 });
 
-longTest("the comparison finds every kind of fault that is planted in it", async (t) => {
+test("the comparison finds every kind of fault that is planted in it", async (t) => {
   const done = await compare("etcd", [...plantedHistory(t), "-self-test"], 10 * minute);
   t.diagnostic(done.stdout.trim().replaceAll("\n", "; "));
   assert.equal(done.code, 0, done.stdout);

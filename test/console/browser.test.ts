@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import type { Page } from "playwright-core";
-import { firstUnlessLong, isLong } from "../tier.ts";
 import { assertAccessible, launchBrowser, screenshot } from "../browser.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
@@ -24,20 +23,22 @@ import {
   sees,
   startTestConsole,
 } from "./test-console.ts";
+import { scaled } from "../scale.ts";
 
 const browser = await launchBrowser();
 after(() => browser.close());
 
-const checkedViews = new Set<string>();
+const visitsByView = new Map<string, number>();
 
 async function inspect(page: Page, picture?: string): Promise<void> {
   await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
   if (picture !== undefined) await screenshot(page, picture);
-  // axe takes as long as the steps, so `npm test` shows it each view and each dialog once.
+  // axe takes as long as the steps, so it sees only the first visits of each view and dialog.
   const dialogs = await page.locator("dialog[open] :is(h1, h2, h3)").allTextContents();
   const view = [page.viewportSize()?.width, /#\w*/.exec(page.url()), picture, dialogs].join();
-  if (isLong || !checkedViews.has(view)) await assertAccessible(page);
-  checkedViews.add(view);
+  const visits = visitsByView.get(view) ?? 0;
+  if (visits < scaled(1)) await assertAccessible(page);
+  visitsByView.set(view, visits + 1);
   assert.ok(
     await page.evaluate("document.documentElement.scrollWidth <= innerWidth"),
     "the page fits the screen",
@@ -84,7 +85,7 @@ for (const { kind, colorScheme, width } of runs) {
         ...planSteps,
         ...operatorSteps,
       });
-      for (const [name, step] of kind === "quorate" ? steps : firstUnlessLong(1, steps)) {
+      for (const [name, step] of steps) {
         // Later steps build on this one, so a failure ends the run.
         const finished = step(context);
         await t.test(name, () => finished);

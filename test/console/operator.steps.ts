@@ -16,6 +16,7 @@ import {
   retype,
   sees,
 } from "./test-console.ts";
+import { scaled } from "../scale.ts";
 
 async function space({ page, etcd, go, inspect }: StepContext): Promise<void> {
   const { memberId } = await etcd.maintenance.status();
@@ -40,7 +41,7 @@ async function space({ page, etcd, go, inspect }: StepContext): Promise<void> {
 }
 
 async function manyKeys({ page, etcd, go }: StepContext): Promise<void> {
-  const count = Number(process.env["QUORATE_CONSOLE_KEYS"] ?? 2000);
+  const count = scaled(2000);
   const name = (number: number): string => String(number).padStart(7, "0");
   for (let at = 0; at < count; at += 100) {
     await etcd

@@ -5,7 +5,6 @@ import { test } from "node:test";
 import { untilTrue } from "../until.ts";
 import { type Block, blocksOf, isShown, userPages } from "./shell-page.ts";
 import { canOpenTerminal, Terminal, type Typed } from "./terminal.ts";
-import { firstUnlessLong } from "../tier.ts";
 
 const skip = !canOpenTerminal() && "a network namespace needs root, iproute2 and util-linux";
 
@@ -42,8 +41,7 @@ test(
     await using terminal = new Terminal();
     const before = (await terminal.type(leftovers))().stdout;
     const pages = userPages().filter((each) => blocksOf(each).length > 0);
-    // The commands of the later pages have tests of their own.
-    for (const page of firstUnlessLong(2, pages)) {
+    for (const page of pages) {
       let isFollowed = false;
       await t.test(page, async () => {
         for (const block of blocksOf(page)) await follow(terminal, page, block);

@@ -9,7 +9,7 @@ import { startTestEtcd } from "../../src/testing/index.ts";
 import { fencesOf } from "../../tools/manual/markdown.ts";
 import { root } from "../../tools/manual/site-tools.ts";
 import { run } from "../e2e/command.ts";
-import { npmTool } from "../npm-tool.ts";
+import { fetchedTool } from "../npm-tool.ts";
 
 const server = await startTestEtcd();
 const directory = mkdtempSync(join(tmpdir(), "quorate-page-"));
@@ -44,7 +44,7 @@ test("the program for npm's etcd3 does its job and ends", async () => {
 });
 
 test("the tracing example ends a span for each call, with the error of a failed one", async () => {
-  install("@opentelemetry/api", npmTool("@opentelemetry/api", "1.9.0"));
+  install("@opentelemetry/api", fetchedTool("@opentelemetry/api"));
   install("quorate", root);
   save("docs/reference/client.md", "tracing.mjs");
   const program = `import { trace } from "@opentelemetry/api";

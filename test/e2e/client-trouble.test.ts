@@ -21,12 +21,12 @@ import {
   makeWatchRequest,
 } from "../../src/core/proto/index.ts";
 import { until } from "../until.ts";
-import { longTest } from "../long-test.ts";
 import { run } from "./command.ts";
 import { type End, RawSession } from "./raw-call.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 import { writtenBeyond } from "./progress.ts";
+import { scaled } from "../scale.ts";
 
 const text = new TextEncoder();
 const everyKey = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
@@ -38,7 +38,7 @@ const cancel = 8;
 const graceMs = 600;
 /** Calls of each kind. */
 const calls = 25;
-const programSeconds = Number(process.env["QUORATE_RECONNECT_SECONDS"] ?? "2");
+const programSeconds = scaled(2);
 
 const put = (key: string): Uint8Array =>
   encodePutRequest(makePutRequest({ key: text.encode(key), value: text.encode(key) }));
@@ -244,7 +244,7 @@ test("a program of clientv3 goes on through stops and kills, and nothing is done
   await cluster.sameHash();
 });
 
-longTest("that program finds a write that is lost and an event that nobody saw", async () => {
+test("that program finds a write that is lost and an event that nobody saw", async () => {
   for (const plant of ["lost", "unseen"]) {
     // Keys from an earlier run would count as a violation.
     await using server = await ServerProcess.start({ kind: targetKind() });

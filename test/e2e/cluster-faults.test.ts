@@ -1,17 +1,21 @@
 // Stops and kills members, and cuts or blackholes their links. Meanwhile clients record a history, which
-// porcupine checks. QUORATE_LONG=1 runs for ten minutes.
+// porcupine checks.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { byTier } from "../tier.ts";
 import { CuttingProxy } from "../integration/rafthttp/cutting-proxy.ts";
 import { peer } from "../peers/peers.ts";
 import { type Finished, run } from "./command.ts";
 import type { Kind, ServerProcess } from "./server-process.ts";
 import { TestCluster } from "./test-cluster.ts";
 import { writtenBeyond } from "./progress.ts";
+import { seededRandom } from "../../src/base/index.ts";
+import { scaled } from "../scale.ts";
+import { seedOf } from "../seed.ts";
 
-const seconds = byTier(12, 600);
+const random = seededRandom(seedOf());
+/** Long enough for each fault to strike once while the clients record. */
+const seconds = scaled(30);
 const outageMilliseconds = 1700;
 /** More than half an election timeout in each direction. */
 const lateMilliseconds = 600;
@@ -50,7 +54,7 @@ class Scene {
 
   other(victim: ServerProcess): ServerProcess {
     const others = this.cluster.members.filter((one) => one !== victim);
-    return others[Math.floor(Math.random() * others.length)]!;
+    return others[random.below(others.length)]!;
   }
 }
 
@@ -106,15 +110,14 @@ async function withFaults(kinds: readonly Kind[], note: (line: string) => void):
     const scene = new Scene(cluster, proxies);
     await scene.learn();
     const args = [`-endpoint=${cluster.endpoints}`, `-seconds=${seconds}`, "-clients=6"];
-    args.push("-rate=40", `-seed=${process.env["QUORATE_SEED"] ?? 0}`);
+    args.push("-rate=40", `-seed=${seedOf()}`);
     const waitMillisecondsMax = (seconds + 150) * 1000;
     const checked = run(peer("linearizable"), args, { waitMillisecondsMax });
     await writtenBeyond(cluster.members[0]!.endpoint, 1);
     const endMs = performance.now() + (seconds - 2) * 1000;
     const names = Object.keys(faults);
-    // A short run does not reach every fault, so start at a random one.
-    const first = Math.floor(Math.random() * names.length);
-    for (let turn = first; performance.now() < endMs; turn++) {
+    const first = random.below(names.length);
+    for (let turn = first; turn < first + names.length || performance.now() < endMs; turn++) {
       const name = names[turn % names.length]!;
       // Targets the leader, and a follower in every second pass through the faults.
       const leader = await cluster.leader();
@@ -134,7 +137,7 @@ async function withFaults(kinds: readonly Kind[], note: (line: string) => void):
 
 for (const kinds of [
   ["quorate", "quorate", "quorate"],
-  ...(seconds > 60 ? [["quorate", "etcd", "quorate"] as const] : []),
+  ["quorate", "etcd", "quorate"],
 ] as readonly (readonly Kind[])[]) {
   test(`${kinds.join(", ")}: the clients' history under faults is linearizable`, async (t) => {
     const done = await withFaults(kinds, (line) => t.diagnostic(line));

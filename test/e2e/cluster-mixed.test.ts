@@ -1,21 +1,21 @@
-// Clusters with both Quorate and etcd members. QUORATE_LONG=1 adds the slow tests.
+// Clusters with both Quorate and etcd members.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { byTier, firstUnlessLong, isLong } from "../tier.ts";
 import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import { type Kind, type ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
+import { scaled } from "../scale.ts";
 
 /** With these flags a late member needs a snapshot. */
 const flags = [
-  `--snapshot-count=${byTier(60, 300)}`,
-  `--snapshot-catchup-entries=${byTier(20, 100)}`,
+  `--snapshot-count=${scaled(60, 300)}`,
+  `--snapshot-catchup-entries=${scaled(20, 100)}`,
   "--strict-reconfig-check=false",
   steadyLeader,
 ];
 /** The writes between two steps of a test. */
-const stepWrites = byTier(25, 100);
+const stepWrites = scaled(25, 100);
 const badLine = /"level":"(?:fatal|panic|dpanic)"|found data corruption|CORRUPT|mismatch/;
 const loadOn = (cluster: TestCluster): PutLoad =>
   new PutLoad(() => cluster.members.map(({ endpoint }) => endpoint), {
@@ -60,7 +60,7 @@ const layouts: readonly (readonly Kind[])[] = [
   ["etcd", "etcd", "quorate"],
 ];
 
-for (const kinds of firstUnlessLong(1, layouts)) {
+for (const kinds of layouts) {
   test(`${kinds.join(", ")}: each leads in turn, and all hold the same`, async () => {
     await using cluster = await TestCluster.start(kinds, { flags });
     await using load = loadOn(cluster);
@@ -95,7 +95,7 @@ for (const [founder, newcomer] of newcomers) {
       pauseMilliseconds: 0,
       ...lightWhenIdle,
     });
-    await load.more(byTier(180, 900));
+    await load.more(scaled(180, 900));
     const learner = await cluster.add(newcomer, { name: "learner", isLearner: true });
     assert.match(learner.log, /applied snapshot/);
     await cluster.promote(await cluster.idOf(learner));
@@ -116,7 +116,7 @@ test("etcd's corruption check finds nothing among members of both kinds", async 
   });
   await using load = loadOn(cluster);
   await cluster.moveLeader(cluster.members[0]!);
-  const endMs = performance.now() + (isLong ? 600_000 : 4_000);
+  const endMs = performance.now() + scaled(4000);
   while (performance.now() < endMs) {
     await load.more(20);
     await pause(500);
@@ -127,29 +127,3 @@ test("etcd's corruption check finds nothing among members of both kinds", async 
   assert.equal(await cluster.ctl("alarm", "list"), "");
   await finish(cluster, load);
 });
-
-/** Writes half a gigabyte, which a late member can get only by snapshot. */
-async function fill(cluster: TestCluster): Promise<void> {
-  const value = Buffer.alloc(1_000_000, "v").toString("base64");
-  const [first] = cluster.members;
-  for (let key = 0; key < 520; key++) {
-    const body = JSON.stringify({ key: Buffer.from(`big/${key}`).toString("base64"), value });
-    const url = `http://${first!.endpoint}/v3/kv/put`;
-    const response = await fetch(url, { method: "POST", body });
-    assert.equal(response.status, 200, await response.text());
-  }
-}
-
-for (const [founder, newcomer] of isLong ? newcomers : []) {
-  test(`a ${newcomer} member takes a snapshot of 500 MB from ${founder}`, async (t) => {
-    const readyMilliseconds = 300_000;
-    await using cluster = await TestCluster.start([founder], { flags, readyMilliseconds });
-    await fill(cluster);
-    const startMs = performance.now();
-    const learner = await cluster.add(newcomer, { name: "learner", isLearner: true });
-    t.diagnostic(`${Math.round(performance.now() - startMs)} ms from member add to service`);
-    assert.match(learner.log, /applied snapshot/);
-    await cluster.promote(await cluster.idOf(learner));
-    await cluster.sameHash();
-  });
-}

@@ -2,11 +2,10 @@
 // else from a snapshot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { byTier } from "../tier.ts";
 import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import type { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
-import { longTest } from "../long-test.ts";
+import { scaled } from "../scale.ts";
 
 const sentSnapshot = /sent snapshot index/;
 
@@ -43,23 +42,21 @@ async function withLoad(
 test("the cluster writes while a follower is frozen, and it catches up from the log", () =>
   withLoad(100_000, async ({ leader, follower, load }) => {
     process.kill(follower.pid, "SIGSTOP");
-    await load.more(byTier(80, 200));
+    await load.more(scaled(80, 200));
     process.kill(follower.pid, "SIGCONT");
     await load.more(30);
     await follower.kill();
-    await load.more(byTier(80, 200));
+    await load.more(scaled(80, 200));
     await follower.restart();
     await load.more(30);
     assert.doesNotMatch(leader.log, sentSnapshot);
   }));
 
-// cluster.test.ts also sends the database to late members.
-longTest("a follower too far behind is sent the database, and writes go on meanwhile", () =>
+test("a follower too far behind is sent the database, and writes go on meanwhile", () =>
   withLoad(50, async ({ leader, follower, load }) => {
     await follower.kill();
     await load.more(300);
     await follower.restart();
     await load.more(30);
     assert.match(leader.log, sentSnapshot);
-  }),
-);
+  }));

@@ -1,17 +1,18 @@
-// kill -9 under load, again and again: nothing acknowledged may be lost. QUORATE_CRASH_ROUNDS=50 for the
-// long run.
+// kill -9 under load, again and again: nothing acknowledged may be lost.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface, type Interface } from "node:readline";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { peer } from "../peers/peers.ts";
-import { longTest } from "../long-test.ts";
 import { run } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
 import { revisionAt, writtenBeyond } from "./progress.ts";
+import { seededRandom } from "../../src/base/index.ts";
+import { scaled } from "../scale.ts";
+import { seedOf } from "../seed.ts";
 
-const roundsInCi = 3;
+const random = seededRandom(seedOf());
 const loadMilliseconds = { least: 300, most: 1200 };
 const answerMilliseconds = 120_000;
 
@@ -49,14 +50,14 @@ class CrashCheck {
 }
 
 test("what was acknowledged before a kill -9 is there after the restart", async (t) => {
-  const rounds = Number(process.env["QUORATE_CRASH_ROUNDS"] ?? roundsInCi);
+  const rounds = scaled(3);
   await using server = await ServerProcess.start({ kind: targetKind() });
   const check = new CrashCheck(server.endpoint);
   try {
     assert.equal(await check.answer(), "writing");
     for (let round = 1; round <= rounds; round++) {
       const { least, most } = loadMilliseconds;
-      await pause(least + Math.random() * (most - least));
+      await pause(least + random.below(most - least));
       await server.kill();
       await server.restart();
       const answer = await check.ask(round === rounds ? "quit" : "verify");
@@ -68,7 +69,7 @@ test("what was acknowledged before a kill -9 is there after the restart", async 
   }
 });
 
-longTest("the crash checker finds faults that are planted in its record", async () => {
+test("the crash checker finds faults that are planted in its record", async () => {
   for (const fault of ["lost", "changed", "twice", "back", "state"]) {
     // Keys from an earlier round would count as a violation.
     await using server = await ServerProcess.start({ kind: targetKind() });
@@ -83,24 +84,19 @@ longTest("the crash checker finds faults that are planted in its record", async 
   }
 });
 
-// cluster-faults.test.ts checks the same with three members.
-longTest("a concurrent history under kill -9 is linearizable", async (t) => {
-  const seconds = Number(process.env["QUORATE_LINEARIZABLE_SECONDS"] ?? 2);
+test("a concurrent history under kill -9 is linearizable", async (t) => {
+  const seconds = scaled(3);
   await using server = await ServerProcess.start({ kind: targetKind() });
   let running = true;
   const checked = run(
     peer("linearizable"),
-    [
-      `-endpoint=${server.endpoint}`,
-      `-seconds=${seconds}`,
-      `-seed=${process.env["QUORATE_SEED"] ?? 0}`,
-    ],
+    [`-endpoint=${server.endpoint}`, `-seconds=${seconds}`, `-seed=${seedOf()}`],
     { waitMillisecondsMax: (seconds + 150) * 1000 },
   );
   await writtenBeyond(server.endpoint, 1);
   const stop = setTimeout(() => (running = false), (seconds - 1) * 1000);
   while (running) {
-    await pause(800 + Math.random() * 800);
+    await pause(800 + random.below(800));
     await server.kill();
     await server.restart();
   }
@@ -110,7 +106,7 @@ longTest("a concurrent history under kill -9 is linearizable", async (t) => {
   assert.equal(done.code, 0, done.stdout);
 });
 
-longTest("the linearizability checker finds faults that are planted in its history", async () => {
+test("the linearizability checker finds faults that are planted in its history", async () => {
   for (const fault of ["stale", "value", "revision"]) {
     // The checker expects an empty store.
     await using server = await ServerProcess.start({ kind: targetKind() });

@@ -1,7 +1,6 @@
 // Quorate and etcd members form one cluster through the v3 discovery service.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { firstUnlessLong } from "../tier.ts";
 import { etcdctl } from "./command.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
 import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
@@ -28,10 +27,10 @@ const member = (kind: Kind, name: string, service: ServerProcess): Promise<Serve
     ],
   });
 
-for (const [service, third] of firstUnlessLong(1, [
+for (const [service, third] of [
   ["quorate", "etcd"],
   ["etcd", "quorate"],
-] as const)) {
+] as const) {
   test(`two of ours and one of ${third} find each other by a discovery service of ${service}`, async () => {
     await using registry = await ServerProcess.start({ kind: service });
     await ctl(registry.endpoint, "put", "/_etcd/registry/one/_config/size", "3");

@@ -1,5 +1,5 @@
 // What Go's etcd says to a command line, its variables or its configuration file. Asking it a thousand times
-// is slow, so `npm test` reads the answers from a file. The long tier asks again, and compares.
+// is slow, so the answers come from a file. With QUORATE_RECORD=check, etcd is asked again and must agree.
 // QUORATE_RECORD=1 rewrites the file of the test that runs.
 import assert from "node:assert/strict";
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
@@ -7,7 +7,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
 import { peer } from "../peers/peers.ts";
-import { isLong } from "../tier.ts";
 import { ended, type Verdict, verdictOf } from "./flag-verdicts.ts";
 
 interface Question {
@@ -17,6 +16,7 @@ interface Question {
 }
 
 const isRecording = process.env["QUORATE_RECORD"] === "1";
+const isChecking = process.env["QUORATE_RECORD"] === "check";
 
 async function ask({ args = [], variables, configFile }: Question): Promise<Verdict> {
   using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-flags-"));
@@ -45,7 +45,7 @@ export function etcdVerdicts(name: string): (question: Question) => Promise<Verd
   }
   return async (question) => {
     const text = textOf(question);
-    if (isLong && text in recorded) assert.equal(await ask(question), recorded[text], text);
+    if (isChecking && text in recorded) assert.equal(await ask(question), recorded[text], text);
     return (recorded[text] ??= await ask(question));
   };
 }

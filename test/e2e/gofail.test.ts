@@ -5,6 +5,7 @@ import { etcdctl } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
 import { freePorts, ServerProcess } from "./server-process.ts";
 import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
+import { sampled } from "../scale.ts";
 
 /** The failpoints of a single member, and the operation that reaches each. */
 const failpoints: readonly (readonly [name: string, reached: "put" | "compact" | "defrag"])[] = [
@@ -29,8 +30,8 @@ const failpoints: readonly (readonly [name: string, reached: "put" | "compact" |
   ["defragBeforeRename", "defrag"],
 ];
 
-/** QUORATE_FAILPOINTS=all for the long run. */
-const failpointsInCi = [
+/** One of each phase. A larger scale adds the others. */
+const chosenFailpoints = [
   "raftBeforeSave",
   "raftBeforeLeaderSend",
   "raftBeforeAdvance",
@@ -66,9 +67,12 @@ test("a panic at any failpoint ends the process, nothing acknowledged is lost, e
   const list = await (await fetch(`http://${address}/`)).text();
   let tried = 0;
   let acknowledged = 0;
-  const isLong = process.env["QUORATE_FAILPOINTS"] === "all";
+  const chosen = sampled(
+    chosenFailpoints,
+    failpoints.map(([name]) => name),
+  );
   for (const [name, reached] of failpoints) {
-    if (!isLong && !failpointsInCi.includes(name)) continue;
+    if (!chosen.includes(name)) continue;
     assert.match(list, new RegExp(`^${name}=$`, "m"));
     const set = await fetch(`http://${address}/${name}`, { method: "PUT", body: "panic" });
     assert.equal(set.status, 204, name);

@@ -4,23 +4,25 @@ import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { byTier, firstUnlessLong } from "../tier.ts";
-import { seedOf } from "../seed.ts";
 import { peer } from "../peers/peers.ts";
 import { run } from "./command.ts";
 import { databaseOf, inspectDatabase, snapshotFiles, walFiles } from "./directory.ts";
 import { dump, hashOf, sameDump, write } from "./handover.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
 import { writtenBeyond } from "./progress.ts";
+import { seededRandom } from "../../src/base/index.ts";
+import { scaled } from "../scale.ts";
+import { seedOf } from "../seed.ts";
 
+const random = seededRandom(seedOf());
 /** Small limits make snapshots, segment cuts and purges happen. */
 const filesMax = 2;
 const flags = ["--snapshot-count=1000", `--max-wals=${filesMax}`, `--max-snapshots=${filesMax}`];
-const operationsPerTurn = byTier(1200, 3500);
+const operationsPerTurn = scaled(1200, 3500);
 /** Quorate's turns that are interrupted by kill -9 under load. */
 const turnsWithKill = [1, 5];
 /** After this turn, etcdutl defragments Quorate's database. */
-const turnWithDefragmentation = byTier(1, 3);
+const turnWithDefragmentation = scaled(1, 3);
 /** More than a segment of the log, which is 64 MB. */
 const largeValues = 70;
 
@@ -60,7 +62,7 @@ async function killWhileWriting(server: ServerProcess, seed: number): Promise<nu
     `-seed=${seed}`,
   );
   await writtenBeyond(server.endpoint, revisions.at(-1)!);
-  await pause(byTier(100, 1000) + Math.random() * 500);
+  await pause(scaled(100, 1000) + random.below(500));
   await server.kill();
   const written = await writing;
   await inspectDatabase(databaseOf(server.dataDirectory));
@@ -103,7 +105,9 @@ function assertPurged(dataDirectory: string): void {
 
 test("etcd and we take turns on one data directory, and each finds all that the other left", async (t) => {
   const seed = seedOf(t);
-  const turns = firstUnlessLong<Kind>(2, ["etcd", "quorate", "etcd", "quorate", "etcd", "quorate"]);
+  const turns = Array.from({ length: scaled(2, 6) }, (_, at): Kind =>
+    at % 2 === 0 ? "etcd" : "quorate",
+  );
   await using server = await ServerProcess.start({ kind: "etcd", flags });
   let held: string[] | undefined;
   let operations = 0;
@@ -119,8 +123,8 @@ test("etcd and we take turns on one data directory, and each finds all that the 
     const written = await write(
       server.endpoint,
       `-operations=${operationsPerTurn}`,
-      `-compact-every=${byTier(500, 2500)}`,
-      `-history=${byTier(300, 1500)}`,
+      `-compact-every=${scaled(500, 2500)}`,
+      `-history=${scaled(300, 1500)}`,
       `-large=${large}`,
       `-seed=${seed + turn}`,
     );

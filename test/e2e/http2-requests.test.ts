@@ -10,8 +10,7 @@ import {
   makeTestCertificates,
 } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
-import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
-import { kindsOfTier } from "../tier.ts";
+import { bothKinds, freePorts, type Kind, ServerProcess } from "./server-process.ts";
 
 const folder = new CertificateFolder();
 let certs: TestCertificates;
@@ -210,7 +209,7 @@ async function ping(session: ClientHttp2Session, count: number): Promise<string>
 }
 
 test("as in etcd, frequent pings disconnect a client only without TLS", async () => {
-  for (const kind of kindsOfTier) {
+  for (const kind of bothKinds) {
     const { client, clear, member } = await start(kind, false);
     await using _member = member;
     assert.equal(await ping(open(client), 50), "stays", kind);

@@ -5,8 +5,6 @@ import { createHash } from "node:crypto";
 import { request as post, type IncomingMessage } from "node:http";
 import { after, before, test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
-import { env } from "node:process";
-import { byTier } from "../tier.ts";
 import { ownBytes } from "../../src/base/index.ts";
 import {
   decodeKeyValue,
@@ -19,11 +17,12 @@ import {
 import { callUnary, GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
 import { until } from "../until.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
+import { scaled } from "../scale.ts";
 
 const MiB = 1024 * 1024;
 const valueBytes = 1_000_000;
 /** In the long tier, the JSON exceeds V8's longest string. */
-const values = Number(env["QUORATE_VALUES"] ?? byTier(160, 420));
+const values = scaled(160, 420);
 const waitMsMax = 280_000;
 const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Without forced collections, V8 may keep hundreds of megabytes of dead buffers. */

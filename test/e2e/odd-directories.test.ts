@@ -6,8 +6,7 @@ import { test } from "node:test";
 import { ClusterRecords } from "../../src/core/apply/index.ts";
 import { FileBackend } from "../../src/io/backend/index.ts";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
-import { kindsOfTier } from "../tier.ts";
-import { type Kind, ServerProcess } from "./server-process.ts";
+import { bothKinds, type Kind, ServerProcess } from "./server-process.ts";
 
 /** Returns the warnings of one run, without their varying parts. */
 async function warningsOf(kind: Kind): Promise<string[]> {
@@ -54,7 +53,7 @@ test("a database of a newer etcd is refused, as by etcd, and not set back", asyn
   await using server = await ServerProcess.start({ kind: "quorate" });
   await server.end("SIGTERM");
   await markStorage(server.dataDirectory, "3.8.0");
-  for (const kind of kindsOfTier) {
+  for (const kind of bothKinds) {
     await assert.rejects(server.handOver(kind), /version \\"3\.8\.0\\" is not supported/);
   }
   await markStorage(server.dataDirectory, "3.7.0");

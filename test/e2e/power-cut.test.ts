@@ -1,6 +1,6 @@
 // Simulates power cuts on a real file system. ext4 on a loop device is shut down under load, which loses
 // the page cache. After a remount and restart, no acknowledged write may be missing. Needs root and loop
-// devices. QUORATE_POWER_CUTS=50 makes more cuts.
+// devices.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -8,8 +8,12 @@ import { databaseOf, inspectDatabase } from "./directory.ts";
 import { diskFor, type LoopDisk } from "./loop-disk.ts";
 import { ServerProcess } from "./server-process.ts";
 import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
+import { seededRandom } from "../../src/base/index.ts";
+import { scaled } from "../scale.ts";
+import { seedOf } from "../seed.ts";
 
-const cuts = Number(process.env["QUORATE_POWER_CUTS"] ?? 2);
+const random = seededRandom(seedOf());
+const cuts = scaled(4);
 const writers = 16;
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
@@ -68,7 +72,7 @@ async function cutUnderLoad(disk: LoopDisk, server: ServerProcess, load: Load): 
   const loading = load.run(server.endpoint);
   // Cut at a random moment, but only after some writes.
   while (load.writtenCount < before + 100) await pause(5);
-  await pause(Math.random() * 400);
+  await pause(random.below(400));
   await disk.cutPower();
   await server.kill();
   await loading;

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
-import { byTier } from "../tier.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
+import { scaledStride } from "../scale.ts";
 
 export interface LoadOptions {
   writers?: number;
@@ -20,7 +20,7 @@ export interface LoadOptions {
 }
 
 /** Keeps some writes in flight during a test's faults, without taking a whole core for them. */
-export const lightWhenIdle: LoadOptions = { idlePauseMilliseconds: byTier(200, 5) };
+export const lightWhenIdle: LoadOptions = { idlePauseMilliseconds: Math.max(5, scaledStride(50)) };
 
 const base64 = (plain: string): string => Buffer.from(plain).toString("base64");
 

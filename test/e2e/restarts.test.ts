@@ -5,7 +5,6 @@ import { connect } from "node:net";
 import { after, before, test } from "node:test";
 import { decodeHealthCheckResponse, ServingStatus } from "../../src/core/proto/index.ts";
 import { startProxy } from "../proxy/proxy-process.ts";
-import { byTier, firstUnlessLong } from "../tier.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { type Call, grpcCalls, jsonCalls, type Outcome, webSocketCalls } from "./protocol-calls.ts";
@@ -13,6 +12,7 @@ import { RawSession } from "./raw-call.ts";
 import { underLoad } from "./restart-load.ts";
 import { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
+import { scaled } from "../scale.ts";
 
 /** A stop waits about two seconds for running calls. A crowded disk must not use them up. */
 const flags = ["--unsafe-no-fsync"];
@@ -152,8 +152,8 @@ for (const way of ["directly", "through the proxy"]) {
       way === "directly" ? endpoints : (await startProxy(t, "quorate", endpoints)).address;
     await cluster.ctl("del", "--prefix", "restarts");
     const { errors, lost, twice } = await underLoad(target, async () => {
-      for (let round = 0; round < byTier(1, 5); round++) {
-        for (const member of firstUnlessLong(way === "directly" ? 3 : 1, members)) {
+      for (let round = 0; round < scaled(1, 5); round++) {
+        for (const member of members.slice(0, way === "directly" ? 3 : scaled(1))) {
           await cluster.moveLeader(member);
           await member.end("SIGTERM");
           await member.restart();
@@ -201,13 +201,13 @@ test("a member's clients lose no write when leaders of Go's etcd hand over", asy
   const { errors, lost, twice } = await underLoad(
     ours!.endpoint,
     async () => {
-      for (let round = 0; round < byTier(1, 5); round++) {
-        for (const member of byTier(theirs, [...theirs, ...theirs])) await mixed.moveLeader(member);
+      for (let round = 0; round < scaled(1, 5); round++) {
+        for (const member of [...theirs, ...theirs]) await mixed.moveLeader(member);
         await theirs[1]!.end("SIGTERM");
         await theirs[1]!.restart();
       }
     },
-    { rate: byTier(60, 200), deadlineMs: waitMsMax },
+    { rate: scaled(60, 200), deadlineMs: waitMsMax },
   );
   assert.deepEqual({ errors, lost, twice }, { errors: {}, lost: 0, twice: 0 });
 });

@@ -14,6 +14,9 @@ export { freePorts };
 /** `etcd` is the real one, written in Go; `quorate` is ours. */
 export type Kind = "etcd" | "quorate";
 
+/** For a scenario with fixed expectations, which Go's etcd must meet too. */
+export const bothKinds: readonly Kind[] = ["etcd", "quorate"];
+
 export interface ServerOptions {
   kind: Kind;
   /** Another executable than that of the kind, such as a released build. */

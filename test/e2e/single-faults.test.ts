@@ -1,18 +1,18 @@
 // Damages one spot in a stopped member's directory, many times over. The member must refuse to start, stop
-// before serving the damage, or be unaffected. QUORATE_SINGLE_FAULTS=1000 makes more faults, and
-// QUORATE_SEED repeats them.
+// before serving the damage, or be unaffected.
 import assert from "node:assert/strict";
 import { globSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { seedOf } from "../seed.ts";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
 import { peer } from "../peers/peers.ts";
 import { run } from "./command.ts";
 import { write } from "./handover.ts";
 import { ServerProcess } from "./server-process.ts";
+import { scaled } from "../scale.ts";
+import { seedOf } from "../seed.ts";
 
-const rounds = Number(process.env["QUORATE_SINGLE_FAULTS"] ?? 3);
+const rounds = scaled(6);
 const sectorBytes = 512;
 const readyMilliseconds = 120_000;
 /** The revisions to compare, counted back from the newest. */

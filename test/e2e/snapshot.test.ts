@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { peer } from "../peers/peers.ts";
-import { byTier } from "../tier.ts";
 import { etcdctl, run } from "./command.ts";
 import { databaseOf, etcdutl, inspectDatabase } from "./directory.ts";
 import { dump, hashOf, sameDump, write, type Written } from "./handover.ts";
 import { type Kind, ServerProcess, targetKind } from "./server-process.ts";
+import { scaled } from "../scale.ts";
 
 /** A snapshot stream ends with the SHA-256 of its content. */
 const suffixBytes = 32;
@@ -70,7 +70,7 @@ test("a saved snapshot, restored, holds the same for etcd and for us, and after 
   await using server = await ServerProcess.start({ kind: targetKind() });
   await write(
     server.endpoint,
-    `-operations=${byTier(1100, 3000)}`,
+    `-operations=${scaled(1100, 3000)}`,
     "-compact-every=1000",
     "-history=500",
   );
@@ -82,7 +82,7 @@ test("a saved snapshot, restored, holds the same for etcd and for us, and after 
   for (const kind of ["etcd", "quorate"] as const) {
     await using copy = await restored(file, kind);
     sameDump(withoutCluster(await dump(copy.endpoint, revisions)), held, kind);
-    await write(copy.endpoint, `-operations=${byTier(100, 500)}`, "-compact-every=0");
+    await write(copy.endpoint, `-operations=${scaled(100, 500)}`, "-compact-every=0");
     const later = await dump(copy.endpoint, [...revisions, 0]);
     await copy.end("SIGTERM");
     await copy.handOver(kind === "etcd" ? "quorate" : "etcd");
@@ -97,18 +97,18 @@ test("a snapshot taken under load is the store at one revision", async () => {
   await using server = await ServerProcess.start({ kind: targetKind() });
   await write(
     server.endpoint,
-    `-operations=${byTier(200, 1500)}`,
-    `-large=${byTier(8, 20)}`,
+    `-operations=${scaled(200, 1500)}`,
+    `-large=${scaled(8, 20)}`,
     "-compact-every=0",
   );
   let writing = true;
   const load = write(
     server.endpoint,
-    `-operations=${byTier(1000, 3000)}`,
+    `-operations=${scaled(1000, 3000)}`,
     "-compact-every=0",
   ).finally(() => (writing = false));
   const snapshots: { file: string; hash: number }[] = [];
-  while (writing && snapshots.length < byTier(2, 3)) {
+  while (writing && snapshots.length < scaled(2, 3)) {
     snapshots.push(await save(server, `load-${snapshots.length}.db`));
   }
   await load;
@@ -126,7 +126,7 @@ test("a snapshot taken under load is the store at one revision", async () => {
 
 test("defragmentation under load loses nothing and gives the space back", async (t) => {
   await using server = await ServerProcess.start({ kind: targetKind() });
-  const count = byTier(15_000, 40_000);
+  const count = scaled(15_000, 40_000);
   const fill = [`-count=${count}`, "-value-size=400", "-prefix=filling/"];
   const filled = await run(peer("preload"), [`-endpoint=${server.endpoint}`, ...fill]);
   assert.equal(filled.code, 0, filled.stdout);
@@ -140,11 +140,11 @@ test("defragmentation under load loses nothing and gives the space back", async 
   const rounds: Promise<Written>[] = [];
   const load = (async () => {
     while (defragmenting) {
-      rounds.push(write(server.endpoint, `-operations=${byTier(200, 700)}`, "-compact-every=0"));
+      rounds.push(write(server.endpoint, `-operations=${scaled(200, 700)}`, "-compact-every=0"));
       await rounds.at(-1);
     }
   })();
-  for (let round = 0; round < byTier(1, 2); round++) {
+  for (let round = 0; round < scaled(1, 2); round++) {
     await ctl(server, "--command-timeout=60s", "defrag");
     await pause(200);
   }

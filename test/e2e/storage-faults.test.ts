@@ -1,6 +1,5 @@
 // Uses strace to kill a member at a storage system call, or to fail a sync. No acknowledged write may be
-// lost, and no failed sync ignored. QUORATE_STORAGE_FAULTS=all kills at each of the first 500 calls and
-// fails each of the first 100 syncs. A range such as 301-400 runs a part of that.
+// lost, and no failed sync ignored.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -11,9 +10,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { inspectDatabase, databaseOf } from "./directory.ts";
 import { executable, freePorts } from "./server-process.ts";
 import { waitMsMax as waitMillisecondsMax } from "../wait-limit.ts";
+import { sampled } from "../scale.ts";
 
-const asked = process.env["QUORATE_STORAGE_FAULTS"];
-const [from = 1, to = Infinity] = asked === "all" ? [] : (asked?.split("-").map(Number) ?? []);
 const calls = "pwrite64,pwritev,fdatasync,fsync,rename,ftruncate,fallocate,unlink,mkdir";
 /** The longest that a member may keep serving after a failed sync of its database. */
 const graceMilliseconds = 3000;
@@ -145,17 +143,18 @@ async function tracedMemberFor(t: TestContext): Promise<TracedMember | undefined
   return undefined;
 }
 
-/** Returns the calls to fail: `few` by default, or those that the variable selects. */
+/** Returns the calls to fail: `few`, and at a large scale each up to `last`. */
 const callsToFail = (few: readonly number[], last: number): readonly number[] =>
-  asked === undefined
-    ? few
-    : Array.from({ length: last }, (_, at) => at + 1).filter((at) => at >= from && at <= to);
+  sampled(
+    few,
+    Array.from({ length: last }, (_, at) => at + 1),
+  );
 
 test("killed at any storage system call, the next start has all that was acknowledged", async (t) => {
   const traced = await tracedMemberFor(t);
   if (traced === undefined) return;
   try {
-    for (const when of callsToFail([1, 11, 26, 90], 500)) {
+    for (const when of callsToFail([1, 6, 11, 16, 26, 40, 90, 200], 500)) {
       // Every fifth run starts on an empty directory.
       if (when % 5 === 1) startAnew(traced);
       await traced.begin(`inject=${calls}:signal=KILL:when=${when}`);
@@ -181,7 +180,7 @@ test("a sync that fails ends the member, and nothing is acknowledged after it", 
   const traced = await tracedMemberFor(t);
   if (traced === undefined) return;
   try {
-    for (const when of callsToFail([3, 20], 100)) {
+    for (const when of callsToFail([1, 3, 20, 60], 100)) {
       await traced.begin(`inject=fdatasync:error=EIO:when=${when}`);
       await traced.load(400);
       await traced.over(`sync ${when}`);

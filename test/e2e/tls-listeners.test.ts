@@ -9,8 +9,7 @@ import {
   makeTestCertificates,
 } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder, type Issued } from "../integration/tls/certificates.ts";
-import { freePorts, type Kind, ServerProcess } from "./server-process.ts";
-import { kindsOfTier } from "../tier.ts";
+import { bothKinds, freePorts, type Kind, ServerProcess } from "./server-process.ts";
 
 const folder = new CertificateFolder();
 let certs: TestCertificates;
@@ -126,7 +125,7 @@ function chosenBy(kind: Kind, port: Port, offered: readonly string[] | undefined
 }
 
 test("each listener chooses a protocol of those that are offered, or refuses", async () => {
-  for (const kind of kindsOfTier) {
+  for (const kind of bothKinds) {
     await using served = await secureMember(kind);
     for (const port of ports) {
       for (const alpn of offers) {
@@ -146,7 +145,7 @@ test("a renewed certificate and a new CRL take effect without a restart", async 
     certs.ca,
   );
   const hex = ({ serialNumber }: Issued): string => serialNumber.toString(16).toUpperCase();
-  for (const kind of kindsOfTier) {
+  for (const kind of bothKinds) {
     await using served = await secureMember(kind);
     const all = async (as: string): Promise<[string, boolean, string][]> => {
       const rows: [string, boolean, string][] = [];
@@ -173,7 +172,7 @@ test("a renewed certificate and a new CRL take effect without a restart", async 
 });
 
 test("--peer-auto-tls and --auto-tls serve all listeners with certificates of their own", async () => {
-  for (const kind of kindsOfTier) {
+  for (const kind of bothKinds) {
     const [client = 0, peer = 0, metrics = 0] = await freePorts(3);
     const flags = [
       "--auto-tls",

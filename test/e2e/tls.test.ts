@@ -12,8 +12,7 @@ import {
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { until } from "../until.ts";
 import { etcdctl, run } from "./command.ts";
-import { executable, freePorts, ServerProcess } from "./server-process.ts";
-import { kindsOfTier } from "../tier.ts";
+import { bothKinds, executable, freePorts, ServerProcess } from "./server-process.ts";
 
 const folder = new CertificateFolder();
 let certs: TestCertificates;
@@ -199,7 +198,7 @@ test("a start is refused as by etcd, in its words and with its exit code", async
     [["--discovery-fallback=proxy"], "v2 proxy is deprecated, and --discovery-fallback can't be"],
   ];
   for (const [flags, words] of rows) {
-    for (const kind of kindsOfTier) {
+    for (const kind of bothKinds) {
       const data = `${folder.path}/refused-${kind}`;
       const args = [
         `--data-dir=${data}`,

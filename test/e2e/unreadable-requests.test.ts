@@ -5,8 +5,7 @@ import { test } from "node:test";
 import { serviceDescriptors } from "../../src/core/proto/index.ts";
 import { etcdctl } from "./command.ts";
 import { type End, RawSession } from "./raw-call.ts";
-import { type Kind, ServerProcess } from "./server-process.ts";
-import { kindsOfTier } from "../tier.ts";
+import { bothKinds, type Kind, ServerProcess } from "./server-process.ts";
 
 /** A field that declares 255 bytes and has none. */
 const unreadable = Uint8Array.of(0x0a, 0xff, 0x01);
@@ -52,7 +51,7 @@ function nested(levels: number): Uint8Array {
 }
 
 test("a transaction that nests too deep has too many operations, slow or not", async () => {
-  for (const kind of kindsOfTier) {
+  for (const kind of bothKinds) {
     await using server = await ServerProcess.start({ kind, flags: everyCallIsSlow });
     const session = new RawSession(server.endpoint);
     const { message } = await session.call("KV/Txn", nested(3000)).ended;

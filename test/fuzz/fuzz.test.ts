@@ -1,22 +1,19 @@
-// Runs every fuzz target briefly, with new seeds. QUORATE_FUZZ=5000000 sets the inputs per target
-// instead.
+// Runs every fuzz target on a fixed number of inputs.
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { run } from "../e2e/command.ts";
-import { byTier } from "../tier.ts";
 import { targets } from "./targets.ts";
+import { scaled } from "../scale.ts";
 
 const root = join(import.meta.dirname, "../..");
 
 test("no input makes a decoder crash, hang, grow, or lose what it read", async (t) => {
-  const whole = process.env["QUORATE_FUZZ"];
-  const args =
-    whole === undefined ? ["--executions=1000000", `--seconds=${byTier(0.1, 1)}`, "--jobs=1"] : [];
+  const args = [`--executions=${scaled(2000)}`];
   const main = join(import.meta.dirname, "main.ts");
   const done = await run(process.execPath, [main, ...args], {
-    waitMillisecondsMax: whole === undefined ? 600_000 : 86_400_000,
+    waitMillisecondsMax: 86_400_000,
   });
   assert.equal(done.code, 0, done.stdout + done.stderr);
   const rows = done.stdout.trim().split("\n");

@@ -6,8 +6,8 @@ import process from "node:process";
 import { parseArgs } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { seedOf } from "../seed.ts";
 import { type Target, targets } from "./targets.ts";
+import { seedOf } from "../seed.ts";
 
 const growthBytesMax = 64 * 2 ** 20;
 const silenceMsMax = 120_000;
@@ -16,7 +16,7 @@ const executionsBetweenChecks = 200;
 const { values } = parseArgs({
   options: {
     target: { type: "string", default: [...targets.keys()].join(",") },
-    executions: { type: "string", default: process.env["QUORATE_FUZZ"] ?? "20000" },
+    executions: { type: "string", default: "20000" },
     seconds: { type: "string", default: "86400" },
     seed: { type: "string", default: String(seedOf()) },
     jobs: { type: "string", default: "1" },

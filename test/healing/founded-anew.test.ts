@@ -9,7 +9,6 @@ import { databaseOf } from "../e2e/directory.ts";
 import type { Kind, ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { until } from "../until.ts";
-import { firstUnlessLong } from "../tier.ts";
 import { damages, nextLine } from "./damage.ts";
 
 const flags = ["--heartbeat-interval=50", "--election-timeout=500", "--corrupt-check-time=1s"];
@@ -30,7 +29,7 @@ async function foundAnew(cluster: TestCluster): Promise<ServerProcess> {
 const start = (peers: Kind): Promise<TestCluster> =>
   TestCluster.start(["quorate", peers, peers], { flags });
 
-for (const peers of firstUnlessLong<Kind>(1, ["quorate", "etcd"])) {
+for (const peers of ["quorate", "etcd"] as const) {
   test(`the last true member refuses to join, and its advice brings the data back (${peers})`, async () => {
     await using cluster = await start(peers);
     const survivor = await foundAnew(cluster);

@@ -1,5 +1,4 @@
-// Damages the files of real members, in clusters with etcd and with Quorate. QUORATE_REAL_REPAIRS=70 makes
-// 70 faults under a Go leader instead of two.
+// Damages the files of real members, in clusters with etcd and with Quorate.
 import assert from "node:assert/strict";
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -11,12 +10,12 @@ import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { type ClusterOptions, TestCluster } from "../e2e/test-cluster.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
-import { longTest } from "../long-test.ts";
 import { tool } from "../peers/peers.ts";
 import { until } from "../until.ts";
 import { damages, linesWith, marker, nextLine, repairedLine } from "./damage.ts";
+import { scaled } from "../scale.ts";
 
-const rounds = Number(process.env["QUORATE_REAL_REPAIRS"] ?? 2);
+const rounds = scaled(2);
 const quick = ["--heartbeat-interval=50", "--election-timeout=500"];
 const bySnapshot = [...quick, "--snapshot-count=5", "--snapshot-catchup-entries=2"];
 const withGo = ["quorate", "etcd", "etcd"] as const;
@@ -265,8 +264,7 @@ describe("a damaged member", { concurrency: 2 }, () => {
   test("is repaired by a Go leader under load, and Go's etcd starts on the result", underGoLeader);
   test("that leads and serves is repaired inside its process, and can lead again", whileServing);
   test("with a new disk is repaired while auth and peer certificates are required", withAuthAndTls);
-  // simulated.test.ts has repairs that wait for a member, and that are interrupted.
-  longTest("touches no file without a quorum, and its repair survives kills", withoutQuorum);
+  test("touches no file without a quorum, and its repair survives kills", withoutQuorum);
   test("that raised CORRUPT against a sound one repairs itself and disarms the alarm", afterAlarm);
   test("whose whole directory is an older copy comes back with the newest write", fromOlderCopy);
   test("that is a learner is repaired by the only voter; an empty twin is refused", asLearner);

@@ -1,6 +1,5 @@
 // One request deletes a million keys. In a single step, that would delay the leader's heartbeats.
 import assert from "node:assert/strict";
-import { env } from "node:process";
 import { after, before, test } from "node:test";
 import {
   decodeDeleteRangeResponse,
@@ -23,9 +22,10 @@ import {
 import { callUnary, GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
 import { targetKind } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
+import { scaled } from "../scale.ts";
 
 /** `QUORATE_DELETED=100000` makes a shorter run. */
-const keyCount = Number(env["QUORATE_DELETED"] ?? 1_000_000);
+const keyCount = scaled(1_000_000);
 const opsMax = 1000;
 const waitMsMax = 120_000;
 const text = new TextEncoder();

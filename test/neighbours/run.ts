@@ -10,6 +10,7 @@ import { Connection } from "./connection.ts";
 import { type HonestCalls, honestCalls, put, store } from "./honest-client.ts";
 import { keysOf, lastKey, Neighbour } from "./neighbour.ts";
 import type { Scenario } from "./scenario.ts";
+import type { Judging } from "../judging.ts";
 
 const MiB = 1024 * 1024;
 /** An honest call takes milliseconds. One that has no answer by now counts as not served. */
@@ -92,7 +93,11 @@ const looksFrozen = ({ route, method, bytesPerSecond, budget }: Scenario): boole
 /** What went wrong, by the name of the check. */
 export type Complaints = Record<string, string>;
 
-export async function run(kind: Kind, scenario: Scenario): Promise<Complaints> {
+export async function run(
+  kind: Kind,
+  scenario: Scenario,
+  { measures }: Judging,
+): Promise<Complaints> {
   await using setup = await setUp(kind, scenario);
   const { member, direct, neighbour } = setup;
   const complaints: Complaints = {};
@@ -145,7 +150,7 @@ export async function run(kind: Kind, scenario: Scenario): Promise<Complaints> {
     );
   }
   const grownBytes = peakBytes - idleBytes;
-  if (kind === "quorate" && grownBytes > budgets[scenario.budget] + uncoveredBytesMax) {
+  if (measures && kind === "quorate" && grownBytes > budgets[scenario.budget] + uncoveredBytesMax) {
     complaints["memory"] = `grew by ${Math.round(grownBytes / MiB)} MiB`;
   }
   return complaints;

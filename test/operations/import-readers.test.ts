@@ -3,11 +3,12 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { parse } from "dotenv";
-import fc from "fast-check";
 import { OperationError } from "../../src/operations/connection/index.ts";
 import { type ImportFormat, parseImport } from "../../src/operations/transfer/index.ts";
+import { fc } from "../fast-check.ts";
+import { seedOf } from "../seed.ts";
 
-const seed = Number(process.env["QUORATE_SEED"] ?? Date.now()) % 2 ** 31;
+const seed = seedOf();
 
 const textOf = (...units: string[]) =>
   fc.string({

@@ -10,10 +10,11 @@ import { TestCluster } from "../e2e/test-cluster.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
 import { fill, outputOf, quorate, refusalOf, smallQuota } from "./quorate.ts";
+import { sampled } from "../scale.ts";
 
 /** Compaction, two followers, the hand-over, the old leader, the alarms. */
 const allSteps = [0, 1, 2, 3, 4, 5];
-const killedSteps = process.env["QUORATE_RECOVERY_STEPS"] === "all" ? allSteps : [2];
+const killedSteps = sampled([2], allSteps);
 
 /** As an operator would, runs the command again if an election on a busy machine stopped it. */
 const recover = (etcd: Etcd): Promise<string> =>

@@ -8,13 +8,12 @@ import type { Report } from "../../src/operations/doctor/index.ts";
 import { Site as BackupSite } from "../backup/site.ts";
 import { etcdctl, run } from "../e2e/command.ts";
 import { PutLoad } from "../e2e/put-load.ts";
-import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { bothKinds, freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { damages, marker } from "../healing/damage.ts";
 import { CuttingProxy } from "../integration/rafthttp/cutting-proxy.ts";
 import { tool } from "../peers/peers.ts";
 import { until } from "../until.ts";
-import { kindsOfTier } from "../tier.ts";
 import { quorate } from "./quorate.ts";
 
 /** Three members whose peer traffic passes through proxies. */
@@ -28,7 +27,7 @@ interface Site {
 interface Trouble {
   readonly name: string;
   readonly only?: Kind;
-  /** Runs in `npm test`. The others run in the long tier. */
+  /** Runs in `npm run test:e2e`. The others run in the long tier. */
   readonly isQuick?: true;
   readonly run: (site: Site) => Promise<void>;
 }
@@ -403,7 +402,7 @@ async function withSite(kind: Kind, work: Trouble["run"]): Promise<void> {
 export function testTroubles(tier: "quick" | "long"): void {
   for (const { name, only, isQuick = false, run: work } of troubles) {
     if (isQuick !== (tier === "quick")) continue;
-    const kinds = isQuick ? kindsOfTier : (["quorate", "etcd"] as const);
+    const kinds = isQuick ? bothKinds : (["quorate", "etcd"] as const);
     for (const kind of only === undefined ? kinds : [only])
       void test(`it finds ${name} (${kind})`, () => withSite(kind, work));
   }

@@ -2,27 +2,14 @@
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { after, test } from "node:test";
 import manifest from "../../package.json" with { type: "json" };
-import { longTest } from "../long-test.ts";
 import { projectRoot } from "../project-root.ts";
-import { newFolder, quietly, run } from "./packed.ts";
+import { newFolder, run } from "./packed.ts";
+import { versionAfterInstall } from "./git-install.ts";
 
 const folder = newFolder();
 after(() => rmSync(folder, { recursive: true, force: true }));
-
-/** Installs from a repository, and returns what the installed `etcd --version` prints. */
-function versionAfterInstall(repository: string, how: "globally" | "locally"): string {
-  const installed = join(folder, how);
-  rmSync(installed, { recursive: true, force: true });
-  mkdirSync(installed);
-  const url = `git+${pathToFileURL(repository).href.replace(/\/$/, "")}`;
-  const flags = how === "globally" ? ["-g", "--prefix", "."] : [];
-  run("npm", ["install", ...flags, ...quietly, url], { cwd: installed });
-  const etcd = how === "globally" ? "bin/etcd" : "node_modules/.bin/etcd";
-  return run(join(installed, etcd), ["--version"], { cwd: folder });
-}
 
 // install.test.ts runs the real build. Here a small one stands in for it, and for its tools.
 test("a global install from git fetches the build tools, and outlives npm's clone", () => {
@@ -56,9 +43,3 @@ test("a global install from git fetches the build tools, and outlives npm's clon
   }
   assert.equal(versionAfterInstall(repository, "globally"), "built\n");
 });
-
-for (const how of ["globally", "locally"] as const) {
-  longTest(`npm installs this repository ${how} from a git URL`, () => {
-    assert.match(versionAfterInstall(projectRoot, how), /^etcd Version: /);
-  });
-}

@@ -15,10 +15,9 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
-import { npmTool } from "../npm-tool.ts";
-import { longTest } from "../long-test.ts";
+import { fetchedTool } from "../npm-tool.ts";
 import { nodeFolder, nodeVersions } from "./nodes.ts";
-import { newFolder, npmPackage, quietly, run } from "./packed.ts";
+import { newFolder, pack, quietly, run } from "./packed.ts";
 
 const folder = newFolder();
 const installed = join(folder, "an empty folder");
@@ -27,7 +26,7 @@ let archive = "";
 const program = (name: string): string => join(installed, "node_modules/.bin", name);
 
 before(() => {
-  archive = npmPackage();
+  archive = pack(folder);
   mkdirSync(installed);
   run("npm", ["install", ...quietly, archive], { cwd: installed });
   process.env["QUORATE_SERVER"] = program("etcd");
@@ -59,16 +58,12 @@ async function putAndGet(path: string): Promise<void> {
 }
 
 for (const version of nodeVersions) {
-  const isBetween = version !== nodeVersions[0] && version !== nodeVersions.at(-1);
-  (isBetween ? longTest : test)(
-    `the installed server and its tool run on Node ${version}`,
-    async () => {
-      const path = nodeFolder(version);
-      const text = run(program("quorate"), ["--version"], { cwd: folder, path });
-      assert.match(text, new RegExp(`on Node v${version}\\)\n`));
-      await putAndGet(path);
-    },
-  );
+  test(`the installed server and its tool run on Node ${version}`, async () => {
+    const path = nodeFolder(version);
+    const text = run(program("quorate"), ["--version"], { cwd: folder, path });
+    assert.match(text, new RegExp(`on Node v${version}\\)\n`));
+    await putAndGet(path);
+  });
 }
 
 test("the README's program prints what the README says and ends, on the oldest Node", async () => {
@@ -136,24 +131,27 @@ test("import and require give the same library, which starts a server in process
   assert.equal(run("node", ["in-process.mjs"], { cwd: installed }), "1\n");
 });
 
-test("another user runs it from a tree that is read-only", (t) => {
-  if (process.getuid?.() !== 0) return t.skip("only root can be another user");
-  const nobody = 65_534;
-  const global = join(folder, "global prefix");
-  // npm has installed the same there, and the programs have made their cache since.
-  run("cp", ["-a", prefix, global], { cwd: folder });
-  rmSync(join(global, "lib/node_modules/quorate/.cache"), { recursive: true, force: true });
-  run("chmod", ["-R", "a-w,a+rX", global], { cwd: folder });
-  chmodSync(folder, 0o755);
-  const text = run(join(global, "bin/etcd"), ["--version"], { cwd: "/", uid: nobody });
-  assert.match(text, /^etcd Version: /);
-  assert.equal(existsSync(join(global, "lib/node_modules/quorate/.cache")), false);
-  assert.equal(statSync(join(global, "bin/etcd")).isFile(), true);
-});
+test(
+  "another user runs it from a tree that is read-only",
+  { skip: process.getuid?.() !== 0 && "only root can be another user" },
+  () => {
+    const nobody = 65_534;
+    const global = join(folder, "global prefix");
+    // npm has installed the same there, and the programs have made their cache since.
+    run("cp", ["-a", prefix, global], { cwd: folder });
+    rmSync(join(global, "lib/node_modules/quorate/.cache"), { recursive: true, force: true });
+    run("chmod", ["-R", "a-w,a+rX", global], { cwd: folder });
+    chmodSync(folder, 0o755);
+    const text = run(join(global, "bin/etcd"), ["--version"], { cwd: "/", uid: nobody });
+    assert.match(text, /^etcd Version: /);
+    assert.equal(existsSync(join(global, "lib/node_modules/quorate/.cache")), false);
+    assert.equal(statSync(join(global, "bin/etcd")).isFile(), true);
+  },
+);
 
-longTest("publint and attw find no problem", () => {
-  const publint = join(npmTool("publint", "0.3.25"), "../.bin/publint");
-  const attw = join(npmTool("@arethetypeswrong/cli", "0.18.5"), "../../.bin/attw");
+test("publint and attw find no problem", () => {
+  const publint = join(fetchedTool("publint"), "../.bin/publint");
+  const attw = join(fetchedTool("@arethetypeswrong/cli"), "../../.bin/attw");
   assert.match(run(publint, ["--strict", archive], { cwd: folder }), /All good!/);
   assert.match(run(attw, ["--no-color", archive], { cwd: folder }), /No problems found/);
 });

@@ -1,10 +1,8 @@
 // Builds the npm package, and runs commands for its tests.
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import manifest from "../../package.json" with { type: "json" };
-import { skipBecause } from "../missing.ts";
 import { projectRoot } from "../project-root.ts";
 
 export const newFolder = (): string => mkdtempSync(join(tmpdir(), "quorate package "));
@@ -32,30 +30,10 @@ export function run(
 export const pack = (folder: string): string =>
   run(process.execPath, ["tools/package/pack.mjs", folder], { cwd: projectRoot }).trim();
 
-const canRelease = (): boolean =>
-  existsSync("/usr/share/doc/libatomic1/copyright") &&
-  spawnSync("apt-cache", ["show", "busybox-static"]).status === 0;
-
-let built: string | undefined;
-
-/** Builds once for all tests of this process: a release where possible, else the npm package. */
-function builtFolder(): string {
-  if (built !== undefined) return built;
-  const folder = newFolder();
-  process.once("exit", () => rmSync(folder, { recursive: true }));
-  if (canRelease()) {
-    const args = ["tools/package/release.mjs", folder, process.arch];
-    run(process.execPath, args, { cwd: projectRoot });
-  } else pack(folder);
-  return (built = folder);
-}
-
-export const releaseFolder = (): string =>
-  canRelease()
-    ? builtFolder()
-    : skipBecause("a release needs Debian with libatomic1, after `apt-get update`");
-
-export const npmPackage = (): string =>
-  join(builtFolder(), `${manifest.name}-${manifest.version}.tgz`);
+/** For the `skip` option of a test that builds a release. */
+export const whyNoRelease = (): string | false =>
+  (!existsSync("/usr/share/doc/libatomic1/copyright") ||
+    spawnSync("apt-cache", ["show", "busybox-static"]).status !== 0) &&
+  "a release needs Debian with libatomic1, after `apt-get update`";
 
 export const quietly = ["--no-audit", "--no-fund", "--prefer-offline", "--loglevel=error"];

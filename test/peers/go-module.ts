@@ -1,13 +1,10 @@
 // Finds the source of a Go module that test/peers/go.mod pins.
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { skipBecause } from "../missing.ts";
 import { projectRoot } from "../project-root.ts";
-import { goIsMissing } from "./peers.ts";
 
 /** Returns the module's folder in Go's cache, and downloads it if it is not there. */
 export function goModuleFolder(module: string): string {
-  if (spawnSync("go", ["version"]).status !== 0) skipBecause(goIsMissing);
   const text = execFileSync("go", ["mod", "download", "-json", module], {
     cwd: join(projectRoot, "test/peers"),
     encoding: "utf8",

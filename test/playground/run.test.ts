@@ -5,6 +5,7 @@ import { parsePlan, planText } from "../../src/playground/engine/plan-text.ts";
 import { leaderOf } from "../../src/playground/engine/recording.ts";
 import { Run } from "../../src/playground/engine/run.ts";
 import { type RandomSource, seededRandom } from "../../src/base/index.ts";
+import { scaled } from "../scale.ts";
 
 function anyAction(random: RandomSource, members: number): Action {
   const [member, revision] = [random.below(members), random.below(8)];
@@ -22,7 +23,7 @@ function anyAction(random: RandomSource, members: number): Action {
   return actions[random.below(actions.length)]!;
 }
 
-for (let seed = 1; seed <= Number(process.env["PLAYGROUND_SEEDS"] ?? 2); seed++) {
+for (let seed = 1; seed <= scaled(2); seed++) {
   test(`after random actions the members agree, and the link replays the run (seed ${seed})`, () => {
     const random = seededRandom(seed);
     const members = seed % 2 === 0 ? 5 : 3;

@@ -2,11 +2,10 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import * as proto from "../../src/core/proto/index.ts";
-import { backingKind, type Kind, ServerProcess } from "../e2e/server-process.ts";
-import { byTier } from "../tier.ts";
+import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { BareClient } from "./bare-client.ts";
-import { follow, renewalsOn, startProxy } from "./proxy-process.ts";
+import { renewalsOn, startProxy } from "./proxy-process.ts";
 
 let member: ServerProcess;
 before(async () => (member = await ServerProcess.start({ kind: backingKind })));
@@ -25,25 +24,6 @@ test("clients that renew one lease at the same time share a renewal", async (t) 
   const renewals = (await renewalsOn(member.endpoint)) - renewed;
   assert.ok(renewals > 0 && renewals < streams.length, `${renewals} renewals`);
 });
-
-// etcdctl renews after a third of the TTL. This needs a short TTL, which a busy machine can miss.
-for (const kind of byTier<readonly Kind[]>([], ["quorate", "etcd"])) {
-  test(`etcdctl's keep-alives of one lease share renewals (${kind})`, async (t) => {
-    const proxy = await startProxy(t, kind, member.endpoint);
-    const lease = await new BareClient(t, proxy.address).grant(8);
-    const args = ["lease", "keep-alive", lease.toString(16)];
-    const clients = Array.from({ length: 8 }, () => follow(t, proxy.address, args));
-    const answers = (): number[] =>
-      clients.map(({ printed }) => printed.split("TTL(8)").length - 1);
-    const total = (): number => answers().reduce((a, b) => a + b);
-    await untilTrue("all have begun", () => answers().every((count) => count > 0));
-    const [answered, renewed] = [total(), await renewalsOn(member.endpoint)];
-    await untilTrue("they renew again", () => total() >= answered + 8);
-    const renewals = (await renewalsOn(member.endpoint)) - renewed;
-    t.diagnostic(`${renewals} renewals for ${total() - answered} answers`);
-    assert.ok(renewals < total() - answered, `${renewals} renewals`);
-  });
-}
 
 test("each answer is true, also after a revocation and a member's restart", async (t) => {
   const proxy = await startProxy(t, "quorate", member.endpoint);

@@ -1,25 +1,20 @@
 // The client through one bad member, a slow cluster, a changed password and a restore.
-// QUORATE_CLIENT_SEEDS=1-50 runs other seeds.
 import { test } from "node:test";
 import { outages, runOutage } from "../../sim/client/availability.ts";
 import { runPasswordChange, runSlowCluster } from "../../sim/client/passing-trouble.ts";
 import { runRestore } from "../../sim/client/restore.ts";
-import { firstUnlessLong } from "../tier.ts";
+import { seedsFrom } from "../seed.ts";
 
-const [first = 1, last = first] = (process.env["QUORATE_CLIENT_SEEDS"] ?? "1")
-  .split("-")
-  .map(Number);
-
-for (let seed = first; seed <= last; seed++) {
+for (const seed of seedsFrom(1, { count: 1 })) {
   for (const outage of outages) {
     test(`no read, later put or lease is lost when ${outage} (seed ${seed})`, () =>
       runOutage(outage, seed));
   }
-  for (const [delayMs, ttlSeconds] of firstUnlessLong(2, [
+  for (const [delayMs, ttlSeconds] of [
     [3000, 5],
     [8000, 30],
     [2500, 30],
-  ] as const)) {
+  ] as const) {
     test(`a lock of ${ttlSeconds} s is kept while answers take ${delayMs} ms (seed ${seed})`, () =>
       runSlowCluster(seed, { delayMs, ttlSeconds }));
   }

@@ -1,14 +1,10 @@
-// The TypeScript client in simulated clusters. QUORATE_CLIENT_SEEDS=1-500 runs other seeds.
+// The TypeScript client in simulated clusters.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runClients } from "../../sim/client/run.ts";
-import { longTest } from "../long-test.ts";
+import { seedsFrom } from "../seed.ts";
 
-const [first = 1, last = first] = (process.env["QUORATE_CLIENT_SEEDS"] ?? "3")
-  .split("-")
-  .map(Number);
-
-for (let seed = first; seed <= last; seed++) {
+for (const seed of seedsFrom(3, { count: 2 })) {
   test(`puts, watches, views and locks keep their guarantees under the faults of seed ${seed}`, async () => {
     const { writes, locks } = await runClients(seed);
     assert.ok(writes > 0 && locks > 0);
@@ -16,11 +12,8 @@ for (let seed = first; seed <= last; seed++) {
 }
 
 // This tests the simulator itself.
-longTest(
-  "a seed gives the same run twice, with failed calls and watched events in it",
-  async () => {
-    const run = await runClients(1);
-    assert.deepEqual(await runClients(1), run);
-    assert.ok(run.failures > 0 && run.events > 0, JSON.stringify(run));
-  },
-);
+test("a seed gives the same run twice, with failed calls and watched events in it", async () => {
+  const run = await runClients(1);
+  assert.deepEqual(await runClients(1), run);
+  assert.ok(run.failures > 0 && run.events > 0, JSON.stringify(run));
+});

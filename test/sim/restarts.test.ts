@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { restartsPlanFrom } from "../../sim/restarts.ts";
 import { runPlan } from "../../sim/run.ts";
+import { scaled } from "../scale.ts";
 
-const seeds = Number(process.env["SIM_SEEDS"] ?? 2);
+const seeds = scaled(4);
 
 test("no call fails in rolling restarts and leadership transfers", () => {
   let elections = 0;

@@ -4,10 +4,9 @@ import { readFileSync, watch } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { runOnAllCores } from "./cores.ts";
 import { dependentsOf, projectImports } from "./import-graph.ts";
-import { conclude, root } from "./stages.ts";
-import { integrationTests, longTests, testFile, unitTests } from "./test-files.ts";
+import { conclude, root, runStages } from "./stages.ts";
+import { basicTests, e2eTests, longTests, testStage, unitTests } from "./test-files.ts";
 
 const usage = `npm run test:changed -- [FILE…] [FLAGS]
 Runs the unit tests that import these files. The default is the files that differ from the last commit.
@@ -34,12 +33,12 @@ const debounceMs = 200;
 const fromRoot = (path: string): string => relative(root, path).replaceAll("\\", "/");
 const git = (...args: string[]): string[] =>
   execFileSync("git", args, { cwd: root, encoding: "utf8" }).split("\n").filter(Boolean);
-const allTests = (): string[] => [...unitTests(), ...integrationTests(), ...longTests()];
+const allTests = (): string[] => [...basicTests(), ...e2eTests(), ...longTests()];
 
 function testsFor(changed: readonly string[]): string[] {
   const candidates = new Set([
     ...unitTests(),
-    ...(flags.all ? integrationTests() : []),
+    ...(flags.all ? [...basicTests(), ...e2eTests()] : []),
     ...allTests().filter((file) => changed.includes(file)),
   ]);
   const tests = [...dependentsOf(changed, projectImports())].filter((file) => candidates.has(file));
@@ -67,10 +66,10 @@ async function run(changed: () => readonly string[]): Promise<void> {
   }
   const pattern = flags.name?.replaceAll(/[$()*+./?[\\\]^{|}]/g, String.raw`\$&`);
   const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
-  const stages = files.map((file) => testFile(file, ...filter));
+  const stages = files.map((file) => testStage(file, [file], filter));
   const bails = flags.bail === true;
   console.log(`test files to run: ${files.length}`);
-  const outcomes = await runOnAllCores(stages, { bails });
+  const outcomes = await runStages(stages, { bails });
   if (outcomes.length < stages.length) console.log("stopped after the first failure");
   conclude(outcomes);
 }

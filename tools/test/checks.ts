@@ -1,4 +1,4 @@
-// The checks that read the source without running it, and the set-up that tests share.
+// The checks that read the source without running it.
 import { join } from "node:path";
 import { root, type Stage } from "./stages.ts";
 
@@ -31,13 +31,3 @@ export const checks: readonly Stage[] = [
   tool("lint", "oxlint/bin/oxlint", "--quiet"),
   tool("dead code", "knip/bin/knip.js", "--no-progress"),
 ];
-
-export const buildPeers: Stage = {
-  name: "Go's etcd and the other peers",
-  command: [process.execPath, "tools/setup.mjs", "--peers"],
-};
-
-export const installSite: Stage = {
-  name: "the manual's tools",
-  command: [process.execPath, "tools/setup.mjs", "--site"],
-};

@@ -1,49 +1,41 @@
-// npm run test:long: test/long, the random searches with new seeds, and other people's programs.
+// npm run test:long: test/long, and the other tiers with a new seed, at a larger scale and on each Node.
 // `npm run test:long -- WORD…` runs only the stages whose name has one of the words.
-import { randomInt } from "node:crypto";
-import { buildPeers } from "./checks.ts";
-import { runOnAllCores } from "./cores.ts";
+import { hash, randomInt } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { nodeVersions } from "../../test/package/nodes.ts";
+import { seedOr } from "../../test/seed.ts";
 import { dependentsOf, projectImports } from "./import-graph.ts";
-import { conclude, runStages, type Stage } from "./stages.ts";
+import { runResumably } from "./resumable.ts";
+import { conclude, root, type Stage } from "./stages.ts";
 import {
-  integrationTests,
+  basicTests,
+  e2eTests,
+  filesMatching,
   longTests,
+  onNode,
   selected,
-  testFile,
-  unitTests,
+  testStage,
   withEnvironment,
 } from "./test-files.ts";
 
-const seed = Number(process.env["QUORATE_SEED"] ?? randomInt(2 ** 30));
+const usualScale = 10;
 
-/** Files of `npm test`, with the variables that make them search longer. */
-const searches: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  "test/sim/smoke.test.ts": { SIM_FROM: `${seed}`, SIM_SEEDS: "300" },
-  "test/sim/rafthttp.test.ts": { SIM_BYTES_FROM: `${seed}`, SIM_BYTES_SEEDS: "24" },
-  "test/sim/restarts.test.ts": { SIM_SEEDS: "200" },
-  "test/sim/neighbours.test.ts": {},
-  "test/sim/client.test.ts": { QUORATE_CLIENT_SEEDS: `${seed}-${seed + 39}` },
-  "test/neighbours/search.test.ts": { QUORATE_NEIGHBOUR_SEEDS: `${seed}-${seed + 59}` },
-  "test/neighbours/known.test.ts": {},
-  "test/raft/differential.test.ts": { RAFTDIFF_STEPS: "1000000" },
-  "test/conformance/kvdiff.test.ts": { QUORATE_CALLS: "200000" },
-  "test/conformance/auth-matrix.test.ts": { QUORATE_FORMS: "25" },
-  "test/backup/simulated.test.ts": { QUORATE_BACKUP_SEEDS: "20", QUORATE_BACKUP_STEPS: "all" },
-  "test/healing/simulated.test.ts": { QUORATE_REPAIRS: "100", QUORATE_REPAIR_STRIDE: "3" },
-  "test/autopilot/simulated.test.ts": { QUORATE_AUTOPILOT_SEEDS: "300" },
-  "test/e2e/single-faults.test.ts": { QUORATE_SINGLE_FAULTS: "10" },
-  "test/bbolt/crash.test.ts": { SEEDS: "20" },
-  "test/e2e/crash.test.ts": { QUORATE_CRASH_ROUNDS: "20", QUORATE_LINEARIZABLE_SECONDS: "30" },
-  "test/e2e/power-cut.test.ts": { QUORATE_POWER_CUTS: "20" },
-  "test/e2e/storage-faults.test.ts": { QUORATE_STORAGE_FAULTS: "all" },
-  "test/sim/porcupine.test.ts": { PORCUPINE_SEEDS: "20" },
-  "test/bbolt/history.test.ts": { SEEDS: "30" },
-  "test/e2e/cluster.test.ts": {},
-  "test/e2e/restarts.test.ts": {},
-  "test/e2e/cluster-slow.test.ts": {},
-  "test/healing/repair.test.ts": {},
-  "test/client/recipes.test.ts": { QUORATE_RECIPES: "all" },
-  "test/operations/space.test.ts": { QUORATE_RECOVERY_STEPS: "all" },
+/** These need a larger scale to try every step, or to search for some minutes. */
+const scales: Readonly<Record<string, number>> = {
+  "test/bbolt/sums.test.ts": 15,
+  "test/conformance/auth-matrix.test.ts": 25,
+  "test/conformance/kvdiff.test.ts": 25,
+  "test/console/browser.test.ts": 50,
+  "test/e2e/cluster-faults.test.ts": 20,
+  "test/e2e/cluster-mixed.test.ts": 150,
+  "test/e2e/storage-faults.test.ts": 65,
+  "test/fuzz/fuzz.test.ts": 100,
+  "test/sim/autopilot.test.ts": 50,
+  "test/sim/backup.test.ts": 15,
+  "test/sim/client.test.ts": 20,
+  "test/sim/neighbours.test.ts": 20,
+  "test/sim/restarts.test.ts": 50,
 };
 
 /** These compare other people's programs on Go's etcd and on ours, and print a table. */
@@ -53,46 +45,42 @@ const comparisons = [
   "test/long/clients/patroni/main.ts",
 ];
 
-/** Every file that asks for the tier, itself or through a helper, runs again with QUORATE_LONG=1. */
-const imports = projectImports();
-const tiered = dependentsOf(["test/tier.ts"], imports);
-const files = [...unitTests(), ...integrationTests()];
-const repeated = files.filter((file) => tiered.has(file) || file in searches);
-
-/** Of the other files, only the tests that `npm test` leaves out run. */
-const withLongTests = dependentsOf(["test/long-test.ts"], imports);
-const partly = files.filter((file) => withLongTests.has(file) && !repeated.includes(file));
-
-/** These run once more without Node's internals. */
 const socketTests =
   /^(src\/io\/http\/|test\/integration\/(tls|http2\/grpc-interop)|test\/e2e\/(tls|gateway)\.)/;
 
+const files = [...basicTests(), ...e2eTests()];
+const searches = dependentsOf(["test/scale.ts", "test/e2e/etcd-verdicts.ts"], projectImports());
+for (const file of Object.keys(scales)) {
+  if (!searches.has(file)) throw new Error(`${file} has a scale, but is not a test that uses one`);
+}
+
+const again = (label: string, file: string, environment: Record<string, string>): Stage => ({
+  ...withEnvironment(testStage(file), environment),
+  name: `${label} ${file}`,
+});
+
 const all: Stage[] = [
+  ...longTests().map((file) => testStage(file)),
+  ...comparisons.map((file) => ({ name: file, command: [process.execPath, file], isLive: true })),
+  ...files
+    .filter((file) => searches.has(file))
+    .map((file) =>
+      again("scaled", file, {
+        QUORATE_SCALE: `${scales[file] ?? usualScale}`,
+        QUORATE_RECORD: "check",
+      }),
+    ),
   ...files
     .filter((file) => socketTests.test(file))
-    .map((file) => ({
-      ...withEnvironment(testFile(file), { QUORATE_NODE_INTERNALS: "off" }),
-      name: `search without internals ${file}`,
-    })),
-  ...repeated.map((file) => ({
-    ...withEnvironment(testFile(file), { QUORATE_LONG: "1", ...searches[file] }),
-    name: `search ${file}`,
-  })),
-  ...partly.map((file) => ({
-    ...withEnvironment(testFile(file, "--test-name-pattern=\\(long\\)$"), { QUORATE_LONG: "1" }),
-    name: `search ${file}`,
-  })),
-  ...longTests().map((file) => testFile(file)),
-  ...comparisons.map((file) => ({ name: file, command: [process.execPath, file], isLive: true })),
-].map((stage) => ({ ...withEnvironment(stage, { QUORATE_SEED: `${seed}` }), minutesMax: 120 }));
+    .map((file) => again("no-internals", file, { QUORATE_NODE_INTERNALS: "off" })),
+  ...nodeVersions.flatMap((version) => e2eTests().map((file) => onNode(version, file))),
+].map((stage) => ({ ...stage, minutesMax: 120 }));
 
 const stages = selected(all, process.argv.slice(2));
-console.log(`QUORATE_SEED=${seed} repeats this run.`);
-
-/** The files of `npm test` bear a busy machine, except that the attacks now judge latency. */
-const bearsLoad = ({ name }: Stage): boolean => /^search (?!test\/attacks)/.test(name);
-conclude([
-  ...(await runStages([buildPeers])),
-  ...(await runOnAllCores(stages.filter(bearsLoad))),
-  ...(await runStages(stages.filter((stage) => !bearsLoad(stage)))),
-]);
+// Only a run of the same stages on the same sources goes on.
+const sources = filesMatching("{src,sim,test,tools}/**/*.{ts,tsx,mjs,go}").map((file) =>
+  hash("sha256", readFileSync(join(root, file))),
+);
+const run = hash("sha256", JSON.stringify([stages, sources, process.env["QUORATE_SEED"]]));
+const progress = join(root, `.cache/long-${run.slice(0, 12)}.json`);
+conclude(await runResumably(stages, progress, seedOr(randomInt(2 ** 30))));

@@ -1,84 +1,61 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
-import { runOnAllCores } from "./cores.ts";
-import { failureSummary, type Outcome, runStages, skipSummary } from "./stages.ts";
-import { longestFirst, recordTimes } from "./times.ts";
+import { test, type TestContext } from "node:test";
+import { failureSummary, runStage, runStages, skipSummary, type Stage } from "./stages.ts";
+import { testStage } from "./test-files.ts";
 
-const script = (source: string): string[] => [process.execPath, "--eval", source];
-const passed = (name: string, wallSeconds: number, ...skips: string[]): Outcome => ({
-  name,
-  hasPassed: true,
-  wallSeconds,
-  cpuSeconds: 1,
-  skips,
-});
+/** Makes a stage of a test file with this source, and silences the runner. */
+function stageOf(t: TestContext, source: string): Stage {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-stages-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  t.mock.method(console, "log", () => {});
+  const file = join(folder, "some.test.mjs");
+  writeFileSync(file, `import { after, before, test } from "node:test";\n${source}`);
+  return testStage("some", [file]);
+}
 
 test("a stage that never ends is stopped, and fails", async (t) => {
-  const log = t.mock.method(console, "log", () => {});
-  const command = script("setInterval(() => {}, 1000)");
-  const [outcome] = await runStages([{ name: "endless", command, minutesMax: 0.001 }]);
-  assert.equal(outcome?.hasPassed, false);
-  assert.deepEqual(log.mock.calls[0]?.arguments, ["endless did not end in 0.001 minutes"]);
+  const stage = stageOf(t, "setInterval(() => {}, 1000)");
+  const { hasPassed, output } = await runStage({ ...stage, minutesMax: 0.001 });
+  assert.equal(hasPassed, false);
+  assert.ok(output?.includes("some did not end in 0.001 minutes"));
 });
 
-test("a stage's processor time includes that of its children", async (t) => {
-  t.mock.method(console, "log", () => {});
-  const busy = "while (process.cpuUsage().user < 200_000);";
-  const command = script(`child_process.spawnSync(process.execPath, ["--eval", "${busy}"])`);
-  const [outcome] = await runStages([{ name: "parent", command }]);
-  if (process.platform === "win32") assert.equal(outcome?.cpuSeconds, undefined);
-  else assert.ok((outcome?.cpuSeconds ?? 0) >= 0.19, `${outcome?.cpuSeconds}`);
+for (const [where, source] of Object.entries({
+  "in a test": `test("a", () => { throw new Error("wrong"); });`,
+  "after a test's end": `test("a", () => { setTimeout(() => { throw new Error("wrong"); }, 1); });`,
+  "in a hook before": `before(() => { throw new Error("wrong"); }); test("a", () => {});`,
+  "in a hook after": `after(() => { throw new Error("wrong"); }); test("a", () => {});`,
+  "at the top of a file": `throw new Error("wrong");`,
+  "at the top of a file, after a test": `test("a", () => {}); throw new Error("wrong");`,
+})) {
+  test(`an error ${where} fails the stage, and is repeated at the end`, async (t) => {
+    const outcome = await runStage(stageOf(t, source));
+    assert.equal(outcome.hasPassed, false);
+    assert.match(failureSummary([outcome]).join("\n"), /Error: wrong/);
+  });
+}
+
+test("a file's last hook closes what keeps its process alive", async (t) => {
+  const source = `const timer = setInterval(() => {}, 1000); after(() => clearInterval(timer));
+    test("a", () => {});`;
+  assert.equal((await runStage(stageOf(t, source))).hasPassed, true);
 });
 
-test("a failure's first lines are repeated at the end, and a stage that bails is the last", async (t) => {
-  t.mock.method(console, "log", () => {});
-  const command = script("console.log('noise\\nFAIL a.ts:1: a test\\n  why')");
-  const stages = ["first", "second"].map((name) => ({ name, command }));
-  const outcomes = await runOnAllCores(stages, { lanesMin: 1, lanesMax: 1, bails: true });
-  assert.deepEqual(failureSummary(outcomes), ["first:", "FAIL a.ts:1: a test", "  why"]);
+test("skipped tests are listed by reason, and fail a stage that may not skip", async (t) => {
+  const stage = stageOf(
+    t,
+    `for (const n of "ab") test(n, { skip: "needs root: " + n }, () => {});`,
+  );
+  const allowed = await runStage({ ...stage, maySkip: true });
+  assert.equal(allowed.hasPassed, true);
+  assert.deepEqual(skipSummary([allowed]), ["2 skipped: needs root", "  some (2)"]);
+  assert.equal((await runStage({ ...stage, maySkip: false })).hasPassed, false);
 });
 
-test("the next run starts with new stages, and then with the longest", (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-times-"));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, "times.json");
-  recordTimes([passed("short", 1)], file);
-  recordTimes([passed("long", 9)], file);
-  const stages = ["short", "new", "long"].map((name) => ({ name, command: [] }));
-  const names = longestFirst(stages, file).map(({ name }) => name);
-  assert.deepEqual(names, ["new", "long", "short"]);
-});
-
-test("skipped tests are listed once for each reason", () => {
-  const outcomes = [
-    passed("b", 1, "needs Go", "needs root"),
-    passed("a", 1, "needs Go", "needs Go"),
-  ];
-  assert.deepEqual(skipSummary(outcomes), [
-    "3 skipped: needs Go",
-    "  a (2)",
-    "  b (1)",
-    "1 skipped: needs root",
-    "  b (1)",
-  ]);
-});
-
-test("an idle core gets one more stage, and a busy machine none", async (t) => {
-  t.mock.method(console, "log", () => {});
-  const folder = mkdtempSync(join(tmpdir(), "quorate-lanes-"));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const run = async (idleMs: () => number, ...sources: string[]): Promise<boolean[]> => {
-    const stages = sources.map((source) => ({ name: source, command: script(source) }));
-    const outcomes = await runOnAllCores(stages, { lanesMin: 1, lanesMax: 2, idleMs });
-    return outcomes.map(({ hasPassed }) => hasPassed);
-  };
-  const [a, b] = ["a", "b"].map((name) => JSON.stringify(join(folder, name)));
-  const waitsForNext = `setInterval(() => fs.existsSync(${a}) && process.exit(), 20)`;
-  const whenIdle = await run(() => performance.now(), waitsForNext, `fs.mkdirSync(${a})`);
-  const endsLate = `setTimeout(() => fs.mkdirSync(${b}), 700)`;
-  const whenBusy = await run(() => 0, endsLate, `fs.statSync(${b})`);
-  assert.deepEqual([...whenIdle, ...whenBusy], [true, true, true, true]);
+test("a run that bails ends with its first failure", async (t) => {
+  const stage = stageOf(t, `throw new Error("wrong");`);
+  assert.equal((await runStages([stage, stage], { concurrency: 1, bails: true })).length, 1);
 });

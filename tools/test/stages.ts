@@ -1,8 +1,8 @@
 // Runs named commands, and says how long each took, which failed, and which tests were skipped.
 import { type ChildProcess, spawn } from "node:child_process";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { Readable } from "node:stream";
 
 export const root = join(import.meta.dirname, "../..");
 
@@ -14,35 +14,33 @@ export interface Stage {
   readonly isLive?: boolean;
   /** A stage that hangs is stopped after this time. */
   readonly minutesMax?: number;
+  /** Without this, a skipped test fails the stage. */
+  readonly maySkip?: boolean;
 }
 
 export interface Outcome {
   readonly name: string;
   readonly hasPassed: boolean;
-  readonly wallSeconds: number;
-  /** Of the stage and of the processes that it waited for. Unknown on Windows, and after a kill. */
-  readonly cpuSeconds: number | undefined;
   /** The reason of each skipped test. */
   readonly skips: readonly string[];
   /** The output of a stage that failed. */
   readonly output?: readonly string[];
 }
 
+const concurrencyMax = 8;
 const linesKeptMax = 2000;
-const linesRepeatedMax = 20;
-const isFailureLine = (line: string): boolean => /^FAIL \S+:\d+: /.test(line);
+const linesRepeatedMax = 30;
+/** A failed test can leave a server open, which would keep its process alive. */
+const silenceAfterFailureMsMax = 120_000;
+/** How long an interrupted stage gets to print its failures. */
+const interruptMsMax = 5000;
+
+/** Lines of the `spec` reporter of node:test. */
+const failureLine = /^\s*✖ (?!failing tests:)/;
+const skipLine = /^\s*﹣ .*?ms\) # (.*?)(?:: |$)/;
+const failuresHeading = "✖ failing tests:";
+
 const isPosix = process.platform !== "win32";
-
-/** Node cannot ask for a child's processor time. The shell's `times` prints it, here to descriptor 3. */
-const timed = ["/bin/sh", "-c", '"$@" 3>&-; status=$?; times >&3; exit $status', "sh"];
-
-/** Adds up the output of `times`, such as "0m1.25s 0m0.50s". */
-function secondsOf(times: string): number | undefined {
-  const parts = [...times.matchAll(/(\d+)m(\d+)[.,](\d+)s/g)];
-  if (parts.length === 0) return undefined;
-  const seconds = parts.map(([, m, s, fraction]) => 60 * Number(m) + Number(`${s}.${fraction}`));
-  return seconds.reduce((sum, each) => sum + each);
-}
 
 /** Each stage leads a process group, so that the servers that it leaves behind end with it. */
 const children = new Set<ChildProcess>();
@@ -59,68 +57,75 @@ function killGroup(child: ChildProcess): void {
 process.on("exit", () => children.forEach(killGroup));
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(130));
 
-/** Runs the stage, and prints one line for it. */
+/** Runs the stage. Prints a failed test's name at once, and the stage's output if it fails. */
 export async function runStage(stage: Stage): Promise<Outcome> {
-  const { name, command, environment, isLive = false, minutesMax = 30 } = stage;
-  const [program = "", ...args] = isPosix ? [...timed, ...command] : command;
+  const { name, environment, isLive = false, minutesMax = 20, maySkip = false } = stage;
+  const [program = "", ...args] = stage.command;
   const startedMs = performance.now();
   const child = spawn(program, args, {
     cwd: root,
-    env: { ...process.env, ...environment },
-    stdio: ["ignore", "pipe", "pipe", "pipe"],
+    // Colours would hide the reporter's marks.
+    env: { ...process.env, FORCE_COLOR: undefined, NODE_TEST_CONTEXT: undefined, ...environment },
+    stdio: ["ignore", "pipe", "pipe"],
     detached: isPosix,
   });
   children.add(child);
-  const kept: string[] = [];
+  const output: string[] = [];
   const skips: string[] = [];
-  let times = "";
-  let hasFailed = false;
-  const take = (line: string): void => {
-    const reason = /^SKIP .*\t(.*)$/.exec(line)?.[1];
-    if (reason !== undefined) skips.push(reason);
-    hasFailed ||= isFailureLine(line);
-    if (isLive) console.log(line);
-    else if (kept.push(line) > linesKeptMax) kept.shift();
+  let isInterrupted = false;
+  let silence: NodeJS.Timeout | undefined;
+  const interrupt = (why: string): void => {
+    output.push(`${name} ${why}`);
+    isInterrupted = true;
+    child.kill("SIGINT");
+    setTimeout(() => {
+      child.kill("SIGKILL");
+      // A server in a group of its own would keep the pipes open.
+      for (const stream of child.stdio) stream?.destroy();
+    }, interruptMsMax).unref();
   };
-  for (const [descriptor, input] of child.stdio.entries()) {
-    if (!(input instanceof Readable)) continue;
-    createInterface({ input }).on("line", descriptor === 3 ? (line) => (times += line) : take);
-  }
-  const timer = setTimeout(() => {
-    console.log(`${name} did not end in ${minutesMax} minutes`);
-    hasFailed = true;
-    killGroup(child);
-    // A server in a group of its own would keep the pipes open.
-    for (const stream of child.stdio) stream?.destroy();
-  }, minutesMax * 60_000);
-  child.once("error", (error) => console.log(`${name}: ${error.message}`));
+  const take = (line: string): void => {
+    const reason = skipLine.exec(line)?.[1];
+    if (reason !== undefined) skips.push(reason);
+    if (failureLine.test(line) && !output.includes(failuresHeading)) {
+      console.log(`${name}: ${line.trim()}`);
+      silence ??= setTimeout(interrupt, silenceAfterFailureMsMax, "hangs after a failure");
+    }
+    silence?.refresh();
+    if (isLive) console.log(line);
+    else if (!/^\s*✔ /.test(line) && output.push(line) > linesKeptMax) output.shift();
+  };
+  for (const input of [child.stdout, child.stderr]) createInterface({ input }).on("line", take);
+  const limit = setTimeout(interrupt, minutesMax * 60_000, `did not end in ${minutesMax} minutes`);
+  child.once("error", (error) => output.push(error.message));
   child.once("exit", () => killGroup(child));
   const code = await new Promise((resolve) => child.once("close", resolve));
-  clearTimeout(timer);
+  for (const timer of [limit, silence]) clearTimeout(timer);
   children.delete(child);
-  const outcome: Outcome = {
-    name,
-    hasPassed: code === 0 && !hasFailed,
-    wallSeconds: (performance.now() - startedMs) / 1000,
-    cpuSeconds: secondsOf(times),
-    skips,
-  };
-  console.log(`${outcome.hasPassed ? "ok  " : "FAIL"} ${describe(outcome)}`);
-  if (outcome.hasPassed || kept.length === 0) return outcome;
-  console.log(kept.join("\n"));
-  return { ...outcome, output: kept };
+  const isSkipRefused = skips.length > 0 && !maySkip;
+  if (isSkipRefused) output.push("No test may be skipped in this run.");
+  const hasPassed = code === 0 && !isInterrupted && !isSkipRefused;
+  const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
+  console.log(`${hasPassed ? "ok  " : "FAIL"} ${name} (${seconds} s)`);
+  if (hasPassed) return { name, hasPassed, skips };
+  console.log(output.join("\n"));
+  return { name, hasPassed, skips, output };
 }
 
-function describe({ name, wallSeconds, cpuSeconds, skips }: Outcome): string {
-  const cpu = cpuSeconds === undefined ? "" : `, CPU ${cpuSeconds.toFixed(1)} s`;
-  const skipped = skips.length === 0 ? "" : `, ${skips.length} skipped`;
-  return `${name} (${wallSeconds.toFixed(1)} s${cpu}${skipped})`;
-}
-
-/** Runs the stages one after another. */
-export async function runStages(stages: readonly Stage[]): Promise<Outcome[]> {
+/** Starts the stages in their order, one on each core. With `bails`, none begins after a failure. */
+export async function runStages(
+  stages: readonly Stage[],
+  { concurrency = Math.min(availableParallelism(), concurrencyMax), bails = false } = {},
+): Promise<Outcome[]> {
+  const waiting = stages.values();
   const outcomes: Outcome[] = [];
-  for (const stage of stages) outcomes.push(await runStage(stage));
+  const work = async (): Promise<void> => {
+    for (const stage of waiting) {
+      if (bails && outcomes.some(({ hasPassed }) => !hasPassed)) return;
+      outcomes.push(await runStage(stage));
+    }
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
   return outcomes;
 }
 
@@ -138,22 +143,20 @@ export function skipSummary(outcomes: readonly Outcome[]): string[] {
 export function failureSummary(outcomes: readonly Outcome[]): string[] {
   return outcomes.flatMap(({ name, output }) => {
     if (output === undefined) return [];
-    const first = Math.max(0, output.findIndex(isFailureLine));
+    // For an error outside of any test, the list of failures says only this. The cause is printed earlier.
+    const isOutsideTests = output.includes("  'test failed'");
+    const first = isOutsideTests ? 0 : Math.max(0, output.indexOf(failuresHeading));
     return [`${name}:`, ...output.slice(first, first + linesRepeatedMax)];
   });
 }
 
-/** Prints the closing lines and sets the exit code. Under `CI` a skipped test fails the run. */
+/** Prints the closing lines and sets the exit code. */
 export function conclude(outcomes: readonly Outcome[]): void {
   const failed = outcomes.filter(({ hasPassed }) => !hasPassed).map(({ name }) => name);
   const skipped = outcomes.flatMap(({ skips }) => skips).length;
-  const cpuSeconds = outcomes.reduce((sum, outcome) => sum + (outcome.cpuSeconds ?? 0), 0);
   for (const line of [...skipSummary(outcomes), ...failureSummary(outcomes)]) console.log(line);
   if (failed.length > 0) console.log(`failed: ${failed.join(", ")}`);
-  const counts = `${outcomes.length - failed.length} passed, ${failed.length} failed`;
-  const skips = skipped > 0 ? `, ${skipped} tests skipped` : "";
-  const cpu = isPosix ? `, CPU ${cpuSeconds.toFixed(0)} s` : "";
-  console.log(`${counts}${skips} (${process.uptime().toFixed(0)} s${cpu})`);
-  const hasPassed = failed.length === 0 && (skipped === 0 || process.env["CI"] !== "true");
-  process.exitCode = hasPassed ? 0 : 1;
+  console.log(`${process.uptime().toFixed(0)} s, ${skipped} tests skipped`);
+  console.log(`${outcomes.length - failed.length} passed, ${failed.length} failed`);
+  process.exitCode = failed.length === 0 ? 0 : 1;
 }

@@ -1,7 +1,7 @@
 // Finds the test files of each tier, and makes the stages that run them. A file's folder decides its tier.
 import { globSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
+import { nodeFolder } from "../../test/package/nodes.ts";
 import { root, type Stage } from "./stages.ts";
 
 /** Paths from the repository's root, with `/` on every system. */
@@ -10,66 +10,99 @@ export const filesMatching = (pattern: string): string[] =>
     .map((file) => file.replaceAll("\\", "/"))
     .toSorted();
 
+/** The folders of test/ that belong to `npm test`, the slowest first. They need only Node. */
+const basicFolders = ["sim", "fuzz", "playground", "bbolt", "raft", "released", "cluster"];
+
 export const unitTests = (): string[] => filesMatching("{src,sim,tools,bench}/**/*.test.ts");
+export const basicTests = (): string[] => [
+  ...basicFolders.flatMap((folder) => filesMatching(`test/${folder}/**/*.test.ts`)),
+  ...unitTests(),
+];
 export const longTests = (): string[] => filesMatching("test/long/**/*.test.ts");
-export const integrationTests = (): string[] =>
-  filesMatching("test/**/*.test.ts").filter((file) => !file.startsWith("test/long/"));
+export const e2eTests = (): string[] =>
+  filesMatching("test/**/*.test.ts").filter(
+    (file) => ![...basicFolders, "long"].includes(file.split("/")[1]!),
+  );
 
-/** Keeps the stages whose name has one of the words. Without words it keeps all. */
-export function selected(stages: readonly Stage[], words: readonly string[]): readonly Stage[] {
-  if (words.length === 0) return stages;
-  const found = stages.filter(({ name }) => words.some((word) => name.includes(word)));
-  if (found.length > 0) return found;
-  console.error(`no test has "${words.join('" or "')}" in its path`);
-  return process.exit(2);
+/** Keeps the items whose name has one of the words. Without words it keeps all. */
+export function selected<Item extends string | Stage>(
+  items: readonly Item[],
+  words: readonly string[],
+): readonly Item[] {
+  const has = (item: Item, word: string): boolean =>
+    (typeof item === "string" ? item : item.name).includes(word);
+  const unknown = words.find((word) => !items.some((item) => has(item, word)));
+  if (unknown !== undefined) {
+    console.error(
+      `no test of this tier has "${unknown}" in its path; docs/testing.md lists the tiers`,
+    );
+    process.exit(2);
+  }
+  return words.length === 0 ? items : items.filter((item) => words.some((word) => has(item, word)));
 }
-
-const reporter = pathToFileURL(join(import.meta.dirname, "reporter.ts")).href;
 
 /** Without this cache, each of some hundred processes strips the types of the same sources again. */
 const compileCache = { NODE_COMPILE_CACHE: join(root, ".cache/compile") };
 
-/** A test's process is short and shares its core, so early and parallel collections only cost time. */
+/** A test's process is short and has one core, so early and parallel collections only cost time. */
 const collectLate = ["--initial-old-space-size=400", "--single-threaded-gc"];
 
-/** Runs a test file in one process. `node --test` would start a second one for it. */
-export const testFile = (file: string, ...flags: string[]): Stage => ({
-  name: file,
-  command: [process.execPath, ...collectLate, `--test-reporter=${reporter}`, ...flags, file],
-  // An installed package must find a place for its cache by itself.
-  environment: {
-    QUORATE_REPORTS_SKIPS: "1",
-    ...(!file.startsWith("test/package/") && compileCache),
-  },
-});
-
-/**
- * The test files below each of these folders share a process. None of them may leave global state changed.
- * Files that run long gain little from it, and would hold up the others.
- */
-const sharing = [
-  /^(src\/(io|server)\/[^/]+|src\/[^/]+|sim|bench|tools)\//,
-  /^(test\/(bbolt|client|deploy|integration\/[^/]+|proxy|raft|released|sim|e2e\/(ctl|utl)))\//,
-  // These two test one build.
-  /^test\/package\/(?=install|release)/,
-];
-
-/** Makes one stage for each folder whose files share a process, and one for each other file. */
-export function testStages(files: readonly string[]): Stage[] {
-  const nameOf = (file: string): string =>
-    sharing.map((pattern) => pattern.exec(file)?.[0]).find(Boolean) ?? file;
-  return [...Map.groupBy(files, nameOf)].map(([name, group]) =>
-    group.length === 1 ? testFile(group[0]!) : together(name, group),
-  );
-}
-
-export function together(name: string, files: readonly string[]): Stage {
-  const stage = testFile(files[0]!);
-  const command = [...stage.command.slice(0, -1), "tools/test/together.ts", ...files];
-  return { ...stage, name, command };
-}
+/** Makes a download fail at once. */
+const offline = { npm_config_offline: "true", GOPROXY: "off", PIP_NO_INDEX: "1" };
 
 export const withEnvironment = (stage: Stage, more: Readonly<Record<string, string>>): Stage => ({
   ...stage,
   environment: { ...stage.environment, ...more },
+});
+
+/**
+ * Runs the files with `node --test`, each in its own process. `--test-isolation=none` would pass a file
+ * whose last hook fails, and `--test-force-exit` would drop the tests after a top-level `await`.
+ */
+export const testStage = (
+  name: string,
+  files: readonly string[] = [name],
+  flags: readonly string[] = [],
+): Stage => ({
+  name,
+  command: [
+    process.execPath,
+    ...collectLate,
+    "--test",
+    "--test-concurrency=1",
+    "--test-reporter=spec",
+    ...flags,
+    ...files,
+  ],
+  // An installed package must find a place for its cache by itself.
+  environment: /^test\/(package\/|long\/release)/.test(name) ? {} : compileCache,
+  maySkip: process.env["CI"] !== "true",
+});
+
+/** The module of a source file, such as src/io/wal/ or src/client/. Another file is its own. */
+export const moduleOf = (file: string): string =>
+  /^(src\/(core|io|server)\/[^/]+|src\/[^/]+|sim|bench|tools)\//.exec(file)?.[0] ?? file;
+
+/** Makes a stage for the unit tests of each module, and one for each file of test/. */
+export const basicStages = (
+  files: readonly string[],
+  flagsOf = (_at: number): string[] => [],
+): Stage[] =>
+  [...Map.groupBy(files, moduleOf)].map(([name, group], at) => ({
+    // The Go programs are hidden, so that these tests do the same on every machine.
+    ...withEnvironment(testStage(name, group, flagsOf(at)), {
+      ...offline,
+      QUORATE_PEERS: join(root, ".cache/no-peers"),
+    }),
+    maySkip: process.platform !== "linux",
+  }));
+
+/** A file has one core, on which more threads and collections only cost Go's programs time. */
+export const e2eStage = (file: string): Stage =>
+  withEnvironment(testStage(file), { ...offline, GOMAXPROCS: "1", GOGC: "400" });
+
+/** The test runs on this Node. The programs that it starts from bin/ are the built ones, on `version`. */
+export const onNode = (version: string, file: string): Stage => ({
+  ...withEnvironment(e2eStage(file), { QUORATE_NODE: join(nodeFolder(version), "node") }),
+  name: `node-${version} ${file}`,
 });

@@ -2,7 +2,6 @@
 // every stored byte, with compactions half done and restarts between.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { byTier } from "../../../test/tier.ts";
 import { testBackend } from "../../../test/test-backend.ts";
 import { id64 } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
@@ -46,6 +45,7 @@ import {
   textOf,
 } from "./kv-model.fixture.ts";
 import { leases, RandomRequests } from "./random-requests.fixture.ts";
+import { scaled } from "../../../test/scale.ts";
 
 const header = new HeaderTemplate(id64(0xcdf81818, 0xe32a0f2a), id64(0x8e9e05c5, 0x2164694d), 7);
 const leaseTable = { leaseExists: (lease: bigint): boolean => leases.includes(lease) };
@@ -437,7 +437,7 @@ function checkEvent(
 }
 
 test("answers, events, hashes and stored bytes are the model's, through compactions and restarts", () => {
-  for (let seed = 1; seed <= byTier(12, 40); seed++) {
+  for (let seed = 1; seed <= scaled(12, 40); seed++) {
     const history = new History(seed);
     for (let step = 0; step < 250; step++) {
       try {

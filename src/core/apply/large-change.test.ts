@@ -2,9 +2,7 @@
 // the steps.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { byTier } from "../../../test/tier.ts";
 import { testBackend } from "../../../test/test-backend.ts";
-import { seedOf } from "../../../test/seed.ts";
 import { bytesFromLatin1, compareBytes, hexOf, latin1FromBytes } from "../../base/index.ts";
 import { AuthStore, SimpleTokens } from "../auth/index.ts";
 import { EtcdError } from "../errors/index.ts";
@@ -48,6 +46,8 @@ import {
 } from "./index.ts";
 import type { KeyRange } from "./machine.ts";
 import { leases, RandomRequests } from "./random-requests.fixture.ts";
+import { scaled } from "../../../test/scale.ts";
+import { seedOf } from "../../../test/seed.ts";
 
 const seed = seedOf();
 const silent = (): void => {};
@@ -205,7 +205,7 @@ function looks(requests: Requests): (store: Store) => string {
 
 test("what is applied in steps answers and leaves the same as at once, and is not seen before", (context) => {
   context.diagnostic(`QUORATE_SEED=${seed}`);
-  for (let life = 0; life < byTier(9, 40); life++) {
+  for (let life = 0; life < scaled(9, 40); life++) {
     const [whole, stepped] = [new TestMachine(Infinity), new TestMachine(1 + (life % 3))];
     const requests = new Requests(seed + life, whole);
     for (let step = 0; step < 150; step++) {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { env } from "node:process";
 import { test } from "node:test";
 import { testBackend } from "../../../test/test-backend.ts";
 import { bytesFromLatin1, type Id64, type RandomSource, seededRandom } from "../../base/index.ts";
 import { CheckpointJob, type IndexCheckpoint, Store } from "./index.ts";
 import { KeyState } from "./tree/index.ts";
+import { seedOr } from "../../../test/seed.ts";
 
 /** Everything the index says: keys, their kept revisions, and what compaction will remove. */
 function dumpOf({ index, compactedRevision, currentRevision, keyCount }: Store): string[] {
@@ -102,7 +102,7 @@ function checkpointOf(
 
 for (const keys of [1, 40, 700, 4000]) {
   test(`a store restored from a checkpoint is the one restored from the records, of ${keys} keys`, () => {
-    const seed = Number(env["SEED"] ?? 11) + keys;
+    const seed = seedOr(11) + keys;
     const random = seededRandom(seed);
     try {
       const backends = [testBackend(), testBackend()] as const;
@@ -134,7 +134,7 @@ for (const keys of [1, 40, 700, 4000]) {
       const [one, other] = stores.map((store) => store.hashByRevision(0).step(Infinity));
       assert.deepEqual(one, other);
     } catch (error) {
-      throw new Error(`SEED=${seed - keys}`, { cause: error });
+      throw new Error(`QUORATE_SEED=${seed - keys}`, { cause: error });
     }
   });
 }

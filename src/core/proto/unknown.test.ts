@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
-import { byTier } from "../../../test/tier.ts";
 import { encodeOurs, plainArbitrary, plainOfOurs } from "../../../tools/protogen/plain.ts";
 import { bytesFromHex, concatBytes, seededRandom } from "../../base/index.ts";
 import { messageDescriptors, MalformedError } from "./index.ts";
 import { fuzzMessages, randomInput } from "./messages.fuzz.ts";
+import { fc } from "../../../test/fast-check.ts";
+import { scaled } from "../../../test/scale.ts";
 
 // The unknown field 2000, as a varint, 64 bits, bytes, nested groups and 32 bits.
 const unknownFields = [
@@ -48,7 +48,7 @@ test("a truncated message is malformed or decodes as a shorter one", () => {
 test("whatever the bytes, a decoder gives a message or MalformedError", () => {
   const seed = 20_261_122;
   const random = seededRandom(seed);
-  for (let round = 0; round < byTier(8000, 30_000); round++) {
+  for (let round = 0; round < scaled(8000, 30_000); round++) {
     const input = randomInput(random);
     try {
       fuzzMessages(input);

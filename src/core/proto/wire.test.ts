@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
-import { byTier } from "../../../test/tier.ts";
 import { bytesFromHex, decodeUtf8, hexOf, sizeUtf8, writeUtf8 } from "../../base/index.ts";
 import {
   decodeCompactionRequest,
@@ -25,6 +23,8 @@ import {
   sizePutRequest,
   writePutRequest,
 } from "./index.ts";
+import { fc } from "../../../test/fast-check.ts";
+import { scaled } from "../../../test/scale.ts";
 
 test("int64 values beyond the safe range decode as infinity and encode as the limits", () => {
   const limits: [number, string][] = [
@@ -83,7 +83,7 @@ test("text of any length and alphabet comes back as it was", () => {
       const bytes = encodeStatusResponse(makeStatusResponse({ version }));
       assert.equal(decodeStatusResponse(bytes).version, version);
     }),
-    { numRuns: byTier(5, 20) },
+    { numRuns: scaled(5, 20) },
   );
   const long = "ħ€😀a".repeat(5000);
   const bytes = encodeStatusResponse(makeStatusResponse({ version: long }));
@@ -106,7 +106,7 @@ test("text is read and written as TextDecoder and TextEncoder do", () => {
       const some = Uint8Array.from(list);
       assert.equal(decodeUtf8(some, 0, some.length), expected(some));
     }),
-    { numRuns: byTier(500, 3000) },
+    { numRuns: scaled(500, 3000) },
   );
   const units = fc.array(fc.oneof(fc.nat(0xffff), fc.integer({ min: 0xd7ff, max: 0xe000 })));
   fc.assert(

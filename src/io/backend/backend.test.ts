@@ -5,6 +5,7 @@ import { bytesFromLatin1, type RandomSource, seededRandom } from "../../base/ind
 import { type Backend, type BucketName, bucketNames, RecordRun } from "../../core/mvcc/index.ts";
 import { Database } from "../bbolt/index.ts";
 import { FileBackend } from "./backend.ts";
+import { seedOr } from "../../../test/seed.ts";
 
 const path = "db";
 const noBytes = new Uint8Array(0);
@@ -140,7 +141,7 @@ function compare(random: RandomSource, backend: Backend, { records, values }: Mo
 }
 
 test("whatever is written is read at once, before, during and after its commit", () => {
-  const seed = Number(process.env["SEED"] ?? 31);
+  const seed = seedOr(31);
   const random = seededRandom(seed);
   const disk = new ManualDisk();
   let file = open(disk);

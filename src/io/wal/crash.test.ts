@@ -1,31 +1,27 @@
 import assert from "node:assert/strict";
-import { env } from "node:process";
 import { test } from "node:test";
-import { byTier } from "../../../test/tier.ts";
 import { seededRandom } from "../../base/index.ts";
 import { callSequences, enumerateWalCrashes, walCalls } from "../../../sim/disk/wal-crash.ts";
-
-/** 1 for every run; 10 and more for a long one. `QUORATE_CRASH_SCALE=20 node --test …` */
-const scale = Number(env["QUORATE_CRASH_SCALE"] ?? 1);
+import { scaled } from "../../../test/scale.ts";
 
 test("after any power loss in any short sequence of calls the log opens with all it confirmed", (t) => {
-  const length = scale >= 100 ? 4 : scale >= 10 ? 3 : 2;
+  const length = scaled(1) >= 100 ? 4 : scaled(1) >= 10 ? 3 : 2;
   let states = 0;
   let seed = 1;
   for (const calls of callSequences(length)) {
-    const scope = { calls, seed: seed++, statesPerLoss: byTier(1, 5) * scale };
+    const scope = { calls, seed: seed++, statesPerLoss: scaled(1, 5) };
     const largeWriteBytes = seed % 2 === 0 ? 1024 : undefined;
     const sizes = { segmentBytes: 2048, zeroAheadBytes: 0, largeWriteBytes };
     states += enumerateWalCrashes({ ...scope, ...sizes });
   }
   t.diagnostic(`${states} states`);
-  assert.ok(states > byTier(600, 3_000), `${states} states`);
+  assert.ok(states > scaled(600, 3_000), `${states} states`);
 });
 
 test("longer random sequences, with segment cuts and zeros written ahead", (t) => {
   const random = seededRandom(2026);
   let states = 0;
-  for (let seed = 1; seed <= byTier(2, 6) * scale; seed++) {
+  for (let seed = 1; seed <= scaled(2); seed++) {
     const calls = Array.from({ length: 12 }, () => walCalls[random.below(walCalls.length)]!);
     const zeroAheadBytes = random.below(2) * 4096;
     const segmentBytes = [1024, 8192, 8192][random.below(3)]!;
@@ -37,5 +33,5 @@ test("longer random sequences, with segment cuts and zeros written ahead", (t) =
     states += enumerateWalCrashes({ calls, seed, statesPerLoss: 8, ...sizes });
   }
   t.diagnostic(`${states} states`);
-  assert.ok(states > byTier(300, 1_000), `${states} states`);
+  assert.ok(states > scaled(300, 1_000), `${states} states`);
 });

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { byTier } from "../../../test/tier.ts";
 import { nodeClock, nodeDisk } from "../host/node/index.ts";
 import { openOrRepairWal } from "./index.ts";
+import { scaled } from "../../../test/scale.ts";
 
 const wal = JSON.stringify(new URL("./index.ts", import.meta.url).href);
 const host = JSON.stringify(new URL("../host/node/index.ts", import.meta.url).href);
@@ -43,7 +43,7 @@ test("a writer that is killed leaves a log with all it confirmed, and no lock", 
   const directory = join(folder, "wal");
   try {
     let next = 1;
-    for (let round = 0; round < byTier(2, 4); round++) {
+    for (let round = 0; round < scaled(2, 4); round++) {
       const program = ["--input-type=module-typescript", "-e", writer(directory, next)];
       const child = spawn(process.execPath, program, { stdio: ["pipe", "pipe", "inherit"] });
       let output = "";

@@ -5,6 +5,7 @@ import { type RandomSource, seededRandom } from "../../base/index.ts";
 import type { Entry } from "../../core/proto/index.ts";
 import { createWal, isWalError, openOrRepairWal, readWal, type WalOptions } from "./index.ts";
 import { markPath, readSyncedMark } from "./synced-mark.ts";
+import { seedOr } from "../../../test/seed.ts";
 
 const directory = "/member/wal";
 const start = { index: 0, term: 0 };
@@ -53,7 +54,7 @@ function change(host: DiskHost, name: string, edit: (bytes: Uint8Array) => void)
 const segment = "0000000000000000-0000000000000000.wal";
 
 test("damage below the mark is refused with file, offset and advice, and nothing is cut off", () => {
-  const seed = Number(process.env["SEED"] ?? 3);
+  const seed = seedOr(3);
   const random = seededRandom(seed);
   let refused = 0;
   for (let round = 0; round < 200; round++) {

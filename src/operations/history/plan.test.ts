@@ -1,11 +1,11 @@
 // Plans against a model: a list of the store's states, one for each revision.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
-import { byTier } from "../../../test/tier.ts";
 import { connect, type Etcd, op } from "../../client/index.ts";
 import { startTestEtcd } from "../../testing/index.ts";
 import { applyPlan, type Plan, planRevert, planState, planUndelete, planUndo } from "./index.ts";
+import { fc } from "../../../test/fast-check.ts";
+import { scaled } from "../../../test/scale.ts";
 
 const keys = ["in/a", "in/b", "in/c", "in/d", "out/a", "out/b"];
 const isInside = (key: string): boolean => key.startsWith("in/");
@@ -222,6 +222,6 @@ test("every way of taking back ends in the model's state, also after an interrup
   await using etcd = connect({ endpoints: server.endpoint });
   let run = 0;
   const property = fc.asyncProperty(scenario, (asked) => check(etcd, `${run++}/`, asked));
-  await fc.assert(property, { numRuns: byTier(25, 100) });
+  await fc.assert(property, { numRuns: scaled(25, 100) });
   t.diagnostic(`${refusals} plans were refused`);
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
 import { exporter, exportFormats, type ImportOptions, parseImport } from "./index.ts";
+import { fc } from "../../../test/fast-check.ts";
 
 const read = (text: string | Buffer, options: Partial<ImportOptions> = {}) => {
   const { keys } = parseImport(Buffer.from(text), { name: "f", ...options });

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
 import { parse } from "yaml";
 import { escapeBytes } from "./escape.ts";
 import {
@@ -12,6 +11,7 @@ import {
   summarizeValue,
   unescaped,
 } from "./index.ts";
+import { fc } from "../../../test/fast-check.ts";
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
 import { isExact, spansMax, Timeline } from "./timeline.ts";
+import { fc } from "../../../test/fast-check.ts";
 
 const startMs = Date.UTC(2026, 0, 1);
 

@@ -16,7 +16,7 @@ import type { SnapshotSource, TransportLimits } from "../../../src/io/rafthttp/i
 import { CuttingProxy } from "./cutting-proxy.ts";
 import { RecordingRaft, TransportNode } from "./transport-node.ts";
 import { untilTrue } from "../../until.ts";
-import { byTier } from "../../tier.ts";
+import { scaled } from "../../scale.ts";
 
 const limits: Partial<TransportLimits> = { dialIntervalMs: 5, readTimeoutMs: 600 };
 
@@ -107,7 +107,7 @@ function checkWhole(message: Message): void {
 
 test("connections cut at any byte lose messages, but never duplicate, reorder or corrupt them", async () => {
   const seed = 7;
-  const [cuts, arrivals] = byTier([30, 750], [80, 2000]);
+  const [cuts, arrivals] = [scaled(30, 80), scaled(750, 2000)];
   const random = seededRandom(seed);
   const pair = await Pair.start();
   try {

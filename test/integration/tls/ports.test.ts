@@ -12,7 +12,6 @@ import { type Client, type PortCase, portCases } from "./cases.ts";
 import { type TestCertificates, makeTestCertificates } from "./test-certificates.ts";
 import { CertificateFolder } from "./certificates.ts";
 import { probe } from "./probe.ts";
-import { isLong } from "../../tier.ts";
 
 const folder = new CertificateFolder();
 let certs: TestCertificates;
@@ -107,25 +106,24 @@ test("every port accepts exactly the clients that it should", async (context) =>
 });
 
 // This tests the table of cases against Go's etcd, and none of our code.
-if (isLong)
-  test("etcd accepts and refuses the same clients", async () => {
-    const all = portCases(certs);
-    const clients = all.filter(({ port, etcdDies }) => port !== "peer" && etcdDies !== true);
-    const peers = all.filter(({ port }) => port === "peer");
-    const plainPeers = peers.filter(isPlain);
-    // Two cases share one start, so their flags must not affect each other.
-    for (const [at, client] of clients.entries()) {
-      const peer = plainPeers[at % plainPeers.length]!;
-      const [first, second] = await etcdVerdicts(client, peer);
-      assert.deepEqual(first, expected(client), client.name);
-      if (isPlain(client)) assert.deepEqual(second, expected(peer), peer.name);
-    }
-    for (const peer of peers) {
-      if (isPlain(peer)) continue;
-      const [, second] = await etcdVerdicts(clients[0]!, peer);
-      assert.deepEqual(second, expected(peer), peer.name);
-    }
-  });
+test("etcd accepts and refuses the same clients", async () => {
+  const all = portCases(certs);
+  const clients = all.filter(({ port, etcdDies }) => port !== "peer" && etcdDies !== true);
+  const peers = all.filter(({ port }) => port === "peer");
+  const plainPeers = peers.filter(isPlain);
+  // Two cases share one start, so their flags must not affect each other.
+  for (const [at, client] of clients.entries()) {
+    const peer = plainPeers[at % plainPeers.length]!;
+    const [first, second] = await etcdVerdicts(client, peer);
+    assert.deepEqual(first, expected(client), client.name);
+    if (isPlain(client)) assert.deepEqual(second, expected(peer), peer.name);
+  }
+  for (const peer of peers) {
+    if (isPlain(peer)) continue;
+    const [, second] = await etcdVerdicts(clients[0]!, peer);
+    assert.deepEqual(second, expected(peer), peer.name);
+  }
+});
 
 /** Whether the case has no flag that applies to every port. */
 const isPlain = ({ flags }: PortCase): boolean => flags.every((flag) => !/tls-|cipher/.test(flag));

@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import { get } from "node:https";
 import { after, test } from "node:test";
-import { freePorts, ServerProcess } from "../../e2e/server-process.ts";
+import { bothKinds, freePorts, ServerProcess } from "../../e2e/server-process.ts";
 import { CertificateFolder } from "./certificates.ts";
-import { kindsOfTier } from "../../tier.ts";
 
 const folder = new CertificateFolder();
 after(() => folder[Symbol.dispose]());
@@ -16,7 +15,7 @@ test("members and clients with RSA keys of 1,024 bits are served, as by etcd", a
   const usages = ["clientAuth", "serverAuth"] as const;
   const server = await folder.issue("short-server", { ...short, hosts, usages }, ca);
   const client = await folder.issue("short-client", { ...short, hosts, usages }, ca);
-  for (const kind of kindsOfTier) {
+  for (const kind of bothKinds) {
     const [port = 0] = await freePorts(1);
     const url = `https://127.0.0.1:${port}`;
     const flags = [

@@ -1,6 +1,6 @@
 // Command raftdiff drives go.etcd.io/raft/v3 RawNodes by commands on standard input, one a line, and
 // answers each with the CRC-32C of everything that can be seen of it, or with the text itself when
-// started with -trace. The other side of test/raft/differential.test.ts: the schedule is made there.
+// started with -trace. The other side of test/conformance/raft-differential.test.ts: the schedule is made there.
 package main
 
 import (

@@ -17,7 +17,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { freePorts } from "../../free-ports.ts";
-import { seedOf } from "../../seed.ts";
 import { untilTrue } from "../../until.ts";
 import { bytesFromHex, hexOf } from "../../../src/base/index.ts";
 import { type Entry, makeSnapshot } from "../../../src/core/proto/index.ts";
@@ -39,6 +38,8 @@ import {
   type WalOptions,
 } from "../../../src/io/wal/index.ts";
 import { peer } from "../peers.ts";
+import { scaled } from "../../scale.ts";
+import { seedOf } from "../../seed.ts";
 
 interface GoContent {
   readonly metadata: string;
@@ -334,7 +335,7 @@ test(
   "damaged files end at the same record and for the same reason",
   inFolder((directory) => {
     mkdirSync(directory);
-    const count = Number(process.env["QUORATE_FUZZ_FILES"] ?? 1500);
+    const count = scaled(1500);
     const first = seedOf();
     console.log(`seeds ${first} to ${first + count - 1}`);
     for (let seed = first; seed < first + count; seed++) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
 import { fromEditor, lineEndingsOf, toEditor } from "./line-endings.ts";
+import { fc } from "../../../../test/fast-check.ts";
 
 test("a text comes back from the editor unchanged, whatever its line endings", () => {
   fc.assert(

@@ -4,7 +4,7 @@ import { testBackend } from "../../../../test/test-backend.ts";
 import { bytesFromLatin1, latin1FromBytes, zeroId } from "../../../base/index.ts";
 import { BackendHash, ByteWriter, pinnedRange, Store } from "../index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
-import { byTier } from "../../../../test/tier.ts";
+import { scaled } from "../../../../test/scale.ts";
 
 const keyOf = (at: number): Uint8Array => bytesFromLatin1(`k${String(at).padStart(4, "0")}`);
 const keysOf = (from: number, to: number): RangeRequest =>
@@ -98,7 +98,7 @@ test("hashes that overlap delay only the compactions that come after them", () =
 });
 
 test("pins change neither what their readers see, nor the database and its hashes", () => {
-  for (let seed = 1; seed <= byTier(2, 12); seed++) {
+  for (let seed = 1; seed <= scaled(2, 12); seed++) {
     let state = seed;
     const below = (count: number): number => (state = (state * 48_271) % 0x7fff_ffff) % count;
     const stores = [new Store(testBackend()), new Store(testBackend())] as const;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { firstUnlessLong } from "../../../../test/tier.ts";
 import { bytesFromLatin1, type RandomSource, seededRandom } from "../../../base/index.ts";
 import { KeyState, TreeIndex } from "./index.ts";
+import { seedsFrom } from "../../../../test/seed.ts";
 
 const before = new KeyState();
 const after = new KeyState();
@@ -138,7 +138,7 @@ function run(seed: number, steps: number, makeKey: (random: RandomSource) => str
 }
 
 test("the index agrees with a list of everything that happened, whatever the keys look like", () => {
-  for (const seed of firstUnlessLong(1, [1, 2])) {
+  for (const seed of seedsFrom(1, { count: 1 })) {
     run(seed, 3000, (random) => randomKey(random, "ab", 12));
     run(seed, 3000, (random) => randomKey(random, "a\x00\xff", 5));
     run(

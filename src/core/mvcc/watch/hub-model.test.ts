@@ -1,15 +1,15 @@
 // Random lives of a hub against a naive model: the whole history, replayed for each watcher.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { byTier } from "../../../../test/tier.ts";
 import { testBackend } from "../../../../test/test-backend.ts";
-import { seedOf } from "../../../../test/seed.ts";
 import { bytesFromLatin1, type RandomSource, seededRandom, zeroId } from "../../../base/index.ts";
 import { Store } from "../index.ts";
 import type { StoreEvent } from "../store-event.ts";
 import { type Change, MemoryHistory } from "./memory-history.fixture.ts";
 import type { WatchSpec, WatchStream } from "./stream.ts";
 import { type RecordingSink, type Seen, type SeenEvent, specOf, World } from "./hub.fixture.ts";
+import { scaled } from "../../../../test/scale.ts";
+import { seedOf } from "../../../../test/seed.ts";
 
 const seed = seedOf();
 const keys = ["a", "ab", "b", "ba", "bb", "c", "d", "\xff"];
@@ -348,10 +348,10 @@ function live(lives: number, makeHistory: () => MemoryHistory): void {
 
 test("in random lives each watcher receives what a replay of all history gives it", (context) => {
   context.diagnostic(`QUORATE_SEED=${seed}`);
-  live(byTier(40, 120), () => new MemoryHistory());
+  live(scaled(40, 120), () => new MemoryHistory());
 });
 
 test("in random lives on the real store, too, each watcher receives just that", (context) => {
   context.diagnostic(`QUORATE_SEED=${seed}`);
-  live(byTier(20, 60), () => new StoreHistory());
+  live(scaled(20, 60), () => new StoreHistory());
 });

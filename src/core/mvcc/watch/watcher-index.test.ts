@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { env } from "node:process";
 import { test } from "node:test";
 import { bytesFromLatin1, latin1FromBytes, seededRandom } from "../../../base/index.ts";
 import { IntervalTree } from "./interval-tree.ts";
 import { World } from "./hub.fixture.ts";
 import { openEnd, singleKey, Watcher, type WatcherGroup } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";
+import { seedOr } from "../../../../test/seed.ts";
 
-const seed = Number(env["SEED"] ?? 20261122);
+const seed = seedOr(20261122);
 
 test("an interval tree finds the intervals that hold a point or meet a range, always", () => {
   const random = seededRandom(seed);

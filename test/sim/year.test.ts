@@ -1,5 +1,5 @@
 // What grows with time has a bound. Each test simulates a year.
-// test/backup/old-store.test.ts has the backups.
+// test/sim/old-store.test.ts has the backups.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";

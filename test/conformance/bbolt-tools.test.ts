@@ -9,10 +9,9 @@ import { seededRandom } from "../../src/base/index.ts";
 import { Batch, Database, Operations } from "../../src/io/bbolt/index.ts";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
 import { peer } from "../peers/peers.ts";
-import { etcdBuckets, keyValue, revisionKey } from "./etcd-data.ts";
-import { writeFreelist } from "./freelist-file.ts";
+import { etcdBuckets, keyValue, revisionKey } from "../bbolt/etcd-data.ts";
+import { writeFreelist } from "../bbolt/freelist-file.ts";
 import { withEtcd } from "./go-etcd.ts";
-import { longTest } from "../long-test.ts";
 
 function folderOf(context: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bbolt-"));
@@ -149,34 +148,30 @@ function load(endpoint: string, compactAt: number): void {
   run("etcdctl", "--endpoints", endpoint, "put", "after", "compaction");
 }
 
-// handover.test.ts also takes turns with Go's etcd on one file.
-longTest(
-  "a directory of Go's etcd is read, rewritten by us, and served by Go's etcd again",
-  async (context) => {
-    const data = join(folderOf(context), "data");
-    await withEtcd(data, (endpoint) => load(endpoint, 2500));
-    const path = join(data, "member/snap/db");
-    const before = run("etcdutl", "hashkv", path);
-    const database = Database.open({ disk: nodeDisk, path });
-    assert.deepEqual(database.check(), []);
-    assert.deepEqual(database.view.bucketNames(), etcdBuckets);
-    const held = keysOf(database);
-    assert.ok(held.size > 3500, `${held.size} keys`);
-    const touch = new Operations();
-    for (const key of held.keys()) touch.delete(Buffer.from(key, "hex"));
-    database.commitNow(new Batch(), { touch: new Map([["key", touch]]), fillOf: () => 1 });
-    assert.deepEqual(database.check(), []);
-    assert.deepEqual(keysOf(database), held);
-    database.close();
-    assert.equal(goCheck(path), "OK");
-    assert.equal(run("etcdutl", "hashkv", path), before);
-    await withEtcd(data, (endpoint) => {
-      assert.equal(run("etcdctl", "--endpoints", endpoint, "get", "after"), "after\ncompaction\n");
-      load(endpoint, 7000);
-    });
-    assert.equal(goCheck(path), "OK");
-    const again = Database.open({ disk: nodeDisk, path });
-    assert.deepEqual(again.check(), []);
-    again.close();
-  },
-);
+test("a directory of Go's etcd is read, rewritten by us, and served by Go's etcd again", async (context) => {
+  const data = join(folderOf(context), "data");
+  await withEtcd(data, (endpoint) => load(endpoint, 2500));
+  const path = join(data, "member/snap/db");
+  const before = run("etcdutl", "hashkv", path);
+  const database = Database.open({ disk: nodeDisk, path });
+  assert.deepEqual(database.check(), []);
+  assert.deepEqual(database.view.bucketNames(), etcdBuckets);
+  const held = keysOf(database);
+  assert.ok(held.size > 3500, `${held.size} keys`);
+  const touch = new Operations();
+  for (const key of held.keys()) touch.delete(Buffer.from(key, "hex"));
+  database.commitNow(new Batch(), { touch: new Map([["key", touch]]), fillOf: () => 1 });
+  assert.deepEqual(database.check(), []);
+  assert.deepEqual(keysOf(database), held);
+  database.close();
+  assert.equal(goCheck(path), "OK");
+  assert.equal(run("etcdutl", "hashkv", path), before);
+  await withEtcd(data, (endpoint) => {
+    assert.equal(run("etcdctl", "--endpoints", endpoint, "get", "after"), "after\ncompaction\n");
+    load(endpoint, 7000);
+  });
+  assert.equal(goCheck(path), "OK");
+  const again = Database.open({ disk: nodeDisk, path });
+  assert.deepEqual(again.check(), []);
+  again.close();
+});

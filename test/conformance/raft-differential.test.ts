@@ -2,15 +2,16 @@
 // progress, and the errors are compared.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { seedOf } from "../seed.ts";
 import { peer } from "../peers/peers.ts";
-import { checksumOf } from "./differential/diff-cluster.ts";
-import { GoSide } from "./differential/go-side.ts";
-import { type Episode, makeEpisode } from "./differential/schedule.ts";
+import { checksumOf } from "../raft/differential/diff-cluster.ts";
+import { GoSide } from "../raft/differential/go-side.ts";
+import { type Episode, makeEpisode } from "../raft/differential/schedule.ts";
+import { scaled } from "../scale.ts";
+import { seedOf } from "../seed.ts";
 
 // QUORATE_SEED repeats a run. An episode depends only on its seed.
 const firstSeed = seedOf();
-const stepsMin = Number(process.env["RAFTDIFF_STEPS"] ?? 60_000);
+const stepsMin = scaled(100_000);
 const episodeSteps = 4000;
 
 test("random steps lead our nodes and Go's through the same states", async (t) => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { goModuleFolder } from "../peers/go-module.ts";
-import { replayFolder } from "./replay-folder.ts";
+import { replayFolder } from "../raft/replay-folder.ts";
 
 const raft = goModuleFolder("go.etcd.io/raft/v3");
 

@@ -9,9 +9,10 @@ import { test } from "node:test";
 import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
 import { peer } from "../peers/peers.ts";
+import { scaled } from "../scale.ts";
 
-/** PORCUPINE_SEEDS=50 checks more. It uses the seeds that are multiples of 100. */
-const count = Number(process.env["PORCUPINE_SEEDS"] ?? 1);
+/** It uses the seeds that are multiples of 100. */
+const count = scaled(2);
 const folder = mkdtempSync(join(tmpdir(), "quorate-porcupine-"));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
 

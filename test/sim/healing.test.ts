@@ -1,13 +1,13 @@
-// Repairs in the simulator, which checks every response and event. QUORATE_REPAIRS=1000 makes more faults.
-// QUORATE_REPAIR_STRIDE=1 crashes at every disk operation of a repair.
+// Repairs in the simulator, which checks every response and event.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Damage, type Fault, faultlessNetwork, type Plan } from "../../sim/plan.ts";
 import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
+import { scaled, scaledStride } from "../scale.ts";
 
-const faultCount = Number(process.env["QUORATE_REPAIRS"] ?? 8);
-const stride = Number(process.env["QUORATE_REPAIR_STRIDE"] ?? 19);
+const faultCount = scaled(10);
+const stride = scaledStride(19);
 
 function countsOf(plan: Plan, what: string): Readonly<Record<string, number>> {
   const { violation, counts } = runPlan(plan);

@@ -17,72 +17,92 @@ import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
-import { canRunContainers, Container, type ContainerOptions, unpackImage } from "./container.ts";
-import { newFolder, releaseFolder, run } from "./packed.ts";
+import {
+  canRunContainers,
+  Container,
+  type ContainerOptions,
+  unpackImage,
+} from "../package/container.ts";
+import { newFolder, run, whyNoRelease } from "../package/packed.ts";
+import { projectRoot } from "../project-root.ts";
 
 const folder = newFolder();
-let release = "";
+const release = newFolder();
+const skip = whyNoRelease();
 const made = (end: string): string => {
   const name = readdirSync(release).find((file) => file.endsWith(end));
   return name === undefined ? "" : join(release, name);
 };
 
 before(() => {
-  release = releaseFolder();
+  if (skip === false)
+    run(process.execPath, ["tools/package/release.mjs", release, process.arch], {
+      cwd: projectRoot,
+    });
 });
 after(() => {
-  rmSync(folder, { recursive: true, force: true });
+  for (const each of [folder, release]) rmSync(each, { recursive: true, force: true });
 });
 
-test("the archive's server runs where there is no Node, and its sums are right", async () => {
-  run("sha256sum", ["--check", "--quiet", "SHA256SUMS"], { cwd: release });
-  run("tar", ["-xzf", made(`${process.arch}.tar.gz`)], { cwd: folder });
-  const [name = ""] = readdirSync(folder).filter((each) => each.startsWith("quorate-"));
-  const unpacked = join(folder, name);
-  for (const file of ["README.md", "LICENSE", "NOTICE", "etcdctl", "etcdutl", "quorate"]) {
-    assert.ok(readdirSync(unpacked).includes(file), file);
-  }
-  process.env["QUORATE_SERVER"] = join(unpacked, "etcd");
-  // This PATH has only the distribution's `node`, if any. The archive's own takes precedence.
-  const environment = { PATH: "/usr/bin:/bin", HOME: "/nonexistent" };
-  await using server = await ServerProcess.start({ kind: "quorate", environment });
-  const call = (...args: string[]): string =>
-    run(join(unpacked, "etcdctl"), ["--endpoints", server.endpoint, ...timeoutFlags, ...args], {
-      cwd: "/",
-    });
-  assert.equal(call("put", "a", "1"), "OK\n");
-  assert.equal(call("get", "a"), "a\n1\n");
-});
+test(
+  "the archive's server runs where there is no Node, and its sums are right",
+  { skip },
+  async () => {
+    run("sha256sum", ["--check", "--quiet", "SHA256SUMS"], { cwd: release });
+    run("tar", ["-xzf", made(`${process.arch}.tar.gz`)], { cwd: folder });
+    const [name = ""] = readdirSync(folder).filter((each) => each.startsWith("quorate-"));
+    const unpacked = join(folder, name);
+    for (const file of ["README.md", "LICENSE", "NOTICE", "etcdctl", "etcdutl", "quorate"]) {
+      assert.ok(readdirSync(unpacked).includes(file), file);
+    }
+    process.env["QUORATE_SERVER"] = join(unpacked, "etcd");
+    // This PATH has only the distribution's `node`, if any. The archive's own takes precedence.
+    const environment = { PATH: "/usr/bin:/bin", HOME: "/nonexistent" };
+    await using server = await ServerProcess.start({ kind: "quorate", environment });
+    const call = (...args: string[]): string =>
+      run(join(unpacked, "etcdctl"), ["--endpoints", server.endpoint, ...timeoutFlags, ...args], {
+        cwd: "/",
+      });
+    assert.equal(call("put", "a", "1"), "OK\n");
+    assert.equal(call("get", "a"), "a\n1\n");
+  },
+);
 
-test("each file has a bill of materials with its libraries, its Node and its Debian packages", () => {
-  const urlsOf = (end: string): string[] => {
-    const text = readFileSync(`${made(end)}.cdx.json`, "utf8");
-    return (JSON.parse(text) as { components: { purl: string }[] }).components.map(
-      ({ purl }) => purl,
-    );
-  };
-  const libraries = urlsOf(".tgz");
-  const { devDependencies: pinned } = manifest;
-  // The commands bundle the first, and the console's page the second.
-  assert.ok(libraries.includes(`pkg:npm/yaml@${pinned.yaml}`));
-  assert.ok(libraries.includes(`pkg:npm/%40codemirror/view@${pinned["@codemirror/view"]}`));
-  assert.ok(!libraries.some((url) => url.includes("typescript")), "build tools are not shipped");
-  const addedTo = (end: string): string[] => {
-    const urls = urlsOf(end);
+test(
+  "each file has a bill of materials with its libraries, its Node and its Debian packages",
+  { skip },
+  () => {
+    const urlsOf = (end: string): string[] => {
+      const text = readFileSync(`${made(end)}.cdx.json`, "utf8");
+      return (JSON.parse(text) as { components: { purl: string }[] }).components.map(
+        ({ purl }) => purl,
+      );
+    };
+    const libraries = urlsOf(".tgz");
+    const { devDependencies: pinned } = manifest;
+    // The commands bundle the first, and the console's page the second.
+    assert.ok(libraries.includes(`pkg:npm/yaml@${pinned.yaml}`));
+    assert.ok(libraries.includes(`pkg:npm/%40codemirror/view@${pinned["@codemirror/view"]}`));
+    assert.ok(!libraries.some((url) => url.includes("typescript")), "build tools are not shipped");
+    const addedTo = (end: string): string[] => {
+      const urls = urlsOf(end);
+      assert.deepEqual(
+        urls.filter((url) => url.startsWith("pkg:npm/")),
+        libraries,
+      );
+      return urls.flatMap((url) => /^pkg:(?:deb\/debian|generic)\/(.+)@\d/.exec(url)?.[1] ?? []);
+    };
+    assert.deepEqual(addedTo(".tar.gz"), ["libatomic1", "node"]);
     assert.deepEqual(
-      urls.filter((url) => url.startsWith("pkg:npm/")),
-      libraries,
+      [...new Set(addedTo(".oci.tar"))],
+      ["busybox-static", "libatomic1", "libc6", "libgcc-s1", "libstdc%2B%2B6", "node"],
     );
-    return urls.flatMap((url) => /^pkg:(?:deb\/debian|generic)\/(.+)@\d/.exec(url)?.[1] ?? []);
-  };
-  assert.deepEqual(addedTo(".tar.gz"), ["libatomic1", "node"]);
-  assert.deepEqual(
-    [...new Set(addedTo(".oci.tar"))],
-    ["busybox-static", "libatomic1", "libc6", "libgcc-s1", "libstdc%2B%2B6", "node"],
-  );
-});
+  },
+);
 
-const withContainers = { skip: !canRunContainers() && "containers need root, umoci and runc" };
+const withContainers = {
+  skip: skip || (!canRunContainers() && "containers need root, umoci and runc"),
+};
 const bundle = join(folder, "bundle");
 const data = "/var/lib/etcd";
 const etcdctl = ["etcdctl", ...timeoutFlags];

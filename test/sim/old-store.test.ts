@@ -22,11 +22,11 @@ import { Store } from "../../src/core/mvcc/index.ts";
 import { decodeKeyValue } from "../../src/core/proto/index.ts";
 import { openBackend } from "../../src/offline/index.ts";
 import { type History, oldStore, startMs, timeline } from "./old-store.ts";
-import { byTier } from "../tier.ts";
+import { scaled } from "../scale.ts";
 
 const [dayMs, MiB] = [86_400_000, 1 << 20];
 /** The long tier makes a whole year. */
-const days = byTier(120, 365);
+const days = scaled(120, 365);
 /** An object every 15 minutes, two snapshots a day, and a new leader every week. */
 const year: History = {
   batches: days * 96,

@@ -1,5 +1,4 @@
-// Backups and restores in the simulator. QUORATE_BACKUP_SEEDS sets the number of seeds, with 50 restores
-// each.
+// Backups and restores in the simulator.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type BackupCounts, runBackupSeed } from "../../sim/backup/faulty-run.ts";
@@ -9,14 +8,14 @@ import { folderOn, remote } from "../../sim/backup/stores.ts";
 import { SimDisk } from "../../sim/disk/disk.ts";
 import { Process } from "../../sim/loop.ts";
 import { usableTimelines } from "../../src/backup/index.ts";
+import { scaled, scaledStride } from "../scale.ts";
+import { seedsFrom } from "../seed.ts";
 
-const seedCount = process.env["QUORATE_BACKUP_SEEDS"];
-/** Seed 4 is short, and seed 3 has take-overs and a gap. */
-const seeds =
-  seedCount === undefined ? [4, 3] : Array.from({ length: Number(seedCount) }, (_, at) => at + 1);
-const restores = seedCount === undefined ? 8 : 50;
+/** Seed 3 has take-overs and a gap. */
+const seeds = seedsFrom(3, { count: 2 });
+const restores = scaled(8, 50);
 /** Every `stride`th step is interrupted. */
-const stride = process.env["QUORATE_BACKUP_STEPS"] === "all" ? 1 : 15;
+const stride = scaledStride(15);
 
 const named = <Result>(name: string, run: Promise<Result>): Promise<Result> =>
   run.catch((cause: unknown) => Promise.reject(new Error(name, { cause })));

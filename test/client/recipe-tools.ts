@@ -1,0 +1,31 @@
+// Runs the test runners of other languages.
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { run } from "../e2e/command.ts";
+import { projectRoot } from "../project-root.ts";
+import { waitMsMax } from "../wait-limit.ts";
+
+/** Runs a command, which may begin with variables, and returns all that it printed. */
+export async function outputIn(directory: string, command: readonly string[]): Promise<string> {
+  // With that variable an inner `node --test` would run nothing.
+  const args = ["-u", "NODE_TEST_CONTEXT", "NO_COLOR=1", ...command];
+  const options = { directory, waitMillisecondsMax: 3 * waitMsMax };
+  const { code, stdout, stderr } = await run("env", args, options);
+  assert.equal(code, 0, stdout + stderr);
+  return stdout + stderr;
+}
+
+/** For the `skip` option. */
+export const whyNoPytest = (): string | false =>
+  spawnSync("python3", ["-c", "import pip, pytest"]).status !== 0 &&
+  "needs Python with pip and pytest";
+
+/** Installs Python's client unless it is there, and returns its folder. */
+export function pythonClient(): string {
+  const folder = join(projectRoot, ".cache/tools/etcd3gw-2.7.0");
+  const args = ["-m", "pip", "install", "--no-compile", `--target=${folder}`, "etcd3gw==2.7.0"];
+  if (!existsSync(folder)) execFileSync("python3", args, { stdio: "pipe" });
+  return folder;
+}

@@ -1,0 +1,41 @@
+// The simulator must find bugs that are planted in the product.
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { test } from "node:test";
+import { hunt } from "../../sim/mutants/hunt.ts";
+import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
+import type { Plan } from "../../sim/plan.ts";
+import { runPlan } from "../../sim/run.ts";
+import { simulate } from "./simulate.ts";
+
+const plans = join(import.meta.dirname, "plans");
+
+for (const file of readdirSync(plans)) {
+  const name = basename(file, ".json");
+  const path = join(plans, file);
+  test(`the plan that found ${name} holds`, () => {
+    const { violation } = runPlan(JSON.parse(readFileSync(path, "utf8")) as Plan);
+    assert.equal(violation, undefined);
+  });
+  test(`the plan that found ${name} breaks with the bug planted again`, async () => {
+    const { code, text } = await simulate("--mutant", name, "--plan", path, "--brief");
+    assert.equal(code, 1, text);
+  });
+}
+
+for (const [name, seedsMax] of [
+  ["acknowledge-before-sync", 20],
+  ["read-before-applied", 20],
+  ["no-directory-sync-after-rename", 40],
+  ["tombstone-dropped-at-compaction", 40],
+  ["commit-on-one-disk", 20],
+  ["lost-stream-not-reported", 10],
+  ["split-frame-loses-the-rest", 10],
+] as const) {
+  test(`the planted bug ${name} is caught within ${seedsMax} seeds`, () => {
+    const { seeds, invariant } = hunt(mutantNamed(name), seedsMax);
+    assert.ok(seeds !== undefined, `${name} lives`);
+    console.log(`${name}: seed ${seeds} breaks "${invariant}"`);
+  });
+}
