@@ -1,9 +1,11 @@
 // operations/history: reads the history of keys and undoes changes, on any etcd. Each kind of undo makes a
 // `Plan`, which is plain data for a preview. `applyPlan` writes it without overwriting a concurrent
 // change, and reports what is done and what remains.
-export { type ApplyOptions, applyPlan, checkLimits } from "./apply-plan.ts";
+export { type ApplyOptions, applyPlan } from "./apply-plan.ts";
+export { checkLimits } from "./limits.ts";
 export type { Change, KeyState, Plan, PlanOptions, Report, WantedKey } from "./plan.ts";
-export { batchesOf, contains, isOneKey, type KeyRange, rangeOf, scan } from "./ranges.ts";
+export { contains, isOneKey, type KeyRange, rangeOf, scan } from "./ranges.ts";
+export { batchesOf } from "./batches.ts";
 export { changesBetween } from "./differences.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
 export {
@@ -21,4 +23,4 @@ export { planState, planWrites } from "./plan-state.ts";
 export { planUndelete } from "./plan-undelete.ts";
 export { planUndo } from "./plan-undo.ts";
 export { noTimes, revisionAt, type RevisionTime, timesFrom } from "./revision-times.ts";
-export { storedVersions } from "./ranges.ts";
+export { storedVersions } from "./stored-history.ts";

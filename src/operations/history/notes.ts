@@ -3,7 +3,7 @@ import { errorText, escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { kubernetesMetadata, escapeBytes } from "../values/index.ts";
 import type { Change, LeftOutReason, Plan, Report } from "./plan.ts";
-import { batchesOf } from "./ranges.ts";
+import { batchesOf } from "./batches.ts";
 
 const namedKeysMax = 5;
 

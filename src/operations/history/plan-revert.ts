@@ -1,6 +1,7 @@
 import { type Etcd, isCompacted, type Pair, type Target } from "../../client/index.ts";
 import { changesBetween } from "./differences.ts";
-import { otherKeysOf, splitKeysOf } from "./other-keys.ts";
+import { otherKeysOf } from "./other-keys.ts";
+import { splitKeysOf } from "./split-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, isOneKey, rangeOf } from "./ranges.ts";

@@ -1,7 +1,7 @@
 import { equalBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
 import { keyCount, keyList } from "./notes.ts";
-import { splitKeysOf } from "./other-keys.ts";
+import { splitKeysOf } from "./split-keys.ts";
 import { noOtherKeys, PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions, WantedKey } from "./plan.ts";
 import { currentRevision, scan, withPairs } from "./ranges.ts";

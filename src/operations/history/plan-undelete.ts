@@ -1,10 +1,12 @@
 import { bytesFromLatin1, latin1FromBytes } from "../../base/index.ts";
 import { type DeleteEvent, type Etcd, type Target } from "../../client/index.ts";
 import { isEncryptedByKubernetes } from "../values/index.ts";
-import { isLeftOutByRule, otherKeysOf } from "./other-keys.ts";
+import { otherKeysOf } from "./other-keys.ts";
+import { isLeftOutByRule } from "./split-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Change, LeftOut, Plan, PlanOptions } from "./plan.ts";
-import { beforeTermination, currentRevision, rangeOf, storedEvents, withPairs } from "./ranges.ts";
+import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
+import { beforeTermination, storedEvents } from "./stored-history.ts";
 
 export interface UndeleteOptions extends PlanOptions {
   /** The first and the last revision whose deletions count. Default: all that history still has. */

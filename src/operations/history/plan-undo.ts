@@ -1,10 +1,12 @@
 import type { Etcd, Target, WatchEvent } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { escapeBytes } from "../values/index.ts";
-import { isLeftOutByRule, otherKeysOf } from "./other-keys.ts";
+import { otherKeysOf } from "./other-keys.ts";
+import { isLeftOutByRule } from "./split-keys.ts";
 import { isSameState, noOtherKeys, PlanBuilder, stateOf, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
-import { beforeTermination, currentRevision, rangeOf, withPairs } from "./ranges.ts";
+import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
+import { beforeTermination } from "./stored-history.ts";
 
 interface UndoOptions extends PlanOptions {
   /** Undo only these keys of the revision. The plan names the others. Default: all keys. */

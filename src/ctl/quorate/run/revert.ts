@@ -18,7 +18,8 @@ import { type Call, ExitError } from "../../command-line/index.ts";
 import { suggestPrefix, targetOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { neededRevisionOf, sinceOf } from "../moments.ts";
-import { checkExclusions, planOptionsOf, refusePlan, runPlan } from "../run-plan.ts";
+import { planOptionsOf, refusePlan, runPlan } from "../run-plan.ts";
+import { checkExclusions } from "../exclusions.ts";
 
 export const revert = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
