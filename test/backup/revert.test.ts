@@ -26,7 +26,10 @@ test("a prefix comes back from a backup after its history is compacted, with a p
   await site.refuses(/--to is needed/, ...revert);
   await site.refuses(/no backup holds revision 2. .* with --to:/, ...revert, "--to=2");
   const preview = await site.run(...revert, `--to=${revision}`, "--dry-run");
-  assert.match(preview, /put +app\/changed .*good[^]*delete app\/added[^]*--leased includes them/);
+  assert.match(
+    preview,
+    /put +app\/changed .*good[^]*delete app\/added[^]*--live-leases includes them/,
+  );
   assert.deepEqual(await state(), before);
   assert.match(await site.run(...revert, `--to=${revision}`), /4 keys changed/);
   assert.deepEqual(await state(), [

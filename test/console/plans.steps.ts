@@ -24,15 +24,15 @@ async function transaction({ page, etcd, go, inspect }: StepContext): Promise<vo
   await inspect("console-undo");
   assert.ok(await button(dialog(page), "Undo").isDisabled());
   await field(page, "Undo the whole revision").press("Space");
-  await field(page, "Take back only a part of the transaction").press("Space");
-  await sees(dialog(page), "This will change 2 keys");
+  await field(page, "Include keys with leases").press("Space");
+  await sees(dialog(page), "This will change 3 keys");
   await confirm(page, "Undo");
   const pairs = await Promise.all(
     ["/accounts/ann", "/accounts/lock", "/ledger/bob"].map((key) => etcd.get(key)),
   );
   assert.deepEqual(
     pairs.map((pair) => pair?.text),
-    ["100", "worker-7", "0"],
+    ["100", undefined, "0"],
   );
   for (const name of ["a", "b"]) await etcd.withLock(`/accounts/locks/${name}`, () => {});
   await using _held = await etcd.lock("/accounts/locks/c");

@@ -105,7 +105,7 @@ test("half of a move is taken back only on request, also if the list hides lease
     assert.ok(isRefused);
     assert.deepEqual(
       options.map(({ name }) => name),
-      ["includeLeased", "partial"],
+      ["includeLeased"],
     );
     assert.match((await run(action, args))!.notes.join(), /half of a transaction/);
     assert.ok(!(await preview(action, { ...args, partial: true })).isRefused);

@@ -128,7 +128,7 @@ test("undelete puts the last values back, and says which lose a lease", async (e
   assert.match(await refusalOf(etcd, "undelete", "v"), /the key exists\nhint: quorate revert/);
   assert.match(await refusalOf(etcd, "undelete", "never"), /it never existed/);
   const dryRun = ["undelete", "u/", "--prefix", "--dry-run"];
-  assert.match(await refusalOf(etcd, ...dryRun), /leaving out u\/b could take back half/);
+  assert.equal(await outputOf(etcd, ...dryRun), "put    u/a  2\n");
   assert.equal(await outputOf(etcd, ...dryRun, "--partial"), "put    u/a  2\n");
   await etcd.leases.revoke(lease.id);
   assert.equal(

@@ -77,7 +77,7 @@ test("commands on a prefix neither revive a released lock nor break a held one",
   await etcd.delete("app/conf");
   const { out, err } = await quorate(etcd, "undelete", "app/", "--prefix");
   assert.equal(out, "put    app/conf  1\n");
-  assert.match(err, /1 key left out for having a lease, as locks do: app\/lock\/\w+ \(--leased/);
+  assert.match(err, /1 key left out for belonging to a lock or an election: app\/lock\/\w+\n/);
   await using lock = await etcd.tryLock("app/lock");
   assert.ok(lock);
   const held = await etcd.list({ prefix: "app/lock" }).all();
@@ -87,7 +87,7 @@ test("commands on a prefix neither revive a released lock nor break a held one",
   await outputOf(etcd, "revert", "app/", "--prefix", "--to", revision);
   assert.match(
     await refusalOf(etcd, "undo", held[0]!.modRevision),
-    /--leased[^]*every key was left/,
+    /a lock or an election[^]*every key was left/,
   );
   for (const value of ["", "other"])
     await outputOf(etcd, "import", fileOf([{ key: held[0]!.key, value }]));
@@ -117,9 +117,9 @@ test("a move into or out of a lease is taken back whole, or not at all", async (
       for (const flags of [[], ["--force"], ["--dry-run"], ["--leased=false"]])
         assert.match(
           await refusalOf(etcd, ...argv, ...flags),
-          /nothing was changed.* half of a transaction\n.*--leased.*--exclude.*--partial/,
+          /nothing was changed.* half of a transaction\nhint: --live-leases/,
         );
-    assert.match(await refusalOf(etcd, ...undelete, "--leased"), /y\/done.*\n.*quorate undo/);
+    assert.match(await refusalOf(etcd, ...undelete, "--leased"), /moved.*y\/todo.*quorate undo/);
     assert.deepEqual(await state(), ["y/done"]);
     await outputOf(
       etcd,

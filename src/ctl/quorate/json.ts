@@ -2,6 +2,7 @@
 import type { Pair } from "../../client/index.ts";
 import {
   type Change,
+  isLeaseReason,
   type KeyState,
   leaseText,
   type Plan,
@@ -36,6 +37,8 @@ export const versionJson = (pair: Pair | undefined): object | null =>
         version: pair.version,
       };
 
+const leaseKinds = { leased: "live", expired: "ended", claim: "lock" } as const;
+
 /** Without a report, each change has the status "planned". */
 export function planJson(plan: Plan, report?: Report): object {
   const statuses = new Map<Change, string>();
@@ -55,7 +58,10 @@ export function planJson(plan: Plan, report?: Report): object {
       isChangedSince: change.isChangedSince || undefined,
     })),
     unchanged: plan.unchanged,
-    leftOut: plan.leftOut.map(({ key, reason }) => ({ ...bytesJson("key", key), reason })),
+    leftOut: plan.leftOut.map(({ key, reason }) => ({
+      ...bytesJson("key", key),
+      ...(isLeaseReason(reason) ? { reason: "leased", leaseKind: leaseKinds[reason] } : { reason }),
+    })),
     otherKeys: {
       ...otherKeys,
       keys: keys.map(({ key, revision }) => ({ ...bytesJson("key", key), revision })),

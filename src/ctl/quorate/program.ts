@@ -13,7 +13,8 @@ const json = bool("json", "print JSON; the same as -w json");
 /** The flags of every command that changes keys. */
 const writeFlags = [
   dryRun,
-  bool("leased", "include keys that have or had a lease, such as locks"),
+  bool("leased", "include keys that have or had a lease; if it has ended, they never expire"),
+  bool("live-leases", "include keys whose lease still lives, except those of locks and elections"),
   flags.strings("exclude", "keys to leave as they are; one that ends in * is a prefix"),
   bool("force", "overwrite keys that somebody else changed meanwhile"),
   full,
@@ -64,8 +65,8 @@ const undelete: CommandSpec = {
   use: "undelete [options] <key or prefix>",
   short: "Put deleted keys back with their last values",
   flags: [
-    bool("prefix", "all deleted keys with this prefix"),
-    string("since", "leave alone what was deleted before this revision or time"),
+    bool("prefix", "the deleted keys with this prefix"),
+    string("since", "take back all deletions from this revision or time on"),
     ...undoFlags,
   ],
   arguments: exactly(1),

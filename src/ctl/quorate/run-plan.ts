@@ -11,6 +11,9 @@ import {
   type PlanNote,
   planNotes,
   type PlanOptions,
+  partialText,
+  type Remedy,
+  remedyOf,
   type Report,
   reportNotes,
   splitText,
@@ -24,13 +27,20 @@ import { exclusionsOf, checkExclusions } from "./exclusions.ts";
 
 /** Reads the flags that all writing commands share. */
 export const planOptionsOf = (call: Call): PlanOptions => ({
-  includeLeased: call.flags.isChanged("leased") ? call.flags.bool("leased") : undefined,
+  includeLeased: includeLeasedOf(call),
   partial: call.flags.isChanged("partial") && call.flags.bool("partial"),
   exclude: exclusionsOf(call),
 });
 
+function includeLeasedOf({ flags }: Call): PlanOptions["includeLeased"] {
+  const leased = flags.isChanged("leased") ? flags.bool("leased") : undefined;
+  return leased !== true && flags.bool("live-leases") ? "live" : leased;
+}
+
 const hints: Partial<Record<PlanNote["kind"], string>> = {
-  leased: "--leased includes them",
+  leased: "--live-leases includes them",
+  moved: "quorate undo REVISION takes back a whole transaction",
+  earlier: "--since REVISION goes further back",
   otherKeys: "quorate undo REVISION takes back a whole transaction",
 };
 
@@ -89,13 +99,15 @@ export async function runPlan(
   return shield?.exitCode() ?? 1;
 }
 
-function splitHint({ splitKeys }: Plan): string {
-  const has = (wanted: string): boolean => splitKeys.some(({ reason }) => reason === wanted);
-  return (
-    (has("leased") ? "--leased takes back the keys with leases too. " : "") +
-    (has("put") ? "quorate undo REVISION takes back puts too. " : "") +
-    "--exclude KEY leaves one key as it is, and --partial all that are left out"
-  );
+function splitHint(plan: Plan): string {
+  const texts: Record<Remedy | "none", string> = {
+    liveLeases: "--live-leases takes back those keys too",
+    partial: `--partial ${partialText(plan)}`,
+    revert:
+      "later transactions built on this one. quorate revert PREFIX --prefix --to REVISION takes them back too",
+    none: "those keys are in use. Repeat the command when their owners have removed them",
+  };
+  return texts[remedyOf(plan) ?? "none"];
 }
 
 /** Shows a plan that is not applied, and fails. Its changes stay off standard output, except as JSON. */

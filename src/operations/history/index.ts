@@ -12,11 +12,14 @@ export {
   keyCount,
   leaseNote,
   leaseText,
+  partialText,
   type PlanNote,
   planNotes,
   reportNotes,
   splitText,
 } from "./notes.ts";
+export { isClaimKey, isLeaseReason } from "./lease-rule.ts";
+export { type Remedy, remedyOf } from "./split-keys.ts";
 export { planNamespace } from "./plan-namespace.ts";
 export { planRevert } from "./plan-revert.ts";
 export { planState, planWrites } from "./plan-state.ts";

@@ -7,6 +7,8 @@ import { batchesOf } from "./batches.ts";
 
 const namedKeysMax = 5;
 
+export const unreadHistory = "the history of all keys is too long, or not yours to read";
+
 export const keyCount = (count: number): string => `${count} ${count === 1 ? "key" : "keys"}`;
 
 /** A lease id as etcdctl prints it. */
@@ -33,9 +35,12 @@ export function leaseNote({ current, wanted, endedLease }: Change): string | und
 
 const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
   leased: "for having a lease, as locks do",
+  expired: "because the lease has ended",
+  claim: "for belonging to a lock or an election",
   excluded: "as asked",
   exists: "for being there already",
-  put: "because only deletions are taken back",
+  moved: "for being moved, by a transaction that also put a key",
+  earlier: "for being deleted earlier",
   compacted: "because the last value is compacted",
   terminating: "because every version that is left has a deletionTimestamp",
   controlled: "for Kubernetes to make again",
@@ -64,6 +69,12 @@ export function planNotes(plan: Plan): PlanNote[] {
       `${keyList(later)} ${later.length === 1 ? "was" : "were"} changed again later. Undo ` +
         `also discards those later changes`,
     );
+  const permanent = changes.filter(({ endedLease }) => endedLease !== undefined);
+  if (permanent.length > 0)
+    add(
+      "warning",
+      `${keyCount(permanent.length)} will never expire, although the owner may be gone: ${keyList(permanent)}`,
+    );
   const terminating = changes.filter(
     ({ wanted }) => wanted && kubernetesMetadata(wanted.value)?.isTerminating,
   );
@@ -84,8 +95,7 @@ export function planNotes(plan: Plan): PlanNote[] {
   if (!otherKeys.isComplete)
     add(
       "warning",
-      "whether the same transactions changed further keys is not known: the history of all " +
-        "keys is too long, or not yours to read",
+      `whether the same transactions changed further keys is not known: ${unreadHistory}`,
     );
   const transactions = [...batchesOf(changes)].length;
   if (transactions > 1)
@@ -101,6 +111,12 @@ export const splitText = ({ splitKeys }: Plan): string | undefined =>
   splitKeys.length === 0
     ? undefined
     : `leaving out ${keyList(splitKeys)} could take back half of a transaction`;
+
+/** What going on without the split keys means, where that is the remedy. */
+export const partialText = ({ splitKeys }: Plan): string =>
+  splitKeys.some(({ reason }) => reason === "unknown")
+    ? "leaves them as they are. Their history is compacted, so check that they do not depend on the other keys"
+    : "goes on without them, as if they had expired or been deleted since";
 
 /** Why a report is not complete, and which keys that concerns. Each line is safe to print. */
 export function reportNotes({ conflicts, uncertain, remaining, error }: Report): string[] {

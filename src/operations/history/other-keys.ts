@@ -1,20 +1,12 @@
 // Finds the transactions that a plan undoes only in part.
 import { isOpenEnd, latin1FromBytes } from "../../base/index.ts";
-import {
-  type Etcd,
-  isCompacted,
-  isPermissionDenied,
-  type Target,
-  type WatchEvent,
-} from "../../client/index.ts";
+import type { Etcd } from "../../client/index.ts";
 import { noOtherKeys } from "./plan-builder.ts";
 import type { Change, OtherKeys } from "./plan.ts";
 import { contains, type KeyRange } from "./ranges.ts";
+import { searchHistory } from "./transactions.ts";
 
 const listedKeysMax = 1000;
-/** The search reads the history of all keys, so it is bounded. */
-const eventsMax = 100_000;
-const bytesMax = 64 * 1024 * 1024;
 
 interface Search {
   readonly range: KeyRange;
@@ -36,45 +28,24 @@ export async function otherKeysOf(etcd: Etcd, search: Search): Promise<OtherKeys
   const revisions = new Set(revisionOf && [...planned].map((key) => revisionOf.get(key)!));
   const knowsAllRevisions =
     revisionOf !== undefined ||
-    (await forEachEvent(etcd, range, search, ({ keyBytes, modRevision }) => {
-      if (planned.has(latin1FromBytes(keyBytes))) revisions.add(modRevision);
+    (await searchHistory(etcd, range, search, ({ revision, events }) => {
+      if (events.some(({ keyBytes }) => planned.has(latin1FromBytes(keyBytes))))
+        revisions.add(revision);
     }));
   const sorted = [...revisions].toSorted((a, b) => a - b);
   const [first, last] = [sorted[0], sorted.at(-1)];
   if (first === undefined || last === undefined)
     return { ...noOtherKeys, isComplete: knowsAllRevisions };
   const found = new Map<string, OtherKeys["keys"][number]>();
-  const sawAllEvents = await forEachEvent(
+  const sawAllEvents = await searchHistory(
     etcd,
     { prefix: "" },
     { ...search, first, last },
-    ({ keyBytes: key, modRevision: revision }) => {
-      if (revisions.has(revision) && !contains(range, key))
-        found.set(latin1FromBytes(key), { key, revision });
+    ({ revision, events }) => {
+      for (const { keyBytes: key } of revisions.has(revision) ? events : [])
+        if (!contains(range, key)) found.set(latin1FromBytes(key), { key, revision });
     },
   );
   const keys = [...found.values()].slice(0, listedKeysMax);
   return { keys, count: found.size, isComplete: knowsAllRevisions && sawAllEvents };
-}
-
-/** Returns false if it could not read all events. */
-async function forEachEvent(
-  etcd: Etcd,
-  target: Target,
-  { first, last, signal }: Search,
-  visit: (event: WatchEvent) => void,
-): Promise<boolean> {
-  let [events, bytes] = [0, 0];
-  try {
-    for await (const event of etcd.history(target, { revision: first, previous: false, signal })) {
-      if (event.modRevision > last) break;
-      visit(event);
-      bytes += event.type === "put" ? event.bytes.length : 0;
-      if (++events > eventsMax || bytes > bytesMax) return false;
-    }
-    return true;
-  } catch (error) {
-    if (!isPermissionDenied(error) && !isCompacted(error)) throw error;
-    return false;
-  }
 }

@@ -2,6 +2,7 @@
 import { equalBytes, humanSize } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
+import { isClaimKey, leaseReasonOf } from "./lease-rule.ts";
 import type {
   Change,
   KeyState,
@@ -10,6 +11,7 @@ import type {
   OtherKeys,
   Plan,
   PlanOptions,
+  SplitKey,
   WantedKey,
 } from "./plan.ts";
 import { contains, isOneKey, type KeyRange, rangeOf } from "./ranges.ts";
@@ -39,7 +41,8 @@ export class PlanBuilder {
   readonly leftOut: LeftOut[] = [];
   readonly #etcd: Etcd;
   readonly #options: PlanOptions;
-  readonly #includesLeased: boolean;
+  readonly #includesLeased: boolean | "live";
+  readonly #isRange: boolean;
   readonly #excluded: readonly KeyRange[];
   readonly #liveLeases = new Map<bigint, boolean>();
   #unchanged = 0;
@@ -48,8 +51,8 @@ export class PlanBuilder {
   constructor(etcd: Etcd, target: Target | undefined, options: PlanOptions) {
     this.#etcd = etcd;
     this.#options = options;
-    this.#includesLeased =
-      options.includeLeased ?? (target !== undefined && isOneKey(rangeOf(target)));
+    this.#isRange = target !== undefined && !isOneKey(rangeOf(target));
+    this.#includesLeased = options.includeLeased ?? (target !== undefined && !this.#isRange);
     this.#excluded = (options.exclude ?? []).map(rangeOf);
   }
 
@@ -60,9 +63,10 @@ export class PlanBuilder {
     const lease = (value === undefined ? undefined : asked.lease) ?? current?.lease ?? 0n;
     if (isSameState(current, value && { value, lease })) return void this.#unchanged++;
     if (this.#isExcluded(key)) return this.leaveOut(key, "excluded");
-    if (lease !== 0n && !this.#includesLeased) return this.leaveOut(key, "leased");
     const askedLease = value === undefined ? 0n : (asked.lease ?? 0n);
     const hasEnded = askedLease !== 0n && !(await this.#isLive(askedLease));
+    if (lease !== 0n && this.#leavesOutLeased(key, lease, { hasEnded, exists: pair !== undefined }))
+      return;
     const wanted = value && { value, lease: hasEnded ? 0n : askedLease };
     if (isSameState(current, wanted)) return void this.#unchanged++;
     const endedLease = hasEnded ? askedLease : undefined;
@@ -70,18 +74,30 @@ export class PlanBuilder {
     this.#count(key.length + (value?.length ?? 0) + (current?.value.length ?? 0));
   }
 
-  leaveOut(key: Uint8Array, reason: LeftOutReason): void {
+  leaveOut(key: Uint8Array, reason: LeftOutReason, { exists } = { exists: false }): void {
     // Copy the key, because a view would keep the whole response in memory.
     const copy = Uint8Array.from(key);
-    this.leftOut.push({ key: copy, reason: this.#isExcluded(key) ? "excluded" : reason });
+    this.leftOut.push({ key: copy, reason: this.#isExcluded(key) ? "excluded" : reason, exists });
     this.#count(key.length);
   }
 
-  finish(revision: number, otherKeys = noOtherKeys, split: readonly LeftOut[] = []): Plan {
+  finish(revision: number, otherKeys = noOtherKeys, split: readonly SplitKey[] = []): Plan {
     const { changes, leftOut, warnings } = this;
     const splitKeys = this.#options.partial === true || changes.length === 0 ? [] : split;
     const unchanged = this.#unchanged;
     return { revision, changes, leftOut, splitKeys, unchanged, otherKeys, warnings };
+  }
+
+  #leavesOutLeased(
+    key: Uint8Array,
+    lease: bigint,
+    { hasEnded, exists }: { hasEnded: boolean; exists: boolean },
+  ): boolean {
+    const returnsUnnamed = this.#isRange && !exists;
+    const change = { isClaim: isClaimKey(key, lease), hasEnded, returnsUnnamed };
+    const reason = leaseReasonOf(change, this.#includesLeased);
+    if (reason !== undefined) this.leaveOut(key, reason, { exists });
+    return reason !== undefined;
   }
 
   #isExcluded(key: Uint8Array): boolean {

@@ -18,6 +18,12 @@ interface Model {
   readonly liveLeases: Set<bigint>;
 }
 
+type Step = Model["steps"][number];
+const hasPut = ({ touched, state }: Step): boolean => touched.some((key) => state.has(key));
+
+const putsInside = (one: Step): boolean =>
+  hasPut({ ...one, touched: one.touched.filter(isInside) });
+
 const write = fc.record({
   key: fc.constantFrom(...keys),
   value: fc.constantFrom("", "1", "2", undefined),
@@ -75,7 +81,7 @@ async function play(etcd: Etcd, root: string, steps: Scenario["steps"]): Promise
 }
 
 /** The version that each key shall have again, and the steps that this takes back. */
-function goalOf({ steps }: Model, way: Scenario["way"], at: number) {
+function goalOf({ steps }: Model, { way, partial }: Scenario, at: number) {
   const now = steps.at(-1)!.state;
   const before = (index: number, key: string) => [key, steps[index - 1]?.state.get(key)] as const;
   const inside = keys.filter(isInside);
@@ -89,9 +95,15 @@ function goalOf({ steps }: Model, way: Scenario["way"], at: number) {
       versions: inside.map((key) => before(at + 1, key)),
       undone: way === "revert" ? steps.slice(at + 1) : [],
     };
+  const lastBulk = steps.findLastIndex(
+    (one, index) =>
+      !hasPut(one) &&
+      one.touched.filter((key) => isInside(key) && before(index, key)[1]!.lease === 0n).length > 1,
+  );
   const deletions = inside
     .map((key) => [steps.findLastIndex(({ touched }) => touched.includes(key)), key] as const)
-    .filter(([index, key]) => index > 0 && !now.has(key));
+    .filter(([index, key]) => index > 0 && !now.has(key))
+    .filter(([index]) => index >= lastBulk && (partial || !hasPut(steps[index]!)));
   return {
     versions: deletions.map(([index, key]) => before(index, key)),
     undone: deletions.map(([index]) => steps[index]!),
@@ -104,23 +116,29 @@ function halvesOf(
   { way, excluded }: Scenario,
   { undone, changed, skipped }: { undone: Model["steps"]; changed: string[]; skipped: string[] },
 ): string[] {
-  const candidates = keys.filter((key) => isInside(key) && key !== excluded);
-  if (way === "undelete") {
-    const lastStep = (key: string) => steps.findLast(({ touched }) => touched.includes(key))!;
-    const staysPut = (key: string, one: Model["steps"][number]): boolean =>
-      one.touched.includes(key) && steps.slice(steps.indexOf(one)).every((s) => s.state.has(key));
-    return candidates.filter((key) =>
-      changed
-        .map(lastStep)
-        .some((one) => staysPut(key, one) || (skipped.includes(key) && lastStep(key) === one)),
+  if (way === "undelete" || undone.length === 0 || changed.length === 0) return [];
+  const [first, now] = [steps.indexOf(undone[0]!), steps.at(-1)!.state];
+  // Excluding a key that needs no change has no effect, so it still connects transactions.
+  const isExcluded = (key: string): boolean =>
+    key === excluded && differ(steps[first - 1]!.state, now)(key);
+  const tiedBy = (one: Step): string[] =>
+    one.touched.filter(
+      (key) => isInside(key) && !isExcluded(key) && (putsInside(one) || !skipped.includes(key)),
     );
-  }
   // A revert follows chains of transactions.
   const linked = new Set(changed);
   for (const key of linked)
-    for (const { touched } of undone.filter((one) => one.touched.includes(key)))
-      for (const other of candidates) if (touched.includes(other)) linked.add(other);
-  return candidates.filter((key) => skipped.includes(key) && linked.has(key));
+    for (const tied of undone.map(tiedBy))
+      if (tied.includes(key)) for (const other of tied) linked.add(other);
+  const halves = skipped.filter((key) => linked.has(key));
+  if (way !== "undo" || !putsInside(undone[0]!)) return halves.toSorted();
+  const own = undone[0]!.touched.filter(isInside);
+  const overtaken = own.filter(differ(undone[0]!.state, now)).filter((key) => !isExcluded(key));
+  const later = steps
+    .slice(first + 1)
+    .filter(({ touched }) => touched.some((key) => overtaken.includes(key)))
+    .flatMap(({ touched, state }) => touched.filter((key) => state.has(key) && !own.includes(key)));
+  return [...halves, ...new Set(later)].toSorted();
 }
 
 const differ = (a: State, b: State) => (key: string) =>
@@ -160,7 +178,7 @@ async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
   const at = asked.pick % model.steps.length;
   const { revision, state: then } = model.steps[at]!;
   const now = model.steps.at(-1)!.state;
-  const { versions, undone } = goalOf(model, way, at);
+  const { versions, undone } = goalOf(model, asked, at);
   const { expected, skipped } = outcomeOf(model, asked, versions);
   const target = { prefix: `${root}in/` };
   const options = { includeLeased, partial, exclude: [root + excluded] };
@@ -187,7 +205,10 @@ async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
     namesOf(plan.changes.filter(({ isChangedSince }) => isChangedSince)),
     way === "undo" ? changed.filter(differ(then, now)) : [],
   );
-  const shared = undone.filter(({ touched }) => touched.some((key) => changed.includes(key)));
+  const shared =
+    way === "undelete"
+      ? changed.map((key) => model.steps.findLast(({ touched }) => touched.includes(key))!)
+      : undone.filter(({ touched }) => touched.some((key) => changed.includes(key)));
   const others = keys.filter(
     (key) => !isInside(key) && shared.some(({ touched }) => touched.includes(key)),
   );
@@ -224,4 +245,20 @@ test("every way of taking back ends in the model's state, also after an interrup
   const property = fc.asyncProperty(scenario, (asked) => check(etcd, `${run++}/`, asked));
   await fc.assert(property, { numRuns: scaled(25, 100) });
   t.diagnostic(`${refusals} plans were refused`);
+});
+
+test("excluding a key that needs no change does not hide the move that went through it", async () => {
+  await using server = await startTestEtcd();
+  await using etcd = connect({ endpoints: server.endpoint });
+  const lease = await etcd.lease({ ttlSeconds: 600 });
+  const { revision } = await etcd.txn().then(op.put("count", "1"), op.put("todo", "job")).commit();
+  await etcd
+    .txn()
+    .then(op.delete("todo"), op.put("doing", "job", { lease }))
+    .commit();
+  const plan = await planRevert(etcd, { prefix: "" }, { to: revision - 1, exclude: ["todo"] });
+  assert.deepEqual(
+    plan.splitKeys.map(({ key }) => Buffer.from(key).toString()),
+    ["doing"],
+  );
 });

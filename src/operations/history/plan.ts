@@ -26,14 +26,20 @@ export interface Change {
 }
 
 export type LeftOutReason =
-  /** The key has or had a lease, as a lock does. `includeLeased` includes it. */
+  /** The key has or had a lease that still lives. `includeLeased` includes it. */
   | "leased"
+  /** The version to bring back had a lease that has ended. */
+  | "expired"
+  /** The key is that of a lock's holder or waiter, or of a candidate. */
+  | "claim"
   /** The key matches `exclude`. */
   | "excluded"
   /** It exists, and only absent keys are written: by `planUndelete`, or with `ifAbsent`. */
   | "exists"
-  /** The transaction of a deletion also put this key, and `planUndelete` takes back only deletions. */
-  | "put"
+  /** The transaction that deleted it also put a key, and `planUndelete` takes back only deletions. */
+  | "moved"
+  /** It was deleted before the deletion that `planUndelete` takes back. */
+  | "earlier"
   /** The version to bring back is compacted. */
   | "compacted"
   /** Every version that is left has Kubernetes' mark of deletion. */
@@ -44,6 +50,17 @@ export type LeftOutReason =
 export interface LeftOut {
   readonly key: Uint8Array;
   readonly reason: LeftOutReason;
+  /** Set if the key has a value now. */
+  readonly exists?: boolean;
+}
+
+export interface SplitKey extends Omit<LeftOut, "reason"> {
+  readonly reason:
+    | LeftOutReason
+    /** A later transaction changed it together with a key of the plan. */
+    | "later"
+    /** The transactions that may connect it with the plan are compacted. */
+    | "unknown";
 }
 
 /** Keys outside the plan's target that changed in one transaction with a key of the plan. */
@@ -62,10 +79,10 @@ export interface Plan {
   readonly changes: readonly Change[];
   readonly leftOut: readonly LeftOut[];
   /**
-   * The keys of `leftOut` that share a transaction with the changes, or may. A plan that has any would
+   * The keys that stay as they are and share a transaction with the changes, or may. A plan that has any would
    * take back a part of that transaction, so `applyPlan` refuses it.
    */
-  readonly splitKeys: readonly LeftOut[];
+  readonly splitKeys: readonly SplitKey[];
   /** How many of the keys that were asked for are as wanted already. */
   readonly unchanged: number;
   readonly otherKeys: OtherKeys;
@@ -79,8 +96,9 @@ export interface PlanOptions {
   /**
    * Whether to bring back versions that had a lease, and to delete keys that have one. Default: only
    * if the target is a single key. A version that had no lease is always brought back without one.
+   * `live` includes neither locks nor versions whose lease has ended.
    */
-  readonly includeLeased?: boolean | undefined;
+  readonly includeLeased?: boolean | "live" | undefined;
   /** Allows taking back a part of a transaction: the plan has no `splitKeys`. */
   readonly partial?: boolean | undefined;
   /** Keys and ranges to leave as they are. */

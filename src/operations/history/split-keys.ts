@@ -1,12 +1,41 @@
-// Finds the left-out keys without which a revert would take back only a part of a transaction.
+// Finds the keys without which a plan would take back only a part of a transaction, and the ways to go on.
 import { latin1FromBytes } from "../../base/index.ts";
-import { type Etcd, isCompacted, type Target } from "../../client/index.ts";
-import type { LeftOut, Plan } from "./plan.ts";
+import type { Etcd, Target, WatchEvent } from "../../client/index.ts";
+import { isLeaseReason } from "./lease-rule.ts";
+import type { LeftOutReason, Plan, SplitKey } from "./plan.ts";
 import { storedEvents } from "./stored-history.ts";
+import { type Transaction, transactionsOf } from "./transactions.ts";
 
-/** True unless the user has excluded the key, or it is as the plan wants it already. */
-export const isLeftOutByRule = ({ reason }: LeftOut): boolean =>
-  reason !== "excluded" && reason !== "exists";
+/**
+ * Whether leaving out an event's key, for this reason, splits the event's transaction. A key with a lease
+ * can vanish at any time, so it may stay deleted, unless the transaction may have moved its value.
+ */
+export function splits(
+  reason: LeftOutReason,
+  { type }: Pick<WatchEvent, "type">,
+  { hasPut }: Pick<Transaction, "hasPut">,
+): boolean {
+  if (reason === "claim") return type === "put";
+  if (isLeaseReason(reason)) return hasPut;
+  return reason !== "excluded" && reason !== "exists";
+}
+
+/** The options of a plan that a refusal may recommend, and a revert in place of an undo. */
+export type Remedy = "liveLeases" | "partial" | "revert";
+
+/** The way past a refusal that ends in a state which the application could have made, if there is one. */
+export function remedyOf({ splitKeys }: Pick<Plan, "splitKeys">): Remedy | undefined {
+  if (splitKeys.length === 0) return undefined;
+  if (splitKeys.some(({ reason }) => reason === "later")) return "revert";
+  // No safe option changes these keys, and they hold a value that belongs to the newer state.
+  if (
+    splitKeys.some(
+      ({ reason, exists }) => exists === true && (reason === "claim" || reason === "expired"),
+    )
+  )
+    return undefined;
+  return splitKeys.some(({ reason }) => reason === "leased") ? "liveLeases" : "partial";
+}
 
 /**
  * Returns the keys that a rule left out, and that the transactions after revision `to` connect with a
@@ -18,35 +47,59 @@ export async function splitKeysOf(
   target: Target,
   { changes, leftOut }: Pick<Plan, "changes" | "leftOut">,
   { to, at, signal }: { readonly to: number; readonly at: number; signal: AbortSignal | undefined },
-): Promise<LeftOut[]> {
-  const candidates = leftOut.filter(isLeftOutByRule);
+): Promise<SplitKey[]> {
+  const candidates = leftOut.filter(({ reason }) =>
+    splits(reason, { type: "put" }, { hasPut: true }),
+  );
   if (candidates.length === 0 || changes.length === 0) return [];
   const reasons = new Map(leftOut.map(({ key, reason }) => [latin1FromBytes(key), reason]));
   const neighbours = new Map<string, Set<string>>();
   const createdLater = new Set<string>();
   let isCompacted = false;
   const onCompacted = (): void => void (isCompacted = true);
-  let previous = { name: "", modRevision: 0 };
-  const options = { since: to + 1, previous: false, signal, onCompacted };
-  for await (const event of storedEvents(etcd, target, options)) {
-    const [name, { modRevision }] = [latin1FromBytes(event.keyBytes), event];
-    if (modRevision > at) break;
-    if (reasons.get(name) === "excluded") continue;
-    if (!neighbours.has(name)) {
-      neighbours.set(name, new Set());
-      if (event.type === "put" && event.version === 1 && reasons.has(name)) createdLater.add(name);
+  const history = storedEvents(etcd, target, {
+    since: to + 1,
+    previous: false,
+    signal,
+    onCompacted,
+  });
+  for await (const transaction of transactionsOf(history, at)) {
+    let previous: string | undefined;
+    for (const event of transaction.events) {
+      const name = latin1FromBytes(event.keyBytes);
+      const reason = reasons.get(name);
+      if (!neighbours.has(name)) {
+        neighbours.set(name, new Set());
+        if (event.type === "put" && event.version === 1 && reasons.has(name))
+          createdLater.add(name);
+      }
+      if (reason !== undefined && !splits(reason, event, transaction)) continue;
+      if (previous !== undefined) {
+        neighbours.get(name)!.add(previous);
+        neighbours.get(previous)!.add(name);
+      }
+      previous = name;
     }
-    if (modRevision === previous.modRevision) {
-      neighbours.get(name)!.add(previous.name);
-      neighbours.get(previous.name)!.add(name);
-    }
-    previous = { name, modRevision };
   }
-  const connected = new Set(changes.map(({ key }) => latin1FromBytes(key)));
-  if (isCompacted)
-    for (const name of [...reasons.keys(), ...neighbours.keys()])
-      if (!createdLater.has(name)) connected.add(name);
+  const connected = reachable(
+    neighbours,
+    changes.map(({ key }) => latin1FromBytes(key)),
+  );
+  const older = isCompacted ? [...reasons.keys(), ...neighbours.keys()] : [];
+  const doubtful = reachable(
+    neighbours,
+    older.filter((name) => !createdLater.has(name)),
+  );
+  return candidates.flatMap((each): SplitKey[] => {
+    const name = latin1FromBytes(each.key);
+    if (connected.has(name)) return [each];
+    return doubtful.has(name) && each.reason !== "claim" ? [{ ...each, reason: "unknown" }] : [];
+  });
+}
+
+function reachable(neighbours: ReadonlyMap<string, Set<string>>, from: string[]): Set<string> {
+  const names = new Set(from);
   // The loop also visits the names that it adds.
-  for (const name of connected) for (const next of neighbours.get(name) ?? []) connected.add(next);
-  return candidates.filter(({ key }) => connected.has(latin1FromBytes(key)));
+  for (const name of names) for (const next of neighbours.get(name) ?? []) names.add(next);
+  return names;
 }

@@ -44,7 +44,7 @@ async function onlyListedKeys(
     ...plan,
     changes: plan.changes.filter(isListed),
     leftOut: plan.leftOut.filter(isListed),
-    splitKeys: plan.splitKeys.filter(isListed),
+    splitKeys: plan.splitKeys.filter((each) => each.reason === "later" || isListed(each)),
     otherKeys: {
       keys: [...others.map(({ key }) => ({ key, revision })), ...keys],
       count: count + others.length,

@@ -10,6 +10,8 @@ import {
   type PlanNote,
   planNotes,
   type PlanOptions,
+  partialText,
+  remedyOf,
   reportNotes,
   splitText,
 } from "../../../operations/history/index.ts";
@@ -26,16 +28,17 @@ export interface PlanArguments {
   /** The revision of the preview. */
   readonly at?: number | undefined;
   readonly includeLeased?: boolean;
+  readonly includeExpired?: boolean;
   readonly partial?: boolean;
 }
 
 /** An unticked box keeps the default, which includes a leased key only if it is the single target. */
 export const planOptions = (
   { signal }: Context,
-  { at, includeLeased, partial }: PlanArguments,
+  { at, includeLeased, includeExpired, partial }: PlanArguments,
 ): PlanOptions => ({
   at,
-  includeLeased: includeLeased || undefined,
+  includeLeased: includeExpired || (includeLeased === true ? "live" : undefined),
   partial,
   limit: { keys: plannedKeysMax, bytes: plannedBytesMax },
   signal,
@@ -49,19 +52,22 @@ interface Extras extends Pick<ApplyOptions, "onConflict"> {
   readonly warnings?: readonly string[];
   /** The label of the option `isWhole`, which includes the other keys of the transaction. */
   readonly wholeLabel?: string;
+  /** The label of the option `includeExpired`. An undo does not offer it, because it revives dead owners. */
+  readonly expiredLabel?: string;
 }
 
 export async function actionPlanOf(
   context: Context,
   plan: KeyPlan,
   args: PlanArguments & { readonly isWhole?: boolean },
-  { warnings = [], wholeLabel, onConflict }: Extras = {},
+  { warnings = [], wholeLabel, expiredLabel, onConflict }: Extras = {},
 ): Promise<Plan> {
   await checkLimits(context.etcd, plan);
   const notes = planNotes(plan);
   const offers = [
     { kind: "otherKeys", name: "isWhole", label: wholeLabel },
     { kind: "leased", name: "includeLeased", label: "Include keys with leases" },
+    { kind: "expired", name: "includeExpired", label: expiredLabel },
   ] as const;
   const options: PlanOption[] = offers.flatMap(({ kind, name, label }) => {
     const note = notes.find((each) => each.kind === kind);
@@ -69,11 +75,15 @@ export async function actionPlanOf(
     return [{ name, label, warning: note && sentenceOf(note) }];
   });
   const split = splitText(plan);
-  if (split !== undefined || args.partial === true)
+  const remedy = remedyOf(plan);
+  const refusal = split === undefined ? [] : [`Nothing can be changed yet: ${split}.`];
+  if (remedy === "revert")
+    refusal.push("Later transactions built on this one. Revert the prefix to take them back too.");
+  if (remedy === "partial" || args.partial === true)
     options.push({
       name: "partial",
-      label: "Take back only a part of the transaction",
-      warning: split && `Nothing can be changed yet: ${split}.`,
+      label: "Go on without the keys that are left out",
+      warning: split && `This option ${partialText(plan)}.`,
     });
   const { changes } = plan;
   const writes = changes.map(({ key, current, wanted }) => ({
@@ -85,6 +95,7 @@ export async function actionPlanOf(
   return {
     at: plan.revision,
     warnings: [
+      ...refusal,
       ...warnings,
       ...notes.map(sentenceOf).filter((text) => !options.some(({ warning }) => warning === text)),
     ],

@@ -88,10 +88,11 @@ const moveAction =
     if (target === "" || equalBytes(unescaped(target), unescaped(source)))
       return waitingFor("Enter another name.");
     const at = args.at ?? (await currentRevision(context, rangeOf(context, selection)));
-    const options = planOptions(context, {
-      at,
+    const options = {
+      ...planOptions(context, { at }),
+      // One rule must hold for a key and its new name, or a rename would do only one of its two writes.
       includeLeased: args.includeLeased === true || "key" in selection,
-    });
+    };
     const plan = await planState(
       context.etcd,
       await wantedByMove(context, args, at, isRename),
@@ -119,7 +120,10 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
     prefix: unescaped(args.prefix),
   });
   const plan = await planState(context.etcd, keys, { ...planOptions(context, args), ifAbsent });
-  const { options = [], ...rest } = await actionPlanOf(context, plan, args, { warnings: notes });
+  const { options = [], ...rest } = await actionPlanOf(context, plan, args, {
+    warnings: notes,
+    expiredLabel: "Include all keys with leases, even if they will never expire",
+  });
   const [warning] = overwriteWarnings(plan);
   const keep = { name: "ifAbsent", label: "Keep the keys that exist", warning };
   return {

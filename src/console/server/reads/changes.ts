@@ -6,6 +6,7 @@ import { type Context, currentRevision, eventsBetween, rangeOf } from "../contex
 import { commandsFor, watchRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
 import { type RevisionTime, withTimes } from "./times.ts";
+import { isClaimKey } from "../../../operations/history/index.ts";
 
 /** What one revision did to the keys that pass the filter. */
 export interface ChangeSet {
@@ -77,8 +78,8 @@ function editOfEvent(event: WatchEvent): Edit {
 function lockOf(event: WatchEvent): string | undefined {
   const version = event.type === "put" ? event : event.previous;
   if (version?.version !== 1 || version.lease === 0n || version.bytes.length > 0) return undefined;
-  const [, name, id] = /^(.*)\/([\da-f]+)(?:-\d+)?$/.exec(escapeBytes(event.keyBytes)) ?? [];
-  return id !== undefined && BigInt(`0x${id}`) === version.lease ? name : undefined;
+  if (!isClaimKey(event.keyBytes, version.lease)) return undefined;
+  return escapeBytes(event.keyBytes).replace(/\/[^/]*$/, "");
 }
 
 const changeSets = (context: Context, found: readonly RevisionEvents[]): Promise<ChangeSet[]> =>

@@ -94,8 +94,15 @@ const revertHint = "quorate revert KEY --to REVISION gives an existing key an ea
 
 export const undelete = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    const since = await sinceOf(call, etcd);
+    const since = call.flags.string("since") === "" ? undefined : await sinceOf(call, etcd);
     const plan = await planUndelete(etcd, targetOf(call), { ...planOptionsOf(call), since });
+    if (plan.ambiguousSince !== undefined)
+      refusePlan(
+        call,
+        plan,
+        `nothing was changed, because revision ${plan.ambiguousSince} deleted several keys at once, and others were deleted later`,
+        `quorate undo ${plan.ambiguousSince} takes back only that deletion. If the later ones were mistakes too, repeat this command afterwards`,
+      );
     const status = await runPlan(call, etcd, plan);
     if (plan.leftOut.some(({ reason }) => reason === "exists")) call.err(`hint: ${revertHint}\n`);
     if (plan.changes.length > 0) return status;
@@ -118,7 +125,11 @@ export const undo = (call: Call): Promise<number | void> =>
         "quorate history KEY lists revisions",
       );
     const target = prefix === undefined ? undefined : { prefix };
-    const plan = await planUndo(etcd, moment.revision, { ...planOptionsOf(call), target });
+    const plan = await planUndo(etcd, moment.revision, {
+      ...planOptionsOf(call),
+      target,
+      force: call.flags.bool("force"),
+    });
     if (plan.changes.length + plan.unchanged === 0) {
       const below = prefix === undefined ? "" : ` that begins with "${escapeForTerminal(prefix)}"`;
       if (plan.leftOut.length === 0)
@@ -127,13 +138,18 @@ export const undo = (call: Call): Promise<number | void> =>
         refusePlan(call, plan, "nothing was changed, because every key was left out");
     }
     const discardsMore = plan.changes.some(({ isChangedSince }) => isChangedSince === true);
-    if (!discardsMore || call.flags.bool("force") || call.flags.bool("dry-run"))
+    if (
+      !discardsMore ||
+      plan.splitKeys.length > 0 ||
+      call.flags.bool("force") ||
+      call.flags.bool("dry-run")
+    )
       return runPlan(call, etcd, plan);
     await checkExclusions(call, etcd, plan);
     return refusePlan(
       call,
       plan,
       "nothing was changed, because later changes would be lost",
-      "--force discards them, and --exclude KEY leaves a key as it is",
+      `--force discards them${plan.isDeletion ? ", and --exclude KEY leaves a key as it is" : ""}`,
     );
   });

@@ -41,6 +41,8 @@ export const importKeys = (call: Call): Promise<number | void> =>
       acceptsConflicts: true,
       summary: ({ done, conflicts }: Report) => summaryOf(done.length, "put", conflicts.length),
     });
+    if (plan.leftOut.some(({ reason }) => reason === "expired"))
+      call.err("hint: --leased imports keys whose lease this cluster lacks. They never expire\n");
     if (call.flags.bool("dry-run")) call.err(`${summaryOf(plan.changes.length, "would be put")}\n`);
     return status;
   });

@@ -1,0 +1,34 @@
+// Decides whether a plan may touch a key that has or had a lease. Such a key stands for a running process.
+import { latin1FromBytes } from "../../base/index.ts";
+import type { LeftOutReason } from "./plan.ts";
+
+export const leaseReasons = ["leased", "expired", "claim"] as const;
+export type LeaseReason = (typeof leaseReasons)[number];
+
+export const isLeaseReason = (reason: LeftOutReason | undefined): reason is LeaseReason =>
+  leaseReasons.some((each) => each === reason);
+
+/** Locks, semaphores and elections name the key of a holder or waiter `NAME/LEASE`. */
+export function isClaimKey(key: Uint8Array, lease: bigint): boolean {
+  const id = /\/([\da-f]{1,16})(?:-\d+)?$/.exec(latin1FromBytes(key))?.[1];
+  return id !== undefined && lease !== 0n && BigInt(`0x${id}`) === lease;
+}
+
+export interface LeasedChange {
+  readonly isClaim: boolean;
+  /** The lease of the wanted version has ended, so the key would never expire. */
+  readonly hasEnded: boolean;
+  /** The key is absent, and would come back as one of a range, without being named. */
+  readonly returnsUnnamed: boolean;
+}
+
+/** Returns why the key is left out, or undefined if it may change. */
+export function leaseReasonOf(
+  { isClaim, hasEnded, returnsUnnamed }: LeasedChange,
+  includeLeased: boolean | "live",
+): LeaseReason | undefined {
+  // The owner of a deleted claim has moved on. Nobody would release it again, even if its lease lives.
+  if (isClaim) return includeLeased !== true || hasEnded || returnsUnnamed ? "claim" : undefined;
+  if (hasEnded) return includeLeased === true ? undefined : "expired";
+  return includeLeased === false ? "leased" : undefined;
+}

@@ -1,0 +1,67 @@
+// Reads history one transaction at a time.
+import {
+  type Etcd,
+  isCompacted,
+  isPermissionDenied,
+  type Target,
+  type WatchEvent,
+} from "../../client/index.ts";
+
+/** The events of one revision. */
+export interface Transaction {
+  readonly revision: number;
+  readonly events: readonly WatchEvent[];
+  readonly hasPut: boolean;
+}
+
+/** Groups events by their revision, up to revision `last`. */
+export async function* transactionsOf(
+  history: AsyncIterable<WatchEvent>,
+  last: number,
+): AsyncGenerator<Transaction> {
+  let open: { revision: number; events: WatchEvent[]; hasPut: boolean } | undefined;
+  for await (const event of history) {
+    if (event.modRevision > last) break;
+    if (open?.revision !== event.modRevision) {
+      if (open !== undefined) yield open;
+      open = { revision: event.modRevision, events: [], hasPut: false };
+    }
+    open.events.push(event);
+    open.hasPut ||= event.type === "put";
+  }
+  if (open !== undefined) yield open;
+}
+
+/** A search may read the history of all keys, so it is bounded. */
+export const eventsMax = 100_000;
+const bytesMax = 64 * 1024 * 1024;
+
+export interface Revisions {
+  readonly first: number;
+  readonly last: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Returns false if it could not read all transactions. */
+export async function searchHistory(
+  etcd: Etcd,
+  target: Target,
+  { first, last, signal }: Revisions,
+  visit: (transaction: Transaction) => void,
+): Promise<boolean> {
+  let [events, bytes] = [0, 0];
+  try {
+    const history = etcd.history(target, { revision: first, previous: false, signal });
+    for await (const transaction of transactionsOf(history, last)) {
+      if (events > eventsMax || bytes > bytesMax) return false;
+      visit(transaction);
+      events += transaction.events.length;
+      for (const event of transaction.events)
+        bytes += event.type === "put" ? event.bytes.length : 0;
+    }
+    return true;
+  } catch (error) {
+    if (!isPermissionDenied(error) && !isCompacted(error)) throw error;
+    return false;
+  }
+}

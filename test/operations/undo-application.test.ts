@@ -1,0 +1,256 @@
+// Takes back the changes of an application with real locks, elections, registrations and queues. Each piece
+// of advice is followed, in the commands and in the console, and must leave a state that the application knows.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { type Lease, op } from "../../src/client/index.ts";
+import { startTestEtcd } from "../../src/testing/index.ts";
+import { ask, startTestConsole } from "../console/test-console.ts";
+import { fc } from "../fast-check.ts";
+import { scaled } from "../scale.ts";
+import { outputOf, quorate, refusalOf } from "./quorate.ts";
+
+const server = await startTestEtcd();
+const testConsole = await startTestConsole([server.endpoint]);
+const { url, etcd } = testConsole;
+after(async () => {
+  testConsole[Symbol.dispose]();
+  await server[Symbol.asyncDispose]();
+});
+
+const steps = ["set", "lock", "elect", "register", "enqueue", "take", "finish", "crash"] as const;
+const ways = ["undo", "revert", "undelete"] as const;
+type Way = (typeof ways)[number];
+const ttl = { ttlSeconds: 600 };
+let applications = 0;
+
+class Application {
+  readonly prefix = `app${applications++}/`;
+  /** The revision after each step. */
+  readonly revisions: number[] = [];
+  readonly #held = new Map<string, AsyncDisposable & { readonly key: string }>();
+  #worker: Lease | undefined;
+
+  async run(...names: ((typeof steps)[number] | "wipe")[]): Promise<number> {
+    const { prefix, revisions } = this;
+    for (const name of names) {
+      const [id, lease] = [String(revisions.length), (this.#worker ??= await etcd.lease(ttl))];
+      const result: unknown = await {
+        set: () =>
+          etcd
+            .txn()
+            .then(op.put(`${prefix}cfg/a`, id), op.put(`${prefix}cfg/b`, id))
+            .commit(),
+        lock: () => this.#replace(name, () => etcd.lock(`${prefix}lock`, { lease })),
+        elect: () => this.#replace(name, () => etcd.election(`${prefix}leader`).campaign(id, ttl)),
+        register: () =>
+          this.#replace(name, () => etcd.registry(`${prefix}api`).register(id, id, ttl)),
+        enqueue: () => etcd.put(`${prefix}todo/${id}`, id),
+        take: () => this.#move("todo", "doing", lease),
+        finish: () => this.#move("doing", "done", undefined),
+        crash: () => this[Symbol.asyncDispose](),
+        wipe: () => etcd.delete({ prefix }),
+      }[name]();
+      // A registration puts its key again at once, so the newest revision may not be the deletion.
+      const made =
+        name === "wipe" ? (result as { revision: number }) : await etcd.list(prefix).first();
+      revisions.push(made.revision);
+    }
+    return revisions.at(-1)!;
+  }
+
+  async keys(pattern: RegExp): Promise<string[]> {
+    const pairs = await etcd.list({ prefix: this.prefix }).all();
+    return pairs.map(({ key }) => key.slice(this.prefix.length)).filter((key) => pattern.test(key));
+  }
+
+  async check(): Promise<void> {
+    const held = [...this.#held.values()].map(({ key }) => key);
+    const pairs = await etcd.list({ prefix: this.prefix }).all();
+    for (const { key, lease } of pairs) {
+      if (/lock|leader|api/.test(key)) assert.ok(held.includes(key), `${key} has no owner`);
+      assert.equal(lease !== 0n, /lock|leader|api|doing/.test(key), `the lease of ${key}`);
+    }
+    const jobs = pairs.filter(({ key }) => /todo|doing|done/.test(key)).map(({ text }) => text);
+    assert.deepEqual(jobs, [...new Set(jobs)], "a job is in two places");
+    const [a, b] = pairs.filter(({ key }) => key.includes("cfg"));
+    assert.equal(a?.text, b?.text, "the settings are of two versions");
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const held of this.#held.values()) await held[Symbol.asyncDispose]();
+    this.#held.clear();
+    await this.#worker?.revoke();
+    this.#worker = undefined;
+  }
+
+  async #replace(
+    name: string,
+    open: () => Promise<AsyncDisposable & { key: string }>,
+  ): Promise<void> {
+    await this.#held.get(name)?.[Symbol.asyncDispose]();
+    this.#held.set(name, await open());
+  }
+
+  async #move(from: string, to: string, lease: Lease | undefined): Promise<void> {
+    const [job] = await etcd.list({ prefix: this.prefix + from }).all();
+    if (job === undefined) return;
+    await etcd
+      .txn()
+      .then(op.delete(job.key), op.put(job.key.replace(from, to), job.text, { lease }))
+      .commit();
+  }
+}
+
+interface Mistake {
+  readonly prefix: string;
+  readonly revision: number;
+  /** Which piece of advice to follow, where there are several. */
+  readonly choice: number;
+}
+
+const followed = new Set<string>();
+
+const commandOf = (way: Way, { prefix, revision }: Mistake): (string | number)[] =>
+  ({
+    undo: ["undo", revision],
+    revert: ["revert", prefix, "--prefix", "--to", revision - 1],
+    undelete: ["undelete", prefix, "--prefix"],
+  })[way];
+
+async function followCommands(way: Way, mistake: Mistake): Promise<void> {
+  let argv = commandOf(way, mistake);
+  for (let attempt = 0; attempt < 4; attempt++) {
+    const { status, err } = await quorate(etcd, ...argv);
+    const named = err.match(/quorate (?:undo|revert).*|--[a-z-]+/g) ?? [];
+    const advice = named[mistake.choice % named.length];
+    if (status === 0 || advice === undefined) return;
+    const [first = "", command] = advice.split(" ");
+    followed.add(command ?? first);
+    if (command !== undefined) argv = commandOf(command as Way, mistake);
+    else if (first === "--since") argv.push(first, 1);
+    else if (first === "--exclude")
+      argv.push(first, /^(.*) w\w+ changed again/m.exec(err)![1]!.replaceAll(" ", ""));
+    else argv.push(first);
+  }
+}
+
+/** Ticks every box that the dialog offers, one after the other, and confirms. */
+async function followConsole(action: Way, { prefix, revision }: Mistake): Promise<void> {
+  const args: Record<string, unknown> = { selection: { prefix }, revision, to: revision - 1 };
+  for (;;) {
+    const { options } = await ask<{ options: { name: string }[] }>(url, "preview", {
+      action,
+      args,
+    });
+    const box = options.find(({ name }) => args[name] !== true);
+    if (box === undefined) return await ask(url, "run", { action, args });
+    followed.add(box.name);
+    args[box.name] = true;
+  }
+}
+
+for (const way of ways)
+  test(`after del --prefix, one ${way} restores the settings, and no dead owner or finished job`, async () => {
+    for (const isConsole of [false, true]) {
+      await using app = new Application();
+      await app.run("set", "lock", "elect", "register", "enqueue", "take", "finish", "enqueue");
+      const mistake = { prefix: app.prefix, revision: await app.run("wipe"), choice: 0 };
+      await app.run("lock", "elect", "register");
+      await (isConsole ? followConsole(way, mistake) : outputOf(etcd, ...commandOf(way, mistake)));
+      assert.deepEqual(await app.keys(/cfg|do/), ["cfg/a", "cfg/b", "done/4", "todo/7"]);
+      assert.equal((await app.keys(/lock|leader/)).length, 2);
+      await app.check();
+      await app.run("lock", "elect");
+    }
+  });
+
+test("no advice leads to a state that the application could not have made", async () => {
+  const history = fc.array(fc.constantFrom(...steps, "take", "finish", "wipe"), { maxLength: 10 });
+  const property = fc.asyncProperty(
+    history,
+    fc.constantFrom(...ways),
+    fc.nat(),
+    fc.nat(),
+    fc.boolean(),
+    async (names, way, pick, choice, isConsole) => {
+      await using app = new Application();
+      await app.run("set", "enqueue", "take", ...names);
+      const mistake = {
+        prefix: app.prefix,
+        revision: app.revisions[pick % app.revisions.length]!,
+        choice,
+      };
+      const claims = await app.keys(/lock|leader/);
+      await (isConsole ? followConsole : followCommands)(way, mistake);
+      await app.check();
+      assert.deepEqual(await app.keys(/lock|leader/), claims);
+    },
+  );
+  // These reach each piece of advice, whatever the seed.
+  const examples: [((typeof steps)[number] | "wipe")[], Way, number, number, boolean][] = [
+    [[], "undo", 2, 0, false],
+    [[], "undo", 2, 0, true],
+    [[], "undelete", 2, 0, false],
+    [["finish"], "undo", 2, 0, false],
+    [["finish"], "undo", 2, 0, true],
+    [["finish", "crash"], "undo", 3, 0, false],
+    [["finish", "crash"], "undo", 3, 0, true],
+    [["finish", "wipe", "set"], "undo", 4, 0, false],
+    [["finish", "wipe", "set"], "undo", 4, 1, false],
+  ];
+  await fc.assert(property, { examples, numRuns: scaled(60) });
+  for (const advice of [
+    "--live-leases",
+    "--partial",
+    "--force",
+    "--exclude",
+    "undo",
+    "revert",
+    "includeLeased",
+    "partial",
+  ])
+    assert.ok(followed.has(advice), advice);
+});
+
+const finishes = {
+  "a deletion": () => [],
+  "a move within the prefix": (key: string) => [op.put(`${key}-done`, "")],
+  "a move out of the prefix": (key: string) => [op.put(`results/${key}`, "")],
+};
+
+for (const [name, putsOf] of Object.entries(finishes))
+  test(`a job that ended with ${name} does not return, before or after del --prefix`, async () => {
+    const app = new Application();
+    const { prefix } = app;
+    const work = async (key: string): Promise<void> => {
+      await etcd.put(key, "");
+      await etcd
+        .txn()
+        .then(op.delete(key), ...putsOf(key))
+        .commit();
+    };
+    const undelete = ["undelete", prefix, "--prefix"];
+    for (const job of [2, 3]) await etcd.put(prefix + job, "");
+    await work(`${prefix}1`);
+    await etcd.delete({ prefix });
+    await outputOf(etcd, ...undelete);
+    await refusalOf(etcd, ...undelete);
+    assert.deepEqual(await app.keys(/^\d$/), ["2", "3"]);
+    await etcd.delete({ prefix });
+    await work(`${prefix}4`);
+    const { status, err } = await quorate(etcd, ...undelete);
+    if (status !== 0) await outputOf(etcd, "undo", /quorate undo (\d+)/.exec(err)![1]!);
+    assert.deepEqual(await app.keys(/^\d$/), ["2", "3"]);
+  });
+
+test("keys that were deleted one by one come back together, and --since reaches past a bulk deletion", async () => {
+  const keys = ["loop/a", "loop/b", "loop/c"];
+  for (const key of keys) await etcd.put(key, "");
+  for (const key of keys) await etcd.delete(key);
+  await outputOf(etcd, "undelete", "loop/", "--prefix");
+  assert.equal(await etcd.count({ prefix: "loop/" }), 3);
+  const { revision } = await etcd.delete("loop/a");
+  await etcd.delete({ prefix: "loop/" });
+  await outputOf(etcd, "undelete", "loop/", "--prefix", "--since", revision);
+  assert.equal(await etcd.count({ prefix: "loop/" }), 3);
+});
