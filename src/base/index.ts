@@ -30,7 +30,7 @@ export {
 } from "./id64.ts";
 export { escapeHtml, goList, goString, quoteBytes, quoteCharacter, quoteText } from "./go-quote.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
-export { isLoopbackHost, type LoopbackAddress, parseLoopbackAddress } from "./go-url.ts";
+export { isLoopbackHost, type LoopbackAddress, parseLoopbackAddress } from "./loopback.ts";
 export { MinHeap } from "./min-heap.ts";
 export { type RandomSource, seededRandom } from "./random.ts";
 export { decodeUtf8, encodeUtf8, sizeUtf8, writeUtf8 } from "./utf8.ts";

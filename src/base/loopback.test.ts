@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseLoopbackAddress } from "./go-url.ts";
+import { parseLoopbackAddress } from "./loopback.ts";
 
 test("only an address on loopback is read", () => {
   assert.deepEqual(parseLoopbackAddress("80"), { host: "127.0.0.1", port: 80 });

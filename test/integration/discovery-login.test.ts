@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
 import { GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
-import { EtcdRegistryClient } from "../../src/server/embed/discovery/discovery.ts";
+import { EtcdRegistryClient } from "../../src/server/embed/discovery/registry-client.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
 import { waitMsMax } from "../wait-limit.ts";
 

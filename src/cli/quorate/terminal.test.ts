@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { configFrom, parseFlags } from "../../server/embed/index.ts";
-import { clientCommand, greeting } from "./serve.ts";
+import { clientCommand, greeting } from "./greeting.ts";
 import { TerminalLog } from "./terminal-log.ts";
 
 test("a terminal shows errors, and routine start-up warnings only if the start fails", () => {

@@ -29,4 +29,4 @@ export {
 } from "./response.ts";
 export { SlicedTxn } from "./sliced-txn.ts";
 export { applyTxn, readShortTxn } from "./txn.ts";
-export { isReadOnlyTxn, isSerializableTxn } from "./txn-path.ts";
+export { isReadOnlyTxn, isSerializableTxn } from "./txn-kind.ts";

@@ -12,6 +12,7 @@ import {
 } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import { DeadlineHeap } from "./deadline-heap.ts";
+import { Promotion } from "./promotion.ts";
 
 /** Largest TTL etcd takes, in seconds. */
 const leaseTtlMax = 9_000_000_000;
@@ -19,7 +20,7 @@ const leaseTtlMax = 9_000_000_000;
 /** Leases whose deadline a new leader resets in one step of a few milliseconds. */
 const promotedAtOnce = 10_000;
 
-interface Lease {
+export interface Lease {
   readonly id: Id64;
   /** Seconds granted. */
   readonly ttl: number;
@@ -424,47 +425,3 @@ const compareSigned = (a: Id64, b: Id64): number => {
   const [left, right] = [id64Signed(a), id64Signed(b)];
   return left < right ? -1 : left > right ? 1 : 0;
 };
-
-const spreadFrom = 1000;
-const perSecondMax = 750;
-
-/**
- * Computes the deadlines that a new primary gives its leases (lessor.Promote). As in etcd, it spreads them
- * so that at most 750 leases expire in a second.
- */
-class Promotion<Lease> {
-  /** The moment from which the leases' time counts. */
-  readonly startMs: number;
-  readonly #leases: Iterator<Lease>;
-  readonly #isSpread: boolean;
-  /** How many expire in a second. */
-  readonly #counts = new Map<number, number>();
-  /** Maps a full second to the next one that is not full. */
-  readonly #later = new Map<number, number>();
-
-  constructor(startMs: number, leases: ReadonlyMap<unknown, Lease>) {
-    this.startMs = startMs;
-    this.#leases = leases.values();
-    this.#isSpread = leases.size >= spreadFrom;
-  }
-
-  /** Returns the next lease, including those granted since the start; undefined at the end. */
-  next(): Lease | undefined {
-    const { done, value } = this.#leases.next();
-    return done === true ? undefined : value;
-  }
-
-  /** Returns the expiry for a lease with `leftMs` remaining. It may be later, but never earlier. */
-  schedule(leftMs: number): number {
-    const atMs = this.startMs + leftMs;
-    if (!this.#isSpread) return atMs;
-    const wanted = Math.floor(atMs / 1000);
-    let second = this.#later.get(wanted) ?? wanted;
-    let count = this.#counts.get(second) ?? 0;
-    while (count >= perSecondMax) count = this.#counts.get(++second) ?? 0;
-    this.#counts.set(second, count + 1);
-    if (second === wanted) return atMs;
-    this.#later.set(wanted, second);
-    return (second + count / perSecondMax) * 1000;
-  }
-}

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { hostsAddress, namesToTry, searchRules } from "./node-resolver.ts";
+import { hostsAddress, namesToTry, searchRules } from "./resolv-conf.ts";
 
 test("a short name goes through the search list first, as in Kubernetes", () => {
   const rules = searchRules(

@@ -1,25 +1,17 @@
 // Sends to and receives from one other member (peer.go). Appends use the msgapp stream and other messages
 // the message stream. Without a stream they use the pipeline. A snapshot has a request of its own.
-import { BoundedQueue, type Id64, id64Hex } from "../../base/index.ts";
-import { encodeMessage } from "../../core/proto/index.ts";
+import { type Id64, id64Hex } from "../../base/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
-import type { PeerCall, PeerResponse } from "../http/index.ts";
+import type { PeerResponse } from "../http/index.ts";
 import type { PeerCounters } from "./counters.ts";
-import { exchange } from "./peer-asker.ts";
 import { PeerStatus } from "./peer-status.ts";
 import type { Settled, TransportContext } from "./ports.ts";
-import {
-  answerBytesMax,
-  MemberRemovedError,
-  postFailure,
-  postHeaders,
-  raftPath,
-} from "./requests.ts";
 import { type OutgoingSnapshot, SnapshotSender } from "./snapshot/snapshot-sender.ts";
 import { StreamReader } from "./stream/stream-reader.ts";
 import type { StreamType } from "./stream/stream-type.ts";
 import { StreamWriter } from "./stream/stream-writer.ts";
 import { UrlPicker } from "./url-picker.ts";
+import { Pipeline } from "./pipeline.ts";
 
 /** The most messages from one member that may wait for raft. Proposals are counted separately. */
 const receiveQueueMax = 4_096;
@@ -183,140 +175,5 @@ export class Peer {
     const words = `dropped ${what} since receiving buffer is full (overloaded network)`;
     this.#status.logDropped(words, message, message.to);
     this.#counters.receivedFailures++;
-  }
-}
-
-// A member that we know only from its requests. We answer it by POST, so that a new member can catch up
-// before its addition reaches our log (remote.go).
-export class Remote {
-  readonly #context: TransportContext;
-  readonly #id: Id64;
-  readonly #status: PeerStatus;
-  readonly #pipeline: Pipeline;
-
-  constructor(context: TransportContext, id: Id64, urls: readonly string[]) {
-    this.#context = context;
-    this.#id = id;
-    this.#status = new PeerStatus(context, id);
-    this.#pipeline = new Pipeline(context, id, new UrlPicker(urls), this.#status);
-  }
-
-  /** Failures are not reported to raft, which does not track a remote. */
-  send(message: Message): void {
-    if (this.#pipeline.offer(message)) return;
-    const what = this.#status.isActive ? "internal Raft message" : "Raft message";
-    this.#status.logDropped(
-      `dropped ${what} since sending buffer is full (overloaded network)`,
-      message,
-      this.#id,
-    );
-    this.#context.counters.of(id64Hex(message.to)).sentFailures++;
-    if (message.type === MessageType.MsgSnap) {
-      this.#context.options.raft.reportSnapshot(message.to, "failed");
-    }
-  }
-
-  stop(): void {
-    this.#pipeline.stop();
-    this.#status.forget();
-  }
-}
-
-// Sends messages as POST requests when there is no stream, four at a time (pipeline.go). An unresponsive
-// peer gets one at a time, so that dead connections do not pile up in a proxy or firewall.
-const pipelineConnections = 4;
-const pipelineQueueMax = 64;
-
-class Pipeline {
-  readonly #context: TransportContext;
-  readonly #hex: string;
-  readonly #picker: UrlPicker;
-  readonly #status: PeerStatus;
-  readonly #counters: PeerCounters;
-  readonly #queue = new BoundedQueue<Message>(pipelineQueueMax);
-  readonly #calls = new Set<PeerCall>();
-  #isStopped = false;
-
-  constructor(context: TransportContext, peer: Id64, picker: UrlPicker, status: PeerStatus) {
-    this.#context = context;
-    this.#hex = id64Hex(peer);
-    this.#picker = picker;
-    this.#status = status;
-    this.#counters = context.counters.of(this.#hex);
-    context.options.log.info("started HTTP pipelining with remote peer", this.#fields());
-  }
-
-  /** Sends or queues the message. Returns false if the queue is full. */
-  offer(message: Message): boolean {
-    if (this.#isStopped) return true;
-    // Send the queued messages first, since the peer may have recovered meanwhile.
-    this.#next();
-    if (this.#isBusy()) return this.#queue.offer(message);
-    this.#post(message);
-    return true;
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    this.#queue.drain();
-    for (const call of this.#calls) call.abort();
-    this.#calls.clear();
-    this.#context.options.log.info("stopped HTTP pipelining with remote peer", this.#fields());
-  }
-
-  #post(message: Message): void {
-    const base = this.#picker.pick();
-    const url = base + raftPath;
-    const body = encodeMessage(message);
-    const headers = postHeaders(this.#context, "application/protobuf");
-    const call = exchange(
-      this.#context.options,
-      { method: "POST", url, headers, connection: "pooled", body },
-      { timeoutMs: this.#context.limits.postTimeoutMs, answerBytesMax },
-      (answer) => {
-        this.#calls.delete(call);
-        const failure = postFailure(this.#context, answer, url, this.#hex);
-        if (failure === undefined) this.#sent(message, body.length);
-        else {
-          this.#picker.unreachable(base);
-          this.#failed(message, failure);
-        }
-        this.#next();
-      },
-    );
-    this.#calls.add(call);
-  }
-
-  #next(): void {
-    while (!this.#isStopped && !this.#isBusy()) {
-      const message = this.#queue.take();
-      if (message === undefined) return;
-      this.#post(message);
-    }
-  }
-
-  #isBusy(): boolean {
-    return this.#calls.size >= (this.#status.isActive ? pipelineConnections : 1);
-  }
-
-  #sent(message: Message, bytes: number): void {
-    this.#status.activate();
-    this.#counters.sentBytes += bytes;
-    if (message.type === MessageType.MsgSnap) {
-      this.#context.options.raft.reportSnapshot(message.to, "finished");
-    }
-  }
-
-  #failed(message: Message, error: Error): void {
-    const { raft } = this.#context.options;
-    this.#status.deactivate("pipeline", "write", error.message);
-    this.#counters.sentFailures++;
-    raft.reportUnreachable(message.to);
-    if (message.type === MessageType.MsgSnap) raft.reportSnapshot(message.to, "failed");
-    if (error instanceof MemberRemovedError) raft.localMemberRemoved();
-  }
-
-  #fields(): Record<string, string> {
-    return { "local-member-id": this.#context.localHex, "remote-peer-id": this.#hex };
   }
 }

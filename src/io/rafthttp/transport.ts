@@ -3,10 +3,12 @@ import { assert, enumName, type Id64, id64Hex, peerUrls, zeroId } from "../../ba
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerRequest, PeerResponse } from "../http/index.ts";
 import { TransportCounters } from "./counters.ts";
-import { type Channel, Peer, Remote } from "./peer.ts";
+import { type Channel, Peer } from "./peer.ts";
+import { Remote } from "./remote.ts";
 import { defaultTransportLimits, type TransportContext, type TransportOptions } from "./ports.ts";
 import { Probe } from "./probe.ts";
-import { Handlers, type PeerTable } from "./server/handlers.ts";
+import { Handlers } from "./server/handlers.ts";
+import type { PeerTable } from "./server/stream-handler.ts";
 import type { OutgoingSnapshot } from "./snapshot/snapshot-sender.ts";
 import type { StreamType } from "./stream/stream-type.ts";
 import { parsePeerVersion } from "./version.ts";

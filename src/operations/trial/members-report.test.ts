@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { refusalsOf } from "./trial.ts";
+import { refusalsOf } from "./members-report.ts";
 
 test("every flag that needs a change is named, with its successor", () => {
   const words =

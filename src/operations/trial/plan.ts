@@ -1,18 +1,14 @@
 // Checks that a trial may begin, and lists what it will do. It changes nothing.
-import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { createServer, isIP } from "node:net";
+import { createServer } from "node:net";
 import { errorText, escapeForTerminal, formatDuration, humanSize } from "../../base/index.ts";
 import type { ClusterMember, Etcd } from "../../client/index.ts";
-import { silentLog } from "../../io/host/index.ts";
-import { clientTls } from "../../io/http/index.ts";
 import type { Config } from "../../server/embed/index.ts";
 import { type ClusterAccess, OperationError } from "../connection/index.ts";
 import { checkNames, examine } from "../doctor/index.ts";
 import { nameOf, namesOf, type SeenMember, seenMembers } from "../members/index.ts";
-import { fetchPage } from "../metrics/index.ts";
 import { learnerConfig, learnerName, type LearnerOptions } from "./learner.ts";
 import { checkDirectory, workFolderOf } from "./work-folder.ts";
+import { checkPeers } from "./peer-check.ts";
 
 export interface TrialOptions extends LearnerOptions {
   readonly access: ClusterAccess;
@@ -118,58 +114,4 @@ async function checkMachine(options: TrialOptions): Promise<void> {
     );
   });
   checkDirectory(options.dataDirectory);
-}
-
-// Checks, before the cluster is changed, that the learner and the members could talk to each other.
-
-const serverAuthOid = "1.3.6.1.5.5.7.3.1";
-const isSecure = (url: string): boolean => url.startsWith("https:");
-
-/** @throws when the learner's TLS settings do not fit the cluster, or a voter's peer URL does not answer. */
-async function checkPeers(
-  config: Config,
-  peerUrl: string,
-  voters: readonly ClusterMember[],
-  timeoutMs: number,
-): Promise<void> {
-  if (isSecure(peerUrl)) checkCertificate(config, peerUrl);
-  else if (voters.every(({ peerUrls }) => peerUrls.every(isSecure)))
-    throw new Error(
-      "the members use peer TLS, and would send the database in clear to an http --peer-url",
-    );
-  const isSelfSigned = config.peerAutoTls && config.peerTls.certFile === "";
-  const tls = clientTls({ ...config.peerTls, isSelfSigned }, silentLog)();
-  const reach = async (member: ClusterMember): Promise<void> => {
-    let problem = "";
-    for (const url of member.peerUrls) {
-      try {
-        const { status } = await fetchPage(url, "/version", { tls, timeoutMs });
-        if (status === 200) return;
-        problem = `${url} answers with status ${status}`;
-      } catch (error) {
-        const advice = isSecure(url) ? "; check --peer-cert-file and --peer-trusted-ca-file" : "";
-        problem = `${url}: ${errorText(error).trim()}${advice}`;
-      }
-    }
-    throw new Error(`${nameOf(member)} cannot be reached as a peer at ${problem}`);
-  };
-  await Promise.all(voters.map(reach));
-}
-
-/** The leader would refuse such a certificate only when it sends the database, and try again for ever. */
-function checkCertificate({ peerTls: { certFile }, peerAutoTls }: Config, peerUrl: string): void {
-  if (certFile === "") {
-    if (peerAutoTls) return;
-    throw new Error("an https --peer-url needs --peer-cert-file and --peer-key-file");
-  }
-  const certificate = new X509Certificate(readFileSync(certFile));
-  const host = new URL(peerUrl).hostname.replaceAll(/[[\]]/g, "");
-  const match =
-    isIP(host) === 0
-      ? certificate.checkHost(host, { subject: "never" })
-      : certificate.checkIP(host);
-  if (match === undefined) throw new Error(`${certFile} is not valid for ${host}`);
-  const usages = certificate.keyUsage as string[] | undefined;
-  if (usages?.includes(serverAuthOid) === false)
-    throw new Error(`${certFile} is not valid for a server`);
 }

@@ -2,15 +2,20 @@
 import { errorText, escapeForTerminal, formatDuration } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
-import { parseFlags, type RunningMember } from "../../server/embed/index.ts";
-import { type ClusterAccess, connectWith, OperationError } from "../connection/index.ts";
-import { readCommandLine } from "../doctor/index.ts";
-import { nameOf, nextPoll, type SeenMember } from "../members/index.ts";
-import { fetchMetrics } from "../metrics/index.ts";
+import type { RunningMember } from "../../server/embed/index.ts";
+import { connectWith, OperationError } from "../connection/index.ts";
+import { nextPoll } from "../members/index.ts";
 import { compare, type Comparison } from "./compare.ts";
 import { learnerName, startLearner } from "./learner.ts";
 import { cannotRunHere, checkTrial, type TrialOptions, type TrialPlan } from "./plan.ts";
 import { openWorkFolder } from "./work-folder.ts";
+import {
+  checkFlags,
+  type FlagReport,
+  readUsage,
+  type Usage,
+  usageBetween,
+} from "./members-report.ts";
 
 /** How long a change of the members is tried. etcd refuses one for 5 s after a member has connected. */
 const changeMsMax = 30_000;
@@ -202,88 +207,3 @@ async function removeLearner(etcd: Etcd, { peerUrl }: TrialOptions): Promise<voi
     for (let poll = 0; poll < 10; poll++) await nextPoll();
   }
 }
-
-// What a trial reports about the cluster's own members: their flags, processor time and memory.
-interface FlagReport {
-  readonly member: string;
-  readonly result: "accepted" | "refused" | "unknown";
-  readonly detail: string;
-}
-
-/** Undefined figures could not be read. */
-interface Usage {
-  readonly member: string;
-  readonly cpuSeconds: number | undefined;
-  readonly residentBytes: number | undefined;
-}
-
-/** Gives each member's command line to Quorate's flag parser. */
-const checkFlags = (members: readonly SeenMember[], access: ClusterAccess): Promise<FlagReport[]> =>
-  Promise.all(
-    members.map(async ({ member, endpoint = "" }): Promise<FlagReport> => {
-      const report = (result: FlagReport["result"], detail: string): FlagReport => ({
-        member: nameOf(member),
-        result,
-        detail,
-      });
-      const words = await readCommandLine(endpoint, access);
-      if (typeof words === "string") return report("unknown", words);
-      const refusals = refusalsOf(words.slice(1));
-      if (refusals.length > 0) return report("refused", refusals.join("; "));
-      try {
-        const { text } = parseFlags(words.slice(1), {});
-        if (words.length === 1 || text.get("config-file") !== "")
-          return report("unknown", "it is set up by a file or by variables");
-        return report("accepted", "its command line needs no change");
-      } catch (error) {
-        return report("refused", errorText(error));
-      }
-    }),
-  );
-
-/** Parses each flag alone, because the parser stops at the first that it refuses. */
-export function refusalsOf(words: readonly string[]): string[] {
-  const flags: string[][] = [];
-  for (const word of words) {
-    if (/^--?[a-z]/i.test(word) || flags.length === 0) flags.push([word]);
-    else flags.at(-1)!.push(word);
-  }
-  return flags.flatMap((flag) => {
-    try {
-      parseFlags(flag, {});
-      return [];
-    } catch (error) {
-      return errorText(error).replaceAll("\n", ": ");
-    }
-  });
-}
-
-/** The totals since each process began. The learner's are those of this process, and come last. */
-async function readUsage(members: readonly SeenMember[], access: ClusterAccess): Promise<Usage[]> {
-  const theirs = await Promise.all(
-    members.map(async ({ member, endpoint = "" }) => {
-      const page = await fetchMetrics(endpoint, access).catch(() => undefined);
-      return {
-        member: nameOf(member),
-        cpuSeconds: page?.metrics.value("process_cpu_seconds_total"),
-        residentBytes: page?.metrics.value("process_resident_memory_bytes"),
-      };
-    }),
-  );
-  const { user, system } = process.cpuUsage();
-  return [
-    ...theirs,
-    {
-      member: learnerName,
-      cpuSeconds: (user + system) / 1e6,
-      residentBytes: process.memoryUsage.rss(),
-    },
-  ];
-}
-
-/** Processor time between two readings. A member that restarted meanwhile has none. */
-const usageBetween = (before: readonly Usage[], after: readonly Usage[]): Usage[] =>
-  after.map((usage, at) => {
-    const seconds = (usage.cpuSeconds ?? NaN) - (before[at]?.cpuSeconds ?? NaN);
-    return { ...usage, cpuSeconds: seconds >= 0 ? seconds : undefined };
-  });

@@ -1,14 +1,17 @@
 // The picture of the cluster, and the faults for the selected member.
 import { type Fault, faults, nameOf } from "../engine/actions.ts";
-import {
-  countUntil,
-  type Flight,
-  leaderOf,
-  type MemberView,
-  type Party,
-} from "../engine/recording.ts";
-import { slowLinkMs } from "../engine/settings.ts";
+import { countUntil, leaderOf, type MemberView } from "../engine/recording.ts";
 import { Card, classes, Legend, type Props, termClass } from "./parts.tsx";
+import { Flights } from "./flights.tsx";
+import {
+  curveOf,
+  memberRadius,
+  pathOf,
+  pointOn,
+  positionOf,
+  translate,
+  viewBoxOf,
+} from "./geometry.ts";
 
 const faultWords: Record<Fault, { begin: string; end: string; badge: string; hint: string }> = {
   stopped: { begin: "Stop", end: "Restart", badge: "", hint: "A power cut. Synced data survives." },
@@ -201,109 +204,3 @@ function Faults({ player }: Props) {
     </div>
   );
 }
-
-// The messages that are under way at the moment shown.
-/** A message that must open a connection first takes three link delays. Later ones count as held up. */
-const delaysMax = 4;
-
-function Flights({ player }: Props) {
-  const { recording, atMs } = player.moment.value;
-  const visible = recording
-    .sentBetween(atMs - delaysMax * slowLinkMs, atMs)
-    .map((flight) => ({ flight, share: (atMs - flight.atMs) / travelMs(flight) }))
-    .filter(({ share }) => share < 1)
-    .toSorted((a, b) => a.flight.label.length - b.flight.label.length);
-  return (
-    <g aria-hidden="true">
-      {visible.map((message) => (
-        <Message {...message} count={recording.members.length} />
-      ))}
-    </g>
-  );
-}
-
-function travelMs({ atMs, arrivedMs = Infinity, delayMs }: Flight): number {
-  return arrivedMs - atMs < delaysMax * delayMs ? arrivedMs - atMs : delayMs;
-}
-
-function kindOf({ type, label, channel }: Flight): string {
-  if (channel === "client" || channel === "snapshot") return channel;
-  if (/Vote|Transfer|Timeout/.test(type)) return "vote";
-  return label === "" ? "heartbeat" : "data";
-}
-
-/** A blocked message stops on its link and fades. */
-function Message({ flight, share, count }: { flight: Flight; share: number; count: number }) {
-  const { label, type, channel, atMs, blockedMs = Infinity } = flight;
-  const stuckShare = Math.max(0.4, (blockedMs - atMs) / travelMs(flight));
-  const isStuck = share > stuckShare;
-  const width = label.length * 7 + 16;
-  return (
-    <g
-      class={classes(
-        "message",
-        `is-${isStuck ? "stuck" : kindOf(flight)}`,
-        /resp/i.test(type) && "reply",
-      )}
-      data-channel={channel}
-      transform={translate(pointOn(curveOf(flight, count), Math.min(share, stuckShare)))}
-      opacity={isStuck ? Math.min(1, 3 * (1 - share)) : 1}
-    >
-      <title>{`${type} (${channel})`}</title>
-      {label === "" ? (
-        <circle r="5.5" />
-      ) : (
-        <rect x={-width / 2} y="-11" width={width} height="22" rx="11" />
-      )}
-      <text>{label}</text>
-    </g>
-  );
-}
-
-// Where members and their links lie in the picture. The client is at the origin.
-interface Point {
-  readonly x: number;
-  readonly y: number;
-}
-
-/** A quadratic Bézier curve. */
-type Curve = readonly [Point, Point, Point];
-
-const memberRadius = 39;
-const clientRadius = 22;
-const laneOffset = 5;
-
-const viewBoxOf = (count: number): string =>
-  count === 3 ? "-240 -250 480 420" : "-240 -232 480 448";
-
-function positionOf(party: Party, count: number): Point {
-  if (party === "client") return { x: 0, y: 0 };
-  const [angle, radius] = [(2 * Math.PI * party) / count, count === 3 ? 195 : 178];
-  return { x: radius * Math.sin(angle), y: -radius * Math.cos(angle) };
-}
-
-/** Each direction of a Stream has its own straight lane. HTTP requests take an arc outside them. */
-function curveOf(way: Pick<Flight, "from" | "to" | "channel">, count: number): Curve {
-  const [a, b] = [positionOf(way.from, count), positionOf(way.to, count)];
-  const length = Math.hypot(b.x - a.x, b.y - a.y);
-  const [dx, dy] = [(b.x - a.x) / length, (b.y - a.y) / length];
-  const point = (along: number, aside: number): Point => ({
-    x: a.x + dx * along - dy * aside,
-    y: a.y + dy * along + dx * aside,
-  });
-  const gap = (party: Party): number => (party === "client" ? clientRadius : memberRadius + 6);
-  const outward = Math.sign(a.y * dx - a.x * dy);
-  const lane = way.channel === "client" ? 0 : laneOffset;
-  const isArc = way.channel === "pipeline" || way.channel === "snapshot";
-  const [ends, middle] = isArc ? [outward * 16, outward * 70] : [lane, lane];
-  return [point(gap(way.from), ends), point(length / 2, middle), point(length - gap(way.to), ends)];
-}
-
-function pointOn([a, b, c]: Curve, share: number): Point {
-  const mix = (axis: keyof Point): number =>
-    (1 - share) ** 2 * a[axis] + 2 * share * (1 - share) * b[axis] + share ** 2 * c[axis];
-  return { x: mix("x"), y: mix("y") };
-}
-
-const pathOf = ([a, b, c]: Curve): string => `M${a.x} ${a.y}Q${b.x} ${b.y} ${c.x} ${c.y}`;
-const translate = ({ x, y }: Point): string => `translate(${x} ${y})`;

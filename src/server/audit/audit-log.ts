@@ -11,13 +11,8 @@ import {
 import type { EtcdMember, Settled } from "../member/index.ts";
 import { userNameOf } from "../rpc/index.ts";
 import type { AuditFile } from "./audit-file.ts";
-import {
-  auditedMethods,
-  type Describe,
-  type Description,
-  type Fields,
-  leaseFields,
-} from "./audited-methods.ts";
+import { auditedMethods, type Describe, type Description } from "./audited-methods.ts";
+import { type Fields, leaseFields } from "./changes.ts";
 
 /** A request that ends with one of these may still be applied. */
 const undecided: ReadonlySet<number> = new Set([

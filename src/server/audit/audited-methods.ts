@@ -1,16 +1,17 @@
 // Which calls are recorded, and with which fields. Each field is named here, so no secret gets in by default.
-import { decodeUtf8, hexOf, type Id64, id64Hex } from "../../base/index.ts";
+import { id64Hex } from "../../base/index.ts";
 import { isReadOnlyTxn } from "../../core/apply/index.ts";
 import type { Lessor } from "../../core/lease/index.ts";
-import * as proto from "../../core/proto/index.ts";
 import {
-  decodeDeleteRangeResponse,
-  decodeTxnResponse,
-  type DeleteRangeRequest,
-  type PutRequest,
-  type TxnRequest,
-  type TxnResponse,
-} from "../../core/proto/index.ts";
+  deleteFields,
+  type Fields,
+  leaseFields,
+  putChange,
+  rangeFields,
+  txnFields,
+} from "./changes.ts";
+
+import * as proto from "../../core/proto/index.ts";
 
 /** The fields of a call's line, which may depend on its answer. Undefined if the call only reads. */
 export type Description = Fields | ((answer: Uint8Array | undefined) => Fields) | undefined;
@@ -109,79 +110,3 @@ export const auditedMethods: Readonly<Record<string, Describe>> = {
     version: cut(version),
   })),
 };
-
-// The keys that a request changes, as fields of a line.
-export type Fields = Readonly<Record<string, unknown>>;
-
-const changesMax = 1024;
-const keyBytesMax = 1024;
-
-/** `name` for text, `name_hex` for other bytes, and `name_bytes` if they were cut. */
-function bytesFields(name: string, bytes: Uint8Array): Fields {
-  const kept = bytes.subarray(0, keyBytesMax);
-  const text = decodeUtf8(kept);
-  const field = text === undefined ? { [`${name}_hex`]: hexOf(kept) } : { [name]: text };
-  return kept.length < bytes.length ? { ...field, [`${name}_bytes`]: bytes.length } : field;
-}
-
-const rangeFields = ({ key, rangeEnd }: Pick<DeleteRangeRequest, "key" | "rangeEnd">): Fields => ({
-  ...bytesFields("key", key),
-  ...(rangeEnd.length > 0 && bytesFields("range_end", rangeEnd)),
-});
-
-const putChange = ({ key, lease }: PutRequest): Fields => ({
-  op: "put",
-  ...bytesFields("key", key),
-  lease: lease === 0n ? undefined : id64Hex(lease),
-});
-
-const deleteFields = (request: DeleteRangeRequest, answer?: Uint8Array): Fields => ({
-  changes: [
-    {
-      op: "delete",
-      ...rangeFields(request),
-      deleted: answer && decodeDeleteRangeResponse(answer).deleted,
-    },
-  ],
-});
-
-function txnFields(request: TxnRequest, answer?: Uint8Array): Fields {
-  const response = answer && decodeTxnResponse(answer);
-  return { succeeded: response?.succeeded, ...listed(txnChanges(request, response)) };
-}
-
-/** Follows the branches that were taken. Without an answer it lists both, marked `conditional`. */
-function* txnChanges(txn: TxnRequest, answer: TxnResponse | undefined): Generator<Fields> {
-  const succeeded = txn.compare.length === 0 || answer?.succeeded;
-  const taken = succeeded === true ? txn.success : txn.failure;
-  const mark = succeeded === undefined && { conditional: true };
-  for (const [at, { request }] of (mark ? [...txn.success, ...txn.failure] : taken).entries()) {
-    const response = answer?.responses[at]?.response;
-    if (request?.case === "requestPut") yield { ...putChange(request.value), ...mark };
-    if (request?.case === "requestDeleteRange") {
-      const deleted = response?.case === "responseDeleteRange" ? response.value.deleted : undefined;
-      yield { op: "delete", ...rangeFields(request.value), deleted, ...mark };
-    }
-    if (request?.case === "requestTxn") {
-      const inner = response?.case === "responseTxn" ? response.value : undefined;
-      for (const change of txnChanges(request.value, inner)) yield { ...change, ...mark };
-    }
-  }
-}
-
-/** The keys that the lease holds now. */
-export function leaseFields(lessor: Lessor, id: Id64): Fields {
-  function* deletions(): Generator<Fields> {
-    for (const key of lessor.eachKeyOf(id)) yield { op: "delete", ...bytesFields("key", key) };
-  }
-  return { lease: id64Hex(id), ...listed(deletions()) };
-}
-
-function listed(all: Iterable<Fields>): Fields {
-  const changes: Fields[] = [];
-  for (const change of all) {
-    if (changes.length === changesMax) return { changes, more: true };
-    changes.push(change);
-  }
-  return { changes };
-}

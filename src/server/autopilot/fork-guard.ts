@@ -2,7 +2,7 @@
 // both sides address it. It has removed the old members, but not those that the old side has added since.
 import type { Id64 } from "../../base/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { hasEveryFork } from "./admission.ts";
+import { hasEveryFork } from "./forks.ts";
 import type { Memory } from "./memory.ts";
 import { hasMember } from "./report.ts";
 import { reportsOf, type Survey } from "./survey.ts";

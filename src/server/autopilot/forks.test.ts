@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MemoryStorage } from "../../core/raft/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { forkAt, holdsNothingAfter } from "./admission.ts";
+import { forkAt, holdsNothingAfter } from "./forks.ts";
 
 function logAfter(index: number): MemoryStorage {
   const storage = new MemoryStorage();

@@ -5,7 +5,7 @@
 // from one that has not grown yet. A dropped name is not admitted, so no member is added and removed in turn.
 import { type Rules, timeouts } from "./options.ts";
 import { isListed, type Listed, listsItself, listText, type Report } from "./report.ts";
-import type { MemberObservation } from "./survey.ts";
+import type { MemberObservation } from "./member-observations.ts";
 import { droppedWait, tokenWait, unlistedWait, type Wait } from "./waits.ts";
 
 const wantsRejoin = (report: Report | undefined): boolean =>

@@ -3,7 +3,8 @@ import { test } from "node:test";
 import { answersOf, rules, running, urlOf } from "./autopilot.fixture.ts";
 import { reconcile } from "./reconcile.ts";
 import type { Report } from "./report.ts";
-import { type Answers, observeMembers } from "./survey.ts";
+import type { Answers } from "./survey.ts";
+import { observeMembers } from "./member-observations.ts";
 import { leaderlessWait } from "./waits.ts";
 
 function waitsOf(self: Report, answers: Answers): string {

@@ -1,6 +1,7 @@
 // Finds what only an operator can mend: absent members, wrong flags, and other clusters.
 import { isListed, listText, type Report } from "./report.ts";
-import { type Answers, type MemberObservation, namesOf, reportsOf } from "./survey.ts";
+import { type Answers, reportsOf } from "./survey.ts";
+import { type MemberObservation, namesOf } from "./member-observations.ts";
 import { differentDataWait, wait, type Wait } from "./waits.ts";
 
 /** `self` is the report of a running member, and `members` are those of its cluster. */

@@ -4,15 +4,14 @@ import { Lists, refusalOf } from "./lists.ts";
 import { findProblems } from "./problems.ts";
 import { type Rules, timeouts } from "./options.ts";
 import type { Report } from "./report.ts";
+import { type Answers, reportsOf } from "./survey.ts";
 import {
-  type Answers,
   isVoter,
   type MemberObservation,
   namesOf,
   observeMembers,
   quorumOf,
-  reportsOf,
-} from "./survey.ts";
+} from "./member-observations.ts";
 import { wait, type Wait } from "./waits.ts";
 
 export interface Change {

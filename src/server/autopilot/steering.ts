@@ -4,17 +4,12 @@ import { EtcdError } from "../../core/errors/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
-import { forkAt, holdsNothingAfter, lastSharedIndex } from "./admission.ts";
+import { forkAt, holdsNothingAfter, lastSharedIndex } from "./forks.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import { type Change, reconcile } from "./reconcile.ts";
 import { type ClusterView, drainPath, type Fork, type Report } from "./report.ts";
-import {
-  type Answers,
-  bareUrl,
-  isVoter,
-  type MemberObservation,
-  observeMembers,
-} from "./survey.ts";
+import { type Answers, bareUrl } from "./survey.ts";
+import { isVoter, type MemberObservation, observeMembers } from "./member-observations.ts";
 import { leaderlessWait, wait, type Wait } from "./waits.ts";
 
 const logLines: Record<Change["kind"], string> = {

@@ -5,7 +5,8 @@
 // for it, until the list that it brings has removed them.
 import { isLeftOut } from "./lists.ts";
 import { hasMember, type Report } from "./report.ts";
-import { type Answers, isVoter, observeMembers, quorumOf } from "./survey.ts";
+import type { Answers } from "./survey.ts";
+import { isVoter, observeMembers, quorumOf } from "./member-observations.ts";
 
 /** `names` are those of the member's list. `isOverdue` says that any shrink would have shown by now. */
 export function isDispensable(

@@ -2,7 +2,8 @@
 import { id64Hex } from "../../base/index.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import type { ClusterView, Report, Side } from "./report.ts";
-import { byName, isVoter, type MemberObservation, namesOf, quorumOf } from "./survey.ts";
+import { byName } from "./survey.ts";
+import { isVoter, type MemberObservation, namesOf, quorumOf } from "./member-observations.ts";
 
 export interface Wait {
   readonly reason:

@@ -1,11 +1,9 @@
 // The flags of auth, tracing, backups, the autopilot, the audit log and the console.
 import { memberFlagPrefix, policyFlags, storeFlags } from "../../backup/flags/index.ts";
-import { type LoopbackAddress, parseDuration, parseLoopbackAddress } from "../../base/index.ts";
-import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
+import { type LoopbackAddress, parseLoopbackAddress } from "../../base/index.ts";
 import type { AuditOptions } from "../audit/index.ts";
-import type { AutopilotSettings } from "../autopilot/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
-import { type FlagValues, UsageError } from "./flags.ts";
+import { UsageError } from "./flags.ts";
 
 export interface AuthConfig {
   /** `simple`, or `jwt,` and its options. */
@@ -70,7 +68,7 @@ export function readAudit(text: (name: string) => string): AuditOptions | undefi
   };
 }
 
-// --quorate-console.
+/** Reads --quorate-console. */
 export function readConsole(text = ""): LoopbackAddress | "off" | undefined {
   if (text === "") return undefined;
   // YAML reads a bare off as false.
@@ -81,41 +79,4 @@ export function readConsole(text = ""): LoopbackAddress | "off" | undefined {
     `--quorate-console takes off or a loopback address such as 127.0.0.1:2378, not "${text}"`,
     1,
   );
-}
-
-// The flags of the autopilot.
-/** Undefined without --quorate-autopilot. Throws for flags with which it cannot work. */
-export function readAutopilot({ text, given }: FlagValues): AutopilotSettings | undefined {
-  if (text.get("quorate-autopilot") !== "true") return undefined;
-  // The default list names this member alone, which would remove all others.
-  const list = given.has("initial-cluster") ? (text.get("initial-cluster") ?? "") : "";
-  const members = parseInitialCluster(list);
-  const urls = [...members.values()].flat();
-  if (urls.length === 0) {
-    throw new Error(
-      "--quorate-autopilot needs --initial-cluster, with every member that there should be",
-    );
-  }
-  if (new Set(urls).size < urls.length)
-    throw new Error(`initial cluster ${list} has duplicate url`);
-  // The cluster would take the default, localhost, for this member's new address.
-  const advertise = "initial-advertise-peer-urls";
-  if (!given.has(advertise) && String(members.get(text.get("name")!)) !== text.get(advertise)) {
-    throw new Error(`--quorate-autopilot needs --${advertise} at every start`);
-  }
-  if (Number(text.get("max-learners")) < 1) {
-    throw new Error(
-      "--quorate-autopilot adds members as learners, so --max-learners must be at least 1",
-    );
-  }
-  const deadAfterMs = parseDuration(text.get("quorate-autopilot-dead-after") ?? "") ?? 0;
-  if (deadAfterMs <= 0) throw new Error("--quorate-autopilot-dead-after must be >0");
-  const stopTimeoutMs = parseDuration(text.get("quorate-autopilot-stop-timeout") ?? "") ?? 0;
-  if (stopTimeoutMs < 0) throw new Error("--quorate-autopilot-stop-timeout must be >=0");
-  return {
-    stopTimeoutMs,
-    voters: Math.min(Number(text.get("quorate-autopilot-voters")), Number.MAX_SAFE_INTEGER),
-    deadAfterMs,
-    rejoins: text.get("quorate-autopilot-rejoin") === "true",
-  };
 }

@@ -1,14 +1,8 @@
 // Turns flag values into a checked Config, with etcd's defaults.
-import { durationProblem, errorText, parseDuration } from "../../base/index.ts";
-import { readFounding } from "./config-discovery.ts";
-import {
-  readAudit,
-  readAuth,
-  readAutopilot,
-  readBackup,
-  readConsole,
-  readTracing,
-} from "./config-features.ts";
+import { errorText, parseDuration } from "../../base/index.ts";
+import { readFounding } from "./config-cluster.ts";
+import { readAudit, readAuth, readBackup, readConsole, readTracing } from "./config-features.ts";
+import { readAutopilot } from "./config-autopilot.ts";
 import type { Config } from "./config.ts";
 import { readLog } from "./config-log.ts";
 import { readSecurity } from "./config-security.ts";
@@ -16,6 +10,7 @@ import { type FeatureGates, gatesText, parseFeatureGates } from "./feature-gates
 import { type FlagValues, refused, UsageError } from "./flags.ts";
 import { type ListenUrl, parseUrls } from "./urls.ts";
 import { refuseProxy, validate } from "./validate.ts";
+import { retention } from "./config-compaction.ts";
 
 const quotaDefaultBytes = 2 * 1024 ** 3;
 const progressNotifyMsMin = 100;
@@ -170,24 +165,4 @@ function urlsOf(name: string, list: string, values: FlagValues): ListenUrl[] {
     if (isFile) throw new UsageError(`unexpected error setting up ${name}: ${why}`, 1);
     throw refused(values, name, list, why);
   }
-}
-
-// How much history is kept (embed.parseCompactionRetention).
-
-const nsPerMs = 1e6;
-const intMax = 2n ** 63n - 1n;
-
-/**
- * A bare number means hours or revisions. In revision mode, a duration counts one revision per nanosecond.
- */
-function retention(mode: "periodic" | "revision", text: string): number {
-  const isRevision = mode === "revision";
-  if (/^\+?\d+$/.test(text) && BigInt(text.replace("+", "")) <= intMax) {
-    return Number(text) * (isRevision ? 1 : 3_600_000);
-  }
-  const ms = parseDuration(text);
-  if (ms === undefined) {
-    throw new Error(`error parsing CompactionRetention: time: ${durationProblem(text)}`);
-  }
-  return isRevision ? Math.round(ms * nsPerMs) : ms;
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkFounding, type Founding } from "./founding-monitor.ts";
+import { checkFounding, type Founding } from "./founding.ts";
 import type { AskMembers } from "./ports.ts";
 
 type Answer = "knows" | "forgot" | "down";

@@ -3,6 +3,7 @@
 // member, and that the member neither votes nor serves until it has all that it may have forgotten.
 // docs/adr/0026-healing.md has the argument. It opens no socket and takes no clock.
 export { askMembersByHttp } from "./ask-members.ts";
-export { Healer, RemovedError } from "./healer.ts";
+export { Healer } from "./healer.ts";
+export { RemovedError } from "./preparation.ts";
 export type { HealingOptions, RepairLink } from "./ports.ts";
 export { RecordFile, type Repair, type Roster } from "./records.ts";

@@ -19,7 +19,7 @@ import {
 import { type Cancel, every } from "../../io/host/index.ts";
 import type { RaftPort } from "../../io/rafthttp/index.ts";
 import type { PeerTransport } from "../member/index.ts";
-import { foundingOf } from "./founding-monitor.ts";
+import { foundingOf } from "./founding.ts";
 import type { HealingOptions, RepairLink } from "./ports.ts";
 import { otherVoters, type Repair, type Roster } from "./records.ts";
 

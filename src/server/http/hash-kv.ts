@@ -1,7 +1,8 @@
 // GET /members/hashkv: this member's hash at a revision, for peers that compare (etcdserver/corrupt.go).
 import { decodeUtf8, id64Hex } from "../../base/index.ts";
 import { hashAt, type EtcdMember } from "../member/index.ts";
-import { type Handler, onlyGet, readBody, replyError, replyJson } from "./reply.ts";
+import { type Handler, onlyGet, replyError, replyJson } from "./reply.ts";
+import { readBody } from "./request-body.ts";
 
 /** The size limit of the request, which holds only a revision. */
 const bodyBytesMax = 64 * 1024;

@@ -13,7 +13,7 @@ export type { ProcessVariables } from "./debug-vars.ts";
 export { AccessController, setFields } from "./access.ts";
 
 export { isProbeUrl, repairingHttp } from "./repairing.ts";
-export { cleanPath, redirect } from "./reply.ts";
+export { cleanPath, redirect } from "./redirect.ts";
 
 export interface HttpOptions {
   readonly health: HealthCounts;

@@ -11,7 +11,8 @@ import {
 } from "../../core/proto/index.ts";
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
 import { answerRenewalBatch, type EtcdMember, renewalBatchPath } from "../member/index.ts";
-import { type Handler, readBody, replyError } from "./reply.ts";
+import { type Handler, replyError } from "./reply.ts";
+import { readBody } from "./request-body.ts";
 
 /** A request is an id and a flag (maxLeaseHTTPRequestSize). */
 const bodyBytesMax = 64 * 1024;

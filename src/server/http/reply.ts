@@ -1,6 +1,6 @@
 // Routing, request bodies and answers as Go's net/http has them.
-import { BytePieces } from "../../base/index.ts";
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
+import { cleanPath, redirect } from "./redirect.ts";
 
 export type Handler = (
   request: IncomingMessage,
@@ -48,66 +48,3 @@ export function router(
     handler(request, response, new URLSearchParams(query));
   };
 }
-
-// The body of a small request.
-/** Calls back once, with the bytes or an error. */
-export function readBody(
-  request: IncomingMessage,
-  bytesMax: number,
-  done: (body: Uint8Array | "too large" | "broken") => void,
-): void {
-  const pieces = new BytePieces();
-  let isOver = false;
-  const finish = (body: Uint8Array | "too large" | "broken"): void => {
-    if (isOver) return;
-    isOver = true;
-    done(body);
-  };
-  request.on("data", (piece: Uint8Array) => {
-    if (pieces.length + piece.length > bytesMax) finish("too large");
-    else if (!isOver) pieces.push(piece);
-  });
-  request.on("end", () => finish(pieces.take()));
-  request.on("error", () => finish("broken"));
-  request.on("close", () => finish("broken"));
-}
-
-/** The path without empty parts, `.` and `..`, and with its last slash (net/http/server.go, cleanPath). */
-export function cleanPath(path: string): string {
-  if (!/\/(?:\/|\.{1,2}(?:\/|$))/.test(path)) return path;
-  const parts: string[] = [];
-  for (const part of path.split("/")) {
-    if (part === "..") parts.pop();
-    else if (part !== "" && part !== ".") parts.push(part);
-  }
-  const clean = `/${parts.join("/")}`;
-  return path.endsWith("/") && clean !== "/" ? `${clean}/` : clean;
-}
-
-/** Redirects to the clean form of a path, with the same body as Go's ServeMux. */
-export function redirect(
-  { url = "", method }: IncomingMessage,
-  response: ServerResponse,
-  path: string,
-): void {
-  const query = url.includes("?") ? url.slice(url.indexOf("?")) : "";
-  // Browsers take `/\host` for another host.
-  const escaped = path.replaceAll(/[^A-Za-z0-9\-._~!$&'()*+,;=:@%/]/g, encodeURIComponent);
-  const location = `${escaped}${query}`;
-  response.statusCode = 307;
-  response.setHeader("Location", location);
-  if (method !== "GET" && method !== "HEAD") return void response.end();
-  response.setHeader("Content-Type", "text/html; charset=utf-8");
-  response.end(`<a href="${htmlOf(location)}">Temporary Redirect</a>.\n\n`);
-}
-
-/** html.EscapeString. */
-const htmlOf = (text: string): string =>
-  text.replaceAll(/[&<>"']/g, (character) => `&${entities[character]!};`);
-const entities: Readonly<Record<string, string>> = {
-  "&": "amp",
-  "<": "lt",
-  ">": "gt",
-  '"': "#34",
-  "'": "#39",
-};

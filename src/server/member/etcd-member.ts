@@ -438,7 +438,7 @@ function logAlarm(log: Log, { alarm, memberID }: AlarmMember, raised: boolean): 
   else log.warn("alarm disarmed", fields);
 }
 
-// Connects --auto-compaction-retention to a member: the leader proposes each compaction that is due.
+/** The leader proposes each compaction that --auto-compaction-retention makes due. */
 function compactByRetention(owner: MemberState): Cancel {
   return startAutoCompaction(owner.clock, owner.log, {
     ...owner.options.autoCompaction,

@@ -24,7 +24,8 @@ import type { WatchFailpoints, WatchServiceOptions } from "./watch/watch-options
 
 export { fail, headerOf } from "./context.ts";
 export { ownPeer, requireAdmin, tokenOf, userNameOf } from "./auth/identity.ts";
-export { monitorLeader, requiresLeader } from "./cluster/leader-streams.ts";
+export { monitorLeader } from "./cluster/leader-monitor.ts";
+export { requiresLeader } from "./cluster/leader-streams.ts";
 export type { WatchFailpoints } from "./watch/watch-options.ts";
 
 export interface Services {

@@ -7,7 +7,8 @@ import { PiecedWriter, type PinnedRange, ReadAttempts, type Store } from "../../
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Job } from "../load/index.ts";
 import type { Settled } from "../member/index.ts";
-import { drained, headerOf, loaded, type RpcContext } from "./context.ts";
+import { drained, loaded } from "./waits.ts";
+import { headerOf, type RpcContext } from "./context.ts";
 
 export interface LargeAnswer {
   readonly body: PiecedWriter;

@@ -3,7 +3,7 @@
 import { errors } from "../../core/errors/index.ts";
 import type { MethodHandler, RequestSink, ServerCall, Status } from "../../io/grpc/index.ts";
 import type { Clock } from "../../io/host/index.ts";
-import { KeepAliveStream } from "./lease/lease.ts";
+import { KeepAliveStream } from "./lease/keep-alive.ts";
 
 /** These streams have an end, so a stop gives them as long as it gives a call with one answer. */
 const finitePaths = ["/etcdserverpb.Maintenance/Snapshot", "/etcdserverpb.KV/RangeStream"];

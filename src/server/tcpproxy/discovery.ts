@@ -1,9 +1,9 @@
 // --discovery-srv of `etcd gateway` and `etcd grpc-proxy`.
-import { connect } from "node:tls";
 import type { FlagSet } from "../../ctl/command-line/index.ts";
 import { readFile } from "node:fs/promises";
 import { type DiscoveredEndpoint, discoverServices, type Resolver } from "../../io/dns/index.ts";
 import type { Log } from "../../io/host/index.ts";
+import { checkEndpoints } from "./secure-endpoints.ts";
 
 export interface Discovery {
   /** Empty for no discovery. */
@@ -48,45 +48,3 @@ export const discoveryOf = (given: FlagSet, caFlag: string): Discovery => ({
   isInsecure: given.bool("insecure-discovery"),
   caFile: given.string(caFlag),
 });
-
-// Checks endpoints that DNS has named, as the proxies do (etcdmain/util.go, discoverEndpoints).
-
-const handshakeTimeoutMs = 5000;
-
-interface CheckedEndpoints {
-  readonly trusted: string[];
-  /** The reason for each endpoint that was rejected. */
-  readonly problems: string[];
-}
-
-/** Anybody may forge a DNS answer, so an endpoint must show a certificate for the domain that was asked. */
-async function checkEndpoints(
-  endpoints: readonly string[],
-  trust: { readonly domain: string; readonly ca: Buffer | undefined },
-): Promise<CheckedEndpoints> {
-  const problemOf = (endpoint: string): Promise<string | undefined> =>
-    new Promise((resolve) => {
-      const [, host, port] = /^https:\/\/(.+):(\d+)$/.exec(endpoint) ?? [];
-      if (host === undefined) return resolve(`"${endpoint}" is insecure`);
-      const { domain: servername, ca } = trust;
-      const socket = connect({
-        host,
-        port: Number(port),
-        servername,
-        ca,
-        timeout: handshakeTimeoutMs,
-      });
-      const end = (problem?: string): void => {
-        socket.destroy();
-        resolve(problem && `"${endpoint}" failed to dial (${problem})`);
-      };
-      socket.once("secureConnect", () => end());
-      socket.once("timeout", () => end("i/o timeout"));
-      socket.on("error", (error: Error) => end(error.message || "connection refused"));
-    });
-  const problems = await Promise.all(endpoints.map(problemOf));
-  return {
-    trusted: endpoints.filter((_, at) => problems[at] === undefined),
-    problems: problems.filter((problem) => problem !== undefined),
-  };
-}

@@ -1,5 +1,6 @@
 // io/host/node: the ports of io/host on Node. Only the composition root, tests and tools import it.
-export { logCaller, nodeLog } from "./node-log.ts";
+export { logCaller } from "./log-caller.ts";
+export { nodeLog } from "./node-log.ts";
 export { nodeClock } from "./node-clock.ts";
 export { nodeDisk } from "./node-disk.ts";
 export { nodeHost, nodeRandom } from "./node-host.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { SlowReads } from "./node-disk-file.ts";
+import { SlowReads } from "./slow-reads.ts";
 
 const page = { position: 2 ** 33, length: 4096 };
 

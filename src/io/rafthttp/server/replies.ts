@@ -29,8 +29,7 @@ export function replyNoContent(response: PeerResponse, headers: HeaderFields): v
   response.end();
 }
 
-// Member ids as they come in paths and headers.
-/** Parses like Go's ParseUint(text, 16, 64): either case, with any leading zeros. */
+/** Parses a member id like Go's ParseUint(text, 16, 64): either case, with any leading zeros. */
 export function memberIdOf(text: string): Id64 | undefined {
   const found = /^0*([0-9a-f]{1,16})$/i.exec(text);
   return found === null ? undefined : id64FromHex(found[1]!.toLowerCase());

@@ -3,7 +3,8 @@ import { test } from "node:test";
 import { silentLog } from "../../../io/host/index.ts";
 import { configFrom } from "../../config/read-config.ts";
 import { parseFlags } from "../../config/flags.ts";
-import { DiscoveryError, joinThroughDiscovery, type RegistryClient } from "./discovery.ts";
+import { DiscoveryError, joinThroughDiscovery } from "./discovery.ts";
+import type { RegistryClient } from "./registry-client.ts";
 import { FoundPeers, membersPrefix, type Registration, sizeKey } from "./found-peers.ts";
 
 const token = "t";

@@ -5,7 +5,8 @@ import { type Log } from "../../../io/host/index.ts";
 import { type ClientTls, clientTls, noTls } from "../../../io/http/index.ts";
 import { GrpcChannel, parseEndpoint } from "../../../io/grpc-client/index.ts";
 import type { DiscoveryConfig } from "../../config/index.ts";
-import { EtcdRegistryClient, joinThroughDiscovery } from "./discovery.ts";
+import { EtcdRegistryClient } from "./registry-client.ts";
+import { joinThroughDiscovery } from "./discovery.ts";
 
 const receiveBytesMax = 4 * 1024 * 1024;
 

@@ -1,7 +1,8 @@
 // A follower whose leader is down campaigns before its election timeout; etcd does not
 // (docs/adr/0020-followers-take-turns.md). Raft does not depend on timing, but leases do: the old leader may
 // live on behind a firewall, and confirm renewals until it checks its quorum. So the winner of an early
-// election extends the leases by the time that it saved, and only a candidate that will do so gets early votes.
+// election extends the leases by the time that it saved, and only a candidate that will do so gets
+// early votes.
 import { bytesFromLatin1, equalBytes, type Id64, id64Hex, zeroId } from "../../../base/index.ts";
 import { type Message, MessageType, type RawNode } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";

@@ -1,8 +1,9 @@
 // The work of raft's append thread: it makes entries, hard states and snapshots durable, in order.
-import { type Message, MessageType, type Snapshot } from "../../../core/raft/index.ts";
+import type { Message, Snapshot } from "../../../core/raft/index.ts";
 import type { ApplyThread } from "./apply-thread.ts";
 import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 import type { TermGuard } from "./term-guard.ts";
+import { RepeatedAcks } from "./repeated-acks.ts";
 
 interface Loop {
   readonly state: { readonly isStopped: boolean; readonly isLeader: boolean; turn(): void };
@@ -77,25 +78,5 @@ export class AppendThread {
     // The commit index must be on disk before older segments may go (etcd issue 10219).
     wal.save(state, message.entries, () => {});
     wal.sync(saved);
-  }
-}
-
-// A leader announces a commit with an empty append, and raft answers it with the acknowledgement it has sent
-// already. With one client that is a quarter of all messages, and each one wakes the leader for nothing.
-/**
- * Drops those answers. Raft allows any message to be lost. If the first acknowledgement was lost too, the
- * leader asks again after its next heartbeat. That append brings no new commit, so it is answered.
- */
-export class RepeatedAcks {
-  #last: Message | undefined;
-
-  /** `isCommitOnly`: the responses belong to a save that moved nothing but the commit index. */
-  worthSending(responses: readonly Message[], isCommitOnly: boolean): Message[] {
-    return responses.filter((response) => {
-      if (response.type !== MessageType.MsgAppResp || response.reject) return true;
-      const last = this.#last;
-      this.#last = response;
-      return !isCommitOnly || last?.term !== response.term || last.index !== response.index;
-    });
   }
 }

@@ -1,9 +1,8 @@
 // Linearizable reads, in batches: every read that waits joins the batch now forming, one ReadIndex round
 // serves a whole batch, and the batch is answered when this member has applied up to its index
 // (etcdserver's linearizableReadLoop).
-import { assert, equalBytes, formatDuration } from "../../../base/index.ts";
+import { assert, equalBytes } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
-import type { Log } from "../../../io/host/index.ts";
 
 export type ReadDone = (error: EtcdError | undefined) => void;
 
@@ -36,7 +35,7 @@ interface Confirmed {
   readonly reads: ReadDone[];
 }
 
-const retryMs = 500;
+export const retryMs = 500;
 // Calls that may wait for the next batch; etcd has no such limit.
 const formingMax = 200_000;
 
@@ -141,21 +140,3 @@ export class ReadIndex {
     for (const done of reads) done(error);
   }
 }
-
-// Log lines for linearizable reads that wait for a quorum (etcdserver/read/read.go).
-/** Says that a round was asked again, or was given up after the request timeout. */
-export const slowReadLog =
-  (log: Log, timeoutMs: number): NonNullable<ReadRound["onSlow"]> =>
-  (what, context) => {
-    if (what === "given up") {
-      log.warn("timed out waiting for read index response (local node might have slow network)", {
-        timeout: formatDuration(timeoutMs),
-      });
-      return;
-    }
-    const { buffer, byteOffset, byteLength } = context;
-    log.warn("waiting for ReadIndex response took too long, retrying", {
-      "sent-request-id": new DataView(buffer, byteOffset, byteLength).getBigUint64(0),
-      "retry-timeout": formatDuration(retryMs),
-    });
-  };

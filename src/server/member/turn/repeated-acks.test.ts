@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Message, MessageType } from "../../../core/raft/index.ts";
-import { RepeatedAcks } from "./append-thread.ts";
+import { RepeatedAcks } from "./repeated-acks.ts";
 
 test("only an acknowledgement that repeats the last one, in answer to a commit, is dropped", () => {
   const acks = new RepeatedAcks();

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type LogFields, silentLog } from "../../../io/host/index.ts";
-import { ReadIndex, slowReadLog } from "./read-index.ts";
+import { ReadIndex } from "./read-index.ts";
+import { slowReadLog } from "./slow-read-log.ts";
 
 test("a read that waits for its quorum is warned of each half second, and when it is given up", () => {
   const lines: [string, LogFields | undefined][] = [];

@@ -7,7 +7,8 @@ import type { Store } from "../../../core/mvcc/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Origin, Settled } from "../../member/index.ts";
-import { fits, memory, type RpcContext, withRecords } from "../context.ts";
+import { fits, memory, withRecords } from "../waits.ts";
+import type { RpcContext } from "../context.ts";
 import { replyOutcome } from "../large-answer.ts";
 
 /** One write. Its request is borrowed until the handler returns, and is replaced by a copy if it waits. */

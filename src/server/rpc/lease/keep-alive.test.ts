@@ -8,7 +8,7 @@ import {
 } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import { leadingServer } from "../../member/member.fixture.ts";
-import { KeepAliveStream } from "./lease.ts";
+import { KeepAliveStream } from "./keep-alive.ts";
 
 type Renewed = (outcome: number | ReturnType<typeof errors.noLeader>) => void;
 

@@ -22,7 +22,8 @@ import {
   logDefragmenting,
   SnapshotPace,
 } from "../../member/index.ts";
-import { drained, fail, fits, memory, type RpcContext, serverStream, unary } from "../context.ts";
+import { drained, fits, memory } from "../waits.ts";
+import { fail, type RpcContext, serverStream, unary } from "../context.ts";
 import { requireAdmin } from "../auth/identity.ts";
 
 /** Four times etcd's blob size. Every client accepts it, and it needs fewer messages. */

@@ -24,7 +24,8 @@ import {
 import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import { type Job, stepMs } from "../../load/index.ts";
 import { hashAt, hashBackend, isOneMinorBelow, minorOf, minorText } from "../../member/index.ts";
-import { awaited, fail, headerOf, type RpcContext, unary } from "../context.ts";
+import { awaited } from "../waits.ts";
+import { fail, headerOf, type RpcContext, unary } from "../context.ts";
 import { requireAdmin, requireUser } from "../auth/identity.ts";
 import { replying } from "../large-answer.ts";
 

@@ -12,7 +12,7 @@ import {
 } from "../../../core/proto/index.ts";
 import type { CallUsage, MethodHandler, ServerCall, Status } from "../../../io/grpc/index.ts";
 import type { WatchSink, WatchStream, EventRun } from "../../../core/mvcc/watch/index.ts";
-import { fits } from "../context.ts";
+import { fits } from "../waits.ts";
 import { WatchOutbox } from "./watch-outbox.ts";
 import { RunResponses } from "./watch-response.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";

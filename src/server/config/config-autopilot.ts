@@ -1,0 +1,41 @@
+// The flags of the autopilot.
+import { parseDuration } from "../../base/index.ts";
+import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
+import type { AutopilotSettings } from "../autopilot/index.ts";
+import type { FlagValues } from "./flags.ts";
+
+/** Undefined without --quorate-autopilot. Throws for flags with which it cannot work. */
+export function readAutopilot({ text, given }: FlagValues): AutopilotSettings | undefined {
+  if (text.get("quorate-autopilot") !== "true") return undefined;
+  // The default list names this member alone, which would remove all others.
+  const list = given.has("initial-cluster") ? (text.get("initial-cluster") ?? "") : "";
+  const members = parseInitialCluster(list);
+  const urls = [...members.values()].flat();
+  if (urls.length === 0) {
+    throw new Error(
+      "--quorate-autopilot needs --initial-cluster, with every member that there should be",
+    );
+  }
+  if (new Set(urls).size < urls.length)
+    throw new Error(`initial cluster ${list} has duplicate url`);
+  // The cluster would take the default, localhost, for this member's new address.
+  const advertise = "initial-advertise-peer-urls";
+  if (!given.has(advertise) && String(members.get(text.get("name")!)) !== text.get(advertise)) {
+    throw new Error(`--quorate-autopilot needs --${advertise} at every start`);
+  }
+  if (Number(text.get("max-learners")) < 1) {
+    throw new Error(
+      "--quorate-autopilot adds members as learners, so --max-learners must be at least 1",
+    );
+  }
+  const deadAfterMs = parseDuration(text.get("quorate-autopilot-dead-after") ?? "") ?? 0;
+  if (deadAfterMs <= 0) throw new Error("--quorate-autopilot-dead-after must be >0");
+  const stopTimeoutMs = parseDuration(text.get("quorate-autopilot-stop-timeout") ?? "") ?? 0;
+  if (stopTimeoutMs < 0) throw new Error("--quorate-autopilot-stop-timeout must be >=0");
+  return {
+    stopTimeoutMs,
+    voters: Math.min(Number(text.get("quorate-autopilot-voters")), Number.MAX_SAFE_INTEGER),
+    deadAfterMs,
+    rejoins: text.get("quorate-autopilot-rejoin") === "true",
+  };
+}

@@ -1,0 +1,36 @@
+// The flags that say how a new member finds its cluster.
+import type { FlagValues } from "./flags.ts";
+import type { ListenUrl } from "./urls.ts";
+import { discovers, type DnsConfig, readDiscovery } from "./config-discovery.ts";
+
+/** Reads the initial members, or the way to discover them. */
+export function readFounding(values: FlagValues, peerUrls: readonly ListenUrl[]) {
+  const text = (name: string): string => values.text.get(name) ?? "";
+  const discovery = readDiscovery(text, values);
+  const dns = { domain: text("discovery-srv"), serviceName: text("discovery-srv-name") };
+  const isFoundOut = discovers(discovery) || isByDns(dns);
+  return {
+    discovery,
+    dns,
+    initialCluster: initialCluster(values, peerUrls, isFoundOut),
+    initialClusterState: (text("initial-cluster-state") || "new") as "new" | "existing",
+    initialClusterToken: discovers(discovery) ? discovery.token : text("initial-cluster-token"),
+  };
+}
+
+/** Either flag clears the default of --initial-cluster (etcdmain.configFromCmdLine). */
+const isByDns = ({ domain, serviceName }: DnsConfig): boolean =>
+  domain !== "" || serviceName !== "";
+
+/** Without --initial-cluster: this member alone (embed.Config.InitialClusterFromName). */
+export function initialCluster(
+  values: FlagValues,
+  peerUrls: readonly ListenUrl[],
+  isFoundOut: boolean,
+): string {
+  if (values.given.has("initial-cluster")) return values.text.get("initial-cluster") ?? "";
+  if (isFoundOut) return "";
+  const name = values.text.get("name") || "default";
+  if (name === "default" && values.text.get("name") !== "") return "default=http://localhost:2380";
+  return peerUrls.map((url) => `${name}=${url.text}`).join(",");
+}

@@ -1,0 +1,20 @@
+// How much history is kept (embed.parseCompactionRetention).
+import { durationProblem, parseDuration } from "../../base/index.ts";
+
+const nsPerMs = 1e6;
+const intMax = 2n ** 63n - 1n;
+
+/**
+ * A bare number means hours or revisions. In revision mode, a duration counts one revision per nanosecond.
+ */
+export function retention(mode: "periodic" | "revision", text: string): number {
+  const isRevision = mode === "revision";
+  if (/^\+?\d+$/.test(text) && BigInt(text.replace("+", "")) <= intMax) {
+    return Number(text) * (isRevision ? 1 : 3_600_000);
+  }
+  const ms = parseDuration(text);
+  if (ms === undefined) {
+    throw new Error(`error parsing CompactionRetention: time: ${durationProblem(text)}`);
+  }
+  return isRevision ? Math.round(ms * nsPerMs) : ms;
+}

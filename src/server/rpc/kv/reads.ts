@@ -1,0 +1,144 @@
+// The reads of etcdserverpb.KV, as jobs. Stored records are returned unchanged.
+import {
+  encodeChunkHead,
+  encodeHead,
+  encodeResponse,
+  type KvResponse,
+  readShortRange,
+  readShortTxn,
+  SlicedTxn,
+} from "../../../core/apply/index.ts";
+import type { AuthStore } from "../../../core/auth/index.ts";
+import { Code, errors, EtcdError } from "../../../core/errors/index.ts";
+import { RangeStream, SlicedRange, SlicedSort, type Store } from "../../../core/mvcc/index.ts";
+import type { RangeRequest, TxnRequest } from "../../../core/proto/index.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
+import { type Job, stepMs } from "../../load/index.ts";
+import type { LargeAnswer as AnswerSize } from "../../member/index.ts";
+import { charge, drained, loaded, withRecords } from "../waits.ts";
+import type { RpcContext } from "../context.ts";
+import { requireRange, requireReadTxn } from "../auth/identity.ts";
+import { sortBytesOf } from "./answer-size.ts";
+import { replyLarge, sendLarge, storeCheck, wholeBytes } from "../large-answer.ts";
+
+/** A range, or a transaction that only reads. It owns its bytes. */
+export interface Read {
+  readonly operation:
+    | { readonly case: "requestRange"; readonly value: RangeRequest }
+    | { readonly case: "requestTxn"; readonly value: TxnRequest };
+  readonly startedMs: number;
+  /** When its first step began. */
+  readFromMs: number;
+}
+
+/** Answers at once if the answer is short, and else reads it again in steps. */
+export function* reading(context: RpcContext, call: ServerCall, read: Read): Job {
+  const { member } = context;
+  read.readFromMs = member.clock.nowMs();
+  authorize(context, call, read);
+  try {
+    const authRevision = member.auth.revision;
+    const short = yield* withRecords(
+      context,
+      () => read.operation,
+      (store) => readShort(store, read, wholeBytes(context, call)),
+    );
+    checkUnchanged(member.auth, authRevision);
+    if (short === undefined) return yield* readingInSteps(context, call, read);
+    report(context, read, short);
+    call.reply(encodeResponse(short, member.header));
+    short.body?.release();
+  } catch (error) {
+    if (error instanceof EtcdError) report(context, read, error);
+    throw error;
+  }
+}
+
+/** Returns undefined if the answer is longer than `lengthMax`, or has too many keys. */
+function readShort(store: Store, { operation }: Read, lengthMax: number): KvResponse | undefined {
+  const { ranges } = store.counts;
+  const short =
+    operation.case === "requestRange"
+      ? readShortRange(store, operation.value, lengthMax)
+      : readShortTxn(store, operation.value, lengthMax);
+  if (short !== undefined && (short.body?.length ?? 0) <= lengthMax) return short;
+  short?.body?.release();
+  // The read starts over, and counts once.
+  store.counts.ranges = ranges;
+  return undefined;
+}
+
+function* readingInSteps(context: RpcContext, call: ServerCall, read: Read): Job {
+  const { member } = context;
+  const { case: kind, value } = read.operation;
+  const isRange = kind === "requestRange";
+  const extraBytes = isRange
+    ? SlicedSort.bytesNeeded(member.store, value)
+    : sortBytesOf(member.store, value);
+  yield* charge(context, call, extraBytes);
+  authorize(context, call, read);
+  const { auth, clock, store, header } = member;
+  const authRevision = auth.revision;
+  const sliced = isRange ? SlicedRange.of(store, value) : new SlicedTxn(store, value);
+  const { headerRevision: revision, body, ranges } = sliced;
+  const step = (): boolean => {
+    const endMs = clock.nowMs() + stepMs;
+    if (!sliced.step(() => clock.nowMs() > endMs)) return false;
+    checkUnchanged(auth, authRevision);
+    report(context, read, { revision, bytes: body.length, counts: sliced.counts });
+    return true;
+  };
+  const head = (): Uint8Array => encodeHead(revision, header);
+  try {
+    yield* replyLarge(context, call, { body, ranges, extraBytes, step, head });
+  } finally {
+    sliced.close();
+  }
+}
+
+/** Sends one chunk at a time, as fast as the client reads. */
+export function* streaming(
+  context: RpcContext,
+  call: ServerCall,
+  request: RangeRequest,
+  chunkBytes: number,
+): Job {
+  requireRange(context, call, request.key, request.rangeEnd);
+  const { auth, store, header } = context.member;
+  const authRevision = auth.revision;
+  const stream = new RangeStream(store, request, chunkBytes);
+  const checkStore = storeCheck(context);
+  for (;;) {
+    checkUnchanged(auth, authRevision);
+    checkStore();
+    const chunk = stream.nextLoaded();
+    if (chunk === undefined) return call.end({ code: Code.OK, message: "" });
+    if (chunk === "cold") yield loaded(store);
+    else {
+      const answer = { ...chunk, head: () => encodeChunkHead(chunk, header) };
+      const takesMore = yield* sendLarge(context, call, answer, (whole) => call.send(whole));
+      yield takesMore ? undefined : drained(call);
+    }
+  }
+}
+
+function authorize(context: RpcContext, call: ServerCall, { operation }: Read): void {
+  if (operation.case === "requestTxn") requireReadTxn(context, call, operation.value);
+  else requireRange(context, call, operation.value.key, operation.value.rangeEnd);
+}
+
+/** Permissions may have changed since the read began (etcdserver.doSerialize). */
+function checkUnchanged({ isEnabled, revision }: AuthStore, since: number): void {
+  if (isEnabled && revision !== since) throw errors.authOldRevision();
+}
+
+function report(
+  { member: { clock, loop } }: RpcContext,
+  { operation, startedMs, readFromMs }: Read,
+  outcome: KvResponse | AnswerSize | EtcdError,
+): void {
+  const nowMs = clock.nowMs();
+  const tookMs = nowMs - startedMs;
+  if (operation.case === "requestTxn") loop.meters.readTxn(operation.value, outcome, tookMs);
+  else loop.meters.ranged(operation.value, outcome, tookMs, nowMs - readFromMs);
+}

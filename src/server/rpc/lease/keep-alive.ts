@@ -1,0 +1,136 @@
+// One LeaseKeepAlive stream. etcd handles one request at a time, and a follower needs a round trip to
+// the leader for each. A client with hundreds of leases can then lose them. We run many renewals at
+// once and answer in order.
+import type { Id64 } from "../../../base/index.ts";
+import { checkLeaseWrite } from "../../../core/apply/index.ts";
+import { EtcdError } from "../../../core/errors/index.ts";
+import {
+  decodeLeaseKeepAliveRequest,
+  encodeLeaseKeepAliveResponse,
+} from "../../../core/proto/index.ts";
+import type { RequestSink, ServerCall } from "../../../io/grpc/index.ts";
+import { fail, headerOf, type ServerContext } from "../context.ts";
+import { requireUser } from "../auth/identity.ts";
+
+/** The most renewals in flight on one stream. At the limit, the stream is not read. */
+const renewalsMax = 1000;
+/** After this many, the rest waits for the next iteration of the event loop, but in no queue. */
+const renewalsPerStep = 100;
+
+/** A queued request. `answer` is set when its renewal has completed. */
+interface Turn {
+  answer: (() => void) | undefined;
+}
+
+export class KeepAliveStream implements RequestSink {
+  readonly #context: ServerContext;
+  readonly #call: ServerCall;
+  readonly #ended: () => void;
+  #turns: Turn[] = [];
+  /** Whether the client has stopped reading. */
+  #isUnread = false;
+  #stepRenewals = 0;
+
+  constructor(context: ServerContext, call: ServerCall, ended: () => void) {
+    this.#context = context;
+    this.#call = call;
+    this.#ended = ended;
+    call.onDrain = () => {
+      this.#isUnread = false;
+      this.#pace();
+    };
+  }
+
+  message(bytes: Uint8Array): void {
+    const turn = this.#newTurn();
+    try {
+      this.#renew(turn, decodeLeaseKeepAliveRequest(bytes).ID);
+    } catch (error) {
+      this.#failIn(turn, error);
+    }
+    if (++this.#stepRenewals === renewalsPerStep) {
+      this.#context.member.clock.later(() => {
+        this.#stepRenewals = 0;
+        this.#pace();
+      });
+    }
+    this.#pace();
+  }
+
+  halfClose(): void {
+    this.endAfterAnswers({ code: 0, message: "" });
+  }
+
+  /** Ends the stream when the renewals that it has brought so far are answered. */
+  endAfterAnswers(status: { code: number; message: string }): void {
+    this.#settle(this.#newTurn(), () => this.#end(status));
+  }
+
+  #newTurn(): Turn {
+    const turn: Turn = { answer: undefined };
+    this.#turns.push(turn);
+    return turn;
+  }
+
+  /** An unknown or expired lease is answered with TTL 0, and the stream stays open. */
+  #renew(turn: Turn, ID: Id64): void {
+    // Made before the renewal: a client must not see that a lease lived at a later revision.
+    const header = headerOf(this.#context);
+    this.#check(ID);
+    this.#context.member.leases.renew(
+      ID,
+      (outcome) => {
+        if (outcome instanceof EtcdError) return this.#failIn(turn, outcome);
+        const response = { header, ID, TTL: outcome };
+        this.#settle(turn, () => {
+          this.#isUnread = !this.#call.send(encodeLeaseKeepAliveResponse(response));
+        });
+        this.#pace();
+      },
+      () => this.#call.ended || turn.answer !== undefined || !this.#isStillPermitted(turn, ID),
+    );
+  }
+
+  /** Renewing needs write permission for all keys of the lease (EtcdServer.checkLeaseRenew). */
+  #check(id: Id64): void {
+    const { member } = this.#context;
+    if (member.auth.isEnabled) checkLeaseWrite(member, requireUser(this.#context, this.#call), id);
+  }
+
+  /** Checked while a renewal waits, because the lease's keys and the permissions may change. */
+  #isStillPermitted(turn: Turn, id: Id64): boolean {
+    try {
+      this.#check(id);
+      return true;
+    } catch (error) {
+      this.#failIn(turn, error);
+      return false;
+    }
+  }
+
+  #failIn(turn: Turn, error: unknown): void {
+    this.#settle(turn, () => {
+      this.#ended();
+      fail(this.#context, this.#call, error);
+    });
+  }
+
+  #end(status: { code: number; message: string }): void {
+    this.#ended();
+    this.#call.end(status);
+  }
+
+  /** Records an answer, and sends all that are ready in order. */
+  #settle(turn: Turn, answer: () => void): void {
+    turn.answer = answer;
+    while (this.#turns[0]?.answer !== undefined && !this.#call.ended)
+      this.#turns.shift()!.answer!();
+    if (this.#call.ended) this.#turns = [];
+  }
+
+  #pace(): void {
+    const isBusy = this.#turns.length >= renewalsMax || this.#stepRenewals >= renewalsPerStep;
+    if (this.#isUnread || isBusy) this.#call.pause();
+    else this.#call.resume();
+  }
+}
