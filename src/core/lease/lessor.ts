@@ -20,7 +20,7 @@ const leaseTtlMax = 9_000_000_000;
 /** Leases whose deadline a new leader resets in one step of a few milliseconds. */
 const promotedAtOnce = 10_000;
 
-export interface Lease {
+interface Lease {
   readonly id: Id64;
   /** Seconds granted. */
   readonly ttl: number;
