@@ -89,11 +89,15 @@ function tlsOf(
   const allRoots = (): SecureContext =>
     (all ??= createSecureContext({
       ca: [...new Set([...own, ...bundle, ...systemPool(), ...nodeRoots()])],
+      allowPartialTrustChain: true,
     }));
   const verifies = settings.text("s3-skip-ssl-verify") !== "true";
   return {
     ofStore: () => ({
-      secureContext: own.length === 0 ? allRoots() : (pinned ??= createSecureContext({ ca: own })),
+      secureContext:
+        own.length === 0
+          ? allRoots()
+          : (pinned ??= createSecureContext({ ca: own, allowPartialTrustChain: true })),
       rejectUnauthorized: verifies,
     }),
     ofRole: (url) => () => ({

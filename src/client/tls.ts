@@ -1,6 +1,6 @@
 // TLS towards the cluster, as etcdctl's flags describe it.
 import { readFileSync } from "node:fs";
-import type { ConnectionOptions } from "node:tls";
+import { CertificatePool, type TlsDialOptions, verifyingServer } from "../io/x509/index.ts";
 import { checkOptions, is, rule } from "./options.ts";
 
 type Pem = string | Uint8Array;
@@ -42,24 +42,41 @@ const tlsRules = {
   insecureSkipVerify: is.boolean,
 };
 
-export function connectionTls(tls: TlsOptions): () => ConnectionOptions {
+/** Bun and Deno have TLS of their own, and verify the chain themselves. */
+const isNode = !("bun" in process.versions || "deno" in process.versions);
+
+export function connectionTls(tls: TlsOptions): () => TlsDialOptions {
   checkOptions("tls", tls, tlsRules);
   const read = (contents: Pem | undefined, file: string | undefined): Buffer | undefined => {
     if (contents !== undefined) return Buffer.from(contents);
     return file === undefined ? undefined : readFileSync(file);
   };
-  const options = (): ConnectionOptions => {
+  let parsed: { readonly ca: Buffer; readonly pool: CertificatePool } | undefined;
+  const poolOf = (ca: Buffer): CertificatePool => {
+    if (parsed?.ca.equals(ca) !== true) parsed = { ca, pool: new CertificatePool([ca.toString()]) };
+    return parsed.pool;
+  };
+  const options = (): TlsDialOptions => {
     const [ca, cert, key] = [
       read(tls.ca, tls.caFile),
       read(tls.cert, tls.certFile),
       read(tls.key, tls.keyFile),
     ];
+    const roots = ca !== undefined && isNode ? poolOf(ca) : undefined;
     return {
       ...(ca !== undefined && { ca }),
-      ...(cert !== undefined && { cert }),
+      ...(cert !== undefined && { cert: roots?.withChain(cert.toString()) ?? cert }),
       ...(key !== undefined && { key }),
-      ...(tls.serverName !== undefined && { servername: tls.serverName }),
-      rejectUnauthorized: tls.insecureSkipVerify !== true,
+      // Go accepts RSA keys of 1,024 bits, and OpenSSL's default level does not.
+      ...(isNode && {
+        ciphers: `${process.getBuiltinModule("node:tls").DEFAULT_CIPHERS}:@SECLEVEL=1`,
+      }),
+      rejectUnauthorized: true,
+      ...verifyingServer({
+        roots,
+        serverName: tls.serverName,
+        trustsAnyone: tls.insecureSkipVerify,
+      }),
     };
   };
   // Report a missing file now, not at the first call.

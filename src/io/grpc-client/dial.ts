@@ -1,6 +1,7 @@
 // Opens sockets to endpoints.
 import { connect, isIP, type LookupFunction, type Socket } from "node:net";
 import type { ClientTls } from "../http/index.ts";
+import { connectTls } from "../x509/index.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { after } from "./timers.ts";
 
@@ -43,6 +44,7 @@ export function dial(
     };
     socket.once("error", failed);
     socket.once(isTls ? "secureConnect" : "connect", () => {
+      if (socket.destroyed) return;
       cancelTimer();
       socket.off("error", failed);
       resolve(socket);
@@ -72,7 +74,6 @@ function dialPlain(address: Target, onBytes: OnBytes): Socket {
 }
 
 function dialTls(address: Target, tls: ClientTls | undefined, onBytes: OnBytes): Socket {
-  const { connect: connectTls } = process.getBuiltinModule("node:tls");
   // A unix socket has no host name to check the certificate against.
   const name = "path" in address ? { host: "localhost" } : serverNameOf(address.host);
   const socket = connectTls({ ...name, ...tls?.(), ...address, ALPNProtocols: ["h2"] });

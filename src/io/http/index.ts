@@ -24,7 +24,13 @@ export type { Duplex as UpgradeStream } from "node:stream";
 export { refuseUpgrade, WebSocketConnection, type WebSocketOptions } from "./websocket.ts";
 export { peerListener } from "./peer-server.ts";
 export { clientCommonName } from "./tls/common-name.ts";
-export { type ClientTls, clientTls, requireEmptyCommonName } from "./tls/client-tls.ts";
+export {
+  type ClientTls,
+  clientTls,
+  defaultRoots,
+  defaultTls,
+  requireEmptyCommonName,
+} from "./tls/client-tls.ts";
 export { checkCipherSuites } from "./tls/cipher-suites.ts";
 export { selfSignedTls } from "./tls/self-signed.ts";
 export { ServerTls } from "./tls/server-tls.ts";

@@ -3,12 +3,12 @@ import type { Agent as PlainAgent, AgentOptions, RequestOptions } from "node:htt
 import type { Agent as TlsAgent } from "node:https";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import type { TLSSocket } from "node:tls";
 import { RefusalAlert } from "../node-internals/index.ts";
+import { connectTls, type TlsDialOptions } from "../x509/index.ts";
 import { type Dial, Dials } from "./dials.ts";
 import { Agent } from "./node-http.ts";
 import { nodeHttps } from "./node-tls.ts";
-import type { ClientTls } from "./tls/client-tls.ts";
+import { type ClientTls, defaultTls } from "./tls/client-tls.ts";
 
 /** etcd's time limit for the TLS handshake. */
 const handshakeTimeoutMs = 10_000;
@@ -59,17 +59,16 @@ export class PeerAgents {
   /** Reads the TLS options anew for each connection, and resumes no session, so each is fully verified. */
   #tlsAgent(): TlsAgent {
     const { Agent: NodeTlsAgent } = nodeHttps();
-    const tls = this.#tls;
+    const tls = this.#tls ?? defaultTls;
     const connect = this.#connect.bind(this);
     return new (class extends NodeTlsAgent {
       override createConnection(to: RequestOptions, done?: Connected): Connecting {
         const alert = new RefusalAlert();
-        const how = alert.optionsFor({ ...to, ...tls?.() });
-        const socket = super.createConnection(how) as TLSSocket;
-        alert.watch(socket, how);
+        const socket = connectTls({ ...(to as TlsDialOptions), ...tls() }, () => alert.send());
+        alert.watch(socket);
         return connect(to, socket, done);
       }
-    })({ ...this.#options, maxCachedSessions: 0 });
+    })(this.#options);
   }
 
   /** A single-use connection goes to its call at once. A pooled one is handed out when it is connected. */
@@ -115,7 +114,7 @@ export class PeerAgents {
       clearTimeout(timer);
       timer = setTimeout(tooLate("net/http: TLS handshake timeout"), handshakeTimeoutMs).unref();
     });
-    if (isTls) socket.once("secureConnect", () => end());
+    if (isTls) socket.once("secureConnect", () => socket.destroyed || end());
     socket.on("error", end);
     socket.once("close", () => end(new Error("socket hang up")));
   }

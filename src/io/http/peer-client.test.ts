@@ -13,6 +13,7 @@ import { createServer as createTlsServer } from "node:tls";
 import { setTimeout as pause } from "node:timers/promises";
 import { usesNodeInternals } from "../node-internals/index.ts";
 import { ChunkReader } from "./chunk-reader.ts";
+import { defaultTls } from "./tls/client-tls.ts";
 import { dialsMax } from "./dials.ts";
 import { Mux } from "./mux.ts";
 import { PeerClient } from "./peer-client.ts";
@@ -252,7 +253,10 @@ test("members authenticate each other, with files read for each connection", asy
     dialTimeoutMs: 2_000,
     tls: () => ({ ca: serverIdentity.cert }),
   });
-  const doubter = new PeerClient({ dialTimeoutMs: 2_000, tls: () => ({ ...clientIdentity }) });
+  const doubter = new PeerClient({
+    dialTimeoutMs: 2_000,
+    tls: () => ({ ...defaultTls(), ...clientIdentity }),
+  });
   const request = { method: "GET", url, headers: {}, connection: "own" } as const;
   try {
     for (const connection of ["own", "pooled"] as const) {

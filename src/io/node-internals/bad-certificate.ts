@@ -1,13 +1,13 @@
-// Sends the alert `bad certificate` after a handshake, so a refused client learns the cause. node:tls
+// Sends an alert about a certificate after a handshake, so a refused client learns the cause. node:tls
 // can neither apply our rules during the handshake nor send an alert afterwards. TLS 1.3 allows an
 // alert at any time (RFC 8446 §6), so we encrypt one with the secret from the key log. etcd's
 // TestEtcdPeerMultiCNAuth waits for this alert. While the internals are off, the connection is only closed.
 import { createCipheriv, createHmac } from "node:crypto";
-import type { Server, TLSSocket } from "node:tls";
-import { rawSocketOf } from "./tls.ts";
+import type { Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
+import { usesNodeInternals } from "./switch.ts";
 
-/** RFC 8446 §6: fatal, bad_certificate; then the type of the inner record (§5.2). */
-const badCertificate = Uint8Array.of(2, 42, 21);
+const badCertificate = 42;
 const tagBytes = 16;
 const nonceBytes = 12;
 
@@ -31,16 +31,19 @@ export function badCertificateRecord(
   suite: string,
   secret: Uint8Array,
   sequence: number,
+  description: number = badCertificate,
 ): Uint8Array | undefined {
   const [cipher, keyBytes, hash] = suites[suite] ?? [];
   if (cipher === undefined || keyBytes === undefined || hash === undefined) return undefined;
   const key = expandLabel(hash, secret, "key", keyBytes);
   const nonce = Uint8Array.from(expandLabel(hash, secret, "iv", nonceBytes));
   nonce[nonceBytes - 1]! ^= sequence;
-  const header = Uint8Array.of(23, 3, 3, 0, badCertificate.length + tagBytes);
+  // RFC 8446 §6: fatal, and the description; then the type of the inner record (§5.2).
+  const alert = Uint8Array.of(2, description, 21);
+  const header = Uint8Array.of(23, 3, 3, 0, alert.length + tagBytes);
   const sealed = createCipheriv(cipher as "aes-128-gcm", key, nonce, { authTagLength: tagBytes });
   sealed.setAAD(header);
-  const body = sealed.update(badCertificate);
+  const body = sealed.update(alert);
   return Buffer.concat([header, body, sealed.final(), sealed.getAuthTag()]);
 }
 
@@ -53,26 +56,22 @@ const recordsSent = (socket: TLSSocket): number => (socket.isSessionReused() ? 1
 /** How long the client has to close the connection after the alert. */
 const lingerMs = 1000;
 
-export class BadCertificateAlerts {
-  readonly #secrets = new WeakMap<TLSSocket, Uint8Array>();
-
-  /** Enables alerts on this server's future connections. */
-  constructor(server: Server) {
-    server.on("keylog", (line, socket) => {
-      const [label, , secret = ""] = line.toString("latin1").trim().split(" ");
-      if (label === "SERVER_TRAFFIC_SECRET_0") {
-        this.#secrets.set(socket, Buffer.from(secret, "hex"));
-      }
+/**
+ * Call this before the handshake, and the returned function right after it. That sends an alert, if the
+ * protocol allows it, and closes.
+ */
+export function prepareAlert(socket: TLSSocket, raw: Socket): (description: number) => void {
+  let secret: Uint8Array | undefined;
+  if (usesNodeInternals()) {
+    socket.on("keylog", (line) => {
+      const [label, , hex = ""] = line.toString("latin1").trim().split(" ");
+      // Only TLS 1.3 has this label.
+      if (label === "SERVER_TRAFFIC_SECRET_0") secret = Buffer.from(hex, "hex");
     });
   }
-
-  /** Sends the alert, if the protocol allows it, and closes. Call it right after the handshake. */
-  refuse(socket: TLSSocket): void {
-    const secret = this.#secrets.get(socket);
-    const raw = rawSocketOf(socket);
-    const isKnown = socket.getProtocol() === "TLSv1.3" && secret !== undefined && raw !== undefined;
+  return (description) => {
     const suite = socket.getCipher().standardName;
-    const record = isKnown && badCertificateRecord(suite, secret, recordsSent(socket));
+    const record = secret && badCertificateRecord(suite, secret, recordsSent(socket), description);
     if (!record) return void socket.destroy();
     const since = setTimeout(() => socket.destroy(), lingerMs);
     socket.once("close", () => clearTimeout(since));
@@ -84,5 +83,5 @@ export class BadCertificateAlerts {
       raw.write(record);
       raw.end();
     });
-  }
+  };
 }

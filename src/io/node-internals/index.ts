@@ -1,9 +1,9 @@
 // io/node-internals: every use of Node's private fields and of V8's flags (docs/adr/0038-node-internals.md).
 // Each function has a way through Node's public interfaces too, which it takes while the internals are off.
-export { BadCertificateAlerts } from "./bad-certificate.ts";
+export { prepareAlert } from "./bad-certificate.ts";
 export { RefusalAlert } from "./refusal-alert.ts";
 export { adoptSocket, beginReading, copiesOnWrite, decryptIntoShared } from "./socket-reader.ts";
 export { usesNodeInternals, whyInternalsAreOff } from "./switch.ts";
-export { rawSocketOf, trustIntermediates } from "./tls.ts";
+export { closeOnTlsError } from "./tls.ts";
 export { setV8Flags, withSmallYoungGeneration } from "./v8-flags.ts";
 export { writeAtOnce } from "./write-at-once.ts";

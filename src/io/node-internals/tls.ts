@@ -1,24 +1,10 @@
 // What a TLS server needs from node:tls, and gets from no public interface.
-import type { Socket } from "node:net";
-import type { Server, TLSSocket } from "node:tls";
-import { usesNodeInternals } from "./switch.ts";
-
-/** The accepted socket under a TLS socket, or undefined while the internals are off. */
-export const rawSocketOf = (socket: TLSSocket): Socket | undefined =>
-  usesNodeInternals() ? ((socket as { _parent?: Socket | null })._parent ?? undefined) : undefined;
-
-/** A server's context, as node:tls keeps it. */
-interface ContextHolder {
-  readonly _sharedCreds?: { readonly context?: { setAllowPartialTrustChain?(): void } };
-}
+import type { TLSSocket } from "node:tls";
 
 /**
- * Treats every certificate of the pool as a trust anchor, as Go does. node:tls has
- * `allowPartialTrustChain` for contexts, but its server does not pass the option on.
- *
- * This alone is tried while the internals are off. Otherwise an upgrade of Node would lock out all
- * clients of a cluster whose CA file holds only an intermediate.
+ * Closes the socket at a bad record or an alert after its handshake. A socket that no `tls.Server` made
+ * reports those only by a private event. Listening does no harm, so it stays on while the internals are off.
  */
-export function trustIntermediates(server: Server): void {
-  (server as ContextHolder)._sharedCreds?.context?.setAllowPartialTrustChain?.();
+export function closeOnTlsError(socket: TLSSocket): void {
+  socket.on("_tlsError", () => socket.destroy());
 }

@@ -1,5 +1,6 @@
 // Where a cluster is, and how to sign in to it.
-import { connect, type Etcd } from "../../client/index.ts";
+import { connect, type Etcd, type TlsOptions } from "../../client/index.ts";
+import { defaultRoots } from "../../io/http/index.ts";
 
 /** An empty string stands for a setting that is not given. */
 export interface ClusterAccess {
@@ -27,14 +28,24 @@ export const connectWith = ({ endpoints, login, tls, commandTimeoutMs }: Cluster
     timeoutMs: commandTimeoutMs,
     // The server's own limit decides how large a value may be.
     sendBytesMax: 2 ** 31 - 1,
-    tls: tls && {
-      caFile: tls.cacert || undefined,
-      certFile: tls.cert || undefined,
-      keyFile: tls.key || undefined,
-      serverName: tls.serverName || undefined,
-      insecureSkipVerify: tls.skipsVerification,
-    },
+    tls: tlsOptionsOf({ endpoints, tls }),
   });
+
+/** Without a CA file the machine's roots are trusted, as by etcdctl. */
+function tlsOptionsOf({
+  endpoints,
+  tls,
+}: Pick<ClusterAccess, "endpoints" | "tls">): TlsOptions | undefined {
+  if (tls === undefined && !endpoints.every((url) => /^(?:https|unixs):/.test(url)))
+    return undefined;
+  return {
+    ...(tls?.cacert ? { caFile: tls.cacert } : { ca: defaultRoots().join("\n") }),
+    certFile: tls?.cert || undefined,
+    keyFile: tls?.key || undefined,
+    serverName: tls?.serverName || undefined,
+    insecureSkipVerify: tls?.skipsVerification,
+  };
+}
 
 /** An operation cannot be done as it was asked. The message is for a person and safe to print. */
 export class OperationError extends Error {

@@ -1,11 +1,11 @@
 // Fetches /metrics or another plain page of a member.
 import { get as getPlain, type IncomingMessage } from "node:http";
-import { get as getSecure } from "node:https";
-import type { ConnectionOptions } from "node:tls";
+import { Agent, get as getSecure } from "node:https";
 import { BytePieces } from "../../base/index.ts";
 import { silentLog } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
-import { clientTls, noTls } from "../../io/http/index.ts";
+import { clientTls, defaultTls, noTls } from "../../io/http/index.ts";
+import { connectTls, type TlsDialOptions } from "../../io/x509/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import { Metrics } from "./metrics.ts";
 
@@ -23,7 +23,7 @@ export interface MetricsPage extends Pick<Page, "clockMs"> {
 }
 
 interface PageOptions {
-  readonly tls: ConnectionOptions;
+  readonly tls: TlsDialOptions | undefined;
   /** For the whole exchange. */
   readonly timeoutMs: number;
 }
@@ -38,7 +38,7 @@ export const urlOf = (endpoint: string, { tls }: Pick<Access, "tls">): string =>
 
 /** @throws when a TLS file cannot be used. */
 export function pageOptions({ tls, commandTimeoutMs: timeoutMs }: Access): PageOptions {
-  if (tls === undefined) return { tls: {}, timeoutMs };
+  if (tls === undefined) return { tls, timeoutMs };
   const info = {
     ...noTls,
     certFile: tls.cert,
@@ -83,7 +83,7 @@ export function fetchPage(
     const isSecure = /^(?:https|unixs):/.test(url);
     const socketPath = /^unixs?:(?:\/\/)?(.*)/.exec(url)?.[1];
     const base = socketPath === undefined ? url : `${isSecure ? "https" : "http"}://localhost`;
-    const options = { ...tls, socketPath, agent: false };
+    const options = { socketPath, agent: isSecure && agentFor(tls ?? defaultTls()) };
     const request = (isSecure ? getSecure : getPlain)(
       base.replace(/\/$/, "") + path,
       options,
@@ -93,4 +93,10 @@ export function fetchPage(
     request.on("close", cancel);
     request.on("error", reject);
   });
+}
+
+function agentFor(tls: TlsDialOptions): Agent {
+  const agent = new Agent();
+  agent.createConnection = (to) => connectTls({ ...(to as TlsDialOptions), ...tls });
+  return agent;
 }

@@ -6,6 +6,7 @@ import { type Clock, every, type Log } from "../../io/host/index.ts";
 import { nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
 import {
   clientTls,
+  defaultTls,
   Mux,
   noTls,
   PeerClient,
@@ -43,12 +44,13 @@ export const runGrpcProxy = (argv: readonly string[]): Promise<void> =>
 
 async function start(flags: ProxyFlags, log: Log): Promise<void> {
   const listenInfo = await listenTlsOf(flags, log);
-  const tls = listenInfo && (await ServerTls.load(listenInfo, { log, checksRemoteAddress: false }));
+  const tls = listenInfo && ServerTls.load(listenInfo, { log, checksRemoteAddress: false });
   const upstream = upstreamOf(flags, log);
   const endpoints = await proxyEndpoints(flags.discovery, flags.endpoints, log);
   const channel = new GrpcChannel({
     endpoints: endpoints.map(({ url }) => parseEndpoint(url)),
     tls: upstream,
+    loadDefaultTls: () => Promise.resolve(defaultTls),
     dialTimeoutMs,
     receiveBytesMax: flags.receiveBytesMax,
     ...(flags.dialKeepalive && { keepalive: flags.dialKeepalive }),

@@ -3,6 +3,8 @@ import type { FlagSet } from "../../ctl/command-line/index.ts";
 import { readFile } from "node:fs/promises";
 import { type DiscoveredEndpoint, discoverServices, type Resolver } from "../../io/dns/index.ts";
 import type { Log } from "../../io/host/index.ts";
+import { defaultRoots } from "../../io/http/index.ts";
+import { CertificatePool } from "../../io/x509/index.ts";
 import { checkEndpoints } from "./secure-endpoints.ts";
 
 export interface Discovery {
@@ -31,8 +33,10 @@ export async function proxyEndpoints(
   let endpoints = found.map(({ url }) => url);
   log.info("discovered cluster from SRV", { "srv-server": domain, endpoints });
   if (!isInsecure) {
-    const ca = caFile === "" ? undefined : await readFile(caFile);
-    const { trusted, problems } = await checkEndpoints(endpoints, { domain, ca });
+    const roots = new CertificatePool(
+      caFile === "" ? defaultRoots() : [await readFile(caFile, "latin1")],
+    );
+    const { trusted, problems } = await checkEndpoints(endpoints, { serverName: domain, roots });
     endpoints = trusted;
     const fields = { "srv-server": domain, endpoints };
     if (problems.length === 0) log.info("using validated discovered SRV endpoints", fields);

@@ -1,5 +1,5 @@
 // Checks endpoints that DNS has named, as the proxies do (etcdmain/util.go, discoverEndpoints).
-import { connect } from "node:tls";
+import { type CertificatePool, connectTls, verifyingServer } from "../../io/x509/index.ts";
 
 const handshakeTimeoutMs = 5000;
 
@@ -12,25 +12,23 @@ interface CheckedEndpoints {
 /** Anybody may forge a DNS answer, so an endpoint must show a certificate for the domain that was asked. */
 export async function checkEndpoints(
   endpoints: readonly string[],
-  trust: { readonly domain: string; readonly ca: Buffer | undefined },
+  trust: { readonly serverName: string; readonly roots: CertificatePool },
 ): Promise<CheckedEndpoints> {
   const problemOf = (endpoint: string): Promise<string | undefined> =>
     new Promise((resolve) => {
       const [, host, port] = /^https:\/\/(.+):(\d+)$/.exec(endpoint) ?? [];
       if (host === undefined) return resolve(`"${endpoint}" is insecure`);
-      const { domain: servername, ca } = trust;
-      const socket = connect({
+      const socket = connectTls({
         host,
         port: Number(port),
-        servername,
-        ca,
+        ...verifyingServer(trust),
         timeout: handshakeTimeoutMs,
       });
       const end = (problem?: string): void => {
         socket.destroy();
         resolve(problem && `"${endpoint}" failed to dial (${problem})`);
       };
-      socket.once("secureConnect", () => end());
+      socket.once("secureConnect", () => socket.destroyed || end());
       socket.once("timeout", () => end("i/o timeout"));
       socket.on("error", (error: Error) => end(error.message || "connection refused"));
     });

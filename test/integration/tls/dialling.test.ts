@@ -48,7 +48,7 @@ async function listen(
   const rejections: Rejection[] = [];
   const onRejected: Port["onRejected"] = [];
   const mux = new Mux({
-    tls: await ServerTls.load(info, { log: silentLog }),
+    tls: ServerTls.load(info, { log: silentLog }),
     onHttp1: (_request, response) => void response.end("ok"),
     onRejected: (rejection) => {
       rejections.push(rejection);
@@ -197,7 +197,8 @@ test("rejections have Go's messages", async (context) => {
   for (const [name, words] of [
     [
       "expired",
-      "tls: failed to verify certificate: x509: certificate has expired or is not yet valid",
+      "tls: failed to verify certificate: x509: certificate has expired or is not yet valid: " +
+        "current time TIME is after TIME",
     ],
     ["of-other-ca", `tls: failed to verify certificate: ${authority}`],
     ["self-signed", `tls: failed to verify certificate: ${authority}`],
@@ -210,7 +211,7 @@ test("rejections have Go's messages", async (context) => {
     served.rejections.length = 0;
     await dial(served.port, infoOf(clients.get(name)!, { trustedCaFile: ca.certFile }));
     assert.deepEqual(
-      served.rejections.map(({ error }) => error.message),
+      served.rejections.map(({ error }) => error.message.replaceAll(/[\d-]+T[\d:]+Z/g, "TIME")),
       [words],
       name,
     );

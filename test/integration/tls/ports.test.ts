@@ -56,7 +56,7 @@ const flagsOf = ({ port, flags }: PortCase, { server }: TestCertificates): strin
 async function ourVerdicts(one: PortCase): Promise<Verdicts> {
   const config = configFrom(parseFlags(flagsOf(one, certs), {}));
   const info = one.port === "peer" ? config.peerTls : config.clientTls;
-  const tls = await ServerTls.load(info, {
+  const tls = ServerTls.load(info, {
     log: silentLog,
     checksRemoteAddress: one.port !== "client",
   });

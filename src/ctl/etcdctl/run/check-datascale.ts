@@ -3,7 +3,6 @@ import { errorText } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { fetchPage, Metrics, pageOptions, urlOf } from "../../../operations/metrics/index.ts";
 import { type Call, ExitError } from "../../command-line/index.ts";
-import { defaultTls } from "../cluster/default-tls.ts";
 import { readSettings, type Settings } from "../cluster/settings.ts";
 import { bar, Progress } from "../../printing/index.ts";
 import {
@@ -96,12 +95,7 @@ async function residentBytes(call: Call, { endpoints, tls }: Settings): Promise<
     // As in etcdctl, an endpoint without a scheme is asked by plain HTTP.
     const url = urlOf(endpoint, { tls: undefined });
     const options = pageOptions({ tls, commandTimeoutMs: 30_000 });
-    const needsRoots = tls === undefined && url.startsWith("https:");
-    const { text } = await fetchPage(
-      url,
-      "/metrics",
-      needsRoots ? { ...options, tls: defaultTls() } : options,
-    );
+    const { text } = await fetchPage(url, "/metrics", options);
     const value = new Metrics(text).value(metric);
     if (value !== undefined) return value;
     call.out(`could not find: ${metric}\n`);

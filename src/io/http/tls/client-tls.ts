@@ -1,18 +1,24 @@
 // TLS of our own calls to other members (TLSInfo.ClientConfig).
-import { isIP } from "node:net";
-import type { ConnectionOptions, SecureContext } from "node:tls";
+import { existsSync } from "node:fs";
+import type { SecureContext } from "node:tls";
 import { X509Certificate } from "node:crypto";
 import { nodeTls } from "../node-tls.ts";
 import type { Log } from "../../host/index.ts";
 import { checkCipherSuites } from "./cipher-suites.ts";
 import { readPem } from "./pem-files.ts";
-import { namesOf, type NamedCertificate, whyNotValidFor } from "./host-names.ts";
+import {
+  CertificatePool,
+  namesOf,
+  type TlsDialOptions,
+  verifyingServer,
+} from "../../x509/index.ts";
 import { protocolOptions, WatchedFiles } from "./secure-context.ts";
-import { isAllowed } from "./server-tls.ts";
-import { checkTlsInfo, isEmptyTls, type TlsInfo } from "./tls-info.ts";
+import { checkAllowed } from "./server-tls.ts";
+import { systemPool } from "./system-pool.ts";
+import { checkTlsInfo, isEmptyTls, noTls, type TlsInfo } from "./tls-info.ts";
 
 /** Returns the options for a new connection. It is called each time, so renewed files apply at once. */
-export type ClientTls = () => ConnectionOptions;
+export type ClientTls = () => TlsDialOptions;
 
 /** Reads and checks what was configured; throws with etcd's text. */
 export function clientTls(info: TlsInfo, log: Log): ClientTls {
@@ -33,38 +39,38 @@ export function clientTls(info: TlsInfo, log: Log): ClientTls {
   const trustsAnyone = info.insecureSkipVerify || info.isSelfSigned;
   let secureContext: SecureContext | undefined;
   return () => {
-    if (secureContext === undefined || files.refresh()) {
-      const trusted = trustsAnyone ? { ca: [] } : files.trusted;
+    if (files.refresh() || secureContext === undefined) {
       secureContext = nodeTls().createSecureContext({
         ...protocolOptions(info),
         ...files.own,
-        ...trusted,
+        ca: [],
       });
     }
     return {
       secureContext,
-      rejectUnauthorized: !trustsAnyone,
-      ...(info.serverName !== "" && isIP(info.serverName) === 0 && { servername: info.serverName }),
-      checkServerIdentity: (host, certificate) =>
-        identityError(info, info.serverName || host, {
-          raw: certificate.raw,
-          subjectAltName: certificate.subjectaltname,
-        }),
+      ...verifyingServer({
+        roots: trustsAnyone ? undefined : files.trusted,
+        serverName: info.serverName,
+        trustsAnyone,
+        checkNames: (names) => checkAllowed(info, names),
+      }),
     };
   };
 }
 
-/** Checks that the certificate is valid for the host, and that its subject is on the allow list. */
-function identityError(
-  info: TlsInfo,
-  host: string,
-  certificate: NamedCertificate,
-): Error | undefined {
-  const names = namesOf(certificate);
-  const why = whyNotValidFor(names, host);
-  if (why !== undefined) return new Error(`tls: failed to verify certificate: ${why}`);
-  return isAllowed(info, names) ? undefined : new Error("client certificate authentication failed");
+/** The machine's roots, which Go trusts without a CA file, and NODE_EXTRA_CA_CERTS. */
+export function defaultRoots(): string[] {
+  const extra = process.env["NODE_EXTRA_CA_CERTS"] ?? "";
+  return [...systemPool(), ...(existsSync(extra) ? [readPem(extra).toString()] : [])];
 }
+
+let defaultPool: CertificatePool | undefined;
+
+/** For https without TLS flags. */
+export const defaultTls: ClientTls = () => ({
+  ...protocolOptions(noTls),
+  ...verifyingServer({ roots: (defaultPool ??= new CertificatePool(defaultRoots())) }),
+});
 
 /**
  * Refuses a certificate with a common name, because all proxied clients would act under that name

@@ -90,7 +90,7 @@ function firstBlock(
   return { found: undefined, skipped };
 }
 
-/** Returns the certificates of a CA file separately, as node:tls wants them. There may be none. */
+/** Returns the certificates of a CA file. There may be none. */
 export function readPool(file: string): string[] {
   const text = readPem(file).toString("latin1");
   return Array.from(text.matchAll(block), ([pem]) => {
@@ -119,7 +119,11 @@ export function readFile(path: string): Buffer {
   try {
     return readFileSync(path);
   } catch (error) {
-    const { code = "EIO" } = error as NodeJS.ErrnoException;
-    throw Object.assign(new Error(`open ${path}: ${errnoTexts[code] ?? code}`), { code });
+    throw openError(path, error);
   }
+}
+
+export function openError(path: string, error: unknown): Error {
+  const { code = "EIO" } = error as NodeJS.ErrnoException;
+  return Object.assign(new Error(`open ${path}: ${errnoTexts[code] ?? code}`), { code });
 }

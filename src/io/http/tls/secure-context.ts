@@ -2,6 +2,8 @@
 import { constants } from "node:crypto";
 import type { SecureContextOptions, SecureVersion } from "node:tls";
 import type { Log } from "../../host/index.ts";
+import { CertificatePool } from "../../x509/index.ts";
+import { nodeTls } from "../node-tls.ts";
 import { openSslCiphers } from "./cipher-suites.ts";
 import {
   checkKeyPair,
@@ -28,8 +30,6 @@ export function protocolOptions(
     maxVersion: info.maxVersion === "" ? "TLSv1.3" : versions[info.maxVersion],
     ciphers: openSslCiphers(info.cipherSuites),
     honorCipherOrder: true,
-    // Go treats every certificate of the pool as a trust anchor, even an intermediate one.
-    allowPartialTrustChain: true,
     secureOptions: constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_COMPRESSION,
   };
 }
@@ -45,7 +45,7 @@ export class WatchedFiles {
   readonly #log: Log;
   readonly #whose: "peer" | "client";
   #pair: KeyPair | undefined;
-  #pool: readonly string[] | undefined;
+  #pool: CertificatePool | undefined;
   #poolBytes: Buffer | undefined;
 
   /** Reads them for the first time; throws with Go's text. Empty names are left out. */
@@ -72,12 +72,14 @@ export class WatchedFiles {
 
   /** Certificate and key. */
   get own(): SecureContextOptions {
-    return this.#pair === undefined ? {} : { cert: this.#pair.cert, key: this.#pair.key };
+    if (this.#pair === undefined) return {};
+    const { cert, key } = this.#pair;
+    return { cert: this.#pool?.withChain(cert.toString()) ?? cert, key };
   }
 
   /** The trusted CAs: the configured pool, or the system's, which is slow to load. */
-  get trusted(): SecureContextOptions {
-    return { ca: this.#pool === undefined ? systemPool() : [...this.#pool] };
+  get trusted(): CertificatePool {
+    return (this.#pool ??= new CertificatePool(systemPool()));
   }
 
   #refreshPair(): boolean {
@@ -86,6 +88,8 @@ export class WatchedFiles {
       const pair = { cert: readPem(this.#certFile), key: readPem(this.#keyFile) };
       if (pair.cert.equals(this.#pair.cert) && pair.key.equals(this.#pair.key)) return false;
       checkKeyPair(pair);
+      // This throws if the chain behind a good certificate is damaged, or only half written.
+      nodeTls().createSecureContext({ ...pair, ca: [], ciphers: openSslCiphers([]) });
       this.#pair = pair;
       return true;
     } catch (error) {
@@ -115,7 +119,7 @@ export class WatchedFiles {
     // A file is empty for a moment while it is rewritten, so keep the old pool. Only at the start is an
     // empty pool accepted.
     if (pool.length === 0 && this.#poolBytes !== undefined) return false;
-    this.#pool = pool;
+    this.#pool = new CertificatePool(pool);
     this.#poolBytes = bytes;
     return true;
   }

@@ -1,17 +1,14 @@
 // Runs TLS handshakes on sockets that another server accepted.
 import type { Socket } from "node:net";
-import type { Server, TLSSocket } from "node:tls";
-import {
-  BadCertificateAlerts,
-  rawSocketOf,
-  trustIntermediates,
-} from "../../node-internals/index.ts";
+import type { TLSSocket } from "node:tls";
+import { closeOnTlsError, prepareAlert } from "../../node-internals/index.ts";
+import { CertificateError } from "../../x509/index.ts";
 import { nodeTls } from "../node-tls.ts";
 import { remoteAddressOf } from "../remote-address.ts";
+import { setCommonName } from "./common-name.ts";
 import { handshakeError } from "./handshake-error.ts";
 import { type HandshakePace, HandshakeQueue } from "./handshake-queue.ts";
-import { namesOf } from "./host-names.ts";
-import { NotAllowed, type ServerTls } from "./server-tls.ts";
+import type { ServerTls, Verdict } from "./server-tls.ts";
 
 /** The fields that etcd logs for a rejected connection. */
 export interface Rejection {
@@ -20,7 +17,7 @@ export interface Rejection {
   readonly remoteAddress: string;
   /** The name the client asked for. */
   readonly serverName: string;
-  /** Names in the client's certificate, if it sent one. */
+  /** Names in the client's certificate, if that is trusted. */
   readonly names: { readonly ipAddresses: string[]; readonly dnsNames: string[] } | undefined;
   /** The client closed without sending anything, as port scans and probes do. That deserves no warning. */
   readonly isEof: boolean;
@@ -52,10 +49,6 @@ const turnMs = 20;
 
 export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
-  readonly #server: Server;
-  readonly #alerts: BadCertificateAlerts | undefined;
-  /** Remote addresses, saved because a closed socket no longer has one. */
-  readonly #addresses = new WeakMap<object, string>();
   /** Sockets whose handshakes are under way, the oldest first. */
   readonly #pending = new Set<Socket>();
   readonly #queue: HandshakeQueue<Socket>;
@@ -64,16 +57,6 @@ export class TlsAcceptor {
   constructor(options: TlsAcceptorOptions) {
     this.#options = options;
     this.#queue = new HandshakeQueue(options.pace, performance.now());
-    this.#server = nodeTls().createServer({
-      ...options.tls.options,
-      noDelay: true,
-      handshakeTimeout: options.handshakeTimeoutMs,
-      ALPNCallback: ({ protocols }) => options.chooseProtocol(protocols),
-    });
-    trustIntermediates(this.#server);
-    if (options.tls.hasAllowedNames) this.#alerts = new BadCertificateAlerts(this.#server);
-    this.#server.on("secureConnection", (socket) => this.#onSecure(socket));
-    this.#server.on("tlsClientError", (error, socket) => this.#reject(error, socket));
   }
 
   /** Begins a handshake, or lets it wait for its turn. */
@@ -105,21 +88,50 @@ export class TlsAcceptor {
     if (this.#queue.waiting > 0) this.#serveLater();
   };
 
-  /** Reloads the files first, as etcd does for every connection. */
-  #begin(socket: Socket): void {
-    const { tls } = this.#options;
-    if (tls.refresh()) {
-      this.#server.setSecureContext(tls.options);
-      trustIntermediates(this.#server);
-    }
-    this.#addresses.set(socket, remoteAddressOf(socket));
+  #begin(raw: Socket): void {
+    const { tls, counts, handshakeTimeoutMs, chooseProtocol, onSecure, onRejected } = this.#options;
+    // A closed socket no longer has an address.
+    const remoteAddress = remoteAddressOf(raw);
     this.#evict();
-    this.#pending.add(socket);
-    socket.once("close", () => {
-      if (this.#pending.delete(socket)) this.#options.counts.failed++;
+    this.#pending.add(raw);
+    const socket = new (nodeTls().TLSSocket)(raw, {
+      ...tls.socketOptions(),
+      ALPNCallback: ({ protocols }) => chooseProtocol(protocols),
     });
-    // This is the only way to give node:tls a foreign socket. STARTTLS servers do the same.
-    this.#server.emit("connection", socket);
+    const sendAlert = tls.wantsCertificate ? prepareAlert(socket, raw) : undefined;
+    const timer = setTimeout(
+      () => conclude({ error: new Error("i/o timeout") }),
+      handshakeTimeoutMs,
+    );
+    const conclude = ({ error, names }: Verdict): void => {
+      clearTimeout(timer);
+      // Only the first outcome counts, and an evicted handshake has none.
+      if (!this.#pending.delete(raw)) return;
+      if (error === undefined) {
+        counts.completed++;
+        if (names !== undefined) setCommonName(socket, names.commonName);
+        return onSecure(socket);
+      }
+      counts.failed++;
+      onRejected({
+        error,
+        remoteAddress,
+        serverName: typeof socket.servername === "string" ? socket.servername : "",
+        names: names && { ipAddresses: [...names.ipAddresses], dnsNames: [...names.dnsNames] },
+        isEof: error.message === "EOF",
+      });
+      if (error instanceof CertificateError && sendAlert !== undefined) sendAlert(error.alert);
+      else socket.destroy();
+    };
+    closeOnTlsError(socket);
+    socket.on("error", (error: Error) => conclude({ error: handshakeError(error) }));
+    socket.once("close", () => conclude({ error: new Error("EOF") }));
+    socket.once("secure", () => {
+      const verdict = tls.admit(socket);
+      if (verdict instanceof Promise)
+        void verdict.then((late) => socket.destroyed || conclude(late));
+      else conclude(verdict);
+    });
   }
 
   #crowdOut(socket: Socket): void {
@@ -133,64 +145,5 @@ export class TlsAcceptor {
     if (oldest === undefined) return;
     this.#pending.delete(oldest);
     this.#crowdOut(oldest);
-  }
-
-  /** Without Node's internals it is found by its address, which a closed socket no longer has. */
-  #rawOf(socket: TLSSocket): Socket | undefined {
-    const raw = rawSocketOf(socket);
-    if (raw !== undefined) return raw;
-    const address = remoteAddressOf(socket);
-    for (const each of this.#pending) if (this.#addresses.get(each) === address) return each;
-    return undefined;
-  }
-
-  /** Removes the socket from the pending ones. Returns false if it was not pending. */
-  #handshakeEnded(socket: TLSSocket): boolean {
-    const raw = this.#rawOf(socket);
-    return raw !== undefined && this.#pending.delete(raw);
-  }
-
-  #onSecure(socket: TLSSocket): void {
-    this.#handshakeEnded(socket);
-    socket.on("error", () => socket.destroy());
-    const verdict = this.#options.tls.admit(socket);
-    if (!(verdict instanceof Promise)) return this.#judge(socket, verdict);
-    const since = setTimeout(() => socket.destroy(), this.#options.handshakeTimeoutMs);
-    void verdict.then((error) => {
-      clearTimeout(since);
-      if (!socket.destroyed) this.#judge(socket, error);
-    });
-  }
-
-  #judge(socket: TLSSocket, error: Error | undefined): void {
-    const { counts, onSecure } = this.#options;
-    if (error === undefined) {
-      counts.completed++;
-      return onSecure(socket);
-    }
-    counts.failed++;
-    this.#options.onRejected(this.#rejectionOf(socket, error));
-    if (error instanceof NotAllowed && this.#alerts !== undefined) this.#alerts.refuse(socket);
-    else socket.destroy();
-  }
-
-  #reject(error: Error, socket: TLSSocket): void {
-    // An evicted handshake has already been counted.
-    if (this.#handshakeEnded(socket)) this.#options.counts.failed++;
-    this.#options.onRejected(this.#rejectionOf(socket, handshakeError(error, socket)));
-    socket.destroy();
-  }
-
-  #rejectionOf(socket: TLSSocket, error: Error): Rejection {
-    const certificate = socket.getPeerX509Certificate?.();
-    const names = certificate === undefined ? undefined : namesOf(certificate);
-    const raw = this.#rawOf(socket);
-    return {
-      error,
-      remoteAddress: (raw && this.#addresses.get(raw)) ?? remoteAddressOf(socket),
-      serverName: typeof socket.servername === "string" ? socket.servername : "",
-      names: names && { ipAddresses: [...names.ipAddresses], dnsNames: [...names.dnsNames] },
-      isEof: error.message === "EOF",
-    };
   }
 }

@@ -7,11 +7,12 @@ import { test, type TestContext } from "node:test";
 import { silentLog } from "../../host/index.ts";
 import { writeRevocationList } from "./certificate.fixture.ts";
 import { checkCipherSuites, openSslCiphers } from "./cipher-suites.ts";
-import { canonicalIp, namesOf, whyNotValidFor } from "./host-names.ts";
+import { canonicalIp, namesOf, revokedSerials, whyNotValidFor } from "../../x509/index.ts";
 import { readKeyPair, readPool } from "./pem-files.ts";
 import { RevocationFile } from "./revocation.ts";
 import { selfSignedTls } from "./self-signed.ts";
-import { type Resolver, ServerTls, whyNotFrom } from "./server-tls.ts";
+import { type Resolver, whyNotFrom } from "./client-address.ts";
+import { ServerTls } from "./server-tls.ts";
 import { noTls } from "./tls-info.ts";
 
 function folderOf(context: TestContext): string {
@@ -194,14 +195,18 @@ test("revoked serial numbers are read again, and an unreadable list refuses", as
     const list = { issuer: { commonName: "ca" }, serialNumbers, thisUpdate: now, nextUpdate: now };
     writeFileSync(path, await writeRevocationList(list, privateKey));
   };
-  const file = await RevocationFile.at(path);
+  let [nowMs, parses] = [0, 0];
+  const list = new RevocationFile(path, (bytes) => (parses++, revokedSerials(bytes)));
+  const file = { whyRefused: (serials: string[]) => list.whyRefused(serials, (nowMs += 1500)) };
   assert.equal(file.whyRefused(["01"]), `open ${path}: no such file or directory`);
   await write();
   assert.equal(file.whyRefused(["01"]), undefined);
   await write(1n, 0xff00ffn);
-  assert.equal(file.whyRefused(["1"]), "transport: certificate serial 01 revoked");
-  assert.equal(file.whyRefused(["02", "FF00FF"]), "transport: certificate serial ff00ff revoked");
+  assert.equal(file.whyRefused(["01"]), "transport: certificate serial 01 revoked");
+  assert.equal(file.whyRefused(["02", "ff00ff"]), "transport: certificate serial ff00ff revoked");
   assert.equal(file.whyRefused(["02"]), undefined);
+  assert.equal(file.whyRefused(["01"]), "transport: certificate serial 01 revoked");
+  assert.equal(parses, 2, "each list is parsed once");
   const whole = readFileSync(path);
   for (const damaged of ["", "-----BEGIN X509 CRL-----", whole.subarray(0, whole.length - 3)]) {
     writeFileSync(path, damaged);
@@ -262,19 +267,19 @@ test("files that cannot serve are refused in Go's words", async (context) => {
   }
   assert.deepEqual(readPool(empty), []);
   assert.equal(readPool(certFile).length, 1);
-  const load = (part: object): Promise<ServerTls> =>
+  const load = (part: object): ServerTls =>
     ServerTls.load({ ...noTls, certFile, keyFile, ...part }, { log: silentLog });
-  await assert.rejects(load({ keyFile: "" }), {
+  assert.throws(() => load({ keyFile: "" }), {
     message: `KeyFile and CertFile must both be present[key: , cert: ${certFile}]`,
   });
-  await assert.rejects(load({ clientCertFile: "c" }), {
+  assert.throws(() => load({ clientCertFile: "c" }), {
     message:
       "ClientKeyFile and ClientCertFile must both be present or both absent: key: , cert: c]",
   });
-  await assert.rejects(load({ allowedCommonNames: ["a"], allowedHostnames: ["b", "c"] }), {
+  assert.throws(() => load({ allowedCommonNames: ["a"], allowedHostnames: ["b", "c"] }), {
     message:
       'AllowedCNs and AllowedHostnames are mutually exclusive (cns=["a"], hostnames=["b" "c"])',
   });
-  assert.equal((await load({ trustedCaFile: certFile })).wantsCertificate, true);
-  assert.equal((await load({})).wantsCertificate, false);
+  assert.equal(load({ trustedCaFile: certFile }).wantsCertificate, true);
+  assert.equal(load({}).wantsCertificate, false);
 });

@@ -2,7 +2,7 @@
 // by DNS. It is loaded only when needed.
 import type { Id64 } from "../../../base/index.ts";
 import { type Log } from "../../../io/host/index.ts";
-import { type ClientTls, clientTls, noTls } from "../../../io/http/index.ts";
+import { type ClientTls, clientTls, defaultTls, noTls } from "../../../io/http/index.ts";
 import { GrpcChannel, parseEndpoint } from "../../../io/grpc-client/index.ts";
 import type { DiscoveryConfig } from "../../config/index.ts";
 import { EtcdRegistryClient } from "./registry-client.ts";
@@ -20,6 +20,7 @@ export function discover(
   const channel = new GrpcChannel({
     endpoints: config.endpoints.map(parseEndpoint),
     tls: tlsOf(config, log),
+    loadDefaultTls: () => Promise.resolve(defaultTls),
     dialTimeoutMs: config.dialTimeoutMs,
     keepalive: { timeMs: config.keepaliveTimeMs, timeoutMs: config.keepaliveTimeoutMs },
     receiveBytesMax,

@@ -69,7 +69,7 @@ export async function listenForPeers(
   let rest: RequestListener | undefined;
   const muxes: Mux[] = [];
   for (const url of config.listenPeerUrls) {
-    const tls = await tlsOf(url, security.peer, { log, checksRemoteAddress: true });
+    const tls = tlsOf(url, security.peer, { log, checksRemoteAddress: true });
     const mux = new Mux({
       ...(tls && { tls }),
       limits: peerLimits,
@@ -142,7 +142,7 @@ export async function listenForClients(
   const lines: (() => void)[] = [];
   for (const endpoint of clientEndpoints(config)) {
     const { url, secure, insecure, traffic } = endpoint;
-    const tls = await tlsOf(secure ?? url, security.client, { log, checksRemoteAddress: false });
+    const tls = tlsOf(secure ?? url, security.client, { log, checksRemoteAddress: false });
     const mux = new Mux({
       ...(traffic !== "grpc" && serves.http),
       ...(traffic === "grpc" && serves.grpc),
@@ -179,7 +179,7 @@ export async function listenForMetrics(
         "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url",
       );
     }
-    const tls = await tlsOf(url, security.client, { log, checksRemoteAddress: true });
+    const tls = tlsOf(url, security.client, { log, checksRemoteAddress: true });
     const mux = new Mux({
       ...(tls && { tls }),
       handshakes: handshakes.metrics,
@@ -202,7 +202,7 @@ export async function listenForProbes(
   const muxes: Mux[] = [];
   for (const { url, secure, insecure, traffic } of clientEndpoints(config)) {
     if (traffic === "grpc") continue;
-    const tls = await tlsOf(secure ?? url, security.client, { log, checksRemoteAddress: false });
+    const tls = tlsOf(secure ?? url, security.client, { log, checksRemoteAddress: false });
     const mux = new Mux({ onHttp1: answer, ...(tls && { tls, alsoInClear: insecure }) });
     muxes.push(mux);
     await mux.listen(listenAddressOf(url, config));

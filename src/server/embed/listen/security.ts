@@ -42,11 +42,11 @@ export async function prepareSecurity(config: Config, log: Log): Promise<Securit
 }
 
 /** The TLS settings for this URL's listener; undefined without TLS. */
-export async function tlsOf(
+export function tlsOf(
   { scheme, host, port }: ListenUrl,
   info: TlsInfo,
   options: { readonly log: Log; readonly checksRemoteAddress: boolean },
-): Promise<ServerTls | undefined> {
+): ServerTls | undefined {
   if (scheme === "http" || scheme === "unix") return undefined;
   if (isEmptyTls(info)) {
     const address = port === 0 ? host : `${host}:${port}`;

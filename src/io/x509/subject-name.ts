@@ -1,7 +1,7 @@
 // Reads the common name of a certificate's subject from its DER (RFC 5280 §4.1), as Go's crypto/x509 does.
 // Node's text form of a subject is ambiguous for multi-valued and unusual names.
+import { type DerValue, firstIn, partsOf, tags } from "./der.ts";
 
-const versionTag = 0xa0;
 /** The encoding of each string type that a name may have (RFC 5280 §4.1.2.4), by tag. */
 const encodings: ReadonlyMap<number, string> = new Map([
   [0x0c, "utf-8"],
@@ -15,17 +15,12 @@ const encodings: ReadonlyMap<number, string> = new Map([
 /** 2.5.4.3 (RFC 4519 §2.3). */
 const commonNameId = Uint8Array.of(0x55, 0x04, 0x03);
 
-interface Value {
-  readonly tag: number;
-  readonly bytes: Uint8Array;
-}
-
 /** The last common name of the subject, which is the one that counts in Go; empty when it has none. */
 export function commonNameIn(certificate: Uint8Array): string {
-  const [body] = partsOf(only(certificate));
+  const [body] = partsOf(firstIn(certificate));
   const fields = partsOf(body);
   // Version, when given, comes before serial number, algorithm, issuer and validity.
-  const subject = fields[fields[0]?.tag === versionTag ? 5 : 4];
+  const subject = fields[fields[0]?.tag === tags.context ? 5 : 4];
   let name = "";
   for (const set of partsOf(subject)) {
     for (const attribute of partsOf(set)) {
@@ -36,40 +31,13 @@ export function commonNameIn(certificate: Uint8Array): string {
   return name;
 }
 
-const isCommonName = (id: Value | undefined): boolean =>
+const isCommonName = (id: DerValue | undefined): boolean =>
   id?.bytes.length === commonNameId.length &&
   commonNameId.every((octet, at) => id.bytes[at] === octet);
 
-const textOf = ({ tag: kind, bytes }: Value): string => {
+const textOf = ({ tag: kind, bytes }: DerValue): string => {
   const encoding = encodings.get(kind);
   if (encoding === undefined) return "";
   if (encoding === "latin1") return Buffer.from(bytes).toString("latin1");
   return new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
 };
-
-const only = (bytes: Uint8Array): Value | undefined => valuesIn(bytes)[0];
-
-/** Returns the children of a constructed value, and none for a primitive one. */
-const partsOf = (value: Value | undefined): readonly Value[] =>
-  value === undefined || (value.tag & 0x20) === 0 ? [] : valuesIn(value.bytes);
-
-/**
- * Splits consecutive DER values (X.690 §8.1). OpenSSL has parsed the certificate, so the lengths are
- * valid.
- */
-function valuesIn(bytes: Uint8Array): Value[] {
-  const values: Value[] = [];
-  for (let at = 0; at + 2 <= bytes.length;) {
-    const kind = bytes[at]!;
-    let length = bytes[at + 1]!;
-    at += 2;
-    if (length >= 0x80) {
-      const octets = length & 0x7f;
-      length = 0;
-      for (const end = at + octets; at < end; at++) length = length * 256 + (bytes[at] ?? 0);
-    }
-    values.push({ tag: kind, bytes: bytes.subarray(at, at + length) });
-    at += length;
-  }
-  return values;
-}

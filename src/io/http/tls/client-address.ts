@@ -1,0 +1,66 @@
+// Checks that a client's address matches its certificate: by IP address, or by forward or reverse DNS
+// (client/pkg/transport/listener_tls.go, checkCertSAN).
+import { promises as dns } from "node:dns";
+import { errorText } from "../../../base/index.ts";
+import { canonicalIp, type CertificateNames, whyNotValidFor } from "../../x509/index.ts";
+
+/** The DNS lookups that the check needs. */
+export interface Resolver {
+  reverse(address: string): Promise<string[]>;
+  lookup(name: string): Promise<string[]>;
+}
+
+export const systemResolver: Resolver = {
+  // getnameinfo looks into /etc/hosts first, as Go's resolver does.
+  reverse: async (address) => [(await dns.lookupService(address, 0)).hostname],
+  lookup: async (name) => (await dns.lookup(name, { all: true })).map(({ address }) => address),
+};
+
+/** Returns etcd's error text if the certificate does not match `address`, or undefined. */
+export async function whyNotFrom(
+  names: CertificateNames,
+  address: string | undefined,
+  resolver: Resolver,
+): Promise<string | undefined> {
+  const { ipAddresses, dnsNames } = names;
+  if (ipAddresses.length === 0 && dnsNames.length === 0) return undefined;
+  if (address === undefined) return "address @: missing port in address";
+  const host = canonicalIp(address);
+  if (ipAddresses.length > 0) {
+    const why = whyNotValidFor(names, host);
+    if (why === undefined || dnsNames.length === 0) return why;
+  }
+  const failure = await whyNotInDns(host, dnsNames, resolver);
+  if (failure === undefined) return undefined;
+  const list = dnsNames.map((name) => JSON.stringify(name)).join(" ");
+  const reason = failure === "" ? "" : ` (${failure})`;
+  return `tls: ${JSON.stringify(host)} does not match any of DNSNames [${list}]${reason}`;
+}
+
+/** Returns undefined if the host has one of the names. Otherwise the last lookup error, or "". */
+async function whyNotInDns(
+  host: string,
+  dnsNames: readonly string[],
+  resolver: Resolver,
+): Promise<string | undefined> {
+  const names = dnsNames.filter((name) => !name.startsWith("*."));
+  const suffixes = dnsNames.filter((name) => name.startsWith("*.")).map((name) => name.slice(1));
+  let failure = "";
+  const ask = async (question: Promise<string[]>): Promise<string[]> => {
+    try {
+      return await question;
+    } catch (error) {
+      failure = errorText(error);
+      return [];
+    }
+  };
+  for (const name of await ask(resolver.reverse(host))) {
+    const bare = name.replace(/\.$/, "");
+    if (names.includes(bare) || suffixes.some((suffix) => bare.endsWith(suffix))) return undefined;
+  }
+  for (const name of names) {
+    const found = await ask(resolver.lookup(name));
+    if (found.some((address) => canonicalIp(address) === host)) return undefined;
+  }
+  return failure;
+}

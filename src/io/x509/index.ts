@@ -1,0 +1,8 @@
+// io/x509: the verdict on a peer's certificate, by the rules and with the texts of Go's crypto/x509.
+// Listeners, members, proxies, tools and the client all ask here. OpenSSL only checks the signatures.
+export { nameOnlyPem, peerCertificates } from "./certificate.ts";
+export { connectTls, type TlsDialOptions, verifyingServer } from "./connect.ts";
+export { canonicalIp, type CertificateNames, namesOf, whyNotValidFor } from "./host-names.ts";
+export { CertificatePool } from "./pool.ts";
+export { revokedSerials } from "./revocation-list.ts";
+export { CertificateError, verifyChain } from "./verify.ts";
