@@ -50,6 +50,8 @@ export function jsonCalls(endpoint: string): Call {
   return async (path, body) => {
     const begunMs = performance.now();
     const sent = request(`http://${endpoint}${path}`, { method: "POST", agent });
+    let writtenMs = Infinity;
+    sent.once("finish", () => (writtenMs = performance.now()));
     sent.write(JSON.stringify(body));
     // A stream of renewals lasts as long as its request.
     if (!path.endsWith("/keepalive")) sent.end();
@@ -59,8 +61,10 @@ export function jsonCalls(endpoint: string): Call {
       return outcomeOf(await text(response));
     } catch (error) {
       // A client that has waited for a core can meet the close of its idle connection.
+      // A request that was written in time has no excuse.
       const lastUseMs = lastUses.get(sent.socket ?? {}) ?? Infinity;
-      const isLate = lastUseMs < begunMs && performance.now() - lastUseMs >= drainIdleMs;
+      const isLate =
+        lastUseMs < begunMs && Math.min(writtenMs, performance.now()) - lastUseMs >= drainIdleMs;
       if (isLate) return "not sent";
       return (error as NodeJS.ErrnoException).code === "ECONNREFUSED" ? "not sent" : String(error);
     }

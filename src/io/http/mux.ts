@@ -143,9 +143,15 @@ export class Mux {
     this.#isDraining = true;
     const closeIdle = this.#idleCloser();
     closeIdle();
-    const timer = setInterval(closeIdle, drainIdleMs);
+    // Timers fire before sockets are read, so a request that has arrived would not count yet.
+    const timer = setTimeout(() => {
+      setImmediate(() => {
+        closeIdle();
+        timer.refresh();
+      });
+    }, drainIdleMs);
     await new Promise((resolve) => this.#server.close(resolve));
-    clearInterval(timer);
+    clearTimeout(timer);
   }
 
   /**
