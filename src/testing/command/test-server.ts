@@ -1,6 +1,8 @@
 // Unlike Node's spawn, this finds Windows's .cmd files, such as npm.
 import spawn from "cross-spawn";
+import { existsSync } from "node:fs";
 import { constants } from "node:os";
+import { delimiter, join } from "node:path";
 import { startTestCluster } from "../test-cluster.ts";
 import { startTestEtcd } from "../test-etcd.ts";
 import { openControl, type Target } from "./control.ts";
@@ -55,6 +57,11 @@ const interrupted = (): Promise<number> =>
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => resolve(0));
   });
 
+/** execvp(3) reports EACCES for a missing program, too, if it may not search a folder of PATH. */
+const isMissingFromPath = (program: string): boolean =>
+  !program.includes("/") &&
+  !(process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, program)));
+
 /** Runs the command and forwards signals to it. This process ends when the command does. */
 function run(command: readonly string[], variables: Record<string, string>): Promise<number> {
   const [program = "", ...args] = command;
@@ -64,9 +71,11 @@ function run(command: readonly string[], variables: Record<string, string>): Pro
   }
   return new Promise((resolve) => {
     child.once("error", (error: NodeJS.ErrnoException) => {
-      process.stderr.write(`quorate test-server: ${program}: ${error.message}\n`);
+      const isMissing = error.code === "ENOENT" || isMissingFromPath(program);
+      const why = isMissing ? "command not found" : error.message;
+      process.stderr.write(`quorate test-server: ${program}: ${why}\n`);
       // The shell's exit codes for "not found" and "not executable".
-      resolve(error.code === "ENOENT" ? 127 : 126);
+      resolve(isMissing ? 127 : 126);
     });
     child.once("exit", (code, signal) => {
       resolve(code ?? 128 + constants.signals[signal ?? "SIGTERM"]);

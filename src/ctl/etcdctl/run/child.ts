@@ -44,8 +44,7 @@ export function runChild(
 }
 
 function startFailure(program: string, { code }: NodeJS.ErrnoException): string {
-  const isPath = program.includes("/");
-  if (code === "EACCES") return `fork/exec ${program}: permission denied`;
-  if (isPath) return `fork/exec ${program}: no such file or directory`;
-  return `exec: "${program}": executable file not found in $PATH`;
+  // Go's search skips what it may not read or run, for which execvp(3) reports EACCES.
+  if (!program.includes("/")) return `exec: "${program}": executable file not found in $PATH`;
+  return `fork/exec ${program}: ${code === "EACCES" ? "permission denied" : "no such file or directory"}`;
 }
