@@ -13,6 +13,8 @@ export interface RunResult {
   readonly lastEvents: readonly string[];
   readonly simulatedMs: number;
   readonly counts: Readonly<Record<string, number>>;
+  /** The kinds of faults that began, and of calls that succeeded. */
+  readonly kinds: readonly string[];
   /** Set only for plans with `isHistoryKept`. */
   readonly history: readonly HistoryOperation[] | undefined;
 }
@@ -37,6 +39,7 @@ export function runPlan(plan: Plan, options: RunOptions = {}): RunResult {
     lastEvents: violation === undefined ? [] : world.trace.last(),
     simulatedMs: world.loop.nowUs / 1000,
     counts: countsOf(world),
+    kinds: [...Object.keys(world.faults.counts), ...world.clients.answeredKinds],
     history: world.history?.operations,
   };
 }

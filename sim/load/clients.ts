@@ -44,6 +44,8 @@ export class Clients {
   #completions: Completion[] = [];
   answers = 0;
   errors = 0;
+  /** The kinds of calls that have succeeded. */
+  readonly answeredKinds = new Set<string>();
 
   constructor(
     scope: {
@@ -196,6 +198,7 @@ export class Clients {
     const { request, user } = call;
     const why = reply.error?.message;
     if (request.kind !== "login") {
+      if (why === undefined) this.answeredKinds.add(op.action.kind);
       if (why === undefined) this.answers++;
       else this.errors++;
       if (why !== undefined) client.logins.failed(op, why);

@@ -1,12 +1,54 @@
 // The simulator's main search. `npm run sim -- --seed N` repeats a seed, and shows its last events.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runPlan } from "../../sim/run.ts";
+import type { Fault, PlannedAction } from "../../sim/plan.ts";
+import { type RunResult, runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
 import { seedsFrom } from "../seed.ts";
 
-for (const seed of seedsFrom(1, { count: 50 })) {
-  test(`seed ${seed} violates no invariant`, () => {
-    assert.ifError(runPlan(planFrom({ seed })).violation);
-  });
-}
+/** A new kind does not compile until it is listed here. */
+const kinds: Readonly<Record<Fault["kind"] | PlannedAction["kind"], true>> = {
+  crash: true,
+  stop: true,
+  "crash all": true,
+  pause: true,
+  partition: true,
+  "isolate leader": true,
+  "pause leader": true,
+  "slow link": true,
+  reset: true,
+  "slow disk": true,
+  "disk error": true,
+  "clock rate": true,
+  "wall jump": true,
+  damage: true,
+  transfer: true,
+  defragment: true,
+  learner: true,
+  auth: true,
+  put: true,
+  range: true,
+  delete: true,
+  txn: true,
+  compact: true,
+  grant: true,
+  revoke: true,
+  renew: true,
+};
+
+test("the seeds violate no invariant, and together meet every kind of fault and call", async (t) => {
+  const runs: RunResult[] = [];
+  for (const seed of seedsFrom(1, { count: 50 })) {
+    await t.test(`seed ${seed}`, () => {
+      const run = runPlan(planFrom({ seed }));
+      runs.push(run);
+      assert.ifError(run.violation);
+    });
+  }
+  const unmet = Object.keys(kinds).filter((kind) => !runs.some((run) => run.kinds.includes(kind)));
+  // The counts show effects, such as watch events, installed snapshots and repairs.
+  const zero = Object.keys(runs[0]!.counts).filter((name) =>
+    runs.every(({ counts }) => counts[name] === 0),
+  );
+  assert.deepEqual({ unmet, zero }, { unmet: [], zero: [] });
+});
