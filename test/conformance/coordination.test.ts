@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { run } from "../e2e/command.ts";
 import { type Kind, ServerProcess, targetKind } from "../e2e/server-process.ts";
 import { peer } from "../peers/peers.ts";
+import { seedOf } from "../seed.ts";
 
 const waitMillisecondsMax = 240_000;
 
@@ -24,7 +25,13 @@ test("Lock and Election answer as etcd's do, waiting, cancelled, refused and exp
 });
 
 test("of twenty clients no two ever hold one lock, though leases are lost and clients give up", async (t) => {
-  const output = await coordinate(targetKind(), "-mutex", "-clients=20", "-seconds=6");
+  const output = await coordinate(
+    targetKind(),
+    "-mutex",
+    "-clients=20",
+    "-seconds=6",
+    `-seed=${seedOf()}`,
+  );
   t.diagnostic(output.trim().replaceAll("\n", "; "));
   const [, held, lost] = /held (\d+) lost (-?\d+) overlaps 0/.exec(output) ?? [];
   assert.equal(lost, "0", output);

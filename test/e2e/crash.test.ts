@@ -114,6 +114,7 @@ test("the linearizability checker finds faults that are planted in its history",
       `-endpoint=${server.endpoint}`,
       "-seconds=0",
       "-operations=100",
+      `-seed=${seedOf()}`,
       `-plant=${fault}`,
     ];
     const done = await run(peer("linearizable"), args);

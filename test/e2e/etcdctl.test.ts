@@ -196,7 +196,7 @@ test("endpoint hashkv changes with the store", async () => {
   };
   const before = await hash();
   assert.equal(await hash(), before);
-  await ctl("put", "hashed", String(Math.random()));
+  await ctl("put", "hashed", "a value");
   assert.notEqual(await hash(), before);
 });
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { peer } from "../peers/peers.ts";
 import { run } from "./command.ts";
+import { seedOf } from "../seed.ts";
 
 /** The writer's summary of acknowledged operations. */
 export interface Written {
@@ -11,10 +12,12 @@ export interface Written {
 }
 
 const waitMillisecondsMax = 120_000;
+/** Each history of a test file gets another seed. */
+let histories = 0;
 
 /** Writes a piece of history. `flags` are handover's own. */
 export async function write(endpoint: string, ...flags: string[]): Promise<Written> {
-  const args = [`-endpoint=${endpoint}`, ...flags];
+  const args = [`-endpoint=${endpoint}`, `-seed=${seedOf() + histories++}`, ...flags];
   const done = await run(peer("handover"), args, { waitMillisecondsMax });
   assert.equal(done.code, 0, done.stderr);
   return JSON.parse(done.stdout);

@@ -7,9 +7,18 @@ import { write } from "../handover.ts";
 import { type Kind, ServerProcess } from "../server-process.ts";
 
 /** Saves `KIND.db`, a snapshot, and `KIND`, the data directory of the stopped member, in `folder`. */
-export async function makeSamples(kind: Kind, folder: string): Promise<void> {
+export async function makeSamples(
+  kind: Kind,
+  folder: string,
+  { operations = 400, kept = 60 } = {},
+): Promise<void> {
   await using server = await ServerProcess.start({ kind });
-  await write(server.endpoint, "-operations=400", "-compact-every=150", "-history=60");
+  await write(
+    server.endpoint,
+    `-operations=${operations}`,
+    `-compact-every=${(3 * operations) / 8}`,
+    `-history=${kept}`,
+  );
   const saved = await etcdctl(server.endpoint, ["snapshot", "save", join(folder, `${kind}.db`)]);
   assert.equal(saved.code, 0, saved.stderr);
   await server.end("SIGTERM");

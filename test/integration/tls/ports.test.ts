@@ -1,4 +1,4 @@
-// Every client tries every port, on our in-process listener and on etcd with the same files and flags.
+// Every client tries every port, on our in-process listener and on real members with the same files and flags.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { configFrom, parseFlags } from "../../../src/server/embed/index.ts";
 import { silentLog } from "../../../src/io/host/index.ts";
 import { Mux, ServerTls } from "../../../src/io/http/index.ts";
-import { freePorts, ServerProcess } from "../../e2e/server-process.ts";
+import { bothKinds, freePorts, type Kind, ServerProcess } from "../../e2e/server-process.ts";
 import { type Client, type PortCase, portCases } from "./cases.ts";
 import { type TestCertificates, makeTestCertificates } from "./test-certificates.ts";
 import { CertificateFolder } from "./certificates.ts";
@@ -69,8 +69,8 @@ async function ourVerdicts(one: PortCase): Promise<Verdicts> {
   }
 }
 
-/** Real etcd with a case of the client port, or of the metrics port, and a peer case at once. */
-async function etcdVerdicts(client: PortCase, peer: PortCase): Promise<Verdicts[]> {
+/** A real member with a case of the client port, or of the metrics port, and a peer case at once. */
+async function memberVerdicts(kind: Kind, client: PortCase, peer: PortCase): Promise<Verdicts[]> {
   const [clientPort = 0, peerPort = 0, metricsPort = 0] = await freePorts(3);
   const [plain = 0] = await freePorts(1);
   const data = mkdtempSync(join(tmpdir(), "quorate-tls-etcd-"));
@@ -87,7 +87,7 @@ async function etcdVerdicts(client: PortCase, peer: PortCase): Promise<Verdicts[
     ...new Set([...flagsOf(client, certs), ...flagsOf(peer, certs)]),
   ];
   try {
-    await using _server = await ServerProcess.start({ kind: "etcd", flags, parent: data });
+    await using _server = await ServerProcess.start({ kind, flags, parent: data });
     const port = client.port === "metrics" ? metricsPort : clientPort;
     return [await everybody(port, client), await everybody(peerPort, peer)];
   } finally {
@@ -105,25 +105,26 @@ test("every port accepts exactly the clients that it should", async (context) =>
   assert.ok(cases.client >= 120 && cases.peer >= 80 && cases.metrics >= 40, "none was lost");
 });
 
-// This tests the table of cases against Go's etcd, and none of our code.
-test("etcd accepts and refuses the same clients", async () => {
-  const all = portCases(certs);
-  const clients = all.filter(({ port, etcdDies }) => port !== "peer" && etcdDies !== true);
-  const peers = all.filter(({ port }) => port === "peer");
-  const plainPeers = peers.filter(isPlain);
-  // Two cases share one start, so their flags must not affect each other.
-  for (const [at, client] of clients.entries()) {
-    const peer = plainPeers[at % plainPeers.length]!;
-    const [first, second] = await etcdVerdicts(client, peer);
-    assert.deepEqual(first, expected(client), client.name);
-    if (isPlain(client)) assert.deepEqual(second, expected(peer), peer.name);
-  }
-  for (const peer of peers) {
-    if (isPlain(peer)) continue;
-    const [, second] = await etcdVerdicts(clients[0]!, peer);
-    assert.deepEqual(second, expected(peer), peer.name);
-  }
-});
+// Go's etcd proves the table. Our own process can run on another Node than this test.
+for (const kind of bothKinds)
+  test(`a member accepts and refuses the same clients (${kind})`, async () => {
+    const all = portCases(certs);
+    const clients = all.filter(({ port, etcdDies }) => port !== "peer" && etcdDies !== true);
+    const peers = all.filter(({ port }) => port === "peer");
+    const plainPeers = peers.filter(isPlain);
+    // Two cases share one start, so their flags must not affect each other.
+    for (const [at, client] of clients.entries()) {
+      const peer = plainPeers[at % plainPeers.length]!;
+      const [first, second] = await memberVerdicts(kind, client, peer);
+      assert.deepEqual(first, expected(client), client.name);
+      if (isPlain(client)) assert.deepEqual(second, expected(peer), peer.name);
+    }
+    for (const peer of peers) {
+      if (isPlain(peer)) continue;
+      const [, second] = await memberVerdicts(kind, clients[0]!, peer);
+      assert.deepEqual(second, expected(peer), peer.name);
+    }
+  });
 
 /** Whether the case has no flag that applies to every port. */
 const isPlain = ({ flags }: PortCase): boolean => flags.every((flag) => !/tls-|cipher/.test(flag));
