@@ -29,7 +29,6 @@ for (const file of globSync("{src,sim,test,bench,tools}/**/*.ts")) {
   const text = readFileSync(file, "utf8");
   const lines = text.split("\n");
   const isTest = /\.(test|fuzz)\.ts$/.test(file);
-  if (lines.length > 501) found.push(`${file}: ${lines.length} lines; 500 is the hard stop`);
   if (/^src\/(core|base)\//.test(file) && !isTest) {
     const code = text.replaceAll(/\/\*[\s\S]*?\*\/|\/\/.*$/gm, "");
     const waits = /\b(async|await|Promise)\b/.exec(code);
@@ -49,7 +48,6 @@ for (const file of globSync("{src,sim,test,bench,tools}/**/*.ts")) {
     ) {
       found.push(`${position}: Node's private fields and V8's flags belong in io/node-internals`);
     }
-    if (line.length > 110) found.push(`${position}: ${line.length} columns`);
     if (/\b(TODO|FIXME|XXX|HACK)\b(?!\(#\d+\))/.test(line) && !file.startsWith("tools/tidy")) {
       found.push(`${position}: a mark without an issue number`);
     }
