@@ -140,6 +140,10 @@ export class FileBackend implements Backend {
     this.#newCheckpointSum = sum;
     this.commit(() => {});
   }
+  /** See `Database.stampedTxid`. */
+  get stampedTxid(): number {
+    return this.#database.stampedTxid;
+  }
   /** Commits since it was opened. */
   get commits(): number {
     return this.#commits;

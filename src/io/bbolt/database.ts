@@ -46,6 +46,7 @@ export class Database {
   readonly #loader: PageLoader;
   readonly #sums: PageSums | undefined;
   #hasTrustedSums = false;
+  #isStamped = false;
   readonly #options: DatabaseOptions;
   #view: View;
   /** Until the walk of `#unlisted` has ended, it knows only the pages that our commits have freed. */
@@ -94,6 +95,7 @@ export class Database {
     if (sumsPath === undefined) return undefined;
     const sums = new PageSums(disk, sumsPath, meta.pageBytes);
     const chain = readStamp(file, "sums", meta);
+    this.#isStamped = chain !== undefined;
     this.#hasTrustedSums = sums.load(chain === undefined ? undefined : { txid: meta.txid, chain });
     return sums;
   }
@@ -151,6 +153,10 @@ export class Database {
   /** Whether the sidecar's checksums matched this state. If not, they are computed as pages are read. */
   get hasTrustedSums(): boolean {
     return this.#hasTrustedSums;
+  }
+  /** The last transaction, or 0 if another program than a member of ours has committed it. */
+  get stampedTxid(): number {
+    return this.#isStamped ? this.meta.txid : 0;
   }
   /** Reads the `checkpointSum` of the last commit. Another program's commit has none. */
   readCheckpointSum(): number | undefined {
@@ -446,6 +452,7 @@ export class Database {
   }
 
   #adopt(commit: Commit): void {
+    this.#isStamped = this.#sums !== undefined;
     this.#previousHighWater = this.meta.highWater;
     this.#view = new View(this.#pager, commit.meta);
   }

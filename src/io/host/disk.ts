@@ -27,6 +27,12 @@ export interface FileStat {
   readonly mode: number;
   /** Device and inode: equal for two paths exactly when they are one file. */
   readonly identity: string;
+  /** The inode's number, ctime and mtime. A copy can preserve only the last. Not on a disk in memory. */
+  readonly inode?: {
+    readonly number: number;
+    readonly changedWallMs: number;
+    readonly modifiedWallMs: number;
+  };
 }
 
 export interface Extent {

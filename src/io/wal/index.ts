@@ -4,14 +4,17 @@
 export { emptyHardState, isEmptyHardState } from "./record.ts";
 export {
   newestSnapshotEntry,
+  readIdentity,
   readWal,
   validSnapshotEntries,
   verifyWal,
   type WalContent,
+  type WalIdentity,
   type WalLocation,
 } from "./read.ts";
 export { createWal, openOrRepairWal, openWal, repairWal } from "./wal-files.ts";
 export { walExists } from "./segment-name.ts";
+export { dropForeignMark } from "./synced-mark.ts";
 export { type Wal } from "./wal.ts";
 export { isWalError, WalError, type WalErrorCode } from "./wal-error.ts";
 export type { WalMeter, WalOptions } from "./wal-options.ts";

@@ -83,7 +83,7 @@ export class LogWriter {
     if (options.unsafeNoFsync === true) removeSyncedMark(disk, directory);
     else if (options.keepsMark === true) {
       const failed = (error: unknown): void => this.#fail(error, noWaiters);
-      this.#mark = SyncedMark.open(disk, directory, options.clock, failed);
+      this.#mark = SyncedMark.open(options, failed);
     }
   }
 

@@ -1,15 +1,23 @@
 // Reads a log: completely for a starting member, only its snapshots, or only to verify it.
-import { equalBytes } from "../../base/index.ts";
+import { equalBytes, type Id64 } from "../../base/index.ts";
 import {
   decodeEntry,
   decodeHardState,
+  decodeMetadata,
   decodeWalSnapshot,
   type Entry,
   type HardState,
   MalformedError,
   type WalSnapshot,
 } from "../../core/proto/index.ts";
-import { type Disk, type DiskFile, isDiskError, type Log, silentLog } from "../host/index.ts";
+import {
+  type Disk,
+  DiskError,
+  type DiskFile,
+  isDiskError,
+  type Log,
+  silentLog,
+} from "../host/index.ts";
 import { emptyHardState, RecordType } from "./record.ts";
 import { RecordDecoder } from "./record-decoder.ts";
 import { listSegments, type SegmentName, segmentsFrom } from "./segment-name.ts";
@@ -161,6 +169,27 @@ function reading<Result>(
     return read(new RecordDecoder(files, readSyncedMark(disk, directory), skims));
   } finally {
     for (const file of files) file.close();
+  }
+}
+
+export interface WalIdentity {
+  readonly id: Id64;
+  readonly clusterId: Id64;
+}
+
+/** The member that a log belongs to. Undefined if there is no log, or its head cannot be read. */
+export function readIdentity(location: WalLocation): WalIdentity | undefined {
+  try {
+    const segments = listSegments(location.disk, location.directory, silentLog);
+    return reading(location, segments.slice(-1), (decoder) => {
+      while (decoder.next() && decoder.type === RecordType.crc) decoder.acceptCrc();
+      if (decoder.type !== RecordType.metadata) return undefined;
+      const { nodeID, clusterID } = strictly("metadata", decoder, decodeMetadata);
+      return { id: nodeID, clusterId: clusterID };
+    });
+  } catch (error) {
+    if (error instanceof WalError || error instanceof DiskError) return undefined;
+    throw error;
   }
 }
 

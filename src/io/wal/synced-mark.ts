@@ -1,5 +1,6 @@
 // Records how far the log is durable, in a *.tmp file that etcd ignores. Damage below the mark cannot
-// be a torn write, so it is never cut off.
+// be a torn write, so it is never cut off. A copy of a running member may read the mark later than the
+// log, so a mark counts only in the file that the member wrote it to.
 import { crc32c } from "../../base/index.ts";
 import {
   type Cancel,
@@ -7,15 +8,25 @@ import {
   type Disk,
   DiskError,
   type DiskFile,
+  type FileStat,
   isOutOfSpace,
   unlinkIfThere,
 } from "../host/index.ts";
+import type { WalOptions } from "./wal-options.ts";
 
 /** The log position up to which everything was synced. */
 export interface SyncedPosition {
   /** Name of the segment. */
   readonly segment: string;
   readonly offset: number;
+}
+
+interface Mark extends SyncedPosition {
+  /** The number of the inode that the mark was written to, and the time. */
+  readonly inode: number;
+  readonly wallMs: number;
+  /** The database had committed this transaction by then. */
+  readonly databaseTxid: number;
 }
 
 const fileName = "synced.mark.tmp";
@@ -25,12 +36,18 @@ const slotBytes = 512;
 const syncIntervalMs = 1000;
 /** The mark lags the log by this much, so that no write waits for it. */
 const writeIntervalMs = 100;
+/** A file that changed this long after its mark was written has been overwritten by another program. */
+const changeDelayMsMax = 2 * syncIntervalMs;
+/** A write sets both times of a file. `cp -a` sets one of them back. */
+const timesApartMsMax = 20;
 
 export const markPath = (directory: string): string => `${directory}/${fileName}`;
 
 export class SyncedMark {
   readonly #file: DiskFile;
   readonly #clock: Clock;
+  readonly #inode: number;
+  readonly #databaseTxid: WalOptions["databaseTxid"];
   readonly #onError: (error: Error) => void;
   /** The synced position that has not been written to the mark yet. */
   #ahead: SyncedPosition | undefined;
@@ -41,8 +58,14 @@ export class SyncedMark {
   #isSyncing = false;
   #isOver = false;
 
-  private constructor(file: DiskFile, clock: Clock, onError: (error: Error) => void) {
-    this.#file = file;
+  private constructor(
+    { disk, directory, clock, databaseTxid }: WalOptions,
+    onError: (error: Error) => void,
+  ) {
+    if (readSyncedMark(disk, directory) === undefined) removeSyncedMark(disk, directory);
+    this.#file = disk.open(markPath(directory), { create: true });
+    this.#inode = disk.stat(markPath(directory))?.inode?.number ?? 0;
+    this.#databaseTxid = databaseTxid;
     this.#clock = clock;
     this.#onError = onError;
   }
@@ -51,14 +74,9 @@ export class SyncedMark {
    * Returns undefined if the file cannot be opened; the log works without it. `onError` reports a failed
    * sync, because such a disk may lose other writes too.
    */
-  static open(
-    disk: Disk,
-    directory: string,
-    clock: Clock,
-    onError: (error: Error) => void,
-  ): SyncedMark | undefined {
+  static open(options: WalOptions, onError: (error: Error) => void): SyncedMark | undefined {
     try {
-      return new SyncedMark(disk.open(markPath(directory), { create: true }), clock, onError);
+      return new SyncedMark(options, onError);
     } catch (error) {
       if (error instanceof DiskError) return undefined;
       throw error;
@@ -86,8 +104,15 @@ export class SyncedMark {
     const nowMs = this.#clock.nowMs();
     this.#writtenMs = nowMs;
     this.#slot = 1 - this.#slot;
+    const wallMs = Math.floor(this.#clock.wallMs());
+    const mark = {
+      ...position,
+      inode: this.#inode,
+      wallMs,
+      databaseTxid: this.#databaseTxid?.() ?? 0,
+    };
     try {
-      this.#file.write(encodeMark(position), this.#slot * slotBytes);
+      this.#file.write(encodeMark(mark), this.#slot * slotBytes);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       return this.#giveUp();
@@ -116,24 +141,56 @@ export class SyncedMark {
   }
 }
 
-function encodeMark({ segment, offset }: SyncedPosition): Buffer {
-  const text = `${segment} ${offset} `;
-  const sum = crc32c(0, Buffer.from(text, "latin1"), 0, text.length);
-  return Buffer.from(`${text}${sum.toString(16)}\n`, "latin1");
-}
+const withSum = (text: string): string =>
+  `${text} ${crc32c(0, Buffer.from(`${text} `, "latin1"), 0, text.length + 1).toString(16)}`;
 
-function decodeMark(bytes: Uint8Array): SyncedPosition | undefined {
+/** Version 0.3.0 reads and writes only the first three words. */
+const lineOf = ({ segment, offset, inode, wallMs, databaseTxid }: Mark): string =>
+  withSum(`${withSum(`${segment} ${offset}`)} ${inode} ${wallMs} ${databaseTxid}`);
+
+const encodeMark = (mark: Mark): Buffer => Buffer.from(`${lineOf(mark)}\n`, "latin1");
+
+function decodeMark(bytes: Uint8Array): Mark | undefined {
   const line = Buffer.from(bytes).toString("latin1").split("\n", 1)[0]!;
-  const [segment = "", offset = "", sum = ""] = line.split(" ");
-  const text = `${segment} ${offset} `;
-  const expected = crc32c(0, Buffer.from(text, "latin1"), 0, text.length).toString(16);
-  return sum === expected ? { segment, offset: Number(offset) } : undefined;
+  const [segment = "", ...words] = line.split(" ");
+  const [offset = 0, , inode = 0, wallMs = 0, databaseTxid = 0] = words.map(Number);
+  const mark = { segment, offset, inode, wallMs, databaseTxid };
+  return lineOf(mark) === line ? mark : undefined;
 }
 
-/** Returns the later position of the two slots, or undefined if neither can be read. */
-export function readSyncedMark(disk: Disk, directory: string): SyncedPosition | undefined {
+const isCopy = (mark: Mark, { inode }: FileStat): boolean =>
+  inode !== undefined &&
+  (inode.number !== mark.inode ||
+    inode.changedWallMs > mark.wallMs + changeDelayMsMax ||
+    inode.changedWallMs > inode.modifiedWallMs + timesApartMsMax);
+
+/** Returns undefined if the mark is missing, unreadable or a copy. */
+export function readSyncedMark(disk: Disk, directory: string): Mark | undefined {
+  const stat = disk.stat(markPath(directory));
+  if (stat === undefined) return undefined;
+  const mark = readLaterSlot(disk, markPath(directory));
+  return mark === undefined || isCopy(mark, stat) ? undefined : mark;
+}
+
+/**
+ * Removes a mark that proves nothing about this log. If the database is older than the mark says, a copy
+ * was put back over the directory, or another program has run on it. Call it before the log is read.
+ */
+export function dropForeignMark(
+  { disk, directory, log }: Pick<WalOptions, "disk" | "directory" | "log">,
+  databaseTxid: number,
+): void {
   const path = markPath(directory);
-  if (disk.stat(path) === undefined) return undefined;
+  if (disk.stat(path) === undefined) return;
+  const mark = readSyncedMark(disk, directory);
+  if (mark !== undefined && mark.databaseTxid <= databaseTxid) return;
+  log?.info("the synced mark was not written for these files; reading the log by etcd's rules", {
+    path,
+  });
+  removeSyncedMark(disk, directory);
+}
+
+function readLaterSlot(disk: Disk, path: string): Mark | undefined {
   const bytes = new Uint8Array(2 * slotBytes);
   try {
     const file = disk.open(path, { readOnly: true });

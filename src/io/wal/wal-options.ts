@@ -27,6 +27,8 @@ export interface WalOptions {
   readonly unsafeNoFsync?: boolean;
   /** Keeps a file that records how far the log was synced, to distinguish damage from a torn write. */
   readonly keepsMark?: boolean;
+  /** The database's last transaction, which the mark records for `dropForeignMark`. */
+  readonly databaseTxid?: (() => number) | undefined;
   /**
    * Retries a write that hits a full disk, and acknowledges nothing meanwhile. Otherwise such a write
    * fails the log.

@@ -38,6 +38,7 @@ function statOf(path: string): FileStat | undefined {
     isDirectory: found.isDirectory(),
     mode: found.mode & 0o7777,
     identity: `${found.dev}:${found.ino}`,
+    inode: { number: found.ino, changedWallMs: found.ctimeMs, modifiedWallMs: found.mtimeMs },
   };
 }
 

@@ -14,7 +14,7 @@ import {
 import type { NetworkMeters } from "../../metrics/index.ts";
 import { id64Hex, errorText } from "../../../base/index.ts";
 import type { Snapshotter } from "../../../io/snap/index.ts";
-import { walExists, type WalMeter } from "../../../io/wal/index.ts";
+import { dropForeignMark, walExists, type WalMeter } from "../../../io/wal/index.ts";
 import {
   type Booted,
   bootstrap,
@@ -124,6 +124,10 @@ async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
       "discovery token is ignored since cluster already initialized; valid logs are found";
     log.warn(warning, { "wal-dir": walDirectory });
   }
+  // An empty database was lost, not put back, and the mark must show whether the log is whole.
+  if (!isNew && new ClusterRecords(backend.host.backend).consistentIndex() > 0) {
+    dropForeignMark({ disk: host.disk, directory: walDirectory, log }, backend.stampedTxid);
+  }
   return bootstrap({
     disk: host.disk,
     clock: host.clock,
@@ -132,6 +136,7 @@ async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
     sha1,
     walDirectory,
     walMeter,
+    databaseTxid: () => backend.stampedTxid,
     name: config.name,
     initialCluster: founding.initialCluster,
     initialClusterState: config.initialClusterState,

@@ -50,6 +50,10 @@ export class OpenedBackend {
     return this.#host;
   }
 
+  get stampedTxid(): number {
+    return this.#file.stampedTxid;
+  }
+
   setBeforeCommit(hook: () => void): void {
     this.#beforeCommit = hook;
     this.#file.setBeforeCommit(hook);

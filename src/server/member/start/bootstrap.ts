@@ -36,6 +36,7 @@ export interface BootstrapOptions {
   readonly failpoint?: Failpoint | undefined;
   readonly walDirectory: string;
   readonly walMeter?: WalMeter | undefined;
+  readonly databaseTxid?: WalOptions["databaseTxid"];
   readonly name: string;
   readonly initialCluster: string;
   readonly initialClusterState: "new" | "existing";
@@ -84,6 +85,7 @@ export function bootstrap(options: BootstrapOptions): Booted {
     failpoint: options.failpoint,
     unsafeNoFsync: options.unsafeNoFsync,
     keepsMark: true,
+    databaseTxid: options.databaseTxid,
     waitsForSpace: true,
     ...options.walSizes,
   };
