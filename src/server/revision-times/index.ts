@@ -3,3 +3,4 @@
 // The record is bounded, lives outside etcd's files, and never delays or stops the member.
 export { RevisionTimes } from "./revision-times.ts";
 export { isExact, type Timeline } from "./timeline.ts";
+export { recordSum } from "./anchors.ts";

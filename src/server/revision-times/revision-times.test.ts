@@ -21,10 +21,15 @@ const clock = {
 };
 
 /** Entry N makes revision N. Entries from 100,000 on are of term 2. */
-function open(name: string, clusterId = 1n): RevisionTimes {
+function open(
+  name: string,
+  clusterId = 1n,
+  recordSum = (revision: number): number | undefined => revision,
+): RevisionTimes {
   const parts = { path: join(folder, name), clusterId, electionMs: 1000, clock, log: silentLog };
   return new RevisionTimes({
     ...parts,
+    recordSum,
     disk: nodeHost.disk,
     termAt: (at) => (at < 100_000 ? 1 : 2),
   });
@@ -97,7 +102,7 @@ test("a damaged file counts up to the damage, and another cluster's not at all",
   lead(first, 2, 6);
   await first.close();
   const bytes = readFileSync(join(folder, "damaged"));
-  bytes[bytes.length / 2]! ^= 1;
+  bytes[2.5 * 36]! ^= 1;
   writeFileSync(join(folder, "damaged"), bytes);
   const [own, foreign] = [open("damaged"), open("damaged", 2n)];
   assert.deepEqual(own.timeline.spans, first.timeline.spans.slice(0, 2));
@@ -111,4 +116,23 @@ test("a file that cannot be used stops nothing", async () => {
   lead(times, 2, 3);
   await times.close();
   assert.ok(knows(times, 3));
+});
+
+test("times are kept only as far as the store has the records that they were saved with", async () => {
+  for (let last = 10; last <= 500; last += 10) {
+    const times = open("histories");
+    lead(times, Math.max(2, last - 9), last);
+    await times.close();
+  }
+  const saved = readFileSync(join(folder, "histories"));
+  const keptWith = async (sumOf: (revision: number) => number | undefined): Promise<number> => {
+    writeFileSync(join(folder, "histories"), saved);
+    const times = open("histories", 1n, sumOf);
+    await times.close();
+    return times.timeline.lastRevision;
+  };
+  assert.equal(await keptWith((at) => (at < 400 ? undefined : at)), 500, "compacted");
+  assert.equal(await keptWith((at) => (at > 475 ? undefined : at)), 470, "put back");
+  assert.equal(await keptWith((at) => (at === 480 ? 0 : at)), 470, "written again");
+  assert.equal(await keptWith(() => 0), 1, "another cluster with the same id");
 });

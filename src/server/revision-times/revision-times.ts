@@ -2,7 +2,8 @@
 import { type Id64, id64Low } from "../../base/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { Cancel, Clock, Disk, Log } from "../../io/host/index.ts";
-import { type Span, Timeline } from "./timeline.ts";
+import { type Anchor, confirmedAnchors, withAnchor } from "./anchors.ts";
+import { emptyRevision, Timeline } from "./timeline.ts";
 import { TimesFile } from "./times-file.ts";
 
 interface Deps {
@@ -11,6 +12,8 @@ interface Deps {
   readonly electionMs: number;
   /** The term of a log entry. */
   readonly termAt: (index: number) => number | undefined;
+  /** See `recordSum`. */
+  readonly recordSum: (revision: number) => number | undefined;
   readonly clock: Clock;
   readonly disk: Disk;
   readonly log: Log;
@@ -44,11 +47,13 @@ export class RevisionTimes {
   #cancelSave: Cancel | undefined;
   #saving = Promise.resolve();
   #hasWarned = false;
+  #anchors: Anchor[] = [];
+  #anchoredRevision = 0;
 
   constructor(deps: Deps) {
     this.#deps = deps;
     this.#file = new TimesFile(deps.disk, deps.path, id64Low(deps.clusterId));
-    this.timeline = new Timeline(this.#load());
+    this.timeline = this.#load();
   }
 
   /** Takes a peer's message. Only an append has the leader's own commit index; a heartbeat's may be lower. */
@@ -84,6 +89,21 @@ export class RevisionTimes {
     if (isLeader) this.#sightings.saw(term, committedIndex, wallMs);
   }
 
+  /** Ties the times so far to the store's history. A stop calls it before the database is closed. */
+  anchor(): void {
+    const revision = this.#revision;
+    if (revision === this.#anchoredRevision) return;
+    this.#anchoredRevision = revision;
+    try {
+      const sum = this.#deps.recordSum(revision);
+      if (sum === undefined) return;
+      this.#anchors = withAnchor(this.#anchors, { revision, sum });
+      this.#unsavedFrom = Math.min(this.#unsavedFrom, this.timeline.spans.length);
+    } catch (error) {
+      this.#warn(error);
+    }
+  }
+
   /** To be called after the member's last turn. */
   async close(): Promise<void> {
     await this.#saving;
@@ -92,12 +112,17 @@ export class RevisionTimes {
     this.#file.close();
   }
 
-  #load(): Span[] {
+  #load(): Timeline {
     try {
-      return this.#file.read();
+      const { spans, anchors } = this.#file.read();
+      const timeline = new Timeline(spans);
+      this.#anchors = confirmedAnchors(anchors, this.#deps.recordSum);
+      // A file of an earlier version has no anchors, and is kept.
+      if (anchors.length > 0) timeline.forgetAfter(this.#anchors.at(-1)?.revision ?? emptyRevision);
+      return timeline;
     } catch (error) {
       this.#warn(error);
-      return [];
+      return new Timeline();
     }
   }
 
@@ -112,12 +137,15 @@ export class RevisionTimes {
   }
 
   async #save(): Promise<void> {
+    this.anchor();
     for (;;) {
       const from = Math.min(this.#unsavedFrom, this.timeline.takeChangedFrom());
       if (from === Infinity) return;
       this.#unsavedFrom = from;
       const spans = this.timeline.spans.slice(from, from + spansPerWrite);
-      const error = await new Promise((done) => this.#file.write(from, spans, done));
+      const error = await new Promise((done) =>
+        this.#file.write(from, { spans, anchors: this.#anchors }, done),
+      );
       if (error !== undefined) return this.#warn(error);
       if (spans.length < spansPerWrite) break;
       this.#unsavedFrom = from + spans.length;

@@ -11,7 +11,7 @@ export interface Span {
 }
 
 /** Revision 1 is the empty store: no change made it. */
-const emptyRevision = 1;
+export const emptyRevision = 1;
 const secondMs = 1000;
 /** One second of changes, and the time that the first of them took to commit. */
 const exactWidthMs = 2000;

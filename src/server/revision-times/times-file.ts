@@ -1,11 +1,18 @@
 // member/db.times: one fixed-size record a span, four float64 and a checksum. Each record is true by itself,
-// so the file needs no sync. Reading stops at the first record that is damaged or does not fit.
+// so the file needs no sync. The spans end at the first that is damaged or does not fit.
+// The anchors follow the spans, in records whose first field is 0. Version 0.3.0 stops reading there.
 import { crc32c } from "../../base/index.ts";
 import { type Disk, type DiskFile, existsOn, type Synced } from "../../io/host/index.ts";
+import { type Anchor, anchorsMax } from "./anchors.ts";
 import { type Span, spansMax } from "./timeline.ts";
 
 const fieldsBytes = 32;
 const recordBytes = fieldsBytes + 4;
+
+export interface StoredTimes {
+  readonly spans: Span[];
+  readonly anchors: Anchor[];
+}
 
 export class TimesFile {
   readonly #disk: Disk;
@@ -21,13 +28,14 @@ export class TimesFile {
     this.#seed = seed;
   }
 
-  read(): Span[] {
-    if (!existsOn(this.#disk, this.#path)) return [];
+  read(): StoredTimes {
+    if (!existsOn(this.#disk, this.#path)) return { spans: [], anchors: [] };
     const file = this.#open();
-    const bytes = new Uint8Array(Math.min(this.#sizeBytes, spansMax * recordBytes));
+    const bytes = new Uint8Array(Math.min(this.#sizeBytes, (spansMax + anchorsMax) * recordBytes));
     const length = file.readInto(bytes, 0, bytes.length, 0);
     const view = new DataView(bytes.buffer);
     const spans: Span[] = [];
+    const anchors: Anchor[] = [];
     for (let at = 0; at + recordBytes <= length; at += recordBytes) {
       const span = {
         firstRevision: view.getFloat64(at),
@@ -35,21 +43,31 @@ export class TimesFile {
         earliestMs: view.getFloat64(at + 16),
         latestMs: view.getFloat64(at + 24),
       };
-      if (view.getUint32(at + fieldsBytes) !== this.#checksum(bytes, at)) break;
-      if (!follows(span, spans.at(-1))) break;
-      spans.push(span);
+      if (view.getUint32(at + fieldsBytes) !== this.#checksum(bytes, at)) continue;
+      if (span.firstRevision === 0) {
+        anchors.push({ revision: view.getFloat64(at + 8), sum: view.getFloat64(at + 16) });
+      } else if (at === spans.length * recordBytes && follows(span, spans.at(-1))) spans.push(span);
     }
-    return spans;
+    return { spans, anchors };
   }
 
-  /** Makes `spans` the end of the file, from record `position` on. One write at a time. */
-  write(position: number, spans: readonly Span[], done: Synced): void {
+  /** Makes these spans and anchors the end of the file, from record `position` on. One write at a time. */
+  write(position: number, { spans, anchors }: StoredTimes, done: Synced): void {
     const start = position * recordBytes;
-    const end = start + spans.length * recordBytes;
+    const bytes = this.#encode([
+      ...spans.map((one) => [one.firstRevision, one.lastRevision, one.earliestMs, one.latestMs]),
+      // Without a span before them, 0.3.0 would take the first anchor for one.
+      ...(position + spans.length > 0 ? anchors : []).map(({ revision, sum }) => [
+        0,
+        revision,
+        sum,
+      ]),
+    ]);
+    const end = start + bytes.length;
     try {
       const file = this.#open();
       this.#sizeBytes = Math.max(this.#sizeBytes, end);
-      file.writeInBackground(this.#encode(spans), start, (error) => {
+      file.writeInBackground(bytes, start, (error) => {
         if (error !== undefined || end === this.#sizeBytes) return done(error);
         this.#sizeBytes = end;
         file.truncateInBackground(end, done);
@@ -71,15 +89,12 @@ export class TimesFile {
     return this.#file;
   }
 
-  #encode(spans: readonly Span[]): Uint8Array {
-    const bytes = new Uint8Array(spans.length * recordBytes);
+  #encode(records: readonly (readonly number[])[]): Uint8Array {
+    const bytes = new Uint8Array(records.length * recordBytes);
     const view = new DataView(bytes.buffer);
     let at = 0;
-    for (const span of spans) {
-      view.setFloat64(at, span.firstRevision);
-      view.setFloat64(at + 8, span.lastRevision);
-      view.setFloat64(at + 16, span.earliestMs);
-      view.setFloat64(at + 24, span.latestMs);
+    for (const fields of records) {
+      for (const [index, field] of fields.entries()) view.setFloat64(at + 8 * index, field);
       view.setUint32(at + fieldsBytes, this.#checksum(bytes, at));
       at += recordBytes;
     }

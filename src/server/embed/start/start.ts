@@ -14,7 +14,7 @@ import {
   type MemberDeps,
   watchSpace,
 } from "../../member/index.ts";
-import { RevisionTimes } from "../../revision-times/index.ts";
+import { recordSum, RevisionTimes } from "../../revision-times/index.ts";
 import { monitorLeader, type Services } from "../../rpc/index.ts";
 import { openCredentials, type TokenClock } from "../features/auth-token.ts";
 import { awaitCluster } from "./await-cluster.ts";
@@ -144,7 +144,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   clients.logReady();
   backup?.start(member, served.methods, metrics.registry);
   const opened = [peers, probes, login, times];
-  const running = { member, admitted, background, drain, backup };
+  const running = { member, admitted, background, drain, backup, times };
   const parts = { ...running, opened, closeMethods, directoryLock };
   return { member, stop: (how) => stopMember(listening, parts, how) };
 }
@@ -194,11 +194,18 @@ async function checkInitially(member: EtcdMember, log: Log): Promise<void> {
 }
 
 /** Opens the member's record of when its revisions were made. */
-const openRevisionTimes = ({ config, host, log, booted }: TransportDeps): RevisionTimes =>
+const openRevisionTimes = ({
+  config,
+  host,
+  log,
+  booted,
+  backend,
+}: Omit<ServerDeps, "times">): RevisionTimes =>
   new RevisionTimes({
     path: join(config.dataDirectory, "member", "db.times"),
     clusterId: booted.clusterId,
     electionMs: config.electionMs,
+    recordSum: (revision) => recordSum(backend.host.backend, revision),
     termAt: (index) => booted.storage.term(index),
     clock: host.clock,
     disk: host.disk,

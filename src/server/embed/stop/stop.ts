@@ -12,6 +12,7 @@ interface Parts {
   readonly background: { readonly alive: NodeJS.Timeout; stop(): void };
   readonly drain: ClientDrain;
   readonly backup: { stop(): Promise<unknown> } | undefined;
+  readonly times: { anchor(): void };
   /** What stays open until Raft has stopped. */
   readonly opened: readonly { close(): unknown }[];
   readonly closeMethods: () => Promise<unknown>;
@@ -21,7 +22,17 @@ interface Parts {
 /** See `RunningServer.stop`. */
 export async function stopMember(
   { config, log }: ListenContext,
-  { member, admitted, background, drain, backup, opened, closeMethods, directoryLock }: Parts,
+  {
+    member,
+    admitted,
+    background,
+    drain,
+    backup,
+    times,
+    opened,
+    closeMethods,
+    directoryLock,
+  }: Parts,
   how: "in order" | "at once" = "in order",
 ): Promise<void> {
   const isOrderly = how === "in order";
@@ -34,6 +45,7 @@ export async function stopMember(
   await (isOrderly ? drain.begin("the member is stopping") : drain.close());
   await backup?.stop();
   if (isOrderly) await new Promise<void>((done) => member.duties.leadership.handOver(done));
+  times.anchor();
   await new Promise<void>((done) => member.stop(() => done()));
   await Promise.all([drain, ...opened].map(async (each) => each.close()));
   await closeMethods();
