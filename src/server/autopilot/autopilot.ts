@@ -141,6 +141,7 @@ export class Autopilot {
   run(member: EtcdMember, booted: Booted): void {
     const names = this.#list.map(({ name }) => name);
     const memberNames = member.cluster.members().map(({ name }) => name);
+    this.#memory.checkForks(booted.id, booted.storage.lastIndex());
     this.#memory.start(names, memberNames);
     const steering = new Steering(this.#options, member, {
       storage: booted.storage,

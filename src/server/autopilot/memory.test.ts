@@ -29,7 +29,11 @@ test("files that were set aside are deleted only if they were proved redundant",
 test("a member that is alone was forced, unless its last list had shrunk to itself", () => {
   const disk = new ManualDisk();
   disk.mkdir("/member");
-  const memory = new Memory({ disk, directory: "/member" } as unknown as AutopilotOptions);
+  const memory = new Memory({
+    disk,
+    directory: "/member",
+    walDirectory: "/member/wal",
+  } as unknown as AutopilotOptions);
   memory.start(["a", "b", "c"], []);
   memory.update({ memberCount: 3 });
   memory.start(["a"], []);

@@ -1,12 +1,14 @@
 // The file `member/autopilot`: the random id of a member without data, its last list, and its forks.
-import { type Id64, zeroId } from "../../base/index.ts";
+import { type Id64, id64Hex, zeroId } from "../../base/index.ts";
 import { existsOn, parentDirectory } from "../../io/host/index.ts";
-import { walExists } from "../../io/wal/index.ts";
+import { readIdentity, walExists, type WalIdentity } from "../../io/wal/index.ts";
 import { RecordFile } from "../healing/index.ts";
 import type { AutopilotOptions } from "./options.ts";
 import type { Fork, Founding, Split } from "./report.ts";
 
 interface Content {
+  /** The member whose log this file belongs to. Earlier versions did not record it. */
+  readonly owner?: WalIdentity | undefined;
   /** An id that has sent no Raft message yet. */
   readonly id?: Id64 | undefined;
   /** Kept until the cluster serves, so that a crash cannot leave a founding half done. */
@@ -80,7 +82,7 @@ export class Memory {
   /** Reads the file, and says what the disk holds. "cleared" means that files were set aside. */
   open(): "member" | "empty" | "cleared" {
     const { disk, directory, walDirectory } = this.#options;
-    this.#content = this.#file.read() ?? {};
+    this.#content = this.#readOwn();
     const holds = (name: string): boolean => existsOn(disk, `${directory}/${name}`);
     const hasLog = walExists(disk, walDirectory) || holds("repair");
     // A database without its log cannot run under its old id.
@@ -95,6 +97,42 @@ export class Memory {
     if (hasLog) return "member";
     if (this.id === zeroId) this.drawId();
     return "empty";
+  }
+
+  /** The file of another member is ignored, unless it tells of a fork in this cluster. */
+  #readOwn(): Content {
+    const content = this.#file.read() ?? {};
+    const logged = this.#logOwner();
+    const { id = content.id, clusterId } = content.owner ?? {};
+    if (logged === undefined || id === undefined) return content;
+    if (clusterId !== undefined && clusterId !== logged.clusterId) return {};
+    if (id === logged.id) return content;
+    if (content.split === undefined && !content.forks?.length) return {};
+    throw this.#notOfThisLog(
+      `it is of member ${id64Hex(id)}, and the log is of ${id64Hex(logged.id)}`,
+    );
+  }
+
+  #logOwner(): WalIdentity | undefined {
+    return readIdentity({ disk: this.#options.disk, directory: this.#options.walDirectory });
+  }
+
+  /** Throws if this member was forced at an entry that its log does not reach. */
+  checkForks(id: Id64, lastIndex: number): void {
+    const { disk, directory } = this.#options;
+    if (this.isForcing || existsOn(disk, `${directory}/repair`)) return;
+    const fork = this.forks.find((one) => one.id === id && one.index >= lastIndex);
+    if (fork === undefined) return;
+    throw this.#notOfThisLog(
+      `the fork follows entry ${fork.index}, and the log ends at ${lastIndex}`,
+    );
+  }
+
+  #notOfThisLog(why: string): Error {
+    return new Error(
+      `${this.#file.path} records a fork of the cluster, but not for this log: ${why}. ` +
+        "If you have put a copy back, put its autopilot file back too, or delete this one",
+    );
   }
 
   drawId(): void {
@@ -121,6 +159,7 @@ export class Memory {
     const left = isChanged ? [...(last ?? []), ...memberNames] : [];
     this.#save({
       ...this.#content,
+      owner: this.#logOwner(),
       id: founding && id,
       // An earlier version may have shrunk the cluster to this list, without updating the count.
       ...(last?.length === 1 && { memberCount: 1 }),
@@ -159,7 +198,7 @@ export class Memory {
       else disk.rename(path, `${path}.${number}`);
       disk.syncDirectoryNow(parentDirectory(path));
     }
-    this.#save({ isLeaving: true, isKeptRedundant: isRedundant });
+    this.#save({ owner: this.#content.owner, isLeaving: true, isKeptRedundant: isRedundant });
   }
 
   get #kept(): string {

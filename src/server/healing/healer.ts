@@ -4,7 +4,7 @@ import { AlarmType } from "../../core/proto/index.ts";
 import { LostEntriesError } from "../../core/raft/index.ts";
 import { DiskError, existsOn, type Synced } from "../../io/host/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
-import { walExists } from "../../io/wal/index.ts";
+import { readIdentity, walExists } from "../../io/wal/index.ts";
 import {
   type Booted,
   type DamagedPart,
@@ -24,7 +24,7 @@ import {
   type Roster,
 } from "./records.ts";
 import { damageText, logRepaired, logUnrepaired } from "./reports.ts";
-import { databasePath, hasSpaceToKeep, keptPaths } from "./set-aside.ts";
+import { databasePath, hasOldFiles, hasSpaceToKeep, keptPaths } from "./set-aside.ts";
 import { prepareRefill } from "./preparation.ts";
 
 interface Hooks {
@@ -66,6 +66,7 @@ export class Healer {
     this.#historyFile = new RecordFile(options, "repairs");
     this.#history = this.#historyFile.read();
     this.#roster = this.#rosterFile.read();
+    if (found === undefined) this.#dropForeignFiles();
     this.#repair = found ?? this.#storedRepair();
     this.#roster = this.#repair?.roster ?? this.#roster;
     if (this.#roster === undefined || this.#repair !== undefined) return;
@@ -134,10 +135,20 @@ export class Healer {
     ) {
       // An operator has put another member's files here.
       this.#forget();
+      this.#endRepair();
     }
     if (this.#canRepair) checkLogEnd(booted, consistentIndex);
     if (!this.#isRefilling) return booted;
-    const { members } = this.#repair!.roster;
+    const {
+      roster: { members },
+      forgottenTerm,
+    } = this.#repair!;
+    if ((booted.storage.initialState().hardState?.term ?? 0) <= forgottenTerm) {
+      throw new Error(
+        `${this.#repairFile.path} records an unfinished repair, but the log is older than that repair. ` +
+          "If you have put a complete copy of this member back, delete that file",
+      );
+    }
     return { ...booted, members, remotes: members };
   }
 
@@ -210,6 +221,18 @@ export class Healer {
     };
   }
 
+  /** An operator has put another member's log here. A repair must not speak in the earlier member's name. */
+  #dropForeignFiles(): void {
+    const { disk, walDirectory: directory } = this.#options;
+    const repair = this.#repairFile.read();
+    const owner = (repair ?? this.#roster) && readIdentity({ disk, directory });
+    if (owner === undefined) return;
+    const isForeign = (roster: Roster | undefined): boolean =>
+      roster !== undefined && (roster.id !== owner.id || roster.clusterId !== owner.clusterId);
+    if (isForeign(repair?.roster)) this.#endRepair();
+    if (isForeign(this.#roster)) this.#forget();
+  }
+
   #storedRepair(): Repair | undefined {
     const file = this.#repairFile;
     if (!file.exists) return undefined;
@@ -220,6 +243,10 @@ export class Healer {
       throw new Error(
         `${damage}: start on an empty directory with --initial-cluster-state=existing`,
       );
+    }
+    // The log is set aside first. One that is still there may have been put back, or may have run on.
+    if (this.#isEnabled && repair.stage === "clearing" && hasOldFiles(this.#options)) {
+      return { ...repair, stage: "found" };
     }
     if (this.#isEnabled) return repair;
     if (repair.stage === "disarming" || (repair.stage === "found" && !repair.isRepeated)) {
@@ -244,7 +271,6 @@ export class Healer {
     this.#rosterFile.remove();
     this.#history = undefined;
     this.#historyFile.remove();
-    this.#endRepair();
   }
 
   #endRepair(): void {

@@ -26,7 +26,8 @@ export function logWaiting(
     "waiting-for": awaited.map(({ id, name }) => name || id64Hex(id)),
     advice:
       "start these members, or remove those that are gone with `etcdctl member remove`. If the " +
-      "quorum is lost for good, start a sound member with --force-new-cluster, or restore a backup",
+      "quorum is lost for good, start a sound member with --force-new-cluster, or restore a backup. " +
+      "After putting back copies of all members, delete any member/repair that the copies did not have",
   });
 }
 

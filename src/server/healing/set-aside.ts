@@ -3,7 +3,7 @@
 import { zeroId } from "../../base/index.ts";
 import { encodeMetadata } from "../../core/proto/index.ts";
 import { existsOn, parentDirectory, type Synced } from "../../io/host/index.ts";
-import { createWal } from "../../io/wal/index.ts";
+import { createWal, walExists } from "../../io/wal/index.ts";
 import type { HealingOptions } from "./ports.ts";
 import type { Repair } from "./records.ts";
 
@@ -19,6 +19,10 @@ const storedPaths = ({ directory, walDirectory }: HealingOptions): string[] => [
 ];
 
 export const databasePath = ({ directory }: HealingOptions): string => `${directory}/snap/db`;
+
+/** Whether a log and a database are in place. The empty log of a repair has no database beside it. */
+export const hasOldFiles = (options: HealingOptions): boolean =>
+  walExists(options.disk, options.walDirectory) && existsOn(options.disk, databasePath(options));
 
 /** The paths of the files that the last repair set aside. */
 export const keptPaths = (options: HealingOptions): string[] =>
