@@ -12,6 +12,8 @@ export interface QuietOptions {
   readonly members?: number;
   readonly roundTripMs?: number;
   readonly electionMs?: number;
+  /** The applied entries that stay in memory. A member that lacks more gets a snapshot. */
+  readonly catchUpEntries?: number;
 }
 
 export class QuietCluster {
@@ -19,13 +21,26 @@ export class QuietCluster {
   readonly network: ByteNetwork;
 
   /** Runs until all members serve. The seed chooses the moment between two quorum checks. */
-  constructor({ seed, members = 3, roundTripMs = 1, electionMs = 1000 }: QuietOptions) {
+  constructor({
+    seed,
+    members = 3,
+    roundTripMs = 1,
+    electionMs = 1000,
+    catchUpEntries = 5000,
+  }: QuietOptions) {
     const plan = planFrom({ seed, members, registers: true });
     const { leaseCheckpointMs: _, ...cluster } = plan.cluster;
     const delayUs = 500 * roundTripMs;
     this.world = new World({
       ...plan,
-      cluster: { ...cluster, heartbeatMs: 100, electionMs, preVote: true, clockRates: [] },
+      cluster: {
+        ...cluster,
+        catchUpEntries,
+        heartbeatMs: 100,
+        electionMs,
+        preVote: true,
+        clockRates: [],
+      },
       network: { ...faultlessNetwork, delayUsMin: delayUs, delayUsMax: delayUs + 500 },
       disk: { syncUsMin: 200, syncUsMax: 2000, slowSyncPpm: 0 },
       bytes: {

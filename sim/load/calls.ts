@@ -239,7 +239,7 @@ function propose(
       checkPutRequest(request.value);
       return writes.put(
         { request: request.value, bytes: encodePutRequest(request.value), info: caller.info },
-        settle,
+        loop.proposer.open("put", settle),
       );
     case "delete": {
       checkDeleteRangeRequest(request.value);
@@ -250,7 +250,7 @@ function propose(
       checkTxnRequest(request.value, maxTxnOps);
       return writes.txn(
         { request: request.value, bytes: encodeTxnRequest(request.value), info: caller.info },
-        settle,
+        loop.proposer.open("txn", settle),
       );
     case "compact": {
       const compacted = (outcome: Settled): void => {
@@ -263,7 +263,7 @@ function propose(
     case "grant":
       return writes.grantLease(
         { bytes: encodeLeaseGrantRequest(request.value), info: caller.user() },
-        settle,
+        loop.proposer.open("leaseGrant", settle),
       );
     case "revoke": {
       const bytes = encodeLeaseRevokeRequest(request.value);

@@ -19,10 +19,9 @@ export const loadMutants: readonly Mutant[] = mutantsOf("neighbours", [
   [
     "timeout-starts-at-proposal",
     "a write's wait for its turn does not count against the request timeout",
-    "server/rpc/kv/proposals.ts",
-    `write.origin = { sinceMs, isAbandoned: false };
-  task.cancelTimeout = clock.after(loop.settings.requestTimeoutMs,`,
-    "task.cancelTimeout = clock.after(3_600_000,",
+    "server/member/turn/proposer.ts",
+    "      meters.proposalsFailed++;\n",
+    '      if (proposal.state === "queued") continue;\n',
   ],
   [
     "lists-are-held",

@@ -192,7 +192,7 @@ class Run {
     const left = {
       bytes: account.bytes + account.cachedBytes,
       waiting: account.waitingCalls + scheduler.waiting,
-      writes: scheduler.writes.used,
+      writes: scheduler.writes.used + scheduler.abandonedWrites.used,
       pins: this.#server.store.pins.count,
     };
     const isEmpty = Object.values(left).every((count) => count === 0);

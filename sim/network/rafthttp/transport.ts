@@ -120,6 +120,7 @@ function observedPort(
       port.reportSnapshot(id, outcome);
     },
     localMemberRemoved: () => port.localMemberRemoved(),
+    reportReconnected: (id) => port.reportReconnected?.(id),
     reportDown: (id) => port.reportDown?.(id),
   };
 }

@@ -101,6 +101,7 @@ export class Peer {
   /** Attaches a stream connection that the peer has dialled. The response headers are already sent. */
   attach(type: StreamType, response: PeerResponse): void {
     (type === "msgapp" ? this.#msgAppWriter : this.#writer).attach(response);
+    if (type === "message") this.#context.options.raft.reportReconnected?.(this.#id);
   }
 
   stop(): void {

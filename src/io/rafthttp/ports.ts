@@ -28,6 +28,8 @@ export interface RaftPort {
    * sooner than any timeout. It is reported once for each loss of the streams.
    */
   reportDown?(id: Id64): void;
+  /** The member has dialled our message stream anew. What went to it before may be lost. */
+  reportReconnected?(id: Id64): void;
 }
 
 /** Stores databases received from other members. `Snapshotter` of io/snap implements it. */

@@ -37,30 +37,62 @@ const own = anonymousUsage();
 /** A share keeps its turn for this part of the limit, so that its answers leave in one write. */
 const quantumShare = 1 / 8;
 
-/** A limit, with a fair queue before it. */
+/** A share of a gate's limit. Its owner releases it exactly once. */
+export class Permit {
+  readonly #weight: number;
+  #giveBack: ((weight: number) => void) | undefined;
+
+  constructor(weight: number, giveBack: (weight: number) => void) {
+    this.#weight = weight;
+    this.#giveBack = giveBack;
+  }
+
+  release(): void {
+    const giveBack = this.#giveBack;
+    assert(giveBack !== undefined, "a permit is released once");
+    this.#giveBack = undefined;
+    giveBack(this.#weight);
+  }
+}
+
+/**
+ * A limit, with a fair queue before it. A job calls `acquire`, and later releases the permit. Time is known
+ * only after it is used, so its gate has `admits` or `enqueue`, then `spend`, and `reset` in each round.
+ */
 export class Gate {
   /** Queued steps run until this much is used. */
-  limit: number;
+  #limit: number;
   /** Nothing is queued before this much is used. */
-  burstLimit: number;
+  #burstLimit: number;
   /** What the admitted steps have taken, and not given back. */
-  used = 0;
+  #used = 0;
   readonly #host: GateHost;
   readonly #queue: FairQueue<Queued>;
   /** What has passed the queue since it last moved. */
   #passed = 0;
-  /** Grows with each `take`, to find what a step has cost. */
+  /** Grows with each `spend`, to find what a step has cost. */
   #taken = 0;
 
   constructor(limit: number, host: GateHost) {
-    this.limit = limit;
-    this.burstLimit = 2 * limit;
+    this.#limit = limit;
+    this.#burstLimit = 2 * limit;
     this.#host = host;
     this.#queue = new FairQueue(limit * quantumShare);
   }
 
+  get limit(): number {
+    return this.#limit;
+  }
+  get used(): number {
+    return this.#used;
+  }
   get waiting(): number {
     return this.#queue.size;
+  }
+
+  resize({ limit, burstLimit }: { limit: number; burstLimit: number }): void {
+    this.#limit = limit;
+    this.#burstLimit = burstLimit;
   }
 
   /**
@@ -68,21 +100,41 @@ export class Gate {
    * the others, and use the limit a second time.
    */
   admits({ usage = own }: Step["call"]): boolean {
-    if (this.#queue.size === 0) return this.used < this.burstLimit;
-    return this.#passed < this.limit && !this.#queue.has(usage.group);
+    if (this.#queue.size === 0) return this.#used < this.#burstLimit;
+    return this.#passed < this.#limit && !this.#queue.has(usage.group);
   }
 
-  take(amount: number): void {
-    this.used += amount;
+  /** Waits for the call's turn, and takes `weight`. */
+  *acquire(call: Step["call"], weight: number): Generator<(step: Step) => void, Permit, void> {
+    if (!this.admits(call)) yield this.enqueue;
+    return this.#permit(weight);
+  }
+
+  /** Returns undefined where `acquire` would wait. */
+  tryAcquire(call: Step["call"], weight: number): Permit | undefined {
+    return this.admits(call) ? this.#permit(weight) : undefined;
+  }
+
+  #permit(weight: number): Permit {
+    this.spend(weight);
+    return new Permit(weight, this.#giveBack);
+  }
+
+  spend(amount: number): void {
+    this.#used += amount;
     this.#taken += amount;
     if (this.#queue.size > 0) this.#passed += amount;
   }
 
-  release(amount: number): void {
-    this.used -= amount;
-    assert(this.used >= 0, "no more is given back than was taken");
-    if (this.#queue.size > 0 && this.used < this.limit) this.#host.wake();
+  reset(): void {
+    this.#giveBack(this.#used);
   }
+
+  readonly #giveBack = (amount: number): void => {
+    this.#used -= amount;
+    assert(this.#used >= 0, "no more is given back than was taken");
+    if (this.#queue.size > 0 && this.#used < this.#limit) this.#host.wake();
+  };
 
   /** Runs the step at its turn. It then takes what it needs. */
   readonly enqueue = (step: Step): void => {
@@ -100,7 +152,7 @@ export class Gate {
       step.run();
       return this.#taken - before;
     };
-    while (this.#queue.size > 0 && this.used < this.limit) {
+    while (this.#queue.size > 0 && this.#used < this.#limit) {
       this.#queue.runNext(run);
       this.#passed = 0;
     }

@@ -44,10 +44,9 @@ class Rig {
     const { ran, scheduler } = this;
     const { writes } = scheduler;
     this.start(usage, function* (call) {
-      if (!writes.admits(call)) yield writes.enqueue;
-      writes.take(bytes);
+      const permit = yield* writes.acquire(call, bytes);
       ran.push(name);
-      underWay.push(() => writes.release(bytes));
+      underWay.push(() => permit.release());
     });
   }
 

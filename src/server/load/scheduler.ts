@@ -19,9 +19,10 @@ const writeBytesMax = 2 * 1024 * 1024;
  */
 const aloneAfterMs = 10_000;
 const aloneFactor = 4;
+const abandonedBytesMax = 16 * 1024 * 1024;
 /** Half as many as bcrypt keeps busy, because each login also waits for the log. */
 const loginsMax = 4;
-/** Hashes delay compaction, so a few run at a time and finish. */
+/** Hashes delay compaction, so at most two run at a time: a gate admits a burst of twice its limit. */
 const hashesMax = 1;
 /** Parsing a request and writing its answer happen outside its steps, so they are estimated. */
 const msPerStep = 0.003;
@@ -44,8 +45,10 @@ export interface SchedulerDeps {
 
 /** Decides when the work of each call runs. */
 export class Scheduler {
-  /** In bytes. A job takes its share when it proposes, and releases it with the outcome. */
+  /** In bytes. A proposal holds its permit until it finishes, or may be lost. */
   readonly writes: Gate;
+  /** In bytes. Queued writes whose clients have left, and which the memory budget no longer covers. */
+  readonly abandonedWrites: Gate;
   readonly logins: Gate;
   readonly hashes: Gate;
   /** In milliseconds. The sum spans rounds until it reaches the limit, so a light load sets no callback. */
@@ -66,6 +69,7 @@ export class Scheduler {
     this.#time = time;
     this.writes = new Gate(writeBytesMax, host);
     this.#setLimits(aloneFactor);
+    this.abandonedWrites = new Gate(abandonedBytesMax / 2, host);
     this.logins = new Gate(loginsMax, host);
     this.hashes = new Gate(hashesMax, host);
     this.#host = {
@@ -86,22 +90,31 @@ export class Scheduler {
     return this.#eventsMs < eventsMsMax;
   }
 
-  /** Runs a job's first step now, or at its turn. Returns its task unless it is done already. */
-  start(call: ServerCall, job: Job, isUrgent = false): Task | undefined {
-    // The member's own calls, such as those of a lock, have no usage.
-    const group = call.usage?.group ?? this;
-    if (group !== this.#lastGroup) this.#noteGroup(group);
-    const task = new Task(this.#host, call, job);
-    if (isUrgent || this.#time.admits(call)) task.run();
-    else this.#time.enqueue(task);
-    if (task.isDone) return undefined;
-    call.onCancel = () => task.close();
-    return task;
+  /** Runs a job's first step now, or at its turn. The job is closed when its call ends. */
+  start(call: ServerCall, job: Job, isUrgent = false): void {
+    const task = this.#begin(new Task(this.#host, call, job), isUrgent);
+    if (task !== undefined) call.onCancel = () => task.close();
   }
 
   /** For a job that takes over something. One that is closed before its first step could not give it back. */
   startNow(call: ServerCall, job: Job): void {
     this.start(call, job, true);
+  }
+
+  /** For a job that may outlive its call. Returns the task, which the caller closes, unless it is done. */
+  startDetached(call: ServerCall, job: Job): Task | undefined {
+    const task = new Task(this.#host, call, job);
+    task.isDetached = true;
+    return this.#begin(task, false);
+  }
+
+  #begin(task: Task, isUrgent: boolean): Task | undefined {
+    // The member's own calls, such as those of a lock, have no usage.
+    const group = task.call.usage?.group ?? this;
+    if (group !== this.#lastGroup) this.#noteGroup(group);
+    if (isUrgent || this.#time.admits(task.call)) task.run();
+    else this.#time.enqueue(task);
+    return task.isDone ? undefined : task;
   }
 
   /** Runs one step in a later round. `extraMs` is the time of work that it sets off. */
@@ -129,9 +142,8 @@ export class Scheduler {
   }
 
   #setLimits(factor: number): void {
-    this.#time.burstLimit = 2 * factor * roundMs;
-    this.writes.limit = factor * writeBytesMax;
-    this.writes.burstLimit = 2 * factor * writeBytesMax;
+    this.#time.resize({ limit: roundMs, burstLimit: 2 * factor * roundMs });
+    this.writes.resize({ limit: factor * writeBytesMax, burstLimit: 2 * factor * writeBytesMax });
   }
 
   /** Only the difference between two of these means something. */
@@ -142,7 +154,7 @@ export class Scheduler {
   #spend({ usage }: Step["call"], ms: number): void {
     const time = this.#time;
     if (usage !== undefined) usage.stepsMs += ms;
-    time.take(msPerStep + Math.max(0, ms));
+    time.spend(msPerStep + Math.max(0, ms));
     if (time.used >= time.limit) this.#askForRound();
   }
 
@@ -162,7 +174,7 @@ export class Scheduler {
     const time = this.#time;
     if (nowMs >= this.#sharedUntilMs) this.#setLimits(aloneFactor);
     this.#eventsMs = 0;
-    time.release(time.used);
+    time.reset();
     time.drain(nowMs);
     this.logins.drain(nowMs);
     this.hashes.drain(nowMs);

@@ -1,9 +1,8 @@
 import type { ServerCall } from "../../io/grpc/index.ts";
-import type { Cancel } from "../../io/host/index.ts";
 import type { Step } from "./gate.ts";
 
 /**
- * A call's work, in steps of about a millisecond. A bare `yield` ends a step. A job that yields a `Wait`
+ * A call's work, in steps of about half a millisecond. A bare `yield` ends a step. A job that yields a `Wait`
  * is in no queue until that wakes it. It is closed when its call ends, so `finally` can give things back.
  */
 export type Job<Result = void> = Generator<Wait | void, Result, void>;
@@ -25,8 +24,8 @@ export interface TaskHost {
 export class Task implements Step {
   readonly call: ServerCall;
   isLong = false;
-  /** Ends a timer that the job needs only until it is done. */
-  cancelTimeout: Cancel | undefined = undefined;
+  /** It goes on after its call has ended. */
+  isDetached = false;
   readonly #host: TaskHost;
   #job: Job | undefined;
   #isRunning = false;
@@ -49,11 +48,11 @@ export class Task implements Step {
 
   run(): void {
     const { call } = this;
-    if (this.#job === undefined || call.ended) return this.close();
+    if (this.#job === undefined || this.#isOver) return this.close();
     try {
       const { done, value: wait } = this.#step(this.#job);
-      if (done === true) this.#forget();
-      else if (call.ended) this.close();
+      if (done === true) this.#job = undefined;
+      else if (this.#isOver) this.close();
       else if (wait === undefined) this.resume();
       else wait(this);
     } catch (error) {
@@ -66,7 +65,7 @@ export class Task implements Step {
   close(): void {
     if (this.#isRunning) return;
     const job = this.#job;
-    this.#forget();
+    this.#job = undefined;
     job?.return();
   }
 
@@ -81,8 +80,7 @@ export class Task implements Step {
     }
   }
 
-  #forget(): void {
-    this.#job = undefined;
-    this.cancelTimeout?.();
+  get #isOver(): boolean {
+    return this.call.ended && !this.isDetached;
   }
 }

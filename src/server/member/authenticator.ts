@@ -14,6 +14,7 @@ import {
 } from "../../core/proto/index.ts";
 import type { Clock, Log, Random } from "../../io/host/index.ts";
 import type { Credentials } from "./credentials.ts";
+import type { Opened } from "./turn/proposal.ts";
 import type { RaftLoop, Settled } from "./turn/raft-loop.ts";
 
 export interface AuthenticatorDeps {
@@ -99,11 +100,22 @@ export class Authenticator {
     if (encodeUtf8(password).length > passwordBytesMax) throw errors.passwordTooLong();
   }
 
-  addUser(request: AuthUserAddRequest, info: AuthInfo | undefined, settle: Settle): void {
+  addUser(
+    request: AuthUserAddRequest,
+    info: AuthInfo | undefined,
+    settle: Settle,
+    opened?: Opened,
+  ): void {
     const propose = (hashedPassword: string): void => {
       // The plain password must never reach the log.
       const hashed = { ...request, password: "", hashedPassword };
-      this.#deps.loop.propose("authUserAdd", encodeAuthUserAddRequest(hashed), settle, info);
+      this.#deps.loop.propose(
+        "authUserAdd",
+        encodeAuthUserAddRequest(hashed),
+        settle,
+        info,
+        opened,
+      );
     };
     if (request.options?.noPassword) return propose("");
     this.#hash(request.password, info, settle, propose);
@@ -113,11 +125,12 @@ export class Authenticator {
     request: AuthUserChangePasswordRequest,
     info: AuthInfo | undefined,
     settle: Settle,
+    opened?: Opened,
   ): void {
     const propose = (hashedPassword: string): void => {
       const hashed = { ...request, password: "", hashedPassword };
       const bytes = encodeAuthUserChangePasswordRequest(hashed);
-      this.#deps.loop.propose("authUserChangePassword", bytes, settle, info);
+      this.#deps.loop.propose("authUserChangePassword", bytes, settle, info, opened);
     };
     // Without a password none is hashed, and the user has none that could ever match.
     if (request.password === "") return propose(request.hashedPassword);

@@ -11,18 +11,19 @@ import {
   type PutRequest,
   type TxnRequest,
 } from "../../core/proto/index.ts";
-import type { Settled } from "./turn/raft-loop.ts";
-import type { Origin } from "./turn/wait.ts";
+import type { Proposal } from "./turn/proposal.ts";
 import type { MemberState } from "./member-state.ts";
 
 type Guarded = Pick<MemberState, "loop" | "log" | "options" | "memberId" | "isOverQuota">;
 
-/** A request, decoded and as it came. `RaftLoop.propose` describes the rest. */
-interface ClientWrite<Request> {
-  readonly request: Request;
+interface EncodedWrite {
   readonly bytes: Uint8Array;
   readonly info?: AuthInfo | undefined;
-  readonly origin?: Origin | undefined;
+}
+
+/** A request, decoded and as it came. */
+interface ClientWrite<Request> extends EncodedWrite {
+  readonly request: Request;
 }
 
 export class GuardedWrites {
@@ -32,34 +33,23 @@ export class GuardedWrites {
     this.#member = member;
   }
 
-  /** Proposes a put that the quota allows; else raises the alarm and refuses. */
-  put(
-    { request, bytes, info, origin }: ClientWrite<PutRequest>,
-    settle: (outcome: Settled) => void,
-  ): void {
-    if (this.#member.isOverQuota(putCost(request.key, request.value))) return this.#noSpace(settle);
-    this.#member.loop.propose("put", bytes, settle, info, origin);
+  /** Submits a put that the quota allows; else raises the alarm and refuses. */
+  put(write: ClientWrite<PutRequest>, proposal: Proposal): void {
+    this.#submit(write, proposal, putCost(write.request.key, write.request.value));
   }
 
-  txn(
-    { request, bytes, info, origin }: ClientWrite<TxnRequest>,
-    settle: (outcome: Settled) => void,
-  ): void {
-    const cost = putBytes(request);
-    if (cost > 0 && this.#member.isOverQuota(cost)) return this.#noSpace(settle);
-    this.#member.loop.propose("txn", bytes, settle, info, origin);
+  txn(write: ClientWrite<TxnRequest>, proposal: Proposal): void {
+    this.#submit(write, proposal, putBytes(write.request));
   }
 
-  grantLease(
-    { bytes, info, origin }: Omit<ClientWrite<unknown>, "request">,
-    settle: (outcome: Settled) => void,
-  ): void {
-    if (this.#member.isOverQuota(leaseGrantBytes)) return this.#noSpace(settle);
-    this.#member.loop.propose("leaseGrant", bytes, settle, info, origin);
+  grantLease(write: EncodedWrite, proposal: Proposal): void {
+    this.#submit(write, proposal, leaseGrantBytes);
   }
 
-  #noSpace(settle: (outcome: Settled) => void): void {
-    this.raiseNoSpace(() => settle(errors.noSpace()));
+  #submit({ bytes, info }: EncodedWrite, proposal: Proposal, cost: number): void {
+    if (cost > 0 && this.#member.isOverQuota(cost))
+      this.raiseNoSpace(() => proposal.finish(errors.noSpace()));
+    else this.#member.loop.proposer.submit(proposal, bytes, info);
   }
 
   /** Raises the alarm through the log, and continues when that is done or has failed. */

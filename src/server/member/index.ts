@@ -40,4 +40,4 @@ export { type DamagedPart, DamageError } from "./damage-error.ts";
 export type { HashAnswer, PeerHash } from "./upkeep/corruption.ts";
 export { peerHashes } from "./upkeep/peer-hashes.ts";
 export { answerRenewalBatch, renewalBatchPath } from "./leases/renewal-batches.ts";
-export type { Origin } from "./turn/wait.ts";
+export type { Opened, Proposal, ProposalKind } from "./turn/proposal.ts";

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createHash } from "node:crypto";
 import { crc32c, encodeUtf8, InvariantError, ownBytes } from "../../base/index.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import {
@@ -24,13 +23,9 @@ import {
   ServingStatus,
 } from "../../core/proto/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
-import {
-  leadingServer,
-  type TestServer,
-  testMemberId,
-  testServer,
-} from "../member/member.fixture.ts";
-import { type Services, services } from "./index.ts";
+import { leadingServer, testMemberId, testServer } from "../member/member.fixture.ts";
+import type { Services } from "./index.ts";
+import { testServices } from "./services.fixture.ts";
 import { invoke } from "./call.fixture.ts";
 
 class OneCall {
@@ -67,13 +62,6 @@ class OneCall {
 const noBytes = new Uint8Array(0);
 const ok = { code: Code.OK, message: "" };
 
-const serving = ({ server }: TestServer): Services =>
-  services(server, {
-    maxTxnOps: 128,
-    maxRequestBytes: 4096,
-    sha256: () => createHash("sha256"),
-  });
-
 function call({ methods }: Services, path: string, request: Uint8Array = noBytes): OneCall {
   const one = new OneCall(path);
   const handler = methods.get(path) as MethodHandler;
@@ -87,7 +75,7 @@ const put = encodePutRequest(
 
 test("a malformed request gives Internal with grpc-go's message, for unary calls and streams", () => {
   const test = leadingServer();
-  const all = serving(test);
+  const all = testServices(test);
   const broken = Uint8Array.of(0x0a, 0x7f);
   for (const path of [
     "/etcdserverpb.KV/Put",
@@ -111,7 +99,7 @@ test("a malformed request gives Internal with grpc-go's message, for unary calls
 
 test("a put is answered when it is applied, with the header of that moment", () => {
   const test = leadingServer();
-  const one = call(serving(test), "/etcdserverpb.KV/Put", put);
+  const one = call(testServices(test), "/etcdserverpb.KV/Put", put);
   assert.equal(one.ended, false);
   test.clock.settle();
   assert.deepEqual(one.status, ok);
@@ -124,7 +112,7 @@ test("a put is answered when it is applied, with the header of that moment", () 
 
 test("a cancelled call gets no answer, and its entry is still applied", () => {
   const test = leadingServer();
-  const one = call(serving(test), "/etcdserverpb.KV/Put", put);
+  const one = call(testServices(test), "/etcdserverpb.KV/Put", put);
   one.end({ code: Code.Canceled, message: "gone" });
   test.clock.settle();
   assert.deepEqual(one.messages, []);
@@ -133,7 +121,7 @@ test("a cancelled call gets no answer, and its entry is still applied", () => {
 
 test("an error etcd does not know is Unknown, with its text, and logged", () => {
   const test = leadingServer();
-  const all = serving(test);
+  const all = testServices(test);
   Object.defineProperty(test.server.writes, "put", {
     value: () => {
       throw new Error("surprise");
@@ -147,7 +135,7 @@ test("an error etcd does not know is Unknown, with its text, and logged", () => 
 test("an invalid request is never proposed", () => {
   const test = leadingServer();
   const before = test.server.loop.committedIndex;
-  const { status } = call(serving(test), "/etcdserverpb.KV/Put");
+  const { status } = call(testServices(test), "/etcdserverpb.KV/Put");
   test.clock.settle();
   assert.deepEqual(status, {
     code: Code.InvalidArgument,
@@ -158,7 +146,7 @@ test("an invalid request is never proposed", () => {
 
 test("a range end that is sent but empty means one key, as permission checks assume", () => {
   const test = leadingServer();
-  const all = serving(test);
+  const all = testServices(test);
   const answerTo = (method: string, request: Uint8Array): Uint8Array => {
     const one = call(all, `/etcdserverpb.KV/${method}`, request);
     test.clock.settle();
@@ -177,7 +165,7 @@ test("a range end that is sent but empty means one key, as permission checks ass
 
 test("a put beyond the quota raises the alarm, and the next one meets it", () => {
   const test = leadingServer({ quotaBackendBytes: 1 });
-  const one = call(serving(test), "/etcdserverpb.KV/Put", put);
+  const one = call(testServices(test), "/etcdserverpb.KV/Put", put);
   test.clock.settle();
   const full = "etcdserver: mvcc: database space exceeded";
   assert.deepEqual(one.status, { code: Code.ResourceExhausted, message: full });
@@ -193,7 +181,7 @@ test("a put in a nested transaction counts against the quota", () => {
   });
   const success = [makeRequestOp({ request: { case: "requestTxn", value: inner } })];
   const one = call(
-    serving(test),
+    testServices(test),
     "/etcdserverpb.KV/Txn",
     encodeTxnRequest(makeTxnRequest({ success })),
   );
@@ -221,7 +209,7 @@ const statusOf = (bytes: Uint8Array | undefined): number =>
   decodeHealthCheckResponse(bytes!).status;
 
 test("the whole server is healthy by the empty name; any other service is unknown", () => {
-  const all = serving(leadingServer());
+  const all = testServices(leadingServer());
   const one = call(all, "/grpc.health.v1.Health/Check", healthOf(""));
   assert.equal(statusOf(one.messages[0]), ServingStatus.SERVING);
   const { status } = call(all, "/grpc.health.v1.Health/Check", healthOf("etcdserverpb.KV"));
@@ -229,7 +217,7 @@ test("the whole server is healthy by the empty name; any other service is unknow
 });
 
 test("a health watch gets every change once, and stays open for an unknown service", () => {
-  const all = serving(leadingServer());
+  const all = testServices(leadingServer());
   const watching = call(all, "/grpc.health.v1.Health/Watch", healthOf(""));
   const unknown = call(all, "/grpc.health.v1.Health/Watch", healthOf("x"));
   for (const serves of [true, false, false, true]) all.health.setServing(serves);
@@ -243,7 +231,7 @@ test("a health watch gets every change once, and stays open for an unknown servi
 });
 
 test("the health list has only the overall service", () => {
-  const all = serving(leadingServer());
+  const all = testServices(leadingServer());
   all.health.setServing(false);
   const { messages } = call(all, "/grpc.health.v1.Health/List");
   // map entry 1: key "", value { status: NOT_SERVING }
@@ -257,7 +245,7 @@ test("Status reports the leader, the log's indexes, the database size and errors
   const test = leadingServer({ quotaBackendBytes: 2 ** 31 });
   const { server } = test;
   server.alarms.raise(AlarmType.NOSPACE, 7n);
-  const { messages } = call(serving(test), "/etcdserverpb.Maintenance/Status");
+  const { messages } = call(testServices(test), "/etcdserverpb.Maintenance/Status");
   const status = decodeStatusResponse(messages[0]!);
   assert.equal(status.version, "3.7.0");
   assert.equal(status.storageVersion, "3.7.0");
@@ -276,7 +264,7 @@ test("Status reports the leader, the log's indexes, the database size and errors
 
 test("Status without a leader says so", () => {
   const test = testServer({}, { peerIds: [testMemberId, 2n, 3n] });
-  const { messages } = call(serving(test), "/etcdserverpb.Maintenance/Status");
+  const { messages } = call(testServices(test), "/etcdserverpb.Maintenance/Status");
   const { leader, errors } = decodeStatusResponse(messages[0]!);
   assert.equal(leader, 0n);
   assert.deepEqual(errors, ["etcdserver: no leader"]);
@@ -284,7 +272,7 @@ test("Status without a leader says so", () => {
 
 test("without a leader only serializable reads are answered, also in a transaction", () => {
   const test = testServer({}, { peerIds: [testMemberId, 2n, 3n] });
-  const all = serving(test);
+  const all = testServices(test);
   for (const serializable of [true, false]) {
     const value = makeRangeRequest({ key: encodeUtf8("a"), serializable });
     const success = [makeRequestOp({ request: { case: "requestRange", value } })];
@@ -299,7 +287,7 @@ test("without a leader only serializable reads are answered, also in a transacti
 
 test("the hash of an empty store is that of its bucket's name, at revision one", () => {
   const test = leadingServer();
-  const one = call(serving(test), "/etcdserverpb.Maintenance/HashKV");
+  const one = call(testServices(test), "/etcdserverpb.Maintenance/HashKV");
   test.clock.settle();
   const { hash, hashRevision, compactRevision } = decodeHashKVResponse(one.messages[0]!);
   assert.deepEqual([hash, hashRevision, compactRevision], [crc32c(0, encodeUtf8("key")), 1, -1]);
@@ -307,7 +295,7 @@ test("the hash of an empty store is that of its bucket's name, at revision one",
 
 test("MemberList names every member and carries no revision", () => {
   const test = leadingServer();
-  const { messages } = call(serving(test), "/etcdserverpb.Cluster/MemberList");
+  const { messages } = call(testServices(test), "/etcdserverpb.Cluster/MemberList");
   const { members, header } = decodeMemberListResponse(messages[0]!);
   assert.equal(header?.revision, 0);
   assert.deepEqual(
@@ -318,7 +306,7 @@ test("MemberList names every member and carries no revision", () => {
 
 test("a linearizable read on a member that is stopped ends with its error", () => {
   const test = leadingServer();
-  const all = serving(test);
+  const all = testServices(test);
   const one = call(all, "/etcdserverpb.KV/Range", Uint8Array.of(0x0a, 1, 0x61));
   test.server.loop.stop();
   assert.deepEqual(one.status, {
@@ -349,7 +337,7 @@ test("a large answer is sent in parts, as the client takes them", () => {
   const request = encodeRangeRequest(
     makeRangeRequest({ key: encodeUtf8("k"), rangeEnd: encodeUtf8("l") }),
   );
-  const handler = serving(test).methods.get("/etcdserverpb.KV/Range") as MethodHandler;
+  const handler = testServices(test).methods.get("/etcdserverpb.KV/Range") as MethodHandler;
   assert.ok(handler.kind === "unary");
   invoke(handler, asCall, request);
   test.clock.settle();
@@ -367,7 +355,7 @@ test("a large answer is sent in parts, as the client takes them", () => {
 });
 
 test("keepalive streams that require a leader end when there is none; others stay", () => {
-  const all = serving(leadingServer());
+  const all = testServices(leadingServer());
   const handler = all.methods.get("/etcdserverpb.Lease/LeaseKeepAlive") as MethodHandler;
   assert.ok(handler.kind === "stream");
   const opened = ["true", undefined, "true"].map((hasleader) => {
@@ -390,15 +378,15 @@ test("a failed assertion in a handler is not answered, but thrown on to stop the
     throw new InvariantError("the store contradicts itself");
   };
   const get = encodeRangeRequest(makeRangeRequest({ key: encodeUtf8("a"), serializable: true }));
-  assert.throws(() => call(serving(test), "/etcdserverpb.KV/Range", get), InvariantError);
+  assert.throws(() => call(testServices(test), "/etcdserverpb.KV/Range", get), InvariantError);
 });
 
 test("a write that has to wait keeps its own copy of the request", () => {
   const test = leadingServer();
-  const all = serving(test);
-  all.scheduler.writes.take(2 ** 30);
+  const all = testServices(test);
+  const permit = all.scheduler.writes.tryAcquire({}, 2 ** 30)!;
   const waiting = call(all, "/etcdserverpb.KV/Put", put);
-  all.scheduler.writes.release(2 ** 30);
+  permit.release();
   test.clock.settle();
   const { store } = test.server;
   assert.deepEqual(waiting.status, ok);

@@ -1,7 +1,6 @@
 // Sends a member's clients away before it stops or is removed (docs/adr/0035-orderly-stop.md).
 import { setImmediate as nextRound } from "node:timers/promises";
 import type { GrpcServer } from "../../../io/grpc/index.ts";
-import { nodeClock } from "../../../io/host/node/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import type { Services } from "../../rpc/index.ts";
 import type { Listeners } from "../listen/listeners.ts";
@@ -35,8 +34,8 @@ export class ClientDrain {
       member.unreadyReason = reason;
       served.health.shutdown();
       served.openCalls.drain();
-      nodeClock.after(graceMs, () => {
-        nodeClock.after(member.loop.pendingProposals > 0 ? writeGraceMs : 0, resolve);
+      member.clock.after(graceMs, () => {
+        member.clock.after(member.loop.pendingProposals > 0 ? writeGraceMs : 0, resolve);
       });
       const closed = Promise.all([clients.drain(), grpc.drain(Infinity)]);
       void closed.then(() => served.openCalls.afterScripts(resolve));

@@ -9,6 +9,7 @@ import {
 import { type ConfChange, makeConfChange } from "../../../core/proto/index.ts";
 import { ConfChangeType, type RawNode } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
+import type { Opened } from "../turn/proposal.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import type { Peers } from "./peers.ts";
 import type { PromotionForwarding } from "./promotion-forwarding.ts";
@@ -47,6 +48,7 @@ export class MembershipChanges {
     peerUrls: readonly string[],
     { isLearner }: { isLearner: boolean },
     done: (outcome: readonly Member[] | EtcdError, added: Member) => void,
+    opened?: Opened,
   ): void {
     const { sha1, clock } = this.#deps;
     const seconds = Math.trunc(clock.wallMs() / 1000);
@@ -59,8 +61,10 @@ export class MembershipChanges {
       ? ConfChangeType.ConfChangeAddLearnerNode
       : ConfChangeType.ConfChangeAddNode;
     const context = encodeConfChangeContext({ member, isPromote: false });
-    this.#configure(makeConfChange({ type, nodeId: id, context }), (outcome) =>
-      done(outcome, member),
+    this.#configure(
+      makeConfChange({ type, nodeId: id, context }),
+      (outcome) => done(outcome, member),
+      opened,
     );
   }
 
@@ -72,19 +76,19 @@ export class MembershipChanges {
     this.#configure(makeConfChange({ type, nodeId: member.id, context }), done);
   }
 
-  remove(id: Id64, done: Changed): void {
+  remove(id: Id64, done: Changed, opened?: Opened): void {
     const refusal = this.#mayRemove(id);
     if (refusal !== undefined) return done(refusal);
     const type = ConfChangeType.ConfChangeRemoveNode;
-    this.#configure(makeConfChange({ type, nodeId: id }), done);
+    this.#configure(makeConfChange({ type, nodeId: id }), done, opened);
   }
 
   /** Only the peer URLs change. */
-  update(id: Id64, peerUrls: readonly string[], done: Changed): void {
+  update(id: Id64, peerUrls: readonly string[], done: Changed, opened?: Opened): void {
     const member: Member = { id, peerUrls, isLearner: false, name: "", clientUrls: [] };
     const context = encodeConfChangeContext({ member, isPromote: false });
     const type = ConfChangeType.ConfChangeUpdateNode;
-    this.#configure(makeConfChange({ type, nodeId: id, context }), done);
+    this.#configure(makeConfChange({ type, nodeId: id, context }), done, opened);
   }
 
   /** Only the leader knows a learner's progress, so others forward the request with the caller's token. */
@@ -110,9 +114,9 @@ export class MembershipChanges {
     this.#configure(makeConfChange({ type, nodeId: id, context }), done);
   }
 
-  #configure(change: ConfChange, done: Changed): void {
+  #configure(change: ConfChange, done: Changed, opened?: Opened): void {
     const { loop, cluster, log } = this.#deps;
-    loop.proposeConfChange(change, (outcome) => {
+    const proposal = loop.proposer.open("confChange", (outcome) => {
       if (outcome instanceof EtcdError) return done(outcome);
       log.info("applied a configuration change through raft", {
         "local-member-id": id64Hex(loop.settings.id),
@@ -121,6 +125,8 @@ export class MembershipChanges {
       });
       done(cluster.members());
     });
+    opened?.(proposal);
+    loop.proposer.submitConfChange(proposal, change);
   }
 
   #voters(): Member[] {

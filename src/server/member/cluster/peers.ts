@@ -103,6 +103,10 @@ export class Peers implements RaftPort {
     this.#deps.lostLeader().peerDown(id);
   }
 
+  reportReconnected(id: Id64): void {
+    this.#deps.loop().reconnected(id);
+  }
+
   localMemberRemoved(): void {
     this.#deps.removed();
   }

@@ -12,18 +12,19 @@ import {
   snapshotIndex,
   snapshotTerm,
 } from "../../../core/raft/index.ts";
-import type { RaftLoopDeps, Settled } from "./raft-loop-deps.ts";
+import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 import type { MemberMeters } from "./meters.ts";
 import type { ReadIndex } from "./read-index.ts";
 import type { RequestIds } from "./request-ids.ts";
-import type { Wait, Waiting } from "./wait.ts";
+import type { OpenProposals } from "./open-proposals.ts";
+import { Proposal } from "./proposal.ts";
 
 /** The parts that are notified of applied entries. */
 export interface AppliedEntriesDeps {
   readonly deps: RaftLoopDeps;
   readonly ids: RequestIds;
   readonly meters: MemberMeters;
-  readonly wait: Wait<Settled>;
+  readonly open: OpenProposals;
   readonly reads: ReadIndex;
 }
 
@@ -33,7 +34,7 @@ export class AppliedEntries {
   readonly #deps: RaftLoopDeps;
   readonly #ids: RequestIds;
   readonly #meters: MemberMeters;
-  readonly #wait: Wait<Settled>;
+  readonly #open: OpenProposals;
   readonly #reads: ReadIndex;
   #index: number;
   #term = 0;
@@ -43,11 +44,11 @@ export class AppliedEntries {
   #at = 0;
   #startedMs = 0;
 
-  constructor({ deps, ids, meters, wait, reads }: AppliedEntriesDeps) {
+  constructor({ deps, ids, meters, open, reads }: AppliedEntriesDeps) {
     this.#deps = deps;
     this.#ids = ids;
     this.#meters = meters;
-    this.#wait = wait;
+    this.#open = open;
     this.#reads = reads;
     this.#index = deps.appliedIndex;
     this.#confState = confStateOf(deps.raft);
@@ -112,7 +113,7 @@ export class AppliedEntries {
     this.#term = snapshotTerm(snapshot);
     this.#confState = snapshotConfState(snapshot);
     // The snapshot may contain any of these proposals, so none of them may be proposed again.
-    for (const waiting of this.#wait.proposed()) waiting.entry = undefined;
+    for (const proposal of this.#open.inRaft()) proposal.isRepeatable = false;
   }
 
   /** Returns false if the entry needs more steps. */
@@ -151,25 +152,25 @@ export class AppliedEntries {
 
   /** Answers the local proposer. */
   #settle(entry: Entry, { requestId, outcome }: EntryOutcome): void {
-    const waiting = this.#proposerOf(entry, requestId);
-    if (waiting !== undefined) waiting.term = 0;
-    if (outcome === errors.noSpace()) {
-      this.#deps.raiseNoSpace(() => waiting && this.#wait.settle(waiting, outcome));
-    }
+    const proposal = this.#proposalOf(entry, requestId);
+    proposal?.applied();
+    if (outcome === errors.noSpace()) this.#deps.raiseNoSpace(() => proposal?.finish(outcome));
     // Without an outcome the caller times out, as in etcd.
-    else if (waiting !== undefined && outcome !== undefined) this.#wait.settle(waiting, outcome);
+    else if (outcome !== undefined) proposal?.finish(outcome);
   }
 
-  /** An entry carries its caller, unless it came from the leader or was read from the log. */
-  #proposerOf(entry: Entry, requestId: Id64): Waiting<Settled> | undefined {
+  /** An entry carries its proposal, unless it came from the leader or was read from the log. */
+  #proposalOf(entry: Entry, requestId: Id64): Proposal | undefined {
     const { tag } = entry;
-    if (tag !== undefined) {
-      // The log keeps the entry for a while; it need not keep the caller.
+    if (tag instanceof Proposal) {
+      // The log keeps the entry for a while; it need not keep the proposal.
       entry.tag = undefined;
-      return tag as Waiting<Settled>;
+      return tag;
     }
-    const suffix = this.#wait.size === 0 ? undefined : this.#ids.suffixOf(requestId);
-    return suffix === undefined ? undefined : this.#wait.find(suffix);
+    const suffix = this.#open.size === 0 ? undefined : this.#ids.suffixOf(requestId);
+    const found = suffix === undefined ? undefined : this.#open.find(suffix);
+    // Ids can repeat after a restart with a clock that was set back.
+    return found?.state === "inRaft" ? found : undefined;
   }
 }
 

@@ -1,22 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { leadingServer, testBackendHost, testMemberId, testServer } from "../member.fixture.ts";
+import { followingServer } from "../follower.fixture.ts";
+import { leadingServer, testBackendHost, testMemberId } from "../member.fixture.ts";
 import { EtcdError } from "../../../core/errors/index.ts";
 import {
-  decodeInternalRaftRequest,
   encodeInternalRaftRequest,
   encodePutRequest,
   makeInternalRaftRequest,
   makePutRequest,
   makeRequestHeader,
 } from "../../../core/proto/index.ts";
-import {
-  EntryType,
-  type Message,
-  MessageType,
-  newEntry,
-  newMessage,
-} from "../../../core/raft/index.ts";
+import { EntryType, MessageType, newEntry, newMessage } from "../../../core/raft/index.ts";
 import type { BackendHost, DurableBackend } from "../backend-host.ts";
 import type { Settled } from "./raft-loop.ts";
 
@@ -48,19 +42,7 @@ function fixture() {
 
 function follower() {
   const made = fixture();
-  const sent: Message[] = [];
-  const send = (messages: readonly Message[]): void => void sent.push(...messages);
-  const peerIds = [testMemberId, 2n, 3n];
-  const { server, clock } = testServer(options, { backend: made.backend, peerIds, send });
-  const receive = (type: MessageType, fields: Partial<Message> = {}): void => {
-    server.loop.receive({ ...newMessage(type, testMemberId), from: 2n, term: 2, ...fields });
-    clock.settle();
-  };
-  server.start(() => {});
-  clock.settle();
-  receive(MessageType.MsgHeartbeat);
-  sent.length = 0;
-  return { ...made, server, clock, sent, receive };
+  return { ...made, ...followingServer(options, { backend: made.backend }) };
 }
 
 test("writers wait while the database is behind, reads pass, and all writes then succeed", () => {
@@ -68,8 +50,7 @@ test("writers wait while the database is behind, reads pass, and all writes then
   const { server, clock } = leadingServer(options, { backend });
   const { committedIndex } = server.loop;
   durable.isBacklogged = true;
-  for (let count = 0; count < 3; count++)
-    server.writes.put({ request: request(1), bytes: put() }, settle);
+  for (let count = 0; count < 3; count++) server.loop.propose("put", put(), settle);
   const entries = [newEntry(EntryType.EntryNormal, foreignPut)];
   server.loop.receive({ ...newMessage(MessageType.MsgProp, testMemberId), from: 2n, entries });
   server.loop.readIndex((error) => answers.push(`read ${error?.message ?? "ok"}`));
@@ -168,29 +149,8 @@ test("a follower whose database is behind answers heartbeats, and takes appends 
   assert.ok(sent.length > 0 && sent.every(({ reject }) => !reject));
 });
 
-/** A follower of member 2 in term 2, whose log the test fills as the leaders would. */
-function forwarding() {
-  const made = follower();
-  const { server, receive, sent } = made;
-  let last = { index: server.loop.appliedIndex, logTerm: 1 };
-  /** Commits an entry. Leader 2 has term 2, and leader 3 has term 3. */
-  const commit = (term: number, data: Uint8Array = new Uint8Array(0)): void => {
-    const index = last.index + 1;
-    const entries = [{ ...newEntry(EntryType.EntryNormal, data), index, term }];
-    receive(MessageType.MsgApp, { ...last, from: BigInt(term), term, commit: index, entries });
-    last = { index, logTerm: term };
-  };
-  /** The puts that were forwarded in a term. */
-  const forwarded = (term: number): Uint8Array[] =>
-    sent
-      .filter((one) => one.type === MessageType.MsgProp && one.term === term)
-      .flatMap(({ entries }) => entries.map(({ data }) => data))
-      .filter((data) => decodeInternalRaftRequest(data).request?.case === "put");
-  return { ...made, commit, forwarded };
-}
-
 test("a follower forwards 16 MiB at a time, also to a new leader", () => {
-  const { server, clock, commit, forwarded, answers, settle } = forwarding();
+  const { server, clock, commit, forwarded, answers, settle } = follower();
   for (let count = 0; count < 20; count++) server.loop.propose("put", put(MiB), settle);
   clock.settle();
   assert.equal(forwarded(2).length, 16);
@@ -199,7 +159,7 @@ test("a follower forwards 16 MiB at a time, also to a new leader", () => {
 });
 
 test("a write that the old leader dropped goes to the new one, before newer writes", () => {
-  const { server, clock, receive, commit, forwarded, answers, settle } = forwarding();
+  const { server, clock, receive, commit, forwarded, answers, settle } = follower();
   for (const bytes of [1, 2]) server.loop.propose("put", put(bytes), settle);
   clock.settle();
   receive(MessageType.MsgHeartbeat, { from: 3n, term: 3 });
@@ -212,7 +172,7 @@ test("a write that the old leader dropped goes to the new one, before newer writ
 });
 
 test("only the writes that a change of the leader has lost are proposed again", () => {
-  const { server, clock, commit, forwarded, answers, settle } = forwarding();
+  const { server, clock, commit, forwarded, answers, settle } = follower();
   for (const bytes of [1, 2]) server.loop.propose("put", put(bytes), settle);
   clock.settle();
   const [kept, dropped] = forwarded(2);
@@ -224,7 +184,7 @@ test("only the writes that a change of the leader has lost are proposed again", 
 });
 
 test("a leader's own decision fails at once when it is lost, and goes to no other leader", () => {
-  const { server, clock, commit, forwarded, answers, settle } = forwarding();
+  const { server, clock, commit, forwarded, answers, settle } = follower();
   server.loop.proposeAtOnce("put", put(), settle);
   clock.settle();
   commit(3);
@@ -234,7 +194,7 @@ test("a leader's own decision fails at once when it is lost, and goes to no othe
 
 test("a write that was lost long ago is proposed again after a transfer, but fails after a failover", () => {
   for (const context of ["CampaignTransfer", ""]) {
-    const { server, clock, receive, commit, forwarded, answers, settle } = forwarding();
+    const { server, clock, receive, commit, forwarded, answers, settle } = follower();
     server.loop.propose("put", put(), settle);
     clock.advance(1500);
     receive(MessageType.MsgVote, { from: 3n, term: 3, context: new TextEncoder().encode(context) });

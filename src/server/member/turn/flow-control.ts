@@ -5,29 +5,24 @@
 // unapplied proposal is therefore lost for certain, and is proposed again (docs/adr/0035-orderly-stop.md).
 import { assert } from "../../../base/index.ts";
 import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
-import { type Entry, type Message, MessageType, payloadSize } from "../../../core/raft/index.ts";
+import { type Message, MessageType } from "../../../core/raft/index.ts";
 import { turnBytesMax } from "./apply-thread.ts";
 import { HeldMessages, proposalDropped, type Stepped } from "./held-messages.ts";
-import type { RaftLoopDeps, Settled } from "./raft-loop-deps.ts";
-import { forwardable, ProposalQueue } from "./proposal-queue.ts";
-import { isAwaited, type Wait, type Waiting } from "./wait.ts";
+import type { RaftLoopDeps } from "./raft-loop-deps.ts";
+import type { OpenProposals } from "./open-proposals.ts";
+import { lateWriteMs, type Proposal } from "./proposal.ts";
+import { firstWithin, ProposalQueue } from "./proposal-queue.ts";
 
 /** Committed entries that may be unapplied. etcd refuses proposals here (exceedsRequestLimit). */
 const applyGapMax = 5000;
 /** Bytes that a leader has in its log, or a follower has forwarded, and that are not applied yet. */
 const unappliedBytesMax = 16 * 1024 * 1024;
 
-/** After a failover, an older write is not proposed again: its client may have written elsewhere since. */
-const repeatedAgeMsMax = 1000;
+/** Well below what a post of another member may hold (64 MiB), and about what one append holds. */
+const messageBytesMax = 1024 * 1024;
 
-const isAbandoned = ({ tag }: Entry): boolean =>
-  (tag as Waiting<Settled>).origin?.isAbandoned === true;
-
-export interface FlowControlDeps extends Pick<
-  RaftLoopDeps,
-  "raft" | "clock" | "isBacklogged" | "timeoutError"
-> {
-  readonly wait: Wait<Settled>;
+export interface FlowControlDeps extends Pick<RaftLoopDeps, "raft" | "clock" | "isBacklogged"> {
+  readonly open: OpenProposals;
   /** Returns the number of committed entries that are not applied. */
   readonly applyGap: () => number;
   /** Returns the term of the last applied entry. */
@@ -38,7 +33,7 @@ export interface FlowControlDeps extends Pick<
 
 /** A message of proposals that went to the leader. It is done when its last caller is answered. */
 interface Forwarded {
-  readonly last: unknown;
+  readonly last: Proposal;
   readonly bytes: number;
 }
 
@@ -67,14 +62,14 @@ export class FlowControl {
   }
 
   /** A leader that is handing over takes nothing. The next leader, or this one again, does. */
-  get #hasLeader(): boolean {
+  get hasLeader(): boolean {
     const { raft } = this.#deps;
     return raft.lead !== 0n && (raft.lead !== raft.id || raft.takesProposals);
   }
 
   /** Newer writes wait until the lost ones are known, so that an old value cannot overwrite theirs. */
   get #mayPropose(): boolean {
-    return this.#hasLeader && this.#oldestTerm >= this.#deps.raft.term;
+    return this.hasLeader && this.#oldestTerm >= this.#deps.raft.term;
   }
 
   /** Steps a message of another member into raft, or holds it. */
@@ -107,20 +102,20 @@ export class FlowControl {
 
   /** Queues the proposals again that an earlier leader has dropped. */
   #recoverLost(appliedTerm: number): void {
-    const { wait, clock, wasTransferred } = this.#deps;
-    const oldestMs = wasTransferred() ? -Infinity : clock.nowMs() - repeatedAgeMsMax;
-    const again: Entry[] = [];
+    const { open, clock, wasTransferred } = this.#deps;
+    // After a failover, the client of an older write may have written elsewhere since.
+    const oldestMs = wasTransferred() ? -Infinity : clock.nowMs() - lateWriteMs;
+    const again: Proposal[] = [];
     this.#oldestTerm = Infinity;
-    for (const waiting of wait.proposed()) {
-      const { entry, term } = waiting;
+    for (const proposal of open.inRaft()) {
+      const { term, isRepeatable, bytes, sinceMs } = proposal;
       if (term >= appliedTerm) this.#oldestTerm = Math.min(this.#oldestTerm, term);
       // Raft empties a change of the configuration that it refuses.
-      else if (entry === undefined || entry.data.length === 0 || waiting.sinceMs < oldestMs) {
-        wait.settle(waiting, errors.timeoutDueToLeaderFail());
+      else if (!isRepeatable || bytes === 0 || sinceMs < oldestMs) {
+        proposal.finish(errors.timeoutDueToLeaderFail());
       } else {
-        waiting.term = 0;
-        waiting.entry = { ...entry, term: 0, index: 0, tag: waiting };
-        again.push(waiting.entry);
+        proposal.waitAgain();
+        again.push(proposal);
       }
     }
     this.own.putBack(again);
@@ -129,44 +124,32 @@ export class FlowControl {
   /** Releases the oldest first, whichever member they came from. */
   #releaseProposals(): void {
     if (!this.#proposals.isEmpty && !this.#isBehind()) {
-      const oldest = this.own.entries[0]?.tag as Waiting<Settled> | undefined;
-      this.#stepAll(this.#proposals, oldest?.sinceMs);
+      this.#stepAll(this.#proposals, this.own.oldest?.sinceMs);
     }
     if (!this.own.isEmpty && !this.#isBehind()) this.#propose(this.own.take(turnBytesMax));
     if (this.own.hasUrgent) this.#propose(this.own.takeUrgent());
   }
 
-  /** What went to the old leader may be lost, and must not hold up new proposals. */
-  leaderChanged(): void {
+  /**
+   * What raft has taken may be lost, and must not hold up new proposals. It may also still be applied, so it
+   * is not sent again in this term.
+   */
+  forgetForwarded(): void {
     this.#forwarded = [];
     this.#forwardedBytes = 0;
+    for (const proposal of this.#deps.open.inRaft()) proposal.releasePermit();
   }
 
-  /** Drops what has waited since `limitMs` or earlier. Returns how many own callers it failed. */
-  expire(limitMs: number): number {
+  /** Drops the proposals of other members that have waited since `limitMs` or earlier. */
+  expireHeld(limitMs: number): void {
     this.#proposals.expire(limitMs);
-    let [expired, failed] = [0, 0];
-    for (const { tag } of this.own.entries) {
-      const waiting = tag as Waiting<Settled>;
-      if (waiting.sinceMs > limitMs) continue;
-      expired++;
-      if (isAwaited(waiting)) failed++;
-      this.#deps.wait.settle(waiting, this.timeoutError(waiting.sinceMs));
-    }
-    if (expired > 0) this.own.dropSettled();
-    return failed;
-  }
-
-  /** The error of a proposal that raft never got. Without a leader, etcd returns that of the context. */
-  timeoutError(sinceMs: number): EtcdError {
-    return this.#hasLeader ? this.#deps.timeoutError(sinceMs) : errors.contextDeadlineExceeded();
   }
 
   #isBehind(): boolean {
     const { raft, applyGap, isBacklogged } = this.#deps;
     if (applyGap() > applyGapMax || raft.uncommittedBytes >= unappliedBytesMax) return true;
     if (this.#forwardedBytes >= unappliedBytesMax) {
-      this.#forwarded = this.#forwarded.filter(({ last }) => isAwaited(last));
+      this.#forwarded = this.#forwarded.filter(({ last }) => last.state === "inRaft");
       this.#forwardedBytes = this.#forwarded.reduce((sum, { bytes }) => sum + bytes, 0);
     }
     return this.#forwardedBytes >= unappliedBytesMax || isBacklogged();
@@ -181,40 +164,40 @@ export class FlowControl {
     for (const { message, stepped } of held.release(limitMs)) this.#step(message, stepped);
   }
 
-  /** Fails the proposals whose clients have given up, and returns the others. */
-  #withoutAbandoned(entries: Entry[]): Entry[] {
-    if (!entries.some(isAbandoned)) return entries;
-    const wanted = entries.filter((entry) => !isAbandoned(entry));
-    for (const { tag } of entries.filter(isAbandoned))
-      this.#deps.wait.settle(tag as Waiting<Settled>, errors.contextCanceled());
-    return wanted;
+  #propose(taken: Proposal[]): void {
+    const { raft, clock } = this.#deps;
+    const nowMs = clock.nowMs();
+    for (const proposal of taken) if (!proposal.isWantedAt(nowMs)) proposal.cancel();
+    let left = taken.filter(({ state }) => state === "waiting");
+    while (left.length > 0) {
+      const part = raft.lead === raft.id ? left : this.#nextToForward(left);
+      this.#proposeOrFail(part);
+      // The answer to a refused proposal may cancel another.
+      left = left.filter(({ state }) => state === "waiting");
+    }
   }
 
-  #propose(taken: Entry[]): void {
-    const { raft } = this.#deps;
-    const entries = this.#withoutAbandoned(taken);
-    if (entries.length === 0) return;
-    if (raft.lead === raft.id) return this.#proposeOrFail(entries);
-    while (this.#forwarded.length > 0 && !isAwaited(this.#forwarded[0]!.last)) {
+  /** Returns the proposals of one message to the leader, and counts them as forwarded. */
+  #nextToForward(proposals: Proposal[]): Proposal[] {
+    while (this.#forwarded.length > 0 && this.#forwarded[0]!.last.state !== "inRaft") {
       this.#forwardedBytes -= this.#forwarded.shift()!.bytes;
     }
     assert(this.#forwardedBytes >= 0, "no more bytes are answered than were forwarded");
-    for (const part of forwardable(entries)) {
-      const bytes = payloadSize(part);
-      this.#forwarded.push({ last: part.at(-1)!.tag, bytes });
-      this.#forwardedBytes += bytes;
-      this.#proposeOrFail(part);
-    }
+    const part = firstWithin(proposals, messageBytesMax);
+    const bytes = part.reduce((sum, proposal) => sum + proposal.bytes, 0);
+    this.#forwarded.push({ last: part.at(-1)!, bytes });
+    this.#forwardedBytes += bytes;
+    return part;
   }
 
-  #proposeOrFail(entries: Entry[]): void {
+  #proposeOrFail(proposals: Proposal[]): void {
     const { raft } = this.#deps;
     const { term } = raft;
     this.#oldestTerm = Math.min(this.#oldestTerm, term);
-    for (const { tag } of entries) (tag as Waiting<Settled>).term = term;
+    const entries = proposals.map((proposal) => proposal.enterRaft(term));
     const refusal = raft.proposeEntries(entries, term);
     if (refusal === undefined) return;
     const outcome = new EtcdError(Code.Unknown, refusal.message);
-    for (const { tag } of entries) this.#deps.wait.settle(tag as Waiting<Settled>, outcome);
+    for (const proposal of proposals) proposal.finish(outcome);
   }
 }

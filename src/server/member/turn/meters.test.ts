@@ -51,7 +51,7 @@ test("an entry that fails or takes too long is logged with its request, but not 
   const request = String.raw`header:<ID:77> put:<key:"a\000" value_size:6 >`;
   const failure = { took: "100ms", request, response: "", error: errors.noSpace() };
   assert.deepEqual(lines.splice(0), [["failed to apply request", failure]]);
-  own.applied(newEntry(EntryType.EntryNormal, put, { sinceMs: -500 }), refused, 0, 1500.25);
+  own.applied(newEntry(EntryType.EntryNormal, put), refused, 0, 1500.25);
   const [message, fields] = lines[0]!;
   assert.equal(message, "apply request took too long");
   assert.deepEqual(fields, {
@@ -68,7 +68,6 @@ test("an entry that fails or takes too long is logged with its request, but not 
   );
   assert.equal(own.slowApplies, 1);
   assert.equal(own.applySeconds.failed.get("put")?.count, 2);
-  assert.equal(own.requestSeconds.failed.get("put")?.sum, 2.00025);
 });
 
 test("compacting the same revision again is not a failure", () => {

@@ -4,7 +4,6 @@ import type { EntryOutcome } from "../../../core/apply/index.ts";
 import { errors, EtcdError } from "../../../core/errors/index.ts";
 import type { Entry } from "../../../core/raft/index.ts";
 import type { Log } from "../../../io/host/index.ts";
-import type { Settled } from "./raft-loop-deps.ts";
 import type { ReadCounts } from "./read-index.ts";
 import {
   type LargeAnswer,
@@ -14,7 +13,6 @@ import {
   writeAnswerText,
 } from "./answer-text.ts";
 import { entryText, messageText } from "./request-text.ts";
-import type { Waiting } from "./wait.ts";
 
 const applyBounds = exponentialBounds(0.0001, 2, 20);
 const hashBounds = exponentialBounds(0.01, 2, 15);
@@ -66,23 +64,18 @@ export class MemberMeters {
     this.#warningApplyMs = warningApplyMs;
   }
 
-  /** An entry was applied; its caller, if there is one here, still waits. */
   applied(
-    { data, tag }: Entry,
+    { data }: Entry,
     { kind, outcome }: EntryOutcome,
     startedMs: number,
     endedMs: number,
   ): void {
     if (kind === undefined || outcome === undefined) return;
-    const sinceMs = (tag as Waiting<Settled> | undefined)?.sinceMs;
     const isOk = !(outcome instanceof EtcdError);
     const tookMs = endedMs - startedMs;
     // Like etcd, do not count a repeated compaction as a failure.
     const isFailure = !isOk && outcome !== errors.compacted();
     this.applySeconds.observe(kind, !isFailure, tookMs / 1000);
-    if (sinceMs !== undefined) {
-      this.requestSeconds.observe(kind, isOk, (endedMs - sinceMs) / 1000);
-    }
     const isSlow = tookMs > this.#warningApplyMs;
     if (!isSlow && !isFailure) return;
     const request = entryText(data);

@@ -2,22 +2,12 @@
 // and processes the resulting Ready (docs/adr/0002-pure-core-and-turn.md).
 import { assert, type Id64 } from "../../../base/index.ts";
 import type { AuthInfo } from "../../../core/auth/index.ts";
-import { type EtcdError, errors } from "../../../core/errors/index.ts";
+import { errors } from "../../../core/errors/index.ts";
+import type { ConfState, InternalRaftRequestRequestCase } from "../../../core/proto/index.ts";
 import {
-  type ConfChange,
-  type ConfState,
-  encodeConfChange,
-  encodeInternalRaftRequest,
-  type InternalRaftRequestRequestCase,
-  makeInternalRaftRequest,
-  makeRequestHeader,
-} from "../../../core/proto/index.ts";
-import {
-  EntryType,
   isConfChange,
   type Message,
   MessageType,
-  newEntry,
   type RawNode,
   type Snapshot,
   snapshotIndex,
@@ -30,6 +20,9 @@ import { FlowControl } from "./flow-control.ts";
 import type { Stepped } from "./held-messages.ts";
 import { MemoryCompaction } from "./memory-compaction.ts";
 import { MemberMeters } from "./meters.ts";
+import { OpenProposals } from "./open-proposals.ts";
+import type { Opened } from "./proposal.ts";
+import { Proposer } from "./proposer.ts";
 import { QuorumContact } from "./quorum-contact.ts";
 import { type ReadDone, ReadIndex } from "./read-index.ts";
 import { slowReadLog } from "./slow-read-log.ts";
@@ -37,7 +30,6 @@ import type { RaftLoopDeps, MemberSettings, Settled } from "./raft-loop-deps.ts"
 import { contextOf, RequestIds } from "./request-ids.ts";
 import { TermGuard } from "./term-guard.ts";
 import { Ticker } from "./ticker.ts";
-import { type Origin, Wait, type Waiting } from "./wait.ts";
 
 export type { Settled } from "./raft-loop-deps.ts";
 
@@ -55,11 +47,12 @@ export class RaftLoop {
   readonly settings: MemberSettings;
   readonly ids: RequestIds;
   readonly meters: MemberMeters;
-  readonly current: SerializableReads;
+  readonly proposer: Proposer;
+  readonly serializableReads: SerializableReads;
   /** The heartbeat, which also runs the member's periodic checks. */
   readonly ticker: Ticker;
   readonly #deps: RaftLoopDeps;
-  readonly #wait = new Wait<Settled>();
+  readonly #open = new OpenProposals();
   readonly #reads: ReadIndex;
   // The inbox. Proposals wait in `#flow`.
   readonly #flow: FlowControl;
@@ -99,12 +92,12 @@ export class RaftLoop {
       deps.clock.nowMs() - this.#transferMs < deps.settings.requestTimeoutMs;
     this.#flow = new FlowControl({
       ...deps,
-      wait: this.#wait,
+      open: this.#open,
       applyGap,
       appliedTerm,
       wasTransferred,
     });
-    this.current = new SerializableReads(this, deps);
+    this.serializableReads = new SerializableReads(this, deps);
     this.meters = new MemberMeters(deps.log, deps.settings.warningApplyMs);
     this.#committedIndex = deps.appliedIndex;
     this.ids = new RequestIds(deps.settings.id, deps.clock.wallMs());
@@ -122,11 +115,20 @@ export class RaftLoop {
       this.turn();
     });
     const { ids, meters } = this;
+    this.proposer = new Proposer({
+      ...deps,
+      ids,
+      meters,
+      open: this.#open,
+      flow: this.#flow,
+      takesRequests: () => this.#takesRequests,
+      wake: () => this.wake(),
+    });
     this.#applied = new AppliedEntries({
       deps,
       ids,
       meters,
-      wait: this.#wait,
+      open: this.#open,
       reads: this.#reads,
     });
     this.#applying = new ApplyThread({
@@ -182,7 +184,7 @@ export class RaftLoop {
   }
   /** Proposals that wait for their answer. */
   get pendingProposals(): number {
-    return this.#wait.size;
+    return this.#open.size;
   }
   get isStopped(): boolean {
     return this.#stopped;
@@ -212,30 +214,21 @@ export class RaftLoop {
     this.#stopped = true;
     this.ticker.stop();
     this.refuseRequests();
-    this.current.settle();
-    this.#wait.settleAll(errors.stopped());
+    this.serializableReads.settle();
+    for (const proposal of this.#open.all()) proposal.finish(errors.stopped());
   }
 
-  /**
-   * Proposes a request. `settle` is called once: after the entry is applied here, or with a refusal or
-   * timeout. `request` is copied before return. `info` identifies the user while auth is on.
-   */
+  /** Opens and submits a proposal; see `Proposer`. */
   propose(
     kind: InternalRaftRequestRequestCase,
     request: Uint8Array,
     settle: (outcome: Settled) => void,
     info?: AuthInfo,
-    origin?: Origin,
+    opened?: Opened,
   ): void {
-    const isUrgent =
-      kind === "alarm" || (kind === "leaseRevoke" && this.settings.prioritizesRevokes === true);
-    this.#propose({ case: kind, value: request }, settle, info, isUrgent, origin);
-  }
-
-  /** Counts a request that has timed out before it could be proposed, and returns its error. */
-  timeOut(sinceMs: number): EtcdError {
-    this.meters.proposalsFailed++;
-    return this.#flow.timeoutError(sinceMs);
+    const proposal = this.proposer.open(kind, settle);
+    opened?.(proposal);
+    this.proposer.submit(proposal, request, info);
   }
 
   /**
@@ -248,46 +241,17 @@ export class RaftLoop {
     settle: (outcome: Settled) => void,
     info?: AuthInfo,
   ): void {
-    const waiting = this.#propose({ case: kind, value: request }, settle, info, true);
-    if (waiting !== undefined) waiting.entry = undefined;
+    const proposal = this.proposer.open(kind, settle);
+    proposal.isUrgent = true;
+    proposal.isRepeatable = false;
+    this.proposer.submit(proposal, request, info);
   }
 
-  #propose(
-    request: { case: InternalRaftRequestRequestCase; value: Uint8Array },
-    settle: (outcome: Settled) => void,
-    info: AuthInfo | undefined,
-    isUrgent: boolean,
-    origin?: Origin,
-  ): Waiting<Settled> | void {
-    if (!this.#takesRequests) return settle(errors.stopped());
-    const suffix = this.ids.nextSuffix();
-    const header = makeRequestHeader({ ID: this.ids.whole(suffix) });
-    if (info !== undefined) {
-      header.username = info.username;
-      header.authRevision = info.revision;
-    }
-    const data = encodeInternalRaftRequest(makeInternalRaftRequest({ header, request }));
-    if (data.length > this.settings.maxRequestBytes) return settle(errors.requestTooLarge());
-    if (!this.#flow.own.fits(data.length)) return settle(errors.requestTooManyRequests());
-    const waiting = this.#wait.open(suffix, origin?.sinceMs ?? this.#deps.clock.nowMs(), settle);
-    waiting.origin = origin;
-    waiting.isUrgent = isUrgent;
-    waiting.entry = newEntry(EntryType.EntryNormal, data, waiting);
-    this.#flow.own.add(waiting.entry);
-    this.wake();
-    return waiting;
-  }
-
-  /** Proposes a change of the configuration, ahead of waiting writes. The change's id is set here. */
-  proposeConfChange(change: ConfChange, settle: (outcome: Settled) => void): void {
-    if (!this.#takesRequests) return settle(errors.stopped());
-    const suffix = this.ids.nextSuffix();
-    const data = encodeConfChange({ ...change, id: this.ids.whole(suffix) });
-    const waiting = this.#wait.open(suffix, this.#deps.clock.nowMs(), settle);
-    waiting.isUrgent = true;
-    waiting.entry = newEntry(EntryType.EntryConfChange, data, waiting);
-    this.#flow.own.add(waiting.entry);
-    this.wake();
+  /** The stream to a member is new, so what was sent before may be lost. */
+  reconnected(id: Id64): void {
+    if (id !== this.#lead) return;
+    this.#flow.forgetForwarded();
+    this.request(() => this.#reads.askAgain());
   }
 
   /** Calls back when a read of this member's state is linearizable. */
@@ -344,7 +308,7 @@ export class RaftLoop {
       // Followers learn of a commit before clients do, because a client may read from one next.
       this.#sendLate();
       this.#reads.applied(this.#applied.index);
-      this.current.settle();
+      this.serializableReads.settle();
       this.#deps.endTurn();
       if (this.#flow.hasWork) this.wake();
     });
@@ -380,9 +344,8 @@ export class RaftLoop {
     if (this.#ticks > 0) {
       for (; this.#ticks > 0; this.#ticks--) raft.tick();
       this.#reads.tick();
-      const limitMs = this.#deps.clock.nowMs() - this.settings.requestTimeoutMs;
-      this.meters.proposalsFailed += this.#flow.expire(limitMs);
-      this.meters.proposalsFailed += this.#wait.expire(limitMs, this.#deps.timeoutError);
+      this.#flow.expireHeld(this.#deps.clock.nowMs() - this.settings.requestTimeoutMs);
+      this.proposer.expire(this);
     }
     if (this.#messages.length > 0) this.#stepMessages();
     if (this.#requests.length > 0) {
@@ -454,7 +417,8 @@ export class RaftLoop {
     if (lead === this.#lead) return;
     this.#lead = lead;
     if (this.isLeader) this.#contact.elected(this.#deps.clock.nowMs());
-    this.#flow.leaderChanged();
+    this.#flow.forgetForwarded();
+    if (this.lacksLeader) this.proposer.expire(this);
     if (lead !== 0n) {
       this.meters.leaderChangesSeen++;
       if (this.#hadLeader) this.#reads.leaderChanged();

@@ -13,7 +13,10 @@ import { watchSpace } from "./space-watch.ts";
 function put({ server, clock }: TestServer): unknown {
   const request: PutRequest = makePutRequest({ key: Buffer.of(1), value: Buffer.of(2) });
   let answer: unknown = "nothing";
-  server.writes.put({ request, bytes: encodePutRequest(request) }, (outcome) => (answer = outcome));
+  server.writes.put(
+    { request, bytes: encodePutRequest(request) },
+    server.loop.proposer.open("put", (outcome) => (answer = outcome)),
+  );
   clock.advance(100);
   return answer;
 }

@@ -48,7 +48,8 @@ import {
 } from "../../../core/proto/index.ts";
 import type { PasswordDone } from "../../member/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
-import { type Services, services } from "../index.ts";
+import type { Services } from "../index.ts";
+import { testServices } from "../services.fixture.ts";
 import { invoke } from "../call.fixture.ts";
 
 const noBytes = new Uint8Array(0);
@@ -166,7 +167,7 @@ beforeEach(() => {
     { credentials: { tokens, passwords, fingerprint } },
   );
   now = () => test_.clock.nowMs();
-  all = services(test_.server, {
+  all = testServices(test_, {
     maxTxnOps: 128,
     maxRequestBytes: 4096,
     sha256: () => createHash("sha256"),

@@ -24,6 +24,7 @@ import {
 import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Settled } from "../../member/index.ts";
+import { cancelledWith } from "../cancellation.ts";
 import { fail, type RpcContext, unary } from "../context.ts";
 import { identify } from "./identity.ts";
 import { replying } from "../large-answer.ts";
@@ -57,7 +58,13 @@ export function authMethods(context: RpcContext): [string, MethodHandler][] {
   const methods = rows.map(([method, kind, decode]): [string, MethodHandler] => [
     `/etcdserverpb.Auth/${method}`,
     unary(context, decode, (call, _request, bytes) => {
-      loop.propose(kind, bytes, replying(context, call), identify(context, call));
+      loop.propose(
+        kind,
+        bytes,
+        replying(context, call),
+        identify(context, call),
+        cancelledWith(context, call),
+      );
     }),
   ]);
   return [
@@ -72,26 +79,34 @@ export function authMethods(context: RpcContext): [string, MethodHandler][] {
       "/etcdserverpb.Auth/UserAdd",
       unary(context, decodeAuthUserAddRequest, (call, request) => {
         if (!request.options?.noPassword) authenticator.checkLength(request.password);
-        authenticator.addUser(request, identify(context, call), settling(context, call));
+        authenticator.addUser(
+          request,
+          identify(context, call),
+          settling(context, call),
+          cancelledWith(context, call),
+        );
       }),
     ],
     [
       "/etcdserverpb.Auth/UserChangePassword",
       unary(context, decodeAuthUserChangePasswordRequest, (call, request) => {
         authenticator.checkLength(request.password);
-        authenticator.changePassword(request, identify(context, call), settling(context, call));
+        authenticator.changePassword(
+          request,
+          identify(context, call),
+          settling(context, call),
+          cancelledWith(context, call),
+        );
       }),
     ],
   ];
 }
 
 function* loggingIn(context: RpcContext, call: ServerCall, request: AuthenticateRequest): Job {
-  const { logins } = context.scheduler;
-  if (!logins.admits(call)) yield logins.enqueue;
-  logins.take(1);
+  const permit = yield* context.scheduler.logins.acquire(call, 1);
   // bcrypt goes on even if the client leaves.
   context.member.authenticator.authenticate(request, (outcome) => {
-    logins.release(1);
+    permit.release();
     settling(context, call)(outcome);
   });
 }

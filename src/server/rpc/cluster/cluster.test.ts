@@ -32,7 +32,8 @@ import {
   testMemberId,
   testServer,
 } from "../../member/member.fixture.ts";
-import { monitorLeader, services } from "../index.ts";
+import { monitorLeader } from "../index.ts";
+import { testServices } from "../services.fixture.ts";
 import { invoke } from "../call.fixture.ts";
 
 const noBytes = new Uint8Array(0);
@@ -51,7 +52,7 @@ interface Heard {
 /** Makes a call by its short name, and runs the callbacks that are due. */
 function call(test: TestServer, path: string, request: Uint8Array = noBytes): Heard {
   const sha256 = () => createHash("sha256");
-  const all = services(test.server, { maxTxnOps: 128, maxRequestBytes: 4096, sha256 });
+  const all = testServices(test, { maxTxnOps: 128, maxRequestBytes: 4096, sha256 });
   const heard: Heard = { status: undefined, reply: noBytes };
   const one = {
     path,

@@ -16,6 +16,7 @@ import {
 import type { Member } from "../../../core/membership/index.ts";
 import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import { peerUrls } from "../../../base/index.ts";
+import { cancelledWith } from "../cancellation.ts";
 import { fail, headerOf, type RpcContext, unary } from "../context.ts";
 import { requireAdmin, requireUser, tokenOf } from "../auth/identity.ts";
 import { replyBytes } from "../large-answer.ts";
@@ -84,17 +85,26 @@ const add = (context: RpcContext): MethodHandler =>
     const urls = peerUrls(peerURLs);
     if (urls === undefined) throw errors.memberBadURLs();
     requireAdmin(context, call);
-    context.member.duties.membership.add(urls, { isLearner }, (outcome, added) => {
-      const encode = (answer: MemberListing): Uint8Array =>
-        encodeMemberAddResponse(makeMemberAddResponse({ ...answer, member: messageOf(added) }));
-      changing(context, call, encode)(outcome);
-    });
+    context.member.duties.membership.add(
+      urls,
+      { isLearner },
+      (outcome, added) => {
+        const encode = (answer: MemberListing): Uint8Array =>
+          encodeMemberAddResponse(makeMemberAddResponse({ ...answer, member: messageOf(added) }));
+        changing(context, call, encode)(outcome);
+      },
+      cancelledWith(context, call),
+    );
   });
 
 const remove = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberRemoveRequest, (call, { ID }) => {
     requireAdmin(context, call);
-    context.member.duties.membership.remove(ID, changing(context, call));
+    context.member.duties.membership.remove(
+      ID,
+      changing(context, call),
+      cancelledWith(context, call),
+    );
   });
 
 const update = (context: RpcContext): MethodHandler =>
@@ -102,7 +112,12 @@ const update = (context: RpcContext): MethodHandler =>
     requireAdmin(context, call);
     // etcd does not check the URLs, and all its members panic when they apply invalid ones.
     if (peerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
-    context.member.duties.membership.update(ID, peerURLs, changing(context, call));
+    context.member.duties.membership.update(
+      ID,
+      peerURLs,
+      changing(context, call),
+      cancelledWith(context, call),
+    );
   });
 
 const promote = (context: RpcContext): MethodHandler =>

@@ -31,7 +31,8 @@ import {
 } from "../../../core/proto/index.ts";
 import type { CancelReason, Metadata } from "../../../io/grpc/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
-import { type Services, services } from "../index.ts";
+import type { Services } from "../index.ts";
+import { testServices } from "../services.fixture.ts";
 import { invoke } from "../call.fixture.ts";
 
 const noMetadata = { get: () => undefined, getAll: () => [], getBinary: () => undefined };
@@ -83,7 +84,7 @@ class World {
 
   constructor() {
     const options = { maxTxnOps: 128, maxRequestBytes: 4096, sha256: () => createHash("sha256") };
-    this.services = services(this.test.server, options);
+    this.services = testServices(this.test, options);
   }
 
   /** Begins a call and does not wait. */

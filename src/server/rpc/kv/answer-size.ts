@@ -104,13 +104,12 @@ function longSortBytes(store: Store, range: RangeRequest): number {
  * is scarce.
  */
 export function txnAnswerBytes(
-  { member: { store, loop }, account: { isScarce }, scheduler }: RpcContext,
+  { member: { store, loop }, account: { isScarce } }: RpcContext,
   txn: TxnRequest,
 ): number {
   const updated = isScarce ? undefined : currentUpdateOf(store, txn);
   if (updated !== undefined) return updated.value.length > wholeBytesMax ? updated.value.length : 0;
-  const isBusy =
-    isScarce || loop.pendingProposals + scheduler.writes.waiting > uncheckedProposalsMax;
+  const isBusy = isScarce || loop.pendingProposals > uncheckedProposalsMax;
   const bytesOf = (operations: readonly RequestOp[], isNested: boolean): number => {
     const checksKeys = isBusy || isNested || operations.length > uncheckedKeysMax;
     let bytes = 0;

@@ -24,6 +24,7 @@ import {
 import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Settled } from "../../member/index.ts";
+import { cancelledWith } from "../cancellation.ts";
 import { fail, type RpcContext, serverStream, unary } from "../context.ts";
 import { identify, requireAdmin } from "../auth/identity.ts";
 import { replying } from "../large-answer.ts";
@@ -72,10 +73,10 @@ const put = (
     propose(context, call, kind, { request, bytes, info: identify(context, call) });
   });
 
-const deleteRange = (context: RpcContext, kind = deletions(context)): MethodHandler =>
+const deleteRange = (context: RpcContext): MethodHandler =>
   unary(context, decodeDeleteRangeRequest, (call, request, bytes) => {
     checkDeleteRangeRequest(request);
-    propose(context, call, kind, { request, bytes, info: identify(context, call) });
+    propose(context, call, deletions, { request, bytes, info: identify(context, call) });
   });
 
 const txn = (
@@ -100,7 +101,7 @@ const compact = (context: RpcContext): MethodHandler =>
       if (outcome instanceof EtcdError || !physical) return reply(outcome);
       context.member.compactions.whenDone(() => reply(outcome));
     };
-    context.member.loop.propose("compaction", bytes, settle, info);
+    context.member.loop.propose("compaction", bytes, settle, info, cancelledWith(context, call));
   });
 
 function read(
@@ -131,7 +132,7 @@ function whenReadable(
     if (error === undefined) context.scheduler.start(waiting.call, waiting.makeJob());
     else fail(context, waiting.call, error);
   };
-  if (isSerializable) loop.current.read(start);
+  if (isSerializable) loop.serializableReads.read(start);
   else loop.readIndex(start);
 }
 

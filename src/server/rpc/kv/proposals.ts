@@ -3,24 +3,25 @@
 import { ownBytes } from "../../../base/index.ts";
 import { mayReadRecords, type Operation, readRecordsOf } from "../../../core/apply/index.ts";
 import type { AuthInfo } from "../../../core/auth/index.ts";
+import { errors } from "../../../core/errors/index.ts";
 import type { Store } from "../../../core/mvcc/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
-import type { Origin, Settled } from "../../member/index.ts";
+import type { Proposal, ProposalKind } from "../../member/index.ts";
 import { fits, memory, withRecords } from "../waits.ts";
-import type { RpcContext } from "../context.ts";
-import { replyOutcome } from "../large-answer.ts";
+import { cancelProposal } from "../cancellation.ts";
+import { fail, type RpcContext } from "../context.ts";
+import { replying } from "../large-answer.ts";
 
 /** One write. Its request is borrowed until the handler returns, and is replaced by a copy if it waits. */
 export interface Write<Request> {
   request: Request;
   bytes: Uint8Array;
   readonly info: AuthInfo | undefined;
-  /** The only part that is kept after the proposal. Decoded requests would fill V8's old generation. */
-  origin?: Origin;
 }
 
 export interface WriteKind<Request> {
+  readonly name: ProposalKind;
   readonly decode: (bytes: Uint8Array) => Request;
   /** For a write of keys: what it reads when it is applied. */
   readonly reads?: {
@@ -30,8 +31,8 @@ export interface WriteKind<Request> {
     /** Whether applying it takes many steps, for which later writes wait. */
     isSlow?(store: Store, request: Request): boolean;
   };
-  /** Either throws, or calls `settle` once. */
-  propose(write: Write<Request>, settle: (outcome: Settled) => void): void;
+  /** For a write that is checked once more at its turn. It throws, or submits or finishes the proposal. */
+  submit?(write: Write<Request>, proposal: Proposal): void;
 }
 
 /** A write takes as much time in the log as this many bytes more would. */
@@ -44,17 +45,23 @@ export function propose<Request>(
   kind: WriteKind<Request>,
   write: Write<Request>,
 ): void {
-  const task = context.scheduler.start(call, proposing(context, call, kind, write));
+  const { member, scheduler } = context;
+  const proposal = member.loop.proposer.open(kind.name, replying(context, call));
+  // No closure here keeps `write`: decoded requests would fill V8's old generation.
+  const weight = entryBytes + write.bytes.length;
+  call.onCancel = (reason) => {
+    cancelProposal(context, call, proposal, reason);
+    if (proposal.state !== "queued") return;
+    const permit = scheduler.abandonedWrites.tryAcquire(call, weight);
+    if (permit === undefined) proposal.finish(errors.contextCanceled());
+    else proposal.hold(permit);
+  };
+  if (proposal.isUrgent) return submit(context, kind, write, proposal);
+  const task = scheduler.startDetached(call, proposing(context, call, kind, write, proposal));
   if (task === undefined) return;
-  const { clock, loop } = context.member;
-  const sinceMs = clock.nowMs();
   write.bytes = ownBytes(write.bytes);
   write.request = kind.decode(write.bytes);
-  write.origin = { sinceMs, isAbandoned: false };
-  task.cancelTimeout = clock.after(loop.settings.requestTimeoutMs, () => {
-    task.close();
-    call.end(loop.timeOut(sinceMs));
-  });
+  proposal.hold({ release: () => task.close() });
 }
 
 function* proposing<Request>(
@@ -62,32 +69,38 @@ function* proposing<Request>(
   call: ServerCall,
   kind: WriteKind<Request>,
   write: Write<Request>,
+  proposal: Proposal,
 ): Job {
   const { writes } = context.scheduler;
   const { reads } = kind;
-  const mayRead = reads !== undefined && mayReadRecords(reads.operation(write.request));
-  const answerBytes = mayRead ? yield* measuring(context, reads, write) : 0;
-  const isSlow = reads?.isSlow?.(context.member.store, write.request) === true;
-  // The answer is made when the write is applied, and cannot wait then.
-  for (;;) {
-    if (!writes.admits(call)) yield writes.enqueue;
-    if (fits(context, call, answerBytes)) break;
-    yield memory(call, answerBytes);
-  }
-  const weight = isSlow ? 2 * writes.limit : entryBytes + write.bytes.length + answerBytes;
-  writes.take(weight);
-  const origin = (write.origin ??= { sinceMs: undefined, isAbandoned: false });
-  // A program may send its last write and exit, so a closed connection does not withdraw it.
-  call.onCancel = (reason) => (origin.isAbandoned = reason !== "connection");
   try {
-    kind.propose(write, (outcome) => {
-      writes.release(weight);
-      replyOutcome(context, call, outcome);
-    });
+    const mayRead = reads !== undefined && mayReadRecords(reads.operation(write.request));
+    const answerBytes = mayRead ? yield* measuring(context, reads, write) : 0;
+    const isSlow = reads?.isSlow?.(context.member.store, write.request) === true;
+    const weight = isSlow ? 2 * writes.limit : entryBytes + write.bytes.length + answerBytes;
+    // The answer is made when the write is applied, and cannot wait then.
+    for (;;) {
+      proposal.holdPermit(yield* writes.acquire(call, weight));
+      if (answerBytes === 0 || fits(context, call, answerBytes)) break;
+      if (call.ended) return proposal.finish(errors.contextCanceled());
+      proposal.releasePermit();
+      yield memory(call, answerBytes);
+    }
+    submit(context, kind, write, proposal);
   } catch (error) {
-    writes.release(weight);
-    throw error;
+    fail(context, call, error);
+    proposal.finish(errors.contextCanceled());
   }
+}
+
+function submit<Request>(
+  { member }: RpcContext,
+  kind: WriteKind<Request>,
+  write: Write<Request>,
+  proposal: Proposal,
+): void {
+  if (kind.submit === undefined) member.loop.proposer.submit(proposal, write.bytes, write.info);
+  else kind.submit(write, proposal);
 }
 
 /** Loads the records that the write reads, and estimates its answer. */

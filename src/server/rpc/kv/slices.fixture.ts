@@ -13,7 +13,8 @@ import type { ServerCall } from "../../../io/grpc/index.ts";
 import { anonymousUsage } from "../../load/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
 import { invoke } from "../call.fixture.ts";
-import { type Services, services } from "../index.ts";
+import type { Services } from "../index.ts";
+import { testServices } from "../services.fixture.ts";
 
 export const MiB = 1024 * 1024;
 /** The most that one turn may read or send: two milliseconds' worth, plus the step that crosses the limit. */
@@ -54,7 +55,7 @@ export class Turns {
     ranges.writeRecordsAt = (range, tag, writer, most) =>
       this.#reading(writer, () => writeRecordsAt(range, tag, writer, most));
     const options = { maxTxnOps: 128, maxRequestBytes: 8 * MiB };
-    this.all = services(server, { ...options, sha256: () => createHash("sha256") });
+    this.all = testServices(this.test, { ...options, sha256: () => createHash("sha256") });
     // Another client has just called, so that nobody counts as alone.
     const other = Object.assign(this.call("", []), { usage: anonymousUsage() });
     this.all.scheduler.start(other, (function* () {})());

@@ -14,7 +14,7 @@ import {
   type PutRequest,
   type TxnRequest,
 } from "../../../core/proto/index.ts";
-import type { Settled } from "../../member/index.ts";
+import type { Proposal } from "../../member/index.ts";
 import type { RpcContext } from "../context.ts";
 import { rangeBytes, storedBytesOf, txnAnswerBytes } from "./answer-size.ts";
 import type { Write, WriteKind } from "./proposals.ts";
@@ -24,34 +24,37 @@ export interface Quotas {
   reserve(write: PutRequest | TxnRequest): (() => void) | undefined;
 }
 
-type Settle = (outcome: Settled) => void;
-
 export const puts = (context: RpcContext, quotas: Quotas | undefined): WriteKind<PutRequest> => ({
+  name: "put",
   decode: decodePutRequest,
   reads: { operation: (value) => ({ case: "requestPut", value }), answerBytes: storedBytesOf },
-  propose: (write, settle) =>
-    context.member.writes.put(write, withinQuotas(context, quotas, write, settle)),
+  submit: (write, proposal) => {
+    reserveQuotas(context, quotas, write, proposal);
+    context.member.writes.put(write, proposal);
+  },
 });
 
-export const deletions = ({ member }: RpcContext): WriteKind<DeleteRangeRequest> => ({
+export const deletions: WriteKind<DeleteRangeRequest> = {
+  name: "deleteRange",
   decode: decodeDeleteRangeRequest,
   reads: {
     operation: (value) => ({ case: "requestDeleteRange", value }),
     answerBytes: (store, request) => (request.prevKv ? rangeBytes(store, request) : 0),
   },
-  propose: ({ bytes, info, origin }, settle) =>
-    member.loop.propose("deleteRange", bytes, settle, info, origin),
-});
+};
 
 export const txns = (context: RpcContext, quotas: Quotas | undefined): WriteKind<TxnRequest> => ({
+  name: "txn",
   decode: decodeTxnRequest,
   reads: {
     operation: (value) => ({ case: "requestTxn", value }),
     answerBytes: (_, request) => txnAnswerBytes(context, request),
     isSlow: hasLongComparisons,
   },
-  propose: (write, settle) =>
-    context.member.writes.txn(write, withinQuotas(context, quotas, write, settle)),
+  submit: (write, proposal) => {
+    reserveQuotas(context, quotas, write, proposal);
+    context.member.writes.txn(write, proposal);
+  },
 });
 
 /** Many comparisons of a long range end at their first key. */
@@ -64,24 +67,19 @@ function hasLongComparisons(store: Store, request: TxnRequest): boolean {
 }
 
 /** Reserves a write's growth against the quotas of its prefixes until it has completed. */
-function withinQuotas(
+function reserveQuotas(
   { member }: RpcContext,
   quotas: Quotas | undefined,
   { request, info }: Write<PutRequest> | Write<TxnRequest>,
-  settle: Settle,
-): Settle {
-  let release: (() => void) | undefined;
+  proposal: Proposal,
+): void {
   try {
-    release = quotas?.reserve(request);
+    const release = quotas?.reserve(request);
+    if (release !== undefined) proposal.hold({ release });
   } catch (error) {
-    // Who may not write there must not learn about the prefix.
+    // Check permissions, so that a quota error does not reveal the prefix to a user who cannot write to it.
     if ("success" in request) checkTxnAuth(member, info, request);
     else checkPutAuth(member, info, request);
     throw error;
   }
-  if (release === undefined) return settle;
-  return (outcome) => {
-    release();
-    settle(outcome);
-  };
 }

@@ -55,7 +55,8 @@ function freshLeaseId(context: RpcContext): Id64 {
 function grant(context: RpcContext): MethodHandler {
   const kind: WriteKind<LeaseGrantRequest> = {
     decode: decodeLeaseGrantRequest,
-    propose: (write, settle) => context.member.writes.grantLease(write, settle),
+    name: "leaseGrant",
+    submit: (write, proposal) => context.member.writes.grantLease(write, proposal),
   };
   return unary(context, kind.decode, (call, request, given) => {
     const info = requireUser(context, call);
@@ -71,9 +72,7 @@ function grant(context: RpcContext): MethodHandler {
 function revoke(context: RpcContext): MethodHandler {
   const kind: WriteKind<LeaseRevokeRequest> = {
     decode: decodeLeaseRevokeRequest,
-    propose: ({ bytes, info, origin }, settle) =>
-      // With a copy, a revoke is carried out even if its client gives up. It frees what others wait for.
-      context.member.loop.propose("leaseRevoke", bytes, settle, info, origin && { ...origin }),
+    name: "leaseRevoke",
   };
   return unary(context, kind.decode, (call, request, bytes) =>
     propose(context, call, kind, { request, bytes, info: requireUser(context, call) }),

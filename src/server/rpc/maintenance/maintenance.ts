@@ -25,6 +25,7 @@ import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import { type Job, stepMs } from "../../load/index.ts";
 import { hashAt, hashBackend, isOneMinorBelow, minorOf, minorText } from "../../member/index.ts";
 import { awaited } from "../waits.ts";
+import { cancelledWith } from "../cancellation.ts";
 import { fail, headerOf, type RpcContext, unary } from "../context.ts";
 import { requireAdmin, requireUser } from "../auth/identity.ts";
 import { replying } from "../large-answer.ts";
@@ -66,7 +67,13 @@ const alarm = (context: RpcContext): MethodHandler =>
   unary(context, decodeAlarmRequest, (call, { action }, bytes) => {
     const required = action === AlarmAction.GET ? requireUser : requireAdmin;
     const info = required(context, call);
-    context.member.loop.propose("alarm", bytes, replying(context, call), info);
+    context.member.loop.propose(
+      "alarm",
+      bytes,
+      replying(context, call),
+      info,
+      cancelledWith(context, call),
+    );
   });
 
 const moveLeader = (context: RpcContext): MethodHandler =>
@@ -85,9 +92,7 @@ function* hashing<Hash>(
   answer: (hash: Hash) => void,
   run: (done: (hash: Hash) => void, caller: Parameters<typeof hashBackend>[2]) => void,
 ): Job {
-  const { hashes } = scheduler;
-  if (!hashes.admits(call)) yield hashes.enqueue;
-  hashes.take(1);
+  const permit = yield* scheduler.hashes.acquire(call, 1);
   const caller = {
     get ended() {
       return call.ended;
@@ -97,7 +102,7 @@ function* hashing<Hash>(
   try {
     answer(yield* awaited<Hash>((done) => run(done, caller)));
   } finally {
-    hashes.release(1);
+    permit.release();
   }
 }
 

@@ -1,0 +1,49 @@
+// This member's proposals that are not finished, oldest first.
+import type { Proposal } from "./proposal.ts";
+
+/** Finished proposals stay in the list until they are more than this, and more than half of it. */
+const finishedMax = 256;
+
+export class OpenProposals {
+  /** Ids and times ascend along the list. */
+  #list: Proposal[] = [];
+  #open = 0;
+
+  get size(): number {
+    return this.#open;
+  }
+
+  add(proposal: Proposal): void {
+    this.#list.push(proposal);
+    this.#open++;
+  }
+
+  /** Call it when one has finished. */
+  countFinished(): void {
+    this.#open--;
+    if (this.#list.length - this.#open > Math.max(finishedMax, this.#open)) this.#list = this.all();
+  }
+
+  /** Returns a copy, so the caller may finish or open proposals as it goes. */
+  all(): Proposal[] {
+    return this.#open === 0 ? [] : this.#list.filter(({ state }) => state !== "finished");
+  }
+
+  inRaft(): Proposal[] {
+    return this.#list.filter(({ state }) => state === "inRaft");
+  }
+
+  /** A follower finds a proposal by its request id, because the leader's entry has no tag. */
+  find(suffix: number): Proposal | undefined {
+    const list = this.#list;
+    let low = 0;
+    let high = list.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (list[middle]!.suffix < suffix) low = middle + 1;
+      else high = middle;
+    }
+    const proposal = list[low];
+    return proposal?.suffix === suffix ? proposal : undefined;
+  }
+}

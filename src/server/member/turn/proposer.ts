@@ -1,0 +1,117 @@
+// Opens this member's proposals, encodes them, and ends those whose time is up.
+import type { AuthInfo } from "../../../core/auth/index.ts";
+import { EtcdError, errors } from "../../../core/errors/index.ts";
+import {
+  type ConfChange,
+  encodeConfChange,
+  encodeInternalRaftRequest,
+  makeInternalRaftRequest,
+  makeRequestHeader,
+} from "../../../core/proto/index.ts";
+import { assert } from "../../../base/index.ts";
+import { EntryType } from "../../../core/raft/index.ts";
+import type { FlowControl } from "./flow-control.ts";
+import type { MemberMeters } from "./meters.ts";
+import type { OpenProposals } from "./open-proposals.ts";
+import { Proposal, type ProposalHost, type ProposalKind, type ProposalState } from "./proposal.ts";
+import type { RaftLoopDeps, Settled } from "./raft-loop-deps.ts";
+import type { RequestIds } from "./request-ids.ts";
+
+interface ProposerDeps extends Pick<RaftLoopDeps, "settings" | "clock" | "timeoutError"> {
+  readonly open: OpenProposals;
+  readonly flow: FlowControl;
+  readonly ids: RequestIds;
+  readonly meters: MemberMeters;
+  readonly takesRequests: () => boolean;
+  readonly wake: () => void;
+}
+
+export class Proposer implements ProposalHost {
+  readonly #deps: ProposerDeps;
+
+  constructor(deps: ProposerDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Begins a write, which must then be submitted or finished. `settle` is called once: after its entry is
+   * applied here, or with a refusal or timeout.
+   */
+  open(kind: ProposalKind, settle: (outcome: Settled) => void): Proposal {
+    const { ids, clock, settings, open } = this.#deps;
+    const proposal = new Proposal(
+      this,
+      { kind, suffix: ids.nextSuffix(), sinceMs: clock.nowMs() },
+      settle,
+    );
+    proposal.isUrgent =
+      kind === "leaseRevoke"
+        ? settings.prioritizesRevokes === true
+        : kind === "alarm" || kind === "confChange";
+    open.add(proposal);
+    return proposal;
+  }
+
+  /** `request` is copied before return. `info` identifies the user while auth is on. */
+  submit(proposal: Proposal, request: Uint8Array, info?: AuthInfo): void {
+    const { ids, settings, flow } = this.#deps;
+    const { kind, suffix } = proposal;
+    assert(kind !== "confChange", "a change of the configuration has an entry type of its own");
+    const header = makeRequestHeader({ ID: ids.whole(suffix) });
+    if (info !== undefined) {
+      header.username = info.username;
+      header.authRevision = info.revision;
+    }
+    const data = encodeInternalRaftRequest(
+      makeInternalRaftRequest({ header, request: { case: kind, value: request } }),
+    );
+    if (data.length > settings.maxRequestBytes) proposal.finish(errors.requestTooLarge());
+    else if (!flow.own.fits(data.length)) proposal.finish(errors.requestTooManyRequests());
+    else this.#enqueue(proposal, EntryType.EntryNormal, data);
+  }
+
+  /** The change's id is set here. */
+  submitConfChange(proposal: Proposal, change: ConfChange): void {
+    const data = encodeConfChange({ ...change, id: this.#deps.ids.whole(proposal.suffix) });
+    this.#enqueue(proposal, EntryType.EntryConfChange, data);
+  }
+
+  /** Finishes the proposals that have timed out, and those that nobody wants any more. */
+  expire({ lacksLeader }: { lacksLeader: boolean }): void {
+    const { open, clock, settings, meters, flow, timeoutError } = this.#deps;
+    const nowMs = clock.nowMs();
+    for (const proposal of open.all()) {
+      // A client that has left during an outage may have written elsewhere since.
+      if (!proposal.isWantedAt(nowMs) || (lacksLeader && !proposal.hasClient)) proposal.cancel();
+      if (proposal.state === "finished" || nowMs - proposal.sinceMs < settings.requestTimeoutMs)
+        continue;
+      meters.proposalsFailed++;
+      // Without a leader, etcd's Propose blocks and returns the error of its context.
+      const isBlocked = proposal.isBeforeRaft && !flow.hasLeader;
+      proposal.finish(
+        isBlocked ? errors.contextDeadlineExceeded() : timeoutError(proposal.sinceMs),
+      );
+    }
+  }
+
+  finished({ kind, sinceMs }: Proposal, from: ProposalState, outcome: Settled): void {
+    const { open, flow, meters, clock } = this.#deps;
+    open.countFinished();
+    if (from === "waiting") flow.own.noteFinished();
+    if (kind === "confChange") return;
+    meters.requestSeconds.observe(
+      kind,
+      !(outcome instanceof EtcdError),
+      (clock.nowMs() - sinceMs) / 1000,
+    );
+  }
+
+  #enqueue(proposal: Proposal, type: EntryType, data: Uint8Array): void {
+    const { takesRequests, flow, wake } = this.#deps;
+    if (!takesRequests()) proposal.finish(errors.stopped());
+    if (proposal.state === "finished") return;
+    proposal.wait(type, data);
+    flow.own.add(proposal);
+    wake();
+  }
+}

@@ -1,0 +1,37 @@
+// Tells a proposal that the client of its call has left.
+import type { CancelReason, ServerCall } from "../../io/grpc/index.ts";
+import type { Opened, Proposal } from "../member/index.ts";
+import type { ServerContext } from "./context.ts";
+
+/**
+ * A program may send its last write and exit, so a closed connection does not withdraw a write that a
+ * healthy member proposes soon. But a client of JSON has no other way to give up.
+ */
+export function cancelProposal(
+  { member }: ServerContext,
+  call: ServerCall,
+  proposal: Proposal,
+  reason: CancelReason,
+): void {
+  if (reason === "connection" && !member.loop.lacksLeader)
+    proposal.cancel(call.deadlineMs ?? Infinity);
+  else proposal.cancel();
+}
+
+/** Ties the proposal that a call will open to that call. The client may leave before it is opened. */
+export function cancelledWith(context: ServerContext, call: ServerCall): Opened {
+  let proposal: Proposal | undefined;
+  let reason: CancelReason | undefined;
+  const cancel = (): void => {
+    if (proposal !== undefined && reason !== undefined)
+      cancelProposal(context, call, proposal, reason);
+  };
+  call.onCancel = (given) => {
+    reason = given;
+    cancel();
+  };
+  return (opened) => {
+    proposal = opened;
+    cancel();
+  };
+}

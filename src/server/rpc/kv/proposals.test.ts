@@ -1,0 +1,225 @@
+// A client's write at a follower: each way of leaving, in each state of its proposal.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { errors } from "../../../core/errors/index.ts";
+import * as proto from "../../../core/proto/index.ts";
+import { MessageType } from "../../../core/raft/index.ts";
+import { type CancelReason, InProcessCall } from "../../../io/grpc/index.ts";
+import { followingServer, type TestFollower } from "../../member/follower.fixture.ts";
+import { invoke } from "../call.fixture.ts";
+import type { ServiceOptions, Services } from "../index.ts";
+import { testServices } from "../services.fixture.ts";
+
+const MiB = 1024 * 1024;
+const key = Uint8Array.of(1);
+const put = (bytes = 1): Uint8Array =>
+  proto.encodePutRequest(proto.makePutRequest({ key, value: new Uint8Array(bytes) }));
+const revoke = proto.encodeLeaseRevokeRequest({ ID: 7n });
+const reasons: readonly CancelReason[] = ["reset", "deadline", "connection"];
+
+class Rig {
+  readonly member: TestFollower;
+  readonly served: Services;
+  readonly answers: string[] = [];
+
+  constructor(options: Partial<ServiceOptions> = {}, prioritizesRevokes = false) {
+    this.member = followingServer({
+      maxRequestBytes: 2 * MiB,
+      strictReconfigCheck: false,
+      prioritizesRevokes,
+    });
+    this.served = testServices(this.member, options);
+  }
+
+  /** Returns the function by which the client leaves. */
+  call(method: string, request: Uint8Array, deadlineMs?: number): (reason: CancelReason) => void {
+    const path = `/etcdserverpb.${method}`;
+    const call = new InProcessCall({
+      path,
+      peer: { address: "", commonName: undefined },
+      onMessage: () => true,
+      onEnd: ({ message }) => this.answers.push(message || "ok"),
+    });
+    invoke(this.served.methods.get(path)!, Object.assign(call, { deadlineMs }), request);
+    return (reason) => Object.assign(call, { ended: true }).onCancel?.(reason);
+  }
+
+  /** Time passes under a healthy leader. */
+  pass(ms: number): void {
+    for (let left = ms; left > 0; left -= 100) {
+      this.member.clock.advance(100);
+      this.member.receive(MessageType.MsgHeartbeat);
+    }
+  }
+
+  /** Writes queue while `act` runs. */
+  behindFullGate(act: () => void): void {
+    const permit = this.served.scheduler.writes.tryAcquire({}, 2 ** 30)!;
+    act();
+    permit.release();
+    this.member.clock.settle();
+  }
+}
+
+const writes: readonly (readonly [method: string, kind: string, request: Uint8Array])[] = [
+  ["KV/Put", "put", put()],
+  [
+    "KV/DeleteRange",
+    "deleteRange",
+    proto.encodeDeleteRangeRequest(proto.makeDeleteRangeRequest({ key })),
+  ],
+  ["KV/Compact", "compaction", proto.encodeCompactionRequest({ revision: 1, physical: false })],
+  ["Lease/LeaseGrant", "leaseGrant", proto.encodeLeaseGrantRequest({ ID: 7n, TTL: 5 })],
+  ["Auth/AuthDisable", "authDisable", new Uint8Array(0)],
+  ["Auth/UserChangePassword", "authUserChangePassword", new Uint8Array(0)],
+  ["Maintenance/Alarm", "alarm", new Uint8Array(0)],
+  ["Cluster/MemberRemove", "confChange", proto.encodeMemberRemoveRequest({ ID: 3n })],
+];
+
+for (const [method, kind, request] of writes) {
+  test(`${method} waits for a leader only as long as its client does`, () => {
+    for (const reason of [...reasons, undefined]) {
+      const rig = new Rig();
+      const { clock, commit, forwarded, server } = rig.member;
+      clock.advance(2000);
+      assert.equal(server.loop.lead, 0n);
+      const leave = rig.call(method, request);
+      clock.advance(200);
+      if (reason !== undefined) leave(reason);
+      commit(3);
+      assert.equal(forwarded(3, kind).length, reason === undefined ? 1 : 0, String(reason));
+    }
+  });
+
+  test(`${method} is carried out for a program that sends it to a healthy member and exits`, () => {
+    const rig = new Rig();
+    rig.behindFullGate(() => {
+      rig.call(method, request)("connection");
+      rig.pass(300);
+    });
+    assert.equal(rig.member.forwarded(2, kind).length, 1);
+  });
+}
+
+test("a queued write whose connection has closed is dropped after a second, or at its deadline", () => {
+  for (const [waitMs, timeoutMs] of [
+    [1100, 5000],
+    [300, 250],
+  ] as const) {
+    const rig = new Rig();
+    rig.behindFullGate(() => {
+      rig.call("KV/Put", put(), rig.member.clock.nowMs() + timeoutMs)("connection");
+      rig.pass(waitMs);
+      assert.equal(rig.member.server.loop.pendingProposals, 0);
+    });
+    assert.deepEqual(rig.member.forwarded(2), []);
+  }
+});
+
+test("queued writes of closed connections hold at most 16 MiB", () => {
+  const rig = new Rig();
+  rig.behindFullGate(() => {
+    for (let count = 0; count < 30; count++) rig.call("KV/Put", put(MiB))("connection");
+    assert.equal(rig.member.server.loop.pendingProposals, 16);
+  });
+});
+
+test("a lost write whose client has left does not go to the next leader", () => {
+  for (const reason of reasons) {
+    const rig = new Rig();
+    const { clock, commit, forwarded, server } = rig.member;
+    const leave = rig.call("KV/Put", put());
+    clock.settle();
+    leave(reason);
+    server.loop.request((raft) => raft.forgetLeader());
+    clock.settle();
+    commit(3);
+    assert.deepEqual([forwarded(2).length, forwarded(3).length], [1, 0], reason);
+  }
+});
+
+test("a queued revoke is carried out however its client leaves", () => {
+  for (const reason of reasons) {
+    const rig = new Rig();
+    rig.behindFullGate(() => {
+      rig.call("Lease/LeaseRevoke", revoke)(reason);
+      rig.pass(3000);
+    });
+    assert.equal(rig.member.forwarded(2, "leaseRevoke").length, 1, reason);
+  }
+});
+
+test("with PriorityRequest a revoke does not queue", () => {
+  const rig = new Rig({}, true);
+  rig.behindFullGate(() => {
+    rig.call("Lease/LeaseRevoke", revoke);
+    rig.pass(100);
+    assert.equal(rig.member.forwarded(2, "leaseRevoke").length, 1);
+  });
+});
+
+test("the request timeout counts from the request, whether the write is queued or in raft", () => {
+  for (const queuedMs of [0, 3000, 7000]) {
+    const rig = new Rig();
+    rig.behindFullGate(() => {
+      rig.call("KV/Put", put());
+      rig.pass(queuedMs);
+    });
+    assert.equal(rig.answers.length, queuedMs === 7000 ? 1 : 0);
+    rig.pass(7000 - queuedMs);
+    assert.deepEqual(rig.answers, [errors.timeout().message]);
+    assert.equal(rig.member.forwarded(2).length, queuedMs === 7000 ? 0 : 1);
+    assert.equal(rig.member.server.loop.meters.proposalsFailed, 1);
+  }
+});
+
+test("writes pass as soon as the link to the leader is back, and the lost ones are not sent again", () => {
+  const rig = new Rig();
+  const { server, clock, forwarded, commit } = rig.member;
+  for (let count = 0; count < 16; count++) rig.call("KV/Put", put(MiB));
+  rig.call("KV/Put", put());
+  server.loop.reconnected(3n);
+  rig.pass(500);
+  assert.equal(forwarded(2).length, 16);
+  server.loop.reconnected(2n);
+  clock.settle();
+  assert.equal(forwarded(2).length, 17);
+  for (const at of [0, 16]) commit(2, forwarded(2)[at]);
+  assert.deepEqual(rig.answers, ["ok", "ok"], "one that has arrived after all is answered");
+});
+
+test("a follower times its writes", () => {
+  const rig = new Rig();
+  const { server, forwarded, commit } = rig.member;
+  rig.call("KV/Put", put());
+  rig.pass(500);
+  commit(2, forwarded(2)[0]);
+  assert.equal(server.loop.meters.requestSeconds.ok.get("put")?.sum, 0.5);
+});
+
+test("a write that a quota refuses gives its room back at once", () => {
+  const reserve = (): never => {
+    throw errors.noSpace();
+  };
+  const rig = new Rig({ quotas: { reserve } });
+  rig.call("KV/Put", put(MiB));
+  assert.deepEqual(
+    [rig.answers, rig.served.scheduler.writes.used],
+    [[errors.noSpace().message], 0],
+  );
+});
+
+test("a write's reservation in a quota ends with it, however it ends", () => {
+  let reserved = 0;
+  const reserve = (): (() => void) => {
+    reserved++;
+    return () => reserved--;
+  };
+  const rig = new Rig({ quotas: { reserve } });
+  rig.call("KV/Put", put())("reset");
+  rig.call("KV/Put", put(3 * MiB));
+  rig.call("KV/Put", put());
+  assert.equal(reserved, 1);
+  rig.pass(7000);
+  assert.equal(reserved, 0);
+});
