@@ -48,6 +48,8 @@ export interface ServerCall {
    * Without this method, `reply` and `send` accept any size.
    */
   sendPart?(part: Uint8Array, total?: number): boolean;
+  /** If this is present, all parts of a message go here before the first goes to `sendPart`. They are borrowed. */
+  measurePart?(part: Uint8Array, total?: number): void;
   /**
    * Copies and sends one message of a stream. Returns false once more than `sendBufferBytesHigh` is
    * unread, until all has left. `onDrain` follows then.

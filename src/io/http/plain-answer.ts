@@ -67,10 +67,15 @@ export class PlainAnswer {
     this.#gather(`${start}${dateAndConnection()}Transfer-Encoding: chunked\r\n\r\n`);
   }
 
-  part(chunk: string | Uint8Array): void {
+  chunk(chunk: string | Uint8Array): void {
     // An empty chunk would end the body.
     if (this.#state !== "begun" || chunk.length === 0) return;
     this.#gather(`${Buffer.byteLength(chunk).toString(16)}\r\n`, chunk, "\r\n");
+  }
+
+  /** Sends a part of a chunk that the caller frames. */
+  part(bytes: string | Uint8Array): void {
+    if (this.#state === "begun") this.#gather(bytes);
   }
 
   finish(): void {

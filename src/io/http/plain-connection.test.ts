@@ -114,7 +114,7 @@ for (const kind of ["in clear", "with TLS"]) {
     const client = await line(context);
     const [parts] = await hold(client);
     parts.begin(200, ["Told", "a\r\nb"]);
-    for (const part of ["é", "", Buffer.from("0123456789")]) parts.part(part);
+    for (const part of ["é", "", Buffer.from("0123456789")]) parts.chunk(part);
     parts.finish();
     const heard = await client.ask("", "\r\n0\r\n\r\n");
     assert.match(

@@ -117,10 +117,12 @@ function unmasked(held: Buffer, headBytes: number, length: number): Buffer {
   return content;
 }
 
-/** One whole frame; servers do not mask. A message of several frames ends with the last. */
-export function frame(code: number, content: Uint8Array, isLast = true): Buffer {
-  const { length } = content;
-  const first = (isLast ? 0x80 : 0) | code;
+export const frame = (code: number, content: Uint8Array): Buffer =>
+  Buffer.concat([frameHead(code, content.length), content]);
+
+/** The start of a frame that is a whole message. Servers do not mask. */
+export function frameHead(code: number, length: number): Buffer {
+  const first = 0x80 | code;
   const head =
     length < 126
       ? Buffer.from([first, length])
@@ -132,5 +134,5 @@ export function frame(code: number, content: Uint8Array, isLast = true): Buffer 
     head[1] = 127;
     head.writeBigUInt64BE(BigInt(length), 2);
   }
-  return Buffer.concat([head, content]);
+  return head;
 }

@@ -2,7 +2,14 @@
 import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { closeCode, frame, FrameReader, opcode, WebSocketError } from "./websocket-frames.ts";
+import {
+  closeCode,
+  frame,
+  frameHead,
+  FrameReader,
+  opcode,
+  WebSocketError,
+} from "./websocket-frames.ts";
 
 /** RFC 6455 §1.3. */
 const acceptSuffix = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -26,7 +33,8 @@ export interface WebSocketEvents {
 export class WebSocketConnection {
   readonly #stream: Duplex;
   #isOver = false;
-  #isInMessage = false;
+  /** What is missing of the frame that is being sent. No other frame may come in between. */
+  #frameBytesLeft = 0;
   #unansweredPing: Uint8Array | undefined;
   #events: WebSocketEvents | undefined;
 
@@ -100,10 +108,19 @@ export class WebSocketConnection {
     this.#write(frame(opcode.text, Buffer.from(text)));
   }
 
-  /** Sends one fragment of a text message. No other message may be sent before the last fragment. */
-  sendPart(part: Uint8Array, isLast: boolean): void {
-    this.#write(frame(this.#isInMessage ? opcode.continuation : opcode.text, part, isLast));
-    this.#isInMessage = !isLast;
+  /** Begins a text message of one frame, whose bytes follow in parts. */
+  beginText(length: number): void {
+    this.#write(frameHead(opcode.text, length));
+    this.#frameBytesLeft = length;
+  }
+
+  sendPart(part: Uint8Array): void {
+    this.#write(part);
+    this.#frameBytesLeft -= part.length;
+    if (this.#frameBytesLeft > 0 || this.#unansweredPing === undefined) return;
+    // The next long frame may begin before the stream drains.
+    this.#write(frame(opcode.pong, this.#unansweredPing));
+    this.#unansweredPing = undefined;
   }
 
   pause(): void {
@@ -116,6 +133,7 @@ export class WebSocketConnection {
 
   close(code: number = closeCode.normal): void {
     if (this.#isOver) return;
+    if (this.#frameBytesLeft > 0) return this.destroy();
     this.#write(frame(opcode.close, Buffer.from([code >> 8, code & 0xff])));
     this.#end();
     this.#stream.end();
@@ -129,7 +147,8 @@ export class WebSocketConnection {
 
   /** A client that does not read gets only its last ping answered (RFC 6455 §5.5.3). */
   #answerPing(bytes: Uint8Array): void {
-    this.#unansweredPing = this.#stream.writableNeedDrain ? bytes : undefined;
+    this.#unansweredPing =
+      this.#stream.writableNeedDrain || this.#frameBytesLeft > 0 ? bytes : undefined;
     if (this.#unansweredPing === undefined) this.#write(frame(opcode.pong, bytes));
   }
 

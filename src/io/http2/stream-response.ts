@@ -23,6 +23,7 @@ export class StreamResponse extends Writable {
   /** HTTP/2 has no status message. */
   statusMessage = "";
   headersSent = false;
+  chunkedEncoding = false;
   readonly socket: Duplex;
   readonly #stream: Http2Stream;
   readonly #fields: [name: string, value: string][] = [];

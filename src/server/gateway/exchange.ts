@@ -27,8 +27,11 @@ export interface Exchange {
   begin(status: number, fields: HeaderFields): void;
   /** Sends one line, and flushes it. */
   line(json: string): void;
-  /** Sends a part of a very long line. The exchange takes ownership of the bytes. */
-  part(json: Uint8Array, isLast: boolean): void;
+  /** Begins one chunk or frame for this much JSON. HTTP adds a line break to a line. */
+  beginParts(jsonBytes: number, isLine: boolean): void;
+  /** Sends the next bytes of it. The exchange takes ownership of them. */
+  part(json: Uint8Array): void;
+  endParts(isLine: boolean): void;
   /** Ends an answer of many lines. */
   finish(): void;
   /** Aborts the answer so that the client sees it is incomplete. */

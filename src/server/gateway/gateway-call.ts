@@ -15,7 +15,7 @@ import type { Cancel, Clock } from "../../io/host/index.ts";
 import type { Exchange, HeaderFields } from "./exchange.ts";
 import { HeaderMetadata } from "./header-metadata.ts";
 import { httpStatusOf, statusJson } from "./http-status.ts";
-import { JsonWriter } from "./json-writer.ts";
+import { PartedMessage } from "./parted-message.ts";
 import type { Route } from "./routes.ts";
 import { toJson } from "./to-json.ts";
 
@@ -25,8 +25,6 @@ const answeredFields = [...jsonType, "Grpc-Metadata-Content-Type", "application/
 
 /** The bytes of an answer that go into one write. */
 const roomBytes = 64 * 1024;
-/** The estimated size of their JSON. */
-const partBytesExpected = 2 * roomBytes;
 /** With this much unread, every transport reports when it has drained. Less is not counted. */
 const drainedFromBytes = 65 * 1024;
 /** A shorter whole answer is not counted as unread. */
@@ -66,10 +64,7 @@ export class GatewayCall implements ServerCall, HolderOwner {
   #isFinishing = false;
   #hasBegun = false;
   #wantsDrain = false;
-  /** Writes a message that comes in parts. */
-  #writer: JsonWriter | undefined;
-  /** Bytes of that message still to come. */
-  #partsLeft = 0;
+  #parted: PartedMessage | undefined;
 
   constructor(
     route: Route,
@@ -133,23 +128,28 @@ export class GatewayCall implements ServerCall, HolderOwner {
     return this.#isBelowMark();
   }
 
+  measurePart(part: Uint8Array, total?: number): void {
+    if (this.ended) return;
+    if (total !== undefined) this.#parted = new PartedMessage(this.#route, total);
+    for (let at = 0; at < part.length; at += roomBytes)
+      this.#parted!.measure(part.subarray(at, at + roomBytes));
+  }
+
   sendPart(part: Uint8Array, total?: number): boolean {
     if (this.ended) return true;
-    const { response, responseStream } = this.#route;
-    const writer = (this.#writer ??= new JsonWriter(partBytesExpected));
+    const message = this.#parted!;
+    const isLine = this.#route.responseStream;
     if (total !== undefined) {
       this.#countSent(0);
       this.#begin();
-      this.#partsLeft = total;
-      if (responseStream) writer.json.text(`{"result":`);
-      writer.begin(response, total, responseStream);
+      this.#exchange.beginParts(message.jsonBytes, isLine);
     }
     if (this.usage !== undefined) this.usage.sentBytes += part.length;
-    writer.push(part);
-    this.#partsLeft -= part.length;
-    const isLast = this.#partsLeft === 0;
-    if (isLast && responseStream) writer.json.text("}\n");
-    this.#exchange.part(writer.json.take(), isLast);
+    this.#exchange.part(message.convert(part));
+    if (message.isComplete) {
+      this.#parted = undefined;
+      this.#exchange.endParts(isLine);
+    }
     return this.#isBelowMark();
   }
 
@@ -157,7 +157,7 @@ export class GatewayCall implements ServerCall, HolderOwner {
     if (this.ended) return;
     this.#finish(status.code);
     const { requestStream, responseStream } = this.#route;
-    if (this.#partsLeft > 0) this.evict();
+    if (this.#parted?.hasBegun === true) this.evict();
     else if (requestStream || responseStream) this.#endStream(status);
     else if (this.#hasBegun) this.#finishWhenRead();
     else this.#exchange.answer(httpStatusOf(status.code), errorFields(status), statusJson(status));

@@ -71,6 +71,14 @@ class TestExchange implements Exchange {
   line(json: string): void {
     this.body += json;
   }
+  partsEnd = 0;
+  beginParts(jsonBytes: number): void {
+    this.partsEnd = this.body.length + jsonBytes;
+  }
+  endParts(isLine: boolean): void {
+    assert.equal(this.body.length, this.partsEnd, "a message has the length that was announced");
+    if (isLine) this.body += "\n";
+  }
   part(json: Uint8Array): void {
     this.body += Buffer.from(json).toString();
   }
@@ -247,6 +255,7 @@ test("an answer in parts is the JSON of the whole, for one and for streams; half
   };
   const { gateway } = gatewayWith({ kind: "stream", open });
   const sendParts = (call: ServerCall, whole: Uint8Array, end: number): void => {
+    call.measurePart!(whole, whole.length);
     for (let at = 0; at < end; at += 997) {
       call.sendPart!(
         whole.subarray(at, Math.min(at + 997, end)),

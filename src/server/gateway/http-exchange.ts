@@ -8,6 +8,10 @@ import {
 import type { BodyEvents, Exchange, HeaderFields } from "./exchange.ts";
 import type { Headers } from "./header-metadata.ts";
 
+const chunkStart = (jsonBytes: number, isLine: boolean): string =>
+  `${(jsonBytes + (isLine ? 1 : 0)).toString(16)}\r\n`;
+const chunkEnd = (isLine: boolean): string => (isLine ? "\n\r\n" : "\r\n");
+
 /** A request and its answer on Node's HTTP/1.1 server. */
 export class HttpExchange implements Exchange {
   readonly headers: Headers;
@@ -18,6 +22,7 @@ export class HttpExchange implements Exchange {
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #fields: HeaderFields;
+  #isInChunk = false;
 
   /** Every answer begins with `fields`. No header may have been set on the response: see `answer`. */
   constructor(request: IncomingMessage, response: ServerResponse, fields: HeaderFields) {
@@ -81,6 +86,19 @@ export class HttpExchange implements Exchange {
     if (!this.#response.destroyed) this.#response.write(json);
   }
 
+  /** Node makes a chunk of each write, so this one is framed here. HTTP/1.0 and HTTP/2 have no chunks. */
+  beginParts(jsonBytes: number, isLine: boolean): void {
+    this.#isInChunk = this.#response.chunkedEncoding;
+    this.#response.chunkedEncoding = false;
+    if (this.#isInChunk) this.line(chunkStart(jsonBytes, isLine));
+  }
+
+  endParts(isLine: boolean): void {
+    if (this.#isInChunk) this.line(chunkEnd(isLine));
+    else if (isLine) this.line("\n");
+    this.#response.chunkedEncoding = this.#isInChunk;
+  }
+
   part(json: Uint8Array): void {
     if (!this.#response.destroyed) this.#response.write(json);
   }
@@ -123,6 +141,14 @@ export class PlainExchange extends PlainAnswer implements Exchange {
   resume(): void {}
 
   line(json: string): void {
-    this.part(json);
+    this.chunk(json);
+  }
+
+  beginParts(jsonBytes: number, isLine: boolean): void {
+    this.part(chunkStart(jsonBytes, isLine));
+  }
+
+  endParts(isLine: boolean): void {
+    this.part(chunkEnd(isLine));
   }
 }

@@ -4,6 +4,7 @@ import { seedOf } from "../../../test/seed.ts";
 import { concatBytes, type RandomSource, seededRandom } from "../../base/index.ts";
 import { type FieldDescriptor, messageDescriptors } from "../../core/proto/index.ts";
 import { flatten, joined, lengthField, varintField, type WirePart } from "./from-json.ts";
+import { JsonBytes } from "./json-bytes.ts";
 import { JsonWriter } from "./json-writer.ts";
 import { routes } from "./routes.ts";
 import { decodedToJson, toJson } from "./to-json.ts";
@@ -66,7 +67,7 @@ const plain = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
 test("every answer is written as its decoder would have it, in whatever parts it comes", (context) => {
   const random = seededRandom(seedOf(context));
-  const writer = new JsonWriter(16);
+  const writer = new JsonWriter(new JsonBytes(16));
   for (let round = 0; round < 200; round++) {
     for (const type of answers) {
       const bytes = bytesOf(randomMessage(random, type));

@@ -6,6 +6,7 @@ import {
   type FieldDescriptor,
   type MessageDescriptor,
 } from "../../core/proto/index.ts";
+import { JsonBytes } from "./json-bytes.ts";
 import { JsonWriter } from "./json-writer.ts";
 import { descriptorOf } from "./message-shape.ts";
 
@@ -17,7 +18,7 @@ let writer: JsonWriter | undefined;
 
 /** Converts an encoded message to JSON. With `isLine`, it is escaped as a line of a stream. */
 export function toJson(type: string, bytes: Uint8Array, isLine = false): string {
-  writer ??= new JsonWriter(bytesExpected);
+  writer ??= new JsonWriter(new JsonBytes(bytesExpected));
   writer.begin(type, bytes.length, isLine);
   writer.push(bytes);
   const { json, isOdd } = writer;

@@ -106,9 +106,15 @@ class WebSocketExchange implements Exchange {
     this.#socket.send(json.trimEnd());
   }
 
-  part(json: Uint8Array, isLast: boolean): void {
-    this.#socket.sendPart(json, isLast);
+  beginParts(jsonBytes: number): void {
+    this.#socket.beginText(jsonBytes);
   }
+
+  part(json: Uint8Array): void {
+    this.#socket.sendPart(json);
+  }
+
+  endParts(): void {}
 
   finish(): void {
     this.#socket.close();

@@ -75,9 +75,27 @@ export function* sendLarge(
     const head = answer.head();
     const isShort = head.length + answer.body.length <= wholeBytes(context, call);
     if (isShort || call.sendPart === undefined) return sendWhole(answer.body.whole(head));
+    if (call.measurePart !== undefined) yield* measureParts(call, held, head);
     return yield* sendParts(call, held, head);
   } finally {
     held.release();
+  }
+}
+
+function* measureParts(call: ServerCall, held: HeldAnswer, head: Uint8Array): Job {
+  const { body } = held;
+  call.measurePart!(head, head.length + body.length);
+  for (let at = 0, stepBytes = 0; at < body.count; at++) {
+    if (stepBytes >= wholeBytesMax) {
+      held.charge();
+      yield;
+      stepBytes = 0;
+    }
+    while (!held.read(at)) yield loaded(held.store);
+    const piece = body.piece(at);
+    call.measurePart!(piece);
+    stepBytes += piece.length;
+    body.trim(at);
   }
 }
 

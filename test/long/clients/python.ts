@@ -1,7 +1,7 @@
 // Suites of PyPI's clients of etcd. Their source distributions hold their tests.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Kind } from "../../e2e/server-process.ts";
+import { type Kind, ServerProcess } from "../../e2e/server-process.ts";
 import { done, memberAtFixedPort, type Outcomes, outcomes, program, type Suite } from "./suite.ts";
 
 interface Distribution {
@@ -72,4 +72,29 @@ function suiteOf({ name, version, tests, requirements }: Distribution): Suite {
   };
 }
 
-export const pythonSuites: readonly Suite[] = distributions.map((one) => suiteOf(one));
+const thresholds: Suite = {
+  language: "python",
+  name: "thresholds with etcd3gw 2.8.0",
+  isTranscript: true,
+  tools: ["python3"],
+  fetch: async (folder) => {
+    await done("python3", ["-m", "venv", join(folder, "venv")]);
+    await done(join(folder, "venv/bin/pip"), [
+      "install",
+      "-q",
+      "etcd3gw==2.8.0",
+      "websocket-client==1.9.2",
+    ]);
+  },
+  run: async (kind, folder) => {
+    await using server = await ServerProcess.start({ kind, flags: ["--max-txn-ops=30000"] });
+    const script = join(import.meta.dirname, "thresholds.py");
+    const printed = await done(join(folder, "venv/bin/python"), [script, server.endpoint]);
+    return outcomes(printed, /^(?<name>.+): (?<word>\w+)$/gm, []);
+  },
+};
+
+export const pythonSuites: readonly Suite[] = [
+  ...distributions.map((one) => suiteOf(one)),
+  thresholds,
+];

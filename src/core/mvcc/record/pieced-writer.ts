@@ -161,6 +161,13 @@ export class PiecedWriter {
     else this.cache.delete(piece);
   }
 
+  /** Frees a piece that can be read again, if the cache is over its limit. */
+  trim(at: number): void {
+    const piece = this.#pieces[at]!;
+    if (!(piece instanceof ByteWriter) && this.cache.bytes > this.cache.bytesMax)
+      this.cache.delete(piece);
+  }
+
   /** Frees all pieces. Some may have been freed before. */
   release(): void {
     for (let at = 0; at < this.count; at++) this.free(at);

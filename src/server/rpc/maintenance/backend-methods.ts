@@ -26,8 +26,10 @@ import { drained, fits, memory } from "../waits.ts";
 import { fail, type RpcContext, serverStream, unary } from "../context.ts";
 import { requireAdmin } from "../auth/identity.ts";
 
-/** Four times etcd's blob size. Every client accepts it, and it needs fewer messages. */
+/** Four times etcd's blob size. Every gRPC client accepts it, and it needs fewer messages. */
 const blobBytes = 128 * 1024;
+/** etcd's size. Its JSON fits into the 64 KiB that many readers of lines allow. */
+const jsonBlobBytes = 32 * 1024;
 /** The tag of SnapshotResponse.blob. */
 const blobTag = 0x1a;
 /** Time for health watchers to switch members before a defragmentation begins. */
@@ -105,7 +107,7 @@ function* sendingSnapshot(
         if (!copy.prefetch(() => task.resume())) task.resume();
       };
       while (!fits(context, call, blobBytes)) yield memory(call, blobBytes);
-      const blob = copy.next(blobBytes);
+      const blob = copy.next(call.measurePart === undefined ? blobBytes : jsonBlobBytes);
       digest.update(blob);
       if (!sendBlob(call, blob, { remainingBytes: copy.remaining, version })) yield drained(call);
       const pauseMs = pace.pauseMs();
@@ -136,7 +138,7 @@ function sendBlob(
   blob: Uint8Array,
   { remainingBytes, version }: { readonly remainingBytes: number; readonly version: string },
 ): boolean {
-  if (call.sendPart === undefined) {
+  if (call.sendPart === undefined || call.measurePart !== undefined) {
     return call.send(
       encodeSnapshotResponse(makeSnapshotResponse({ remainingBytes, version, blob })),
     );

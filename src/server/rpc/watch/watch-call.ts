@@ -130,7 +130,9 @@ class WatchCall implements WatchSink {
     if (run.isLong && this.call.sendPart !== undefined) {
       this.#outbox.sendLong(
         run,
-        responses.pieces(watchId, fragment ? fragmentBytesMax : undefined),
+        responses.pieces(watchId, fragment ? fragmentBytesMax : undefined, {
+          measures: this.call.measurePart !== undefined,
+        }),
       );
     } else if (fragment) {
       for (const part of responses.fragments(watchId, fragmentBytesMax)) this.#outbox.send(part);

@@ -108,6 +108,11 @@ export class WatchOutbox {
           this.#shift();
           continue;
         }
+        if (piece.isForMeasuring === true) {
+          call.measurePart!(piece.bytes, piece.total);
+          left -= piece.bytes.length;
+          continue;
+        }
         const part = piece.bytes.subarray(0, Math.max(partBytesMin, call.room));
         const rest = piece.bytes.subarray(part.length);
         this.#piece = rest.length > 0 ? { bytes: rest, total: undefined } : undefined;

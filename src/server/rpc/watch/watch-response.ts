@@ -135,9 +135,13 @@ export class RunResponses {
 
   /**
    * Yields a long run in pieces. Without `bytesMax` it is one message. The first piece of each message
-   * carries the message's length.
+   * carries the message's length. With `measures`, each message comes twice: first for `measurePart`.
    */
-  *pieces(watchId: number, bytesMax = Infinity): Generator<ResponsePiece> {
+  *pieces(
+    watchId: number,
+    bytesMax = Infinity,
+    { measures = false } = {},
+  ): Generator<ResponsePiece> {
     const { frames, byteLength } = this.#run;
     const idField = watchIdField(watchId);
     const overhead = this.#idAt + idField.length;
@@ -145,12 +149,18 @@ export class RunResponses {
     for (const { from, to, bytes } of this.#cut(overhead, isWhole ? Infinity : bytesMax)) {
       const rest = to === frames.length ? [] : [fragmentField];
       const head = response(this.#header, idField, rest);
-      yield { bytes: head, total: head.length + bytes };
-      for (let at = from; at < to;) {
-        const first = at;
-        for (let left = pieceBytes; at < to && left > 0; at++) left -= frames[at]!.length;
-        const some = frames.slice(first, at);
-        yield { bytes: some.length === 1 ? some[0]! : concatBytes(some), total: undefined };
+      for (const isForMeasuring of measures ? [true, false] : [false]) {
+        yield { bytes: head, total: head.length + bytes, isForMeasuring };
+        for (let at = from; at < to;) {
+          const first = at;
+          for (let left = pieceBytes; at < to && left > 0; at++) left -= frames[at]!.length;
+          const some = frames.slice(first, at);
+          yield {
+            bytes: some.length === 1 ? some[0]! : concatBytes(some),
+            total: undefined,
+            isForMeasuring,
+          };
+        }
       }
     }
   }
@@ -180,4 +190,5 @@ export interface ResponsePiece {
   readonly bytes: Uint8Array;
   /** Length of the whole message, if this piece begins one. */
   readonly total: number | undefined;
+  readonly isForMeasuring?: boolean;
 }

@@ -1,0 +1,142 @@
+// On both sides of each threshold in docs/internals/departures.md, clients get from us what they get from etcd.
+import assert from "node:assert/strict";
+import { hash } from "node:crypto";
+import { once } from "node:events";
+import { test, type TestContext } from "node:test";
+import { follow, output, watchersOn } from "../proxy/proxy-process.ts";
+import { untilTrue } from "../until.ts";
+import { FramedClient, socketTo, transports } from "./framed-client.ts";
+import { type Kind, ServerProcess } from "./server-process.ts";
+
+const KiB = 1024;
+const valueSizes = [
+  255,
+  258,
+  ...[1, 2, 4, 15, 17, 47, 49, 63, 65, 255, 257, 321, 1023, 1025, 1535].map((size) => size * KiB),
+];
+const keyCounts = [31, 33, 511, 513, 2047, 2049, 4097, 20_001];
+const rangeOf = (prefix: string): object => ({
+  key: btoa(`${prefix}/`),
+  range_end: btoa(`${prefix}0`),
+});
+const valueOf = (size: number): string =>
+  Buffer.alloc(size, "\xff\xfe0123456789~", "latin1").toString("base64");
+
+/** Throws unless the text is one JSON value. Leaves out what differs between two clusters. */
+const digest = (json: string): string =>
+  hash(
+    "sha1",
+    JSON.stringify(JSON.parse(json), (name, value: unknown) =>
+      /^(cluster|member)_id$/.test(name) ? undefined : value,
+    ),
+  );
+
+const start = (kind: Kind): Promise<ServerProcess> =>
+  ServerProcess.start({ kind, flags: ["--max-txn-ops=30000", "--unsafe-no-fsync"] });
+
+async function post(endpoint: string, path: string, request: object): Promise<string> {
+  const answer = await fetch(`http://${endpoint}/v3/kv/${path}`, {
+    method: "POST",
+    body: JSON.stringify(request),
+  });
+  assert.equal(answer.status, 200);
+  return answer.text();
+}
+
+async function firstMessage(client: FramedClient): Promise<string> {
+  await untilTrue("a message arrives", () => client.messages.length > 0);
+  return client.messages.shift()!;
+}
+
+async function transcript(t: TestContext, kind: Kind): Promise<string[]> {
+  await using server = await start(kind);
+  const { endpoint } = server;
+  const seen: string[] = [];
+  const watchers = transports.map(
+    (how) => new FramedClient(endpoint, how, "/v3/watch", { create_request: rangeOf("k") }),
+  );
+  const clientv3 = follow(t, endpoint, ["watch", "--prefix", "k/", "-w", "json"]);
+  for (const watcher of watchers) await firstMessage(watcher);
+  await untilTrue("all watch", async () => (await watchersOn(endpoint)) === watchers.length + 1);
+  const write = async (what: string, path: string, request: object): Promise<void> => {
+    seen.push(`${what}, ${path}: ${digest(await post(endpoint, path, request))}`);
+    for (const watcher of watchers)
+      seen.push(`${what}, event of ${path}: ${digest(await firstMessage(watcher))}`);
+    await untilTrue("clientv3 has the event", () => clientv3.printed.endsWith("\n"));
+    seen.push(`${what}, clientv3's event of ${path}: ${digest(clientv3.printed)}`);
+    clientv3.printed = "";
+  };
+  const readAndDelete = async (what: string): Promise<void> => {
+    for (const [how, sort_order] of [
+      ["short", "NONE"],
+      ["closing", "DESCEND"],
+    ] as const) {
+      using reader = new FramedClient(endpoint, how, "/v3/kv/range", {
+        ...rangeOf("k"),
+        sort_order,
+      });
+      seen.push(`${what}, range: ${digest(await firstMessage(reader))}`);
+    }
+    seen.push(
+      `${what}, clientv3's range: ${digest(await output(endpoint, ["get", "--prefix", "k/", "-w", "json"]))}`,
+    );
+    await write(what, "deleterange", { ...rangeOf("k"), prev_kv: true });
+  };
+  for (const size of valueSizes) {
+    await write(`${size} bytes`, "put", { key: btoa("k/a"), value: valueOf(size) });
+    await readAndDelete(`${size} bytes`);
+  }
+  for (const count of keyCounts) {
+    const success = Array.from({ length: count }, (_, at) => ({
+      request_put: { key: btoa(`k/${at}`.padEnd(48, "-")) },
+    }));
+    await write(`${count} keys`, "txn", { success });
+    await readAndDelete(`${count} keys`);
+  }
+  using snapshot = new FramedClient(endpoint, "short", "/v3/maintenance/snapshot", {});
+  const { result } = JSON.parse(await firstMessage(snapshot)) as { result: { blob: string } };
+  return [...seen, `a snapshot's first blob: ${result.blob.length}`];
+}
+
+test("each message is one chunk or one frame, and equals etcd's, at every size", async (t) => {
+  const ours = await transcript(t, "quorate");
+  for (const [at, line] of (await transcript(t, "etcd")).entries()) assert.equal(ours[at], line);
+});
+
+test("messages beyond the cache of an answer and the buffers of a stream", async (t) => {
+  await using server = await start("quorate");
+  const { endpoint } = server;
+  const [count, value] = [24, valueOf(1500 * KiB)];
+  for (let at = 0; at < count; at++) await post(endpoint, "put", { key: btoa(`k/${at}`), value });
+  const valuesIn = (json: string): number => {
+    let found = 0;
+    JSON.parse(json, (_name, each: unknown) => (found += each === value ? 1 : 0));
+    return found;
+  };
+
+  await t.test("a range is one chunk", async () => {
+    using reader = new FramedClient(endpoint, "short", "/v3/kv/range", rangeOf("k"));
+    assert.equal(valuesIn(await firstMessage(reader)), count);
+  });
+  await t.test("HTTP/1.0 gets no chunks", async () => {
+    const body = JSON.stringify({ key: btoa("k/0") });
+    const socket = socketTo(endpoint);
+    socket.write(`POST /v3/kv/range HTTP/1.0\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
+    assert.equal(valuesIn((await socket.toArray()).join("").split("\r\n\r\n")[1]!), 1);
+  });
+  await t.test("a ping within a frame is answered after it, and later events follow", async () => {
+    using watcher = new FramedClient(endpoint, "websocket", "/v3/watch", {
+      create_request: { ...rangeOf("k"), prev_kv: true },
+    });
+    await firstMessage(watcher);
+    const begun = once(watcher.socket, "data").then(() => watcher.socket.pause());
+    await post(endpoint, "deleterange", rangeOf("k"));
+    await begun;
+    watcher.ping();
+    await post(endpoint, "put", { key: btoa("k/next"), value });
+    watcher.socket.resume();
+    assert.equal(valuesIn(await firstMessage(watcher)), count);
+    assert.equal(valuesIn(await firstMessage(watcher)), 1);
+    assert.equal(watcher.pongs, 1);
+  });
+});
