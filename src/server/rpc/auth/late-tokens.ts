@@ -8,8 +8,9 @@ import type { MethodHandler, RequestSink, ServerCall } from "../../../io/grpc/in
 import type { RpcContext } from "../context.ts";
 import { tokenOf } from "./identity.ts";
 
-/** How far a token's index may be ahead of the applied index. It equals the lag that a member tolerates. */
+/** How far a token's index may be ahead of the commit index that this member knows. */
 const entriesAheadMax = 5000;
+/** The wait for an entry that is not known to exist. A committed one gets the request timeout. */
 const waitMsMax = 1000;
 const retryMs = 5;
 const waitingCallsMax = 1000;
@@ -67,7 +68,7 @@ export class LateTokens {
     if (!auth.tokens.wantsPrefix || this.#waiting >= waitingCallsMax) return false;
     const index = this.#indexOf(tokenOf(call));
     if (index === undefined) return false;
-    return loop.appliedIndex <= index && index <= loop.appliedIndex + entriesAheadMax;
+    return loop.appliedIndex <= index && index <= loop.committedIndex + entriesAheadMax;
   }
 
   #indexOf(token: string | undefined): number | undefined {
@@ -81,10 +82,11 @@ export class LateTokens {
   #wait(call: ServerCall, go: () => void): void {
     const { clock, loop } = this.#context.member;
     const index = tokenIndex(tokenOf(call)!)!;
-    const untilMs = clock.nowMs() + waitMsMax;
+    const sinceMs = clock.nowMs();
     this.#waiting++;
     const poll = (): void => {
-      if (!call.ended && loop.appliedIndex <= index && clock.nowMs() < untilMs) {
+      const limitMs = index < loop.committedIndex ? loop.settings.requestTimeoutMs : waitMsMax;
+      if (!call.ended && loop.appliedIndex <= index && clock.nowMs() - sinceMs < limitMs) {
         clock.after(retryMs, poll);
         return;
       }
