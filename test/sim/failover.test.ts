@@ -97,3 +97,13 @@ test("after a transfer or a silent partition, a lease gets etcd's one election t
     assert.ok(Math.abs(livedMs - 6000) < 50, `${livedMs} ms`);
   }
 });
+
+test("a leader that is cut off does not call a lease of its successor expired", () => {
+  const cluster = new QuietCluster({ seed: 1 });
+  const old = cluster.leader!;
+  cluster.network.reject(old.index);
+  cluster.passUntil(() => cluster.leader !== old);
+  grant(cluster, 60);
+  const outcome = cluster.call(old, ({ leases }, done) => leases.renew(lease, done, () => false));
+  assert.ok(outcome instanceof Error, String(outcome));
+});

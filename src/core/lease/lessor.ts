@@ -97,6 +97,8 @@ export class Lessor {
   #leaseOfKey = new Map<string, Lease>();
   #expiries = deadlines();
   #checkpoints = deadlines();
+  /** Their revocation may be in the log, so a stall must not make them renewable again. */
+  readonly #revoking = new Set<Lease>();
   #primary = false;
   #promotion: Promotion<Lease> | undefined;
   /** Total time that the member was stalled. No client could renew then, so lease time excludes it. */
@@ -194,6 +196,7 @@ export class Lessor {
     this.#leases.delete(id);
     lease.expiryMs = Infinity;
     lease.keys = undefined;
+    this.#revoking.delete(lease);
     const isThere = (one: Lease): boolean => this.#leases.get(one.id) === one;
     this.#expiries.ended(isThere);
     this.#checkpoints.ended(isThere);
@@ -231,7 +234,7 @@ export class Lessor {
   status(id: Id64, nowMs: number): LeaseStatus {
     const lease = this.#leases.get(id);
     if (lease === undefined) return "unknown";
-    if (lease.expiryMs <= this.#own(nowMs)) return "expired";
+    if (this.#isExpired(lease, this.#own(nowMs))) return "expired";
     const isCheckpointed = this.#checkpointIntervalMs !== undefined && lease.remainingTtl > 0;
     return isCheckpointed ? "checkpointed" : "alive";
   }
@@ -240,7 +243,7 @@ export class Lessor {
   renew(id: Id64, nowMs: number): { readonly ttl: number } | undefined {
     const lease = this.#leases.get(id);
     const now = this.#own(nowMs);
-    if (lease === undefined || !this.#primary || lease.expiryMs <= now) return undefined;
+    if (lease === undefined || !this.#primary || this.#isExpired(lease, now)) return undefined;
     // A lease that the promotion has not reached yet gets its deadline and checkpoint now.
     if (lease.expiryMs === Infinity) this.#begin(lease, now, lease.ttl * 1000);
     else lease.expiryMs = now + lease.ttl * 1000;
@@ -385,15 +388,20 @@ export class Lessor {
       this.#expiries.pop();
       const { subject: lease } = first;
       if (this.#leases.get(lease.id) !== lease) continue;
-      if (lease.expiryMs > now) {
+      if (!this.#isExpired(lease, now)) {
         this.#expiries.add(lease, lease.expiryMs);
         continue;
       }
       due.push(lease.id);
+      this.#revoking.add(lease);
       // The lease stays due until its revocation is applied: a lost proposal is made again.
       this.#expiries.add(lease, now + retryMs);
     }
     return due;
+  }
+
+  #isExpired(lease: Lease, now: number): boolean {
+    return lease.expiryMs <= now || this.#revoking.has(lease);
   }
 
   /** The host's time minus its stalls. All deadlines here use it. */
@@ -415,6 +423,7 @@ export class Lessor {
   }
 
   #forgetTimes(): void {
+    this.#revoking.clear();
     this.#expiries = deadlines();
     this.#checkpoints = deadlines();
     this.#promotion = undefined;

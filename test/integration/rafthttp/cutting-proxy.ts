@@ -8,6 +8,8 @@ export interface Disturbance {
   readonly from?: string;
   /** The direction that is blackholed. Connections stay open. */
   readonly holds?: "all" | "requests" | "answers";
+  /** Connections are reset, the open ones and each new one. */
+  readonly rejects?: boolean;
   /** The added delay. */
   readonly lateMs?: number;
 }
@@ -137,6 +139,10 @@ class Link {
 
   settle(all: Iterable<Disturbance>): void {
     const mine = [...all].filter(({ from }) => from === undefined || from === this.#from);
+    if (mine.some(({ rejects }) => rejects)) {
+      this.near.resetAndDestroy();
+      this.far.destroy();
+    }
     this.#lateMs = Math.max(0, ...mine.map(({ lateMs = 0 }) => lateMs));
     const isHeld = (what: "requests" | "answers"): boolean =>
       mine.some(({ holds }) => holds === "all" || holds === what);

@@ -348,3 +348,37 @@ test("a renewal waits for a silent quorum, and its lease does not expire meanwhi
   clock.advance(100);
   assert.deepEqual(answers, [2]);
 });
+
+test("a stall does not revive a lease whose revocation is under way", () => {
+  const { clock, lessor, member, leaseClock } = host(1);
+  lessor.grant(2n, 2, 700);
+  member.reads = [];
+  clock.advance(2000);
+  clock.pause(900);
+  member.reads.pop()!(undefined);
+  member.reads = undefined;
+  assert.deepEqual(member.revoked, [1n, 2n]);
+  clock.pause(200);
+  clock.advance(1);
+  const answers: unknown[] = [];
+  leaseClock.renewals.renew(
+    2n,
+    (outcome) => answers.push(outcome),
+    () => false,
+  );
+  lessor.drop(2n);
+  clock.advance(100);
+  assert.deepEqual(answers, [0]);
+});
+
+test("a stall while the leader confirms its leadership expires no further lease", () => {
+  const { clock, lessor, member } = host(1);
+  lessor.grant(2n, 5, 0);
+  member.reads = [];
+  clock.advance(2000);
+  clock.pause(4000);
+  member.reads.pop()!(undefined);
+  member.reads = undefined;
+  clock.advance(500);
+  assert.deepEqual(member.revoked, [1n]);
+});

@@ -122,6 +122,8 @@ export class LeaseClock {
   #whileLeading(propose: () => void): void {
     const { term } = this.#loop;
     this.#loop.request((raft) => {
+      // After a stall, the next tick must first extend all leases by its length.
+      if (this.#clock.nowMs() - this.#lastMs > intervalMs + lateMs) return;
       if (raft.takesProposals && raft.term === term && this.#lessor.isPrimary) propose();
     });
   }
@@ -161,8 +163,6 @@ export class LeaseClock {
     this.#isFollowUpDue = true;
     this.#clock.later(() => {
       this.#isFollowUpDue = false;
-      // After a stall, the next tick must first extend all leases by its length.
-      if (this.#clock.nowMs() - this.#lastMs > intervalMs + lateMs) return;
       this.#whileLeading(() => this.#revokeExpired());
     });
   }

@@ -106,10 +106,20 @@ export class LeaseRenewals {
       case "expired":
       case "unknown": {
         const { appliedIndex, committedIndex: index } = this.#loop;
-        if (!this.#lessor.has(id) && appliedIndex >= index) return done(0);
+        if (!this.#lessor.has(id) && appliedIndex >= index)
+          return this.#confirmUnknown(id, done, isOver);
         this.#waiting.push({ id, done, isOver, index, endMs: nowMs + applyTimeoutMs });
       }
     }
+  }
+
+  /** A leader that was elected early may have granted the lease, and its client would give it up. */
+  #confirmUnknown(id: Id64, done: Renewed, isOver: () => boolean): void {
+    this.#loop.readIndex((error) => {
+      if (error !== undefined) done(errors.notPrimaryLessor());
+      else if (this.#lessor.has(id)) this.#renewHere(id, done, isOver);
+      else done(0);
+    });
   }
 
   /** The next leader must not resume from a checkpoint older than this renewal. */
@@ -142,7 +152,7 @@ export class LeaseRenewals {
     const isApplied = this.#loop.appliedIndex >= one.index;
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
     const status = this.#lessor.status(id, nowMs);
-    if (status === "unknown" && isApplied) return done(0);
+    if (status === "unknown" && isApplied) return this.#confirmUnknown(id, done, isOver);
     if (status === "alive" || status === "checkpointed") {
       return this.#renewHere(id, done, isOver);
     }
