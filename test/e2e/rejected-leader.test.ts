@@ -16,7 +16,7 @@ interface Answer {
 
 /** Returns the TTL of the answer, or NaN if none comes in time. */
 async function ttlOf(member: ServerProcess, call: string, timeoutMs = 10_000): Promise<number> {
-  const answer = await fetch(`${member.endpoint}/v3/lease/${call}`, {
+  const answer = await fetch(`http://${member.endpoint}/v3/lease/${call}`, {
     method: "POST",
     body: JSON.stringify({ ID: 7, TTL: ttl }),
     signal: AbortSignal.timeout(timeoutMs),
