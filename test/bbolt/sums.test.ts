@@ -9,7 +9,7 @@ import {
   Database,
   InvalidDatabaseError,
 } from "../../src/io/bbolt/index.ts";
-import { type Disk, readWholeFile, writeWholeFile } from "../../src/io/host/index.ts";
+import { type Disk, DiskError, readWholeFile, writeWholeFile } from "../../src/io/host/index.ts";
 import { diskHost } from "../../sim/disk/disk-host.ts";
 import { ManualDisk } from "../manual-disk.ts";
 import { type Model, readModel } from "./model.ts";
@@ -184,3 +184,35 @@ function crashDuringCommit(start: ManualDisk, batch: Batch, random: RandomSource
   for (let left = random.below(8); left > 0; left--) host.step();
   return disk.crash(random);
 }
+
+test("a database that is put back, and then replaced by the newer one again, raises no alarm", () => {
+  const random = seededRandom(3);
+  const disk = written(random);
+  const commit = (count: number): Uint8Array => {
+    const database = open(disk);
+    for (let left = count; left > 0; left--) database.commitNow(batchOf(random, 20));
+    database.close();
+    return readWholeFile(disk, path);
+  };
+  const [older, newer] = [commit(0), commit(2)];
+  const expected = readAll(disk);
+  writeWholeFile(disk, path, older);
+  commit(1);
+  writeWholeFile(disk, path, newer);
+  assert.ok(isDeepStrictEqual(readAll(disk), expected));
+});
+
+test("checksums that may not be opened, as after one run as root, are rebuilt", (context) => {
+  const random = seededRandom(4);
+  const disk = written(random);
+  const openFile = disk.open.bind(disk);
+  const refusing = context.mock.method(disk, "open", (...call: Parameters<Disk["open"]>) => {
+    if (call[0] === sumsPath) throw new DiskError("open", sumsPath, "EACCES");
+    return openFile(...call);
+  });
+  const database = open(disk);
+  database.commitNow(batchOf(random, 1));
+  database.close();
+  refusing.mock.restore();
+  assert.ok(open(disk).hasTrustedSums);
+});

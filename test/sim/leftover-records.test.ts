@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { diskHost } from "../../sim/disk/disk-host.ts";
 import { encodeMetadata } from "../../src/core/proto/index.ts";
 import { MemoryStorage } from "../../src/core/raft/index.ts";
-import { repeatableRandom, silentLog, writeWholeFile } from "../../src/io/host/index.ts";
+import { DiskError, repeatableRandom, silentLog, writeWholeFile } from "../../src/io/host/index.ts";
 import { createWal } from "../../src/io/wal/index.ts";
 import { Memory } from "../../src/server/autopilot/memory.ts";
 import { Healer, RecordFile, type Repair } from "../../src/server/healing/index.ts";
@@ -117,4 +117,16 @@ test("a fork counts only for the log that has it", () => {
   memory.checkForks(1n, 50);
   assert.throws(() => directory.put(2n, 9n).memory(), /it is of member 1, and the log is of 2/);
   assert.deepEqual(directory.put(1n, 8n).memory().forks, []);
+});
+
+test("a roster of another owner stops no start, but the record of a repair does", () => {
+  const startWith = (name: string): Healer => {
+    const disk = {
+      stat: (path: string) => (path === `/member/${name}` ? {} : undefined),
+      open: (path: string) => assert.fail(new DiskError("open", path, "EACCES")),
+    };
+    return new Healer({ disk, directory: "/member" } as never);
+  };
+  assert.equal(startWith("roster").isRepairing, false);
+  assert.throws(() => startWith("repair"), /member\/repair/);
 });

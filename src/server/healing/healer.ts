@@ -64,8 +64,8 @@ export class Healer {
     this.#rosterFile = new RecordFile(options, "roster");
     this.#repairFile = new RecordFile(options, "repair");
     this.#historyFile = new RecordFile(options, "repairs");
-    this.#history = this.#historyFile.read();
-    this.#roster = this.#rosterFile.read();
+    this.#history = this.#historyFile.readIfPermitted();
+    this.#roster = this.#rosterFile.readIfPermitted();
     if (found === undefined) this.#dropForeignFiles();
     this.#repair = found ?? this.#storedRepair();
     this.#roster = this.#repair?.roster ?? this.#roster;

@@ -96,6 +96,16 @@ export class RecordFile<Content> {
     return JSON.parse(line, parsedIds) as Content;
   }
 
+  /** Like `read`, for a file that can be rebuilt. One run as root leaves such a file with that owner. */
+  readIfPermitted(): Content | undefined {
+    try {
+      return this.read();
+    } catch (error) {
+      if (isDiskError(error, "EACCES")) return undefined;
+      throw error;
+    }
+  }
+
   /** Replaces the content atomically and durably, unless it is the same. */
   write(content: Content): void {
     const { disk, directory } = this.#folder;

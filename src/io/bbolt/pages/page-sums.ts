@@ -78,7 +78,8 @@ export class PageSums {
       this.#apply(words, record);
       // A base record from a failed commit is still valid for the state before that commit.
       const isForThis = record.chain === stamp.chain && record.txid === stamp.txid;
-      isTrusted = isForThis || (isFirst && record.chainBefore === stamp.chain);
+      const isForNext = record.chainBefore === stamp.chain && record.txid === stamp.txid + 1;
+      isTrusted = isForThis || (isFirst && isForNext);
     }
     if (!isTrusted) {
       this.#forget();
@@ -103,18 +104,19 @@ export class PageSums {
 
   #readFile(): Uint32Array | undefined {
     if (this.#disk.stat(this.#path) === undefined) return undefined;
-    const file = this.#disk.open(this.#path, { readOnly: true });
+    let file: DiskFile | undefined;
     try {
+      file = this.#disk.open(this.#path);
       const words = new Uint32Array(Math.floor(file.size() / 4));
       const bytes = new Uint8Array(words.buffer);
       const got = file.readInto(bytes, 0, bytes.length, 0);
       return words.subarray(0, Math.floor(got / 4));
     } catch (error) {
-      // An unreadable sidecar counts as missing.
+      // A sidecar that cannot be read and written counts as missing.
       if (!(error instanceof DiskError)) throw error;
       return undefined;
     } finally {
-      file.close();
+      file?.close();
     }
   }
 
