@@ -43,7 +43,7 @@ flags:
   backend-bbolt-freelist-type: In etcd this chooses how free pages are tracked in memory. Quorate has one way, and the file is the same.
   backend-batch-interval:
     The longest time between two commits of the database. 0 means 100 ms. Without this flag, a commit waits up to 1 s
-    while writes keep coming and amount to less than 1 MiB. Writes are durable before that, through the log.
+    once writes have kept coming for 5 s, if they delete no key and amount to less than 1 MiB. Writes are durable before that, through the log.
   backend-batch-limit: The database also commits after this many operations. 0 means 10,000.
   max-txn-ops: The most conditions, and the most operations in each branch, that a transaction may have.
   max-request-bytes: The size of the largest write. A larger one gets `request is too large`. Clients have a limit of their own.

@@ -1,4 +1,9 @@
-import { type Backend, type BucketName, bucketNames } from "../../core/mvcc/index.ts";
+import {
+  type Backend,
+  type BucketName,
+  bucketNames,
+  tombstoneKeyLength,
+} from "../../core/mvcc/index.ts";
 import { assert } from "../../base/index.ts";
 import {
   Arena,
@@ -94,8 +99,10 @@ export class FileBackend implements Backend {
     this.#buffer = { active: new Batch(), committing: undefined, view, epoch: 0 };
     this.#loader = new FileRecordLoader(database, this.#buffer);
     this.records = new FileRecords(this.#buffer, {
-      putSlice: (key, bytes, start, end) =>
-        this.#buffer.active.putSlice("key", key, bytes, start, end),
+      putSlice: (key, bytes, start, end) => {
+        if (key.length === tombstoneKeyLength) this.#schedule.keyDeleted();
+        this.#buffer.active.putSlice("key", key, bytes, start, end);
+      },
       remove: (key) => this.delete("key", key),
     });
     for (const name of bucketNames) {
@@ -206,10 +213,12 @@ export class FileBackend implements Backend {
 
   put(bucket: BucketName, key: Uint8Array, value: Uint8Array): void {
     this.#buffer.active.put(bucket, key, value);
+    this.#schedule.bucketChanged(bucket);
   }
 
   delete(bucket: BucketName, key: Uint8Array): void {
     this.#buffer.active.delete(bucket, key);
+    this.#schedule.bucketChanged(bucket);
   }
 
   /** Sets the hook that runs just before a batch is closed. The hook may still write to the batch. */

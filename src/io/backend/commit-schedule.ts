@@ -1,4 +1,5 @@
 // Decides when the open batch is committed. The raft log has made its writes durable before that.
+import type { BucketName } from "../../core/mvcc/index.ts";
 import type { Batch } from "../bbolt/index.ts";
 import type { BackendOptions } from "./backend-options.ts";
 
@@ -6,6 +7,16 @@ import type { BackendOptions } from "./backend-options.ts";
 export const batchBytesMax = 16 * 1024 * 1024;
 /** A commit takes three syncs and rewrites the tree's upper pages, which outweighs a smaller batch. */
 const smallBatchBytesMax = 1024 * 1024;
+/** Only a flow of writes that has lasted this long is committed less often. A burst would save little. */
+const flowMsMin = 5000;
+/** etcd commits most changes of these at once. They are too rare for waiting to save anything. */
+const urgentBuckets = new Set<BucketName>([
+  "auth",
+  "authUsers",
+  "authRoles",
+  "alarm",
+  "members_removed",
+]);
 
 export class CommitSchedule {
   /** A batch is committed early when it holds this many operations. */
@@ -15,7 +26,10 @@ export class CommitSchedule {
   #committedMs: number | undefined;
   /** The batch's operations at the last look, and when that count last changed. */
   #operationCount = 0;
-  #grownMs = 0;
+  #grownMs = -Infinity;
+  #flowBeganMs = 0;
+  #isUrgent = false;
+  #hasDeletion = false;
 
   constructor(options: BackendOptions) {
     this.batchLimit = options.batchLimit ?? 10_000;
@@ -26,19 +40,34 @@ export class CommitSchedule {
   /** Notes whether the open batch has grown. */
   observe({ operationCount }: Batch, nowMs: number): void {
     this.#committedMs ??= nowMs;
-    if (operationCount !== this.#operationCount) this.#grownMs = nowMs;
+    if (operationCount === this.#operationCount) return;
+    if (nowMs - this.#grownMs > this.#smallIntervalMs) this.#flowBeganMs = nowMs;
+    this.#grownMs = nowMs;
     this.#operationCount = operationCount;
+  }
+
+  bucketChanged(bucket: BucketName): void {
+    if (urgentBuckets.has(bucket)) this.#isUrgent = true;
+  }
+
+  /** A copy of the file should not have a deleted key for longer than a copy of etcd's has. */
+  keyDeleted(): void {
+    this.#hasDeletion = true;
   }
 
   isDue({ operationCount, bytes }: Batch, nowMs: number): boolean {
     if (operationCount === 0) return false;
-    if (operationCount >= this.batchLimit || bytes >= batchBytesMax) return true;
-    const mayWait = bytes < smallBatchBytesMax && nowMs - this.#grownMs < this.#intervalMs;
+    if (this.#isUrgent || operationCount >= this.batchLimit || bytes >= batchBytesMax) return true;
+    const isFlowing =
+      nowMs - this.#flowBeganMs >= flowMsMin && nowMs - this.#grownMs < this.#intervalMs;
+    const mayWait = isFlowing && bytes < smallBatchBytesMax && !this.#hasDeletion;
     return nowMs - this.#committedMs! >= (mayWait ? this.#smallIntervalMs : this.#intervalMs);
   }
 
   batchClosed(nowMs: number): void {
     this.#committedMs = nowMs;
     this.#operationCount = 0;
+    this.#isUrgent = false;
+    this.#hasDeletion = false;
   }
 }

@@ -55,7 +55,12 @@ const memberFlags: readonly FlagSpec[] = [
   flag("memory-mlock", "bool", "false", "Accepted with a warning; no memory is locked."),
   flag("quota-backend-bytes", "int", "0", "Database size that raises NOSPACE; 0 is 2 GiB."),
   flag("backend-bbolt-freelist-type", "string", "", "map or array; the file is the same."),
-  flag("backend-batch-interval", "duration", "0s", "Time between two commits; 0 is 100ms."),
+  flag(
+    "backend-batch-interval",
+    "duration",
+    "0s",
+    "Time between two commits; 0 is 100ms. Unset, up to 1s under steady small puts.",
+  ),
   flag("backend-batch-limit", "int", "0", "Operations between two commits; 0 is 10000."),
   flag("max-txn-ops", "uint", "128", "Operations in one transaction, at most."),
   flag("max-request-bytes", "uint", "1572864", "Size of one request, at most."),

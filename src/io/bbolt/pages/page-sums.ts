@@ -8,8 +8,11 @@ import { decodeRecord, encodeBase, encodeChanges, type SumsRecord } from "./sums
 /** The table is rewritten when change records exceed both this size and twice its own. */
 const changesBytesMin = 256 * 1024;
 const changedPagesMin = 4096;
-/** Zeros are written ahead of the records, because overwriting allocated blocks syncs faster. */
-const zeroAheadBytes = 64 * 1024;
+/**
+ * Zeros are written ahead of the records, because overwriting allocated blocks syncs faster. The page
+ * cache flushes what one write has made as a whole, so more zeros would lengthen every sync.
+ */
+const zeroAheadBytes = 4096;
 /** Pages above this have no sum: 16 TiB of 4 KiB pages. */
 const pageIdMax = 2 ** 32;
 
