@@ -216,3 +216,19 @@ test("checksums that may not be opened, as after one run as root, are rebuilt", 
   refusing.mock.restore();
   assert.ok(open(disk).hasTrustedSums);
 });
+
+test("the size in use is true after each commit, and at an opening before any page is read", () => {
+  const random = seededRandom(6);
+  const disk = written(random);
+  for (let round = 0; round < 5; round++) {
+    const database = open(disk);
+    const counted = (): number =>
+      database.size - (database.freePages + database.pendingPages) * pageBytes;
+    const atOpening = database.sizeInUse;
+    database.listFreePages(Infinity);
+    assert.equal(atOpening, counted());
+    database.commitNow(batchOf(random, 200));
+    assert.equal(database.sizeInUse, counted());
+    database.close();
+  }
+});

@@ -134,9 +134,13 @@ export class FileBackend implements Backend {
   sizeBytes(): number {
     return this.#database.size;
   }
-  /** dbSizeInUse: without the free pages, which are found soon after the start. */
+  /** dbSizeInUse: the last commit's size without the free pages. */
   inUseBytes(): number {
     return this.#database.sizeInUse;
+  }
+  /** See `Database.knowsSizeInUse`. */
+  get knowsInUseBytes(): boolean {
+    return this.#database.knowsSizeInUse;
   }
   /** The checksum of the only index checkpoint that is known to be of this database's history. */
   get checkpointSum(): number | undefined {

@@ -31,6 +31,8 @@ export interface CommitBase {
   /** Transaction ids that readers hold. */
   readonly readers: readonly number[];
   readonly sums: PageSums | undefined;
+  /** The pages that the last committed state uses, if that is known. */
+  readonly usedPages: number | undefined;
 }
 
 /**
@@ -39,6 +41,8 @@ export interface CommitBase {
  * failed sync, the disk's content is unknown.
  */
 export class Commit {
+  /** Pages allocated less pages freed. */
+  addedPages = 0;
   readonly #base: CommitBase;
   readonly #batch: Batch;
   readonly #options: CommitOptions;
@@ -94,10 +98,13 @@ export class Commit {
   }
 
   writeMeta(): void {
-    const { pager, sums } = this.#base;
+    const { pager, sums, usedPages } = this.#base;
     const page = Buffer.allocUnsafe(pager.pageBytes);
     encodeMeta(page, this.meta);
     if (sums !== undefined) encodeStamp(page, "sums", this.#txid, sums.chain);
+    if (sums !== undefined && usedPages !== undefined) {
+      encodeStamp(page, "usedPages", this.#txid, usedPages + this.addedPages);
+    }
     const { checkpointSum } = this.#options;
     if (checkpointSum !== undefined) encodeStamp(page, "checkpoint", this.#txid, checkpointSum);
     pager.file.write(page, (this.#txid % 2) * pager.pageBytes);
@@ -183,10 +190,12 @@ export class Commit {
   }
 
   #free(page: Page): void {
+    this.addedPages -= page.overflow + 1;
     this.#base.freelist.free(page.id, page.overflow + 1, this.#txid);
   }
 
   #allocate(pages: number): number {
+    this.addedPages += pages;
     const { freelist, pager } = this.#base;
     const found = freelist.allocate(pages, this.#txid);
     if (found >= 0) return found;

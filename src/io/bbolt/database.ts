@@ -58,7 +58,10 @@ export class Database {
   #unlisted: Meta | undefined;
   /** The freelist stored in the file. It is used for statistics and checks, never for writing. */
   readonly #storedFreelist: Freelist | undefined;
-  #listing: Generator<void, void> | undefined;
+  #listing: Generator<void, number> | undefined;
+  #usedPagesAtOpening: number | undefined;
+  /** Pages that commits have allocated since, less those that they have freed. */
+  #addedPages = 0;
   readonly #work: Work = { left: 0 };
   /** Open read transactions by the transaction id they see. */
   readonly #readers = new Map<number, { count: number; highWater: number }>();
@@ -86,6 +89,7 @@ export class Database {
       throw new CorruptFileError(options.path, this.#pager.fileBytes, what);
     }
     if (meta.freelist !== noFreelist) this.#storedFreelist = freelistFromFile(this.#pager, meta);
+    this.#usedPagesAtOpening = readStamp(file, "usedPages", meta);
     this.#freelist = new Freelist(meta.txid);
     if (options.onlyGrows !== true) this.#unlisted = meta;
   }
@@ -130,9 +134,18 @@ export class Database {
   get size(): number {
     return this.meta.highWater * this.meta.pageBytes;
   }
-  /** `size` without the free pages, as far as they are listed yet. */
+  /** `size` without the pages that neither this state nor a reader needs. See `knowsSizeInUse`. */
   get sizeInUse(): number {
-    return this.size - this.freePages * this.meta.pageBytes;
+    const used = this.#usedPages ?? this.meta.highWater - this.freePages;
+    const pinned = this.#readers.size > 0 ? this.pendingPages : 0;
+    return Math.min(this.size, (used + pinned) * this.meta.pageBytes);
+  }
+  /** If another program wrote the file, `sizeInUse` is too high until the free pages are listed. */
+  get knowsSizeInUse(): boolean {
+    return this.#usedPages !== undefined;
+  }
+  get #usedPages(): number | undefined {
+    return this.#usedPagesAtOpening && this.#usedPagesAtOpening + this.#addedPages;
   }
   get freePages(): number {
     return (this.#completeFreelist ?? this.#freelist).freeCount;
@@ -279,10 +292,12 @@ export class Database {
     this.#listing = undefined;
     this.#work.left = pages;
     this.#work.prefetch = prefetch;
-    if (walk.next().done !== true) {
+    const step = walk.next();
+    if (step.done !== true) {
       this.#listing = walk;
       return false;
     }
+    this.#usedPagesAtOpening = this.#unlisted.highWater - step.value;
     this.#unlisted = undefined;
     this.#freelist.readerEnded();
     return true;
@@ -368,6 +383,7 @@ export class Database {
       view: this.#view,
       readers: [...this.#readers.keys(), ...(this.#unlisted ? [this.#unlisted.txid] : [])],
       sums: this.#sums,
+      usedPages: this.#usedPages,
     };
     return new Commit(base, batch, options);
   }
@@ -452,6 +468,7 @@ export class Database {
   }
 
   #adopt(commit: Commit): void {
+    this.#addedPages += commit.addedPages;
     this.#isStamped = this.#sums !== undefined;
     this.#previousHighWater = this.meta.highWater;
     this.#view = new View(this.#pager, commit.meta);

@@ -15,13 +15,13 @@ export function freelistFromFile(pager: Pager, meta: Meta): Freelist {
   return freelist;
 }
 
-/** Walks the tree of `meta`, then adds every unreachable page to the freelist. */
+/** Walks the tree of `meta`, then adds every unreachable page to the freelist. Returns their number. */
 export function* addUnreachablePages(
   pager: Pager,
   meta: Meta,
   freelist: Freelist,
   work: Work,
-): Generator<void, void> {
+): Generator<void, number> {
   const used = new Uint8Array(meta.highWater);
   used.fill(1, 0, 2);
   if (meta.freelist !== noFreelist) {
@@ -38,12 +38,14 @@ export function* addUnreachablePages(
       used[id] = 1;
     }
   });
+  const freeBefore = freelist.freeCount;
   for (let id = 2; id < meta.highWater;) {
     let end = id;
     while (end < meta.highWater && used[end] === 0) end++;
     if (end > id) freelist.addFree(id, end - id);
     id = end + 1;
   }
+  return freelist.freeCount - freeBefore;
 }
 
 // Decodes a stored freelist (bbolt/internal/freelist/shared.go), with a short or a long count.

@@ -38,7 +38,7 @@ function metaAt(file: DiskFile, position: number): Meta | MetaProblem {
   return got < metaBytes ? "invalid database" : decodeMeta(page);
 }
 
-/** Returns the checksum stamped on the current meta page, if there is one. */
+/** Returns the value stamped on the current meta page, if there is one. */
 export function readStamp(
   file: DiskFile,
   kind: StampKind,

@@ -11,12 +11,17 @@ const checksummedBytes = 56;
 export const metaBytes = headerBytes + checksummedBytes + 8;
 /**
  * The offsets of our stamps, in bytes that other programs leave zero. Each is three words and their
- * checksum, and names a file beside the database: the page checksums, or the index checkpoint.
+ * checksum. Two name a file beside the database: the page checksums, and the index checkpoint. The third
+ * counts the pages in use.
  */
-const stampAt = { sums: metaBytes + 8, checkpoint: metaBytes + 24 } as const;
+const stampAt = {
+  sums: metaBytes + 8,
+  checkpoint: metaBytes + 24,
+  usedPages: metaBytes + 40,
+} as const;
 export type StampKind = keyof typeof stampAt;
 const stampMagic = 0x5153544d;
-export const stampEnd = stampAt.checkpoint + 16;
+export const stampEnd = stampAt.usedPages + 16;
 /** "No freelist was written": every page that the tree does not reach is free. */
 export const noFreelist = -1;
 
@@ -93,21 +98,21 @@ export function encodeMeta(page: Uint8Array, meta: Meta): void {
   data.setUint32(headerBytes + 60, high, true);
 }
 
-/** Stamps a meta page with the checksum of the file that belongs to this transaction. */
-export function encodeStamp(page: Uint8Array, kind: StampKind, txid: number, sum: number): void {
-  page.set(new Uint8Array(stampOf(txid, sum).buffer), stampAt[kind]);
+/** Stamps a meta page with a 32-bit value that belongs to this transaction. */
+export function encodeStamp(page: Uint8Array, kind: StampKind, txid: number, value: number): void {
+  page.set(new Uint8Array(stampOf(txid, value).buffer), stampAt[kind]);
 }
 
-/** The checksum that a meta page of this transaction is stamped with; undefined without a stamp. */
+/** The value that a meta page of this transaction is stamped with; undefined without a stamp. */
 export function decodeStamp(page: Uint8Array, kind: StampKind, txid: number): number | undefined {
   if (page.length < stampEnd) return undefined;
-  const sum = view(page).getUint32(stampAt[kind] + 8, true);
-  const expected = new Uint8Array(stampOf(txid, sum).buffer);
-  return expected.every((byte, at) => page[stampAt[kind] + at] === byte) ? sum : undefined;
+  const value = view(page).getUint32(stampAt[kind] + 8, true);
+  const expected = new Uint8Array(stampOf(txid, value).buffer);
+  return expected.every((byte, at) => page[stampAt[kind] + at] === byte) ? value : undefined;
 }
 
-function stampOf(txid: number, sum: number): Uint32Array {
-  const words = Uint32Array.of(stampMagic, txid % 2 ** 32, sum, 0);
+function stampOf(txid: number, value: number): Uint32Array {
+  const words = Uint32Array.of(stampMagic, txid % 2 ** 32, value, 0);
   words[3] = wordSum(stampMagic, words, 0, 4);
   return words;
 }

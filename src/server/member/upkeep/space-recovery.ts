@@ -51,16 +51,13 @@ class SpaceRecovery {
     else this.#defragmentIfWasteful();
   }
 
-  /**
-   * The size in use reflects a compaction after two commits: one frees its pages, and the next releases
-   * them.
-   */
+  /** The size in use reflects a compaction after its commit. */
   #measure(): void {
     const { backend, store } = this.#member;
     const { durable } = backend;
     this.#measuredRevision = store.compactedRevision;
     this.#isBusy = true;
-    durable.commit(() => durable.commit(() => (this.#isBusy = false)));
+    durable.commit(() => (this.#isBusy = false));
   }
 
   #defragmentIfWasteful(): void {

@@ -98,8 +98,15 @@ const compact = (context: RpcContext): MethodHandler =>
     const info = requireAdmin(context, call);
     const reply = replying(context, call);
     const settle = (outcome: Settled): void => {
-      if (outcome instanceof EtcdError || !physical) return reply(outcome);
-      context.member.compactions.whenDone(() => reply(outcome));
+      // As in etcd, a call that repeats a running compaction waits for it too.
+      const hasFailed = outcome instanceof EtcdError && outcome !== errors.compacted();
+      if (hasFailed || !physical) return reply(outcome);
+      context.member.compactions.whenDone(() => {
+        const { backend } = context.member;
+        // The commit makes the size in use true. On a full disk it would keep the operator waiting.
+        if (backend.isDiskFull?.() === true) reply(outcome);
+        else backend.durable.commit(() => reply(outcome));
+      });
     };
     context.member.loop.propose("compaction", bytes, settle, info, cancelledWith(context, call));
   });
