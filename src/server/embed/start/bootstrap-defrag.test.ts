@@ -8,20 +8,23 @@ import { defragmentAtStart } from "./bootstrap-defrag.ts";
 const megabyte = 1024 * 1024;
 
 /** The log lines and actions of a start, when this many of 20 megabytes are free. */
-function started(freeMegabytes: number, threshold: number): string[] {
+async function started(freeMegabytes: number, threshold: number): Promise<string[]> {
   const done: string[] = [];
   const host = {
     sizeBytes: () => 20 * megabyte,
     inUseBytes: () => (20 - freeMegabytes) * megabyte,
-    durable: { defragment: () => void done.push("defragment") },
+    durable: { defragment: (over: () => void) => over() },
   } as unknown as BackendHost;
   const info = (message: string): void => void done.push(message);
-  defragmentAtStart(host, threshold, { clock: nodeClock, log: { ...silentLog, info } });
+  await defragmentAtStart({ host, knowsInUseBytes: true }, threshold, {
+    clock: nodeClock,
+    log: { ...silentLog, info },
+  });
   return done;
 }
 
-test("a database is defragmented at start when its free space reaches the flag's threshold", () => {
-  assert.deepEqual(started(5, 0), []);
-  assert.deepEqual(started(4, 5), ["Skipping defragmentation"]);
-  assert.deepEqual(started(5, 5), ["defragmenting", "defragment"]);
+test("a database is defragmented at start when its free space reaches the flag's threshold", async () => {
+  assert.deepEqual(await started(5, 0), []);
+  assert.deepEqual(await started(4, 5), ["Skipping defragmentation"]);
+  assert.deepEqual(await started(5, 5), ["defragmenting", "finished defragmenting directory"]);
 });

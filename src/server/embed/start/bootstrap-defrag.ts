@@ -1,20 +1,29 @@
 // --bootstrap-defrag-threshold-megabytes: a database with much free space is defragmented at start.
 import { humanSize } from "../../../base/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
-import { type BackendHost, logDefragmenting, sizeFields } from "../../member/index.ts";
+import { logDefragmenting, sizeFields } from "../../member/index.ts";
+import type { OpenedBackend } from "./open-backend.ts";
 
 const bytesPerMegabyte = 1024 * 1024;
 
 /**
- * Begins a defragmentation if enough of the file is free (etcdserver/bootstrap.go maybeDefragBackend).
- * etcd finishes before it serves; here pages move while the member serves.
+ * Defragments if enough of the file is free (etcdserver/bootstrap.go maybeDefragBackend). It ends before
+ * the member runs, because a write to a file that is still over the quota would raise NOSPACE.
  */
-export function defragmentAtStart(
-  host: BackendHost,
+export async function defragmentAtStart(
+  backend: Pick<OpenedBackend, "host" | "knowsInUseBytes">,
   thresholdMegabytes: number,
   { clock, log }: { readonly clock: Clock; readonly log: Log },
-): void {
+): Promise<void> {
   if (thresholdMegabytes === 0) return;
+  const { host } = backend;
+  const workUntil = async (isDone: () => boolean): Promise<void> => {
+    while (!isDone()) {
+      const hasMore = host.durable.maybeCommit(clock.nowMs());
+      await new Promise<void>((goOn) => (hasMore ? clock.later(goOn) : void clock.after(1, goOn)));
+    }
+  };
+  await workUntil(() => backend.knowsInUseBytes);
   const threshold = thresholdMegabytes * bytesPerMegabyte;
   if (host.sizeBytes() - host.inUseBytes() < threshold) {
     log.info("Skipping defragmentation", {
@@ -25,8 +34,11 @@ export function defragmentAtStart(
     return;
   }
   const logFinished = logDefragmenting(host, log, clock);
+  let isOver = false;
   host.durable.defragment((error) => {
+    isOver = true;
     if (error === undefined) logFinished();
     else log.error("failed to defragment", { error });
   });
+  await workUntil(() => isOver);
 }

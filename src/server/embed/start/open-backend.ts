@@ -50,6 +50,10 @@ export class OpenedBackend {
     return this.#host;
   }
 
+  get knowsInUseBytes(): boolean {
+    return this.#file.knowsInUseBytes;
+  }
+
   get stampedTxid(): number {
     return this.#file.stampedTxid;
   }

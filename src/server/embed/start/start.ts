@@ -111,6 +111,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const boot = { config, host, log, ...files, failpoint, walMeter: metrics.disk, healer };
   const forceNewCluster = autopilot?.forces ?? config.forceNewCluster;
   const booted = await bootMember({ ...boot, admission, forceNewCluster }, link.ask);
+  await defragmentAtStart(backend, config.bootstrapDefragMegabytes, { ...host, log });
   const deps = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
   const times = openRevisionTimes(deps);
@@ -125,7 +126,6 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   run.owned(serving.grpc);
   flush = () => serving.grpc.flush();
   logServing(config, log, member);
-  defragmentAtStart(backend.host, config.bootstrapDefragMegabytes, { ...host, log });
   const serve = (): void => enableAuth(member, rootPassword, () => becomeReady(serving));
   member.unreadyReason = "the member is starting";
   autopilot?.run(member, booted);
