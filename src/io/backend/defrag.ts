@@ -8,6 +8,7 @@ import {
   type Prefetch,
   type Work,
 } from "../bbolt/index.ts";
+import { DiskError } from "../host/index.ts";
 
 /** Bounds on the pages moved per commit. Building 4 MiB takes a few milliseconds. */
 const movedPagesMin = 128;
@@ -34,7 +35,7 @@ export class Defragmentation {
   readonly #done: Defragmented;
   readonly #wake: (() => void) | undefined;
   readonly #work: Work = { left: 0 };
-  #phase: "moving" | "settling" | "cutting" | "over" = "moving";
+  #phase: "moving" | "settling" | "cutting" | "erasing" | "over" = "moving";
   #planning: Generator<void, MovePlan> | undefined;
   #plan: MovePlan | undefined;
   #position: MovePosition | undefined;
@@ -42,6 +43,7 @@ export class Defragmentation {
   #cutoff = 0;
   #highWaterBefore = Number.POSITIVE_INFINITY;
   #settled = 0;
+  #erasedTo = 0;
 
   /** With `wake`, truncation runs off the main thread. `wake` is called when a `wait` is over. */
   constructor(database: Database, done: Defragmented, wake?: () => void) {
@@ -64,7 +66,7 @@ export class Defragmentation {
     try {
       return this.#step(pages);
     } catch (error) {
-      if (!(error instanceof CorruptFileError)) throw error;
+      if (!(error instanceof CorruptFileError || error instanceof DiskError)) throw error;
       this.fail(error);
       return "over";
     }
@@ -97,6 +99,8 @@ export class Defragmentation {
         return "again";
       case "cutting":
         return this.#cut();
+      case "erasing":
+        return this.#erase(pages);
       case "over":
         return "over";
       default:
@@ -150,15 +154,26 @@ export class Defragmentation {
     return database.planMoves(options, this.#work);
   }
 
-  #endPass(): "again" | "over" {
+  /** etcd's new file has no compacted value. Ours keeps a few free pages, and snapshots would copy them. */
+  #erase(pages: number): "again" | "over" {
+    const next = this.#database.eraseFreePages(this.#erasedTo, pages);
+    if (next !== undefined) {
+      this.#erasedTo = next;
+      return "again";
+    }
+    this.#phase = "over";
+    this.#done(undefined);
+    return "over";
+  }
+
+  #endPass(): "again" {
     const { highWater } = this.#database.meta;
     const used = usedPages(this.#database);
     const isShort = highWater <= used + 2 * slackFor(used);
     const isStuck = highWater >= this.#highWaterBefore && this.#pass > 1;
     if (isShort || isStuck || this.#pass === passesMax) {
-      this.#phase = "over";
-      this.#done(undefined);
-      return "over";
+      this.#phase = "erasing";
+      return "again";
     }
     this.#pass++;
     this.#highWaterBefore = highWater;

@@ -357,6 +357,22 @@ export class Database {
     return mark;
   }
 
+  /**
+   * Overwrites up to `pages` free pages with zeros, from page `from` on. Returns where to go on, or
+   * undefined at the end.
+   */
+  eraseFreePages(from: number, pages: number): number | undefined {
+    assert(this.#stage === "idle", "no commit runs while free pages are erased");
+    const { highWater, pageBytes } = this.meta;
+    const zeros = new Uint8Array(pageBytes);
+    for (let id = from, left = pages; id < highWater; id++) {
+      if (!this.#freelist.isFree(id)) continue;
+      if (left-- === 0) return id;
+      this.#disk.write(zeros, id * pageBytes);
+    }
+    return undefined;
+  }
+
   /** The number of free pages below page `id`. */
   freePagesBelow(id: number): number {
     return this.#freelist.freeBelow(id);
