@@ -156,7 +156,7 @@ flags:
   compact-hash-check-time:
     How often the leader compares the hashes of recent compactions. It needs the feature
     gate `CompactHashCheck`.
-  compaction-batch-limit: How many revisions a compaction deletes before it pauses. 0 means 1,000.
+  compaction-batch-limit: How many revisions a compaction handles before it pauses; twice as many from 1,000 on, and more while clients write. 0 means 1,000.
   compaction-sleep-interval: How long a compaction pauses between its batches. 0 means 10 ms.
   watch-progress-notify-interval:
     How often an idle watch that asked for it is told the current revision. 0

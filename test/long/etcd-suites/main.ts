@@ -52,6 +52,10 @@ const isName = (name: string): name is SuiteName => ["e2e", "common", "robustnes
 function suiteOptions(): SuiteOptions {
   const { package: name, target, tools, log } = options;
   if (!isName(name)) throw new Error(`no package ${name}`);
+  for (const [flag, value] of Object.entries({ target, tools })) {
+    if (value === "etcd" || value === "quorate") continue;
+    throw new Error(`--${flag} is "${value}", neither "etcd" nor "quorate"`);
+  }
   const minutes = Number(options.minutes);
   const common = {
     name,
@@ -66,13 +70,14 @@ function suiteOptions(): SuiteOptions {
 }
 
 async function main(): Promise<number> {
+  const asked = suiteOptions();
   const reason = whyNot();
   if (reason !== undefined) {
     console.log(`skipped: ${reason}`);
     return 0;
   }
   rmSync(options.log, { force: true });
-  const suite = new Suite(suiteOptions());
+  const suite = new Suite(asked);
   const tests = chosen(suite);
   const verdicts: (readonly [test: string, verdict: Verdict])[] = [];
   for (const test of tests) {

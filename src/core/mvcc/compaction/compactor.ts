@@ -108,7 +108,9 @@ export class Compactor {
   #advance(job: Job, budget: number): number {
     let left = budget;
     if (job.hashed) left = this.#hashRecords(job, left);
-    if (left > 0) left = this.#keepPinned(job, left);
+    // As in etcd, a pause follows a full batch, even if that has the last record.
+    if (left < 1) return 0;
+    left = this.#keepPinned(job, left);
     if (left > 0) left = this.#deleteSuperseded(job.revision, left);
     if (left > 0) left = this.#deleteTombstones(job.revision, left);
     if (left <= 0) return 0;

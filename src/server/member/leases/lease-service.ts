@@ -72,7 +72,7 @@ export class LeaseService {
       if (isLost && forwarding !== undefined) this.#renewThere(id, done, isOver);
       else done(outcome);
     };
-    this.renewals.renew(id, renewed, isOver);
+    this.#behind("beforeCheckpointInLeaseRenew", () => this.renewals.renew(id, renewed, isOver));
   }
 
   #renewThere(id: Id64, done: Renewed, isOver: () => boolean): void {

@@ -96,7 +96,9 @@ export class CompactionRunner {
     failpoint?.("compactBeforeCommitBatch");
     const { batchLimit = batchLimitDefault } = this.#options;
     const fromMs = this.#clock.nowMs();
-    const least = recordBudget * batchLimit;
+    failpoint?.("compactAfterAcquiredBatchTxLock");
+    // An operator who lowers the limit wants short slices, and gets no more records than in etcd.
+    const least = batchLimit < batchLimitDefault ? batchLimit : recordBudget * batchLimit;
     const budget = Math.min(least + putBudget * this.#takeWritten(), sliceFactorMax * least);
     const isDone = this.#store.compactStep(budget);
     this.pauses.observe(this.#clock.nowMs() - fromMs);
