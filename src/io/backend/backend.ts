@@ -428,6 +428,7 @@ export class FileBackend implements Backend {
     this.#buffer.active = new Batch((bucket) =>
       bucket === "key" ? new Arena(this.#spareChunks) : undefined,
     );
+    this.#operationsSeen = 0;
     this.#matchedBytes = matchedBytesMax;
     failpoint?.("afterStartDBTxn");
     this.#buffer.epoch++;

@@ -43,6 +43,8 @@ function reopened(options: Partial<BackendOptions> = {}) {
 
 test("a flood of writes is committed before the free pages are known, and nothing is overwritten", () => {
   const { backend, write, turn, commit, verify } = reopened();
+  const freeBytes = (): number => backend.sizeBytes() - backend.inUseBytes();
+  const freeAtStart = freeBytes();
   const kept = records / 2 + 1 + 600;
   for (let count = 0; count < 600; count++) {
     // These deletions free pages that the walk has yet to read.
@@ -52,7 +54,7 @@ test("a flood of writes is committed before the free pages are known, and nothin
     assert.equal(backend.isBacklogged, false);
   }
   assert.ok(backend.commits >= 2, `${backend.commits} commits`);
-  assert.ok(backend.inUseBytes() > backend.sizeBytes() - 1e6, "the walk has not ended");
+  assert.ok(freeBytes() > freeAtStart, "the walk has not ended, so no old page was reused");
   verify(kept);
   const size = backend.sizeBytes();
   for (let count = 0; count < 1500; count++) write();

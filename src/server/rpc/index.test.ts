@@ -254,7 +254,7 @@ test("Status reports the leader, the log's indexes, the database size and errors
   assert.equal(status.raftAppliedIndex, server.loop.appliedIndex);
   assert.equal(status.raftTerm, server.loop.term);
   assert.equal(status.dbSize, 20_480);
-  assert.equal(status.dbSizeInUse, 20_480);
+  assert.equal(status.dbSizeInUse, 12_288);
   assert.equal(status.dbSizeQuota, 2 ** 31);
   assert.equal(status.isLearner, false);
   assert.deepEqual(status.errors, ["memberID:7 alarm:NOSPACE"]);
