@@ -1,8 +1,10 @@
-// Whether the members hold the same data: equal revisions at an equal index, HashKV and auth revisions.
+// Whether the members hold the same data: equal revisions at an equal index, HashKV, the keys that they
+// serve, and auth revisions.
+import { createHash } from "node:crypto";
 import { errorText } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { hashTimeoutMs } from "../../client/wire/index.ts";
-import type { ClusterAccess } from "../connection/index.ts";
+import { type ClusterAccess, connectWith } from "../connection/index.ts";
 import { nameOf, namesOf, refreshMembers } from "../members/index.ts";
 import { type Finding, notApplicable, type Outcome, splitAdvice, unchecked } from "./finding.ts";
 import { answering, type AnsweringMember, type Observation, observe } from "./observation.ts";
@@ -33,7 +35,56 @@ export async function checkData(
   if (comparable.length < 2) return { detail: `revisions of ${namesOf(caughtUp)}`, findings };
   const hashes = await compareHashes(etcd, comparable, access.commandTimeoutMs);
   const users = await userFindings(etcd, observation, pages, access);
-  return { detail: hashes.detail, findings: [...hashes.findings, ...users, ...findings] };
+  const served = hashes.findings.length > 0 ? [] : await servedFindings(etcd, comparable, access);
+  return {
+    detail: hashes.detail,
+    findings: [...hashes.findings, ...served, ...users, ...findings],
+  };
+}
+
+/** Beyond this many keys, only their number is compared. */
+const listedKeysMax = 10_000;
+
+/** HashKV reads the records, but clients are served through the key index. */
+async function servedFindings(
+  etcd: Etcd,
+  members: readonly AnsweringMember[],
+  access: ClusterAccess,
+): Promise<Finding[]> {
+  let problem = "";
+  // A compaction may pass the revision of the first attempt.
+  for (let attempt = 0; attempt < 2; attempt++) {
+    try {
+      const current = answering(await refreshMembers(etcd, members, access.commandTimeoutMs));
+      const revision = Math.min(...current.map(({ status }) => status.revision));
+      const asked = await Promise.all(
+        members.map(async (one) => ({ ...one, keys: await describeKeys(one, revision, access) })),
+      );
+      const sides = sidesOf(asked, ({ keys }) => keys);
+      const what = `members serve different keys at revision ${revision}: ${sides.join("; ")}`;
+      const advice =
+        "their records are equal: stop the member that differs, delete its member/db.index, and start it";
+      return sides.length > 1 ? [{ severity: "critical", what, advice }] : [];
+    } catch (error) {
+      problem = errorText(error);
+    }
+  }
+  const what = `the keys that the members serve could not be compared: ${problem}`;
+  return [unchecked(what, "run the doctor again, as a user who may read all keys")];
+}
+
+async function describeKeys(
+  { endpoint }: AnsweringMember,
+  revision: number,
+  access: ClusterAccess,
+): Promise<string> {
+  await using member = connectWith({ ...access, endpoints: [endpoint] });
+  const [all, options] = [{ prefix: "" }, { revision, serializable: true }];
+  const hash = createHash("sha256");
+  for await (const pair of member.list(all, { ...options, keysOnly: true, limit: listedKeysMax })) {
+    hash.update(pair.keyBytes).update(` ${pair.modRevision} `);
+  }
+  return `${await member.count(all, options)} keys (digest ${hash.digest("hex").slice(0, 8)})`;
 }
 
 const authRevisionOf = (page: MemberMetrics | string): number | undefined =>
