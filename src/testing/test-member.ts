@@ -4,7 +4,7 @@ import type { PeerDialer } from "../io/http/index.ts";
 import { type Disk, silentLog } from "../io/host/index.ts";
 import { nodeRandom } from "../io/host/node/index.ts";
 import { MemoryDisk } from "../io/memory-disk/index.ts";
-import { configFrom, loadStart, parseFlags, type RunningMember } from "../server/embed/index.ts";
+import { embeddedConfig, loadStart, type RunningMember } from "../server/embed/index.ts";
 import { PlannedFailures } from "./failures.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
@@ -55,8 +55,8 @@ export class TestMember {
       name,
       ...flags,
     };
-    const words = Object.entries(given).map(([flag, value]) => `--${flag}=${value}`);
-    const config = configFrom(parseFlags(words, {}));
+    const ignores = ["quorate-console", "discovery-srv"];
+    const config = await embeddedConfig(given, { name: "a test server", ignores });
     const { startServer } = await loadStart();
     this.#running = await startServer(config, silentLog, {
       fail: (error) => void (this.#failure = error),

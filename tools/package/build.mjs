@@ -17,6 +17,7 @@ import { root } from "../runtime.mjs";
 import { builtSeparately, bundle } from "./bundle.mjs";
 import { writeDeclarations } from "./declarations.mjs";
 import { embeddable } from "./embeddable.mjs";
+import { inlineWorkerFallback, inlineWorkers } from "./inline-workers.mjs";
 import { oneScript } from "./one-script.mjs";
 import { replaceFolder } from "./replace-folder.mjs";
 import { logCallers } from "./log-callers.mjs";
@@ -58,7 +59,9 @@ const shared = await bundle(
   }),
   builtSeparately(libraries.client, "./client.js"),
   embeddable(commit()),
+  inlineWorkerFallback(),
 );
+const inlined = await inlineWorkers();
 
 // Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0029).
 const etcdctlChunks = await bundle([["main", "src/cli/etcdctl/main.ts"]]);
@@ -95,6 +98,7 @@ function write(directory, chunks, pageChunks) {
     writeFileSync(join(directory, fileName), text, { mode: 0o755 });
   }
   cpSync(join(root, "src/io/host/node/addon"), join(directory, "addon"), { recursive: true });
+  for (const { fileName, code } of inlined) put(fileName, code);
   put("client.js", facadeOf(client));
   put("etcdctl-script.js", oneScript(etcdctlChunks));
   put("log-callers.json", JSON.stringify(logCallers(chunks)));

@@ -86,10 +86,10 @@ export async function runServer(
     end = (): void => void running.stop().then(() => process.exit(0));
     notifyReady(log);
     const hasConsole = config.console === undefined ? offersConsole : config.console !== "off";
-    const consoleUrl = hasConsole
+    const served = hasConsole
       ? await (await import("./features/console.ts")).serveConsole(config, log)
       : undefined;
-    terminal?.ready(config, consoleUrl);
+    terminal?.ready(config, served?.url);
   } catch (error) {
     if (error instanceof DiscoveryError) return refuseToken(log, config.discovery, error);
     if (error instanceof UsageError) return die(log, "failed to verify flags", error.message);
@@ -98,7 +98,7 @@ export async function runServer(
 }
 
 /** Runs DNS discovery, if the member has no log yet or is joining (embed.StartEtcd). */
-async function withMembersByDns(config: Config, log: Log): Promise<Config> {
+export async function withMembersByDns(config: Config, log: Log): Promise<Config> {
   if (config.dns.domain === "") return config;
   const { isInitialized } = await import("./start/cluster.ts");
   if (isInitialized(config, nodeDisk) && config.initialClusterState !== "existing") return config;

@@ -1,7 +1,7 @@
 import { nodeLog } from "../../io/host/node/index.ts";
-import type { LogLevel } from "../../io/host/index.ts";
-import { configFrom, parseFlags } from "../config/index.ts";
-import { loadStart } from "../embed/index.ts";
+import type { Log, LogLevel } from "../../io/host/index.ts";
+import type { Config } from "../config/index.ts";
+import { embeddedConfig, loadConsole, loadStart, withMembersByDns } from "../embed/index.ts";
 
 const removedText = "the member has been permanently removed from the cluster";
 
@@ -12,9 +12,11 @@ export type Flags = Readonly<Record<string, string | number | boolean>>;
 export interface ServerOptions {
   /**
    * The same flags as the program `etcd` takes. Default: its defaults, but `log-level` is `error`.
-   * An undefined value counts as absent.
+   * An undefined value counts as absent. The other flags override those of a `config-file`.
    */
-  readonly flags?: Readonly<Record<string, Flags[string] | undefined>>;
+  // Only `any` both accepts undefined values and can be read as `Flags`. `startServer` checks the types.
+  // oxlint-disable-next-line typescript/no-explicit-any
+  readonly flags?: Readonly<Record<string, any>>;
   /**
    * Gives up a start that waits, as for a quorum or a locked directory, and releases its ports and files.
    * It does not stop a member that has started.
@@ -57,13 +59,11 @@ export interface RunningServer {
  * await server.stop();
  * ```
  */
-export async function startServer(options: ServerOptions = {}): Promise<RunningServer> {
-  const given = Object.entries(options.flags ?? {}).filter(
-    ([, value]) => value !== undefined && value !== null,
-  );
-  const flags = { "log-level": "error", ...Object.fromEntries(given) };
-  const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  const config = configFrom(parseFlags(words, {}));
+export async function startServer(
+  options: Omit<ServerOptions, "flags"> & { readonly flags?: Partial<Flags> } = {},
+): Promise<RunningServer> {
+  const embedder = { name: "startServer", defaults: { "log-level": "error" } };
+  const config = await embeddedConfig(options.flags ?? {}, embedder);
   const log = nodeLog({
     level: config.logLevel as LogLevel,
     format: config.logFormat,
@@ -73,20 +73,28 @@ export async function startServer(options: ServerOptions = {}): Promise<RunningS
   const { startServer: start } = await loadStart();
   const starting = new AbortController();
   let onRemoved = (): void => starting.abort(new Error(removedText));
-  const running = await start(config, log, {
+  // The default level hides warnings, but a backup or console that was asked for must not fail unheard.
+  const featureLog = config.logLevel === "error" ? warningsAsErrors(log) : log;
+  const running = await start(await withMembersByDns(config, log), log, {
+    backupLog: featureLog,
     fail: options.onFailure ?? throwUncaught,
     removed: () => onRemoved(),
     signal: AbortSignal.any([starting.signal, options.signal ?? starting.signal]),
   });
   const stopped = Promise.withResolvers<"stopped" | "removed">();
+  const served = startConsole(config, featureLog);
   let stopping: Promise<void> | undefined;
   const stopAs = (reason: "stopped" | "removed"): Promise<void> =>
-    (stopping ??= running.stop().finally(() => stopped.resolve(reason)));
+    (stopping ??= running
+      .stop()
+      .finally(async () => await (await served)?.stop())
+      .finally(() => stopped.resolve(reason)));
   const stop = (): Promise<void> => stopAs("stopped");
   onRemoved = (): void => {
     log.error(`${removedText}, and stops`);
     void stopAs("removed");
   };
+  await served;
   return {
     endpoints: config.advertiseClientUrls.map(({ text }) => text),
     stopped: stopped.promise,
@@ -94,6 +102,30 @@ export async function startServer(options: ServerOptions = {}): Promise<RunningS
     [Symbol.asyncDispose]: stop,
   };
 }
+
+/** As in the program `etcd`, a console that cannot start does not stop the member. */
+async function startConsole(
+  config: Config,
+  log: Log,
+): Promise<{ stop(): Promise<unknown> } | undefined> {
+  if (typeof config.console !== "object") return undefined;
+  try {
+    return await (await loadConsole()).serveConsole(config, log);
+  } catch (error) {
+    log.error("the console failed; a bundle lacks its file console-worker.js", { error });
+    return undefined;
+  }
+}
+
+const warningsAsErrors = (log: Log): Log => ({
+  debug: log.debug.bind(log),
+  info: log.info.bind(log),
+  warn: log.error.bind(log),
+  error: log.error.bind(log),
+  fatal: log.fatal.bind(log),
+  named: (logger) => warningsAsErrors(log.named(logger)),
+  debugging: log.debugging,
+});
 
 function throwUncaught(error: Error): void {
   setImmediate(() => {

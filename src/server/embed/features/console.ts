@@ -6,8 +6,13 @@ import type { Config } from "../../config/index.ts";
 
 const consoleHeapMegabytesMax = 1024;
 
-/** Returns the console's URL, or logs why there is none. */
-export async function serveConsole(config: Config, log: Log): Promise<string | undefined> {
+export interface ServedConsole {
+  readonly url: string;
+  stop(): Promise<unknown>;
+}
+
+/** Starts the console, or logs why there is none. */
+export async function serveConsole(config: Config, log: Log): Promise<ServedConsole | undefined> {
   // The console must not open a way around the member's TLS or the permissions of its socket file.
   const endpoint = config.listenClientUrls.find(({ scheme }) => scheme === "http")?.text;
   const address = typeof config.console === "object" ? config.console : undefined;
@@ -21,6 +26,7 @@ export async function serveConsole(config: Config, log: Log): Promise<string | u
   });
   worker.on("error", (error) => log.error("the console failed", { error })).unref();
   const [url] = (await once(worker, "message").catch(() => [])) as [string?];
-  if (url !== undefined) log.info("serving the console", { url });
-  return url;
+  if (url === undefined) return undefined;
+  log.info("serving the console", { url });
+  return { url, stop: () => worker.terminate() };
 }

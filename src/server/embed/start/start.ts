@@ -51,6 +51,8 @@ export interface StartOptions {
   readonly removed: () => void;
   /** Gives up a start that is not ready yet. The start then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
+  /** Takes the lines of the backup. Default: the member's log. */
+  readonly backupLog?: Log;
   /** The disk, clock and randomness. Default: Node's. */
   readonly host?: Host;
   /** The clock by which tokens expire. Default: the host's. */
@@ -88,7 +90,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const { config, log, dialer, failpoint, hold, watchFailpoints } = options;
   const { host, healer, fail } = run;
   const rootPassword = readRootPassword(config.rootPasswordFile ?? "");
-  const backup = await loadBackup(config, run, log);
+  const backup = await loadBackup(config, run, options.backupLog ?? log);
   let member: EtcdMember | undefined = undefined;
   let drain: ClientDrain | undefined = undefined;
   const listening = await listenContext(config, log);

@@ -1,0 +1,45 @@
+// The configuration of a member that another program starts: `startServer` and the test servers.
+import { type Config, configFrom, flagTable, parseFlags, readConfigFile } from "../config/index.ts";
+
+type Flags = Readonly<Record<string, string | number | boolean | undefined>>;
+
+/** These end the program `etcd`, or only make it print a warning. */
+const idleFlags = ["h", "help", "version", "memory-mlock"];
+const warned = new Set<string>();
+
+interface Embedder {
+  readonly name: string;
+  /** These apply where neither a flag nor the file gives a value. */
+  readonly defaults?: Readonly<Record<string, string>>;
+  /** Further flags that it does not carry out. */
+  readonly ignores?: readonly string[];
+}
+
+/**
+ * Reads `config-file` if it is given. Unlike on a command line, the other flags then override the file,
+ * so that none is dropped. A flag without an effect causes one warning.
+ */
+export async function embeddedConfig(flags: Flags, embedder: Embedder): Promise<Config> {
+  const entries = Object.entries(flags).filter(
+    ([, value]) => value !== undefined && value !== null,
+  );
+  // The parser stops at --help, which would drop the flags after it.
+  const words = entries
+    .filter(([name]) => name !== "h" && name !== "help")
+    .map(([name, value]) => `--${name}=${value}`);
+  const line = parseFlags(words, {});
+  const path = line.text.get("config-file")!;
+  const values = path === "" ? line : await readConfigFile(path);
+  const [text, given] = [new Map(values.text), new Set([...values.given, ...line.given])];
+  for (const name of line.given) text.set(name, line.text.get(name)!);
+  for (const [name, value] of Object.entries(embedder.defaults ?? {}))
+    if (!given.has(name)) text.set(name, value);
+  for (const name of [...idleFlags, ...(embedder.ignores ?? [])]) {
+    const value = text.get(name) ?? String(flags[name] ?? false);
+    if (value === (flagTable.get(name)?.initial ?? "false") || value === "off") continue;
+    const warning = `${embedder.name} ignores the flag ${name}`;
+    if (!warned.has(warning)) process.emitWarning(warning, { code: "QUORATE_IGNORED_FLAG" });
+    warned.add(warning);
+  }
+  return configFrom({ ...values, text, given });
+}
