@@ -46,13 +46,15 @@ export async function inspectTimelines(
   archive: Archive,
   timelines: Iterable<Timeline> | AsyncIterable<Timeline>,
 ): Promise<TimelineReport[]> {
-  const lost = new Map(
-    (await readDataLosses(archive)).map(({ timeline, clusterId }) => [timeline, clusterId]),
-  );
+  const losses = await readDataLosses(archive);
   const reports: TimelineReport[] = [];
-  for await (const timeline of timelines)
-    reports.push({ ...(await inspectTimeline(archive, timeline)), lostBy: lost.get(timeline.id) });
-  return reports;
+  for await (const timeline of timelines) reports.push(await inspectTimeline(archive, timeline));
+  // Several clusters may have started empty, one after the other. The last one counts.
+  const beganMs = new Map(reports.map(({ clusterId, firstWriteMs }) => [clusterId, firstWriteMs]));
+  const order = (id: string): number => beganMs.get(id) ?? 0;
+  losses.sort((a, b) => order(a.clusterId) - order(b.clusterId));
+  const lost = new Map(losses.map(({ timeline, clusterId }) => [timeline, clusterId]));
+  return reports.map((report) => ({ ...report, lostBy: lost.get(report.id) }));
 }
 
 export async function inspectTimeline(

@@ -58,7 +58,7 @@ type Verdict =
   | { readonly is: "same"; readonly stored: Stored; readonly revision: number }
   /** "restored": the cluster has the stored keys, but a new log. "locked": our keys do not open it. */
   | { readonly is: "different" | "unknown" | "restored" | "locked" }
-  | { readonly is: "another cluster"; readonly members: readonly string[] | undefined };
+  | { readonly is: "another cluster"; readonly stored: Stored };
 
 /**
  * Chooses a timeline or begins one, and stores the manifest of the new run. `intervalMs` is absent for a
@@ -151,8 +151,7 @@ async function findOwnTimeline(
   members: readonly string[],
 ): Promise<Compared | undefined> {
   let newest: Compared | undefined;
-  /** Members that were restored have another id, and return to this one when they start on empty disks. */
-  let restored: Timeline | undefined;
+  const others: Others = {};
   let count = 0;
   for (const id of new Set([...(await regainedTimelines(context)), ...ids])) {
     const timeline = await context.archive.recent(id);
@@ -161,20 +160,73 @@ async function findOwnTimeline(
     const live = await liveMarkOf(context);
     const verdict = await compareTimeline(context, timeline, live);
     if (verdict.is === "another cluster") {
-      const isAhead = timeline.newest.revision > live.revision;
-      // One name is enough: members come and go, and a manifest follows only at the next review.
-      if (isAhead && verdict.members?.some((name) => members.includes(name))) restored ??= timeline;
+      noteOther(others, verdict.stored, members, live);
       continue;
     }
     if (newest === undefined && hasData(timeline)) {
       newest = { timeline, verdict, live };
       if (verdict.is === "different" || timeline.newest.revision === 1)
-        await reportDataLoss(context, restored ?? timeline, live);
+        await reportDataLoss(context, others.ahead ?? timeline, live);
     }
     if (verdict.is === "same") return { timeline, verdict, live };
     if (++count === comparedTimelinesMax) break;
   }
+  if (newest === undefined) await checkPredecessor(context, others);
   return newest;
+}
+
+/** The last written timelines that hold keys under another cluster id. */
+interface Others {
+  last?: Stored;
+  /** It shares a member's name with this cluster. */
+  namesake?: Stored;
+  /** Members that were restored have another id, and return to this one when they start on empty disks. */
+  ahead?: Timeline;
+}
+
+function noteOther(others: Others, stored: Stored, members: readonly string[], live: Mark): void {
+  const { timeline, manifest } = stored;
+  if ((timeline.newestRestorable()?.revision ?? 1) === 1) return;
+  others.last ??= stored;
+  // One name is enough: members come and go, and a manifest follows only at the next review.
+  if (manifest?.members.some((name) => members.includes(name)) !== true) return;
+  others.namesake ??= stored;
+  if (timeline.newest.revision > live.revision) others.ahead ??= timeline;
+}
+
+/**
+ * For a cluster whose id is new to the store. It has lost its predecessor's data if it was bootstrapped and
+ * not restored. The autopilot draws a new id at each bootstrap, and new addresses give one too.
+ */
+async function checkPredecessor(context: Context, { last, namesake }: Others): Promise<void> {
+  const stored = namesake ?? last;
+  if (stored === undefined) return;
+  const { timeline, manifest } = stored;
+  const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: manifest?.intervalMs };
+  // A cluster with other names may share the store.
+  if (namesake === undefined && isBeingWritten(written, context.host.clock.wallMs())) return;
+  const live = await liveMarkOf(context);
+  // Each revision takes an entry of the log. Only a restore brings revisions without their entries.
+  if (live.revision > live.raftIndex!) return;
+  const origin = await compareOrigin(context, stored, live);
+  if (origin === "different" || (origin === "unknown" && timeline.newest.revision > live.revision))
+    await reportDataLoss(context, timeline, live);
+}
+
+/** Compares the oldest stored keys, which a cluster shares with each timeline that it was restored from. */
+async function compareOrigin(
+  context: Context,
+  { timeline, marks }: Stored,
+  live: Mark,
+): Promise<Comparison> {
+  if (live.revision === 1) return "different";
+  for (const { hash } of marks) {
+    if (hash === undefined || hash.revision === 1 || hash.revision > live.revision) continue;
+    if ((await compareHash(context, hash)) === "same") return "same";
+  }
+  const first = timeline.changes.find(({ revision, run }) => revision > run.revision);
+  if (first === undefined) return "unknown";
+  return await compareChanges(context, timeline, Math.min(first.revision, live.revision));
 }
 
 const positionOf = async ({ source }: Context): Promise<Position> => ({
@@ -265,8 +317,7 @@ async function readStored({ archive }: Context, timeline: Timeline): Promise<Sto
 
 async function compare(context: Context, stored: Stored, live: Mark): Promise<Verdict> {
   const { timeline, marks } = stored;
-  if (marks.at(-1)?.clusterId !== live.clusterId)
-    return { is: "another cluster", members: stored.manifest?.members };
+  if (marks.at(-1)?.clusterId !== live.clusterId) return { is: "another cluster", stored };
   if (live.revision < timeline.newest.revision) return { is: "different" };
   if ((await findFork(context.archive, timeline)) !== undefined) return { is: "different" };
   const verdict = await compareData(context, stored, live);

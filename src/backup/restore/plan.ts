@@ -2,6 +2,7 @@
 import type { Clock } from "../../io/host/index.ts";
 import { type Archive, findFork, readManifest } from "../archive/archive.ts";
 import { heartbeatMs } from "../archive/batch.ts";
+import { readDataLosses } from "../archive/data-loss.ts";
 import { DamageError } from "../archive/envelope.ts";
 import { byPoint, type Point, pointText, timeText } from "../archive/names.ts";
 import type { Span, Timeline } from "../archive/timeline.ts";
@@ -47,7 +48,7 @@ export async function usableTimelines(
   const usable = name === "" ? all : await namedTimelines(archive, all, name);
   if (at === undefined || !(name === "" || isClusterId(name))) return usable;
   for (const later of stored.slice(stored.indexOf(usable.at(-1)!) + 1)) {
-    if (later.snapshots.length > 0 || !mayHold(later, at)) continue;
+    if (later.snapshots.length > 0 || isEmpty(later) || !mayHold(later, at)) continue;
     const report = await inspectTimeline(archive, later);
     if (name !== "" && (report.clusterId ?? name.toLowerCase()) !== name.toLowerCase()) continue;
     throw new Error(
@@ -57,6 +58,9 @@ export async function usableTimelines(
   }
   return usable;
 }
+
+/** No key was ever written, as after a start on empty disks. */
+const isEmpty = ({ newest }: Timeline): boolean => newest.revision === 1;
 
 const isClusterId = (name: string): boolean => /^[\da-f]+$/i.test(name);
 
@@ -85,8 +89,28 @@ async function namedTimelines(
   );
 }
 
-/** @throws when no timeline holds the moment, when several do, or when the moment is ambiguous. */
+/**
+ * An empty timeline does not compete with one that holds keys.
+ * @throws when no timeline holds the moment, when several do, or when the moment is ambiguous.
+ */
 export async function planRestore(
+  context: PlanContext,
+  timelines: readonly Timeline[],
+  at: Moment,
+): Promise<Plan> {
+  const last = timelines.findLast((timeline) => !isEmpty(timeline));
+  if (last === undefined || at.revision === 1) return await planAmong(context, timelines, at);
+  const plan = await planAmong(
+    context,
+    timelines.filter((timeline) => !isEmpty(timeline)),
+    at,
+  );
+  if (last === timelines.at(-1)) return plan;
+  const skipped = `the later timeline ${timelines.at(-1)!.id} holds no key, and is not used`;
+  return { ...plan, warning: plan.warning === undefined ? skipped : `${plan.warning}; ${skipped}` };
+}
+
+async function planAmong(
   context: PlanContext,
   timelines: readonly Timeline[],
   at: Moment,
@@ -102,7 +126,7 @@ export async function planRestore(
   };
   const isNewest = at.revision === undefined && at.timeMs === undefined;
   if (isNewest && timelines.length > 1 && (await areOneHistory(archive, timelines)))
-    return await planRestore(context, timelines.slice(-1), at);
+    return await planAmong(context, timelines.slice(-1), at);
   const exact = await plansWithin(0);
   // The backup of an idle cluster uploads only once in `heartbeatMs`.
   const mayBeIdle = at.timeMs !== undefined && (exact.length === 0 || timelines.length > 1);
@@ -223,6 +247,7 @@ export async function choicesText(
   archive: Archive,
   timelines: readonly Timeline[],
 ): Promise<string> {
+  const lost = (await readDataLosses(archive)).map(({ timeline }) => timeline);
   let text = "";
   for (const timeline of timelines) {
     let reached = 0;
@@ -233,6 +258,7 @@ export async function choicesText(
     }
     if (timelines.length > 1)
       text += `\n    ${timelineText(await inspectTimeline(archive, timeline))}`;
+    if (lost.includes(timeline.id)) text += "\n    a later cluster has lost these writes";
   }
   return text;
 }

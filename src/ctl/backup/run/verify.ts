@@ -8,6 +8,7 @@ import {
   findDamage,
   holesText,
   inspectTimeline,
+  inspectTimelines,
   isBeingWritten,
   type LiveMember,
   planRestore,
@@ -116,16 +117,18 @@ async function currentTimeline(
   timelines: readonly Timeline[],
   { clusterId, nowMs }: { clusterId?: string; nowMs: number },
 ): Promise<{ timeline: Timeline; report: TimelineReport }> {
-  const all = [];
-  for (const timeline of timelines)
-    all.push({ timeline, report: await inspectTimeline(archive, timeline) });
+  const reports = await inspectTimelines(archive, timelines);
+  const all = timelines.map((timeline, at) => ({ timeline, report: reports[at]! }));
   const own = all.filter(({ report }) => clusterId !== undefined && report.clusterId === clusterId);
   const candidates = own.length > 0 ? own : all;
   const last = candidates.at(-1)!;
+  const isReplaced = ({ lostBy, lastRevision, lastWriteMs }: TimelineReport): boolean =>
+    (lostBy !== undefined || lastRevision === 1) && lastWriteMs <= last.report.firstWriteMs;
   // Another timeline that went on after this one began has a cluster of its own.
   const concurrent = candidates.filter(
     ({ timeline, report }) =>
       timeline !== last.timeline &&
+      !isReplaced(report) &&
       isBeingWritten(report, nowMs) &&
       (report.clusterId !== last.report.clusterId ||
         report.lastWriteMs > last.timeline.objects[0]!.timeMs),
