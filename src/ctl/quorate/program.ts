@@ -160,14 +160,16 @@ const importKeys: CommandSpec = {
   consul     the output of consul kv export
   nested     {"app":{"color":"green"}} or {"app/color":"green"}, in JSON or YAML
   env        COLOR=green
+  properties Java's properties; recognised by the ending .properties
   csv        the CSV of quorate export and of the console, with its escapes
   plain-csv  a table with the columns key and value`,
   flags: [
     string("format", "the format, where the content leaves it open", {
-      completions: ["list", "etcdctl", "consul", "nested", "env", "csv", "plain-csv"],
+      completions: ["list", "etcdctl", "consul", "nested", "env", "properties", "csv", "plain-csv"],
     }),
     string("prefix", "put this before every key"),
     string("separator", "joins the names of nested maps", { default: "/" }),
+    flags.strings("profile", "the Spring profiles to import; default takes the main settings"),
     bool("if-absent", "leave keys alone that are there"),
     ...writeFlags,
   ],

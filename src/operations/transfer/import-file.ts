@@ -14,12 +14,17 @@ export class ImportFile {
   readonly #prefix: Uint8Array;
   readonly #noted = new Set<string>();
 
-  constructor(bytes: Uint8Array, name: string, prefix: Uint8Array) {
+  constructor(
+    bytes: Uint8Array,
+    name: string,
+    prefix: Uint8Array,
+    { mayBeLatin1 }: { mayBeLatin1: boolean },
+  ) {
     this.#name = escapeForTerminal(name);
     this.#prefix = prefix;
     // Files that were joined have a byte order mark in the middle.
     const ending = /(?:\r\n?|\n)\uFEFF*/g;
-    const text = this.#decode(bytes).replace(/^\uFEFF+/, "");
+    const text = this.#decode(bytes, mayBeLatin1).replace(/^\uFEFF+/, "");
     this.lineEndings = text.match(ending) ?? [];
     this.text = text.replaceAll(ending, "\n");
   }
@@ -52,8 +57,8 @@ export class ImportFile {
     });
   }
 
-  /** Windows PowerShell redirects output as UTF-16. Other encodings are refused, not guessed. */
-  #decode(bytes: Uint8Array): string {
+  /** Windows PowerShell redirects output as UTF-16, and Java's properties may be Latin-1. Other encodings are refused, not guessed. */
+  #decode(bytes: Uint8Array, mayBeLatin1: boolean): string {
     const marks: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
     const encoding = marks[Buffer.from(bytes.subarray(0, 2)).toString("hex")] ?? "utf-8";
     const text = new TextDecoder(encoding).decode(bytes);
@@ -61,6 +66,17 @@ export class ImportFile {
     try {
       if (text.includes("\uFFFD")) new TextDecoder(encoding, { fatal: true }).decode(bytes);
     } catch {
+      // A file that also has valid UTF-8, or Windows' own characters, is not Latin-1.
+      const latin1 = Buffer.from(bytes).toString("latin1");
+      if (
+        mayBeLatin1 &&
+        wrongAt < 0 &&
+        !/[^\p{ASCII}\uFFFD]/u.test(text) &&
+        !/[\x80-\x9f]/.test(latin1)
+      ) {
+        this.note(1, "this is not UTF-8, so it is read as ISO 8859-1, as in Java");
+        return latin1;
+      }
       [wrongAt, what] = [text.indexOf("\uFFFD"), `this is not ${encoding} text`];
     }
     if (wrongAt < 0) return text;

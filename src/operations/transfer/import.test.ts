@@ -192,11 +192,3 @@ test("YAML's nulls, booleans and tags keep their meaning", () => {
   assert.throws(() => read("a: 1\nb: !secret x"), { message: /^f:2: .*!secret/ });
   assert.throws(() => read("a: 1\nb: !!binary /w=="), { message: /^f:2: .*!!binary/ });
 });
-
-test("the escapes of Java's properties are not stored by accident", () => {
-  const name = "app.properties";
-  const text = "# C:\\temp\na.b=1\nurl=http\\://x\n";
-  assert.throws(() => read(text, { name }), { message: /^app.properties:3: the escapes/ });
-  assert.equal(read(text, { name, format: "env" })["url"], "http\\://x");
-  assert.deepEqual(read("a.b=1\n", { name }), { "a.b": "1" });
-});

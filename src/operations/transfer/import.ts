@@ -3,9 +3,12 @@ import { OperationError } from "../connection/index.ts";
 import type { WantedKey } from "../history/index.ts";
 import { findHeader, readCsv } from "./csv.ts";
 import { assignment, readEnv } from "./env.ts";
-import { ImportFile, quoted } from "./import-file.ts";
-import { isRecord, readRecords, recordFormatOf } from "./records.ts";
-import { jsonLiteral, jsonTrees, type Tree, yamlTrees } from "./syntax-tree.ts";
+import { ImportFile } from "./import-file.ts";
+import { readRecords, recordFormatOf } from "./records.ts";
+import { jsonTrees, yamlTrees } from "./syntax-tree.ts";
+import { readNested } from "./nested.ts";
+import { chooseSettings } from "./profiles.ts";
+import { readProperties } from "./properties.ts";
 
 export const importFormats = [
   "list",
@@ -13,6 +16,7 @@ export const importFormats = [
   "consul",
   "nested",
   "env",
+  "properties",
   "csv",
   "plain-csv",
 ] as const;
@@ -27,6 +31,8 @@ export interface ImportOptions {
   readonly prefix?: Uint8Array | undefined;
   /** Joins the names of nested maps. Default: a slash. */
   readonly separator?: string | undefined;
+  /** The Spring profiles whose documents apply. */
+  readonly profiles?: readonly string[] | undefined;
 }
 
 export interface Imported {
@@ -51,24 +57,41 @@ const fileBytesMax = 500 * 1024 * 1024;
 export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported {
   if (bytes.length > fileBytesMax)
     throw new OperationError("a file for import has at most 500 MiB. Split it");
-  const file = new ImportFile(bytes, options.name, options.prefix ?? emptyBytes);
-  const format = read(file, options);
+  const { name, prefix = emptyBytes, profiles = [] } = options;
+  const isProperties =
+    options.format === undefined ? /\.properties$/i.test(name) : options.format === "properties";
+  const file = new ImportFile(bytes, name, prefix, { mayBeLatin1: isProperties });
+  const isJson = options.format === undefined && /^[\s[]*\{\s*"/.test(file.text);
+  const format = read(
+    file,
+    isProperties && !isJson ? { ...options, format: "properties" } : options,
+  );
+  if (profiles.length > 0 && format !== "properties" && format !== "nested")
+    file.note(1, `the format ${format} has no profiles, so all keys are read`);
   if (file.keys.length === 0) file.note(1, "this file has no keys");
   return { format, keys: file.keys, notes: file.notes };
 }
 
-function read(file: ImportFile, { name, format, separator = "/" }: ImportOptions): ImportFormat {
+export function read(
+  file: ImportFile,
+  { name, format, separator = "/", profiles = [] }: ImportOptions,
+): ImportFormat {
   // From the first character that is not in a comment.
   const start = file.text
     .slice(/^(?:\s+|(?:#|\/\/).*|\/\*[^]*?\*\/)*/.exec(file.text)![0].length)
     .slice(0, 4096);
-  if (start === "") return format ?? "list";
   if (start.startsWith("```"))
     file.refuse(1, "remove the ``` lines of Markdown around the content");
+  if (format === "properties") {
+    for (const { line, key, value } of chooseSettings(file, readProperties(file), profiles))
+      file.add(line, key, value);
+    return format;
+  }
+  if (start === "") return format ?? "list";
   const kind = format ?? flatFormatOf(name, start, file.text);
   if (kind === "csv" || kind === "plain-csv") return readCsv(file, format && format === "csv");
   if (kind === "env") {
-    if (format === undefined && /\.properties$/i.test(name)) refuseEscapes(file);
+    if (format === undefined && !/\.env\b/i.test(name)) checkNotProperties(file);
     readEnv(file);
     return kind;
   }
@@ -78,19 +101,23 @@ function read(file: ImportFile, { name, format, separator = "/" }: ImportOptions
     file.note(1, "this is not JSON, because a name has no double quotes. It is read as YAML");
   const trees = isJson ? jsonTrees(file) : yamlTrees(file);
   const found = kind ?? recordFormatOf(trees, isJson) ?? "nested";
-  if (found === "nested") readNested(file, trees, { separator, isGuessed: format === undefined });
-  else readRecords(file, trees, found, format === undefined);
+  if (found === "nested")
+    readNested(file, trees, { separator, profiles, isGuessed: format === undefined });
+  else readRecords(file, trees, found, { isGuessed: format === undefined, isJson });
   return found;
 }
 
-/** Java's properties look like a .env file, but a backslash means something else in them. */
-function refuseEscapes(file: ImportFile): void {
-  const at = file.text.split("\n").findIndex((line) => /^\s*[^\s#].*\\/.test(line));
-  if (at >= 0)
-    file.refuse(
-      at + 1,
-      "the escapes of Java's properties are not supported. The format env stores them as written",
-    );
+/** Without a telling name, as on standard input, Java's properties look like a .env file. */
+function checkNotProperties(file: ImportFile): void {
+  const lines = file.text.split("\n");
+  const advice = "If these are Java's properties, choose the format properties";
+  const profile = lines.findIndex((line) => line.startsWith("spring.config.activate."));
+  if (profile >= 0 && /^#---/m.test(file.text))
+    file.refuse(profile + 1, `the format env would merge this Spring profile. ${advice}`);
+  const differing = lines.findIndex((line) =>
+    /^\s*(?:!|[\w-]+\.[^=]*=(?:\s*["']|.*(?:\s#|\\)))/.test(line),
+  );
+  if (differing >= 0) file.note(differing + 1, `this line is read as in a .env file. ${advice}`);
 }
 
 /** Undefined for JSON and YAML. */
@@ -104,68 +131,4 @@ function flatFormatOf(name: string, start: string, text: string): "env" | "csv" 
   return !/^(?:-|[^\n]*:(?:\s|$))/.test(start) && findHeader(text) !== undefined
     ? "csv"
     : undefined;
-}
-
-// JSON and YAML whose names are the keys. The names of nested maps are joined by a separator.
-function readNested(
-  file: ImportFile,
-  trees: readonly Tree[],
-  { separator, isGuessed }: { separator: string; isGuessed: boolean },
-): void {
-  const lines = new Map<string, number>();
-  const join = (parent: string, name: string): string =>
-    parent.endsWith(separator) || name.startsWith(separator)
-      ? parent + name
-      : parent + separator + name;
-  const read = (key: string, tree: Tree): void => {
-    if (tree.kind === "map" && tree.entries.length > 0) {
-      for (const [name, inner] of tree.entries) read(join(key, name), inner);
-      return;
-    }
-    if (lines.has(key))
-      file.refuse(tree.line, `the key ${quoted(key)} is also in line ${lines.get(key)}`);
-    lines.set(key, tree.line);
-    if (tree.kind === "list") file.note(tree.line, "a list is stored as one value, in JSON");
-    if (tree.kind === "scalar" && tree.style !== "string" && /^(?:null|~)$/i.test(tree.text))
-      file.refuse(
-        tree.line,
-        `${quoted(key)} is null, which etcd cannot store. Write "" for an empty value, or "null"`,
-      );
-    file.add(tree.line, key, tree.kind === "scalar" ? tree.text : jsonOf(file, tree));
-  };
-  for (const tree of trees) {
-    if (tree.kind !== "map")
-      file.refuse(tree.line, 'expected names with their values, such as {"app":{"color":"green"}}');
-    for (const [name, inner] of tree.entries) {
-      if (isGuessed && inner.kind === "list" && isRecord(inner.items[0]))
-        file.refuse(
-          inner.line,
-          `${quoted(name)} holds records with a key and a value. Import that list alone, or ` +
-            `choose the format nested to store it as one value`,
-        );
-      read(name, inner);
-    }
-  }
-}
-
-function jsonOf(file: ImportFile, tree: Tree): string {
-  if (tree.kind === "list") return `[${tree.items.map((item) => jsonOf(file, item)).join(",")}]`;
-  if (tree.kind === "map") {
-    const names = new Set<string>();
-    const members = tree.entries.map(([name, inner]) => {
-      if (names.has(name))
-        file.note(inner.line, `a map in a list has ${quoted(name)} twice. Both are stored`);
-      names.add(name);
-      return `${JSON.stringify(name)}:${jsonOf(file, inner)}`;
-    });
-    return `{${members.join(",")}}`;
-  }
-  if (tree.style === "string") return JSON.stringify(tree.text);
-  // YAML has more ways than JSON to write null and the booleans.
-  if (/^(?:|~|Null|NULL)$/.test(tree.text)) return "null";
-  if (/^(?:True|TRUE|False|FALSE)$/.test(tree.text)) return tree.text.toLowerCase();
-  if (jsonLiteral.test(tree.text)) return tree.text;
-  if (!Number.isNaN(Number(tree.text)))
-    file.note(tree.line, "in a list, a number such as .5 or 010 becomes text");
-  return JSON.stringify(tree.text);
 }

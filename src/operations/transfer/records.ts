@@ -60,7 +60,7 @@ export function readRecords(
   file: ImportFile,
   trees: readonly Tree[],
   format: RecordFormat,
-  isGuessed: boolean,
+  { isGuessed, isJson }: { isGuessed: boolean; isJson: boolean },
 ): void {
   const records = trees
     .flatMap((tree) =>
@@ -70,6 +70,8 @@ export function readRecords(
     )
     .flatMap((tree) => (tree.kind === "list" ? tree.items : [tree]))
     .map((tree) => new KeyRecord(file, tree, format, trees.length === 1 && tree === trees[0]));
+  if (isGuessed && isJson && format === "list" && trees[0]?.kind === "list")
+    checkNotConsul(file, records);
   for (const record of records) readers[format](file, record);
   const [first] = records;
   if (first === undefined || !isGuessed) return;
@@ -147,6 +149,24 @@ const looksEncoded = (records: readonly KeyRecord[]): boolean =>
       fromBase64(value) !== undefined
     );
   });
+
+/** A file for `consul kv import` needs no flags. Only its encoded values then tell it from a plain list. */
+function checkNotConsul(file: ImportFile, records: readonly KeyRecord[]): void {
+  const filled = records.filter((record) => record.has("value"));
+  if (records.some((record) => record.has("base64")) || looksEncoded(filled)) return;
+  const values = filled.map((record) => record.text("value"));
+  if (values.some((value) => value.length % 4 !== 0 || fromBase64(value) === undefined)) return;
+  const texts = values.filter((value) =>
+    /^[\P{C}\t\r\n]+$/u.test(textOf(fromBase64(value)!) ?? ""),
+  );
+  const advice =
+    "all values look like base64. --format consul decodes them, and --format list takes them as written";
+  // A short word may decode to text by chance, and a secret is often meant to stay encoded.
+  if (texts.some((value) => value.length > 4 || value.endsWith("=")))
+    file.refuse(records[0]!.line, advice);
+  if (texts.length > 0 || values.some((value) => value.length > 16 || value.endsWith("=")))
+    file.note(records[0]!.line, advice);
+}
 
 /** One record, whose fields are all known to its format. */
 class KeyRecord {

@@ -37,6 +37,7 @@ const importFormats = [
   "consul",
   "nested",
   "env",
+  "properties",
   "csv",
   "plain-csv",
 ];
@@ -44,12 +45,13 @@ const importFormats = [
 export const ImportButton = () => (
   <Action
     action="importFile"
-    args={{ prefix: "", format: "automatic" }}
+    args={{ prefix: "", format: "automatic", profile: "" }}
     title="Import keys"
     fields={[
       { name: "file", label: "File", input: "file" },
       { name: "prefix", label: "Put before every key", placeholder: "nothing", isOptional: true },
       { name: "format", label: "Read as", input: importFormats },
+      { name: "profile", label: "Spring profiles", placeholder: "none", isOptional: true },
     ]}
     needsPreview
   >

@@ -30,6 +30,8 @@ export interface Import extends PlanArguments {
   readonly prefix: string;
   /** One of `importFormats`. Anything else lets the file decide. */
   readonly format: string;
+  /** Spring profiles, with commas. */
+  readonly profile?: string;
   readonly ifAbsent?: boolean;
 }
 
@@ -112,12 +114,13 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
   const { file, ifAbsent } = args;
   if (file === undefined)
     return waitingFor(
-      "Choose an export of Quorate, etcdctl or Consul, or a JSON, YAML, CSV or .env file.",
+      "Choose an export of Quorate, etcdctl or Consul, or a JSON, YAML, CSV, .env or .properties file.",
     );
   const { keys, notes, format } = parseImport(Buffer.from(file.base64, "base64"), {
     name: file.name,
     format: importFormats.find((each) => each === args.format),
     prefix: unescaped(args.prefix),
+    profiles: args.profile?.match(/[^\s,]+/g) ?? [],
   });
   const plan = await planState(context.etcd, keys, { ...planOptions(context, args), ifAbsent });
   const { options = [], ...rest } = await actionPlanOf(context, plan, args, {

@@ -55,6 +55,7 @@ async function keysOf(call: Call, path: string): Promise<readonly WantedKey[]> {
   const options = {
     name,
     separator,
+    profiles: call.flags.strings("profile").map((each) => each.trim()),
     format: choiceOf(call, "format", importFormats),
     prefix: Buffer.from(call.flags.string("prefix")),
   };

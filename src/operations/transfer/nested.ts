@@ -1,0 +1,90 @@
+// JSON and YAML whose names are the keys. The names of nested maps are joined by a separator.
+import { ImportFile, quoted } from "./import-file.ts";
+import { isRecord } from "./records.ts";
+import { jsonLiteral, type Tree } from "./syntax-tree.ts";
+import { read } from "./import.ts";
+import { chooseSettings, type Setting } from "./profiles.ts";
+
+interface NestedOptions {
+  readonly separator: string;
+  readonly isGuessed: boolean;
+  readonly profiles: readonly string[];
+}
+
+export function readNested(file: ImportFile, trees: readonly Tree[], options: NestedOptions): void {
+  const documents = trees.map((tree) => settingsOf(file, tree, options));
+  const hint =
+    trees.length > 1 && options.profiles.length === 0
+      ? ". With --profile default, a later document overrides an earlier one"
+      : "";
+  const lines = new Map<string, number>();
+  for (const { line, key, value } of chooseSettings(file, documents, options.profiles)) {
+    if (lines.has(key))
+      file.refuse(line, `the key ${quoted(key)} is also in line ${lines.get(key)}${hint}`);
+    lines.set(key, line);
+    file.add(line, key, value);
+  }
+}
+
+function settingsOf(
+  file: ImportFile,
+  document: Tree,
+  { separator, isGuessed }: NestedOptions,
+): Setting[] {
+  const settings: Setting[] = [];
+  const join = (parent: string, name: string): string =>
+    parent.endsWith(separator) || name.startsWith(separator)
+      ? parent + name
+      : parent + separator + name;
+  const read = (key: string, property: string, tree: Tree): void => {
+    if (tree.kind === "map" && tree.entries.length > 0) {
+      for (const [name, inner] of tree.entries) read(join(key, name), `${property}.${name}`, inner);
+      return;
+    }
+    if (tree.kind === "list") file.note(tree.line, "a list is stored as one value, in JSON");
+    if (tree.kind === "scalar" && tree.style !== "string" && /^(?:null|~)$/i.test(tree.text))
+      file.refuse(
+        tree.line,
+        `${quoted(key)} is null, which etcd cannot store. Write "" for an empty value, or "null"`,
+      );
+    const value = tree.kind === "scalar" ? tree.text : jsonOf(file, tree);
+    settings.push({ line: tree.line, key, property, value });
+  };
+  if (document.kind !== "map")
+    file.refuse(
+      document.line,
+      'expected names with their values, such as {"app":{"color":"green"}}',
+    );
+  for (const [name, inner] of document.entries) {
+    if (isGuessed && inner.kind === "list" && isRecord(inner.items[0]))
+      file.refuse(
+        inner.line,
+        `${quoted(name)} holds records with a key and a value. Import that list alone, or ` +
+          `choose the format nested to store it as one value`,
+      );
+    read(name, name, inner);
+  }
+  return settings;
+}
+
+function jsonOf(file: ImportFile, tree: Tree): string {
+  if (tree.kind === "list") return `[${tree.items.map((item) => jsonOf(file, item)).join(",")}]`;
+  if (tree.kind === "map") {
+    const names = new Set<string>();
+    const members = tree.entries.map(([name, inner]) => {
+      if (names.has(name))
+        file.note(inner.line, `a map in a list has ${quoted(name)} twice. Both are stored`);
+      names.add(name);
+      return `${JSON.stringify(name)}:${jsonOf(file, inner)}`;
+    });
+    return `{${members.join(",")}}`;
+  }
+  if (tree.style === "string") return JSON.stringify(tree.text);
+  // YAML has more ways than JSON to write null and the booleans.
+  if (/^(?:|~|Null|NULL)$/.test(tree.text)) return "null";
+  if (/^(?:True|TRUE|False|FALSE)$/.test(tree.text)) return tree.text.toLowerCase();
+  if (jsonLiteral.test(tree.text)) return tree.text;
+  if (!Number.isNaN(Number(tree.text)))
+    file.note(tree.line, "in a list, a number such as .5 or 010 becomes text");
+  return JSON.stringify(tree.text);
+}

@@ -1,0 +1,69 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { imported } from "./imported.fixture.ts";
+
+const forms = [
+  [
+    "a.yml",
+    "ddl: none\nport: 1\n---\nspring:\n  config:\n    activate:\n      on-profile: 'WHEN'\nddl: drop",
+  ],
+  [
+    "a.yml",
+    "ddl: none\nport: 1\n---\nspring.config.activate.onProfile: [other, 'WHEN']\nddl: drop",
+  ],
+  ["a.yml", "ddl: none\nport: 1\n---\nspring:\n  profiles: 'WHEN'\nddl: drop"],
+  ["a.yml", "ddl: none\nport: 1\n---\nspring.config.activate.on-cloud-platform: 'WHEN'\nddl: drop"],
+  ["a.properties", "ddl=none\nport=1\n#---\nspring.config.activate.on-profile=WHEN\nddl=drop"],
+  ["a.properties", "ddl=none\nport=1\n!---\nspring.config.activate.on-profile[0]=WHEN\nddl=drop"],
+] as const;
+
+/** An expression, profiles that it matches, and profiles that it does not. */
+const expressions = [
+  ["test", ["test"], ["default"]],
+  ["dev, test", ["test"], ["prod"]],
+  ["!test", ["default"], ["test"]],
+  ["test & (eu | us)", ["us", "test"], ["test"]],
+] as const;
+
+test("a profile is never merged unasked, and overrides the main settings when it is chosen", () => {
+  for (const [name, form] of forms)
+    for (const [expression, matching, other] of expressions) {
+      const text = form.replace("WHEN", expression);
+      assert.throws(() => imported(text, { name }), /profiles .*"test".*--profile default/);
+      assert.deepEqual(imported(text, { name, profiles: matching }).keys, {
+        ddl: "drop",
+        port: "1",
+      });
+      assert.deepEqual(imported(text, { name, profiles: other }).keys, { ddl: "none", port: "1" });
+    }
+  const [name, form] = forms[0];
+  for (const wrong of ["a & b | c", "(a", "a b", "a &"])
+    assert.throws(
+      () => imported(form.replace("WHEN", wrong), { name, profiles: ["a"] }),
+      /not an expression/,
+    );
+  assert.match(imported(form, { name, profiles: ["tset"] }).notes, /no document names .*"tset"/);
+});
+
+test("a later document overrides another spelling of a property, and a whole list", () => {
+  const profiles = ["default"];
+  assert.deepEqual(imported("a:\n  b: 1\n---\na.b: 2", { name: "a.yml", profiles }).keys, {
+    "a/b": "2",
+  });
+  assert.deepEqual(
+    imported("a[0]=1\na[1]=2\n#---\na[0]=3", { name: "a.properties", profiles }).keys,
+    { "a[0]": "3" },
+  );
+});
+
+test("a file of one profile, and documents without profiles, need no choice", () => {
+  const name = "a.yml";
+  assert.deepEqual(imported("spring.profiles: dev\na: 1", { name }).keys, {
+    "spring.profiles": "dev",
+    a: "1",
+  });
+  assert.deepEqual(imported("spring.profiles.active: dev\n---\na: 1", { name }), {
+    keys: { "spring.profiles.active": "dev", a: "1" },
+    notes: "a.yml:3: the file's 2 documents are merged",
+  });
+});

@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { imported } from "./imported.fixture.ts";
+
+const name = "app.properties";
+
+const table: Record<string, Record<string, string>> = {
+  "theme.color = #ff8800\nchannel=alerts #ops": {
+    "theme.color": "#ff8800",
+    channel: "alerts #ops",
+  },
+  "csp='self'": { csp: "'self'" },
+  "!db.url=old\n # a comment \\\na=1": { a: "1" },
+  "a:1\nb 2\nc\nd = = 4 ": { a: "1", b: "2", c: "", d: "= 4 " },
+  "a=1,\\\r\n   #2,\\\n\nb=3\\": { a: "1,#2,", b: "3" },
+  "a=C:\\\\\nb=2": { a: "C:\\", b: "2" },
+  "a\\ b\\:c=http\\://x\\t\\u00e9\\uD83D\\uDE00": { "a b:c": "http://x\té😀" },
+  "a=1\n#---\na=2": { a: "2" },
+  "//a=1": { "//a": "1" },
+};
+
+test("properties are read by Java's rules", () => {
+  for (const [text, keys] of Object.entries(table)) {
+    assert.deepEqual(imported(text, { name }).keys, keys);
+    assert.deepEqual(imported(text, { name: "-", format: "properties" }).keys, keys);
+  }
+  for (const encoding of ["utf8", "latin1"] as const)
+    assert.deepEqual(imported(Buffer.from("a=café", encoding), { name }).keys, { a: "café" });
+  assert.throws(() => imported("a=1\nb=C:\\users", { name }), /properties:2: \\u needs four/);
+});
+
+test("properties under another name are not misread in silence", () => {
+  for (const text of ["a.b = #fff", "a.b='self'", "!a=1", "a.b=x\\:y"])
+    assert.match(imported(text, { name: "-" }).notes, /format properties/);
+  assert.equal(imported("A='1' # one\nb.c=2", { name: "-" }).notes, "");
+  assert.throws(
+    () => imported("a=1\n#---\nspring.config.activate.on-profile=x", { name: "-" }),
+    /would merge/,
+  );
+  assert.deepEqual(imported("a='x\\:y'", { name, format: "env" }).keys, { a: "x\\:y" });
+});
