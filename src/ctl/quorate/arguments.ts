@@ -1,7 +1,11 @@
 // Reads the arguments and flags that several commands share.
 import { escapeForTerminal } from "../../base/index.ts";
 import type { Etcd, Target } from "../../client/index.ts";
-import { summarizeValue, describeValue } from "../../operations/values/index.ts";
+import {
+  summarizeValue,
+  describeValue,
+  furtherDifferences,
+} from "../../operations/values/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
 
 /** The key that a command names, or its prefix with `--prefix`. */
@@ -11,6 +15,10 @@ export const targetOf = ({ arguments: [key = ""], flags }: Call): Target =>
 /** How a command shows values: whole with `--full`. */
 export const valueFormatter = ({ flags }: Call): typeof summarizeValue =>
   flags.bool("full") ? describeValue : summarizeValue;
+
+/** The lines that follow a change of a long value. */
+export const differenceLines = ({ flags }: Call, before?: Uint8Array, after?: Uint8Array): string =>
+  furtherDifferences(before, after, { isFull: flags.bool("full") });
 
 /** For a command that found nothing for a key: says so if the key looks like a prefix. */
 export async function suggestPrefix(call: Call, etcd: Etcd): Promise<void> {

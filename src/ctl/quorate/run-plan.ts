@@ -20,7 +20,7 @@ import {
 } from "../../operations/history/index.ts";
 import { escapeBytes } from "../../operations/values/index.ts";
 import { type Call, ExitError } from "../command-line/index.ts";
-import { valueFormatter } from "./arguments.ts";
+import { differenceLines, valueFormatter } from "./arguments.ts";
 import { planJson } from "./json.ts";
 import { isJson, jsonLine } from "../printing/index.ts";
 import { exclusionsOf, checkExclusions } from "./exclusions.ts";
@@ -143,7 +143,10 @@ function linesOf(
     if (wanted === undefined) return `delete ${escapeBytes(key)}  ${show(current!.value)}${end}`;
     if (!hasValues) return `put ${escapeBytes(key)}${end}`;
     const now = current === undefined ? "" : `  (now ${show(current.value, wanted.value)})`;
-    return `put    ${escapeBytes(key)}  ${show(wanted.value, current?.value)}${now}${end}`;
+    return (
+      `put    ${escapeBytes(key)}  ${show(wanted.value, current?.value)}${now}${end}` +
+      differenceLines(call, current?.value, wanted.value)
+    );
   };
   return changes.map(lineOf).join("");
 }

@@ -17,6 +17,7 @@ interface Extent {
 
 const extents = {
   brief: { linesMax: 8, context: 0, partCharactersMax: 120 },
+  terminal: { linesMax: 20, context: 0, partCharactersMax: 1000 },
   full: { linesMax: 2000, context: 3, partCharactersMax: 2000 },
 } satisfies Record<string, Extent>;
 

@@ -6,4 +6,4 @@ export { bytesOfDraft, type Draft, draftOf, unescaped } from "./drafts.ts";
 export { escapeBytes, textOf } from "./escape.ts";
 export { type Format, formatted, indentJson, isJson, render } from "./formats.ts";
 export { isEncryptedByKubernetes, kubernetesMetadata } from "./kubernetes.ts";
-export { summarizeValue, describeValue } from "./summary.ts";
+export { summarizeValue, describeValue, furtherDifferences } from "./summary.ts";

@@ -1,5 +1,6 @@
 // A value as one short line for a terminal, chosen so that it shows how the value differs from another.
-import { escapeForTerminal, latin1FromBytes } from "../../base/index.ts";
+import { equalBytes, escapeForTerminal, latin1FromBytes } from "../../base/index.ts";
+import { difference } from "./difference.ts";
 import { escapeBytes, textOf } from "./escape.ts";
 import { decodeKubernetes, type KubernetesObject } from "./kubernetes.ts";
 
@@ -18,11 +19,38 @@ export function summarizeValue(bytes: Uint8Array, other?: Uint8Array): string {
   const object = objectSummary(bytes, other, false);
   if (object !== undefined) return object;
   if (bytes.length <= valueBytesMax) return valueText(bytes);
-  const same = other === undefined ? 0 : commonLength(bytes, other);
-  const from = same < valueBytesMax - contextBytes ? 0 : same - contextBytes;
-  const [start, end] = [characterStart(bytes, from), characterStart(bytes, from + valueBytesMax)];
+  const [start, end] = shownPart(bytes, other);
   const part = valueText(bytes.subarray(start, end));
   return `${start > 0 ? "…" : ""}${part}${end < bytes.length ? "…" : ""} (${bytes.length} bytes)`;
+}
+
+function shownPart(bytes: Uint8Array, other: Uint8Array | undefined): [number, number] {
+  const same = other === undefined ? 0 : commonLength(bytes, other);
+  const from = same < valueBytesMax - contextBytes ? 0 : same - contextBytes;
+  return [characterStart(bytes, from), characterStart(bytes, from + valueBytesMax)];
+}
+
+/** Whether a value differs from `other` after the part that its summary shows. */
+function hidesDifference(bytes: Uint8Array, other: Uint8Array): boolean {
+  const rest = bytes.subarray(shownPart(bytes, other)[1]);
+  return rest.length > 0 && !equalBytes(rest, other.subarray(-rest.length));
+}
+
+const signs = { removed: "-", added: "+", same: " ", gap: "…" } as const;
+
+/** The differing lines of two values, indented. It is empty if their summaries show every difference. */
+export function furtherDifferences(
+  before: Uint8Array | undefined,
+  after: Uint8Array | undefined,
+  { isFull }: { isFull: boolean },
+): string {
+  if (before === undefined || after === undefined) return "";
+  if (!hidesDifference(before, after) && !hidesDifference(after, before)) return "";
+  // The summary of a Kubernetes object names or counts all fields that differ.
+  if (decodeKubernetes(before) !== undefined && decodeKubernetes(after) !== undefined) return "";
+  return difference(before, after, isFull ? "full" : "terminal")
+    .map(({ kind, parts }) => `    ${signs[kind]} ${escapeForTerminal(parts.join(""))}\n`)
+    .join("");
 }
 
 /** Like `summarizeValue`, but nothing is cut. */

@@ -9,7 +9,7 @@ import {
 } from "../../../operations/history/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { suggestPrefix, targetOf, valueFormatter } from "../arguments.ts";
+import { differenceLines, suggestPrefix, targetOf, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, versionJson } from "../json.ts";
 import { sinceOf } from "../moments.ts";
@@ -35,7 +35,8 @@ export const history = (call: Call): Promise<number | void> =>
       const timeColumn = timeOf === undefined ? [] : [timeWords(time)];
       text += asJson
         ? jsonLine(jsonOf(version, time))
-        : `${[version.modRevision, ...timeColumn, ...wordsOf(version)].join("  ")}\n`;
+        : `${[version.modRevision, ...timeColumn, ...wordsOf(version)].join("  ")}\n` +
+          differenceLines(call, previousOf(version)?.bytes, pairOf(version)?.bytes);
       count++;
       if (text.length < outputCharacters) continue;
       call.out(text);

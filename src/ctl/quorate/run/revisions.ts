@@ -3,7 +3,7 @@ import type { Pair } from "../../../client/index.ts";
 import { changesBetween, leaseText } from "../../../operations/history/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { valueFormatter } from "../arguments.ts";
+import { differenceLines, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, versionJson } from "../json.ts";
 import { neededRevisionOf, pagesAt, revisionOf } from "../moments.ts";
@@ -29,7 +29,9 @@ export const diff = (call: Call): Promise<number | void> =>
       call.out(
         isJson(call)
           ? jsonLine({ ...key, before: versionJson(before), after: versionJson(after) })
-          : lineOf("-", before, after) + lineOf("+", after, before),
+          : lineOf("-", before, after) +
+              lineOf("+", after, before) +
+              differenceLines(call, before?.bytes, after?.bytes),
       );
     }
     return status;
