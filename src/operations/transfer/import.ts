@@ -72,7 +72,7 @@ export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported
   return { format, keys: file.keys, notes: file.notes };
 }
 
-export function read(
+function read(
   file: ImportFile,
   { name, format, separator = "/", profiles = [] }: ImportOptions,
 ): ImportFormat {

@@ -1,8 +1,7 @@
 // JSON and YAML whose names are the keys. The names of nested maps are joined by a separator.
-import { ImportFile, quoted } from "./import-file.ts";
+import { type ImportFile, quoted } from "./import-file.ts";
 import { isRecord } from "./records.ts";
 import { jsonLiteral, type Tree } from "./syntax-tree.ts";
-import { read } from "./import.ts";
 import { chooseSettings, type Setting } from "./profiles.ts";
 
 interface NestedOptions {

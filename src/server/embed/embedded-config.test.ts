@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { type Config, configFrom, type FlagSpec, flagTable, parseFlags } from "../config/index.ts";
+import { type Config, configFrom, flagTable, parseFlags } from "../config/index.ts";
 import { embeddedConfig } from "./embedded-config.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
@@ -11,7 +11,11 @@ after(() => rmSync(folder, { recursive: true }));
 const file = join(folder, "etcd.yml");
 const embedder = { name: "the test" };
 
-const sampleOf = ({ kind, initial, choices }: FlagSpec): string =>
+const sampleOf = ({
+  kind,
+  initial,
+  choices,
+}: NonNullable<ReturnType<typeof flagTable.get>>): string =>
   choices?.at(-1) ??
   {
     bool: String(initial !== "true"),
