@@ -225,7 +225,8 @@ function integerOf(text: string, { min, max }: IntegerRange): bigint | undefined
     numberPattern.exec(text) ?? [];
   if (whole === "") return undefined;
   const digits = whole === "0" ? "" : whole;
-  const part = fraction.replace(/0+$/, "");
+  // Without the lookbehind, a long run of zeros would take quadratic time.
+  const part = fraction.replace(/(?<!0)0+$/, "");
   if (digits === "" && part === "") return 0n;
   const exponent = Number(exponentText.replace(/^[-+]?$/, "0"));
   if (!Number.isSafeInteger(exponent) || Math.abs(exponent) > 2 ** 31) return undefined;

@@ -27,8 +27,6 @@ const cutOff = (): JsonError => new JsonError("proto: unexpected EOF");
 export class JsonTokens {
   readonly #bytes: Buffer;
   #at = 0;
-  /** The offset of the next backslash, cached from the last search. */
-  #backslash = -1;
   /** The token read last: its first octet and the one after its last. */
   start = 0;
   end = 0;
@@ -153,28 +151,16 @@ export class JsonTokens {
     }
   }
 
-  /**
-   * Finds the closing quote by searching for quotes and backslashes, because a value may be megabytes
-   * long.
-   */
+  /** A value may be megabytes long, so only quotes are searched. An odd number of backslashes escapes one. */
   #endOfString(): number {
     const bytes = this.#bytes;
-    let at = this.#at + 1;
-    for (;;) {
-      const quote = bytes.indexOf(0x22, at);
+    for (let quote = this.#at; ;) {
+      quote = bytes.indexOf(0x22, quote + 1);
       if (quote < 0) throw cutOff();
-      const backslash = this.#backslashFrom(at);
-      if (quote < backslash) return quote + 1;
-      at = backslash + 2;
+      let backslashes = 0;
+      while (bytes[quote - backslashes - 1] === 0x5c) backslashes++;
+      if (backslashes % 2 === 0) return quote + 1;
     }
-  }
-
-  #backslashFrom(at: number): number {
-    if (this.#backslash < at) {
-      const found = this.#bytes.indexOf(0x5c, at);
-      this.#backslash = found < 0 ? Infinity : found;
-    }
-    return this.#backslash;
   }
 
   #endOfWord(): number {

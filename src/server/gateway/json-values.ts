@@ -35,7 +35,7 @@ const isHex = (octet: number): boolean =>
   isDigit(octet) || (octet >= 0x61 && octet <= 0x66) || (octet >= 0x41 && octet <= 0x46);
 const escapable = new Set(Array.from(String.raw`"\/bfnrt`, (character) => character.charCodeAt(0)));
 
-/** Splits bytes into JSON values. The caller must limit `heldBytes`, the size of the incomplete value. */
+/** Splits bytes into JSON values. The caller must limit `heldBytes`. */
 export class JsonValues {
   #buffer: Uint8Array = new Uint8Array(0);
   /** The end of the buffered bytes, and how far they are scanned. */
@@ -58,7 +58,7 @@ export class JsonValues {
   }
 
   push(chunk: Uint8Array): void {
-    const kept = this.#start < 0 ? this.#end : this.#start;
+    const kept = this.#end - this.heldBytes;
     const length = this.#end - kept;
     if (length === 0) {
       this.#buffer = chunk;
@@ -85,9 +85,9 @@ export class JsonValues {
     return bytes <= this.#expectedBytes ? Math.min(this.#expectedBytes, 3 * bytes) : 2 * bytes;
   }
 
-  /** Bytes of a value that is not whole yet. */
+  /** Bytes that `next` has not returned yet. */
   get heldBytes(): number {
-    return this.#start < 0 ? 0 : this.#end - this.#start;
+    return this.#end - (this.#start < 0 ? this.#at : this.#start);
   }
 
   /** The next whole value, borrowed until the next call; undefined while there is none. */
