@@ -46,7 +46,8 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
     this.call = (head.memo ??= readCallHead(head, host.methods, host.methodCounts)) as CallHead;
   }
 
-  abstract end(status: Status): void;
+  /** Ends the call without its handler, which learns of it by `onCancel`. */
+  abstract fail(status: Status): void;
   /** The request of a unary call, borrowed. */
   abstract onRequest(message: Uint8Array): void;
   /** A handler has thrown. */
@@ -89,7 +90,7 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
       const reader = (this.#reader ??= new MessageReader(this));
       reader.push(bytes, start, end);
       const isLong = reader.missing > this.receiveWindow;
-      if (isFirst && isLong && this.connection.account.isOverrun) this.end(overrun);
+      if (isFirst && isLong && this.connection.account.isOverrun) this.fail(overrun);
       this.#charge();
     }
     if (isEnd) this.onBodyEnd();
@@ -99,7 +100,7 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
     const max = this.host.maxReceiveBytes;
     if (length <= max) return true;
     const message = `grpc: received message larger than max (${length} vs. ${max})`;
-    this.end({ code: Code.ResourceExhausted, message });
+    this.fail({ code: Code.ResourceExhausted, message });
     return false;
   }
 
@@ -107,7 +108,7 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
     const view = bytes.subarray(start, end);
     if (flag === 0) return this.#take(view);
     const plain = decompress(this.host, flag, this.call.encoding, view);
-    if ("code" in plain) this.end(plain);
+    if ("code" in plain) this.fail(plain);
     else this.#take(plain);
   }
 
@@ -118,9 +119,9 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
     const method = this.call.method!;
     if (method.kind === "unary") {
       // grpc-go's text for a request that never came, or came in part.
-      this.end({ code: Code.Unknown, message: isCut ? "unexpected EOF" : "EOF" });
+      this.fail({ code: Code.Unknown, message: isCut ? "unexpected EOF" : "EOF" });
     } else if (isCut) {
-      this.end({ code: Code.Internal, message: "unexpected EOF" });
+      this.fail({ code: Code.Internal, message: "unexpected EOF" });
     } else if (method.requests === "one" && this.#onlyRequest === undefined) {
       this.#violation("received no request message from non-client-streaming RPC");
     } else {
@@ -186,7 +187,7 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
   }
 
   #violation(what: string): void {
-    this.end({ code: Code.Internal, message: `cardinality violation: ${what}` });
+    this.fail({ code: Code.Internal, message: `cardinality violation: ${what}` });
   }
 }
 

@@ -68,7 +68,7 @@ export interface ServerCall {
   /** Stops the delivery of messages. Flow control then stops the client. */
   pause(): void;
   resume(): void;
-  /** The client, its connection or the deadline ended the call before its status was sent. */
+  /** The client, its connection, a bad request or the deadline ended the call before its handler did. */
   onCancel: ((reason: CancelReason) => void) | undefined;
   onDrain: (() => void) | undefined;
   /** A slot for the handler's state. */

@@ -153,15 +153,19 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
     this.onDrain?.();
   }
 
-  onDeadline(): void {
+  fail(status: Status, reason: CancelReason = "reset"): void {
     if (this.ended) return;
-    this.end({ code: Code.DeadlineExceeded, message: "context deadline exceeded" });
-    this.#cancel("deadline");
+    this.end(status);
+    this.#cancel(reason);
+  }
+
+  onDeadline(): void {
+    this.fail({ code: Code.DeadlineExceeded, message: "context deadline exceeded" }, "deadline");
   }
 
   onFault(error: unknown): void {
     this.host.onFault(this, error);
-    this.end({ code: Code.Internal, message: "internal error" });
+    this.fail({ code: Code.Internal, message: "internal error" });
   }
 
   /** Hands a unary request to its method. */

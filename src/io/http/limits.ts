@@ -6,8 +6,9 @@ export interface ListenerLimits {
   /** Time limit for the bytes that identify the protocol, from accept or from the TLS handshake's end. */
   readonly sniffTimeoutMs: number;
   readonly tlsHandshakeTimeoutMs: number;
-  /** Concurrent handshakes. One more closes the oldest. */
+  /** Concurrent handshakes. One more waits, or closes the oldest if that has stalled. */
   readonly tlsHandshakesMax: number;
+  readonly tlsHandshakeStalledMs: number;
   /** The rate and the burst of new handshakes. Others wait in a queue for their address. */
   readonly tlsHandshakesPerSecond: number;
   readonly tlsHandshakesBurst: number;
@@ -21,9 +22,11 @@ export interface ListenerLimits {
 
 export const defaultListenerLimits: ListenerLimits = {
   connectionsMax: Infinity,
-  sniffTimeoutMs: 10_000,
+  // Pools open connections ahead of need. This is etcd's ReadHeaderTimeout.
+  sniffTimeoutMs: 300_000,
   tlsHandshakeTimeoutMs: 10_000,
   tlsHandshakesMax: 1_024,
+  tlsHandshakeStalledMs: 2_000,
   tlsHandshakesPerSecond: 500,
   tlsHandshakesBurst: 1_000,
   tlsHandshakesWaitingMax: 4_096,

@@ -292,7 +292,7 @@ test("gunzip has a limit and tells damage from size", () => {
 test("CVE-2026-73500: handshakes past the limit push out the oldest", async (context) => {
   const { mux, port } = await serve(context, {
     tls: await serverTls(context, serverIdentity),
-    limits: { tlsHandshakesMax: 10 },
+    limits: { tlsHandshakesMax: 10, tlsHandshakeStalledMs: 20 },
   });
   const open = new Set<Socket>();
   const stalled = Array.from({ length: 60 }, () => {

@@ -72,6 +72,8 @@ export class Mux {
   readonly #limits: ListenerLimits;
   readonly #server: Server;
   readonly #http1: Http1Server | undefined;
+  /** For a request whose lines end in a bare LF, as shell scripts write them. Go takes those. */
+  #lenientHttp1: Http1Server | undefined;
   readonly #tls: TlsAcceptor | undefined;
   readonly #open = new Set<Duplex>();
   /** The HTTP/1 connections, each with its latest request's state. */
@@ -180,6 +182,7 @@ export class Mux {
     });
     for (const stream of this.#open) stream.destroy();
     this.#http1?.close();
+    this.#lenientHttp1?.close();
     return closed;
   }
 
@@ -189,6 +192,7 @@ export class Mux {
       tls,
       handshakeTimeoutMs: limits.tlsHandshakeTimeoutMs,
       handshakesMax: limits.tlsHandshakesMax,
+      stalledMs: limits.tlsHandshakeStalledMs,
       pace: {
         perSecond: limits.tlsHandshakesPerSecond,
         burst: limits.tlsHandshakesBurst,
@@ -208,7 +212,7 @@ export class Mux {
     return onHttp1 !== undefined && offered.includes("http/1.1") ? "http/1.1" : undefined;
   }
 
-  #makeHttp1(): Http1Server | undefined {
+  #makeHttp1({ isLenient = false } = {}): Http1Server | undefined {
     const { onHttp1, onUpgrade, upgrades } = this.#options;
     if (onHttp1 === undefined) return undefined;
     const answer = withNormalizedRequests(onHttp1);
@@ -221,13 +225,17 @@ export class Mux {
         keepAliveTimeout: this.#limits.http1KeepAliveTimeoutMs,
         connectionsCheckingInterval: Math.min(5_000, this.#limits.http1HeadersTimeoutMs),
         requireHostHeader: false,
+        insecureHTTPParser: isLenient,
         // An upgrade that is not accepted is served as a plain request.
         ...(upgrades !== undefined &&
           upgradeChoice((request) => normalizeRequest(request) === undefined && upgrades(request))),
       },
       (request, response) => {
+        // The lenient parser may disagree with a proxy on where a request ends, so no second one is served.
+        if (isLenient && (this.#http1Connections.has(request.socket) || request.socket.destroyed))
+          return void request.socket.destroy();
         if (!request.socket.destroyed) this.#http1Connections.set(request.socket, response);
-        if (this.#isDraining) response.shouldKeepAlive = false;
+        if (this.#isDraining || isLenient) response.shouldKeepAlive = false;
         answer(request, response);
       },
     );
@@ -310,9 +318,14 @@ export class Mux {
 
   #serveHttp1(socket: Socket, peer: RemotePeer, first: Uint8Array): void {
     const { onPlain } = this.#options;
+    const lineEnd = first.indexOf(0x0a);
+    const isBare = lineEnd > 0 && first[lineEnd - 1] !== 0x0d;
+    const server = isBare
+      ? (this.#lenientHttp1 ??= this.#makeHttp1({ isLenient: true }))
+      : this.#http1;
     const handOver = (): void => {
       this.#http1Connections.delete(socket);
-      this.#http1?.emit("connection", socket);
+      server?.emit("connection", socket);
     };
     if (onPlain === undefined) {
       socket.unshift(first);

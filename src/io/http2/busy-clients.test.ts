@@ -97,7 +97,7 @@ test("twenty thousand streams may each widen their window after one event", () =
   assert.equal(peer.connection.failure, undefined);
 });
 
-test("acknowledgements of our SETTINGS are no flood, and each restarts their time limit", () => {
+test("acknowledgements of our SETTINGS are no flood", () => {
   const [peer, client] = connect();
   peer.receive(client.headers(1, false));
   const { windows } = peer.connection;

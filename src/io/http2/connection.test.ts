@@ -262,8 +262,12 @@ test("a peer that does not finish its preface in ten seconds is disconnected", (
   assert.equal(goAwayCode(halfway), errorCode.enhanceYourCalm);
   const unacked = new TestConnection();
   unacked.receive(new TestClient().preface);
-  unacked.connection.tick(10_001);
-  assert.equal(goAwayCode(unacked), errorCode.settingsTimeout);
+  assert.ok(unacked.connection.tick(600_000));
+  assert.equal(
+    unacked.connection.failure,
+    undefined,
+    "as in etcd, an acknowledgement may take any time",
+  );
 });
 
 test("a stalled message and an unread response are reset only when their memory is needed", () => {

@@ -18,9 +18,9 @@ export interface ConnectionOptions {
   readonly maxConcurrentStreams: number;
   /** SETTINGS_MAX_HEADER_LIST_SIZE, and the limit of a compressed header block. */
   readonly headerListBytesMax: number;
-  /** Time limit for the client's SETTINGS, for its first ack, and for finishing a header block. */
+  /** Time limit for the client's SETTINGS, and for finishing a header block. */
   readonly handshakeTimeoutMs: number;
-  /** Time limit for a silent client that does not read its socket, or later SETTINGS. */
+  /** Time limit for a silent client that does not read its socket. */
   readonly stallTimeoutMs: number;
   readonly keepalive: KeepalivePolicy;
   readonly flood: FloodLimits;
@@ -85,15 +85,12 @@ export class Http2Connection {
   #isClosed = false;
   #draining: Draining = "no";
   #keepalivePingsOut = 0;
-  #ackedMs: number;
-  #hasAcked = false;
 
   constructor(host: ConnectionHost, options: ConnectionOptions, nowMs: number) {
     this.options = options;
     this.nowMs = nowMs;
     this.#openedMs = nowMs;
     this.lastReadMs = nowMs;
-    this.#ackedMs = nowMs;
     this.#host = host;
     this.account = host.account;
     this.#pings = new Pings(options.keepalive);
@@ -153,12 +150,7 @@ export class Http2Connection {
     const isLate = (sinceMs: number): boolean => nowMs - sinceMs > this.options.handshakeTimeoutMs;
     const { headers, isOpen } = this.#receiver;
     if (!isOpen && isLate(this.#openedMs)) return false;
-    if (this.windows.settingsUnacked === 0) this.#ackedMs = nowMs;
-    // Later SETTINGS are sent under load, and their ack queues behind the client's uploads.
-    const { handshakeTimeoutMs, stallTimeoutMs } = this.options;
-    if (nowMs - this.#ackedMs > (this.#hasAcked ? stallTimeoutMs : handshakeTimeoutMs)) {
-      this.#fail(new ConnectionError(errorCode.settingsTimeout, "SETTINGS not acknowledged"));
-    } else if (headers.continues !== 0 && isLate(headers.openedMs)) {
+    if (headers.continues !== 0 && isLate(headers.openedMs)) {
       this.#fail(new ConnectionError(errorCode.enhanceYourCalm, "headers without an end"));
     } else {
       const action = this.#pings.afterSilence(nowMs, this.lastReadMs);
@@ -216,12 +208,6 @@ export class Http2Connection {
     const stream = this.#host.openStream(this, streamId, head, isEnd);
     this.streams.add(stream);
     stream.onOpen(isEnd);
-  }
-
-  onSettingsAck(): void {
-    this.#ackedMs = this.nowMs;
-    this.#hasAcked = true;
-    this.windows.onSettingsAck();
   }
 
   /** Handles a PING ack. Returns whether we were waiting for it. */

@@ -163,12 +163,17 @@ export class GatewayCall implements ServerCall, HolderOwner {
     else this.#exchange.answer(httpStatusOf(status.code), errorFields(status), statusJson(status));
   }
 
-  /** The deadline has passed. */
-  expire(): void {
+  /** Ends the call without its handler, which learns of it by `onCancel`. */
+  fail(status: Status, reason: CancelReason = "reset"): void {
     if (this.ended) return;
     const { onCancel } = this;
-    this.end({ code: Code.DeadlineExceeded, message: "context deadline exceeded" });
-    onCancel?.("deadline");
+    this.end(status);
+    onCancel?.(reason);
+  }
+
+  /** The deadline has passed. */
+  expire(): void {
+    this.fail({ code: Code.DeadlineExceeded, message: "context deadline exceeded" }, "deadline");
   }
 
   pause(): void {

@@ -9,7 +9,6 @@ import {
   type MethodHandler,
   parseTimeout,
   type RequestSink,
-  type ServerCall,
   type Status,
   unknownMethodStatus,
 } from "../../io/grpc/index.ts";
@@ -39,6 +38,8 @@ const bodyOverheadBytes = 64 * 1024;
 const longRequestBytes = 1024 * 1024;
 /** Base64 turns three bytes into four. */
 const base64Growth = 4 / 3;
+/** Some encoders escape base64's `+` and `/`, which adds up to a tenth to random bytes. */
+const escapeGrowth = 9 / 8;
 const stalled = { code: Code.ResourceExhausted, message: stalledText };
 
 export class Gateway {
@@ -51,7 +52,8 @@ export class Gateway {
     const { clock, account = new ByteAccount({ clock }) } = options;
     this.#uploadHost = { account, later: options.later ?? ((step) => clock.later(step)) };
     this.#options = options;
-    this.bodyBytesMax = Math.ceil(options.maxReceiveBytes * base64Growth) + bodyOverheadBytes;
+    this.bodyBytesMax =
+      Math.ceil(options.maxReceiveBytes * base64Growth * escapeGrowth) + bodyOverheadBytes;
   }
 
   /** Whether a method has this path. */
@@ -163,11 +165,7 @@ export class Gateway {
       request: (json) => this.#requestOf(route, call, json),
       guarded: (act) => this.#guarded(call, act),
     });
-    const upload = new Upload(this.#uploadHost, exchange, () => {
-      const { onCancel } = call;
-      call.end(stalled);
-      onCancel?.("reset");
-    });
+    const upload = new Upload(this.#uploadHost, exchange, () => call.fail(stalled));
     let partialBytes = 0;
     const account = (): void => {
       const heldBytes = values.heldBytes + partialBytes;
@@ -185,7 +183,7 @@ export class Gateway {
         values.push(chunk);
         requests.deliver();
         if (values.heldBytes > this.bodyBytesMax) {
-          call.end(tooLarge(values.heldBytes, this.#options.maxReceiveBytes));
+          call.fail(tooLarge(values.heldBytes, this.#options.maxReceiveBytes));
         }
         account();
       },
@@ -197,11 +195,11 @@ export class Gateway {
     });
   }
 
-  #requestOf(route: Route, call: ServerCall, json: Uint8Array): Uint8Array | undefined {
+  #requestOf(route: Route, call: GatewayCall, json: Uint8Array): Uint8Array | undefined {
     const request = fromJson(route.request, json);
     const { maxReceiveBytes, counts } = this.#options;
     if (request.length > maxReceiveBytes) {
-      call.end(tooLarge(request.length, maxReceiveBytes));
+      call.fail(tooLarge(request.length, maxReceiveBytes));
       return undefined;
     }
     const counted = counts?.get(route.method);
@@ -269,8 +267,11 @@ export class Gateway {
   #timeoutMs(exchange: Exchange): number | undefined | "invalid" {
     const value = exchange.headers["grpc-timeout"];
     if (typeof value !== "string" || value === "") return undefined;
-    const parsed = parseTimeout(value);
-    return typeof parsed === "number" ? parsed : "invalid";
+    // Unlike gRPC, the gateway takes a sign and any number of digits, and reads zero as no timeout.
+    const [, count, unit = ""] = /^([+-]?\d{1,18})(\D)$/.exec(value) ?? [];
+    const unitMs = parseTimeout(`1${unit}`);
+    if (typeof unitMs !== "number") return "invalid";
+    return Number(count) === 0 ? undefined : Math.max(0, Number(count) * unitMs);
   }
 
   #isRefused(call: GatewayCall): boolean {
@@ -285,9 +286,9 @@ export class Gateway {
       act();
     } catch (error) {
       if (error instanceof InvariantError) throw error;
-      if (error instanceof EtcdError) return call.end(error);
+      if (error instanceof EtcdError) return call.fail(error);
       this.#options.onFault?.(call, error);
-      call.end({ code: Code.Internal, message: "internal error" });
+      call.fail({ code: Code.Internal, message: "internal error" });
     }
   }
 }

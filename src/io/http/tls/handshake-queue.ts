@@ -35,9 +35,14 @@ export class HandshakeQueue<T> {
   }
 
   /** Admits a handshake now or queues it. `dropped` is the one that was evicted for it. */
-  offer(item: T, address: string, nowMs: number): { isImmediate: boolean; dropped?: T } {
+  offer(
+    item: T,
+    address: string,
+    nowMs: number,
+    { mustWait = false } = {},
+  ): { isImmediate: boolean; dropped?: T } {
     this.#refill(nowMs);
-    if (this.#waiting === 0 && this.#tokens >= 1) {
+    if (!mustWait && this.#waiting === 0 && this.#tokens >= 1) {
       this.#tokens--;
       return { isImmediate: true };
     }

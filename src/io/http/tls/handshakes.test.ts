@@ -86,3 +86,12 @@ test("completed and failed handshakes are counted apart", async (context) => {
   assert.deepEqual(handshakes, { completed: 1, failed: 2, crowdedOut: 0 });
   silent.destroy();
 });
+
+test("in a crowd, no handshake ends another that is still under way", async (context) => {
+  const { port, handshakes } = await listen(context, {
+    tlsHandshakesMax: 1,
+    tlsHandshakeStalledMs: Infinity,
+  });
+  await Promise.all(Array.from({ length: 20 }, () => handshake(port)));
+  assert.deepEqual(handshakes, { completed: 20, failed: 0, crowdedOut: 0 });
+});

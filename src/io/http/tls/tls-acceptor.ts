@@ -35,8 +35,9 @@ export interface HandshakeCounts {
 export interface TlsAcceptorOptions {
   readonly tls: ServerTls;
   readonly handshakeTimeoutMs: number;
-  /** Concurrent handshakes. One more ends the oldest, which is the most likely to have stalled. */
+  /** Concurrent handshakes. One more waits, or ends the oldest once that has taken `stalledMs`. */
   readonly handshakesMax: number;
+  readonly stalledMs: number;
   readonly pace: HandshakePace;
   readonly counts: HandshakeCounts;
   readonly chooseProtocol: (offered: readonly string[]) => string | undefined;
@@ -49,8 +50,8 @@ const turnMs = 20;
 
 export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
-  /** Sockets whose handshakes are under way, the oldest first. */
-  readonly #pending = new Set<Socket>();
+  /** Sockets whose handshakes are under way and when they began, the oldest first. */
+  readonly #pending = new Map<Socket, number>();
   readonly #queue: HandshakeQueue<Socket>;
   #isServing = false;
 
@@ -65,6 +66,7 @@ export class TlsAcceptor {
       socket,
       socket.remoteAddress ?? "",
       performance.now(),
+      { mustWait: !this.#hasRoom() },
     );
     if (isImmediate) return this.#begin(socket);
     if (dropped !== undefined) this.#crowdOut(dropped);
@@ -80,7 +82,9 @@ export class TlsAcceptor {
     this.#isServing = false;
     const nowMs = performance.now();
     const { handshakeTimeoutMs } = this.#options;
-    for (let next = this.#queue.next(nowMs); next !== undefined; next = this.#queue.next(nowMs)) {
+    while (this.#hasRoom()) {
+      const next = this.#queue.next(nowMs);
+      if (next === undefined) break;
       if (next.item.destroyed) this.#queue.giveBack();
       else if (nowMs - next.sinceMs > handshakeTimeoutMs) this.#crowdOut(next.item);
       else this.#begin(next.item);
@@ -93,7 +97,7 @@ export class TlsAcceptor {
     // A closed socket no longer has an address.
     const remoteAddress = remoteAddressOf(raw);
     this.#evict();
-    this.#pending.add(raw);
+    this.#pending.set(raw, performance.now());
     const socket = new (nodeTls().TLSSocket)(raw, {
       ...tls.socketOptions(),
       ALPNCallback: ({ protocols }) => chooseProtocol(protocols),
@@ -139,9 +143,15 @@ export class TlsAcceptor {
     socket.destroy();
   }
 
+  #hasRoom(): boolean {
+    const { handshakesMax, stalledMs } = this.#options;
+    const [oldestMs = 0] = this.#pending.values();
+    return this.#pending.size < handshakesMax || performance.now() - oldestMs >= stalledMs;
+  }
+
   #evict(): void {
     if (this.#pending.size < this.#options.handshakesMax) return;
-    const [oldest] = this.#pending;
+    const [oldest] = this.#pending.keys();
     if (oldest === undefined) return;
     this.#pending.delete(oldest);
     this.#crowdOut(oldest);

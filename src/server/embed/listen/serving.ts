@@ -102,7 +102,11 @@ function makeGrpc(
       keepalive: {
         minTimeMs: config.keepaliveMinTimeMs,
         permitWithoutStream: false,
-        timeMs: config.keepaliveIntervalMs || Infinity,
+        // Zero in either flag turns our pings off.
+        timeMs:
+          config.keepaliveIntervalMs > 0 && config.keepaliveTimeoutMs > 0
+            ? config.keepaliveIntervalMs
+            : Infinity,
         timeoutMs: config.keepaliveTimeoutMs,
       },
     },
