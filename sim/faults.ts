@@ -26,6 +26,8 @@ export class Faults {
   readonly counts: Record<string, number> = {};
   #learner: SimMember | undefined;
   #learners = 0;
+  /** The servers that were told to stop. */
+  readonly #stopped = new WeakSet<object>();
 
   constructor(world: Stage) {
     this.#world = world;
@@ -125,10 +127,14 @@ export class Faults {
     const exit = (): void => {
       if (member.process === process) world.crash(member, { power: false, restartMs: ms });
     };
+    const stop = (): void => {
+      this.#stopped.add(server!);
+      server!.stop(() => this.#later(0, exit));
+    };
     const drain = (): void => {
       if (world.clients.isCalling(member) && world.loop.nowUs < endUs) {
         world.loop.after(1000, process, "drain", drain);
-      } else server!.duties.leadership.handOver(() => server!.stop(() => this.#later(0, exit)));
+      } else server!.duties.leadership.handOver(stop);
     };
     world.loop.after(0, process, "SIGTERM", drain);
   }
@@ -233,16 +239,16 @@ export class Faults {
       this.#onLeader((leader) => leader.server!.raft.transferLeader(target.id));
   }
 
-  /** Acts like Maintenance.Defragment. Only a disk fault or an installed snapshot may make it fail. */
+  /** Acts like Maintenance.Defragment. Only a disk fault, an installed snapshot or a stop may make it fail. */
   #defragment({ member: index }: FaultOf<"defragment">): void {
     const member = this.#member(index);
     if (member?.process === undefined) return;
     this.#world.loop.after(0, member.process, "operator", () => {
-      const { installs } = member;
-      member.server?.backend.durable.defragment((error) => {
-        const isReplaced = member.installs > installs;
+      const { installs, server } = member;
+      server?.backend.durable.defragment((error) => {
+        const isClosed = member.installs > installs || this.#stopped.has(server);
         if (error === undefined) member.defragments++;
-        else if (!member.hasFailedDisk && !isReplaced && member.process?.isDead === false) {
+        else if (!member.hasFailedDisk && !isClosed && member.process?.isDead === false) {
           throw new Violation("a database can be defragmented", `${member.name}: ${error.message}`);
         }
       });

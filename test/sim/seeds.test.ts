@@ -36,11 +36,18 @@ const kinds: Readonly<Record<Fault["kind"] | PlannedAction["kind"], true>> = {
   renew: true,
 };
 
+/** Damage, and a history of single keys, are options that few or no seeds draw by themselves. */
+const searches = [
+  ...seedsFrom(1, { count: 50 }).map((seed) => ({ seed })),
+  ...seedsFrom(1, { count: 3 }).map((seed) => ({ seed, damage: true })),
+  ...seedsFrom(100, { count: 1 }).map((seed) => ({ seed, registers: true })),
+];
+
 test("the seeds violate no invariant, and together meet every kind of fault and call", async (t) => {
   const runs: RunResult[] = [];
-  for (const seed of seedsFrom(1, { count: 50 })) {
-    await t.test(`seed ${seed}`, () => {
-      const run = runPlan(planFrom({ seed }));
+  for (const options of searches) {
+    await t.test(JSON.stringify(options), () => {
+      const run = runPlan(planFrom(options));
       runs.push(run);
       assert.ifError(run.violation);
     });

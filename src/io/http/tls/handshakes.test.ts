@@ -53,13 +53,17 @@ test("handshakes beyond the burst wait for their turn and are all done", async (
 });
 
 test("a flood from one address does not delay another address", async (context) => {
-  const limits = { tlsHandshakesPerSecond: 10, tlsHandshakesBurst: 1 };
+  const limits = {
+    tlsHandshakesPerSecond: 1,
+    tlsHandshakesBurst: 1,
+    tlsHandshakeTimeoutMs: 3 * waitMsMax,
+  };
   const { mux, port } = await listen(context, limits);
   const flood = Array.from({ length: 200 }, () => stall(port));
   await untilTrue("the flood has come", () => mux.connections >= 200);
   // Alone in its line it is the second to have a turn; at the end of the flood's it were the 200th.
   const tookMs = await handshake(port, "127.0.0.2");
-  assert.ok(tookMs < 15_000, `${tookMs} ms`);
+  assert.ok(tookMs < waitMsMax, `${tookMs} ms`);
   for (const socket of flood) socket.destroy();
 });
 

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
-import { silentLog } from "../index.ts";
-import { notifyReady } from "./notify-ready.ts";
+import { silentLog } from "../../src/io/host/index.ts";
+import { notifyReady } from "../../src/io/host/node/notify-ready.ts";
 
 /** Node has no Unix datagram sockets, so Perl stands in for systemd. It prints one datagram. */
 const listener = String.raw`use Socket; $| = 1; ($name = shift) =~ s/^@/\0/;

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { nodeDisk } from "./index.ts";
+import { nodeDisk } from "../../src/io/host/node/index.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-lock-"));
 const file = join(folder, "db");
@@ -21,7 +21,7 @@ interface Machine {
 function tryElsewhere(target: string, { path = "", flags = [], platform }: Machine = {}): string {
   const script = `
     Object.defineProperty(process, "platform", { value: "${platform ?? process.platform}" });
-    const { tryLockPath } = await import(${JSON.stringify(import.meta.resolve("./node-lock.ts"))});
+    const { tryLockPath } = await import(${JSON.stringify(import.meta.resolve("../../src/io/host/node/node-lock.ts"))});
     try {
       console.log(tryLockPath(process.argv[1], "exclusive") ? "locked" : "held");
     } catch (error) {
