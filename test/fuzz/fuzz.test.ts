@@ -9,17 +9,23 @@ import { scaled } from "../scale.ts";
 
 const root = join(import.meta.dirname, "../..");
 
-test("no input makes a decoder crash, hang, grow, or lose what it read", async (t) => {
-  const args = [`--executions=${scaled(2000)}`];
-  const main = join(import.meta.dirname, "main.ts");
-  const done = await run(process.execPath, [main, ...args], {
-    waitMillisecondsMax: 86_400_000,
+/** An input of these is a whole connection or file. */
+const slowTargets = new Set(["http2-connection", "http2-client", "bbolt-file", "yaml"]);
+
+for (const name of targets.keys()) {
+  test(`no input makes ${name} crash, hang, grow, or lose what it read`, async (t) => {
+    const executions = scaled(slowTargets.has(name) ? 2000 : 10_000);
+    const args = [
+      join(import.meta.dirname, "main.ts"),
+      `--target=${name}`,
+      `--executions=${executions}`,
+    ];
+    const done = await run(process.execPath, args, { waitMillisecondsMax: 86_400_000 });
+    assert.equal(done.code, 0, done.stdout + done.stderr);
+    t.diagnostic(done.stdout.trim());
+    assert.ok(done.stdout.includes(`"executions":${executions},`));
   });
-  assert.equal(done.code, 0, done.stdout + done.stderr);
-  const rows = done.stdout.trim().split("\n");
-  for (const row of rows) t.diagnostic(row);
-  assert.equal(rows.length, targets.size, done.stdout);
-});
+}
 
 test("every fuzz target beside a decoder is run", () => {
   const sources = globSync("src/**/*.fuzz.ts", { cwd: root });

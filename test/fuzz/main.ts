@@ -61,7 +61,7 @@ async function runHere(name: string): Promise<void> {
     if (Number.isNaN(base) && (count >= warm || lookedAt > warmAt)) base = heldBytes();
     if (count % executionsBetweenChecks === 0) {
       lookedAt = performance.now();
-      if (count % 20_000 === 0) process.stderr.write(".");
+      process.stderr.write(".");
     }
   }
   const growth = heldBytes() - base;

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl } from "../e2e/command.ts";
-import type { ServerProcess } from "../e2e/server-process.ts";
+import { backingKind, type ServerProcess } from "../e2e/server-process.ts";
 import { allKeys, ctl, hashOf, keysOf, startOn } from "./released-data.ts";
 
 const folder = join(import.meta.dirname, "fdd1856");
@@ -12,7 +12,8 @@ const folder = join(import.meta.dirname, "fdd1856");
 /** Checks ours, then Go's etcd on the same directory, then ours again. */
 async function onBothServers(server: ServerProcess, check: () => Promise<void>): Promise<void> {
   await check();
-  for (const next of ["etcd", "quorate"] as const) {
+  // Go's etcd takes its turn when test/conformance runs this file.
+  for (const next of [backingKind, "quorate"] as const) {
     await server.end("SIGTERM");
     await server.handOver(next);
     await check();

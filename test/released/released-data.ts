@@ -1,4 +1,4 @@
-// Starts servers on copies of released data, and reads them with Go's etcdctl.
+// Starts servers on copies of released data, and reads them with etcdctl.
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import { etcdctl, run } from "../e2e/command.ts";

@@ -30,7 +30,7 @@ const scales: Readonly<Record<string, number>> = {
   "test/e2e/cluster-faults.test.ts": 20,
   "test/e2e/cluster-mixed.test.ts": 150,
   "test/e2e/storage-faults.test.ts": 65,
-  "test/fuzz/fuzz.test.ts": 100,
+  "test/fuzz/fuzz.test.ts": 50,
   "test/sim/autopilot.test.ts": 50,
   "test/sim/backup.test.ts": 15,
   "test/sim/client.test.ts": 20,
