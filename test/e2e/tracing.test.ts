@@ -204,6 +204,12 @@ test("a refused export is logged and tried again, at an address that is a URL", 
   assert.match(server.log, /traces export: .*not now/);
 });
 
+test("the address may be a gRPC target", async () => {
+  await using server = await tracedTo(`dns:///127.0.0.1:${port}`, "target");
+  await etcdctl(server.endpoint, ["put", "a", "1"]);
+  await untilTrue("the span arrives", () => spans.has("target"));
+});
+
 test("a malformed address is logged, and the member serves", async () => {
   await using server = await tracedTo("no/address", "lost");
   assert.equal((await etcdctl(server.endpoint, ["put", "a", "1"])).stdout, "OK\n");

@@ -27,12 +27,20 @@ const retryable: ReadonlySet<number> = new Set([
 ]);
 
 interface SenderOptions {
-  /** The collector's `host:port` or `http://host:port`. */
+  /** The collector's `host:port`, `http://host:port` or gRPC target. */
   readonly address: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly resource: Attributes;
   readonly clock: Clock;
   readonly log: Log;
+}
+
+/** Reads gRPC's targets `dns:///host:port` and `passthrough:///host:port`, with their default host and port. */
+function addressIn(target: string): string {
+  const address = target
+    .replace(/^(?:dns|passthrough):(?:\/\/\/|(?!\d+$|\/))/, "")
+    .replace(/^:/, "localhost:");
+  return /^(?:[\w.-]+|\[.*\])$/.test(address) ? `${address}:443` : address;
 }
 
 export class SpanSender {
@@ -90,7 +98,7 @@ export class SpanSender {
   #export(request: Uint8Array): Promise<unknown> {
     const { address, headers: metadata } = this.#options;
     this.#channel ??= new GrpcChannel({
-      endpoints: [parseEndpoint(address)],
+      endpoints: [parseEndpoint(addressIn(address))],
       dialTimeoutMs: exportTimeoutMs,
       receiveBytesMax: answerBytesMax,
     });
