@@ -146,3 +146,14 @@ test("a member does not start with a file that it cannot use", async () => {
     /"failed to verify flags","error":"--quorate-limits-file .* must be a size.*lots\\""\}/,
   );
 });
+
+test("hundreds of prefixes may share one anchor", async () => {
+  const shared = join(folder, "shared.yaml");
+  const others = times(300, (at) => `  /${at}/: *few\n`).join("");
+  writeFileSync(shared, `prefixes:\n  /a/: &few { keys: 10 }\n${others}`);
+  await using server = await ServerProcess.start({
+    kind: "quorate",
+    flags: [`--quorate-limits-file=${shared}`],
+  });
+  assert.match(server.log, /"prefixes":301/);
+});

@@ -99,5 +99,5 @@ const meaningsOf = (text: string): unknown[] =>
       intAsBigInt: true,
       uniqueKeys: false,
       logLevel: "error",
-    }).map((document) => document.toJS({ mapAsMap: true }) as unknown),
+    }).map((document) => document.toJS({ mapAsMap: true, maxAliasCount: 10_000 }) as unknown),
   );

@@ -39,7 +39,8 @@ export function yamlValue(text: string): unknown {
       throw new Error(`yaml: anchor '${node.source}' value contains itself`);
     },
   });
-  const value: unknown = first.toJS();
+  // The parser's default of 100 refuses files that go-yaml reads.
+  const value: unknown = first.toJS({ maxAliasCount: 10_000 });
   requireJson(value);
   return value;
 }

@@ -9,3 +9,4 @@ export { notifyReady } from "./notify-ready.ts";
 export { drainLogPipes, logPipe } from "./log-pipe.ts";
 export type { RotationOptions } from "./rotating-file.ts";
 export { setProcessTitle } from "./process-title.ts";
+export { memoryLimitBytes } from "./memory-limit.ts";

@@ -1,5 +1,4 @@
 // Wires a member's traffic accounting to the clock, the metrics and the file of limits.
-import { totalmem } from "node:os";
 import { errorText, humanSize } from "../../../base/index.ts";
 import type { TrafficRow } from "../../../core/proto/index.ts";
 import { budgetBytesFor, ByteAccount } from "../../../io/byte-account/index.ts";
@@ -11,7 +10,7 @@ import {
   type Log,
   readWholeFile,
 } from "../../../io/host/index.ts";
-import { threadCpuMs } from "../../../io/host/node/index.ts";
+import { memoryLimitBytes, threadCpuMs } from "../../../io/host/node/index.ts";
 import { type Config, UsageError } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { counter, gauge } from "../../metrics/index.ts";
@@ -20,6 +19,8 @@ import type { MemberRun } from "../start/member-run.ts";
 import type { ServerMetrics } from "./metrics.ts";
 
 const reloadMs = 2000;
+/** The parser's default of 100 is less than the prefixes that may share one anchor. */
+const aliasesMax = 10_000;
 const limitsFileBytesMax = 1024 * 1024;
 /** This many of the heaviest clients have metrics of their own. */
 const labelledClientsMax = 5;
@@ -112,7 +113,9 @@ async function followLimits(
     if (text === applied) return;
     // An editor empties a file before it writes it.
     if (text.trim() === "") throw new Error("it is empty; write {} for no limits");
-    const limits = parseLimits(parse(text, { schema: "failsafe", logLevel: "error" }));
+    const limits = parseLimits(
+      parse(text, { schema: "failsafe", logLevel: "error", maxAliasCount: aliasesMax }),
+    );
     traffic.setLimits(limits);
     applied = text;
     const counts = { prefixes: limits.prefixes.length, users: limits.callsPerSecond.size };
@@ -145,8 +148,7 @@ const flagBytesMin = 16 * 1024 * 1024;
 /** The budget of --quorate-request-memory-bytes, or one that follows the container's memory limit. */
 function budgetOf({ requestMemoryBytes }: Config): number {
   if (requestMemoryBytes > 0) return Math.max(flagBytesMin, requestMemoryBytes);
-  // Without a limit, Node reports 0, undefined or 2^64.
-  return budgetBytesFor(Math.min(process.constrainedMemory() || Infinity, totalmem()));
+  return budgetBytesFor(memoryLimitBytes());
 }
 
 export const openAccount = (config: Config, clock: Clock, log: Log): ByteAccount =>
