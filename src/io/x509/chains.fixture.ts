@@ -1,12 +1,11 @@
 // Chains of certificates, each with Go's verdict. Tests compare that verdict with ours, and with Go's programs.
-import {
-  constants,
-  generateKeyPairSync,
-  type KeyPairKeyObjectResult,
-  sign,
-  X509Certificate,
-} from "node:crypto";
+import { constants, generateKeyPairSync, type KeyObject, sign, X509Certificate } from "node:crypto";
 import { encodeValues } from "./der.ts";
+
+interface KeyPair {
+  readonly publicKey: KeyObject;
+  readonly privateKey: KeyObject;
+}
 
 type Part = Uint8Array | string;
 
@@ -29,10 +28,8 @@ const names = (...more: Buffer[]): Buffer =>
 const permits = (name: Buffer): Buffer => critical("551d1e", seq(der(0xa0, seq(name))));
 const excludes = (name: Buffer): Buffer => critical("551d1e", seq(der(0xa1, seq(name))));
 const dns = (name: string): Buffer => text(0x82, name);
-const ec = (namedCurve = "P-256"): KeyPairKeyObjectResult =>
-  generateKeyPairSync("ec", { namedCurve });
-const rsa = (modulusLength: number): KeyPairKeyObjectResult =>
-  generateKeyPairSync("rsa", { modulusLength });
+const ec = (namedCurve = "P-256"): KeyPair => generateKeyPairSync("ec", { namedCurve });
+const rsa = (modulusLength: number): KeyPair => generateKeyPairSync("rsa", { modulusLength });
 
 const sha256 = seq(der(6, "608648016503040201"), "0500");
 const algorithms = {
@@ -49,7 +46,7 @@ const algorithms = {
 interface Template {
   /** Without any, the certificate has version 1. */
   readonly extensions?: readonly Buffer[];
-  readonly keys?: KeyPairKeyObjectResult;
+  readonly keys?: KeyPair;
   readonly years?: readonly [from: number, to: number];
   readonly algorithm?: keyof typeof algorithms;
   readonly serial?: string;
@@ -57,7 +54,7 @@ interface Template {
 
 export interface Made {
   readonly name: string;
-  readonly keys: KeyPairKeyObjectResult;
+  readonly keys: KeyPair;
   readonly x509: X509Certificate;
 }
 
