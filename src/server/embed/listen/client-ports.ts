@@ -1,6 +1,6 @@
 // Decides when the client ports open. An open port draws the clients of other members, and makes them wait
 // until this one is ready. A closed port makes a client that knows no other member back off for seconds.
-import { every } from "../../../io/host/index.ts";
+import { type Cancel, every } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { isInitialized } from "../start/cluster.ts";
@@ -15,35 +15,43 @@ const closedMsMax = 5000;
 interface Start {
   readonly config: Config;
   readonly run: MemberRun;
-  readonly ready: Promise<unknown>;
   readonly member: () => EtcdMember | undefined;
+}
+
+interface ClientPorts {
+  /** Takes the size of the cluster from the data, because the flags of a restart may name any members. */
+  onMembers(count: number): Promise<void>;
+  /** Opens the ports if they are still closed. Rejects if one is in use. */
+  open(): Promise<ClientListeners>;
 }
 
 /**
  * Opens the ports at once, as etcd does, unless the member returns to a cluster. That member opens them
- * when it is ready, or is clearly not about to be. Rejects at once if a port is in use.
+ * when it is ready, or is clearly not about to be.
  */
 export async function openClientPorts(
-  { config, run, ready, member }: Start,
+  { config, run, member }: Start,
   listen: () => Promise<ClientListeners>,
-): Promise<{ readonly opened: Promise<ClientListeners> }> {
-  const early = run.owned(await listen());
-  const names = new Set(config.initialCluster.split(",").map((entry) => entry.split("=")[0]));
-  const returns = names.size > 1 && isInitialized(config, run.host.disk) && !run.healer.isRepairing;
-  if (!returns) return { opened: Promise.resolve(early) };
-  await early.close();
-  const { promise: waited, resolve: stopWaiting } = Promise.withResolvers<void>();
-  const { clock } = run.host;
+): Promise<ClientPorts> {
+  const { clock, disk } = run.host;
   const endMs = clock.nowMs() + closedMsMax;
-  let leaderlessMs = 0;
-  const stopPolling = every(clock, pollMs, () => {
-    if (member()?.loop.lead === 0n) leaderlessMs += pollMs;
-    if (leaderlessMs >= leaderlessMsMax || clock.nowMs() >= endMs) stopWaiting();
-  });
-  const opened = Promise.race([ready, waited]).then(async () => {
-    stopPolling();
-    return run.owned(await listen());
-  });
-  opened.catch(run.fail);
-  return { opened };
+  let opened: Promise<ClientListeners> | undefined;
+  let stopPolling: Cancel | undefined;
+  const open = (): Promise<ClientListeners> => {
+    stopPolling?.();
+    return (opened ??= listen().then((listeners) => run.owned(listeners)));
+  };
+  if (!isInitialized(config, disk) || run.healer.isRepairing || config.forceNewCluster)
+    await open();
+  else {
+    let leaderlessMs = 0;
+    stopPolling = every(clock, pollMs, () => {
+      if (member()?.loop.lead === 0n) leaderlessMs += pollMs;
+      if (leaderlessMs >= leaderlessMsMax || clock.nowMs() >= endMs) open().catch(run.fail);
+    });
+  }
+  const onMembers = async (count: number): Promise<void> => {
+    if (count <= 1) await open();
+  };
+  return { onMembers, open };
 }

@@ -105,13 +105,16 @@ export interface ClientListeners extends Listeners {
   logReady(): void;
 }
 
-/** Opens the client addresses. Clients that connect before the member is ready wait for it. */
-export async function listenForClients(
+/**
+ * Checks the client addresses and their TLS files, and returns the function that opens them. Clients that
+ * connect before the member is ready wait for it.
+ */
+export function prepareClientListeners(
   { config, security, log, handshakes }: ListenContext,
   ready: Promise<Serving>,
   /** Gets the HTTP requests that come early. */
   earlyProbes: Interceptor,
-): Promise<ClientListeners> {
+): () => Promise<ClientListeners> {
   const early = new EarlyClients(ready);
   const answer: RequestListener = (request, response) => {
     if (early.serving === undefined && earlyProbes(request, response)) return;
@@ -138,32 +141,39 @@ export async function listenForClients(
         ),
     } satisfies MuxOptions,
   };
-  const muxes: Mux[] = [];
-  const lines: (() => void)[] = [];
-  for (const endpoint of clientEndpoints(config)) {
-    const { url, secure, insecure, traffic } = endpoint;
-    const tls = tlsOf(secure ?? url, security.client, { log, checksRemoteAddress: false });
-    const mux = new Mux({
-      ...(traffic !== "grpc" && serves.http),
-      ...(traffic === "grpc" && serves.grpc),
-      ...(traffic === "grpc+http" && serves.both),
-      ...(tls && { tls, alsoInClear: insecure }),
-      limits: { connectionsMax: connectionsMax(log) },
-      handshakes: handshakes.client,
-      onRejected: (rejection) => logRejected(log, "client", rejection),
-    });
-    muxes.push(mux);
-    const address = addressText(await mux.listen(listenAddressOf(url, config)));
-    lines.push(() => {
-      log.info("ready to serve client requests");
-      const fields = { traffic, address };
-      if (insecure) {
-        log.info("serving client traffic insecurely; this is strongly discouraged!", fields);
-      }
-      if (secure !== undefined) log.info("serving client traffic securely", fields);
-    });
-  }
-  return { ...together(muxes, requests, early), logReady: () => lines.forEach((say) => say()) };
+  const endpoints = clientEndpoints(config).map((endpoint) => ({
+    ...endpoint,
+    tls: tlsOf(endpoint.secure ?? endpoint.url, security.client, {
+      log,
+      checksRemoteAddress: false,
+    }),
+  }));
+  return async () => {
+    const muxes: Mux[] = [];
+    const lines: (() => void)[] = [];
+    for (const { url, secure, insecure, traffic, tls } of endpoints) {
+      const mux = new Mux({
+        ...(traffic !== "grpc" && serves.http),
+        ...(traffic === "grpc" && serves.grpc),
+        ...(traffic === "grpc+http" && serves.both),
+        ...(tls && { tls, alsoInClear: insecure }),
+        limits: { connectionsMax: connectionsMax(log) },
+        handshakes: handshakes.client,
+        onRejected: (rejection) => logRejected(log, "client", rejection),
+      });
+      muxes.push(mux);
+      const address = addressText(await mux.listen(listenAddressOf(url, config)));
+      lines.push(() => {
+        log.info("ready to serve client requests");
+        const fields = { traffic, address };
+        if (insecure) {
+          log.info("serving client traffic insecurely; this is strongly discouraged!", fields);
+        }
+        if (secure !== undefined) log.info("serving client traffic securely", fields);
+      });
+    }
+    return { ...together(muxes, requests, early), logReady: () => lines.forEach((say) => say()) };
+  };
 }
 
 /** Opens the metrics addresses: probes and metrics alone, from before the member is ready. */

@@ -1,4 +1,5 @@
 // Starts a member: opens its files and listeners, and connects them.
+import { ClusterRecords } from "../../../core/apply/index.ts";
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import type { ServerCall, Status } from "../../../io/grpc/index.ts";
@@ -28,7 +29,7 @@ import type { Config } from "../../config/index.ts";
 import { type Failpoints, loadFailpoints, type MemberHold } from "../../debugging/index.ts";
 import {
   listenContext,
-  listenForClients,
+  prepareClientListeners,
   listenForMetrics,
   type PeerListeners,
 } from "../listen/listeners.ts";
@@ -100,8 +101,9 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   });
   const { peers, autopilot, admission, earlyProbes, removed = options.removed } = admitted;
   const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();
-  const ports = await openClientPorts({ config, run, ready, member: () => member }, () =>
-    listenForClients(listening, ready, earlyProbes),
+  const ports = await openClientPorts(
+    { config, run, member: () => member },
+    prepareClientListeners(listening, ready, earlyProbes),
   );
   let flush = (): void => {};
   const metrics = new ServerMetrics(config, log, listening, healer, autopilot);
@@ -114,6 +116,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const forceNewCluster = autopilot?.forces ?? config.forceNewCluster;
   const booted = await bootMember({ ...boot, admission, forceNewCluster }, link.ask);
   await defragmentAtStart(backend, config.bootstrapDefragMegabytes, { ...host, log });
+  await ports.onMembers(new ClusterRecords(backend.host.backend).members().length);
   const deps = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
   const times = openRevisionTimes(deps);
@@ -140,7 +143,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   await ready;
   // A forced member records its fork before any client can write.
   autopilot?.ready();
-  const clients = await ports.opened;
+  const clients = await ports.open();
   drain = new ClientDrain({ member, served, grpc: serving.grpc, clients });
   member.unreadyReason = undefined;
   clients.logReady();

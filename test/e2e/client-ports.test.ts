@@ -1,0 +1,50 @@
+// When a member that returns to its cluster opens its client ports.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { statSync, watch } from "node:fs";
+import { createServer } from "node:net";
+import { dirname, join } from "node:path";
+import { test } from "node:test";
+import { TestCluster } from "./test-cluster.ts";
+
+test("a returning member", async (t) => {
+  await using cluster = await TestCluster.start(["quorate", "etcd"]);
+  const member = cluster.members[0]!;
+  // A unix socket shows each opening and closing as an event of its folder.
+  const folder = dirname(member.dataDirectory);
+  const path = join(folder, "client.sock");
+  const urls = `--listen-client-urls=http://${member.endpoint},unix://${path}`;
+
+  for (const flags of [[], [`--initial-cluster=${member.name}=${member.peerUrl}`]]) {
+    await t.test(
+      `opens its ports once and late, if it names ${flags.length > 0 ? "only itself" : "all"}`,
+      async () => {
+        await member.end("SIGTERM");
+        let events = 0;
+        const watcher = watch(
+          folder,
+          (kind, name) => (events += kind === "rename" && name === "client.sock" ? 1 : 0),
+        );
+        await member.restart(urls, ...flags).finally(() => watcher.close());
+        assert.ok(events <= 1, `${events} openings and closings`);
+        const line = member.log
+          .split("\n")
+          .findLast((each) => each.includes("starting etcd server"))!;
+        // The kernel's clock for files may be a tick behind.
+        assert.ok(
+          statSync(path).ctimeMs + 10 >= Date.parse((JSON.parse(line) as { ts: string }).ts),
+        );
+      },
+    );
+  }
+
+  await t.test("exits if its port is in use", async () => {
+    await member.end("SIGTERM");
+    await using other = createServer((socket) => socket.destroy()).listen(
+      Number(member.endpoint.split(":")[1]),
+      "127.0.0.1",
+    );
+    await once(other, "listening");
+    await assert.rejects(member.restart(), /ended with 1;.*bind: address already in use/s);
+  });
+});
