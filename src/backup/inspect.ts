@@ -1,6 +1,7 @@
 // What a store holds, from its listing and one small object of each timeline.
 import { errorText } from "../base/index.ts";
-import { type Archive, readManifest } from "./archive/archive.ts";
+import type { Archive } from "./archive/archive.ts";
+import { readManifest } from "./archive/manifest.ts";
 import { heartbeatMs } from "./archive/batch.ts";
 import { readDataLosses } from "./archive/data-loss.ts";
 import { DamageError, KeyError } from "./archive/envelope.ts";

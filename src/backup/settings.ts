@@ -1,6 +1,7 @@
 // Reads the flags of a backup, and opens the store that they name.
 import { resolve } from "node:path";
-import { Archive, storeCalls } from "./archive/archive.ts";
+import { Archive } from "./archive/archive.ts";
+import { storeCalls } from "./archive/store-calls.ts";
 import { nodeCodec } from "./archive/compression.ts";
 import { parseKeys } from "./archive/envelope.ts";
 import type { Retention } from "./archive/retention.ts";

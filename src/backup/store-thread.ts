@@ -2,7 +2,7 @@
 // cost a member's thread one message, and their buffers stay out of its heap.
 import { Worker } from "node:worker_threads";
 import { withSmallYoungGeneration } from "../io/node-internals/index.ts";
-import type { StoreMethod } from "./archive/archive.ts";
+import type { StoreMethod } from "./archive/store-calls.ts";
 import { lengthOf } from "./archive/compression.ts";
 import { type Content, LocalFileError } from "./archive/upload.ts";
 import type { Settings } from "./flag-values.ts";

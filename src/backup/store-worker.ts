@@ -3,7 +3,7 @@ import { constants, getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { errorText } from "../base/index.ts";
 import { nodeHost as host } from "../io/host/node/index.ts";
-import { localCalls } from "./archive/archive.ts";
+import { localCalls } from "./archive/store-calls.ts";
 import { blockingCodec } from "./archive/compression.ts";
 import { openObjectStore } from "./settings.ts";
 import { blockingFs } from "./store/blocking-fs.ts";

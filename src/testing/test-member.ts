@@ -120,8 +120,6 @@ const withPosixPaths = (disk: Disk): Disk => ({
   tryLock: (path, mode) => disk.tryLock(posix(path), mode),
 });
 
-// The member's disk lies in memory, and the test can fill it.
-
 /** With so little free space, a member reports a full disk. */
 const fullDiskFreeBytes = 1024;
 

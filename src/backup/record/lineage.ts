@@ -2,7 +2,8 @@
 // restored or founded again may have the id of the old one. A writer continues a timeline only when the
 // newest stored state is proved to be the cluster's own.
 import { assert, equalBytes } from "../../base/index.ts";
-import { changesUpTo, findFork, type Manifest, readManifest } from "../archive/archive.ts";
+import { changesUpTo, findFork } from "../archive/forks.ts";
+import { type Manifest, readManifest } from "../archive/manifest.ts";
 import { firstAuthVersion } from "../archive/auth-image.ts";
 import type { Mark } from "../archive/batch.ts";
 import type { Change } from "../archive/change.ts";

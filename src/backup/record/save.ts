@@ -7,7 +7,7 @@ import { Scratch } from "../scratch.ts";
 import { forEachConcurrently, parallelRequests } from "../waiting.ts";
 import { type BackupOptions, defaultSizes } from "./context.ts";
 import { findBeginning } from "./lineage.ts";
-import { pruneTimelines } from "./snapshot-keeper.ts";
+import { pruneTimelines } from "./pruner.ts";
 import { finishUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { Source } from "./source.ts";
 

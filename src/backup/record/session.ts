@@ -6,7 +6,8 @@ import type { Context, Policy } from "./context.ts";
 import type { Journal } from "./journal.ts";
 import { LeaseTracker } from "./lease-tracker.ts";
 import type { Beginning } from "./lineage.ts";
-import { ForkError, Pruner, SnapshotKeeper } from "./snapshot-keeper.ts";
+import { ForkError, SnapshotKeeper } from "./snapshot-keeper.ts";
+import { Pruner } from "./pruner.ts";
 import { reportFailure } from "./status.ts";
 
 const pollMs = 1000;

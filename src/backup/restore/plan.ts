@@ -1,6 +1,8 @@
 // Chooses the snapshot and the changes that lead to a moment. It refuses where it would have to guess.
 import type { Clock } from "../../io/host/index.ts";
-import { type Archive, findFork, readManifest } from "../archive/archive.ts";
+import type { Archive } from "../archive/archive.ts";
+import { findFork } from "../archive/forks.ts";
+import { readManifest } from "../archive/manifest.ts";
 import { heartbeatMs } from "../archive/batch.ts";
 import { readDataLosses } from "../archive/data-loss.ts";
 import { DamageError } from "../archive/envelope.ts";

@@ -1,12 +1,11 @@
 // Makes the data directories of a new cluster from a backup.
-import { emptyBytes, errorText, humanSize, latin1FromBytes, ownBytes } from "../../base/index.ts";
-import { KeyValueView, revisionKey } from "../../core/mvcc/index.ts";
-import { decodeKeyValue, type KeyValue } from "../../core/proto/index.ts";
+import { errorText, humanSize } from "../../base/index.ts";
 import { type Disk, existsOn, parentDirectory, silentLog } from "../../io/host/index.ts";
 import { checkRestore, defragmentFile, openBackend, restoreSnapshot } from "../../offline/index.ts";
 import { Scratch } from "../scratch.ts";
 import type { Plan } from "./plan.ts";
-import { compact, lackOfRoom, rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
+import { rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
+import { compact, lackOfRoom } from "./compaction.ts";
 
 export interface NewMember {
   readonly name: string;
@@ -111,52 +110,3 @@ async function compactFile(disk: Disk, path: string, revision: number): Promise<
   await compact(backend, revision).finally(() => backend.close());
   await defragmentFile({ disk, path, log: silentLog });
 }
-
-// Reads some keys of a moment from a backup, without making a member.
-const readKeysMax = 1_000_000;
-const readBytesMax = 1 << 30;
-const tombstoneKeyBytes = revisionKey(1, 0, true).length;
-
-/**
- * The keys that `isWanted` selects, in the order of keys.
- * @throws as a restore does, and when they are more than a million or 1 GiB.
- */
-export const readKeys = (
-  context: RestoreContext,
-  plan: Plan,
-  isWanted: (key: Uint8Array) => boolean,
-): Promise<Rebuilt & { keys: StoredKey[] }> =>
-  inScratch(context, async (folder, checked) => {
-    const path = `${folder}/db`;
-    // The users do not matter here, so a doubt about them is no reason to refuse.
-    const rebuilt = await rebuild({ ...checked, users: "before" }, plan, path);
-    const backend = await openBackend({ disk: context.host.disk, path, readOnly: true });
-    try {
-      // Records are in the order of revisions, so the last one of a key counts.
-      const newest = new Map<string, Uint8Array>();
-      const view = new KeyValueView();
-      backend.visit("key", emptyBytes, undefined, (revision, record) => {
-        view.read(record, 0, record.length);
-        if (view.key.length === 0 || !isWanted(view.key)) return true;
-        if (revision.length === tombstoneKeyBytes) newest.delete(latin1FromBytes(view.key));
-        else newest.set(latin1FromBytes(view.key), ownBytes(revision));
-        return true;
-      });
-      let bytes = 0;
-      const keys = [...newest.keys()].toSorted().map((name) => {
-        const record = ownBytes(backend.get("key", newest.get(name)!)!);
-        bytes += record.length;
-        if (newest.size > readKeysMax || bytes > readBytesMax)
-          throw new Error(
-            `this is more than ${readKeysMax} keys or ${humanSize(readBytesMax)}: take a longer prefix`,
-          );
-        const { key, value, lease, createRevision, modRevision } = decodeKeyValue(record);
-        return { key, value, lease, createRevision, modRevision };
-      });
-      return { ...rebuilt, keys };
-    } finally {
-      backend.close();
-    }
-  });
-
-export type StoredKey = Omit<KeyValue, "version">;

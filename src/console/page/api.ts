@@ -76,7 +76,7 @@ export function download(link: string): void {
   Object.assign(document.createElement("a"), { href: link, download: "" }).click();
 }
 
-// The page's user. The token lives in this module's memory and nowhere else.
+/** The page's user. The token lives in this module's memory and nowhere else. */
 export const login = signal<{ readonly user: string; readonly token: string } | undefined>();
 
 /** For a user who may not read every key: the permission that the views show. */

@@ -1,11 +1,10 @@
 // The frame around the views.
 import { useEffect, useState } from "preact/hooks";
-import { errorText } from "../../base/index.ts";
 import type { Scope } from "../server/index.ts";
-import { type Answer, call, isReadOnly, login, scope, showsAuthors, signInRequest } from "./api.ts";
+import { type Answer, isReadOnly, login, scope, showsAuthors } from "./api.ts";
 import { type Loaded, useCall } from "./loading.ts";
 import { ActionDialog } from "./components/action-dialog.tsx";
-import { counted, Dialog, Icon, Pending } from "./components/basics.tsx";
+import { counted, Icon, Pending } from "./components/basics.tsx";
 import { Toast } from "./components/toast.tsx";
 import { viewName } from "./route.ts";
 import { Access } from "./views/access.tsx";
@@ -16,6 +15,8 @@ import { Compare } from "./views/compare.tsx";
 import { Keys } from "./views/keys.tsx";
 import { Leases } from "./views/leases.tsx";
 import { Traffic } from "./views/traffic.tsx";
+import { Preferences } from "./sidebar-foot.tsx";
+import { SignIn } from "./sign-in.tsx";
 
 const views = [
   { name: "changes", title: "Changes", View: Changes },
@@ -134,117 +135,3 @@ const ScopeChoice = ({
     </select>
   </label>
 );
-
-// Asks for a name and password, on top of whatever the user was doing.
-function SignIn() {
-  const [problem, setProblem] = useState<string>();
-  const request = signInRequest.value;
-  if (request === undefined) return null;
-  const submit = async (form: FormData): Promise<void> => {
-    const [name, password] = [form.get("name") as string, form.get("password") as string];
-    setProblem(undefined);
-    try {
-      login.value = { user: name, token: await call("signIn", { name, password }) };
-      signInRequest.value = undefined;
-      request.resolve();
-    } catch (error) {
-      setProblem(errorText(error));
-    }
-  };
-  return (
-    <Dialog title="Sign in" onSubmit={submit}>
-      <p class="muted">
-        {login.value
-          ? "Your session has expired. Sign in again to continue where you were."
-          : "This cluster needs an etcd user."}
-      </p>
-      <label class="field">
-        User
-        <input
-          name="name"
-          autocomplete="username"
-          defaultValue={login.value?.user ?? ""}
-          required
-        />
-      </label>
-      <label class="field">
-        Password
-        <input name="password" type="password" autocomplete="current-password" required />
-      </label>
-      {problem && (
-        <p class="notice bad" role="alert">
-          {problem}
-        </p>
-      )}
-      <div class="buttons">
-        <button class="primary">Sign in</button>
-      </div>
-    </Dialog>
-  );
-}
-
-// The foot of the sidebar: user, theme and the list of shortcuts.
-const { dataset } = document.documentElement;
-dataset["theme"] = localStorage.getItem("theme") ?? "";
-
-function switchTheme(): void {
-  const system = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
-  const wanted = (dataset["theme"] || system) === "dark" ? "light" : "dark";
-  dataset["theme"] = wanted === system ? "" : wanted;
-  localStorage.setItem("theme", dataset["theme"]);
-}
-
-const shortcuts = {
-  "1 … 9": "Go to a view",
-  "/": "Search",
-  "j k ↓ ↑": "Move through a list",
-  "→ ←": "Open or close a folder",
-  n: "New key",
-  e: "Edit the key",
-  t: "Jump to a time",
-  p: "Pause or resume changes",
-  "Ctrl Enter": "Confirm a dialog",
-  Esc: "Leave a field or dialog",
-};
-
-function Preferences({ user }: { user: string }) {
-  const [showsHelp, setShowsHelp] = useState(false);
-  const close = (): void => setShowsHelp(false);
-  return (
-    <div class="preferences">
-      {user !== "" && (
-        <small>
-          Signed in as <b>{user}</b>
-        </small>
-      )}
-      {login.value && (
-        <button class="quiet" onClick={() => location.reload()}>
-          Sign out
-        </button>
-      )}
-      <button class="quiet" onClick={switchTheme}>
-        Theme
-      </button>
-      <button class="quiet" aria-keyshortcuts="?" onClick={() => setShowsHelp(true)}>
-        Shortcuts
-      </button>
-      {showsHelp && (
-        <Dialog title="Keyboard shortcuts" onCancel={close} onSubmit={close}>
-          <dl class="pairs">
-            {Object.entries(shortcuts).map(([keys, effect]) => (
-              <>
-                <dt>
-                  <kbd>{keys}</kbd>
-                </dt>
-                <dd>{effect}</dd>
-              </>
-            ))}
-          </dl>
-          <div class="buttons">
-            <button class="primary">Close</button>
-          </div>
-        </Dialog>
-      )}
-    </div>
-  );
-}

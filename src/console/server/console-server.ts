@@ -1,13 +1,10 @@
 // The console's HTTP server.
 import { randomUUID, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
-import { readFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import { promisify } from "node:util";
-import { gzip } from "node:zlib";
 import { isLoopbackHost, type LoopbackAddress } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { type ClusterAccess, connectWith } from "../../operations/connection/index.ts";
@@ -15,6 +12,7 @@ import type { Clock } from "../../io/host/index.ts";
 import { answerLines } from "./calls.ts";
 import type { ConsoleOptions, Context } from "./context.ts";
 import { Downloads } from "./downloads.ts";
+import { sendPageFile } from "./page-files.ts";
 
 const usualPort = 2378;
 const callBytesMax = 16 * 1024 * 1024;
@@ -190,33 +188,4 @@ function refusalOf(
     return "The console answers only its own page.";
   const isBelowBase = timingSafeEqual(Buffer.alloc(basePath.length, url), Buffer.from(basePath));
   return isBelowBase ? undefined : "Open the whole address that quorate console printed.";
-}
-
-// The static files of the console and the playground.
-
-const indexUrl = new URL("../../../dist/console/index.html", import.meta.url);
-
-const contentTypes: Readonly<Record<string, string>> = {
-  html: "text/html; charset=utf-8",
-  js: "text/javascript; charset=utf-8",
-  css: "text/css; charset=utf-8",
-  svg: "image/svg+xml",
-};
-
-/** Returns false when there is no such file. */
-async function sendPageFile(
-  path: string,
-  request: IncomingMessage,
-  response: ServerResponse,
-): Promise<boolean> {
-  const name = path.replace(/(^|\/)$/, "$1index.html");
-  const extension = /^(?:[\w-]+\/)?[\w-]+\.(html|js|css|svg)$/.exec(name)?.[1];
-  if (extension === undefined) return false;
-  const bytes = await readFile(new URL(name, indexUrl)).catch(() => undefined);
-  if (bytes === undefined) return false;
-  const isCompressed = /\bgzip\b/.test(String(request.headers["accept-encoding"]));
-  response.setHeader("content-type", contentTypes[extension]!);
-  if (isCompressed) response.setHeader("content-encoding", "gzip");
-  response.end(isCompressed ? await promisify(gzip)(bytes) : bytes);
-  return true;
 }

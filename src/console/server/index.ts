@@ -2,7 +2,8 @@
 // It has no rights of its own: etcd checks each call as the user's. Pages of other origins get no answer.
 export type { ActionArguments, ActionName } from "./actions/index.ts";
 export type { Author } from "./audit-search.ts";
-export type { Calls, Failure } from "./calls.ts";
+export type { Calls } from "./calls.ts";
+export type { Failure } from "./failure.ts";
 export type { ChangeFilter } from "./change-filter.ts";
 export { startConsole } from "./console-server.ts";
 export type { ConsoleOptions, Scope, Selection } from "./context.ts";
@@ -10,5 +11,5 @@ export type { ChangeSet } from "./reads/changes.ts";
 export type { Edit } from "./reads/edit.ts";
 export type { Sample } from "./reads/metrics.ts";
 export type { RevisionTime } from "./reads/times.ts";
-export type { TreeEntry } from "./reads/keys.ts";
+export type { TreeEntry } from "./reads/key-tree.ts";
 export type { Layout, Syntax, SyntaxProblem } from "./syntax.ts";

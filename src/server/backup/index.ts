@@ -1,4 +1,6 @@
 // server/backup: runs the cluster's backup inside a member. The leader writes it, and the next leader
 // continues it. It needs no user or certificate, writes nothing to the cluster, and never stops its
 // member.
-export { LeaderBackup, localMember, memberBackup, type MemberBackup } from "./member-backup.ts";
+export { memberBackup, type MemberBackup } from "./member-backup.ts";
+export { LeaderBackup } from "./leader-backup.ts";
+export { localMember } from "./local-member.ts";

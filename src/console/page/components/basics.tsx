@@ -140,7 +140,7 @@ export function Dialog({
   );
 }
 
-// The same request for etcdctl, curl or TypeScript.
+/** The same request for etcdctl, curl or TypeScript. */
 export function CopyCommand({ commands }: { commands: Commands | undefined }) {
   const [chosen, choose] = useState<string>();
   const [copied, setCopied] = useState<string>();

@@ -1,6 +1,5 @@
 // Recent changes with undo, and deleted keys.
 import type { ComponentChildren } from "preact";
-import type { ChangeSet } from "../../server/index.ts";
 import { timeZone } from "../api.ts";
 import { useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
@@ -8,6 +7,7 @@ import { CopyCommand, Heading, Icon } from "../components/basics.tsx";
 import { Feed, PauseButton, useFeed } from "../components/feed.tsx";
 import { DateAndTime } from "../components/time.tsx";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
+import { hiddenKeys, BusyKeys } from "./busy-keys.tsx";
 
 const useFilter = () =>
   useSettled({
@@ -164,54 +164,5 @@ export function Deleted() {
         )}
       />
     </>
-  );
-}
-
-// Heartbeats and counters bury the changes that people make. This offers to hide them.
-const busyChangesMin = 10;
-
-const hiddenKeys = (): string[] => setting("hidden").split("\n").filter(Boolean);
-const hide = (names: readonly string[]): void => changeSettings({ hidden: names.join("\n") });
-
-/** Keys that fill much of the list, or their folder where several of its keys do so together. */
-function busyNames(changes: readonly ChangeSet[]): string[] {
-  const frequent = (names: readonly string[]): string[] =>
-    [...Map.groupBy(names, (name) => name)]
-      .filter(([, all]) => all.length >= Math.max(busyChangesMin, changes.length / 4))
-      .map(([name]) => name);
-  const keys = changes.flatMap(({ edits }) => edits[0]?.key ?? []);
-  const busyKeys = frequent(keys);
-  const folders = keys
-    .filter((key) => !busyKeys.includes(key))
-    .flatMap((key) => /^.+\//.exec(key)?.[0] ?? []);
-  return [...busyKeys, ...frequent(folders)].toSorted();
-}
-
-function BusyKeys({ changes }: { changes: readonly ChangeSet[] }) {
-  const hidden = hiddenKeys();
-  const busy = busyNames(changes).filter(
-    (name) => !hidden.includes(name) && name !== setting("prefix"),
-  );
-  if (busy.length + hidden.length === 0) return null;
-  return (
-    <div class="notice accent row">
-      {busy.length > 0 && "Busy keys fill this list."}
-      {busy.map((name) => (
-        <button key={name} onClick={() => hide([...hidden, name])}>
-          Hide <span class="key">{name}</span>
-        </button>
-      ))}
-      {hidden.map((name) => (
-        <span>
-          <span class="key">{name}</span> is hidden.{" "}
-          <button
-            aria-label={`Show ${name}`}
-            onClick={() => hide(hidden.filter((other) => other !== name))}
-          >
-            Show
-          </button>
-        </span>
-      ))}
-    </div>
   );
 }

@@ -208,7 +208,6 @@ function Largest() {
   );
 }
 
-// What the doctor has found, each with its advice.
 const tones = { critical: "bad", warning: "warn", note: "accent" };
 
 const Findings = ({ findings }: Pick<Answer<"cluster">, "findings">) => (

@@ -183,7 +183,6 @@ function printResult(call: Call, verified: Verified): void {
     call.out("no HashKV was recorded for this moment; compare with --live\n");
 }
 
-// The members with which `quorate backup verify --live` compares the backup.
 /** All voters, also those that the endpoints leave out. A learner refuses HashKV. */
 async function liveMembers(etcd: Etcd, timeoutMs: number): Promise<LiveMember[]> {
   const voters = (await seenMembers(etcd, timeoutMs)).filter(({ member }) => !member.isLearner);

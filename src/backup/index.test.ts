@@ -14,7 +14,7 @@ import { changesName, nameParser, partNames, type Run, snapshotName } from "./ar
 import { basesInUse, expiredOnDemand, prune, type Rules } from "./archive/retention.ts";
 import { stepsOf, type Timeline, timelinesOf } from "./archive/timeline.ts";
 import { parseSchedule } from "./record/schedule.ts";
-import { pruneTimelines } from "./record/snapshot-keeper.ts";
+import { pruneTimelines } from "./record/pruner.ts";
 import { planRestore } from "./restore/plan.ts";
 import { Replay } from "./restore/replay.ts";
 import { memoryStore } from "./store/memory-store.fixture.ts";

@@ -1,0 +1,35 @@
+// A manifest: a small object in which a writer names itself and its cluster.
+import type { Mark } from "./batch.ts";
+import { manifestName } from "./names.ts";
+import type { Timeline } from "./timeline.ts";
+import { Archive } from "./archive.ts";
+
+export interface Manifest {
+  /** The cluster's state when the run began. */
+  readonly mark: Mark;
+  /** The names of the cluster's members. */
+  readonly members: readonly string[];
+  /** A member's name, or a command and its host. */
+  readonly writer: string;
+  /** How often the writer uploads changes; absent for `backup save`. */
+  readonly intervalMs?: number | undefined;
+  /** The writer keeps a head, so its absence is a loss. */
+  readonly keepsHead?: boolean;
+  /** When a writer last found that a part of the history cannot be restored; 0 for never. */
+  readonly lastGapMs: number;
+  /** The first revision of each hole that has been reported. */
+  readonly holes: readonly number[];
+}
+
+/**
+ * The manifest of the run that wrote last. Undefined in a timeline of release 0.2.
+ * @throws DamageError, KeyError
+ */
+export async function readManifest(
+  archive: Archive,
+  { manifests, lastWrite }: Timeline,
+): Promise<Manifest | undefined> {
+  const named = manifests.findLast(({ run }) => run.id === lastWrite.run.id) ?? manifests.at(-1);
+  const content = named && (await archive.find(manifestName(named)));
+  return content && (JSON.parse(content.toString()) as Manifest);
+}

@@ -1,0 +1,82 @@
+// Repeats the cluster's compaction while changes are replayed, so that a restore needs room for its result,
+// and not for all the history since the snapshot.
+import { humanSize } from "../../base/index.ts";
+import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
+import type { FileBackend } from "../../io/backend/index.ts";
+import { commitAll } from "../../offline/index.ts";
+import type { Batch } from "../archive/batch.ts";
+import { DamageError } from "../archive/envelope.ts";
+import { byPoint, type Point } from "../archive/names.ts";
+import type { Step } from "../archive/timeline.ts";
+import { mapConcurrently, parallelRequests } from "../waiting.ts";
+
+/** Compaction work between two commits, in about a microsecond per unit. */
+const compactionBudget = 500_000;
+/** A replay compacts after this many bytes, or an eighth of the database: each time reads all keys. */
+const uncompactedBytesMin = 64 << 20;
+/** Covers those bytes, and the pages that a commit copies. */
+const spareBytes = 256 << 20;
+
+/** What the end of a replay will look like. */
+export interface Outlook {
+  /** The cluster's last compaction before the moment; 0 when none was recorded. */
+  compacted: number;
+  /** The size of the changes after that compaction. */
+  keptBytes: number;
+  /** The last hash that was recorded, if it was asked for. */
+  hash: KeyValueHash | undefined;
+}
+
+/** Reads the changes backwards from `target`, as far as the restored database will hold them. */
+export async function readOutlook(
+  steps: readonly Step[],
+  read: (step: Step) => Promise<Batch[]>,
+  { target, withHash }: { target: Point; withHash: boolean },
+): Promise<Outlook> {
+  const outlook: Outlook = { compacted: 0, keptBytes: 0, hash: undefined };
+  const needed = steps.filter(
+    (_, at) => at === 0 || steps[at - 1]!.changes.revision <= target.revision,
+  );
+  // The replay reports damage, if it matters.
+  const readWhole = (step: Step): Promise<Batch[]> =>
+    read(step).catch((error: unknown) => {
+      if (!(error instanceof DamageError)) throw error;
+      return [];
+    });
+  for await (const batches of mapConcurrently(needed.toReversed(), parallelRequests, readWhole)) {
+    for (const { head, events } of batches.toReversed()) {
+      if (byPoint(head, target) > 0) continue;
+      outlook.compacted ||= head.compacted ?? 0;
+      if (withHash) outlook.hash ??= head.hash;
+      if (head.revision > outlook.compacted) outlook.keptBytes += events.length;
+      else if (!withHash || outlook.hash !== undefined) return outlook;
+    }
+  }
+  return outlook;
+}
+
+export const isCompactionDue = (backend: FileBackend, appendedBytes: number): boolean =>
+  appendedBytes >= Math.max(uncompactedBytesMin, backend.sizeBytes() / 8);
+
+/** `before` sees the store as it is, and may compact it partly. */
+export async function compact(
+  backend: FileBackend,
+  revision: number,
+  before?: (store: Store) => void,
+): Promise<void> {
+  const store = new Store(backend);
+  before?.(store);
+  if (revision > store.compactedRevision) store.compact(revision);
+  while (!store.compactStep(compactionBudget)) await commitAll(backend);
+  await commitAll(backend);
+}
+
+/** The result is at most the snapshot and the kept changes, and it is copied once. */
+export function lackOfRoom(folder: string, freeBytes: number, resultBytesMax: number): Error {
+  const neededBytes = Math.max(2 * resultBytesMax, freeBytes) + spareBytes;
+  return new Error(
+    `the restore needs up to ${humanSize(neededBytes)} in ${folder}, ` +
+      `which has ${humanSize(freeBytes)} free: ` +
+      `free ${humanSize(neededBytes - freeBytes)} more, or name another folder with --scratch-dir`,
+  );
+}

@@ -1,0 +1,69 @@
+// The foot of the sidebar: user, theme and the list of shortcuts.
+import { useState } from "preact/hooks";
+import { login } from "./api.ts";
+import { Dialog } from "./components/basics.tsx";
+
+const { dataset } = document.documentElement;
+dataset["theme"] = localStorage.getItem("theme") ?? "";
+
+function switchTheme(): void {
+  const system = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
+  const wanted = (dataset["theme"] || system) === "dark" ? "light" : "dark";
+  dataset["theme"] = wanted === system ? "" : wanted;
+  localStorage.setItem("theme", dataset["theme"]);
+}
+
+const shortcuts = {
+  "1 … 9": "Go to a view",
+  "/": "Search",
+  "j k ↓ ↑": "Move through a list",
+  "→ ←": "Open or close a folder",
+  n: "New key",
+  e: "Edit the key",
+  t: "Jump to a time",
+  p: "Pause or resume changes",
+  "Ctrl Enter": "Confirm a dialog",
+  Esc: "Leave a field or dialog",
+};
+
+export function Preferences({ user }: { user: string }) {
+  const [showsHelp, setShowsHelp] = useState(false);
+  const close = (): void => setShowsHelp(false);
+  return (
+    <div class="preferences">
+      {user !== "" && (
+        <small>
+          Signed in as <b>{user}</b>
+        </small>
+      )}
+      {login.value && (
+        <button class="quiet" onClick={() => location.reload()}>
+          Sign out
+        </button>
+      )}
+      <button class="quiet" onClick={switchTheme}>
+        Theme
+      </button>
+      <button class="quiet" aria-keyshortcuts="?" onClick={() => setShowsHelp(true)}>
+        Shortcuts
+      </button>
+      {showsHelp && (
+        <Dialog title="Keyboard shortcuts" onCancel={close} onSubmit={close}>
+          <dl class="pairs">
+            {Object.entries(shortcuts).map(([keys, effect]) => (
+              <>
+                <dt>
+                  <kbd>{keys}</kbd>
+                </dt>
+                <dd>{effect}</dd>
+              </>
+            ))}
+          </dl>
+          <div class="buttons">
+            <button class="primary">Close</button>
+          </div>
+        </Dialog>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,52 @@
+// Asks for a name and password, on top of whatever the user was doing.
+import { useState } from "preact/hooks";
+import { errorText } from "../../base/index.ts";
+import { call, login, signInRequest } from "./api.ts";
+import { Dialog } from "./components/basics.tsx";
+
+export function SignIn() {
+  const [problem, setProblem] = useState<string>();
+  const request = signInRequest.value;
+  if (request === undefined) return null;
+  const submit = async (form: FormData): Promise<void> => {
+    const [name, password] = [form.get("name") as string, form.get("password") as string];
+    setProblem(undefined);
+    try {
+      login.value = { user: name, token: await call("signIn", { name, password }) };
+      signInRequest.value = undefined;
+      request.resolve();
+    } catch (error) {
+      setProblem(errorText(error));
+    }
+  };
+  return (
+    <Dialog title="Sign in" onSubmit={submit}>
+      <p class="muted">
+        {login.value
+          ? "Your session has expired. Sign in again to continue where you were."
+          : "This cluster needs an etcd user."}
+      </p>
+      <label class="field">
+        User
+        <input
+          name="name"
+          autocomplete="username"
+          defaultValue={login.value?.user ?? ""}
+          required
+        />
+      </label>
+      <label class="field">
+        Password
+        <input name="password" type="password" autocomplete="current-password" required />
+      </label>
+      {problem && (
+        <p class="notice bad" role="alert">
+          {problem}
+        </p>
+      )}
+      <div class="buttons">
+        <button class="primary">Sign in</button>
+      </div>
+    </Dialog>
+  );
+}

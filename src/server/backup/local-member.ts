@@ -1,0 +1,45 @@
+// What a backup inside a member reads directly, without an RPC.
+import { authVersionOf, type LocalMember } from "../../backup/index.ts";
+import { abortable } from "../../client/wire/index.ts";
+import { type EtcdMember, hashAt } from "../member/index.ts";
+
+/** The length of one step of a hash, in about µs. A put may wait for several steps. */
+const stepBudget = { idle: 2000, besideWrites: 400 };
+/** After this time a hash makes no more pauses, so that it ends before its revision is compacted. */
+const pausingMsMax = 30_000;
+
+/** `pauseMs` gives the pause after each step of a hash; it is 0 while nobody writes. */
+export const localMember = (member: EtcdMember, pauseMs = (): number => 0): LocalMember => ({
+  backend: () => member.backend.backend,
+  revision: () => member.store.currentRevision,
+  authVersion: () => authVersionOf(member.auth),
+  copy: () =>
+    new Promise((resolve, reject) => {
+      member.backend.durable.snapshot((copy) =>
+        copy instanceof Error ? reject(copy) : resolve(copy),
+      );
+    }),
+  hash: (revision, signal) => abortable(pacedHash(member, revision, { signal, pauseMs }), signal),
+});
+
+function pacedHash(
+  member: EtcdMember,
+  revision: number,
+  { signal, pauseMs }: { signal: AbortSignal; pauseMs: () => number },
+): ReturnType<LocalMember["hash"]> {
+  const { clock } = member;
+  const pausesUntilMs = clock.nowMs() + pausingMsMax;
+  return new Promise((resolve, reject) => {
+    hashAt(member, revision, (hash) => (hash instanceof Error ? reject(hash) : resolve(hash)), {
+      get ended() {
+        return signal.aborted;
+      },
+      pace(step) {
+        const ms = pauseMs();
+        const next = (): void => step(ms === 0 ? stepBudget.idle : stepBudget.besideWrites);
+        if (ms > 0 && clock.nowMs() < pausesUntilMs) clock.after(ms, next);
+        else clock.later(next);
+      },
+    });
+  });
+}
