@@ -27,6 +27,7 @@ test("the times of revisions keep their size, with a write every minute", async 
     clusterId: 1n,
     electionMs: 1000,
     termAt: () => 1,
+    recordSum: (revision) => revision,
     clock,
     disk,
     log: silentLog,

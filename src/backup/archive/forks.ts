@@ -6,7 +6,7 @@ import { type Change, changeOf } from "./change.ts";
 import { DamageError } from "./envelope.ts";
 import type { Changes, Run } from "./names.ts";
 import type { Timeline } from "./timeline.ts";
-import { Archive } from "./archive.ts";
+import type { Archive } from "./archive.ts";
 
 /** A comparison reads the newest objects until it has this many changes, or this many objects. */
 const comparedChanges = 1000;

@@ -2,7 +2,7 @@
 import type { Mark } from "./batch.ts";
 import { manifestName } from "./names.ts";
 import type { Timeline } from "./timeline.ts";
-import { Archive } from "./archive.ts";
+import type { Archive } from "./archive.ts";
 
 export interface Manifest {
   /** The cluster's state when the run began. */

@@ -1,12 +1,8 @@
 // Builds the database file of a moment from a snapshot and the changes since.
 import { createHash } from "node:crypto";
 import { emptyBytes, equalBytes } from "../../base/index.ts";
-import {
-  type KeyValueHash,
-  revisionKey,
-  scheduledCompaction,
-  Store,
-} from "../../core/mvcc/index.ts";
+import type { Store } from "../../core/mvcc/index.ts";
+import { type KeyValueHash, revisionKey, scheduledCompaction } from "../../core/mvcc/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import { clearBucket, commitAll, openBackend } from "../../offline/index.ts";

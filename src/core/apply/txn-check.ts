@@ -4,7 +4,7 @@ import type { Store } from "../mvcc/index.ts";
 import type { RangeRequest, TxnRequest } from "../proto/index.ts";
 import type { LeaseLookup } from "./answer.ts";
 import { checkPut } from "./put.ts";
-import { PathReader } from "./txn-path.ts";
+import type { PathReader } from "./txn-path.ts";
 
 /**
  * Checks the operations of the chosen branches.

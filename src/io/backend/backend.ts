@@ -16,7 +16,8 @@ import {
 } from "../bbolt/index.ts";
 import { DiskError, type Failpoint, isOutOfSpace } from "../host/index.ts";
 import type { BackendOptions } from "./backend-options.ts";
-import { batchBytesMax, CommitSchedule } from "./commit-schedule.ts";
+import { CommitPace } from "./commit-pace.ts";
+import { CommitSchedule } from "./commit-schedule.ts";
 import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
@@ -27,12 +28,6 @@ import { fillOf, packedFillOf } from "./size-fields.ts";
 /** Called when the work is durable, or with the error that prevents it. */
 export type Done = (error: Error | undefined) => void;
 
-/** The share of `stepPages` that a step of a small batch uses. */
-const smallStep = 1 / 4;
-/** A commit that falls behind writes one page of 4 KiB for this many incoming bytes. */
-const incomingBytesPerPage = 1024;
-/** A commit is behind once this many bytes have come in. It also caps what one step makes up for. */
-const matchedBytesMax = 2 * 1024 * 1024;
 /** A larger open batch means that the disk cannot keep up with the writes. */
 const backlogBytesMax = 32 * 1024 * 1024;
 /** Before the freelist is built, the file may grow only while this share of the quota is left. */
@@ -73,8 +68,7 @@ export class FileBackend implements Backend {
   /** The open batch's operation count when the `beforeWritebackBuf` failpoint was last considered. */
   #operationsSeen = 0;
   #defragmentingFor: Defragmented[] = [];
-  /** Bytes of the open batch for which the running commit needs no more extra pages. */
-  #matchedBytes = 0;
+  readonly #pace: CommitPace;
   readonly #commitWait: PrefetchWait;
   readonly #listingWait: PrefetchWait;
   /** The memory of the records committed last. Reusing it avoids page faults and collections. */
@@ -97,6 +91,7 @@ export class FileBackend implements Backend {
     this.#listingWait = new PrefetchWait(database, options.wake);
     const { view } = database;
     this.#buffer = { active: new Batch(), committing: undefined, view, epoch: 0 };
+    this.#pace = new CommitPace(this.#buffer, this.#schedule, this.#stepPages);
     this.#loader = new FileRecordLoader(database, this.#buffer);
     this.records = new FileRecords(this.#buffer, {
       putSlice: (key, bytes, start, end) => {
@@ -246,17 +241,13 @@ export class FileBackend implements Backend {
     return (!wait.isWaiting && this.#step(wait.prefetch) && !wait.isWaiting) || isListing;
   }
 
-  #isBehind(): boolean {
-    return this.#buffer.active.bytes > matchedBytesMax;
-  }
-
   #step(prefetch: Prefetch | undefined): boolean {
     const database = this.#database;
     if (database.stage === "listing free pages" && !database.hasListedFreePages) {
       if (!this.#mayGrow()) return false;
       database.skipListing();
     }
-    if (database.stage !== "idle") return database.step(this.#commitPages(), prefetch);
+    if (database.stage !== "idle") return database.step(this.#pace.nextStepPages(), prefetch);
     if (this.#buffer.committing !== undefined) return this.#retry();
     if (this.isHeld) return false;
     if (this.#isTime()) return this.#begin();
@@ -274,21 +265,7 @@ export class FileBackend implements Backend {
     const grownBytes = this.#database.size + 2 * this.#buffer.committing!.bytes;
     if (quotaBytes > 0 && grownBytes > quotaBytes * (1 - quotaShareKept)) return false;
     const isAwaited = this.#committingFor.length + this.#waiting.length > 0;
-    return this.#isBehind() || (isAwaited && this.#database.prefetches);
-  }
-
-  /**
-   * Every page lengthens the turn, so small batches take small steps. Large batches take larger
-   * steps. While the next batch grows large, a step also outruns what came in since the last one.
-   */
-  #commitPages(): number {
-    const { active, committing } = this.#buffer;
-    const { bytes = 0, operationCount = 0 } = committing ?? {};
-    const wanted = Math.max(bytes / batchBytesMax, operationCount / this.#schedule.batchLimit);
-    const owedBytes = Math.max(0, Math.min(active.bytes - this.#matchedBytes, matchedBytesMax));
-    this.#matchedBytes += owedBytes;
-    const share = Math.max(smallStep, Math.min(wanted, 1));
-    return Math.ceil(this.#stepPages * share + owedBytes / incomingBytesPerPage);
+    return this.#pace.isBehind || (isAwaited && this.#database.prefetches);
   }
 
   /** etcd publishes writes to readers in a separate step. This mirrors the failpoint that delays it. */
@@ -429,7 +406,7 @@ export class FileBackend implements Backend {
       bucket === "key" ? new Arena(this.#spareChunks) : undefined,
     );
     this.#operationsSeen = 0;
-    this.#matchedBytes = matchedBytesMax;
+    this.#pace.commitBegan();
     failpoint?.("afterStartDBTxn");
     this.#buffer.epoch++;
     return this.#start();

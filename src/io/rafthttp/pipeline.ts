@@ -6,7 +6,7 @@ import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { PeerCall } from "../http/index.ts";
 import type { PeerCounters } from "./counters.ts";
 import { exchange } from "./peer-asker.ts";
-import { PeerStatus } from "./peer-status.ts";
+import type { PeerStatus } from "./peer-status.ts";
 import type { TransportContext } from "./ports.ts";
 import {
   answerBytesMax,
@@ -15,7 +15,7 @@ import {
   postHeaders,
   raftPath,
 } from "./requests.ts";
-import { UrlPicker } from "./url-picker.ts";
+import type { UrlPicker } from "./url-picker.ts";
 
 const pipelineConnections = 4;
 const pipelineQueueMax = 64;

@@ -112,16 +112,17 @@ export interface ChainCase {
   readonly sent: readonly Made[];
 }
 
+const accepted = (name: string, ...sent: Made[]): ChainCase => ({ name, isAccepted: true, sent });
+const refused = (name: string, ...sent: Made[]): ChainCase => ({ name, isAccepted: false, sent });
+
 /** All cases share one list of trusted certificates. None has a key identifier. */
 export function chainCases(): { trusted: Made[]; cases: ChainCase[] } {
   const trusted: Made[] = [];
   const cases: ChainCase[] = [];
   const trust = (made: Made): Made => (trusted.push(made), made);
   const root = (template: Template = {}): Made => trust(makeCa(`root ${trusted.length}`, template));
-  const accept = (name: string, ...sent: Made[]): void =>
-    void cases.push({ name, isAccepted: true, sent });
-  const refuse = (name: string, ...sent: Made[]): void =>
-    void cases.push({ name, isAccepted: false, sent });
+  const accept = (name: string, ...sent: Made[]): void => void cases.push(accepted(name, ...sent));
+  const refuse = (name: string, ...sent: Made[]): void => void cases.push(refused(name, ...sent));
   const ca = root();
   const via = (template: Template, issuer = ca): Made[] => {
     const between = makeCa("between", template, issuer);
@@ -151,11 +152,8 @@ export function chainCases(): { trusted: Made[]; cases: ChainCase[] } {
   refuse("before a trusted certificate", makeLeaf(undefined), makeLeaf(ca), ca);
   refuse("missing intermediate", makeLeaf(lower), lower);
   const loop = makeCa("loop");
-  refuse(
-    "circular",
-    makeLeaf(loop),
-    ...Array.from({ length: 12 }, () => makeCa("loop", { keys: loop.keys })),
-  );
+  const circle = Array.from({ length: 12 }, () => makeCa("loop", { keys: loop.keys }));
+  refuse("circular", makeLeaf(loop), ...circle);
 
   refuse("expired", makeLeaf(ca, expired));
   refuse("not yet valid", makeLeaf(ca, { years: [2199, 2200] }));
@@ -185,19 +183,30 @@ export function chainCases(): { trusted: Made[]; cases: ChainCase[] } {
   accept("Ed25519", makeLeaf(root({ keys: generateKeyPairSync("ed25519") })));
   refuse("secp256k1", ...via({ keys: ec("secp256k1") }));
 
+  return { trusted, cases: [...cases, ...nameConstraintCases(root)] };
+}
+
+function nameConstraintCases(root: (template: Template) => Made): ChainCase[] {
   const under = (constraint: Buffer, ...more: Buffer[]): Made =>
     makeLeaf(root({ extensions: [isCa(), constraint] }), { extensions: [names(...more)] });
-  accept("permitted name", under(permits(dns("a.test")), dns("X.A.test"), dns("a.test")));
-  refuse("name with the same ending", under(permits(dns("a.test")), dns("xa.test")));
-  refuse("only subdomains permitted", under(permits(dns(".a.test")), dns("a.test")));
-  refuse("excluded name", under(excludes(dns("a.test")), dns("x.a.test")));
-  refuse("wildcard for an excluded name", under(excludes(dns("x.a.test")), dns("*.a.test")));
-  accept("permitted address", under(permits(der(0x87, "7f000000ff000000"))));
-  refuse("other address", under(permits(der(0x87, "0a000000ff000000"))));
-  accept("permitted URI", under(permits(text(0x86, "a.test")), text(0x86, "spiffe://a.test/x")));
-  refuse("other URI", under(permits(text(0x86, "a.test")), text(0x86, "spiffe://b.test/a.test")));
-  accept("permitted mailbox", under(permits(text(0x81, "x@a.test")), text(0x81, "x@a.test")));
-  refuse("other mailbox", under(permits(text(0x81, "x@a.test")), text(0x81, "y@a.test")));
-  refuse("constraint on subjects", under(permits(der(0xa4, nameOf("leaf")))));
-  return { trusted, cases };
+  return [
+    accepted("permitted name", under(permits(dns("a.test")), dns("X.A.test"), dns("a.test"))),
+    refused("name with the same ending", under(permits(dns("a.test")), dns("xa.test"))),
+    refused("only subdomains permitted", under(permits(dns(".a.test")), dns("a.test"))),
+    refused("excluded name", under(excludes(dns("a.test")), dns("x.a.test"))),
+    refused("wildcard for an excluded name", under(excludes(dns("x.a.test")), dns("*.a.test"))),
+    accepted("permitted address", under(permits(der(0x87, "7f000000ff000000")))),
+    refused("other address", under(permits(der(0x87, "0a000000ff000000")))),
+    accepted(
+      "permitted URI",
+      under(permits(text(0x86, "a.test")), text(0x86, "spiffe://a.test/x")),
+    ),
+    refused(
+      "other URI",
+      under(permits(text(0x86, "a.test")), text(0x86, "spiffe://b.test/a.test")),
+    ),
+    accepted("permitted mailbox", under(permits(text(0x81, "x@a.test")), text(0x81, "x@a.test"))),
+    refused("other mailbox", under(permits(text(0x81, "x@a.test")), text(0x81, "y@a.test"))),
+    refused("constraint on subjects", under(permits(der(0xa4, nameOf("leaf"))))),
+  ];
 }

@@ -2,7 +2,7 @@
 import { latin1FromBytes } from "../../base/index.ts";
 import type { LeftOutReason } from "./plan.ts";
 
-export const leaseReasons = ["leased", "expired", "claim"] as const;
+const leaseReasons = ["leased", "expired", "claim"] as const;
 export type LeaseReason = (typeof leaseReasons)[number];
 
 export const isLeaseReason = (reason: LeftOutReason | undefined): reason is LeaseReason =>

@@ -1,9 +1,9 @@
 // The client's one watch. It remembers the next revision, so it can resume at any member.
 import { concatBytes, emptyBytes, encodeUtf8 } from "../../base/index.ts";
-import { SimMember } from "../../../sim/index.ts";
+import type { SimMember } from "../../../sim/index.ts";
 import type { WatchSink, WatchStream } from "../../core/mvcc/watch/index.ts";
 import { decodeEvent, decodeWatchResponse } from "../../core/proto/index.ts";
-import { ClientLink } from "./client-link.ts";
+import type { ClientLink } from "./client-link.ts";
 import { keyVersionOf } from "./member-view.ts";
 import type { WatchView } from "./recording.ts";
 

@@ -23,7 +23,7 @@ const isByDns = ({ domain, serviceName }: DnsConfig): boolean =>
   domain !== "" || serviceName !== "";
 
 /** Without --initial-cluster: this member alone (embed.Config.InitialClusterFromName). */
-export function initialCluster(
+function initialCluster(
   values: FlagValues,
   peerUrls: readonly ListenUrl[],
   isFoundOut: boolean,

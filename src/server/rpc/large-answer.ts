@@ -183,7 +183,7 @@ export function replyBytes(context: RpcContext, call: ServerCall, message: Uint8
 }
 
 /** Answers a call with the result of applying its entry. */
-export function replyOutcome(context: RpcContext, call: ServerCall, outcome: Settled): void {
+function replyOutcome(context: RpcContext, call: ServerCall, outcome: Settled): void {
   if (call.ended) return;
   if (outcome instanceof EtcdError) return call.end(outcome);
   if ("encode" in outcome) {

@@ -36,7 +36,7 @@ export function testServices(
     wrap,
   });
   checks.push(() => {
-    for (const call of [...calls])
+    for (const call of Array.from(calls))
       if (!call.ended) Object.assign(call, { ended: true }).onCancel?.("reset");
     // A lock's clean-up begins when its last write has timed out.
     clock.advance(2 * server.loop.settings.requestTimeoutMs + 1000);

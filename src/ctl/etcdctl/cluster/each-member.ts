@@ -1,7 +1,8 @@
 // Helps commands that ask members one by one: those of `--endpoints`, or all of the cluster.
 import { methods } from "../../../client/wire/index.ts";
 import type { Call } from "../../command-line/index.ts";
-import { Client, clientFor } from "./client.ts";
+import type { Client } from "./client.ts";
+import { clientFor } from "./client.ts";
 import { readSettings, type Settings } from "./settings.ts";
 
 /** A client that is connected to a single member. */

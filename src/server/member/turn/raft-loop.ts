@@ -86,16 +86,12 @@ export class RaftLoop {
     this.settings = deps.settings;
     this.#contact = new QuorumContact(deps.settings.id);
     this.#memory = new MemoryCompaction(deps);
-    const applyGap = (): number => this.#committedIndex - this.#applied.index;
-    const appliedTerm = (): number => this.#applied.term;
-    const wasTransferred = (): boolean =>
-      deps.clock.nowMs() - this.#transferMs < deps.settings.requestTimeoutMs;
     this.#flow = new FlowControl({
       ...deps,
       open: this.#open,
-      applyGap,
-      appliedTerm,
-      wasTransferred,
+      applyGap: () => this.#committedIndex - this.#applied.index,
+      appliedTerm: () => this.#applied.term,
+      wasTransferred: () => deps.clock.nowMs() - this.#transferMs < deps.settings.requestTimeoutMs,
     });
     this.serializableReads = new SerializableReads(this, deps);
     this.meters = new MemberMeters(deps.log, deps.settings.warningApplyMs);

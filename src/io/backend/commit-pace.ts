@@ -1,0 +1,46 @@
+// How many pages a running commit writes in one turn.
+import { batchBytesMax, type CommitSchedule } from "./commit-schedule.ts";
+import type { ReadBuffer } from "./read-buffer.ts";
+
+/** The share of `stepPages` that a step of a small batch uses. */
+const smallStep = 1 / 4;
+/** A commit that falls behind writes one page of 4 KiB for this many incoming bytes. */
+const incomingBytesPerPage = 1024;
+/** A commit is behind once this many bytes have come in. It also caps what one step makes up for. */
+const matchedBytesMax = 2 * 1024 * 1024;
+
+/**
+ * Every page lengthens the turn, so small batches take small steps. Large batches take larger
+ * steps. While the next batch grows large, a step also outruns what came in since the last one.
+ */
+export class CommitPace {
+  readonly #buffer: ReadBuffer;
+  readonly #schedule: CommitSchedule;
+  readonly #stepPages: number;
+  /** Bytes of the open batch for which the running commit needs no more extra pages. */
+  #matchedBytes = 0;
+
+  constructor(buffer: ReadBuffer, schedule: CommitSchedule, stepPages: number) {
+    this.#buffer = buffer;
+    this.#schedule = schedule;
+    this.#stepPages = stepPages;
+  }
+
+  get isBehind(): boolean {
+    return this.#buffer.active.bytes > matchedBytesMax;
+  }
+
+  commitBegan(): void {
+    this.#matchedBytes = matchedBytesMax;
+  }
+
+  nextStepPages(): number {
+    const { active, committing } = this.#buffer;
+    const { bytes = 0, operationCount = 0 } = committing ?? {};
+    const wanted = Math.max(bytes / batchBytesMax, operationCount / this.#schedule.batchLimit);
+    const owedBytes = Math.max(0, Math.min(active.bytes - this.#matchedBytes, matchedBytesMax));
+    this.#matchedBytes += owedBytes;
+    const share = Math.max(smallStep, Math.min(wanted, 1));
+    return Math.ceil(this.#stepPages * share + owedBytes / incomingBytesPerPage);
+  }
+}
