@@ -182,6 +182,26 @@ const scenarios: Record<string, [Series, Record<number, string[]>]> = {
     { 'c quorate_autopilot_waiting,reason="quorum-lost"': "_x10 1x20 stale" },
     { 15: [], 25: ["AutopilotWaits"], 40: [] },
   ],
+  "a rejected file fires, unless a renewal is only half copied": [
+    { "b quorate_rejected_files": "0x4 1 0x14 1x100" },
+    { 6: [], 23: ["RestartWouldFail"] },
+  ],
+  "handshakes that keep failing fire, and a single one does not": [
+    { "b quorate_tls_peer_failures_total": "0x4 1x15 2+10x100" },
+    { 8: [], 11: [], 28: ["PeerHandshakesFail"] },
+  ],
+  "a certificate nears its end": [
+    {
+      'b quorate_tls_expiry_timestamp_seconds,flag="cert-file"':
+        "9000000x9 2000000x9 500000x9 60x90",
+    },
+    {
+      5: [],
+      15: ["CertificateExpiresSoon"],
+      25: ["CertificateExpires"],
+      35: ["CertificateExpires"],
+    },
+  ],
   "a repair waits, and then finishes": [
     {
       'c quorate_repair_stage,stage="found"': "0x9 1x19 0x90",
@@ -235,5 +255,7 @@ test("a member has each of our own metrics that the alerts and the dashboard nam
   const names = new Set([rules, ...queries].join("\n").match(/(?<![\w:])quorate_\w+/g));
   // Only a member that waits has this one. test/long/deploy looks for it.
   names.delete("quorate_autopilot_waiting");
+  // Only a member with TLS has this one. restart.test.ts looks for it.
+  names.delete("quorate_tls_expiry_timestamp_seconds");
   for (const name of names) assert.match(page, new RegExp(`^${name}[ {]`, "m"), name);
 });

@@ -53,8 +53,13 @@ void suite("doctor", { concurrency: 3 }, () => {
         ending.certFile,
       );
       assert.equal(status, 2);
-      assert.ok(out.startsWith(`critical: the certificate of ${peerUrl} has expired`), out);
-      assert.match(out, /^warning: the certificate of \S+ ends in 10 days/m);
+      const subject = kind === "etcd" ? peerUrl : "default's --peer-cert-file";
+      assert.ok(out.startsWith(`critical: the certificate of ${subject} has expired`), out);
+      assert.match(
+        out,
+        /^warning: the certificate of (\S+|default's --cert-file) ends in 10 days/m,
+      );
+      assert.equal(out.includes("only the expiry was checked"), kind === "etcd");
       assert.match(out, /^warning: the certificate in \S+ ends in 10 days/m);
       assert.match(out, /^warning: default runs with --unsafe-no-fsync/m);
     });

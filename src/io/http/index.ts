@@ -32,6 +32,13 @@ export {
   requireEmptyCommonName,
 } from "./tls/client-tls.ts";
 export { checkCipherSuites } from "./tls/cipher-suites.ts";
+export {
+  refusalsByPeers,
+  tlsFileEnds,
+  type TlsFileProblem,
+  unusableTlsFiles,
+} from "./tls/file-check.ts";
+export { PeerFailures } from "./tls/peer-failures.ts";
 export { selfSignedTls } from "./tls/self-signed.ts";
 export { ServerTls } from "./tls/server-tls.ts";
 export type { HandshakeCounts, Rejection } from "./tls/tls-acceptor.ts";

@@ -24,6 +24,8 @@ export interface PeerClientOptions {
   readonly dialTimeoutMs: number;
   /** Called for every new connection, so that renewed certificates apply at once. */
   readonly tls?: ClientTls;
+  /** Learns of each call over TLS that fails. */
+  readonly onTlsError?: ((host: string, error: Error) => void) | undefined;
   /** The local address to dial from (feature gate SetMemberLocalAddr). */
   readonly localAddress?: string;
 }
@@ -59,8 +61,9 @@ export class PeerClient implements PeerDialer {
       ...(this.#options.localAddress !== undefined && { localAddress: this.#options.localAddress }),
       agent: agents.agent(target.isTls),
     };
+    const report = (error: Error): void => this.#options.onTlsError?.(options.host!, error);
     const start = (): ClientRequest =>
-      target.isTls ? nodeHttps().request(options) : httpRequest(options);
+      target.isTls ? nodeHttps().request(options).on("error", report) : httpRequest(options);
     return new NodePeerCall(start, request, events, agents.dialsTo(options));
   }
 

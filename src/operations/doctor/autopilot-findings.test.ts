@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Metrics } from "../metrics/index.ts";
-import { autopilotFindings } from "./examine.ts";
+import { autopilotFindings } from "./autopilot-findings.ts";
 
 const pageOf = (reason: string, what: string): Metrics =>
   new Metrics(`quorate_autopilot_waiting{advice="run it",reason="${reason}",what="${what}"} 1\n`);

@@ -3,8 +3,10 @@ import type { MemberStatus, RaisedAlarm } from "../../client/index.ts";
 import { type EndpointAnswer, nameOf, type SeenMember } from "../members/index.ts";
 import { type Finding, splitAdvice } from "./finding.ts";
 import { answering, followsLeader } from "./observation.ts";
-import type { MemberMetrics } from "./pages.ts";
+import { type MemberMetrics, releaseOf } from "./pages.ts";
 
+const silenceAdvice =
+  "if its machine runs, read its log, and start it; else replace it (docs/recovery.md)";
 const applyGapMax = 5000;
 const fullShare = 0.95;
 const nearlyFullShare = 0.8;
@@ -12,11 +14,14 @@ const freeShare = 0.5;
 const freeBytesMin = 64 * 1024 * 1024;
 
 /** The findings that need no further request. They do not compare the members' data. */
-export const clusterFindings = (members: readonly SeenMember[]): Finding[] => [
+export const clusterFindings = (
+  members: readonly SeenMember[],
+  pages: readonly MemberMetrics[],
+): Finding[] => [
   ...memberFindings(members),
   ...leaderFindings(members),
   ...spaceFindings(members),
-  ...versionFindings(members),
+  ...versionFindings(members, pages),
 ];
 
 /** `causes` has the finding for each silent member whose cause is known. */
@@ -46,6 +51,13 @@ export function memberFindings(
   return found;
 }
 
+export const notServing = (member: string): Finding => ({
+  severity: "critical",
+  member,
+  what: "runs, but does not serve",
+  advice: "see the other findings and its log",
+});
+
 function silenceFinding({ member }: SeenMember): Finding {
   const name = nameOf(member);
   if (member.name === "") {
@@ -57,7 +69,7 @@ function silenceFinding({ member }: SeenMember): Finding {
     return { severity: "note", member: name, what: "is the learner of `quorate trial`", advice };
   }
   if (member.clientUrls.length > 0) {
-    const advice = "start it, or replace it: it may not come back";
+    const advice = silenceAdvice;
     const severity = member.isLearner ? "warning" : "critical";
     return { severity, member: name, what: "does not answer", advice };
   }
@@ -196,11 +208,18 @@ const alarmFindings = (members: readonly SeenMember[], alarms: readonly RaisedAl
         };
   });
 
-export function versionFindings(members: readonly SeenMember[]): Finding[] {
-  const versions = new Set(members.flatMap(({ status }) => status?.version ?? []));
-  if (versions.size <= 1) return [];
-  const what = `members run different versions: ${[...versions].toSorted().join(", ")}`;
-  return [{ severity: "warning", what, advice: "finish the upgrade" }];
+/** Several releases of Quorate report one version of etcd. */
+export function versionFindings(
+  members: readonly SeenMember[],
+  pages: readonly MemberMetrics[],
+): Finding[] {
+  const ofEtcd = members.flatMap(({ status }) => status?.version ?? []);
+  const ofQuorate = pages.flatMap((page) => releaseOf(page) ?? []);
+  return [ofEtcd, ofQuorate].flatMap((all): Finding[] => {
+    const versions = [...new Set(all)].toSorted();
+    const what = `members run different versions: ${versions.join(", ")}`;
+    return versions.length > 1 ? [{ severity: "warning", what, advice: "finish the upgrade" }] : [];
+  });
 }
 
 function sizeFindings(member: string, status: MemberStatus): Finding[] {
@@ -272,7 +291,7 @@ export function quorumFindings(
           severity: "critical",
           member,
           what: `does not answer: ${page}`,
-          advice: "start it, or replace it: it may not come back",
+          advice: silenceAdvice,
         },
       ];
     const [index, revision, isLearner] = [

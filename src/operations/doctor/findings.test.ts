@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Metrics } from "../metrics/index.ts";
-import { flagFindings } from "./flag-findings.ts";
+import { versionFindings } from "./cluster-findings.ts";
+import { flagFindings, flagsOutcome } from "./flag-findings.ts";
 import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
 
 const histogram = (name: string, seconds: number, count = 1000): string =>
@@ -15,9 +16,19 @@ const ofAnswer = (text: string, clockMs?: number): string[] => {
 };
 
 const ofFlags = (line: string, metrics = ""): string[] =>
-  flagFindings([{ name: "m", commandLine: line.split(" "), metrics: new Metrics(metrics) }]).map(
-    ({ what }) => what,
-  );
+  flagsOutcome(
+    [["m", { commandLine: line.split(" ") }]],
+    [
+      {
+        name: "m",
+        isLeader: true,
+        metrics: new Metrics(metrics),
+        clockMs: 0,
+        askedMs: 0,
+        answeredMs: 0,
+      },
+    ],
+  ).findings.flatMap(({ what, isUnchecked }) => (isUnchecked ? [] : what));
 
 test("a wrong clock is found, and a slow answer is not taken for one", () => {
   assert.deepEqual(ofAnswer("", 100_000), []);
@@ -111,4 +122,17 @@ test("a disk is nearly full when a copy of the database no longer fits", () => {
     return freeSpaceOf([page]).findings.map(({ severity }) => severity);
   };
   assert.deepEqual([2e9, 1e9, 2e6].map(found), [[], ["warning"], ["critical"]]);
+});
+
+test("releases of Quorate that report one version of etcd are told apart", () => {
+  const found = (...texts: string[]): string[] => {
+    const rest = { name: "m", isLeader: false, clockMs: 0, askedMs: 0, answeredMs: 0 };
+    const pages = texts.map((text) => ({ ...rest, metrics: new Metrics(text) }));
+    return versionFindings([], pages).map(({ what }) => what);
+  };
+  const current = 'quorate_build_info{commit="a",version="0.3.0"} 1';
+  assert.deepEqual(found(current, current, "etcd_server_has_leader 1"), []);
+  assert.deepEqual(found(current, 'quorate_alarms{alarm="NOSPACE"} 0'), [
+    "members run different versions: Quorate 0.3.0, Quorate before 0.3.0",
+  ]);
 });

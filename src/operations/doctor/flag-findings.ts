@@ -1,15 +1,14 @@
-// Flags that cause trouble. /debug/vars shows a member's command line, but not its environment or its
-// configuration file, so a flag that is absent is never taken as proof.
+// Flags that cause trouble. Go's etcd shows its command line, but not its environment or its configuration
+// file, so there a flag that is absent is never taken as proof.
 import type { ClusterAccess } from "../connection/index.ts";
 import { nameOf } from "../members/index.ts";
 import { Metrics } from "../metrics/index.ts";
 import { type Finding, type Outcome, unchecked } from "./finding.ts";
 import type { AnsweringMember } from "./observation.ts";
-import { type MemberMetrics, readCommandLine } from "./pages.ts";
+import { type MemberMetrics, readVariables, type Variables } from "./pages.ts";
 
-interface ConfiguredMember {
+interface ConfiguredMember extends Variables {
   readonly name: string;
-  readonly commandLine: readonly string[];
   readonly metrics: Metrics;
 }
 
@@ -17,7 +16,7 @@ type Flags = ReadonlyMap<string, string>;
 
 const isOn = (value: string): boolean => /^(?:1|t|true)$/i.test(value);
 
-const listOf = (members: readonly { name: string }[]): string =>
+export const listOf = (members: readonly { name: string }[]): string =>
   members
     .map(({ name }) => name)
     .toSorted()
@@ -27,51 +26,80 @@ type Risk = readonly [flag: string, applies: (value: string) => boolean, effect:
 
 const risks: readonly Risk[] = [
   ["unsafe-no-fsync", isOn, "a power cut loses acknowledged writes"],
-  ["force-new-cluster", isOn, "its next start removes all other members"],
   ["pre-vote", (value) => !isOn(value), "it can depose a healthy leader after a partition"],
   ["strict-reconfig-check", (value) => !isOn(value), "a membership change can cost the quorum"],
   ["max-wals", (value) => value === "0", "old logs fill the disk"],
   ["quota-backend-bytes", (value) => Number(value) < 0, "the database can fill the disk"],
 ];
 
+const removeAdvice = "remove the flag, or its ETCD_* variable, and restart the member";
+
 const sharedFlags = ["heartbeat-interval", "election-timeout", "max-request-bytes", "max-txn-ops"];
 /** With a longer election timeout, each failover stops writes for too long. */
 const advisedElectionMsMax = 5000;
 const longHistory = 1_000_000;
 
-export async function checkFlags(
+type FlagAnswer = readonly [name: string, variables: Variables | string];
+
+export const readAllFlags = (
   members: readonly AnsweringMember[],
-  pages: readonly MemberMetrics[],
   access: ClusterAccess,
-): Promise<Outcome> {
+): Promise<FlagAnswer[]> =>
+  Promise.all(
+    members.map(
+      async ({ member, endpoint }) =>
+        [nameOf(member), await readVariables(endpoint, access)] as const,
+    ),
+  );
+
+/** `ofRestart` has those of the findings that concern a member's next start. */
+export function flagsOutcome(
+  answers: readonly FlagAnswer[],
+  pages: readonly MemberMetrics[],
+): Outcome & { readonly ofRestart: readonly Finding[] } {
   const configured: ConfiguredMember[] = [];
   const unknown: Finding[] = [];
-  const lines = await Promise.all(members.map(({ endpoint }) => readCommandLine(endpoint, access)));
-  for (const [at, commandLine] of lines.entries()) {
-    const name = nameOf(members[at]!.member);
-    if (typeof commandLine === "string") {
-      unknown.push(
-        unchecked(`the flags of ${name} are unknown: ${commandLine}`, "check them yourself"),
-      );
-      continue;
-    }
+  for (const [name, variables] of answers) {
     const metrics = pages.find((page) => page.name === name)?.metrics ?? new Metrics("");
-    configured.push({ name, commandLine, metrics });
+    if (typeof variables !== "string") configured.push({ name, metrics, ...variables });
+    else
+      unknown.push(
+        unchecked(`the flags of ${name} are unknown: ${variables}`, "check them yourself"),
+      );
   }
-  const hidden = configured.filter(({ commandLine }) => flagsOf(commandLine).size === 0);
+  const hidden = configured.filter((member) => flagsOf(member).size === 0);
   if (hidden.length > 0) {
     const what = `the settings of ${listOf(hidden)} are not on the command line, so they were not checked`;
     const advice = "compare their ETCD_* variables or configuration files yourself";
     unknown.push(unchecked(what, advice, "note"));
   }
+  const whole = listOf(configured.filter(({ settings }) => settings !== undefined));
+  const partial = listOf(configured.filter(({ settings }) => settings === undefined));
+  const details = [
+    whole && `effective settings of ${whole}`,
+    partial && `command lines of ${partial}, not their variables`,
+  ];
+  const ofRestart = configured.flatMap(forceFindings);
   return {
-    detail: `command lines of ${listOf(configured) || "no member"}; not their variables`,
-    findings: [...flagFindings(configured), ...unknown],
+    detail: details.filter(Boolean).join("; "),
+    findings: [...ofRestart, ...flagFindings(configured), ...unknown],
+    ofRestart,
   };
 }
 
+function forceFindings(member: ConfiguredMember): Finding[] {
+  const value = flagsOf(member).get("force-new-cluster") ?? "";
+  if (!isOn(value)) return [];
+  const effect =
+    member.metrics.value("quorate_autopilot_changes_total") === undefined
+      ? "its next start removes all other members"
+      : "the autopilot obeys it only once, so it would not help after the next loss";
+  const what = `runs with --force-new-cluster=${value}: ${effect}`;
+  return [{ severity: "warning", member: member.name, what, advice: removeAdvice }];
+}
+
 export function flagFindings(members: readonly ConfiguredMember[]): Finding[] {
-  const all = members.map((member) => ({ ...member, flags: flagsOf(member.commandLine) }));
+  const all = members.map((member) => ({ ...member, flags: flagsOf(member) }));
   return [
     ...all.flatMap(({ name, flags }) => riskFindings(name, flags)),
     ...timeoutFindings(all),
@@ -86,7 +114,8 @@ export function flagFindings(members: readonly ConfiguredMember[]): Finding[] {
   ];
 }
 
-function flagsOf(commandLine: readonly string[]): Flags {
+function flagsOf({ commandLine, settings }: Variables): Flags {
+  if (settings !== undefined) return settings;
   const flags = new Map<string, string>();
   for (const [at, word] of commandLine.entries()) {
     const [, name, value] = /^--?([a-z][\w-]*)(?:=(.*))?$/.exec(word) ?? [];
@@ -102,7 +131,7 @@ const riskFindings = (member: string, flags: Flags): Finding[] =>
     const value = flags.get(flag);
     if (value === undefined || !applies(value)) return [];
     const what = `runs with --${flag}=${value}: ${effect}`;
-    return { severity: "warning", member, what, advice: "remove the flag and restart it" };
+    return { severity: "warning", member, what, advice: removeAdvice };
   });
 
 /** etcd's tuning guide asks for an election timeout of ten round trips. All members share one value. */

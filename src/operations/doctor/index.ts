@@ -1,7 +1,8 @@
 // operations/doctor: examines a cluster, ours or Go's, and says what to do. It changes nothing and needs
 // no quorum. Its report lists every check, and a check that could not run is a finding.
-export { checkAutopilot, examine } from "./examine.ts";
+export { autopilotOf, checkAutopilot } from "./autopilot-findings.ts";
+export { examine } from "./examine.ts";
 export { alarmsOf, clusterFindings } from "./cluster-findings.ts";
 export type { Finding } from "./finding.ts";
-export { readCommandLine } from "./pages.ts";
+export { readCommandLine, readMetrics, releaseOf } from "./pages.ts";
 export { type Check, checkNames, type CheckName, type Report } from "./report.ts";

@@ -134,6 +134,9 @@ const nearlyFull = 0.9;
 const fillOf = ({ keys, keysMax = 0, bytes, bytesMax = 0 }: PrefixQuota): number =>
   Math.max(keysMax > 0 ? keys / keysMax : 0, bytesMax > 0 ? bytes / bytesMax : 0);
 
+export const limitsFileFindings = (page: MemberMetrics): Finding[] =>
+  page.metrics.value("quorate_limits_file_rejected") === 1 ? [rejectedFile(page)] : [];
+
 const rejectedFile = ({ name }: MemberMetrics): Finding => ({
   severity: "warning",
   member: name,
@@ -145,14 +148,12 @@ const rejectedFile = ({ name }: MemberMetrics): Finding => ({
 export async function checkTraffic(
   etcd: Etcd,
   members: readonly SeenMember[],
-  pages: readonly MemberMetrics[],
+  ofLimitsFiles: readonly Finding[],
 ): Promise<Outcome> {
   const answers = await trafficOfMembers(etcd, members, { limit: 1 });
   const asked = answers.filter(({ problem }) => problem !== "unsupported");
   if (asked.length === 0) return notApplicable("no member records traffic");
-  const findings = pages
-    .filter(({ metrics }) => metrics.value("quorate_limits_file_rejected") === 1)
-    .map(rejectedFile);
+  const findings = [...ofLimitsFiles];
   const byPrefix = new Map<string, Finding>();
   for (const answer of asked) {
     const { member } = answer;

@@ -1,5 +1,5 @@
 // Reads /metrics and /debug/vars of a member, for the checks that its status cannot answer.
-import { errorText } from "../../base/index.ts";
+import { errorText, escapeForTerminal } from "../../base/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import { fetchMetrics, fetchPage, type MetricsPage, pageOptions, urlOf } from "../metrics/index.ts";
 
@@ -30,11 +30,33 @@ export async function readMetrics(
   }
 }
 
+/** Such as "Quorate 0.3.0". Undefined for Go's etcd. */
+export function releaseOf({ metrics }: MemberMetrics): string | undefined {
+  const version = metrics.labelsOf("quorate_build_info")[0]?.["version"];
+  if (version !== undefined) return `Quorate ${escapeForTerminal(version)}`;
+  return metrics.value("quorate_alarms") === undefined ? undefined : "Quorate before 0.3.0";
+}
+
+export interface Variables {
+  readonly commandLine: readonly string[];
+  /** Every flag's effective value. Go's etcd and earlier releases do not report them. */
+  readonly settings?: ReadonlyMap<string, string> | undefined;
+}
+
 /** The member's command line, or the reason why there is none. */
 export async function readCommandLine(
   endpoint: string,
   access: ClusterAccess,
-): Promise<string[] | string> {
+): Promise<readonly string[] | string> {
+  const variables = await readVariables(endpoint, access);
+  return typeof variables === "string" ? variables : variables.commandLine;
+}
+
+/** What /debug/vars shows, or the reason why it shows nothing. */
+export async function readVariables(
+  endpoint: string,
+  access: ClusterAccess,
+): Promise<Variables | string> {
   try {
     const { status, text } = await fetchPage(
       urlOf(endpoint, access),
@@ -42,8 +64,15 @@ export async function readCommandLine(
       pageOptions(access),
     );
     if (status !== 200) return `/debug/vars answers with status ${status}`;
-    const { cmdline } = JSON.parse(text) as { cmdline?: unknown };
-    return Array.isArray(cmdline) ? cmdline.map(String) : "/debug/vars has no command line";
+    const { cmdline, "quorate.settings": settings } = JSON.parse(text) as Record<string, unknown>;
+    if (!Array.isArray(cmdline)) return "/debug/vars has no command line";
+    const entries = Object.entries(settings ?? {}).map(
+      ([name, value]) => [name, String(value)] as const,
+    );
+    return {
+      commandLine: cmdline.map(String),
+      settings: entries.length === 0 ? undefined : new Map(entries),
+    };
   } catch (error) {
     return errorText(error);
   }

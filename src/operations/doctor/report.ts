@@ -17,6 +17,7 @@ export const checkNames = [
   "autopilot",
   "backup",
   "backup-store",
+  "restart",
 ] as const;
 export type CheckName = (typeof checkNames)[number];
 

@@ -116,11 +116,19 @@ const kindOf = (value: unknown): string =>
 
 /** Reads the file; throws UsageError with exit code 1 and Go's text. */
 export const readConfigFile = async (path: string): Promise<FlagValues> =>
-  readConfigText(read(path));
+  (await configFileReader(path))();
+
+/** Returns a function that reads the file as it is then. */
+export async function configFileReader(path: string): Promise<() => FlagValues> {
+  const parse = await loadParser();
+  return () => valuesOf(parse(read(path)));
+}
 
 /** Reads a configuration from a file's text. */
-export async function readConfigText(text: string): Promise<FlagValues> {
-  const root = await parsed(text);
+export const readConfigText = async (text: string): Promise<FlagValues> =>
+  valuesOf((await loadParser())(text));
+
+function valuesOf(root: unknown): FlagValues {
   if (typeof root !== "object" || root === null || Array.isArray(root)) {
     if (root === null) return new FileValues().values;
     throw unmarshalError(`${kindOf(root)} into Go value of type embed.configYAML`);
@@ -277,9 +285,9 @@ function read(path: string): string {
 }
 
 /** Loads the YAML parser only when a file is given. */
-async function parsed(text: string): Promise<unknown> {
+async function loadParser(): Promise<(text: string) => unknown> {
   const { yamlValue } = await import("./yaml-document.ts");
-  return converted(() => yamlValue(text));
+  return (text) => converted(() => yamlValue(text));
 }
 
 function converted<Value>(convert: () => Value): Value {

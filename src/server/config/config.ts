@@ -108,6 +108,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig {
     readonly compactHashCheckMs: number;
     readonly downgradeCheckMs: number;
   };
+  /** Every flag's value, whether from the command line, a variable, a file or the default. */
+  readonly settings: ReadonlyMap<string, string>;
   /** Flags given explicitly, for warnings. */
   readonly given: ReadonlySet<string>;
 }

@@ -3,7 +3,7 @@
 export type { Config } from "./config.ts";
 export { configFrom } from "./read-config.ts";
 export { discovers, type DiscoveryConfig } from "./config-discovery.ts";
-export { readConfigFile, readConfigText } from "./config-file.ts";
+export { configFileReader, readConfigFile, readConfigText } from "./config-file.ts";
 export { type FeatureGates, type GateName, gateStage } from "./feature-gates.ts";
 export { type FlagKind, flagTable } from "./flag-table.ts";
 export { type FlagValues, parseFlags, ShadowedVariable, successors, UsageError } from "./flags.ts";

@@ -147,6 +147,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     cors: corsOf(text("cors"), values),
     hostWhitelist: [...new Set(text("host-whitelist").split(","))].toSorted(),
     ...readLog(text),
+    settings: values.text,
     given: values.given,
   };
 }

@@ -32,6 +32,8 @@ export async function embeddedConfig(flags: Flags, embedder: Embedder): Promise<
   const values = path === "" ? line : await readConfigFile(path);
   const [text, given] = [new Map(values.text), new Set([...values.given, ...line.given])];
   for (const name of line.given) text.set(name, line.text.get(name)!);
+  // The file alone does not decide the next start, so the member must not check it again.
+  text.set("config-file", "");
   for (const [name, value] of Object.entries(embedder.defaults ?? {}))
     if (!given.has(name)) text.set(name, value);
   for (const name of [...idleFlags, ...(embedder.ignores ?? [])]) {

@@ -142,7 +142,8 @@ async function readConfig(values: FlagValues, log: Log): Promise<Config | undefi
   try {
     const path = values.text.get("config-file") ?? "";
     if (path === "") return configFrom(values);
-    return configFrom(await readConfigFile(path));
+    const file = await readConfigFile(path);
+    return configFrom({ ...file, text: new Map(file.text).set("config-file", path) });
   } catch (error) {
     return refuse(error, log);
   }

@@ -6,6 +6,8 @@ import type { Handler } from "./reply.ts";
 /** What the process knows and the member does not. */
 export interface ProcessVariables {
   readonly commandLine: readonly string[];
+  /** Every flag's effective value, without secrets. */
+  readonly settings: Readonly<Record<string, string>>;
   fileLimit(): number;
   /** Under the names of Go's runtime.MemStats. */
   memory(): Readonly<Record<string, number>>;
@@ -18,6 +20,7 @@ export const debugVars =
       `"cmdline": ${JSON.stringify(variables.commandLine)}`,
       `"file_descriptor_limit": ${variables.fileLimit()}`,
       `"memstats": ${JSON.stringify(variables.memory())}`,
+      `"quorate.settings": ${JSON.stringify(variables.settings)}`,
       `"raft.status": ${raftStatus(member)}`,
     ];
     response.setHeader("Content-Type", "application/json; charset=utf-8");

@@ -40,7 +40,12 @@ const counts = new HealthCounts();
 const options: HttpOptions = {
   health: counts,
   metrics: (_request, response) => void response.end("metrics"),
-  variables: { commandLine: ["etcd"], fileLimit: () => 1024, memory: () => ({ Alloc: 5 }) },
+  variables: {
+    commandLine: ["etcd"],
+    settings: {},
+    fileLimit: () => 1024,
+    memory: () => ({ Alloc: 5 }),
+  },
 };
 
 const leaderless = (): TestServer => testServer({}, { peerIds: [testMemberId, 2n, 3n] });

@@ -10,4 +10,5 @@ export { NetworkMeters } from "./network-metrics.ts";
 export { addProcessMetrics } from "./process-metrics.ts";
 export { MetricsRegistry } from "./registry.ts";
 export { addRepairMetrics } from "./own-metrics.ts";
+export { addRestartMetrics, type FileProblem, type StartFiles } from "./restart-metrics.ts";
 export { DiskMeters, feedServer } from "./server-metrics.ts";

@@ -121,6 +121,36 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} was damaged and has repaired itself."
           description: Check its disk. Its log names the damage.
+      - alert: QuorateRestartWouldFail
+        expr: quorate_rejected_files > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} runs, but would not come back after a restart."
+          description: Restart no member. Run quorate doctor, which names the certificate or other file.
+      - alert: QuoratePeerHandshakesFail
+        expr: increase(quorate_tls_peer_failures_total[3m]) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} and a peer refuse each other's certificates."
+          description: Open connections hide this until a restart. Run quorate doctor.
+      - alert: QuorateCertificateExpiresSoon
+        expr: 7 <= (quorate_tls_expiry_timestamp_seconds - time()) / 86400 < 30
+        labels:
+          severity: warning
+        annotations:
+          summary: "The --{{ $labels.flag }} of {{ $labels.instance }} expires within 30 days."
+          description: Renew it. See docs/production.md.
+      - alert: QuorateCertificateExpires
+        expr: (quorate_tls_expiry_timestamp_seconds - time()) / 86400 < 7
+        labels:
+          severity: critical
+        annotations:
+          summary: "The --{{ $labels.flag }} of {{ $labels.instance }} expires within 7 days, or has expired."
+          description: Renew it. See docs/production.md.
       - alert: QuorateAutopilotWaits
         expr: max by (job, reason) (quorate_autopilot_waiting) > 0
         for: 10m

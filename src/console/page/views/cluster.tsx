@@ -113,7 +113,7 @@ function MemberCard(member: Member & { isAlone: boolean }) {
     Clients: member.clientUrls.join(" "),
     Peers: member.peerUrls.join(" "),
     ...(status && {
-      Server: member.implementation,
+      Server: member.release ?? member.implementation,
       Version: status.version,
       Raft: `term ${status.raftTerm}, index ${status.raftIndex}`,
       Size: `${humanSize(status.databaseBytes)} of ${humanSize(status.databaseBytesMax)}`,

@@ -9,10 +9,13 @@ import {
 } from "../../../client/index.ts";
 import {
   alarmsOf,
+  autopilotOf,
   checkAutopilot,
   checkNames,
   clusterFindings,
   examine,
+  readMetrics,
+  releaseOf,
 } from "../../../operations/doctor/index.ts";
 import { nameOf, type SeenMember, seenMembers } from "../../../operations/members/index.ts";
 import { storedSizes } from "../../../operations/sizes/index.ts";
@@ -54,10 +57,18 @@ export async function cluster({ etcd, access }: Context) {
       (error.code === Code.Unavailable || error.code === Code.DeadlineExceeded);
     if (!isUnanswered) throw error;
     // Members that wait for a quorum answer no call, but their metrics say why.
-    const [wait] = (await checkAutopilot([], etcd.endpoints, access)).findings;
+    const [wait] = (await checkAutopilot(etcd.endpoints, access)).findings;
     throw wait === undefined ? error : new Error(`${wait.what}: ${wait.advice}`);
   });
   const implementations = await Promise.all(seen.map((each) => implementationOf(etcd, each)));
+  const read = await Promise.all(
+    seen.map(async ({ member, endpoint, isLeader }, at) => {
+      if (implementations[at] !== "Quorate") return undefined;
+      const page = await readMetrics({ name: nameOf(member), isLeader }, endpoint!, access);
+      return typeof page === "string" ? undefined : page;
+    }),
+  );
+  const pages = read.filter((page) => page !== undefined);
   const members = seen
     .map(({ member, status, isLeader }, at) => ({
       ...member,
@@ -65,6 +76,7 @@ export async function cluster({ etcd, access }: Context) {
       name: nameOf(member),
       isLeader,
       implementation: implementations[at]!,
+      release: read[at] && releaseOf(read[at]),
       status: status && statusOf(status),
     }))
     .toSorted((a, b) => a.name.localeCompare(b.name));
@@ -73,10 +85,7 @@ export async function cluster({ etcd, access }: Context) {
     return { id, alarm, name: members.find((member) => member.id === id)?.name ?? id };
   });
   const revision = Math.max(...seen.map(({ status }) => status?.revision ?? 0));
-  const ours = seen.flatMap(({ endpoint }, at) =>
-    implementations[at] === "Quorate" ? endpoint! : [],
-  );
-  const findings = [...clusterFindings(seen), ...(await checkAutopilot([], ours, access)).findings];
+  const findings = [...clusterFindings(seen, pages), ...autopilotOf(pages).findings];
   return { endpoints: etcd.endpoints, revision, members, alarms, findings };
 }
 

@@ -1,7 +1,12 @@
 // Assembles a running server's metrics: the registry and its meters.
 import { bytesFromLatin1, decodeUtf8, id64Hex } from "../../../base/index.ts";
 import type { GrpcStats, MethodCounts, ServerCall } from "../../../io/grpc/index.ts";
-import { type Log, redactArguments, type StallMonitor } from "../../../io/host/index.ts";
+import {
+  type Log,
+  redactArguments,
+  redactValue,
+  type StallMonitor,
+} from "../../../io/host/index.ts";
 import { nodeClock, nodeHost, nodeProcessStats } from "../../../io/host/node/index.ts";
 import type { RequestListener } from "../../../io/http/index.ts";
 import type { Autopilot } from "../../autopilot/index.ts";
@@ -14,6 +19,7 @@ import {
   addHandshakeMetrics,
   addProcessMetrics,
   addRepairMetrics,
+  addRestartMetrics,
   addStorageMetrics,
   DiskMeters,
   etcdFamilies,
@@ -44,12 +50,13 @@ export class ServerMetrics {
   constructor(
     config: Config,
     log: Log,
-    { handshakes }: ListenContext,
+    { handshakes, peerFailures, startFiles }: ListenContext,
     healer: Pick<Healer, "status">,
     autopilot?: Pick<Autopilot, "status">,
   ) {
     const { registry } = this;
     addHandshakeMetrics(registry, handshakes);
+    addRestartMetrics(registry, startFiles, peerFailures);
     addRepairMetrics(registry, () => healer.status);
     if (autopilot !== undefined) addAutopilotMetrics(registry, () => autopilot.status);
     this.#gates = config.gates;
@@ -64,6 +71,9 @@ export class ServerMetrics {
     this.listener = metricsListener(registry, scrapes, log);
     this.variables = {
       commandLine: redactArguments(process.argv.slice(1)),
+      settings: Object.fromEntries(
+        Array.from(config.settings, ([name, value]) => [name, redactValue(name, value)]),
+      ),
       fileLimit: () => stats().fileLimit,
       memory: () => {
         const { heapUsedBytes, heapBytes, residentBytes, allocatedBytes, externalBytes } = stats();

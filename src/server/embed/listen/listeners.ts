@@ -10,6 +10,7 @@ import {
   type ListenAddress,
   Mux,
   type MuxOptions,
+  PeerFailures,
   peerListener,
   type PeerRequest,
   type PeerResponse,
@@ -26,6 +27,7 @@ import { peerHttp } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { asksForWebSocket } from "./client-http.ts";
 import type { Config, ListenUrl } from "../../config/index.ts";
+import { watchStartFiles } from "../features/start-files.ts";
 import type { ListenContext } from "./listen-context.ts";
 import { logRejected, prepareSecurity, tlsOf } from "./security.ts";
 import type { Serving } from "./serving.ts";
@@ -42,7 +44,10 @@ export type Interceptor = (...exchange: Parameters<RequestListener>) => boolean;
 export async function listenContext(config: Config, log: Log): Promise<ListenContext> {
   const none = (): HandshakeCounts => ({ completed: 0, failed: 0, crowdedOut: 0 });
   const handshakes = { client: none(), peer: none(), metrics: none() };
-  return { config, log, security: await prepareSecurity(config, log), handshakes };
+  const security = await prepareSecurity(config, log);
+  const peerFailures = new PeerFailures(() => nodeClock.nowMs());
+  const startFiles = await watchStartFiles(config, security, peerFailures);
+  return { config, log, security, handshakes, peerFailures, startFiles };
 }
 
 export interface PeerListeners extends Listeners {
@@ -61,7 +66,7 @@ const peerLimits = {
 
 /** Opens the peer addresses: before the member starts, so that a port in use is known at once. */
 export async function listenForPeers(
-  { config, security, log, handshakes }: ListenContext,
+  { config, security, log, handshakes, peerFailures }: ListenContext,
   member: () => EtcdMember | undefined,
   intercept?: Interceptor,
 ): Promise<PeerListeners> {
@@ -74,7 +79,10 @@ export async function listenForPeers(
       ...(tls && { tls }),
       limits: peerLimits,
       handshakes: handshakes.peer,
-      onRejected: (rejection) => logRejected(log, "peer", rejection),
+      onRejected: (rejection) => {
+        peerFailures.noteRejection(rejection);
+        logRejected(log, "peer", rejection);
+      },
       onHttp1: (request, response) => {
         if (intercept?.(request, response) === true) return;
         const running = member();

@@ -1,13 +1,17 @@
 // The part of a start before the member opens its files: a repair, and the autopilot's wait for a cluster.
 import { join } from "node:path";
 import { id64Hex } from "../../../base/index.ts";
-import type { Log } from "../../../io/host/index.ts";
 import type { RequestListener } from "../../../io/http/index.ts";
 import { type Admission, Autopilot, drainPath, reportPath } from "../../autopilot/index.ts";
 import { RemovedError } from "../../healing/index.ts";
 import { isProbeUrl, repairingHttp } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
-import { addAutopilotMetrics, metricsListener, MetricsRegistry } from "../../metrics/index.ts";
+import {
+  addAutopilotMetrics,
+  addRestartMetrics,
+  metricsListener,
+  MetricsRegistry,
+} from "../../metrics/index.ts";
 import type { ListenContext } from "../listen/listen-context.ts";
 import type { ClientDrain } from "../stop/client-drain.ts";
 import { type LinkDeps, type PeerLink, sha1, walDirectoryOf } from "./cluster.ts";
@@ -64,7 +68,7 @@ export async function awaitCluster(
   const peers = run.owned(
     await listenForPeers(listening, member, autopilotRoutes(autopilot, { member, drain })),
   );
-  const probes = waitingProbes(autopilot, log);
+  const probes = waitingProbes(autopilot, listening);
   const admission = await servingProbes<Admission | undefined>(run, listening, probes, (done) =>
     autopilot.awaitAdmission(done),
   );
@@ -122,9 +126,11 @@ const autopilotRoutes =
     return true;
   };
 
-function waitingProbes(autopilot: Autopilot, log: Log): RequestListener {
+function waitingProbes(autopilot: Autopilot, listening: ListenContext): RequestListener {
+  const { log, startFiles, peerFailures } = listening;
   const registry = new MetricsRegistry();
   addAutopilotMetrics(registry, () => autopilot.status);
+  addRestartMetrics(registry, startFiles, peerFailures);
   const reason = (): string => autopilot.status.waits[0]?.what ?? "this member is starting";
   return repairingHttp(metricsListener(registry, { ok: 0, failed: 0 }, log), reason);
 }

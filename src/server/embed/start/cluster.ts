@@ -50,17 +50,18 @@ export interface LinkDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly dialer?: ((dialer: PeerDialer) => PeerDialer) | undefined;
+  readonly onTlsError?: (host: string, error: Error) => void;
 }
 
 export function peerLink(
   config: Config,
   tls: ClientTls,
-  { clock, log, dialer: between }: LinkDeps,
+  { clock, log, dialer: between, onTlsError }: LinkDeps,
 ): PeerLink {
   const localAddress = localAddressOf(config, log);
   // etcd waits one second plus the election timeout.
   const dialTimeoutMs = 1000 + config.electionMs;
-  const options = { dialTimeoutMs, tls, ...(localAddress && { localAddress }) };
+  const options = { dialTimeoutMs, tls, onTlsError, ...(localAddress && { localAddress }) };
   // Separate connection pools keep raft's messages from waiting behind lease renewals.
   const client = (): PeerDialer => {
     const made = new PeerClient(options);

@@ -27,10 +27,12 @@ const noSnapshots = {
 /** A link to the other members that is closed with the run. */
 export function linkOfRun(
   run: MemberRun,
-  { config, security, log }: ListenContext,
+  { config, security, log, peerFailures }: ListenContext,
   dialer: LinkDeps["dialer"],
 ): PeerLink {
-  const link = peerLink(config, clientTls(security.peer, log), { ...run.host, log, dialer });
+  const onTlsError = (host: string, error: Error): void => peerFailures.noteDial(host, error);
+  const deps = { ...run.host, log, dialer, onTlsError };
+  const link = peerLink(config, clientTls(security.peer, log), deps);
   run.owned(link.dialer);
   return link;
 }

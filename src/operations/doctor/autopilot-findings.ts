@@ -1,0 +1,45 @@
+// Reports what the autopilot waits for (docs/autopilot.md), from the metrics of Quorate's members.
+import { escapeForTerminal } from "../../base/index.ts";
+import type { ClusterAccess } from "../connection/index.ts";
+import type { Metrics } from "../metrics/index.ts";
+import { type Finding, notApplicable, type Outcome, type Severity } from "./finding.ts";
+import { type MemberMetrics, readMetrics } from "./pages.ts";
+
+const severities = new Map<string | undefined, Severity>([
+  ["quorum-lost", "critical"],
+  ["no-quorum", "critical"],
+  ["conflict", "critical"],
+  ["catching-up", "note"],
+]);
+
+/** Several members often wait for the same thing. It is listed once. */
+export function autopilotFindings(pages: readonly Metrics[]): Finding[] {
+  const waits = pages.flatMap((page) => page.labelsOf("quorate_autopilot_waiting"));
+  const findings = waits.map(({ reason, what = "", advice = "" }) => ({
+    severity: severities.get(reason) ?? "warning",
+    what: `the autopilot waits: ${escapeForTerminal(what)}`,
+    advice: escapeForTerminal(advice),
+  }));
+  return [...new Map(findings.map((finding) => [finding.what, finding])).values()];
+}
+
+/** A member that waits gives no status, but serves its metrics. */
+export async function checkAutopilot(
+  endpoints: readonly string[],
+  access: ClusterAccess,
+): Promise<Outcome> {
+  const read = [...new Set(endpoints)].map((endpoint) =>
+    readMetrics({ name: escapeForTerminal(endpoint), isLeader: false }, endpoint, access),
+  );
+  return autopilotOf((await Promise.all(read)).filter((page) => typeof page !== "string"));
+}
+
+export function autopilotOf(pages: readonly MemberMetrics[]): Outcome {
+  const piloted = pages.filter(
+    ({ metrics }) => metrics.value("quorate_autopilot_changes_total") !== undefined,
+  );
+  if (piloted.length === 0) return notApplicable("no member reports an autopilot");
+  const names = piloted.map(({ name }) => name).toSorted();
+  const findings = autopilotFindings(piloted.map(({ metrics }) => metrics));
+  return { detail: names.join(", "), findings };
+}

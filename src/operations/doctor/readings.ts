@@ -1,0 +1,90 @@
+// Reads the members' plain pages once, and makes the findings that several checks share.
+import { escapeForTerminal } from "../../base/index.ts";
+import type { ClusterAccess } from "../connection/index.ts";
+import { type EndpointAnswer, nameOf, type SeenMember } from "../members/index.ts";
+import { notServing } from "./cluster-findings.ts";
+import { type Finding, unchecked } from "./finding.ts";
+import { flagsOutcome, readAllFlags } from "./flag-findings.ts";
+import { freeSpaceOf, limitsFileFindings, repairUnderWay } from "./member-findings.ts";
+import { answering } from "./observation.ts";
+import { type MemberMetrics, readMetrics } from "./pages.ts";
+import { fileFindings, refusedPeer } from "./restart-findings.ts";
+
+export async function readMembers(
+  members: readonly SeenMember[],
+  otherEndpoints: readonly EndpointAnswer[],
+  access: ClusterAccess,
+) {
+  const [{ pages, missing }, silent, flags] = await Promise.all([
+    readAllMetrics(members, access),
+    readSilentMetrics(members, otherEndpoints, access),
+    readAllFlags(answering(members), access),
+  ]);
+  const causes = causesOf(members, silent, pages);
+  const repairs = [...causes.values()].filter(({ member }) =>
+    silent.some((page) => page.name === member && repairUnderWay(page) !== undefined),
+  );
+  const reported = fileFindings([...pages, ...silent]);
+  const [configured, freeSpace] = [flagsOutcome(flags, pages), freeSpaceOf(pages)];
+  const limits = pages.flatMap(limitsFileFindings);
+  return { pages, missing, silent, causes, repairs, reported, configured, freeSpace, limits };
+}
+
+async function readAllMetrics(
+  members: readonly SeenMember[],
+  access: ClusterAccess,
+): Promise<{ pages: MemberMetrics[]; missing: Finding[] }> {
+  const pages: MemberMetrics[] = [];
+  const missing: Finding[] = [];
+  const answers = answering(members).map(async ({ member, endpoint, isLeader }) => {
+    const name = nameOf(member);
+    return { name, page: await readMetrics({ name, isLeader }, endpoint, access) };
+  });
+  for (const { name, page } of await Promise.all(answers)) {
+    if (typeof page !== "string") pages.push(page);
+    else {
+      const what = `does not show /metrics, so its clock, disk, repairs and backup are unknown: ${page}`;
+      const advice =
+        "check them yourself; --skip clocks,disks,flags,repairs,backup leaves them out";
+      missing.push({ ...unchecked(what, advice), member: name });
+    }
+  }
+  return { pages, missing };
+}
+
+/** A member that waits, or is being repaired, gives no status but serves its metrics. */
+async function readSilentMetrics(
+  members: readonly SeenMember[],
+  others: readonly EndpointAnswer[],
+  access: ClusterAccess,
+): Promise<MemberMetrics[]> {
+  const named = [
+    ...members.map((seen) => ({ ...seen, name: nameOf(seen.member) })),
+    ...others.map((other) => ({ ...other, name: escapeForTerminal(other.endpoint) })),
+  ];
+  const pages = named.flatMap(({ name, endpoint, status }) =>
+    status === undefined && endpoint !== undefined
+      ? readMetrics({ name, isLeader: false }, endpoint, access)
+      : [],
+  );
+  return (await Promise.all(pages)).filter((page) => typeof page !== "string");
+}
+
+/** Why members give no status, where that is known. */
+function causesOf(
+  members: readonly SeenMember[],
+  silent: readonly MemberMetrics[],
+  pages: readonly MemberMetrics[],
+): Map<bigint, Finding> {
+  const causes = new Map<bigint, Finding>();
+  for (const { member, status } of members) {
+    if (status !== undefined) continue;
+    const page = silent.find(({ name }) => name === nameOf(member));
+    const cause =
+      (page && repairUnderWay(page)) ??
+      refusedPeer(member, pages) ??
+      (page && notServing(page.name));
+    if (cause !== undefined) causes.set(member.id, cause);
+  }
+  return causes;
+}

@@ -1,0 +1,112 @@
+// Reads the files of a start again, so that a mistake in one shows before the next start fails.
+import { accessSync, constants, statSync } from "node:fs";
+import { errorText } from "../../../base/index.ts";
+import { redactValue } from "../../../io/host/index.ts";
+import {
+  noTls,
+  type PeerFailures,
+  refusalsByPeers,
+  tlsFileEnds,
+  type TlsFileProblem,
+  unusableTlsFiles,
+} from "../../../io/http/index.ts";
+import { type Config, configFileReader, configFrom } from "../../config/index.ts";
+import type { FileProblem, StartFiles } from "../../metrics/index.ts";
+import type { Security } from "../listen/security.ts";
+import { readRootPassword } from "./root-password.ts";
+
+const clientFlag = (file: string): string => (file === "crl-file" ? "client-crl-file" : file);
+const peerFlag = (file: string): string => `peer-${file}`;
+const keyOf = ({ flag, reason }: FileProblem): string => `${flag} ${reason}`;
+
+export async function watchStartFiles(
+  config: Config,
+  security: Security,
+  failures: PeerFailures,
+): Promise<StartFiles> {
+  const { listenClientUrls, listenClientHttpUrls, listenMetricsUrls } = config;
+  const urls = [...listenClientUrls, ...listenClientHttpUrls, ...listenMetricsUrls];
+  const client = urls.some(({ scheme }) => scheme.endsWith("s")) ? security.client : noTls;
+  const { peer } = security;
+  const readers = await otherReaders(config);
+  const hosts = config.advertisePeerUrls.flatMap(({ scheme, host }) =>
+    scheme === "https" ? host : [],
+  );
+  const named = (problems: TlsFileProblem[], flagOf: typeof peerFlag, effect: Effect) =>
+    problems.map(({ file, reason }) => ({ flag: flagOf(file), effect, reason }));
+  const refusals = (): FileProblem[] => {
+    try {
+      return hosts.length === 0
+        ? []
+        : named(refusalsByPeers(peer, hosts, Date.now()), peerFlag, "refused");
+    } catch {
+      // The file is reported as unusable.
+      return [];
+    }
+  };
+  // What the member has started with does not stop a start. A peer may also have other rules than this
+  // member, such as an allow list that names only the others. So these count only while handshakes fail.
+  const [failedAtStart, refusedAtStart] = [unreadable(readers), refusals()];
+  const since = (atStart: FileProblem[], now: FileProblem[]): FileProblem[] =>
+    now.filter((problem) => !atStart.map(keyOf).includes(keyOf(problem)));
+  return {
+    problems: briefly(() => {
+      const all = [
+        ...named(unusableTlsFiles(client), clientFlag, "unusable"),
+        ...named(unusableTlsFiles(peer), peerFlag, "unusable"),
+        ...since(failedAtStart, unreadable(readers)),
+        ...since(failures.recent.length > 0 ? [] : refusedAtStart, refusals()),
+      ];
+      return [...new Map(all.map((problem) => [keyOf(problem), problem])).values()];
+    }),
+    ends: briefly(() => [
+      ...tlsFileEnds(client).map(({ file, endMs }) => ({ flag: clientFlag(file), endMs })),
+      ...tlsFileEnds(peer).map(({ file, endMs }) => ({ flag: peerFlag(file), endMs })),
+    ]),
+  };
+}
+
+/** Parsing keys takes milliseconds, so a flood of scrapes must not do it each time. */
+const keptMs = 250;
+
+function briefly<Value>(compute: () => Value): () => Value {
+  let kept: { value: Value; untilMs: number } | undefined;
+  return () => {
+    if (kept === undefined || performance.now() >= kept.untilMs)
+      kept = { value: compute(), untilMs: performance.now() + keptMs };
+    return kept.value;
+  };
+}
+
+type Effect = FileProblem["effect"];
+type Reader = readonly [flag: string, read: () => unknown];
+
+const unreadable = (readers: readonly Reader[]): FileProblem[] =>
+  readers.flatMap(([flag, read]) => {
+    try {
+      read();
+      return [];
+    } catch (error) {
+      // A parser's further lines quote the file, which may hold secrets.
+      const [line = ""] = errorText(error).split("\n", 1);
+      return { flag, effect: "unusable", reason: redactValue("", line) };
+    }
+  });
+
+/** The limits file has a metric of its own. */
+async function otherReaders({ settings, rootPasswordFile }: Config): Promise<Reader[]> {
+  const opens = (flag: string, path = settings.get(flag) ?? ""): Reader[] =>
+    path === "" ? [] : [[flag, () => accessSync(path, constants.R_OK)]];
+  const tokenKeys = (settings.get("auth-token") ?? "").matchAll(/,(?:pub|priv)-key=([^,]+)/g);
+  const path = settings.get("config-file") ?? "";
+  // A pipe cannot be read twice.
+  const isFile = path !== "" && statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  const readConfig = isFile ? await configFileReader(path) : undefined;
+  return [
+    ["quorate-root-password-file", () => readRootPassword(rootPasswordFile ?? "")],
+    ["config-file", () => readConfig && configFrom(readConfig())],
+    ...opens("quorate-backup-encryption-key-file"),
+    ...opens("quorate-backup-s3-endpoint-ca"),
+    ...[...tokenKeys].flatMap(([, file]) => opens("auth-token", file)),
+  ];
+}
