@@ -87,7 +87,8 @@ test("no more is read than the connection takes", () => {
   assert.equal(call.written.length, before + 2, "one piece for each room");
   fake.clock.advance(30_000);
   assert.equal(call.isAborted, true, "a receiver that stands still is given up");
-  assert.deepEqual(fake.raft.notes, ["unreachable 187", "snapshot to 187 failed"]);
+  // Nobody answers the dials of the streams either.
+  assert.deepEqual(fake.raft.notes, ["down 187", "unreachable 187", "snapshot to 187 failed"]);
 });
 
 test("a failed or stopped transfer closes its database exactly once", () => {
