@@ -28,6 +28,7 @@ export interface SeedsCommand extends Common {
   readonly seconds: number | undefined;
   readonly transport?: "rafthttp" | undefined;
   readonly damage?: boolean | undefined;
+  readonly distance?: boolean | undefined;
 }
 
 /** Runs seeds until one violates an invariant. Returns whether one did. */
@@ -37,8 +38,8 @@ export function runSeeds(command: SeedsCommand): boolean {
   let simulatedMs = 0;
   const started = process.cpuUsage();
   for (let seed = from; seed < from + count; seed++) {
-    const { registers, transport, damage } = command;
-    const plan = planFrom({ seed, members, seconds, registers, transport, damage });
+    const { registers, transport, damage, distance } = command;
+    const plan = planFrom({ seed, members, seconds, registers, transport, damage, distance });
     const result = runOne(command, plan);
     simulatedMs += result.simulatedMs;
     for (const [name, value] of Object.entries(result.counts)) {

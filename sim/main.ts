@@ -14,6 +14,7 @@ const { values } = parseArgs({
     seconds: { type: "string" },
     transport: { type: "string" },
     damage: { type: "boolean" },
+    distance: { type: "boolean" },
     backup: { type: "boolean", default: false },
     founding: { type: "boolean", default: false },
     autopilot: { type: "boolean", default: false },
@@ -119,6 +120,7 @@ async function runClusters(): Promise<boolean> {
     members: number(values.members),
     seconds: number(values.seconds),
     damage: values.damage,
+    distance: values.distance,
     transport: values.transport === "rafthttp" ? "rafthttp" : undefined,
   });
 }

@@ -13,6 +13,7 @@ import {
 import { damageSeconds, withDamage } from "./damage/plan.ts";
 import { planAuthOps, planTokens, withUsers } from "./load/auth-load.ts";
 import { planLeaseOps } from "./load/lease-load.ts";
+import { overDistance } from "./network/rafthttp/distance.ts";
 import { byteStreamsSeconds, healAtMsOf, overByteStreams } from "./network/rafthttp/plan.ts";
 import { planRegisterOps } from "./load/register-load.ts";
 import { type LoadScope, planOps, planStreams } from "./load/workload.ts";
@@ -28,6 +29,8 @@ export interface SwarmOptions {
   readonly transport?: "messages" | "rafthttp" | undefined;
   /** Damages one file of one member and enables self-repair. Always uses the "messages" transport. */
   readonly damage?: boolean | undefined;
+  /** Draws long and narrow links, and any timeouts. Always uses the "rafthttp" transport. */
+  readonly distance?: boolean | undefined;
 }
 
 const faultNames = [
@@ -65,6 +68,9 @@ export function planFrom(options: SwarmOptions): Plan {
   if (options.damage === true) {
     const { members = 3, seconds = damageSeconds } = options;
     return withDamage(planFrom({ seed, members, seconds }));
+  }
+  if (options.distance === true) {
+    return overDistance(planFrom({ ...options, distance: false, transport: "rafthttp" }));
   }
   const random = seededRandom(seedFor(seed, "swarm"));
   const members = options.members ?? pick(random, [1, 3, 3, 3, 3, 3, 5]);

@@ -60,6 +60,7 @@ export class World implements Stage {
     this.plan = plan;
     this.oracle = new Oracle({
       electionMs: plan.cluster.electionMs,
+      heartbeatMs: plan.cluster.heartbeatMs,
       clockRateMax: clockRateMaxOf(plan),
       nowUs: () => this.loop.nowUs,
     });

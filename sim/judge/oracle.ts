@@ -112,12 +112,15 @@ export class Oracle {
 
   constructor(options: {
     readonly electionMs: number;
+    readonly heartbeatMs: number;
     readonly clockRateMax: number;
     readonly nowUs: () => number;
   }) {
     this.#clockRateMax = options.clockRateMax;
     this.#nowUs = options.nowUs;
-    this.#minTtl = Math.ceil((1.5 * options.electionMs) / 1000);
+    // etcd counts in whole ticks (NewServer).
+    const ticks = Math.floor(1.5 * Math.floor(options.electionMs / options.heartbeatMs));
+    this.#minTtl = Math.ceil((ticks * options.heartbeatMs) / 1000);
   }
 
   /** The highest index that any member has applied. */

@@ -36,6 +36,8 @@ interface Segment {
   readonly kind: "bytes" | "fin" | "rst";
   /** The arrival time, unless the link is blocked. */
   readonly readyUs: number;
+  /** Earlier bytes were lost for good, so TCP never hands this segment to the reader. */
+  readonly isAfterGap: boolean;
 }
 
 const segmentBytesMax = 64 * 1024;
@@ -69,6 +71,7 @@ export class ByteEnd {
   #outstanding = 0;
   #flight: Segment[] = [];
   #lastReadyUs = 0;
+  #hasGap = false;
   #isUnderWay = false;
   #resendUs = resendUsMin;
   // Receiving state.
@@ -228,7 +231,7 @@ export class ByteEnd {
       this.#network.arrivalUs(link, bytes?.length ?? 0),
     );
     this.#lastReadyUs = readyUs;
-    this.#flight.push({ bytes, kind, readyUs });
+    this.#flight.push({ bytes, kind, readyUs, isAfterGap: this.#hasGap && kind !== "rst" });
     this.#travel(readyUs);
   }
 
@@ -279,6 +282,7 @@ export class ByteEnd {
       if (segment.kind === "bytes") kept.push(segment);
     }
     this.#flight = kept;
+    this.#hasGap = true;
   }
 
   // Receiving -----------------------------------------------------------------------------------
@@ -289,6 +293,7 @@ export class ByteEnd {
       if (segment.kind !== "rst" && this.#peer !== undefined) this.#launch("rst");
       return;
     }
+    if (segment.isAfterGap) return;
     const isPurged = segment.kind === "rst" && this.#network.random.below(2) === 0;
     if (isPurged) this.#received = [];
     this.#received.push(segment);
