@@ -21,13 +21,17 @@ const losses = {
 export type Loss = keyof typeof losses;
 
 /** Loses the leader once; returns the milliseconds without an acknowledged write. */
-async function gapOf(cluster: TestCluster, loss: Loss): Promise<number> {
+export async function gapOf(
+  cluster: TestCluster,
+  loss: Loss,
+  attemptMilliseconds = 250,
+): Promise<number> {
   const leader = await cluster.leader();
   const rest = cluster.members.filter((member) => member !== leader);
   const load = new PutLoad(() => rest.map(({ endpoint }) => endpoint), {
     writers: 8,
     pauseMilliseconds: 5,
-    attemptMilliseconds: 250,
+    attemptMilliseconds,
     attemptSpreadMilliseconds: 200,
   });
   await load.more(100);
