@@ -115,6 +115,7 @@ test("the leadership is handed over, and the console outlives the member that it
       ),
       [2, 1],
     );
+    assert.equal(await page.getByText(/^3\.7\.\d+ \(Quorate \d/).count(), 2);
     await inspect(page, "console-cluster");
     await press(button(card(page, `Member ${heir.name}`), "Make leader"));
     await confirm(page, "Hand over");

@@ -113,8 +113,8 @@ function MemberCard(member: Member & { isAlone: boolean }) {
     Clients: member.clientUrls.join(" "),
     Peers: member.peerUrls.join(" "),
     ...(status && {
-      Server: member.release ?? member.implementation,
-      Version: status.version,
+      Server: member.implementation,
+      Version: member.release ? `${status.version} (${member.release})` : status.version,
       Raft: `term ${status.raftTerm}, index ${status.raftIndex}`,
       Size: `${humanSize(status.databaseBytes)} of ${humanSize(status.databaseBytesMax)}`,
       "In use": humanSize(status.databaseBytesInUse),
