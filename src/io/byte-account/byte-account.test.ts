@@ -49,25 +49,25 @@ test("the longer a message is, the earlier it does not fit", () => {
   );
 });
 
-test("one waiting call overdraws at a time, and the shortest is resumed first when memory is freed", () => {
+test("the longest wait overdraws, one at a time, and the shortest is resumed first when memory is freed", () => {
   const { clock, holding } = setUp();
   const full = holding(60 * MiB);
-  const waiters = [MiB, 200_000, 100_000].map((bytes) => holding(1).wait(bytes));
+  const waiters = [2 * MiB, MiB, 200_000].map((bytes) => holding(1).wait(bytes));
   clock.settle();
   assert.deepEqual(
     waiters.map(({ isResumed }) => isResumed),
-    [false, false, true],
+    [true, false, false],
   );
-  assert.ok(waiters[2]!.holder.fits(100 * MiB));
+  assert.ok(waiters[0]!.holder.fits(100 * MiB));
   full.holder.setUnread(30 * MiB);
   clock.settle();
   assert.deepEqual(
     waiters.map(({ isResumed }) => isResumed),
-    [false, true, true],
+    [true, false, true],
   );
-  waiters[2]!.holder.close();
+  waiters[0]!.holder.close();
   clock.settle();
-  assert.ok(waiters[0]!.isResumed, "it overdraws next");
+  assert.ok(waiters[1]!.isResumed, "it overdraws next");
 });
 
 test("a call keeps the overdraft for its answer, though it holds nothing for a moment", () => {
@@ -95,7 +95,7 @@ test("slow calls that overdraw hold up no others, up to a number and until the b
     }
     return waiters.filter(({ isResumed }) => isResumed).length;
   };
-  assert.deepEqual([resumedBeside(48), resumedBeside(64)], [16, 1]);
+  assert.deepEqual([resumedBeside(48), resumedBeside(64)], [16 + 1, 1], "and the newest call");
   assert.equal(resumedBeside(48, false), 1, "it is the member that is slow");
 });
 

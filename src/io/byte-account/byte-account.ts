@@ -1,6 +1,7 @@
 import { assert, MinHeap } from "../../base/index.ts";
 import type { Clock } from "../host/index.ts";
 import { Holder, type HolderOwner, type Ledger } from "./holder.ts";
+import { Overdrafts } from "./overdrafts.ts";
 
 const MiB = 1024 * 1024;
 const budgetBytesMin = 64 * MiB;
@@ -11,8 +12,6 @@ const scarceShare = 1 / 4;
 const halfwayBytes = 128 * 1024;
 /** Stalls are counted in checks, so that a stall of our own process is not held against a client. */
 const checkMs = 250;
-/** An upload that overdraws is charged only as it arrives, so their number needs a limit. */
-const overdraftsMax = 16;
 /** A stalled call gives way after this long if another call needs its memory. */
 const stalledMsMax = 5000;
 /** It gives way after this long if memory is scarce, because nobody can buffer ahead meanwhile. */
@@ -45,13 +44,6 @@ interface Waiter {
   readonly resume: () => void;
 }
 
-interface Overdraft {
-  /** It has held nothing. That may be only the moment between request and answer, so it keeps its place. */
-  isUsed: boolean;
-  /** A check has found it waiting for its client. */
-  isSlow: boolean;
-}
-
 /** The memory that all calls of a server hold. */
 export class ByteAccount {
   readonly budgetBytes: number;
@@ -71,9 +63,7 @@ export class ByteAccount {
   readonly #waiters = new Set<Waiter>();
   /** The same, shortest first. It also has some that wait no longer. */
   readonly #shortest = new MinHeap<Waiter>((a, b) => a.bytes < b.bytes);
-  /** The holders for which everything fits, until they hold nothing or stall. */
-  readonly #overdrawn = new Map<Holder, Overdraft>();
-  #overdrafts = 0;
+  readonly #overdrafts = new Overdrafts();
   #opened = 0;
   /** Bytes freed since waiters were last resumed. Theirs come later, so only this much is resumed. */
   #freedBytes = 0;
@@ -83,7 +73,7 @@ export class ByteAccount {
     charge: (holder, change) => this.#charge(holder, change, change),
     chargeCache: (holder, change) => this.#chargeCache(holder, change),
     chargeShared: (holder, shared, change) => this.#chargeShared(holder, shared, change),
-    fits: (holder, bytes) => this.#fits(bytes) || this.#overdrawn.get(holder)?.isUsed === false,
+    fits: (holder, bytes) => this.#fits(bytes) || this.#overdrafts.covers(holder),
     isCharged: (shared) => this.#shared.has(shared),
     wait: (holder, bytes, resume) => this.#wait({ holder, bytes, resume }),
   };
@@ -132,8 +122,7 @@ export class ByteAccount {
     if (holder.bytes === 0) {
       this.#remove(holder);
       holder.idleChecks = 0;
-      const overdraft = this.#overdrawn.get(holder);
-      if (overdraft !== undefined) overdraft.isUsed = true;
+      this.#overdrafts.spend(holder);
       assert(this.#holders.length > 0 || this.bytes === 0, "an account without holders is at zero");
     }
     if (change > 0) {
@@ -211,39 +200,11 @@ export class ByteAccount {
       this.#waiters.delete(waiter);
       waiter.resume();
     }
-    if (this.#waiters.size === 0 || !this.#mayOverdraw()) return;
-    const waiter = this.#nextToOverdraw();
+    if (this.#waiters.size === 0) return;
+    const waiter = this.#overdrafts.grant(this.#waiters, this);
     if (waiter === undefined) return;
-    this.#overdrawn.set(waiter.holder, { isUsed: false, isSlow: false });
     this.#waiters.delete(waiter);
     waiter.resume();
-  }
-
-  /**
-   * Three take turns: the shortest message, the longest wait, so that none is endless, and the newest call.
-   * That one need not queue behind a crowd of slow ones, even if they have taken all their places.
-   */
-  #nextToOverdraw(): Waiter | undefined {
-    const { size } = this.#overdrawn;
-    const turn = size < overdraftsMax ? this.#overdrafts++ % 3 : 2;
-    if (turn === 0) return this.#shortestWaiter();
-    if (turn === 1) return this.#waiters.values().next().value;
-    const newest = [...this.#waiters].reduce((a, b) => (a.holder.serial > b.holder.serial ? a : b));
-    if (size < overdraftsMax) return newest;
-    const isNewer = [...this.#overdrawn.keys()].every(
-      ({ serial }) => serial < newest.holder.serial,
-    );
-    return isNewer && size < 2 * overdraftsMax ? newest : undefined;
-  }
-
-  /** One call overdraws at a time. Those with slow clients do not count, until the budget is used up. */
-  #mayOverdraw(): boolean {
-    const overdrawn = this.#overdrawn;
-    for (const [holder, { isUsed, isSlow }] of overdrawn) {
-      if (isUsed && holder.bytes === 0) overdrawn.delete(holder);
-      else if (!isSlow || this.isFull) return false;
-    }
-    return true;
   }
 
   #checkLater(): void {
@@ -265,10 +226,7 @@ export class ByteAccount {
       holder.progress = progress;
       if (holder.idleChecks * checkMs >= stalledMsMax) stalled.push(holder);
     }
-    for (const [holder, overdraft] of this.#overdrawn) {
-      overdraft.isSlow ||= holder.progress !== undefined;
-      if (holder.bytes === 0 || holder.idleChecks > 1) this.#overdrawn.delete(holder);
-    }
+    this.#overdrafts.check();
     this.#evict(stalled.sort((a, b) => b.bytes - a.bytes));
     this.#shortest.keep((waiter) => this.#waiters.has(waiter));
     this.#resume(Math.max(1, this.budgetBytes - this.bytes));

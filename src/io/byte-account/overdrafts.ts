@@ -1,0 +1,66 @@
+// Lets waiting calls go on although their messages do not fit. Otherwise half-sent uploads could block each
+// other for ever, and a message that is too long would never pass. The rules:
+//
+// 1. One call overdraws at a time: the one that has waited longest.
+// 2. A call whose client is slow does not count as that one, unless the budget is used up.
+// 3. Beside 16 slow ones, only a call that is newer than all of them overdraws. Beside 32, none does.
+import type { Holder } from "./holder.ts";
+
+/** An upload that overdraws is charged only as it arrives, so their number needs a limit. */
+const slowCallsMax = 16;
+
+interface Overdraft {
+  /** Its call has given back all that it held. That may be only the moment between request and answer. */
+  isSpent: boolean;
+  /** A check has found it waiting for its client. */
+  isSlow: boolean;
+}
+
+export class Overdrafts {
+  readonly #open = new Map<Holder, Overdraft>();
+
+  /** Whether any message fits for this holder. */
+  covers(holder: Holder): boolean {
+    return this.#open.get(holder)?.isSpent === false;
+  }
+
+  /** The holder has given back all that it held. */
+  spend(holder: Holder): void {
+    const overdraft = this.#open.get(holder);
+    if (overdraft !== undefined) overdraft.isSpent = true;
+  }
+
+  /** Gives an overdraft to one of the waiters, which come oldest first, if the rules allow it. */
+  grant<Waiter extends { readonly holder: Holder }>(
+    waiters: ReadonlySet<Waiter>,
+    { isFull }: { readonly isFull: boolean },
+  ): Waiter | undefined {
+    const open = this.#open;
+    for (const [holder, { isSpent, isSlow }] of open) {
+      if (isSpent && holder.bytes === 0) open.delete(holder);
+      else if (!isSlow || isFull) return undefined;
+    }
+    if (open.size >= 2 * slowCallsMax) return undefined;
+    const next = open.size < slowCallsMax ? waiters.values().next().value : this.#newest(waiters);
+    if (next !== undefined) open.set(next.holder, { isSpent: false, isSlow: false });
+    return next;
+  }
+
+  /** Follows each check of the holders. A call that has stalled for two checks loses its overdraft. */
+  check(): void {
+    for (const [holder, overdraft] of this.#open) {
+      overdraft.isSlow ||= holder.progress !== undefined;
+      if (holder.bytes === 0 || holder.idleChecks > 1) this.#open.delete(holder);
+    }
+  }
+
+  /** The newest call that waits, if it is newer than all that overdraw. */
+  #newest<Waiter extends { readonly holder: Holder }>(waiters: Iterable<Waiter>): Waiter | undefined {
+    let serial = Math.max(...Array.from(this.#open.keys(), (holder) => holder.serial));
+    let newest: Waiter | undefined;
+    for (const waiter of waiters) {
+      if (waiter.holder.serial > serial) [newest, serial] = [waiter, waiter.holder.serial];
+    }
+    return newest;
+  }
+}
