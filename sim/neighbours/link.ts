@@ -204,6 +204,8 @@ export class Link {
       }
       // Streams that open later have the new window, so the member must hear of it first.
       this.#send([settingsAck]);
+    } else if (type === frameType.ping && (flags & frameFlag.ack) === 0) {
+      return [frame(frameType.ping, frameFlag.ack, 0, payload)];
     } else if (type === frameType.windowUpdate) {
       if (streamId === 0) this.#window += payload.readUInt32BE(0);
       else if (call !== undefined) call.window += payload.readUInt32BE(0);

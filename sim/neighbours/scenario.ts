@@ -158,11 +158,7 @@ class Run {
 
   /** Overwrites a key that the readers still need, and waits until its old value is deleted. */
   #compact(round: number): void {
-    const { habit, manner, sharesConnection } = this.#plan;
-    // Stalled uploads shrink the windows of their connection, so that this put is a long one there.
-    const isLong = habit === "upload" && manner === "stops" && sharesConnection;
-    const overwrite = put(`big/${values - 1 - round}`, valueBytes);
-    this.#ask("KV/Put", overwrite, isLong ? afterStallMs : promptMs);
+    this.#ask("KV/Put", put(`big/${values - 1 - round}`, valueBytes), promptMs);
     const revision = this.#server.store.currentRevision;
     const request = proto.encodeCompactionRequest({ revision, physical: true });
     this.#ask("KV/Compact", request, afterStallMs, "compaction goes on");

@@ -166,6 +166,11 @@ export class RawNode {
     this.#request(MessageType.MsgForgetLeader);
   }
 
+  /** Changes `inflightBytesMax`. It takes effect with the next append or acknowledgement. */
+  limitInflightBytes(bytesMax: number): void {
+    this.#raft.tracker.limitInflightBytes(bytesMax);
+  }
+
   /** The last messages to `id` did not arrive. */
   reportUnreachable(id: Id64): void {
     this.#request(MessageType.MsgUnreachable, id);

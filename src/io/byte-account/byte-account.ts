@@ -10,6 +10,8 @@ const budgetBytesDefault = 320 * MiB;
 const scarceShare = 1 / 4;
 /** A message of this length fits up to halfway between that share and the whole budget. */
 const halfwayBytes = 128 * 1024;
+/** The share of the budget that may be out as wide windows, whose bytes are charged only when they come. */
+const lentShare = 1 / 4;
 /** Stalls are counted in checks, so that a stall of our own process is not held against a client. */
 const checkMs = 250;
 /** A stalled call gives way after this long if another call needs its memory. */
@@ -64,6 +66,7 @@ export class ByteAccount {
   /** The same, shortest first. It also has some that wait no longer. */
   readonly #shortest = new MinHeap<Waiter>((a, b) => a.bytes < b.bytes);
   readonly #overdrafts = new Overdrafts();
+  #lentBytes = 0;
   #opened = 0;
   /** Bytes freed since waiters were last resumed. Theirs come later, so only this much is resumed. */
   #freedBytes = 0;
@@ -99,6 +102,23 @@ export class ByteAccount {
 
   get waitingCalls(): number {
     return this.#waiters.size;
+  }
+
+  /** While this is true, wide windows that are not in use should be given back. */
+  get isShortOfWindow(): boolean {
+    return 2 * this.#lentBytes > lentShare * this.budgetBytes;
+  }
+
+  /** Allows a window to be this much wider, while memory is plentiful. A refusal costs only round trips. */
+  lendWindow(bytes: number): boolean {
+    if (this.isScarce || this.#lentBytes + bytes > lentShare * this.budgetBytes) return false;
+    this.#lentBytes += bytes;
+    return true;
+  }
+
+  returnWindow(bytes: number): void {
+    this.#lentBytes -= bytes;
+    assert(this.#lentBytes >= 0, "no more window is returned than was lent");
   }
 
   open(owner: HolderOwner): Holder {

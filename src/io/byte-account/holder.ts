@@ -106,15 +106,19 @@ export class Holder {
     );
   }
 
-  /** Calls `resume` in a later round, when such a message fits, unless the holder is closed first. */
-  wait(bytes: number, resume: () => void): void {
-    if (this.#isClosed) return;
+  /** Calls `resume` in a later round, when such a message fits, unless the wait is cancelled or the holder closed. */
+  wait(bytes: number, resume: () => void): () => void {
+    if (this.#isClosed) return () => {};
     const waits = (this.#cancelWaits ??= new Set());
     const cancel = this.#ledger.wait(this, bytes, () => {
       waits.delete(cancel);
       resume();
     });
     waits.add(cancel);
+    return () => {
+      waits.delete(cancel);
+      cancel();
+    };
   }
 
   close(): void {

@@ -55,7 +55,9 @@ export class Overdrafts {
   }
 
   /** The newest call that waits, if it is newer than all that overdraw. */
-  #newest<Waiter extends { readonly holder: Holder }>(waiters: Iterable<Waiter>): Waiter | undefined {
+  #newest<Waiter extends { readonly holder: Holder }>(
+    waiters: Iterable<Waiter>,
+  ): Waiter | undefined {
     let serial = Math.max(...Array.from(this.#open.keys(), (holder) => holder.serial));
     let newest: Waiter | undefined;
     for (const waiter of waiters) {

@@ -20,6 +20,8 @@ export interface ConnectionOptions extends Pick<DialOptions, "signal" | "firstAd
   readonly onTooManyPings?: (() => void) | undefined;
   /** The size limit for one response message. */
   readonly receiveBytesMax: number;
+  /** What a server may send on a new call before it gets more window. Default: 1 MiB. */
+  readonly firstWindowBytes?: number | undefined;
 }
 
 /** The GOAWAY text of a server that gets too many pings. */
@@ -50,15 +52,18 @@ export class GrpcConnection {
   private constructor(endpoint: Endpoint, options: ConnectionOptions) {
     this.endpoint = endpoint;
     this.#receiveBytesMax = options.receiveBytesMax;
-    this.#http2 = new ClientConnection({
-      wake: () => this.#wake(),
-      onOpen: () => this.#opened?.(),
-      onLeave: (reason) => {
-        if (reason === tooManyPings) options.onTooManyPings?.();
-        this.onLeave();
-        this.#wake();
+    this.#http2 = new ClientConnection(
+      {
+        wake: () => this.#wake(),
+        onOpen: () => this.#opened?.(),
+        onLeave: (reason) => {
+          if (reason === tooManyPings) options.onTooManyPings?.();
+          this.onLeave();
+          this.#wake();
+        },
       },
-    });
+      { nowMs, firstWindowBytes: options.firstWindowBytes },
+    );
   }
 
   /** Rejects with the socket's own error. */

@@ -8,7 +8,12 @@ import {
   readUint32BE,
 } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
-import { type Http2Connection, Http2Stream, type RequestHead } from "../http2/index.ts";
+import {
+  defaultWindowBytes,
+  type Http2Connection,
+  Http2Stream,
+  type RequestHead,
+} from "../http2/index.ts";
 import { type CallHead, readCallHead } from "./call-head.ts";
 import type { CallHost } from "./call-host.ts";
 import type { RequestSink } from "./method.ts";
@@ -89,7 +94,7 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
       const isFirst = this.#reader === undefined;
       const reader = (this.#reader ??= new MessageReader(this));
       reader.push(bytes, start, end);
-      const isLong = reader.missing > this.receiveWindow;
+      const isLong = reader.missing > Math.min(this.receiveWindow, defaultWindowBytes);
       if (isFirst && isLong && this.connection.account.isOverrun) this.fail(overrun);
       this.#charge();
     }

@@ -101,7 +101,7 @@ export class Http2Connection {
       onLocalEnd: (stream: Http2Stream) => this.#onLocalEnd(stream),
     };
     this.sender = new Sender(events, this.#pings, guard);
-    this.windows = new ReceiveWindows(this.sender, host.account, this.streams);
+    this.windows = new ReceiveWindows(this);
     this.#receiver = new Receiver(this, guard, this.#pings, host.longHeads);
     this.sender.writeSettings([
       [setting.maxConcurrentStreams, options.maxConcurrentStreams],
@@ -212,6 +212,7 @@ export class Http2Connection {
 
   /** Handles a PING ack. Returns whether we were waiting for it. */
   onPingAck(data: Uint8Array, start: number): boolean {
+    if (this.windows.onPingAck(data, start)) return true;
     const isOf = (ping: Uint8Array): boolean => ping.every((byte, at) => data[start + at] === byte);
     if (this.#draining !== "no" && "announcedMs" in this.#draining && isOf(drainPing)) {
       this.#drainNow();
@@ -248,6 +249,7 @@ export class Http2Connection {
       this.remove(stream, true);
       stream.onAborted("connection", errorCode.cancel);
     }
+    this.windows.close();
   }
 
   #onLocalEnd(stream: Http2Stream): void {

@@ -13,6 +13,7 @@ export { errorCode } from "./error-code.ts";
 export { FieldList } from "./field-list.ts";
 export type { FieldToSend } from "./hpack/encoder.ts";
 export { HeaderField } from "./hpack/header-field.ts";
+export { defaultWindowBytes } from "./frame.ts";
 export { RequestHead } from "./request-head.ts";
 export { type RequestListener, requestStreams } from "./request-stream.ts";
 export { type DuplexStream, Http2Server, type Http2Stats } from "./server.ts";

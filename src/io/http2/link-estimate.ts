@@ -3,7 +3,9 @@
 
 /** grpc-go's windows end here too. */
 export const linkWindowBytesMax = 16 * 1024 * 1024;
-/** A window is refilled only when a part of it is used, and must have room to show that more would fit. */
+/** A window is refilled when this share of it is used. */
+export const refillShare = 1 / 4;
+/** A window is this many times the product, so that a link on which more would fit can show it. */
 const headroom = 4;
 
 export const estimatePing: Uint8Array = Uint8Array.of(2, 4, 16, 16, 9, 14, 7, 7);

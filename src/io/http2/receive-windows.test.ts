@@ -164,6 +164,27 @@ test("streams that were cut short give back what they held", () => {
   assert.equal(uploader.shared.account.bytes, 0);
 });
 
+test("messages of up to 64 KiB need not fit beside their connection's uploads, four at a time", () => {
+  const uploader = new Uploader();
+  for (let at = 0; at < 10; at++) uploader.open(2 * at + 1, 1024 * KiB);
+  for (const id of uploader.left.keys()) while (uploader.push(id, 16_384));
+  uploader.listen();
+  uploader.shared.account.open({ progress: undefined, evict: () => {} }).setMade(budget);
+  uploader.peer.connection.tick(1000);
+  for (let trip = 0; trip < 3; trip++) uploader.listen();
+  assert.equal(uploader.initialWindow, 1024);
+  const ids = [101, 103, 105, 107, 109, 111];
+  for (const id of ids) uploader.open(id, 50_000);
+  const roundTrip = (): number => {
+    for (const id of ids) while (uploader.left.has(id) && uploader.push(id, 16_384));
+    uploader.listen();
+    return ids.filter((id) => uploader.windows.get(id)! > 1024).length;
+  };
+  assert.equal(roundTrip(), 4);
+  for (let trip = 0; trip < 4; trip++) roundTrip();
+  assert.equal(uploader.done, ids.length);
+});
+
 test("a short message passes the stalled uploads of its own connection", () => {
   const uploader = new Uploader();
   for (let at = 0; at < 100; at++) uploader.open(2 * at + 1, 1024 * KiB);

@@ -2,12 +2,16 @@
 // its bytes arrive, while the rest fits into the byte account. So the window that is out is never much
 // more than what is charged, and a client that stops sending has reserved nothing.
 //
+// That takes round trips. So while memory is plentiful, a connection with long messages or a long link
+// borrows a wide window from the account, and SETTINGS let each stream start with half of it.
+//
 // First windows are not asked for, and one connection may open thousands. So while memory is scarce,
-// SETTINGS shrink them on a connection that holds much. Its window is not refilled until the peer
-// acknowledges that.
+// SETTINGS take wide ones back, and shrink them further on a connection that holds much. Its window is not
+// refilled until the peer acknowledges that.
 import type { ByteAccount } from "../byte-account/index.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { defaultWindowBytes, setting } from "./frame.ts";
+import { estimatePing, LinkEstimate, refillShare, windowFor } from "./link-estimate.ts";
 import type { Sender } from "./sender.ts";
 import type { Http2Stream } from "./stream.ts";
 import type { StreamTable } from "./stream-table.ts";
@@ -18,19 +22,40 @@ const scarceConnectionWindowBytes = 128 * 1024;
 const heldBytesHigh = 256 * 1024;
 /** Enough for a small call, and to learn the length of a large one. */
 const smallWindowBytes = 1024;
+/** With small first windows, this many messages of up to 64 KiB at a time still need not fit. */
+const shortMessagesMax = 4;
+/** A wide window that has not been used for this long is given back, if others may need it. */
+const wideIdleMsMax = 10_000;
+/** While a message arrives, we send window this often. Its client hears nothing else of us meanwhile. */
+const refillMs = 100;
 
-/** `wanted`: earlier SETTINGS are still unacknowledged. */
-type Pressure = "none" | "wanted" | "announced" | "applied" | "lifting";
+interface WindowsHost {
+  readonly sender: Sender;
+  readonly account: ByteAccount;
+  readonly streams: StreamTable;
+  readonly nowMs: number;
+}
 
 export class ReceiveWindows {
+  readonly #host: WindowsHost;
   readonly #sender: Sender;
   readonly #account: ByteAccount;
-  readonly #streams: StreamTable;
+  readonly #link = new LinkEstimate();
   #connectionWindow = defaultWindowBytes;
+  #refilledMs = 0;
   /** Streams whose messages wait for memory. */
   readonly #waiting = new Set<Http2Stream>();
-  #pressure: Pressure = "none";
-  #settingsUnacked = 0;
+  /** Those of them whose messages are short, oldest first, with the means to end their waits. */
+  readonly #waitingShort = new Map<Http2Stream, () => void>();
+  /** Streams whose short messages have got window without fitting, and are still held. */
+  readonly #passedShort = new Set<Http2Stream>();
+  /** The wide window of the connection, or 0. What is `#borrowedBytes` beyond it is being taken back. */
+  #wideBytes = 0;
+  #borrowedBytes = 0;
+  /** The connection holds much of scarce memory. */
+  #isPressed = false;
+  /** The first window of the SETTINGS that the peer has not acknowledged. There is one at a time. */
+  #announced: { readonly window: number; readonly sinceMs: number } | undefined;
   /** The window of a newly opened stream. */
   initialStreamWindow = defaultWindowBytes;
   /** The sum of all streams' `retained`. */
@@ -38,19 +63,19 @@ export class ReceiveWindows {
   /** Bytes that have arrived of messages that took several frames. */
   uploadedBytes = 0;
 
-  constructor(sender: Sender, account: ByteAccount, streams: StreamTable) {
-    this.#sender = sender;
-    this.#account = account;
-    this.#streams = streams;
+  constructor(host: WindowsHost) {
+    this.#host = host;
+    this.#sender = host.sender;
+    this.#account = host.account;
   }
 
-  get settingsUnacked(): number {
-    return this.#settingsUnacked;
+  get awaitsSettingsAck(): boolean {
+    return this.#announced !== undefined;
   }
 
-  /** Raises the connection's window above the RFC's default. */
+  /** Follows the first SETTINGS. It raises the connection's window above the RFC's default. */
   open(): void {
-    this.#settingsUnacked = 1;
+    this.#announced = { window: defaultWindowBytes, sinceMs: this.#host.nowMs };
     this.#refillConnection();
   }
 
@@ -60,7 +85,13 @@ export class ReceiveWindows {
       throw new ConnectionError(errorCode.flowControlError, "connection window exceeded");
     }
     this.#connectionWindow -= length;
-    if (this.#connectionWindow * 2 <= this.#fullConnectionWindow) this.#refillConnection();
+    this.#link.onData(length);
+    if (this.#connectionWindow > (1 - refillShare) * this.#fullConnectionWindow) return;
+    this.#adjust();
+    if (!this.#account.isScarce && this.#link.begin(this.#host.nowMs)) {
+      this.#sender.writePing(estimatePing);
+    }
+    this.#refillConnection();
   }
 
   /** Charges a DATA frame to its stream. Returns false if it exceeds the window. */
@@ -73,19 +104,32 @@ export class ReceiveWindows {
   /** Sets the received bytes of a stream that the layer above still holds. */
   retain(stream: Http2Stream, bytes: number): void {
     if (bytes === stream.retained) return;
-    if (stream.needs > 0 && bytes > stream.retained) this.uploadedBytes += bytes - stream.retained;
-    this.held += bytes - stream.retained;
+    const change = bytes - stream.retained;
+    this.held += change;
     stream.retained = bytes;
     stream.holder.setReceived(bytes);
-    this.#adjustPressure();
+    this.#adjust();
+    if (bytes === 0 && this.#passedShort.delete(stream)) this.#passShort();
+    if (stream.needs === 0 || change < 0) return;
+    this.uploadedBytes += change;
+    this.onUpload(bytes, bytes + stream.needs);
+  }
+
+  /** A part of a request has arrived. An announced length counts once the client has begun in earnest. */
+  onUpload(arrivedBytes: number, length: number): void {
+    if (2 * arrivedBytes >= defaultWindowBytes && length > this.initialStreamWindow) {
+      this.#borrow(windowFor(2 * length));
+    }
+    if (this.#host.nowMs - this.#refilledMs >= refillMs) this.#refillConnection();
   }
 
   /** Gives a stream the window that its message `needs`, or else one of `idleBytes` for the next. */
   refill(stream: Http2Stream, idleBytes = defaultWindowBytes): void {
     if (stream.remoteEnded) return;
-    const isFree = stream.needs === 0 || this.#pressure === "none";
-    const free = idleBytes - stream.retained;
-    if (isFree && stream.receiveWindow * 2 <= idleBytes && free > stream.receiveWindow) {
+    const isFree = stream.needs === 0 || !this.#isPressed;
+    const full = Math.max(idleBytes, this.#wideBytes / 2);
+    const free = full - stream.retained;
+    if (isFree && stream.receiveWindow * 2 <= full && free > stream.receiveWindow) {
       this.#widen(stream, free);
     }
     if (stream.needs > stream.receiveWindow && !this.#waiting.has(stream)) this.#grant(stream);
@@ -93,27 +137,40 @@ export class ReceiveWindows {
 
   /** Called once a second. */
   tick(): void {
-    this.#adjustPressure();
+    const isIdle = this.#host.nowMs - this.#refilledMs >= wideIdleMsMax;
+    if (isIdle && this.#account.isShortOfWindow) this.#wideBytes = 0;
+    this.#adjust();
     // A client that has used its window cannot show that it is still there. One byte lets it.
     for (const stream of this.#waiting) if (stream.receiveWindow <= 0) this.#widen(stream, 1);
   }
 
   /** Releases everything that a closed stream held. */
   forget(stream: Http2Stream): void {
-    if (this.#waiting.size > 0) this.#waiting.delete(stream);
+    if (this.#waiting.size > 0) this.#endWait(stream);
     this.retain(stream, 0);
   }
 
-  /** The peer has acknowledged one SETTINGS frame of ours. */
+  /** The connection has ended. */
+  close(): void {
+    this.#wideBytes = 0;
+    this.#returnWindow();
+  }
+
+  /** The peer has acknowledged our SETTINGS. */
   onSettingsAck(): void {
-    if (this.#settingsUnacked > 0) this.#settingsUnacked--;
-    if (this.#settingsUnacked > 0) return;
-    if (this.#pressure === "announced") {
-      this.#pressure = "applied";
-      this.#resize(smallWindowBytes);
-    } else if (this.#pressure !== "applied") this.#pressure = "none";
-    this.#adjustPressure();
+    const { window, sinceMs } = this.#announced!;
+    this.#announced = undefined;
+    this.#link.onRoundTrip(this.#host.nowMs - sinceMs);
+    this.#resize(window);
+    this.#adjust();
     this.#refillConnection();
+  }
+
+  /** Returns whether we were waiting for this acknowledgement. */
+  onPingAck(data: Uint8Array, start: number): boolean {
+    if (!this.#link.onPingAck(data, start, this.#host.nowMs)) return false;
+    if (this.#link.windowBytes > connectionWindowBytes) this.#borrow(this.#link.windowBytes);
+    return true;
   }
 
   #grant(stream: Http2Stream): void {
@@ -123,52 +180,93 @@ export class ReceiveWindows {
     if (window < needs && 2 * stream.receiveWindow > window) return;
     if (holder.fits(needs)) return this.#widen(stream, window);
     this.#waiting.add(stream);
-    holder.wait(needs, () => {
-      this.#waiting.delete(stream);
-      // The account resumes no more than has been freed, so the whole rest may come.
-      if (stream.needs > stream.receiveWindow) this.#widen(stream, stream.needs);
-    });
+    // The account resumes no more than has been freed, so the whole rest may come.
+    const cancel = holder.wait(needs, () => this.#grantRest(stream));
+    if (retained + needs > defaultWindowBytes) return;
+    this.#waitingShort.set(stream, cancel);
+    this.#passShort();
+  }
+
+  /** On any other connection these would have had their window from the start. */
+  #passShort(): void {
+    for (const [stream, cancelWait] of this.#waitingShort) {
+      if (this.#passedShort.size >= shortMessagesMax) return;
+      cancelWait();
+      this.#passedShort.add(stream);
+      this.#grantRest(stream);
+    }
+  }
+
+  #grantRest(stream: Http2Stream): void {
+    this.#endWait(stream);
+    if (stream.needs > stream.receiveWindow) this.#widen(stream, stream.needs);
+  }
+
+  #endWait(stream: Http2Stream): void {
+    this.#waiting.delete(stream);
+    this.#waitingShort.delete(stream);
+  }
+
+  /** Widens the connection's window to `wanted`, or as far towards it as the account allows. */
+  #borrow(wanted: number): void {
+    const least = Math.max(this.#wideBytes, 2 * defaultWindowBytes);
+    for (let bytes = wanted; bytes > least; bytes /= 2) {
+      const more = Math.max(0, bytes - this.#borrowedBytes);
+      if (!this.#account.lendWindow(more)) continue;
+      this.#borrowedBytes += more;
+      this.#wideBytes = bytes;
+      this.#adjust();
+      return this.#refillConnection();
+    }
+  }
+
+  #returnWindow(): void {
+    this.#account.returnWindow(this.#borrowedBytes - this.#wideBytes);
+    this.#borrowedBytes = this.#wideBytes;
   }
 
   get #fullConnectionWindow(): number {
-    return this.#account.isScarce ? scarceConnectionWindowBytes : connectionWindowBytes;
+    if (this.#account.isScarce) return scarceConnectionWindowBytes;
+    return Math.max(connectionWindowBytes, this.#wideBytes);
   }
 
-  #adjustPressure(): void {
+  get #wantedStreamWindow(): number {
+    return this.#isPressed ? smallWindowBytes : Math.max(defaultWindowBytes, this.#wideBytes / 2);
+  }
+
+  /** Announces the first window that suits the state of the memory. */
+  #adjust(): void {
     const { isScarce } = this.#account;
-    if (this.#pressure === "none" && isScarce && this.held >= heldBytesHigh) {
-      this.#pressure = this.#settingsUnacked > 0 ? "wanted" : "announced";
-      if (this.#pressure === "announced") this.#announce(smallWindowBytes);
-    } else if (this.#pressure === "applied" && (!isScarce || this.held * 2 < heldBytesHigh)) {
-      this.#pressure = "lifting";
-      this.#announce(defaultWindowBytes);
-      // The peer widens these windows when it reads the SETTINGS. Counting from now errs in its favour.
-      this.#resize(defaultWindowBytes);
-    }
+    this.#isPressed = isScarce && this.held >= (this.#isPressed ? 1 / 2 : 1) * heldBytesHigh;
+    if (isScarce) this.#wideBytes = 0;
+    if (this.#announced !== undefined) return;
+    const window = this.#wantedStreamWindow;
+    if (window === this.initialStreamWindow) return this.#returnWindow();
+    this.#announced = { window, sinceMs: this.#host.nowMs };
+    this.#sender.writeSettings([[setting.initialWindowSize, window]]);
+    // The peer widens its windows when it reads the SETTINGS. Counting from now errs in its favour.
+    if (window > this.initialStreamWindow) this.#resize(window);
   }
 
   /** RFC 9113 §6.9.2: a new initial window changes the window of every stream by the difference. */
   #resize(initialWindow: number): void {
     const change = initialWindow - this.initialStreamWindow;
+    if (change === 0) return;
     this.initialStreamWindow = initialWindow;
-    for (const stream of this.#streams.all()) {
+    for (const stream of this.#host.streams.all()) {
       stream.receiveWindow += change;
       // A stream that has sent nothing keeps its first window.
       if (stream.bodyBytes > 0) this.refill(stream);
     }
   }
 
-  #announce(initialWindow: number): void {
-    this.#settingsUnacked++;
-    this.#sender.writeSettings([[setting.initialWindowSize, initialWindow]]);
-  }
-
   #refillConnection(): void {
-    const waitsForAck = this.#pressure === "wanted" || this.#pressure === "announced";
+    const isShrinking = this.#wantedStreamWindow < this.initialStreamWindow;
     const increment = this.#fullConnectionWindow - this.#connectionWindow;
-    if (waitsForAck || increment <= 0) return;
+    if (isShrinking || increment <= 0) return;
     this.#sender.writeWindowUpdate(0, increment);
     this.#connectionWindow += increment;
+    this.#refilledMs = this.#host.nowMs;
   }
 
   /** Raises a stream's window to `window`. */

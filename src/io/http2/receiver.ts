@@ -223,7 +223,7 @@ export class Receiver implements FrameSink {
     if (id !== 0) throw failure(protocolError, "SETTINGS on a stream");
     if (flags & frameFlag.ack) {
       if (end > start) throw failure(frameSizeError, "a SETTINGS ack with a payload");
-      if (connection.windows.settingsUnacked > 0) connection.windows.onSettingsAck();
+      if (connection.windows.awaitsSettingsAck) connection.windows.onSettingsAck();
       else this.#guard.onControlFrame(connection.nowMs);
       return;
     }

@@ -116,6 +116,7 @@ class RequestStream extends Http2Stream {
     if (request.destroyed) return;
     if (end > start) request.add(Uint8Array.prototype.slice.call(bytes, start, end));
     if (isEnd) request.addEnd();
+    else this.connection.windows.onUpload(this.bodyBytes, this.head.contentLength);
     // A handler with a `data` listener has consumed the bytes by now.
     this.#taken(request.unreadBytes);
   }

@@ -30,6 +30,8 @@ export interface RaftPort {
   reportDown?(id: Id64): void;
   /** The member has dialled our message stream anew. What went to it before may be lost. */
   reportReconnected?(id: Id64): void;
+  /** The member has answered a probe or a dial after this long. That is at least one round trip. */
+  reportRoundTrip?(id: Id64, ms: number): void;
 }
 
 /** Stores databases received from other members. `Snapshotter` of io/snap implements it. */

@@ -110,6 +110,7 @@ export class Probe {
     const last = this.#smoothedMs === 0 ? roundTripMs : this.#smoothedMs;
     this.#smoothedMs = (1 - weight) * last + weight * roundTripMs;
     this.#driftMs = this.#context.options.clock.wallMs() - remoteMs - this.#smoothedMs / 2;
+    this.#context.options.raft.reportRoundTrip?.(this.#id, roundTripMs);
     this.#isHealthy = true;
     this.#error = undefined;
     return undefined;

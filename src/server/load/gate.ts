@@ -86,6 +86,10 @@ export class Gate {
   get used(): number {
     return this.#used;
   }
+  /** All that has ever been given back. */
+  get returned(): number {
+    return this.#taken - this.#used;
+  }
   get waiting(): number {
     return this.#queue.size;
   }

@@ -9,9 +9,11 @@ class Rig {
   readonly ran: string[] = [];
   readonly failures: unknown[] = [];
   isNearBacklog = false;
+  roundTripMs = 0;
   readonly scheduler = new Scheduler({
     clock: this.clock,
     isNearBacklog: () => this.isNearBacklog,
+    commitRoundTripMs: () => this.roundTripMs,
     fail: (_call, error) => void this.failures.push(error),
   });
 
@@ -159,4 +161,23 @@ test("writers that keep overtaking cannot starve one that has queued", () => {
     rig.clock.settle();
   }
   assert.ok(rig.ran.includes("queued"));
+});
+
+test("writes in flight follow the distance between members, but not on a narrow link", () => {
+  /** Returns how many of 64 writers of 200 kB are in the log after a while. */
+  const inFlight = (roundTripMs: number, appliedPerTrip: number): number => {
+    const rig = new Rig();
+    rig.roundTripMs = roundTripMs;
+    const [usage, underWay] = [anonymousUsage(), [] as (() => void)[]];
+    for (let trip = 0, begun = 64; trip < 12; trip++) {
+      for (; begun > 0; begun--) rig.write("", usage, 200_000, underWay);
+      rig.clock.advance(80);
+      const count = underWay.length;
+      if (trip === 11) return count;
+      for (const apply of underWay.splice(0, appliedPerTrip)) apply();
+      begun = count - underWay.length;
+    }
+    return NaN;
+  };
+  assert.deepEqual([inFlight(0, 64), inFlight(80, 64), inFlight(80, 2)], [12, 64, 11]);
 });

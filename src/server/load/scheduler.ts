@@ -13,6 +13,14 @@ export const stepMs = 0.5;
  */
 const writeBytesMax = 2 * 1024 * 1024;
 /**
+ * Between distant members, that limit would cap the rate. It grows to this many times what the members
+ * apply in one round trip, so a narrow link does not raise it.
+ */
+const distantFactor = 4;
+const distantWriteBytesMax = 16 * 1024 * 1024;
+/** The rate of writes is measured for at least this long. */
+const rateMs = 100;
+/**
  * Fairness has a price: queueing takes time, and on a slow disk the limit on writes caps their rate. So
  * while only one method and prefix of one client has called for this long, its bursts and its writes may
  * be four times as large.
@@ -39,6 +47,8 @@ export interface SchedulerDeps {
   readonly clock: Pick<Clock, "nowMs" | "later" | "after">;
   /** While this is true, queued writes wait, and leave the database's remaining room to light clients. */
   readonly isNearBacklog: () => boolean;
+  /** The time on the network that a write takes. */
+  readonly commitRoundTripMs: () => number;
   /** Ends a call whose job has thrown. */
   readonly fail: (call: ServerCall, error: unknown) => void;
 }
@@ -57,6 +67,8 @@ export class Scheduler {
   readonly #host: TaskHost;
   #lastGroup: object | undefined;
   #sharedUntilMs = -Infinity;
+  #distantWriteBytes = 0;
+  #rateSince = { ms: 0, bytes: 0, roundTripMs: 0 };
   #eventsMs = 0;
   #isRoundDue = false;
   #isPollDue = false;
@@ -143,7 +155,17 @@ export class Scheduler {
 
   #setLimits(factor: number): void {
     this.#time.resize({ limit: roundMs, burstLimit: 2 * factor * roundMs });
-    this.writes.resize({ limit: factor * writeBytesMax, burstLimit: 2 * factor * writeBytesMax });
+    const limit = Math.max(factor * writeBytesMax, this.#distantWriteBytes);
+    this.writes.resize({ limit, burstLimit: 2 * limit });
+  }
+
+  #measureWrites(nowMs: number): void {
+    const since = this.#rateSince;
+    if (nowMs - since.ms < Math.max(rateMs, 2 * since.roundTripMs)) return;
+    const [bytes, roundTripMs] = [this.writes.returned, this.#deps.commitRoundTripMs()];
+    const tripBytes = ((bytes - since.bytes) * roundTripMs) / (nowMs - since.ms);
+    this.#distantWriteBytes = Math.min(distantWriteBytesMax, distantFactor * tripBytes);
+    this.#rateSince = { ms: nowMs, bytes, roundTripMs };
   }
 
   /** Only the difference between two of these means something. */
@@ -172,7 +194,8 @@ export class Scheduler {
   #runRound(): void {
     const nowMs = this.#deps.clock.nowMs();
     const time = this.#time;
-    if (nowMs >= this.#sharedUntilMs) this.#setLimits(aloneFactor);
+    this.#measureWrites(nowMs);
+    this.#setLimits(nowMs >= this.#sharedUntilMs ? aloneFactor : 1);
     this.#eventsMs = 0;
     time.reset();
     time.drain(nowMs);

@@ -173,6 +173,7 @@ export class EtcdMember implements MemberState {
       sendSnapshot: (message: Message) => this.#snapshots.send(message),
       removed: () => this.#removed(),
       lostLeader: () => this.duties.lostLeader,
+      limitInflightBytes: (bytesMax: number) => this.raft.limitInflightBytes(bytesMax),
     };
     return new Peers(deps, connect);
   }

@@ -2,6 +2,7 @@
 import { RawNode } from "../../core/raft/index.ts";
 import { seededRandom } from "../../base/index.ts";
 import { raftLog } from "./cluster/raft-log.ts";
+import { inflightBytesMin } from "./cluster/round-trips.ts";
 import type { MemberDeps } from "./member-deps.ts";
 import type { MemberSettings } from "./turn/raft-loop-deps.ts";
 
@@ -45,9 +46,6 @@ const replicationLimits = {
   messageSizeMax: 512 * 1024,
   /** Appends on their way. */
   inflightMessagesMax: 512,
-  /**
-   * Bytes in those appends; etcd sets no limit. Without one, a returning follower would be sent up to
-   * 500 MB in one turn, and all clients would wait.
-   */
-  inflightBytesMax: 2 * 1024 * 1024,
+  /** Bytes in those appends, until the distance to the other members is known. */
+  inflightBytesMax: inflightBytesMin,
 } as const;

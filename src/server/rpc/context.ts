@@ -30,6 +30,7 @@ export const contextOf = (
   scheduler: new Scheduler({
     clock: member.clock,
     isNearBacklog: () => member.isNearBacklog,
+    commitRoundTripMs: () => member.peers?.commitRoundTripMs ?? 0,
     fail: (call, error) => fail({ member }, call, error),
   }),
 });

@@ -5,7 +5,7 @@ import { assert } from "../../../base/index.ts";
 /** A window of messages, each known by the index of its last entry, oldest first. */
 export class Inflights {
   readonly #messagesMax: number;
-  readonly #bytesMax: number;
+  bytesMax: number;
   // A ring whose capacity is a power of two. It grows as it is used: the limit may be huge.
   #indexes: number[] = [0];
   #sizes: number[] = [0];
@@ -16,7 +16,7 @@ export class Inflights {
   /** `bytesMax` may be Infinity; one message may take the window past it. */
   constructor(messagesMax: number, bytesMax: number) {
     this.#messagesMax = messagesMax;
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
   }
 
   get count(): number {
@@ -28,7 +28,7 @@ export class Inflights {
   }
 
   isFull(): boolean {
-    return this.#count === this.#messagesMax || this.#bytes >= this.#bytesMax;
+    return this.#count === this.#messagesMax || this.#bytes >= this.bytesMax;
   }
 
   /** Adds a message whose last entry is `index` and whose entries carry `bytes` of payload. */

@@ -15,7 +15,7 @@ export interface InflightLimits {
 }
 
 export class ProgressTracker {
-  readonly limits: InflightLimits;
+  limits: InflightLimits;
   #config: Configuration = emptyConfiguration();
   #progress: ProgressMap = new Map();
   #ordered: Progress[] = [];
@@ -54,6 +54,11 @@ export class ProgressTracker {
     // Groups are small: to compare a few ids is cheaper than to hash one.
     for (const progress of this.#ordered) if (progress.id === id) return progress;
     return undefined;
+  }
+
+  limitInflightBytes(bytesMax: number): void {
+    this.limits = { ...this.limits, bytesMax };
+    for (const { inflights } of this.#ordered) inflights.bytesMax = bytesMax;
   }
 
   newInflights(): Inflights {

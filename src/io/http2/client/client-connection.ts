@@ -5,14 +5,15 @@ import { ConnectionError, errorCode } from "../error-code.ts";
 import { FrameReader, type FrameSink } from "../frame-reader.ts";
 import { frameFlag, frameType, readUint31 } from "../frame.ts";
 import { HeaderReader, type HeaderSection } from "../header-reader.ts";
+import { estimatePing, LinkEstimate, linkWindowBytesMax, refillShare } from "../link-estimate.ts";
 import type { Outgoing } from "../output-buffer.ts";
 import { readSettings } from "../settings.ts";
 import type { ClientStream } from "./client-stream.ts";
 import { type RequestFields, RequestSender } from "./request-sender.ts";
 
-/** Receive windows, per stream and per connection. */
+/** A stream's receive window, unless the link needs a wider one. */
 const streamWindowBytes = 1 << 20;
-const connectionWindowBytes = 16 << 20;
+const connectionWindowBytes = 2 * linkWindowBytesMax;
 const headerListBytesMax = 64 * 1024;
 /** Stream ids are never reused, so the connection is retired after this one. */
 const lastId = 0x7fff_ffff;
@@ -26,6 +27,13 @@ export interface ClientConnectionEvents {
   onOpen(): void;
   /** No further stream can be opened; `reason` is the server's. Called once. */
   onLeave(reason: string): void;
+}
+
+export interface ClientConnectionOptions {
+  /** Times round trips. Without it, windows do not follow the link. */
+  readonly nowMs?: () => number;
+  /** The window with which a stream starts. */
+  readonly firstWindowBytes?: number | undefined;
 }
 
 type LastField = readonly [name: string, value: string];
@@ -42,6 +50,11 @@ export class ClientConnection implements FrameSink {
   readonly #frames = new FrameReader(this, "server");
   readonly #headers = new HeaderReader(headerListBytesMax);
   readonly #streams = new Map<number, ClientStream>();
+  readonly #link = new LinkEstimate();
+  readonly #nowMs: () => number;
+  readonly #firstWindowBytes: number;
+  /** When our SETTINGS were written. */
+  #greetedMs: number | undefined;
   /** Streams that wait for the server's concurrency limit. */
   #opening: Opening[] = [];
   #streamsMax = Infinity;
@@ -53,9 +66,11 @@ export class ClientConnection implements FrameSink {
   #isLeaving = false;
   #isClosed = false;
 
-  constructor(events: ClientConnectionEvents) {
+  constructor(events: ClientConnectionEvents, options: ClientConnectionOptions = {}) {
     this.#events = events;
-    this.#sender.sendPreface({ stream: streamWindowBytes, connection: connectionWindowBytes });
+    this.#nowMs = options.nowMs ?? (() => 0);
+    this.#firstWindowBytes = options.firstWindowBytes ?? streamWindowBytes;
+    this.#sender.sendPreface({ stream: this.#firstWindowBytes, connection: connectionWindowBytes });
   }
 
   get wantsFrames(): boolean {
@@ -143,6 +158,7 @@ export class ClientConnection implements FrameSink {
     const sender = this.#sender;
     sender.pump();
     if (sender.output.bytes === 0) return undefined;
+    this.#greetedMs ??= this.#nowMs();
     this.#takenId = this.#nextId;
     if (sender.hasReady) this.#events.wake();
     return sender.output.take();
@@ -190,7 +206,8 @@ export class ClientConnection implements FrameSink {
         return this.#onSettings(flags, bytes, start, end);
       case frameType.ping:
         requireLength(end - start, 8);
-        if ((flags & frameFlag.ack) !== 0) return;
+        if ((flags & frameFlag.ack) !== 0)
+          return void this.#link.onPingAck(bytes, start, this.#nowMs());
         this.#sender.acknowledge(frameType.ping, bytes, start, end);
         return this.#events.wake();
       case frameType.goAway:
@@ -208,10 +225,12 @@ export class ClientConnection implements FrameSink {
 
   #begin({ stream, fields, last }: Opening): void {
     stream.id = this.#nextId;
-    stream.receiveWindow = streamWindowBytes;
+    stream.receiveWindow = this.#firstWindowBytes;
+    stream.fullWindow = this.#firstWindowBytes;
     this.#nextId += 2;
     this.#streams.set(stream.id, stream);
     this.#sender.headers(stream, fields, last);
+    if (this.#link.windowBytes > streamWindowBytes && !stream.isPaused) this.#credit(stream);
     if (this.#nextId > lastId) this.leave("every stream id has been used");
     const { early } = stream;
     stream.early = undefined;
@@ -250,7 +269,8 @@ export class ClientConnection implements FrameSink {
   #onData(flags: number, id: number, bytes: Uint8Array, start: number, end: number): void {
     const length = end - start;
     this.#uncredited += length;
-    if (this.#uncredited >= connectionWindowBytes / 2) {
+    this.#link.onData(length);
+    if (this.#uncredited >= refillShare * connectionWindowBytes) {
       this.#sender.control(frameType.windowUpdate, 0, this.#uncredited);
       this.#uncredited = 0;
       this.#events.wake();
@@ -266,7 +286,6 @@ export class ClientConnection implements FrameSink {
     const stream = this.#streams.get(id);
     if (stream === undefined) return this.#checkKnown(id);
     stream.receiveWindow -= length;
-    stream.uncredited += length;
     if (stream.receiveWindow < 0) {
       this.#reset(stream, flowControlError);
       return stream.onReset(flowControlError, false);
@@ -274,14 +293,19 @@ export class ClientConnection implements FrameSink {
     if (from < to) stream.onBody(bytes, from, to);
     if (stream.isOver) return;
     if ((flags & frameFlag.endStream) !== 0) return this.#ended(stream);
-    if (!stream.isPaused && stream.uncredited >= streamWindowBytes / 2) this.#credit(stream);
+    if (stream.isPaused || stream.receiveWindow > (1 - refillShare) * stream.fullWindow) return;
+    // Servers count no ping against a client that they have just sent data.
+    if (this.#link.begin(this.#nowMs())) this.#sender.ping(estimatePing);
+    this.#credit(stream);
+    this.#events.wake();
   }
 
   #credit(stream: ClientStream): void {
-    if (stream.uncredited === 0) return;
-    this.#sender.control(frameType.windowUpdate, stream.id, stream.uncredited);
-    stream.receiveWindow += stream.uncredited;
-    stream.uncredited = 0;
+    stream.fullWindow = stream.limitWindow(Math.max(streamWindowBytes, this.#link.windowBytes));
+    const increment = stream.fullWindow - stream.receiveWindow;
+    if (increment <= 0) return;
+    this.#sender.control(frameType.windowUpdate, stream.id, increment);
+    stream.receiveWindow += increment;
     this.#events.wake();
   }
 
@@ -317,7 +341,8 @@ export class ClientConnection implements FrameSink {
   }
 
   #onSettings(flags: number, bytes: Uint8Array, start: number, end: number): void {
-    if ((flags & frameFlag.ack) !== 0) return;
+    if ((flags & frameFlag.ack) !== 0)
+      return this.#link.onRoundTrip(this.#nowMs() - (this.#greetedMs ?? 0));
     const settings = readSettings(bytes, start, end);
     this.#streamsMax = settings.concurrentStreamsMax ?? this.#streamsMax;
     this.#sender.change(settings, this.#streams.values());

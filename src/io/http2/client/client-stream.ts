@@ -27,9 +27,14 @@ export abstract class ClientStream {
 
   // The connection also maintains the fields for receiving.
   receiveWindow = 0;
-  /** Bytes received but not yet returned as window. */
-  uncredited = 0;
+  /** What the window was last refilled to. This much may still arrive after a pause. */
+  fullWindow = 0;
   isPaused = false;
+
+  /** Returns the window that this stream may have, of the one that the link needs. */
+  limitWindow(wantedBytes: number): number {
+    return wantedBytes;
+  }
 
   /** Called with the headers, and again with the trailers. With `isEnd`, no more follow. */
   abstract onFields(fields: readonly HeaderField[], isEnd: boolean): void;

@@ -70,9 +70,9 @@ export class RequestSender {
     this.output.chunk.set(payload.subarray(start, end), at);
   }
 
-  ping(): void {
+  ping(payload: Uint8Array = new Uint8Array(8)): void {
     const at = this.#frame(8, frameType.ping, 0, 0);
-    this.output.chunk.fill(0, at, at + 8);
+    this.output.chunk.set(payload, at);
   }
 
   /** `last` is a field that differs from call to call; its name and value have less than 127 octets. */

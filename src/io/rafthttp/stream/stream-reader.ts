@@ -123,7 +123,9 @@ export class StreamReader {
     dial.head = head;
     if (head.status !== 200) return;
     dial.decoder = newDecoder(type, context.options.id, peer);
+    const dialledMs = dial.heardMs;
     dial.heardMs = context.options.clock.nowMs();
+    context.options.raft.reportRoundTrip?.(peer, dial.heardMs - dialledMs);
     dial.cancelSilence();
     this.#watchSilence(dial, context.limits.readTimeoutMs);
     this.#failedDials = 0;

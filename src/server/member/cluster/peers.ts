@@ -8,6 +8,7 @@ import type { Clock, Log } from "../../../io/host/index.ts";
 import type { RaftPort, Transport } from "../../../io/rafthttp/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import type { LostLeader } from "./lost-leader.ts";
+import { RoundTrips } from "./round-trips.ts";
 
 export interface PeersDeps {
   readonly memberId: Id64;
@@ -23,6 +24,7 @@ export interface PeersDeps {
   readonly removed: () => void;
   readonly onMessage?: ((message: Message) => void) | undefined;
   readonly lostLeader: () => LostLeader;
+  readonly limitInflightBytes: (bytesMax: number) => void;
 }
 
 /** The part of the transport that this file uses. The simulator and tests implement only this. */
@@ -45,6 +47,7 @@ export class Peers implements RaftPort {
   readonly transport: PeerTransport;
   /** When each member was last sent a heartbeat. */
   readonly #heartbeatMs = new Map<Id64, number>();
+  readonly #roundTrips = new RoundTrips();
   #sharesHistory: (from: Id64) => boolean = () => true;
   #leadElectedMs = -Infinity;
   /** Heartbeats that went out late (etcd_server_heartbeat_send_failures_total). */
@@ -105,6 +108,21 @@ export class Peers implements RaftPort {
 
   reportReconnected(id: Id64): void {
     this.#deps.loop().reconnected(id);
+  }
+
+  reportRoundTrip(id: Id64, ms: number): void {
+    this.#roundTrips.add(id, ms);
+    this.#deps.limitInflightBytes(this.#roundTrips.inflightBytes);
+  }
+
+  /** The time on the network that a write of this member takes. */
+  get commitRoundTripMs(): number {
+    const { cluster, memberId, loop } = this.#deps;
+    const others = cluster.members().filter(({ id, isLearner }) => id !== memberId && !isLearner);
+    return this.#roundTrips.commitMs(
+      loop().lead,
+      others.map(({ id }) => id),
+    );
   }
 
   localMemberRemoved(): void {
@@ -182,6 +200,7 @@ export class Peers implements RaftPort {
   /** An applied change; `member` is undefined when it was removed. */
   memberChanged(id: Id64, member: ClusterMember | undefined, isNew: boolean): void {
     if (id === this.#deps.memberId) return;
+    if (member === undefined) this.#roundTrips.remove(id);
     if (member === undefined) this.transport.removePeer(id);
     else if (isNew) this.transport.addPeer(id, member.peerUrls);
     else this.transport.updatePeer(id, member.peerUrls);
