@@ -9,7 +9,7 @@ import {
   type DatabaseOptions,
   InvalidDatabaseError,
 } from "../io/bbolt/index.ts";
-import { type Disk, isDiskError, settled } from "../io/host/index.ts";
+import { type Disk, isDiskError } from "../io/host/index.ts";
 import { checkFileType, UnusableFileError } from "./foreign-file.ts";
 
 /** The pause between attempts to get the lock; bbolt uses the same. */
@@ -95,61 +95,6 @@ export async function newestRevision(disk: Disk, path: string): Promise<number> 
     if (records === undefined) return 0;
     const cursor = view.cursor(records);
     return cursor.last() ? mainOfKey(cursor.key) : 0;
-  } finally {
-    database.close();
-  }
-}
-
-// Turns the ports' durability callbacks into promises.
-/**
- * Commits what was written to the backend; resolves when it is durable. A member waits for space on a full
- * disk; here its error is thrown, and the file is as it was.
- */
-export async function commitAll(backend: FileBackend): Promise<void> {
-  let isDone = false;
-  const committed = settled((done) =>
-    backend.commit((error) => {
-      isDone = true;
-      done(error);
-    }),
-  );
-  // A rejection is handled below, after the loop.
-  committed.catch(() => {});
-  while (!isDone) {
-    while (backend.maybeCommit(performance.now()));
-    if (backend.fullError !== undefined) throw backend.fullError;
-    await nextTurn();
-  }
-  await committed;
-}
-
-const nextTurn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
-
-// Checks the consistency of a database's pages, as `bbolt check` does.
-/** Throws an error that lists the damaged pages. `name` is the file's name as the user gave it. */
-export function checkPages(database: Database, name: string): void {
-  const problems = database.check();
-  for (const bucket of ["key", "meta"]) {
-    if (problems.length > 0 || database.view.bucket(bucket) !== undefined) continue;
-    throw new UnusableFileError(`invalid database: ${name} has no bucket "${bucket}" of etcd`);
-  }
-  if (problems.length === 0) return;
-  const head = `snapshot file integrity check failed. ${problems.length} errors found.`;
-  throw new UnusableFileError([head, ...problems, `${name} is damaged`].join("\n"));
-}
-
-/** Like `checkPages`, for an internal copy of the user's file. */
-export async function assertSound(file: {
-  readonly disk: Disk;
-  readonly path: string;
-  readonly name: string;
-}): Promise<void> {
-  const database = await openDatabase({ ...file, readOnly: true });
-  try {
-    checkPages(database, file.name);
-  } catch (error) {
-    if (!(error instanceof UnusableFileError)) throw error;
-    throw new UnusableFileError(error.message.replaceAll(file.path, file.name));
   } finally {
     database.close();
   }

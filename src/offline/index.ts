@@ -7,4 +7,5 @@
 export * from "./inspect/index.ts";
 export * from "./restore/index.ts";
 export * from "./upkeep/index.ts";
-export { clearBucket, commitAll, newestRevision, openBackend } from "./database-file.ts";
+export { clearBucket, newestRevision, openBackend } from "./database-file.ts";
+export { commitAll } from "./durability.ts";

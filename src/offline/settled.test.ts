@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualDisk } from "../../test/manual-disk.ts";
 import { FileBackend } from "../io/backend/index.ts";
-import { commitAll } from "./database-file.ts";
+import { commitAll } from "./durability.ts";
 
 test("a full disk ends a tool, which does not wait for space as a member does", async () => {
   const disk = new ManualDisk();

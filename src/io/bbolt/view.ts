@@ -6,7 +6,8 @@ import { FileImage, type SeenPages } from "./image.ts";
 import type { PageRequest } from "./pages/page-loader.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Cursor, leafFor, positionOf } from "./tree/cursor.ts";
-import { bucketAt, pagesAhead, pagesOfKeys, walkTree } from "./tree/walk.ts";
+import { bucketAt, walkTree } from "./tree/walk.ts";
+import { pagesAhead, pagesOfKeys } from "./tree/scan-ahead.ts";
 
 /**
  * Called with each element of a bucket that is not itself a bucket, in key order; the value follows

@@ -7,4 +7,4 @@ export { dialErrorText, isTlsError } from "./dial-error.ts";
 export { type Endpoint, parseEndpoint } from "./endpoint.ts";
 export type { CallStatus } from "./status.ts";
 export { after, nowMs } from "./timers.ts";
-export { callUnary } from "./channel.ts";
+export { callUnary } from "./unary.ts";

@@ -3,7 +3,8 @@
 // messages, and gets no callback after its call ends. Slow clients cause back-pressure. This module knows
 // no service and never compresses answers.
 export type { CallStats, SlowCalls } from "./call-host.ts";
-export { parseTimeout, unknownMethod as unknownMethodStatus } from "./call-head.ts";
+export { unknownMethod as unknownMethodStatus } from "./call-head.ts";
+export { parseTimeout } from "./timeout.ts";
 export { InProcessCall } from "./in-process-call.ts";
 export type { Metadata } from "./metadata.ts";
 export type {

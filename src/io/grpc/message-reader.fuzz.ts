@@ -8,7 +8,7 @@ import {
   type MessageSink,
   seededRandom,
 } from "../../base/index.ts";
-import { parseTimeout } from "./call-head.ts";
+import { parseTimeout } from "./timeout.ts";
 import { binaryFault, FieldMetadata } from "./metadata.ts";
 
 const messageBytesMax = 1000;

@@ -70,8 +70,7 @@ function decodeBase64(value: string): Uint8Array | number {
   return Buffer.from(body, "base64");
 }
 
-// Quotes client input as Go does, so that our error texts equal grpc-go's.
-/** Quotes like Go's `%q`, given one character per octet. */
+/** Quotes like Go's `%q`, given one character per octet, so that our error texts equal grpc-go's. */
 export const quoted = (octets: string): string => quoteBytes(bytesFromLatin1(octets));
 
 const utf8 = new TextDecoder();

@@ -1,5 +1,5 @@
 import { lstatSync, unlinkSync } from "node:fs";
-import type { IncomingMessage as Message, Server as Http1Server, ServerOptions } from "node:http";
+import type { IncomingMessage as Message, Server as Http1Server } from "node:http";
 import type { RequestListener, ServerResponse } from "node:http";
 import { type AddressInfo, createServer, type Server, Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -14,10 +14,11 @@ import {
 } from "./remote-address.ts";
 import { withNormalizedRequests, normalizeRequest } from "./normalize-request.ts";
 import { type Protocol, sniff, sniffTls } from "./sniff.ts";
-import { createServer as createHttp1Server, IncomingMessage } from "./node-http.ts";
+import { createServer as createHttp1Server } from "./node-http.ts";
 import { commonNameOf } from "./tls/common-name.ts";
 import type { ServerTls } from "./tls/server-tls.ts";
 import { type HandshakeCounts, type Rejection, TlsAcceptor } from "./tls/tls-acceptor.ts";
+import { upgradeChoice } from "./upgrade-choice.ts";
 
 /** The other end of a connection. */
 export interface RemotePeer {
@@ -378,35 +379,5 @@ export class StartQueue {
   readonly #onRound = (): void => {
     this.#left = startsPerRound;
     for (const start of this.#waiting.splice(0, startsPerRound)) this.run(start);
-  };
-}
-
-// Chooses which HTTP/1 upgrade requests are accepted. Many clients offer an upgrade to HTTP/2, and accept
-// a plain response.
-
-type Choose = (request: Message) => boolean;
-
-/** Node asks `shouldUpgradeCallback` from 24.9 on. */
-const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-const asks = major > 24 || (major === 24 && minor >= 9);
-
-/** For a server that has a listener for upgrades; requests not chosen are served as plain ones. */
-function upgradeChoice(choose: Choose): ServerOptions {
-  const options = asks ? { shouldUpgradeCallback: choose } : { IncomingMessage: choosing(choose) };
-  return options as ServerOptions;
-}
-
-/** Older Nodes upgrade every request whose `upgrade` property is set once its head is parsed. */
-export function choosing(choose: Choose): typeof Message {
-  return class extends IncomingMessage {
-    declare isAsked: boolean | null;
-
-    get upgrade(): boolean {
-      return this.isAsked === true && (this.method === "CONNECT" || choose(this));
-    }
-
-    set upgrade(isAsked: boolean | null) {
-      this.isAsked = isAsked;
-    }
   };
 }

@@ -6,7 +6,7 @@ import { connect as connectTls } from "node:tls";
 import { serverIdentity, serverTls } from "./http.fixture.ts";
 import { Mux, type MuxOptions } from "./mux.ts";
 import { PlainAnswer } from "./plain-answer.ts";
-import { plainHeadOf } from "./plain-connection.ts";
+import { plainHeadOf } from "./plain-head.ts";
 
 const post = (path: string, body: string, more = ""): string =>
   `POST ${path} HTTP/1.1\r\nHost: here\r\n${more}Content-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;

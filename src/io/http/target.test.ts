@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { targetOf } from "./peer-client.ts";
+import { targetOf } from "./target.ts";
 
 test("host and port are used unchanged, also where WHATWG's parser refuses them", () => {
   const targets: Readonly<Record<string, [string, string | number]>> = {

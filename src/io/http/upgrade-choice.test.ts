@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
-import { choosing } from "./mux.ts";
+import { choosing } from "./upgrade-choice.ts";
 
 test("a declined upgrade to HTTP/2 gets a plain response, and its body is read", async () => {
   const isSocket = ({ headers }: IncomingMessage): boolean => headers.upgrade === "websocket";

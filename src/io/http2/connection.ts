@@ -10,7 +10,8 @@ import { ReceiveWindows } from "./receive-windows.ts";
 import { Receiver } from "./receiver.ts";
 import type { RequestHead } from "./request-head.ts";
 import { Sender } from "./sender.ts";
-import { type Http2Stream, streamEvent, streamState } from "./stream.ts";
+import type { Http2Stream } from "./stream.ts";
+import { streamEvent, streamState } from "./stream-state.ts";
 import { StreamTable } from "./stream-table.ts";
 
 export interface ConnectionOptions {

@@ -18,7 +18,7 @@ import {
   TestConnection,
   uint32,
 } from "./http2.fixture.ts";
-import { phaseOf, stateAfter, streamEvent, streamState, verdicts } from "./stream.ts";
+import { phaseOf, stateAfter, streamEvent, streamState, verdicts } from "./stream-state.ts";
 
 function opened(options = {}): { peer: TestConnection; client: TestClient } {
   const peer = new TestConnection(options);

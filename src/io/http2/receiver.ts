@@ -10,14 +10,8 @@ import type { Pings } from "./pings.ts";
 import { checkTrailers } from "./request-head.ts";
 import { isWindowOverflow } from "./sender.ts";
 import { readSettings } from "./settings.ts";
-import {
-  type Http2Stream,
-  phaseOf,
-  type ReceivedFrame,
-  streamEvent,
-  streamState,
-  verdicts,
-} from "./stream.ts";
+import type { Http2Stream } from "./stream.ts";
+import { phaseOf, type ReceivedFrame, streamEvent, streamState, verdicts } from "./stream-state.ts";
 
 // Resetting an older stream, or one that we have begun to answer, is an ordinary cancellation.
 const youngStreamMs = 250;

@@ -6,7 +6,8 @@ import { BytePieces } from "../../base/index.ts";
 import type { ConnectionHost, Http2Connection } from "./connection.ts";
 import { defaultWindowBytes } from "./frame.ts";
 import type { RequestHead } from "./request-head.ts";
-import { Http2Stream, streamState } from "./stream.ts";
+import { Http2Stream } from "./stream.ts";
+import { streamState } from "./stream-state.ts";
 import { StreamResponse } from "./stream-response.ts";
 
 export type { RequestListener } from "node:http";

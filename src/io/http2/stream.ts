@@ -5,6 +5,13 @@ import type { FieldList } from "./field-list.ts";
 import type { FieldToSend } from "./hpack/encoder.ts";
 import type { RequestHead } from "./request-head.ts";
 import type { SendBlock } from "./send-block.ts";
+import {
+  isLocalClosed,
+  isRemoteClosed,
+  stateAfter,
+  type StreamEvent,
+  streamState,
+} from "./stream-state.ts";
 
 /**
  * One request and its response. Subclasses receive through the `on…` methods and send through the
@@ -138,94 +145,3 @@ export abstract class Http2Stream implements HolderOwner {
     this.state = stateAfter(this.state, event);
   }
 }
-
-// The stream states of RFC 9113 §5.1. We never push, so there are no reserved states.
-export const streamState = {
-  idle: 0,
-  open: 1,
-  halfClosedRemote: 2,
-  halfClosedLocal: 3,
-  closed: 4,
-} as const;
-
-export const streamEvent = { open: 0, receiveEnd: 1, sendEnd: 2, reset: 3 } as const;
-type StreamEvent = (typeof streamEvent)[keyof typeof streamEvent];
-
-const { open, halfClosedRemote, halfClosedLocal, closed } = streamState;
-const never = -1;
-
-/** Row: state. Column: event. */
-const next: readonly (readonly number[])[] = [
-  /* idle             */ [open, never, never, never],
-  /* open             */ [never, halfClosedRemote, halfClosedLocal, closed],
-  /* halfClosedRemote */ [never, never, closed, closed],
-  /* halfClosedLocal  */ [never, closed, never, closed],
-  /* closed           */ [never, never, never, closed],
-];
-
-/** The state after the event, or -1 when it cannot happen there. */
-export const stateAfter = (state: number, event: number): number => next[state]![event]!;
-const isRemoteClosed = (state: number): boolean => state === halfClosedRemote || state === closed;
-const isLocalClosed = (state: number): boolean => state === halfClosedLocal || state === closed;
-
-/** How a stream in a given state treats a received frame. */
-type Verdict =
-  | { readonly act: "accept" | "ignore" }
-  | { readonly act: "reset" | "fail"; readonly code: number };
-
-const accept: Verdict = { act: "accept" };
-const ignore: Verdict = { act: "ignore" };
-const resetClosed: Verdict = { act: "reset", code: errorCode.streamClosed };
-const failClosed: Verdict = { act: "fail", code: errorCode.streamClosed };
-const failProtocol: Verdict = { act: "fail", code: errorCode.protocolError };
-
-/** The states in which a frame can find a stream, including the ways it may have closed. */
-type StreamPhase =
-  | "idle"
-  | "open"
-  | "halfClosedRemote"
-  | "halfClosedLocal"
-  | "ended"
-  | "ended long ago"
-  | "reset by us";
-export type ReceivedFrame = "data" | "headers" | "rstStream" | "windowUpdate";
-
-/**
- * RFC 9113 §5.1. HEADERS on an idle id opens a stream. Skipped ids are closed implicitly (§5.1.1), and
- * count as "ended long ago".
- */
-export const verdicts: Readonly<Record<StreamPhase, Readonly<Record<ReceivedFrame, Verdict>>>> = {
-  idle: {
-    data: failProtocol,
-    headers: accept,
-    rstStream: failProtocol,
-    windowUpdate: failProtocol,
-  },
-  open: { data: accept, headers: accept, rstStream: accept, windowUpdate: accept },
-  halfClosedLocal: { data: accept, headers: accept, rstStream: accept, windowUpdate: accept },
-  halfClosedRemote: {
-    data: resetClosed,
-    headers: resetClosed,
-    rstStream: accept,
-    windowUpdate: accept,
-  },
-  ended: { data: resetClosed, headers: failClosed, rstStream: ignore, windowUpdate: ignore },
-  "ended long ago": {
-    // We may have reset it: grpc-js and tonic send END_STREAM separately, and the response can overtake
-    // it.
-    data: ignore,
-    headers: failProtocol,
-    rstStream: ignore,
-    windowUpdate: ignore,
-  },
-  "reset by us": { data: ignore, headers: ignore, rstStream: ignore, windowUpdate: ignore },
-};
-
-const liveNames: readonly StreamPhase[] = [
-  "idle",
-  "open",
-  "halfClosedRemote",
-  "halfClosedLocal",
-  "ended",
-];
-export const phaseOf = (state: number): StreamPhase => liveNames[state]!;

@@ -1,5 +1,7 @@
 // io/snap: the files of `member/snap` that are not the live database: raft snapshots (`.snap`) and
 // databases received from other members (`.snap.db`). A file gets its final name only when it is
 // complete and durable. The member decides when to make or install a snapshot.
-export { type DatabaseReceiver, encodeSnapFile, SnapError, Snapshotter } from "./snapshotter.ts";
+export { SnapError, Snapshotter } from "./snapshotter.ts";
+export { encodeSnapFile } from "./snap-file.ts";
+export type { DatabaseReceiver } from "./database-receiver.ts";
 export { encodeV2Store, type StoredMembership } from "./v2-store.ts";

@@ -7,7 +7,7 @@ import { encodeSnapshot, makeSnapshot, type Snapshot } from "../../core/proto/in
 import { existsOn, readWholeFile, repeatableRandom, writeWholeFile } from "../host/index.ts";
 import { encodeV2Store, Snapshotter } from "./index.ts";
 import { decodeSnapFile } from "./snap-file.fixture.ts";
-import { encodeSnapFile } from "./snapshotter.ts";
+import { encodeSnapFile } from "./snap-file.ts";
 
 const directory = "/member/snap";
 

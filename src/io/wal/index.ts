@@ -12,7 +12,8 @@ export {
   type WalIdentity,
   type WalLocation,
 } from "./read.ts";
-export { createWal, openOrRepairWal, openWal, repairWal } from "./wal-files.ts";
+export { createWal, openOrRepairWal, openWal } from "./wal-files.ts";
+export { repairWal } from "./repair.ts";
 export { walExists } from "./segment-name.ts";
 export { dropForeignMark } from "./synced-mark.ts";
 export { type Wal } from "./wal.ts";

@@ -1,13 +1,9 @@
 // Reads a log: completely for a starting member, only its snapshots, or only to verify it.
 import { equalBytes, type Id64 } from "../../base/index.ts";
 import {
-  decodeEntry,
-  decodeHardState,
   decodeMetadata,
-  decodeWalSnapshot,
   type Entry,
   type HardState,
-  MalformedError,
   type WalSnapshot,
 } from "../../core/proto/index.ts";
 import {
@@ -23,6 +19,7 @@ import { RecordDecoder } from "./record-decoder.ts";
 import { listSegments, type SegmentName, segmentsFrom } from "./segment-name.ts";
 import { readSyncedMark } from "./synced-mark.ts";
 import { isWalError, WalError, walErrors } from "./wal-error.ts";
+import { readEntry, readHardState, readSnapshot, strictly } from "./payload.ts";
 
 /** The most segments searched from the end for a snapshot. It is seldom further back. */
 const skimmedSegmentsMax = 4;
@@ -300,38 +297,4 @@ export function verifyWal(location: WalLocation, start: WalStart): HardState {
   });
   if (!found) throw walErrors.snapshotNotFound();
   return hardState;
-}
-
-// Decodes the payloads of records strictly. Their checksums are valid, so malformed bytes come from
-// another program.
-/** Decodes an entry. Its data is a view that stays valid. */
-export function readEntry(record: RecordDecoder): Entry {
-  const entry = strictly("entry", record, decodeEntry);
-  if (!(entry.term + entry.index < Infinity)) throw walErrors.malformed("entry");
-  return entry;
-}
-
-export function readHardState(record: RecordDecoder): HardState {
-  const state = strictly("hard state", record, decodeHardState);
-  if (!(state.term + state.commit < Infinity)) throw walErrors.malformed("hard state");
-  return state;
-}
-
-export function readSnapshot(record: RecordDecoder): WalSnapshot {
-  const snapshot = strictly("snapshot", record, decodeWalSnapshot);
-  if (!(snapshot.term + snapshot.index < Infinity)) throw walErrors.malformed("snapshot");
-  return snapshot;
-}
-
-function strictly<Message>(
-  what: string,
-  record: RecordDecoder,
-  decode: (bytes: Uint8Array, start: number, end: number) => Message,
-): Message {
-  try {
-    return decode(record.bytes, record.start, record.end);
-  } catch (error) {
-    if (error instanceof MalformedError) throw walErrors.malformed(what);
-    throw error;
-  }
 }

@@ -1,7 +1,7 @@
 // Any bytes at all must end in one of the four ways a log may end, without reading past the file.
 import { diskHost } from "../../../sim/disk/disk-host.ts";
 import { assert, concatBytes, seededRandom } from "../../base/index.ts";
-import { readEntry, readHardState, readSnapshot } from "./read.ts";
+import { readEntry, readHardState, readSnapshot } from "./payload.ts";
 import { RecordType } from "./record.ts";
 import { RecordDecoder } from "./record-decoder.ts";
 import { RecordEncoder } from "./record-encoder.ts";

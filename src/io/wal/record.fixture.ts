@@ -1,7 +1,7 @@
 import { diskHost } from "../../../sim/disk/disk-host.ts";
 import { concatBytes } from "../../base/index.ts";
 import { decodeMetadata, encodeMetadata, encodeWalSnapshot } from "../../core/proto/index.ts";
-import { readEntry, readHardState, readSnapshot } from "./read.ts";
+import { readEntry, readHardState, readSnapshot } from "./payload.ts";
 import { RecordType } from "./record.ts";
 import { RecordDecoder } from "./record-decoder.ts";
 import { RecordEncoder } from "./record-encoder.ts";

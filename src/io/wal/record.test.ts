@@ -10,7 +10,7 @@ import {
   seededRandom,
 } from "../../base/index.ts";
 import type { Entry } from "../../core/proto/index.ts";
-import { readEntry } from "./read.ts";
+import { readEntry } from "./payload.ts";
 import { RecordType } from "./record.ts";
 import { fuzzRecordDecoder, mutatedLog } from "./record-decoder.fuzz.ts";
 import { RecordEncoder } from "./record-encoder.ts";

@@ -2,14 +2,8 @@
 import { concatBytes } from "../../base/index.ts";
 import { encodeWalSnapshot } from "../../core/proto/index.ts";
 import { emptyHardState, RecordType, segmentBytesDefault } from "./record.ts";
-import {
-  type Disk,
-  type DiskFile,
-  type DiskLock,
-  parentDirectory,
-  silentLog,
-} from "../host/index.ts";
-import { readRecords, type WalContent, type WalLocation, type WalStart } from "./read.ts";
+import { type DiskFile, type DiskLock, parentDirectory, silentLog } from "../host/index.ts";
+import { readRecords, type WalContent, type WalStart } from "./read.ts";
 import { RecordDecoder } from "./record-decoder.ts";
 import { RecordEncoder } from "./record-encoder.ts";
 import { listSegments, segmentName, segmentsFrom, walExists } from "./segment-name.ts";
@@ -17,6 +11,7 @@ import { Wal } from "./wal.ts";
 import { readSyncedMark, type SyncedPosition } from "./synced-mark.ts";
 import { isWalError, walErrors } from "./wal-error.ts";
 import type { WalOptions } from "./wal-options.ts";
+import { repairWal } from "./repair.ts";
 
 const scannedBytes = 256 * 1024;
 const zeros = Buffer.alloc(scannedBytes);
@@ -189,73 +184,5 @@ export function openOrRepairWal(
     if (!repairWal(options)) throw error;
     options.log?.info("repaired WAL", fields);
     return openWal(options, start);
-  }
-}
-
-// Truncates a torn write at the end of the last segment (server/storage/wal/repair.go). A member does this
-// at most once per start.
-/**
- * Truncates the last segment after its last valid record, and keeps a copy as `<name>.broken`. Returns
- * false if another process has the lock, or if the damage is not at the end.
- */
-export function repairWal(location: WalLocation): boolean {
-  const log = location.log ?? silentLog;
-  const { disk, directory } = location;
-  let path = directory;
-  const lock = disk.tryLock(directory);
-  if (lock === undefined) return false;
-  let file: DiskFile | undefined;
-  try {
-    path = `${directory}/${listSegments(disk, directory, log).at(-1)!.name}`;
-    log.info("repairing", { path });
-    file = disk.open(path, { recordLock: true });
-    const goodBytes = endOfGoodRecords(file, readSyncedMark(disk, directory));
-    if (goodBytes === undefined) {
-      log.info("repaired", { path, error: "EOF" });
-      return true;
-    }
-    keepBroken(disk, file, `${path}.broken`);
-    file.truncate(goodBytes);
-    file.syncNow();
-    log.info("repaired", { path, error: "unexpected EOF" });
-    return true;
-  } catch (error) {
-    log.warn("failed to repair", { path, error });
-    return false;
-  } finally {
-    file?.close();
-    lock.release();
-  }
-}
-
-/** Undefined when the file ends cleanly. */
-function endOfGoodRecords(file: DiskFile, mark: SyncedPosition | undefined): number | undefined {
-  const decoder = new RecordDecoder([file], mark);
-  try {
-    while (decoder.next()) if (decoder.type === RecordType.crc) decoder.acceptCrc();
-    return undefined;
-  } catch (error) {
-    if (isWalError(error, "unexpectedEof")) return decoder.lastOffset;
-    throw error;
-  }
-}
-
-/** Copies the file, and leaves its preallocated zeros as a hole. */
-function keepBroken(disk: Disk, from: DiskFile, path: string): void {
-  const to = disk.open(path, { create: true, truncate: true });
-  try {
-    const size = from.size();
-    const piece = new Uint8Array(1024 * 1024);
-    for (let at = 0; at < size;) {
-      const read = from.readInto(piece, 0, piece.length, at);
-      if (read === 0) break;
-      const bytes = piece.subarray(0, read);
-      if (bytes.some((byte) => byte !== 0)) to.write(bytes, at);
-      at += read;
-    }
-    to.allocate(size);
-    to.syncNow();
-  } finally {
-    to.close();
   }
 }

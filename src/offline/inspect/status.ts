@@ -18,7 +18,8 @@ import {
 } from "../../core/mvcc/index.ts";
 import type { Database, View } from "../../io/bbolt/index.ts";
 import type { Disk } from "../../io/host/index.ts";
-import { checkPages, type LockOptions, openDatabase, withFileName } from "../database-file.ts";
+import { type LockOptions, openDatabase, withFileName } from "../database-file.ts";
+import { checkPages } from "../soundness.ts";
 import { UnusableFileError } from "../foreign-file.ts";
 
 export interface SnapshotStatus {

@@ -9,7 +9,8 @@ import { revisionKey, sizeKeyValue, writeKeyValue } from "../../core/mvcc/index.
 import { type Disk, DiskError, type DiskFile, silentLog } from "../../io/host/index.ts";
 import { nodeClock, nodeDisk, nodeRandom } from "../../io/host/node/index.ts";
 import { readWal, validSnapshotEntries } from "../../io/wal/index.ts";
-import { commitAll, openBackend } from "../database-file.ts";
+import { openBackend } from "../database-file.ts";
+import { commitAll } from "../durability.ts";
 import { hashFile, type RestoreOptions, restoreSnapshot, snapshotStatus } from "../index.ts";
 
 let folder: string;

@@ -14,7 +14,7 @@ import {
 import { settled } from "../../io/host/index.ts";
 import { nodeClock, nodeDisk } from "../../io/host/node/index.ts";
 import { createWal } from "../../io/wal/index.ts";
-import { oldestReaderOf } from "./migrate.ts";
+import { oldestReaderOf } from "./log-version.ts";
 
 test("the oldest reader of a log is the etcd that knows its newest kind of request", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-log-version-"));

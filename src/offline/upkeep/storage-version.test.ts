@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { messageDescriptors } from "../../core/proto/index.ts";
 import { parseVersion } from "../../base/index.ts";
-import { isLess, stepsBetween, versionText } from "./migrate.ts";
+import { isLess, stepsBetween, versionText } from "./storage-version.ts";
 
 const steps = (from: string, to: string): string[] =>
   stepsBetween(parseVersion(from)!, parseVersion(to)!).map(versionText);

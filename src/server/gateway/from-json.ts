@@ -1,7 +1,7 @@
 // Converts JSON to protobuf bytes, like protojson.Unmarshal with DiscardUnknown. It has the same order of
 // checks and the same errors (encoding/protojson/decode.go). As in Go, fields are ordered by number and
 // zero values are omitted.
-import { encodeVarint, runToEnd } from "../../base/index.ts";
+import { runToEnd } from "../../base/index.ts";
 import {
   enumDescriptors,
   type FieldDescriptor,
@@ -9,6 +9,8 @@ import {
 } from "../../core/proto/index.ts";
 import { JsonTokens, type TokenKind } from "./json-tokens.ts";
 import { descriptorOf } from "./message-shape.ts";
+import { flatten, joined, lengthField, varint, varintField, type WirePart } from "./wire-tree.ts";
+import { integerOf, integerRanges } from "./json-numbers.ts";
 
 const utf8 = new TextEncoder();
 
@@ -201,118 +203,3 @@ function paddingOf(text: string): number {
   if (!text.endsWith("=")) return 0;
   return text.endsWith("==") ? 2 : 1;
 }
-
-// Whole numbers as protojson takes them: 5, 5.0, 5e2, 500e-2, and each of them as a string.
-const numberPattern = /^(-?)(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([-+]?\d*))?(?![-+._a-zA-Z0-9])/;
-/** An unsigned 64-bit number has twenty digits. */
-const digitsMax = 20;
-
-interface IntegerRange {
-  readonly min: bigint;
-  readonly max: bigint;
-}
-
-const integerRanges: Readonly<Record<string, IntegerRange>> = {
-  int32: { min: -(2n ** 31n), max: 2n ** 31n - 1n },
-  uint32: { min: 0n, max: 2n ** 32n - 1n },
-  int64: { min: -(2n ** 63n), max: 2n ** 63n - 1n },
-  uint64: { min: 0n, max: 2n ** 64n - 1n },
-};
-
-/** The number a JSON number stands for; undefined when it is not whole or out of range. */
-function integerOf(text: string, { min, max }: IntegerRange): bigint | undefined {
-  const [, sign = "", whole = "", fraction = "", exponentText = ""] =
-    numberPattern.exec(text) ?? [];
-  if (whole === "") return undefined;
-  const digits = whole === "0" ? "" : whole;
-  // Without the lookbehind, a long run of zeros would take quadratic time.
-  const part = fraction.replace(/(?<!0)0+$/, "");
-  if (digits === "" && part === "") return 0n;
-  const exponent = Number(exponentText.replace(/^[-+]?$/, "0"));
-  if (!Number.isSafeInteger(exponent) || Math.abs(exponent) > 2 ** 31) return undefined;
-  const shifted = exponent >= 0 ? grow(digits, part, exponent) : shrink(digits, part, exponent);
-  if (shifted === undefined) return undefined;
-  const value = BigInt(sign + (shifted === "" ? "0" : shifted));
-  return value >= min && value <= max ? value : undefined;
-}
-
-function grow(digits: string, part: string, exponent: number): string | undefined {
-  if (part.length > exponent || digits.length + exponent > digitsMax) return undefined;
-  return digits + part + "0".repeat(exponent - part.length);
-}
-
-function shrink(digits: string, part: string, exponent: number): string | undefined {
-  const kept = digits.length + exponent;
-  if (part !== "" || kept < 0 || !/^0*$/.test(digits.slice(kept))) return undefined;
-  return digits.slice(0, kept);
-}
-
-// Builds protobuf bytes from the inside out. A length precedes its content, so the pieces are collected in
-// a tree and copied once.
-export interface WirePart {
-  readonly bytes: number;
-  readonly pieces: readonly (Uint8Array | WirePart)[];
-}
-
-export const joined = (pieces: readonly (Uint8Array | WirePart)[]): WirePart => {
-  let bytes = 0;
-  for (const piece of pieces) bytes += sizeOf(piece);
-  return { bytes, pieces };
-};
-
-const sizeOf = (piece: Uint8Array | WirePart): number =>
-  piece instanceof Uint8Array ? piece.length : piece.bytes;
-
-/** Copied between two pauses. */
-const copyStepBytes = 1024 * 1024;
-
-/**
- * Concatenates a tree's bytes, and yields between steps. It does not recurse, because the tree may be
- * deep.
- */
-export function* flatten(root: WirePart): Generator<void, Uint8Array> {
-  // From Node's pool: V8 moves a short Uint8Array off its heap when a decoder first takes a view of it.
-  const { buffer, byteOffset } = Buffer.allocUnsafe(root.bytes);
-  const target = new Uint8Array(buffer, byteOffset, root.bytes);
-  const open: (Uint8Array | WirePart)[] = [root];
-  let at = 0;
-  let pauseAt = copyStepBytes;
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
-    if (next instanceof Uint8Array) {
-      if (next.length > copyStepBytes) {
-        open.push(next.subarray(copyStepBytes), next.subarray(0, copyStepBytes));
-        continue;
-      }
-      target.set(next, at);
-      at += next.length;
-      if (at < pauseAt) continue;
-      pauseAt = at + copyStepBytes;
-      yield;
-      continue;
-    }
-    for (let child = next.pieces.length - 1; child >= 0; child--) open.push(next.pieces[child]!);
-  }
-  return target;
-}
-
-/** Tags and lengths are nearly always of one octet: these are made once, and shared. */
-const singleOctets = Array.from({ length: 0x80 }, (_, octet) => Uint8Array.of(octet));
-
-/** A varint; negative numbers take ten octets, as their 64-bit two's complement. Not to be changed. */
-function varint(value: bigint): Uint8Array {
-  if (value >= 0n && value < 0x80n) return singleOctets[Number(value)]!;
-  return encodeVarint(value);
-}
-
-/** Encodes a tag or a length. */
-const smallVarint = (value: number): Uint8Array =>
-  value < 0x80 ? singleOctets[value]! : varint(BigInt(value));
-
-const wireTypeVarint = 0;
-const wireTypeLength = 2;
-
-export const varintField = (number: number, value: bigint): WirePart =>
-  joined([smallVarint(number * 8 + wireTypeVarint), varint(value)]);
-
-export const lengthField = (number: number, content: Uint8Array | WirePart): WirePart =>
-  joined([smallVarint(number * 8 + wireTypeLength), smallVarint(sizeOf(content)), content]);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { seedOf } from "../../../test/seed.ts";
 import { concatBytes, type RandomSource, seededRandom } from "../../base/index.ts";
 import { type FieldDescriptor, messageDescriptors } from "../../core/proto/index.ts";
-import { flatten, joined, lengthField, varintField, type WirePart } from "./from-json.ts";
+import { flatten, joined, lengthField, varintField, type WirePart } from "./wire-tree.ts";
 import { JsonBytes } from "./json-bytes.ts";
 import { JsonWriter } from "./json-writer.ts";
 import { routes } from "./routes.ts";

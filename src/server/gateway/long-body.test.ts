@@ -9,7 +9,7 @@ import { Body } from "./body.ts";
 import type { BodyEvents, Exchange } from "./exchange.ts";
 import { fromJsonInSteps } from "./from-json.ts";
 import { Gateway } from "./gateway.ts";
-import { decodeLongBase64 } from "./json-tokens.ts";
+import { decodeLongBase64 } from "./long-base64.ts";
 import { JsonError } from "./json-values.ts";
 
 const MiB = 1024 * 1024;

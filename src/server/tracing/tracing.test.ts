@@ -3,7 +3,7 @@ import { test } from "node:test";
 import protobuf from "protobufjs";
 import { hexOf } from "../../base/index.ts";
 import type { Metadata } from "../../io/grpc/index.ts";
-import { exportRequest } from "./span-sender.ts";
+import { exportRequest } from "./export-request.ts";
 import { type Span, SpanKind, traceParent } from "./span.ts";
 
 const trace = "0af7651916cd43dd8448eb211c80319c";

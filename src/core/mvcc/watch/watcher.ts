@@ -142,8 +142,7 @@ export class WatcherGroup {
   }
 }
 
-// Keys as text whose characters are the bytes 0..255: a Map key by value, ordered as bytes are.
-/** No key: the range end of a watcher on exactly one key. */
+/** No key: the range end of a watcher on exactly one key. Keys are text with one character a byte. */
 export const singleKey = "";
 /** Above every key: the range end of "all keys from here on". No byte maps to this character. */
 export const openEnd = "\uffff";

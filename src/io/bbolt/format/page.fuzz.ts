@@ -1,6 +1,6 @@
 // Feeds arbitrary bytes to the page, bucket and freelist decoders.
 import type { RandomSource } from "../../../base/index.ts";
-import { decodeFreelist } from "../free-pages.ts";
+import { decodeFreelist } from "../freelist-page.ts";
 import { decodeBucket } from "./bucket.ts";
 import { childFor, leafLowerBound } from "./inode.ts";
 import { decodeMeta } from "./meta.ts";

@@ -1,5 +1,4 @@
 // Walking all pages of a tree in key order, in steps.
-import { ownBytes } from "../../../base/index.ts";
 import { type Bucket, decodeBucket } from "../format/bucket.ts";
 import { childFor } from "../format/inode.ts";
 import { bucketElement, type Page } from "../format/page.ts";
@@ -74,7 +73,7 @@ export function childrenOf(page: Page, from = 0, to = page.count): number[] {
  * Returns the number of branches on the way from `root` to the leaf of `key`, or to the first leaf. Yields
  * each page before it reads it.
  */
-function* pathTo(
+export function* pathTo(
   pager: Pager,
   root: number,
   key: Uint8Array | undefined,
@@ -133,85 +132,4 @@ export function bucketAt(pager: Pager, page: Page, at: number): Bucket {
   const bucket = decodeBucket(page.value(at));
   if (typeof bucket !== "string") return bucket;
   throw pager.corrupt(page.id, `page ${page.id}: element ${at}: ${bucket}`);
-}
-
-// Finds the pages that a scan or some lookups will read, so that they can be loaded beside other work.
-/** The pages loaded ahead of a scan at once. One step of a scan reads about half as many. */
-const aheadPages = 1024;
-/** Branch pages to load ahead of a scan. */
-const aheadBranches = 32;
-
-/** A page and its position in its parent branch. */
-interface Child {
-  readonly id: number;
-  readonly parent: number;
-  readonly position: number;
-}
-
-/**
- * Yields lists of pages, each to be loaded before the next is asked for. They hold the elements from
- * `from` on. Returns the first key that they leave out, or undefined at the bucket's end.
- */
-export function* pagesAhead(
-  pager: Pager,
-  bucket: Bucket,
-  from: Uint8Array,
-): Generator<PageRequest, Uint8Array | undefined> {
-  if (bucket.inline !== undefined) return undefined;
-  let ids = [bucket.root];
-  let row: Child[] = [];
-  let end: Child | undefined;
-  for (let height = yield* pathTo(pager, bucket.root, from); height > 0; height--) {
-    const countMax = height === 1 ? aheadPages : aheadBranches;
-    row = childrenFrom(pager, ids, from, countMax + 1);
-    if (row.length > countMax) end = row.pop();
-    ids = row.map(({ id }) => id);
-    yield height === 1 ? { ids, pagesMax: aheadPages } : { ids, spanMax: 1 };
-  }
-  let pages = 0;
-  for (const child of row) {
-    if (pages >= aheadPages) {
-      end = child;
-      break;
-    }
-    pages += pager.isCached(child.id) ? pager.page(child.id).overflow + 1 : pager.spanOf(child.id);
-  }
-  return end && ownBytes(pager.page(end.parent).key(end.position));
-}
-
-/** Like `pagesAhead`, for the leaves of these keys. The last keys are left out after `pagesMax` pages. */
-export function* pagesOfKeys(
-  pager: Pager,
-  bucket: Bucket,
-  keys: readonly Uint8Array[],
-  pagesMax: number,
-): Generator<PageRequest, void> {
-  if (bucket.inline !== undefined || keys.length === 0) return;
-  let pageOfKey = keys.map(() => bucket.root);
-  for (let height = yield* pathTo(pager, bucket.root, keys[0]); height > 0; height--) {
-    pageOfKey = pageOfKey.map((id, at) => {
-      const page = branchAt(pager, id);
-      return page.child(childFor(page, keys[at]!));
-    });
-    const ids = [...new Set(pageOfKey)];
-    yield height === 1 ? { ids, pagesMax } : { ids, spanMax: 1 };
-  }
-}
-
-function branchAt(pager: Pager, id: number): Page {
-  const page = pager.page(id);
-  if (!page.isLeaf) return page;
-  throw pager.corrupt(id, `page ${id}: not at the depth of its neighbours`);
-}
-
-function childrenFrom(pager: Pager, ids: number[], from: Uint8Array, countMax: number): Child[] {
-  const children: Child[] = [];
-  for (const parent of ids) {
-    const page = branchAt(pager, parent);
-    for (let position = childFor(page, from); position < page.count; position++) {
-      if (children.push({ id: page.child(position), parent, position }) === countMax)
-        return children;
-    }
-  }
-  return children;
 }

@@ -1,9 +1,8 @@
 // The sockets of a member: gRPC and HTTP on its client addresses, HTTP on its peer addresses, probes
 // and metrics on its metrics addresses.
-import type { Duplex } from "node:stream";
 import { joinHostPort } from "../../../base/index.ts";
 import type { Log } from "../../../io/host/index.ts";
-import { nodeClock, openFilesMax } from "../../../io/host/node/index.ts";
+import { nodeClock } from "../../../io/host/node/index.ts";
 import {
   type HandshakeCounts,
   isEmptyTls,
@@ -15,14 +14,7 @@ import {
   type PeerRequest,
   type PeerResponse,
   type RequestListener,
-  withNormalizedRequests,
 } from "../../../io/http/index.ts";
-import {
-  type ConnectionHost,
-  defaultConnectionOptions,
-  Http2Server,
-  requestStreams,
-} from "../../../io/http2/index.ts";
 import { peerHttp } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { asksForWebSocket } from "./client-http.ts";
@@ -31,6 +23,9 @@ import { watchStartFiles } from "../features/start-files.ts";
 import type { ListenContext } from "./listen-context.ts";
 import { logRejected, prepareSecurity, tlsOf } from "./security.ts";
 import type { Serving } from "./serving.ts";
+import { Http2Requests } from "./http2-requests.ts";
+import { clientEndpoints } from "./client-endpoints.ts";
+import { connectionsMax, EarlyClients } from "./file-limit.ts";
 
 export interface Listeners {
   /** Stops accepting, and resolves when the open connections have ended. */
@@ -254,130 +249,3 @@ const together = (
 });
 
 const isRaftPath = (url = ""): boolean => /^\/raft(?:[/?]|$)/.test(url);
-
-// Derives the connection limit from the limit on open files. As in embed/etcd.go, 150 files are reserved.
-
-const reservedFiles = 150;
-
-/** Returns the connection limit of one client listener. Throws if the limit on open files is too low. */
-function connectionsMax(log: Log): number {
-  const limit = openFilesMax();
-  if (limit > reservedFiles) return limit - reservedFiles;
-  log.fatal("file descriptor limit of etcd process is too low; please set higher", {
-    limit,
-    "recommended-limit": reservedFiles,
-  });
-  throw new Error(`file descriptor limit ${limit} is too low`);
-}
-
-interface Connection {
-  destroy(): unknown;
-}
-
-type Serve = (serving: Serving) => void;
-
-/** Clients that connect before the member is ready. They wait for it, or are cut off if it never is. */
-class EarlyClients {
-  readonly #waiting = new Map<Connection, Serve>();
-  #serving: Serving | undefined;
-
-  constructor(ready: Promise<Serving>) {
-    void ready.then((serving) => {
-      this.#serving = serving;
-      for (const serve of this.#waiting.values()) serve(serving);
-      this.#waiting.clear();
-    });
-  }
-
-  /** Undefined until the member is ready. */
-  get serving(): Serving | undefined {
-    return this.#serving;
-  }
-
-  serve(connection: Connection, serve: Serve): void {
-    if (this.#serving === undefined) this.#waiting.set(connection, serve);
-    else serve(this.#serving);
-  }
-
-  close(): void {
-    for (const connection of this.#waiting.keys()) connection.destroy();
-    this.#waiting.clear();
-  }
-}
-
-// Decides the protocols of each client address (embed/etcd.go, configureClientListeners). URLs with the
-// same address share a socket, even with and without TLS. --listen-client-http-urls separates HTTP from
-// gRPC.
-interface ClientEndpoint {
-  readonly url: ListenUrl;
-  /** The URL that asks for TLS, when one does. */
-  readonly secure: ListenUrl | undefined;
-  readonly insecure: boolean;
-  readonly traffic: "grpc+http" | "grpc" | "http";
-}
-
-type Urls = Pick<Config, "listenClientUrls" | "listenClientHttpUrls">;
-
-/** Throws with etcd's text when one address is given for both gRPC and HTTP. */
-function clientEndpoints({ listenClientUrls, listenClientHttpUrls }: Urls): ClientEndpoint[] {
-  const endpoints = new Map<string, ClientEndpoint>();
-  const add = (url: ListenUrl, traffic: ClientEndpoint["traffic"]): void => {
-    const isSecure = url.scheme.endsWith("s");
-    const before = endpoints.get(addressOf(url));
-    if (before !== undefined && before.traffic !== traffic) {
-      throw new Error(
-        "cannot bind both --listen-client-urls and --listen-client-http-urls on the same url " +
-          url.text,
-      );
-    }
-    endpoints.set(addressOf(url), {
-      url,
-      secure: isSecure ? url : before?.secure,
-      insecure: !isSecure || before?.insecure === true,
-      traffic,
-    });
-  };
-  const isSplit = listenClientHttpUrls.length > 0;
-  for (const url of listenClientUrls) add(url, isSplit ? "grpc" : "grpc+http");
-  for (const url of listenClientHttpUrls) add(url, "http");
-  return [...endpoints.values()];
-}
-
-const addressOf = ({ host, port }: ListenUrl): string => `${host}:${port}`;
-
-// Serves plain HTTP requests to clients that chose HTTP/2 over TLS. Without TLS, HTTP/2 carries only
-// gRPC, as in etcd.
-type OpenStream = ConnectionHost["openStream"];
-
-class Http2Requests {
-  readonly #listener: RequestListener;
-  readonly #server = new Http2Server(
-    (connection, ...request) => (connection.owner as OpenStream)(connection, ...request),
-    defaultConnectionOptions,
-    nodeClock,
-  );
-
-  constructor(listener: RequestListener) {
-    this.#listener = withNormalizedRequests(listener);
-  }
-
-  /** Serves a connection that carries only plain HTTP requests. */
-  readonly accept: NonNullable<MuxOptions["onHttp2"]> = (stream, _peer, first) => {
-    const listener = this.listenerFor(stream);
-    if (listener === undefined) return void stream.destroy();
-    this.#server.accept(stream, requestStreams(listener, stream), first).disablePingPolicy();
-  };
-
-  /** The listener for plain requests on a gRPC connection; undefined without TLS. */
-  listenerFor(stream: Duplex): RequestListener | undefined {
-    return "encrypted" in stream ? this.#listener : undefined;
-  }
-
-  drain(): Promise<void> {
-    return this.#server.drain(Infinity);
-  }
-
-  close(): void {
-    this.#server.close();
-  }
-}

@@ -1,17 +1,13 @@
 // Maintenance.Snapshot and Maintenance.Defragment. Neither blocks other requests.
 import { formatDuration, humanSize, sizeCount, writeCount } from "../../../base/index.ts";
-import { Code, errors } from "../../../core/errors/index.ts";
+import { Code } from "../../../core/errors/index.ts";
 import {
   decodeDefragmentRequest,
-  decodeHealthCheckRequest,
-  decodeHealthListRequest,
   decodeSnapshotRequest,
   encodeDefragmentResponse,
-  encodeHealthCheckResponse,
   encodeSnapshotResponse,
   makeDefragmentResponse,
   makeSnapshotResponse,
-  ServingStatus,
 } from "../../../core/proto/index.ts";
 import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
@@ -25,6 +21,7 @@ import {
 import { drained, fits, memory } from "../waits.ts";
 import { fail, type RpcContext, serverStream, unary } from "../context.ts";
 import { requireAdmin } from "../auth/identity.ts";
+import { HealthService } from "./health.ts";
 
 /** Four times etcd's blob size. Every gRPC client accepts it, and it needs fewer messages. */
 const blobBytes = 128 * 1024;
@@ -154,76 +151,4 @@ function sendBlob(
   if (after.length === 0) return call.sendPart(blob);
   call.sendPart(blob);
   return call.sendPart(after);
-}
-
-// grpc.health.v1.Health: the overall service only, by the empty name (grpc-go's health server).
-export class HealthService {
-  readonly #context: RpcContext;
-  readonly #watching = new Set<ServerCall>();
-  #status: number = ServingStatus.SERVING;
-
-  constructor(context: RpcContext) {
-    this.#context = context;
-    context.member.log.info("grpc service status changed", { service: "", status: "SERVING" });
-  }
-
-  methods(): [string, MethodHandler][] {
-    return [
-      ["/grpc.health.v1.Health/Check", this.#check()],
-      ["/grpc.health.v1.Health/Watch", this.#watch()],
-      ["/grpc.health.v1.Health/List", this.#list()],
-    ];
-  }
-
-  /** Sets the status. `reason` is logged when serving stops. */
-  setServing(serving: boolean, reason?: string): void {
-    const status = serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
-    if (status === this.#status) return;
-    this.#status = status;
-    const name = serving ? "SERVING" : "NOT_SERVING";
-    const fields = { service: "", status: name, ...(reason !== undefined && { reason }) };
-    this.#context.member.log[serving ? "info" : "warn"]("grpc service status changed", fields);
-    this.#announce();
-  }
-
-  /** Turns the status to NOT_SERVING without a log line, because a stop is no cause for a warning. */
-  shutdown(): void {
-    this.#status = ServingStatus.NOT_SERVING;
-    this.#announce();
-  }
-
-  #announce(): void {
-    for (const call of this.#watching) call.send(this.#message(this.#status));
-  }
-
-  #message(status: number): Uint8Array {
-    return encodeHealthCheckResponse({ status });
-  }
-
-  #check(): MethodHandler {
-    return unary(this.#context, decodeHealthCheckRequest, (call, { service }) => {
-      if (service !== "") throw errors.unknownService();
-      call.reply(this.#message(this.#status));
-    });
-  }
-
-  #list(): MethodHandler {
-    return unary(this.#context, decodeHealthListRequest, (call) => {
-      // One entry of `map<string, HealthCheckResponse> statuses = 1`: key "", then the status.
-      const status = this.#message(this.#status);
-      const entry = [0x0a, 0x00, 0x12, status.length, ...status];
-      call.reply(Uint8Array.from([0x0a, entry.length, ...entry]));
-    });
-  }
-
-  /** Streams the status and its changes. The stream stays open even for an unknown service. */
-  #watch(): MethodHandler {
-    return serverStream(this.#context, (call, bytes) => {
-      const { service } = decodeHealthCheckRequest(bytes);
-      const known = service === "";
-      call.send(this.#message(known ? this.#status : ServingStatus.SERVICE_UNKNOWN));
-      if (known) this.#watching.add(call);
-      call.onCancel = () => this.#watching.delete(call);
-    });
-  }
 }
