@@ -105,7 +105,7 @@ test("a live response bears the revision of its last event, and shares a turn's 
   assert.equal(seen?.kind === "events" ? seen.revision : 0, 3);
 });
 
-test("revisions share a response up to 256 KiB, and a revision is never split", () => {
+test("revisions share a response up to 64 KiB, and a revision is never split", () => {
   const world = new World();
   const { sink, stream } = world.open();
   stream.create(specOf("a", { rangeEnd: "c" }));

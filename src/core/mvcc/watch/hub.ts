@@ -1,6 +1,7 @@
 import { assert, type RandomSource } from "../../../base/index.ts";
 import type { StoreEvent } from "../store-event.ts";
 import { CatchUp } from "./catch-up.ts";
+import { DeferredWatchers } from "./deferred-watchers.ts";
 import { Fanout } from "./fanout.ts";
 import type { WatchCounts, WatchSink, WatchSource } from "./source.ts";
 import { type StreamHost, WatchStream } from "./stream.ts";
@@ -33,6 +34,7 @@ export interface WatchHubOptions {
 /** All watchers of one member. index.ts describes the order of calls. */
 export class WatchHub {
   readonly counts: WatchCounts = { streams: 0, watchers: 0, slowWatchers: 0, events: 0 };
+  readonly deferred = new DeferredWatchers();
   readonly #source: () => WatchSource;
   readonly #random: RandomSource;
   readonly #progressIntervalMs: number;
@@ -86,7 +88,7 @@ export class WatchHub {
       // The writer does not wait for a cold previous value. The watchers read it from history.
       this.flush();
       const watchers = events.flatMap(({ key }) => this.#synced.takeMatching(key));
-      return this.#markUnsynced(watchers, revision);
+      return this.#defer(watchers, revision);
     }
     const { pendingBytes, pendingCount } = this.#live;
     if (pendingBytes > pendingBytesMax || pendingCount > pendingCountMax) this.flush();
@@ -117,7 +119,12 @@ export class WatchHub {
     assert(revision > this.#revision, "revisions are published once, in order");
     this.flush();
     this.#revision = revision;
-    this.#markUnsynced(this.#synced.takeWithin(range.key, range.end), revision);
+    this.#defer(this.#synced.takeWithin(range.key, range.end), revision);
+  }
+
+  #defer(watchers: readonly Watcher[], revision: number): void {
+    this.deferred.add(watchers, revision);
+    this.#markUnsynced(watchers, revision);
   }
 
   /** Delivers what was published. Returns the number of watchers it looked at. */
@@ -140,6 +147,7 @@ export class WatchHub {
   /** Sends the progress notifications that are due. `nowMs` is any clock that never goes back. */
   tick(nowMs: number): void {
     this.#nowMs = nowMs;
+    this.deferred.settle();
     if (nowMs < this.#progressDueMs) return;
     this.flush();
     const revision = this.#progressRevision();
@@ -205,6 +213,7 @@ export class WatchHub {
 
   #dismiss(watcher: Watcher): void {
     if (watcher.state === WatcherState.ended) return;
+    this.deferred.remove(watcher);
     this.counts.watchers--;
     if (watcher.state !== WatcherState.synced) {
       watcher.stream.behindCount--;
@@ -255,6 +264,7 @@ export class WatchHub {
   #makeHost(): StreamHost {
     return {
       progressRevision: () => this.#progressRevision(),
+      deferred: this.deferred,
       admit: (watcher, startRevision) => this.#admit(watcher, startRevision),
       resume: (watcher) => this.#wakeIfNeeded(() => this.#queueCatchUp(watcher)),
       dismiss: (watcher) => this.#dismiss(watcher),

@@ -49,6 +49,8 @@ export interface WatchCounts {
 export interface WatchSink {
   /** Whether the sink takes more events now. */
   readonly ready: boolean;
+  /** Whether it is not ready only until a later round, whatever any client does. */
+  readonly awaitsTurn?: boolean;
   /** Whether it takes this run now. A refusal makes `ready` false. */
   takes?(run: EventRun): boolean;
   /**

@@ -32,6 +32,10 @@ const duplicateId: WatchCreated = { watchId: -1, refused: watchCancelReasons.dup
 export interface StreamHost {
   /** The newest revision, if it is fully published; otherwise undefined. */
   progressRevision(): number | undefined;
+  readonly deferred: {
+    add(watchers: readonly Watcher[], revision: number): void;
+    keepProgressRequest(stream: WatchStream): void;
+  };
   /** Adds a new watcher as synced or unsynced, depending on its start revision. */
   admit(watcher: Watcher, startRevision: number): void;
   /** Resumes a parked watcher. */
@@ -116,6 +120,7 @@ export class WatchStream {
       return;
     }
     this.#progressWanted = false;
+    if (this.behindCount > 0) this.#host.deferred.keepProgressRequest(this);
     const revision = this.#host.progressRevision();
     if (revision === undefined || this.behindCount > 0) return;
     let live = 0;
@@ -148,6 +153,7 @@ export class WatchStream {
     if (watcher.state === WatcherState.synced) {
       this.behindCount++;
       this.#host.streamParked();
+      if (this.sink.awaitsTurn === true) this.#host.deferred.add([watcher], nextRevision);
     }
     watcher.state = WatcherState.parked;
     watcher.nextRevision = nextRevision;

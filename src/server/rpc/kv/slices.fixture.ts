@@ -101,6 +101,7 @@ export class Turns {
       reply: (message: Uint8Array) => void take(message),
       send: take,
       sendPart: take,
+      resume() {},
       end(status: { code: number }) {
         assert.equal(status.code, 0);
         this.ended = true;

@@ -43,7 +43,7 @@ class WatchCall implements WatchSink {
   readonly #outbox: WatchOutbox;
   #accounts: WatcherAccounts | undefined;
   /** What its watchers wait for. They catch up from history afterwards. */
-  #waitsFor: "client" | "member" | undefined;
+  #waitsFor: "client" | "turn" | "memory" | undefined;
   #requestsLeft = turnRequests;
   #closed = false;
   readonly #resume = (): void => {
@@ -69,6 +69,10 @@ class WatchCall implements WatchSink {
     return this.#waitsFor === undefined && !this.#closed;
   }
 
+  get awaitsTurn(): boolean {
+    return this.#waitsFor === "turn";
+  }
+
   takes(run: EventRun): boolean {
     const { call } = this;
     const { scheduler } = this.#options;
@@ -76,7 +80,7 @@ class WatchCall implements WatchSink {
     else if (fits(this.#options, call, run.byteLength) || call.holder!.fits(run.byteLength, run))
       return true;
     else call.holder!.wait(run.byteLength, this.#resume);
-    this.#waitsFor = "member";
+    this.#waitsFor = scheduler.takesEvents ? "memory" : "turn";
     return false;
   }
 
