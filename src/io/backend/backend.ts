@@ -98,7 +98,10 @@ export class FileBackend implements Backend {
         if (key.length === tombstoneKeyLength) this.#schedule.keyDeleted();
         this.#buffer.active.putSlice("key", key, bytes, start, end);
       },
-      remove: (key) => this.delete("key", key),
+      remove: (key) => {
+        this.#defragmentation?.recordRemoved();
+        this.delete("key", key);
+      },
     });
     for (const name of bucketNames) {
       if (view.bucket(name) === undefined) this.#buffer.active.createBucket(name);
@@ -319,7 +322,7 @@ export class FileBackend implements Backend {
   defragment(done: Defragmented): void {
     if (this.#defragmentation !== undefined) {
       this.#defragmentingFor.push(done);
-      return;
+      return this.#defragmentation.joined();
     }
     const failpoint = this.#options.failpoint;
     // We create no file here, but these failpoints must fail the call as they do in etcd.

@@ -177,3 +177,19 @@ test("a second call for a defragmentation ends with the first", () => {
   work(disk, backend, () => answers.length > 0);
   assert.deepEqual(answers, ["first", "second"]);
 });
+
+test("a second call frees what was compacted after the first had passed it", (t) => {
+  const disk = new ManualDisk();
+  const { backend, kept } = aged(disk, 0.5);
+  const erase = t.mock.method(Database.prototype, "eraseFreePages");
+  // The first call is kept in its last phase for one more step.
+  erase.mock.mockImplementationOnce(() => 0);
+  backend.defragment(() => {});
+  work(disk, backend, () => erase.mock.callCount() > 0);
+  for (const main of kept.slice(100)) backend.records.remove(main, 0, false);
+  let isDone = false;
+  backend.defragment(() => (isDone = true));
+  work(disk, backend, () => isDone);
+  assert.deepEqual(recordsOf(backend), kept.slice(0, 100));
+  assert.ok(backend.sizeBytes() <= 60 * 4096, `${backend.sizeBytes()} bytes`);
+});

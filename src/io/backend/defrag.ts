@@ -44,6 +44,8 @@ export class Defragmentation {
   #highWaterBefore = Number.POSITIVE_INFINITY;
   #settled = 0;
   #erasedTo = 0;
+  #hasDeletions = false;
+  #runsAgain = false;
 
   /** With `wake`, truncation runs off the main thread. `wake` is called when a `wait` is over. */
   constructor(database: Database, done: Defragmented, wake?: () => void) {
@@ -70,6 +72,15 @@ export class Defragmentation {
       this.fail(error);
       return "over";
     }
+  }
+
+  recordRemoved(): void {
+    this.#hasDeletions = true;
+  }
+
+  /** A further call expects the space of what was compacted since the start, so all is then done again. */
+  joined(): void {
+    this.#runsAgain ||= this.#hasDeletions;
   }
 
   /** Ends it early; what was moved stays moved. */
@@ -161,6 +172,11 @@ export class Defragmentation {
       this.#erasedTo = next;
       return "again";
     }
+    if (this.#runsAgain) {
+      this.#runsAgain = this.#hasDeletions = false;
+      this.#erasedTo = 0;
+      return this.#beginPass(1, Number.POSITIVE_INFINITY);
+    }
     this.#phase = "over";
     this.#done(undefined);
     return "over";
@@ -175,7 +191,11 @@ export class Defragmentation {
       this.#phase = "erasing";
       return "again";
     }
-    this.#pass++;
+    return this.#beginPass(this.#pass + 1, highWater);
+  }
+
+  #beginPass(pass: number, highWater: number): "again" {
+    this.#pass = pass;
     this.#highWaterBefore = highWater;
     this.#settled = 0;
     this.#position = undefined;
