@@ -326,15 +326,15 @@ test("callers are checked in etcd's order: anonymous, old revision, deleted, roo
   );
 });
 
-test("a token expires one TTL after its last use", () => {
+test("a token expires one TTL and at most a second after its last use, as in etcd", () => {
   enable();
   const token = auth.authenticate("root", "p".repeat(16), 7)();
   assert.equal(token, "pppppppppppppppp.7");
   nowMs = 299_000;
   assert.deepEqual(tokens.infoOf(token, 9), { username: "root", revision: 9 });
-  nowMs = 598_000;
+  nowMs = 599_020;
   assert.ok(tokens.infoOf(token, 9));
-  nowMs = 898_001;
+  nowMs = 900_021;
   assert.equal(tokens.infoOf(token, 9), undefined);
   auth.authenticate("root", "q".repeat(16), 8);
   nowMs = 2_000_000;

@@ -49,7 +49,7 @@ export class SimpleTokens implements TokenProvider {
     const text = `${prefix}.${index}`;
     const nowMs = this.#options.nowMs();
     this.#sweep(nowMs);
-    if (this.#enabled) this.#tokens.set(text, { username, expiresMs: nowMs + this.#options.ttlMs });
+    if (this.#enabled) this.#tokens.set(text, { username, expiresMs: this.#expiryOf(nowMs) });
     return () => text;
   }
 
@@ -61,8 +61,13 @@ export class SimpleTokens implements TokenProvider {
       this.#tokens.delete(text);
       return undefined;
     }
-    token.expiresMs = nowMs + this.#options.ttlMs;
+    token.expiresMs = this.#expiryOf(nowMs);
     return { username: token.username, revision };
+  }
+
+  /** etcd removes a token at its next sweep, so a client that sleeps for one TTL between calls keeps it. */
+  #expiryOf(nowMs: number): number {
+    return nowMs + this.#options.ttlMs + sweepIntervalMs;
   }
 
   #sweep(nowMs: number): void {

@@ -168,13 +168,13 @@ test("periodic compaction begins after one whole period, with the revision of it
   assert.deepEqual(all.asked, [{ atMs: 10 * minuteMs, revision: 1 }]);
 });
 
-test("periodic compaction keeps one whole period of revisions, ever after", () => {
+test("periodic compaction keeps one whole period of revisions and a tenth, ever after", () => {
   const retention = 10 * minuteMs;
   const all = auto({ mode: "periodic", retention });
   all.clock.advance(8 * hourMs);
   assert.ok(all.asked.length > 30, `${all.asked.length} compactions`);
-  for (const { atMs, revision } of all.asked) {
-    assert.equal(revision, 1 + (atMs - retention) / minuteMs, `at ${atMs}`);
+  for (const { atMs, revision } of all.asked.slice(1)) {
+    assert.equal(revision, 1 + (atMs - retention - minuteMs) / minuteMs, `at ${atMs}`);
   }
 });
 
@@ -186,8 +186,8 @@ test("a period above an hour is compacted every hour once it has gone by", () =>
   const gaps = all.asked.slice(1).map(({ atMs }, at) => atMs - all.asked[at]!.atMs);
   assert.equal(all.asked[0]!.atMs, 5 * hourMs);
   for (const gap of gaps) assert.ok(gap >= hourMs && gap <= 1.1 * hourMs, String(gap));
-  for (const { atMs, revision } of all.asked) {
-    assert.equal(revision, 1 + (atMs - 5 * hourMs) / minuteMs, `at ${atMs}`);
+  for (const { atMs, revision } of all.asked.slice(1)) {
+    assert.equal(revision, 1 + (atMs - 5 * hourMs - 6 * minuteMs) / minuteMs, `at ${atMs}`);
   }
 });
 

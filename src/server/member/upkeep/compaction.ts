@@ -167,8 +167,9 @@ export function startAutoCompaction(
   const periodic = options.mode === "periodic";
   const intervalMs = periodic ? Math.min(options.retention, hourMs) : revisionModeIntervalMs;
   const stepMs = periodic ? intervalMs / samplesPerInterval : intervalMs;
-  // How many sampled revisions cover the retention. One is sampled at each step.
-  const keep = periodic ? Math.ceil(options.retention / stepMs) : 0;
+  // How many sampled revisions cover the retention. One is sampled at each step. Like etcd we keep a step
+  // more, so that a job that runs once in each period still finds the revision of its last run.
+  const keep = periodic ? Math.floor(options.retention / stepMs) + 1 : 0;
   const seen = [options.currentRevision()];
   let last = 0;
   let isAsking = false;
