@@ -14,7 +14,8 @@ const valueSizes = [
   258,
   ...[1, 2, 4, 15, 17, 47, 49, 63, 65, 255, 257, 321, 1023, 1025, 1535].map((size) => size * KiB),
 ];
-const keyCounts = [31, 33, 511, 513, 2047, 2049, 4097, 20_001];
+const keyCounts = [31, 33, 511, 513, 2047, 2049, 4097, 32_769];
+const furtherReadCounts = [513, 32_769];
 const rangeOf = (prefix: string): object => ({
   key: btoa(`${prefix}/`),
   range_end: btoa(`${prefix}0`),
@@ -32,7 +33,7 @@ const digest = (json: string): string =>
   );
 
 const start = (kind: Kind): Promise<ServerProcess> =>
-  ServerProcess.start({ kind, flags: ["--max-txn-ops=30000", "--unsafe-no-fsync"] });
+  ServerProcess.start({ kind, flags: ["--max-txn-ops=64000", "--unsafe-no-fsync"] });
 
 async function post(endpoint: string, path: string, request: object): Promise<string> {
   const answer = await fetch(`http://${endpoint}/v3/kv/${path}`, {
@@ -48,6 +49,21 @@ async function firstMessage(client: FramedClient): Promise<string> {
   return client.messages.shift()!;
 }
 
+/** The reads whose path depends on the number of keys: history, a sort, a comparison and a stream. */
+async function readsOfMany(endpoint: string, revision: number): Promise<string[]> {
+  using late = new FramedClient(endpoint, "short", "/v3/watch", {
+    create_request: { ...rangeOf("k"), start_revision: revision },
+  });
+  const compare = [{ ...rangeOf("k"), target: "VALUE", result: "NOT_EQUAL", value: btoa("1") }];
+  return [
+    await post(endpoint, "range", { ...rangeOf("k"), sort_target: "VALUE", sort_order: "ASCEND" }),
+    await post(endpoint, "txn", { compare }),
+    await output(endpoint, ["get", "--prefix", "k/", "--stream", "-w", "json"]),
+    await firstMessage(late),
+    await firstMessage(late),
+  ];
+}
+
 async function transcript(t: TestContext, kind: Kind): Promise<string[]> {
   await using server = await start(kind);
   const { endpoint } = server;
@@ -58,10 +74,16 @@ async function transcript(t: TestContext, kind: Kind): Promise<string[]> {
   const clientv3 = follow(t, endpoint, ["watch", "--prefix", "k/", "-w", "json"]);
   for (const watcher of watchers) await firstMessage(watcher);
   await untilTrue("all watch", async () => (await watchersOn(endpoint)) === watchers.length + 1);
+  const socket = watchers[transports.indexOf("websocket")]!;
+  let revision = 1;
   const write = async (what: string, path: string, request: object): Promise<void> => {
-    seen.push(`${what}, ${path}: ${digest(await post(endpoint, path, request))}`);
+    const answer = await post(endpoint, path, request);
+    socket.send('{"progress_request":{}}');
+    revision++;
+    seen.push(`${what}, ${path}: ${digest(answer)}`);
     for (const watcher of watchers)
       seen.push(`${what}, event of ${path}: ${digest(await firstMessage(watcher))}`);
+    seen.push(`${what}, progress after ${path}: ${digest(await firstMessage(socket))}`);
     await untilTrue("clientv3 has the event", () => clientv3.printed.endsWith("\n"));
     seen.push(`${what}, clientv3's event of ${path}: ${digest(clientv3.printed)}`);
     clientv3.printed = "";
@@ -88,11 +110,18 @@ async function transcript(t: TestContext, kind: Kind): Promise<string[]> {
   }
   for (const count of keyCounts) {
     const success = Array.from({ length: count }, (_, at) => ({
-      request_put: { key: btoa(`k/${at}`.padEnd(48, "-")) },
+      request_put: { key: btoa(`k/${at}`.padEnd(32, "-")), value: btoa(`${count - at}`) },
     }));
     await write(`${count} keys`, "txn", { success });
+    const further = furtherReadCounts.includes(count) ? await readsOfMany(endpoint, revision) : [];
+    for (const json of further) seen.push(`${count} keys, further read: ${digest(json)}`);
     await readAndDelete(`${count} keys`);
   }
+  // Its JSON is over twice as long as its protobuf.
+  const failure = Array.from({ length: 64_000 }, (_, at) => ({
+    request_put: { key: btoa(`j/${at}`), value: btoa("12345678") },
+  }));
+  seen.push(`many short operations: ${digest(await post(endpoint, "txn", { failure }))}`);
   using snapshot = new FramedClient(endpoint, "short", "/v3/maintenance/snapshot", {});
   const { result } = JSON.parse(await firstMessage(snapshot)) as { result: { blob: string } };
   return [...seen, `a snapshot's first blob: ${result.blob.length}`];

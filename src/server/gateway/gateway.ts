@@ -28,12 +28,16 @@ export interface GatewayOptions extends Pick<
   /** The methods gRPC serves, by path; what is not here is Unimplemented. */
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly counts?: ReadonlyMap<string, MethodCounts>;
+  /** --max-txn-ops. Each operation makes JSON longer than its protobuf. */
+  readonly maxTxnOps?: number;
   /** Runs one step of a long request at its turn. By default that is the next round of the event loop. */
   readonly later?: (step: () => void) => void;
 }
 
-/** JSON that is not base64: names, braces and numbers of a large transaction. */
-const bodyOverheadBytes = 64 * 1024;
+/** JSON that is not base64: the names, braces and numbers of one comparison and two operations. */
+const operationBytes = 512;
+/** The allowance for them covers at least etcd's default number of operations, and at most 64 MiB. */
+const [operationsMin, operationsMax] = [128, 128 * 1024];
 /** A request this long is carried out in a turn of its own. */
 const longRequestBytes = 1024 * 1024;
 /** Base64 turns three bytes into four. */
@@ -52,8 +56,10 @@ export class Gateway {
     const { clock, account = new ByteAccount({ clock }) } = options;
     this.#uploadHost = { account, later: options.later ?? ((step) => clock.later(step)) };
     this.#options = options;
+    const operations = Math.min(Math.max(options.maxTxnOps ?? 0, operationsMin), operationsMax);
     this.bodyBytesMax =
-      Math.ceil(options.maxReceiveBytes * base64Growth * escapeGrowth) + bodyOverheadBytes;
+      Math.ceil(options.maxReceiveBytes * base64Growth * escapeGrowth) +
+      operations * operationBytes;
   }
 
   /** Whether a method has this path. */

@@ -126,6 +126,7 @@ function makeGateway(
     methods,
     counts: metrics.methods,
     maxReceiveBytes: config.maxRequestBytes + grpcOverheadBytes,
+    maxTxnOps: config.maxTxnOps,
     clock: nodeClock,
     intercept,
     onFault: faultLogger(log),
