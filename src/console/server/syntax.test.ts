@@ -36,3 +36,12 @@ test("formatting YAML keeps comments, quotes, spellings and documents", () => {
   assert.equal(layOut(tidy.replaceAll("\n  ", "\n      ").replace("b: ", "b:    "), "YAML"), tidy);
   assert.equal(layOut("# only a comment\n", "YAML"), "# only a comment\n");
 });
+
+test("a repeated key is found among many, and only within one map", () => {
+  const many = Array.from({ length: 15_000 }, (_, at) => `k${at}: 1\n`).join("");
+  assert.deepEqual(checkSyntax("a.yaml", `${many}"k7": 2\n`).problem, {
+    message: "Map keys must be unique",
+    offset: many.length,
+  });
+  assert.equal(checkSyntax("a.yaml", "a: {a: 1}\nb: {a: 1}\n---\na: 1\n").problem, undefined);
+});

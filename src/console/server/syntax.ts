@@ -1,6 +1,6 @@
 // Checks and formats the JSON or YAML that is being edited.
 import { isDeepStrictEqual } from "node:util";
-import { type Document, isCollection, parseAllDocuments } from "yaml";
+import { type Document, isCollection, isScalar, parseAllDocuments, visit } from "yaml";
 import { errorText } from "../../base/index.ts";
 import { indentJson } from "../../operations/values/index.ts";
 
@@ -34,11 +34,34 @@ function jsonProblem(text: string): SyntaxProblem | undefined {
 
 /** The failsafe schema reads every scalar as text, so `010`, `1.10` and `no` keep their spelling. */
 const yamlDocuments = (text: string): Document.Parsed[] =>
-  parseAllDocuments(text, { schema: "failsafe", prettyErrors: false, logLevel: "error" });
+  parseAllDocuments(text, {
+    schema: "failsafe",
+    prettyErrors: false,
+    logLevel: "error",
+    uniqueKeys: false,
+  });
 
 function yamlProblem(documents: readonly Document[]): SyntaxProblem | undefined {
   const [first] = documents.flatMap(({ errors }) => errors);
-  return first && { message: first.message, offset: first.pos[0] };
+  if (first !== undefined) return { message: first.message, offset: first.pos[0] };
+  const [offset] = documents.flatMap(repeatedKeysOf);
+  return offset === undefined ? undefined : { message: "Map keys must be unique", offset };
+}
+
+/** Returns their offsets. The parser's own check compares each key with all before it. */
+function repeatedKeysOf(document: Document): number[] {
+  const offsets: number[] = [];
+  visit(document, {
+    Map: (_key, { items }) => {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        if (seen.has(key.value)) offsets.push(key.range?.[0] ?? 0);
+        seen.add(key.value);
+      }
+    },
+  });
+  return offsets;
 }
 
 function syntaxOf(name: string, text: string): Syntax {

@@ -1,6 +1,17 @@
 // JSON and YAML as one kind of tree. Unlike JSON.parse it keeps lines, repeated names, and numbers as
 // they are written: `010` and a lease id of 19 digits stay what they are.
-import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from "yaml";
+import {
+  type Alias,
+  type Document,
+  type Node,
+  visit,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseAllDocuments,
+} from "yaml";
 import { escapeForTerminal } from "../../base/index.ts";
 import { textOf } from "../values/index.ts";
 import { type ImportFile, lineFeedsIn, quoted } from "./import-file.ts";
@@ -130,6 +141,7 @@ export function yamlTrees(file: ImportFile): Tree[] {
         : mistake.message;
       file.refuse(line, `this is not valid YAML: ${escapeForTerminal(why)}`);
     }
+    const anchoredNodes = resolveAliases(document);
     const treeOf = (node: unknown, parentLine: number, depth: number, isAliased: boolean): Tree => {
       const offset = (node as { range?: number[] } | null)?.range?.[0];
       const line = offset === undefined ? parentLine : lineAt(offset);
@@ -138,7 +150,7 @@ export function yamlTrees(file: ImportFile): Tree[] {
       const inner = (child: unknown): Tree => treeOf(child, line, depth + 1, isAliased);
       if (isAlias(node)) {
         const anchored =
-          node.resolve(document) ?? file.refuse(line, `there is no anchor ${quoted(node.source)}`);
+          anchoredNodes.get(node) ?? file.refuse(line, `there is no anchor ${quoted(node.source)}`);
         return treeOf(anchored, line, depth + 1, true);
       }
       if (isSeq(node)) return { kind: "list", line, items: node.items.map(inner) };
@@ -178,6 +190,19 @@ export function yamlTrees(file: ImportFile): Tree[] {
     const tree = treeOf(document.contents, 1, 0, false);
     return tree.kind === "scalar" && tree.text === "" ? [] : [tree];
   });
+}
+
+/** Finds the node of each alias in one pass. The parser's `resolve` would walk the document for each. */
+function resolveAliases(document: Document): Map<Alias, Node | undefined> {
+  const anchors = new Map<string, Node>();
+  const nodes = new Map<Alias, Node | undefined>();
+  visit(document, {
+    Node: (_key, node) => {
+      if (isAlias(node)) nodes.set(node, anchors.get(node.source));
+      else if (node.anchor !== undefined) anchors.set(node.anchor, node);
+    },
+  });
+  return nodes;
 }
 
 /** Resolves YAML's merge key `<<`. The map's own entries win, and then the earlier of the merged ones. */

@@ -78,9 +78,9 @@ function decodeJson(bytes: Uint8Array): KubernetesObject | undefined {
     const object = JSON.parse(text) as KubernetesObject;
     const names = [object.apiVersion, object.kind, object.metadata?.uid];
     if (!names.every((name) => typeof name === "string")) return undefined;
-    // JSON.parse rounds integers of sixteen digits and more.
+    // JSON.parse rounds integers of sixteen digits and more. YAML's check for repeated keys takes quadratic time.
     return /[:,[]\s*-?\d{16}/.test(text)
-      ? (parse(text, { intAsBigInt: true }) as KubernetesObject)
+      ? (parse(text, { intAsBigInt: true, uniqueKeys: false }) as KubernetesObject)
       : object;
   } catch {
     return undefined;
