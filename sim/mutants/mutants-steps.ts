@@ -35,7 +35,7 @@ export const stepMutants: readonly Mutant[] = mutantsOf("seeds", [
     "deletion-not-published",
     "W3: who watches does not hear of a deletion in steps",
     "core/mvcc/watch/hub.ts",
-    "    this.#markUnsynced(this.#synced.takeWithin(range.key, range.end), revision);",
+    "    this.#defer(this.#synced.takeWithin(range.key, range.end), revision);",
     "    if (range.key.length > 1e9) this.#markUnsynced([], revision);",
   ],
 ]);
