@@ -5,6 +5,12 @@ export { Archive } from "./archive/archive.ts";
 export { authVersionOf } from "./archive/auth-image.ts";
 export { acknowledgeDataLoss, readDataLosses } from "./archive/data-loss.ts";
 export { onDemand, pointText, snapshotName, timeText } from "./archive/names.ts";
+export {
+  findPredecessor,
+  forgetPredecessor,
+  giveUp,
+  recordWaiting,
+} from "./archive/predecessor.ts";
 export type { Timeline } from "./archive/timeline.ts";
 export {
   inspectStore,

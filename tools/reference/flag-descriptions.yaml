@@ -206,6 +206,9 @@ flags:
   quorate-audit-log: The file of the [audit log](../audit.md), which records who changed what. Empty turns it off.
   quorate-audit-log-maxsize: The size in MiB at which the audit log is rotated.
   quorate-audit-log-maxbackup: How many rotated files of the audit log are kept.
+  quorate-backup-guard-bootstrap:
+    Empty members that find a backup of their own names in the store bootstrap no cluster. They
+    [wait](backup.md#the-bootstrap-guard) for a restore, or for `quorate backup acknowledge`.
 
 gates:
   AllAlpha: Sets every alpha gate that is not named.

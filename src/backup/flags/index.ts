@@ -67,4 +67,11 @@ export const policyFlags: readonly BackupFlag[] = [
   text("interval", "How often changes are uploaded.", "500ms"),
 ];
 
+/** All that a member takes. */
+export const backupMemberFlags: readonly BackupFlag[] = [
+  ...storeFlags,
+  ...policyFlags,
+  bool("guard-bootstrap", "Bootstrap no empty cluster over a backup of these members."),
+];
+
 export const memberFlagPrefix = "quorate-backup-";

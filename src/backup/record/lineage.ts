@@ -17,6 +17,7 @@ import {
   type Run,
   type Snapshot,
 } from "../archive/names.ts";
+import { isGivenUp } from "../archive/predecessor.ts";
 import { leadsTo, type Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
 import { sleep } from "../waiting.ts";
@@ -261,6 +262,7 @@ async function regainedTimelines(context: Context): Promise<string[]> {
 /** It is recorded before the new timeline begins, after which no writer would find it again. */
 async function reportDataLoss(context: Context, timeline: Timeline, live: Mark): Promise<void> {
   if ((timeline.newestRestorable()?.revision ?? 1) === 1) return;
+  if (await isGivenUp(context.archive, timeline)) return;
   await recordDataLoss(context.archive, { clusterId: live.clusterId, timeline: timeline.id });
   warnOfLoss(context, timeline, live);
 }

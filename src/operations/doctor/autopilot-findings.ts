@@ -9,6 +9,8 @@ const severities = new Map<string | undefined, Severity>([
   ["quorum-lost", "critical"],
   ["no-quorum", "critical"],
   ["conflict", "critical"],
+  ["data-loss", "critical"],
+  ["backup-unknown", "critical"],
   ["catching-up", "note"],
 ]);
 

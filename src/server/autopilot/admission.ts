@@ -13,7 +13,7 @@ import {
 } from "./report.ts";
 import { type Answers, reportsOf } from "./survey.ts";
 import { namesOf, observeMembers } from "./member-observations.ts";
-import { leaderlessWait, unlistedWait, wait, type Wait } from "./waits.ts";
+import { leaderlessWait, type Objection, unlistedWait, wait, type Wait } from "./waits.ts";
 import { supersedingFork } from "./forks.ts";
 
 /** The cluster in which an empty member starts. */
@@ -47,6 +47,8 @@ export interface EmptyView {
   readonly rules: Rules;
   /** For how long this process has listened on its peer addresses. */
   readonly listenedMs: number;
+  /** It is asked only when this member would otherwise help to found a cluster. */
+  readonly objection?: Objection | undefined;
 }
 
 export function decideEmpty(view: EmptyView): EmptyStep {
@@ -54,7 +56,12 @@ export function decideEmpty(view: EmptyView): EmptyStep {
   const reports = reportsOf(answers);
   if (reports.some(({ cluster }) => cluster?.removedId === self.id)) return { kind: "renew" };
   for (const { founding } of reports) {
-    if (hasMember(founding, self.id)) return { kind: "found", cluster: founding! };
+    if (!hasMember(founding, self.id)) continue;
+    // The proposer may lack the flag that objects. Once its cluster serves, there is nothing left to prevent.
+    const objection = reports.some(({ cluster }) => cluster?.isReady)
+      ? undefined
+      : view.objection?.();
+    return objection ? { kind: "wait", wait: objection } : { kind: "found", cluster: founding! };
   }
   for (const { cluster, forks = [] } of reports) {
     const isSuperseded = reports.some(
@@ -67,7 +74,10 @@ export function decideEmpty(view: EmptyView): EmptyStep {
       return { kind: "join", cluster: cluster!, forks };
   }
   const obstacle = listsItself(self)
-    ? (clusterWait(view, reports) ?? dataWait(view) ?? foundingWait(view, reports))
+    ? (clusterWait(view, reports) ??
+      dataWait(view) ??
+      view.objection?.() ??
+      foundingWait(view, reports))
     : unlistedWait(self);
   if (obstacle !== undefined) return { kind: "wait", wait: obstacle };
   const members = self.list.slice(0, self.voters || undefined).map(({ name }): Member => {

@@ -22,7 +22,7 @@ import { isSplitOver, splitOf, type Standing, standingOf, withOtherFigures } fro
 import { Steering } from "./steering.ts";
 import { isDispensable } from "./stopping.ts";
 import { bareUrl, byName, reportsOf, Survey } from "./survey.ts";
-import { splitWaits, type Wait, WaitLog } from "./waits.ts";
+import { type Objection, splitWaits, type Wait, WaitLog } from "./waits.ts";
 
 export interface AutopilotStatus {
   readonly waits: readonly Wait[];
@@ -35,6 +35,7 @@ interface Hooks {
   /** The member is no longer in its cluster. End it as a kill would, and start it again. */
   readonly restart: () => void;
   readonly fail: (error: Error) => void;
+  readonly objection?: Objection | undefined;
 }
 
 export class Autopilot {
@@ -283,6 +284,7 @@ export class Autopilot {
       answers: this.#survey.answers,
       rules,
       listenedMs,
+      objection: this.#hooks.objection,
     });
     const found = (founding: Founding): void => {
       this.#memory.update({ founding });

@@ -2,6 +2,7 @@
 // founded while a listed member may have data, that an id never outlives its disk, and that no change
 // costs the quorum. docs/adr/0033-autopilot.md has the argument. It opens no socket and takes no clock.
 export { type Admission, bootstrapOptionsOf } from "./admission.ts";
-export { Autopilot } from "./autopilot.ts";
+export { Autopilot, type AutopilotStatus } from "./autopilot.ts";
 export type { AutopilotSettings } from "./options.ts";
 export { drainPath, reportPath } from "./report.ts";
+export { type Objection, wait, type Wait } from "./waits.ts";

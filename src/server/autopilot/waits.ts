@@ -8,6 +8,8 @@ import { isVoter, type MemberObservation, namesOf, quorumOf } from "./member-obs
 export interface Wait {
   readonly reason:
     | "founding"
+    | "data-loss"
+    | "backup-unknown"
     | "admission"
     | "catching-up"
     | "lists-differ"
@@ -22,6 +24,9 @@ export interface Wait {
   /** Replaces `advice` in a pod of the Helm chart, whose flags the operator does not set. */
   readonly chartAdvice?: string | undefined;
 }
+
+/** Returns why no cluster may be bootstrapped, although no member has data. */
+export type Objection = () => Wait | undefined;
 
 const checkPods = "see `kubectl get pods` for pods that are Pending or failing";
 const chartAdvices: Partial<Record<Wait["reason"], string>> = {

@@ -9,12 +9,17 @@ import {
   type Settings,
 } from "../../backup/index.ts";
 import { type Cancel, type Clock, every, type Log } from "../../io/host/index.ts";
+import type { Objection } from "../autopilot/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { gauge, type MetricsRegistry } from "../metrics/index.ts";
+import { BootstrapGuard, type GuardOptions } from "./bootstrap-guard.ts";
 import type { Methods } from "./local-wire.ts";
 import { LeaderBackup } from "./leader-backup.ts";
 
 export interface MemberBackup {
+  /** --quorate-backup-guard-bootstrap */
+  readonly guardsBootstrap: boolean;
+  bootstrapGuard(options: Pick<GuardOptions, "names" | "pauseMs">): Objection;
   start(member: EtcdMember, methods: Methods, registry: MetricsRegistry): void;
   /** Stores the last changes, and closes. */
   stop(): Promise<void>;
@@ -39,6 +44,9 @@ export function memberBackup(
   };
   let leaderBackup: LeaderBackup | undefined;
   return {
+    guardsBootstrap: text("guard-bootstrap") === "true",
+    bootstrapGuard: (own) =>
+      new BootstrapGuard(store.archive, { ...own, clock: host.clock, log }).objection,
     start(member, methods, registry) {
       addBackupMetrics(registry, status);
       stopProbe = probeStore(store.archive, registry, { clock: host.clock, log });

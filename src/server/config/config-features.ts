@@ -1,5 +1,5 @@
 // The flags of auth, tracing, backups, the autopilot, the audit log and the console.
-import { memberFlagPrefix, policyFlags, storeFlags } from "../../backup/flags/index.ts";
+import { memberFlagPrefix, backupMemberFlags } from "../../backup/flags/index.ts";
 import { type LoopbackAddress, parseLoopbackAddress } from "../../base/index.ts";
 import type { AuditOptions } from "../audit/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
@@ -47,11 +47,10 @@ export function readTracing(text: (name: string) => string): TracingOptions | un
 
 /** The values by their short names, or undefined if all are defaults. They are checked where backups load. */
 export function readBackup(text: (name: string) => string): Record<string, string> | undefined {
-  const flags = [...storeFlags, ...policyFlags];
   const values = Object.fromEntries(
-    flags.map(({ name, initial }) => [name, text(memberFlagPrefix + name) || initial]),
+    backupMemberFlags.map(({ name, initial }) => [name, text(memberFlagPrefix + name) || initial]),
   );
-  return flags.every(({ name, initial }) => values[name] === initial) ? undefined : values;
+  return backupMemberFlags.every(({ name, initial }) => values[name] === initial) ? undefined : values;
 }
 
 export function readAudit(text: (name: string) => string): AuditOptions | undefined {

@@ -1,6 +1,6 @@
 // The table of all etcd 3.7 flags. Their spelling must match etcd's. The command line, the
 // environment variables and the help all use this table.
-import { memberFlagPrefix, storeFlags, policyFlags } from "../../backup/flags/index.ts";
+import { backupMemberFlags, memberFlagPrefix } from "../../backup/flags/index.ts";
 
 export type FlagKind = "string" | "bool" | "uint" | "int" | "duration" | "urls" | "strings";
 
@@ -267,7 +267,7 @@ const otherGroups: readonly FlagGroup[] = [
   },
   {
     title: "Quorate's backups",
-    flags: [...storeFlags, ...policyFlags].map((spec) => ({
+    flags: backupMemberFlags.map((spec) => ({
       ...spec,
       name: memberFlagPrefix + spec.name,
     })),

@@ -20,7 +20,12 @@ export {
   type Sha1,
 } from "../../io/initial-cluster/index.ts";
 export type { LeaseTime } from "./leases/lease-service.ts";
-export { isAlreadyBootstrapped, joinCluster, type JoinedCluster } from "./start/join.ts";
+export {
+  isAlreadyBootstrapped,
+  isInServingCluster,
+  joinCluster,
+  type JoinedCluster,
+} from "./start/join.ts";
 export { isLessMinor, isOneMinorBelow, minorOf, minorText } from "./cluster/cluster-version.ts";
 export type { ResolveHost } from "../../io/initial-cluster/index.ts";
 export { SnapshotPace } from "./snapshot/snapshot-pace.ts";

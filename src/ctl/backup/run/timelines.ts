@@ -2,6 +2,8 @@
 import { existsSync } from "node:fs";
 import {
   acknowledgeDataLoss,
+  forgetPredecessor,
+  giveUp,
   holesText,
   inspectTimelines,
   irreplaceable,
@@ -94,6 +96,7 @@ export const remove = (call: Call): Promise<void> =>
       throw new Error(`${timeline.id} ${objection}; add --force to delete it`);
     await archive.store.call("removeTimeline", timeline.id);
     await acknowledgeDataLoss(archive, timeline.id);
+    await forgetPredecessor(archive, timeline.id);
     if (isJson(call))
       return call.out(jsonLine({ timeline: timeline.id, bytes: sizeOf(timeline.objects) }));
     call.out(`deleted timeline ${timeline.id}, ${humanSize(sizeOf(timeline.objects))}\n`);
@@ -106,7 +109,8 @@ export const acknowledge = (call: Call): Promise<void> =>
       (await archive.store.call("folders")).find(
         (each) => each.toLowerCase() === id.toLowerCase(),
       ) ?? id;
-    if (!(await acknowledgeDataLoss(archive, timeline)))
+    const hasWaited = await giveUp(archive, timeline);
+    if (!(await acknowledgeDataLoss(archive, timeline)) && !hasWaited)
       throw new Error(`${archive.location} records no data loss for timeline ${id}`);
     call.out(
       isJson(call)

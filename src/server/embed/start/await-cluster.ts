@@ -1,19 +1,20 @@
 // The part of a start before the member opens its files: a repair, and the autopilot's wait for a cluster.
 import { join } from "node:path";
 import { id64Hex } from "../../../base/index.ts";
-import type { RequestListener } from "../../../io/http/index.ts";
-import { type Admission, Autopilot, drainPath, reportPath } from "../../autopilot/index.ts";
-import { RemovedError } from "../../healing/index.ts";
-import { isProbeUrl, repairingHttp } from "../../http/index.ts";
-import type { EtcdMember } from "../../member/index.ts";
 import {
-  addAutopilotMetrics,
-  addRestartMetrics,
-  metricsListener,
-  MetricsRegistry,
-} from "../../metrics/index.ts";
+  type Admission,
+  Autopilot,
+  drainPath,
+  type Objection,
+  reportPath,
+} from "../../autopilot/index.ts";
+import type { MemberBackup } from "../../backup/index.ts";
+import { RemovedError } from "../../healing/index.ts";
+import { isProbeUrl } from "../../http/index.ts";
+import type { EtcdMember } from "../../member/index.ts";
 import type { ListenContext } from "../listen/listen-context.ts";
 import type { ClientDrain } from "../stop/client-drain.ts";
+import { awaitBootstrap, guardOf, waitingProbes } from "./await-bootstrap.ts";
 import { type LinkDeps, type PeerLink, sha1, walDirectoryOf } from "./cluster.ts";
 import { makeDirectories } from "./data-directory.ts";
 import { type Interceptor, listenForPeers, type PeerListeners } from "../listen/listeners.ts";
@@ -44,17 +45,20 @@ export async function awaitCluster(
   run: MemberRun,
   listening: ListenContext,
   dialer: LinkDeps["dialer"],
-  { member, drain }: Running,
+  { member, drain, backup }: Running & { readonly backup: MemberBackup | undefined },
 ): Promise<Admitted> {
   const { config, log } = listening;
   const duringRefill = probesDuringRefill(run.healer, log);
+  const objection = guardOf(listening, backup);
   if (config.autopilot === undefined) {
+    if (objection && !run.healer.isRepairing)
+      await awaitBootstrap(run, listening, dialer, objection);
     await prepareRepair(run, listening, dialer);
     const peers = run.owned(await listenForPeers(listening, member));
     return { peers, earlyProbes: duringRefill };
   }
   const link = linkOfRun(run, listening, dialer);
-  const autopilot = makeAutopilot(run, listening, link);
+  const autopilot = makeAutopilot(run, listening, link, objection);
   makeDirectories(config.dataDirectory, run.host.disk, log);
   const lock = await lockDataDirectory(config.dataDirectory, run.host.disk, log);
   if (!autopilot.open()) {
@@ -68,7 +72,9 @@ export async function awaitCluster(
   const peers = run.owned(
     await listenForPeers(listening, member, autopilotRoutes(autopilot, { member, drain })),
   );
-  const probes = waitingProbes(autopilot, listening);
+  const probes = waitingProbes(() => autopilot.status, listening, {
+    isGuarded: objection !== undefined,
+  });
   const admission = await servingProbes<Admission | undefined>(run, listening, probes, (done) =>
     autopilot.awaitAdmission(done),
   );
@@ -86,7 +92,12 @@ export async function awaitCluster(
   return { peers, earlyProbes, autopilot, admission, removed: () => autopilot.removed(), stop };
 }
 
-function makeAutopilot(run: MemberRun, { config, log }: ListenContext, link: PeerLink): Autopilot {
+function makeAutopilot(
+  run: MemberRun,
+  { config, log }: ListenContext,
+  link: PeerLink,
+  objection: Objection | undefined,
+): Autopilot {
   const options = {
     ...config,
     ...config.autopilot!,
@@ -100,7 +111,7 @@ function makeAutopilot(run: MemberRun, { config, log }: ListenContext, link: Pee
     isInChart: process.env["QUORATE_HELM_CHART"] === "true",
     mayFound: config.initialClusterState === "new",
   };
-  return new Autopilot(options, { ask: link.ask, restart: run.restart, fail: run.fail });
+  return new Autopilot(options, { ask: link.ask, restart: run.restart, fail: run.fail, objection });
 }
 
 const autopilotRoutes =
@@ -125,12 +136,3 @@ const autopilotRoutes =
     response.end(autopilot.answer(String(headers["x-server-from"]), callerUrls));
     return true;
   };
-
-function waitingProbes(autopilot: Autopilot, listening: ListenContext): RequestListener {
-  const { log, startFiles, peerFailures } = listening;
-  const registry = new MetricsRegistry();
-  addAutopilotMetrics(registry, () => autopilot.status);
-  addRestartMetrics(registry, startFiles, peerFailures);
-  const reason = (): string => autopilot.status.waits[0]?.what ?? "this member is starting";
-  return repairingHttp(metricsListener(registry, { ok: 0, failed: 0 }, log), reason);
-}

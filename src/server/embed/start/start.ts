@@ -98,6 +98,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const admitted = await awaitCluster(run, listening, dialer, {
     member: () => member,
     drain: () => drain,
+    backup,
   });
   const { peers, autopilot, admission, earlyProbes, removed = options.removed } = admitted;
   const { promise: ready, resolve: becomeReady } = Promise.withResolvers<Serving>();

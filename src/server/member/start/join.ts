@@ -8,6 +8,7 @@ import { minClusterVersion } from "../../../release/index.ts";
 import {
   differenceOfUrls,
   namedMembers,
+  parseInitialCluster,
   type ResolveHost,
   type Sha1,
 } from "../../../io/initial-cluster/index.ts";
@@ -89,6 +90,27 @@ export async function isAlreadyBootstrapped(options: JoinOptions): Promise<Id64 
     // The other members may not be running yet.
     return undefined;
   }
+}
+
+/** Whether a peer's cluster has had a quorum, and has a member at one of these URLs. */
+export async function isInServingCluster(
+  options: Pick<JoinOptions, "ask" | "name" | "initialCluster"> & { peerUrls: readonly string[] },
+): Promise<boolean> {
+  const { ask, name, initialCluster, peerUrls } = options;
+  const urls = [...parseInitialCluster(initialCluster)].flatMap(([other, its]) =>
+    other === name ? [] : its,
+  );
+  const knows = async (url: string): Promise<boolean> => {
+    const question = { url: `${url}/members`, timeoutMs: bootstrappedTimeoutMs };
+    const answer = await asking(ask, { method: "GET", ...question });
+    if (answer instanceof Error || answer.status !== 200) return false;
+    const members = parseMembers(decodeUtf8(answer.body) ?? "") ?? [];
+    return (
+      members.some(({ clientUrls }) => clientUrls.length > 0) &&
+      members.some((member) => member.peerUrls.some((one) => peerUrls.includes(one)))
+    );
+  };
+  return (await Promise.all(urls.map(knows))).includes(true);
 }
 
 const urlsOfOthers = (members: readonly Member[], name: string): string[] =>

@@ -1,0 +1,88 @@
+// --quorate-backup-guard-bootstrap: tells empty members whether their store lets them bootstrap a cluster.
+import { type Archive, findPredecessor, recordWaiting } from "../../backup/index.ts";
+import { errorText } from "../../base/index.ts";
+import type { Clock, Log } from "../../io/host/index.ts";
+import { wait, type Wait } from "../autopilot/index.ts";
+
+export interface GuardOptions {
+  readonly clock: Clock;
+  readonly log: Log;
+  /** The names of the members that would bootstrap. */
+  readonly names: readonly string[];
+  /** The pause between two looks at the store. The caller must ask more often than that. */
+  readonly pauseMs: number;
+}
+
+const reminderMs = 60_000;
+
+export class BootstrapGuard {
+  readonly #archive: Archive;
+  readonly #options: GuardOptions;
+  readonly #unread: Wait;
+  #objection: Wait | undefined;
+  #askedMs = -Infinity;
+  #nextReadMs = -Infinity;
+  #logged: { readonly what: string; readonly atMs: number } | undefined;
+
+  constructor(archive: Archive, options: GuardOptions) {
+    this.#archive = archive;
+    this.#options = options;
+    const what = `no cluster is bootstrapped until the backup store ${archive.location} has answered`;
+    this.#unread = wait("founding", what, "if this lasts, check that the store can be reached");
+  }
+
+  /** Returns why no cluster may be bootstrapped, by the last look at the store. It starts the next look. */
+  readonly objection = (): Wait | undefined => {
+    const { clock, pauseMs } = this.#options;
+    const nowMs = clock.nowMs();
+    // A cluster may have run while nobody asked.
+    if (nowMs - this.#askedMs > pauseMs) this.#objection = this.#unread;
+    this.#askedMs = nowMs;
+    if (nowMs >= this.#nextReadMs) {
+      this.#nextReadMs = Infinity;
+      void this.#read().then((objection) => {
+        this.#objection = objection;
+        this.#nextReadMs = clock.nowMs() + pauseMs;
+      });
+    }
+    this.#log(nowMs);
+    return this.#objection;
+  };
+
+  async #read(): Promise<Wait | undefined> {
+    const { location } = this.#archive;
+    try {
+      const found = await findPredecessor(this.#archive, this.#options.names);
+      if (found === undefined) return undefined;
+      const { timeline, revision, unreadable } = found;
+      const unrecorded = await recordWaiting(this.#archive, timeline).then(
+        () => "",
+        (error: unknown) => `. That needs a store that members can write to: ${errorText(error)}`,
+      );
+      const holds = `timeline ${timeline} in ${location} holds revision ${revision}`;
+      const orBegin = `To begin without data, run: quorate backup acknowledge ${timeline}${unrecorded}`;
+      if (unreadable !== undefined) {
+        const what = `no cluster is bootstrapped: ${holds}, and may be this cluster's: ${unreadable}`;
+        return wait("backup-unknown", what, `check the encryption key, or restore it. ${orBegin}`);
+      }
+      return wait(
+        "data-loss",
+        `the cluster has lost data, and no empty one is bootstrapped: ${holds}`,
+        `start the members that still have data, or stop all and restore the backup (docs/recovery.md). ${orBegin}`,
+        `restore the backup ("After a loss" in docs/deploy.md). ${orBegin}`,
+      );
+    } catch (error) {
+      const what = `no cluster is bootstrapped: the backup store ${location} cannot be read: ${errorText(error)}`;
+      const advice = "make the store readable; it may hold the only copy of this cluster's data";
+      return wait("backup-unknown", what, advice);
+    }
+  }
+
+  #log(nowMs: number): void {
+    if (this.#objection === undefined || this.#objection === this.#unread) return;
+    const { reason, what, advice } = this.#objection;
+    if (this.#logged?.what === what && nowMs - this.#logged.atMs < reminderMs) return;
+    this.#logged = { what, atMs: nowMs };
+    this.#options.log.error("backup forbids a bootstrap", { reason, what, advice });
+  }
+}

@@ -1,0 +1,87 @@
+// The wait of --quorate-backup-guard-bootstrap, and what a member that waits for a cluster answers to probes.
+import { every } from "../../../io/host/index.ts";
+import type { RequestListener } from "../../../io/http/index.ts";
+import { parseInitialCluster } from "../../../io/initial-cluster/index.ts";
+import type { AutopilotStatus, Objection, Wait } from "../../autopilot/index.ts";
+import type { MemberBackup } from "../../backup/index.ts";
+import { repairingHttp } from "../../http/index.ts";
+import { isInServingCluster } from "../../member/index.ts";
+import {
+  addAutopilotMetrics,
+  addRestartMetrics,
+  gauge,
+  metricsListener,
+  MetricsRegistry,
+} from "../../metrics/index.ts";
+import type { ListenContext } from "../listen/listen-context.ts";
+import { isInitialized, type LinkDeps } from "./cluster.ts";
+import type { MemberRun } from "./member-run.ts";
+import { linkOfRun, servingProbes } from "./repair.ts";
+
+/** Undefined without the flag. */
+export function guardOf(
+  { config }: ListenContext,
+  backup: MemberBackup | undefined,
+): Objection | undefined {
+  if (!backup?.guardsBootstrap) return undefined;
+  const names = [config.name, ...parseInitialCluster(config.initialCluster).keys()];
+  return backup.bootstrapGuard({ names, pauseMs: 2 * config.electionMs });
+}
+
+/** Holds back a member without the autopilot that would bootstrap a cluster, before it creates any file. */
+export async function awaitBootstrap(
+  run: MemberRun,
+  listening: ListenContext,
+  dialer: LinkDeps["dialer"],
+  objection: Objection,
+): Promise<void> {
+  const { config } = listening;
+  const { clock, disk } = run.host;
+  if (config.initialClusterState !== "new" || isInitialized(config, disk)) return;
+  const link = linkOfRun(run, listening, dialer);
+  const peerUrls = config.advertisePeerUrls.map(({ text }) => text);
+  const asking = { ...config, ask: link.ask, peerUrls };
+  let waits: Wait[] = [];
+  const probes = waitingProbes(() => ({ waits, changes: new Map() }), listening, {
+    isGuarded: true,
+  });
+  await servingProbes<void>(run, listening, probes, (done) => {
+    let [isAsking, hasAsked] = [false, false];
+    const end = (): void => {
+      cancel();
+      done();
+    };
+    // A founder may start after the others have taken writes. The peers come first, so that it raises no alarm.
+    const askPeers = async (): Promise<void> => {
+      isAsking = true;
+      if (await isInServingCluster(asking)) end();
+      else [isAsking, hasAsked] = [false, true];
+    };
+    const cancel = every(clock, config.electionMs / 4, () => {
+      if (!isAsking) void askPeers();
+      if (!hasAsked) return;
+      const wait = objection();
+      if (wait === undefined) end();
+      else waits = [wait];
+    });
+  });
+  link.dialer.close();
+}
+
+export function waitingProbes(
+  status: () => AutopilotStatus,
+  { log, startFiles, peerFailures }: ListenContext,
+  { isGuarded }: { isGuarded: boolean },
+): RequestListener {
+  const registry = new MetricsRegistry();
+  addAutopilotMetrics(registry, status);
+  addRestartMetrics(registry, startFiles, peerFailures);
+  if (isGuarded) {
+    const help = "1 while the backup of a lost cluster keeps this member from bootstrapping.";
+    registry.addValue(gauge("quorate_backup_data_loss", help), () =>
+      Number(status().waits.some(({ reason }) => reason === "data-loss")),
+    );
+  }
+  const reason = (): string => status().waits[0]?.what ?? "this member is starting";
+  return repairingHttp(metricsListener(registry, { ok: 0, failed: 0 }, log), reason);
+}
