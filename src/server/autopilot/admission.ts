@@ -1,7 +1,9 @@
 // Decides what a member without data does: found a cluster, join one, or wait. It is a pure function.
+import type { Id64 } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { BootstrapOptions } from "../member/index.ts";
 import { refusalOf } from "./lists.ts";
+import { addedIdOf } from "./manual-changes.ts";
 import { type Rules, timeouts } from "./options.ts";
 import {
   type Fork,
@@ -39,6 +41,8 @@ export type EmptyStep =
   | { readonly kind: "join"; readonly cluster: Founding; readonly forks: readonly Fork[] }
   /** The id was added and removed again before this member started under it. It needs a new one. */
   | { readonly kind: "renew" }
+  /** `member add` has made this id for the member's address. */
+  | { readonly kind: "adopt"; readonly id: Id64 }
   | { readonly kind: "wait"; readonly wait: Wait };
 
 export interface EmptyView {
@@ -73,6 +77,8 @@ export function decideEmpty(view: EmptyView): EmptyStep {
     if (hasMember(cluster, self.id) && !isSuperseded)
       return { kind: "join", cluster: cluster!, forks };
   }
+  const addedId = addedIdOf(self, reports);
+  if (addedId !== undefined) return { kind: "adopt", id: addedId };
   const obstacle = listsItself(self)
     ? (clusterWait(view, reports) ??
       dataWait(view) ??

@@ -151,6 +151,9 @@ export class Autopilot {
     });
     this.#steering = steering;
     member.peers?.checkSendersWith(forkGuard(member, this.#memory, this.#survey));
+    member.duties.membership.vetWith((request) =>
+      steering.objectionTo(request, this.#report(), this.#survey.answers),
+    );
     this.#repeat(() => this.#stepRunning(steering));
   }
 
@@ -232,6 +235,7 @@ export class Autopilot {
       voters,
       rejoins,
       isEmpty: this.#isEmpty,
+      takesAddedId: true,
       id: this.#steering?.id ?? split?.own.members.find((one) => one.name === name)?.id ?? id,
       hasOldData,
       isForceSpent,
@@ -295,6 +299,8 @@ export class Autopilot {
         return this.#wait([step.wait]);
       case "renew":
         return this.#memory.drawId();
+      case "adopt":
+        return this.#memory.takeId(step.id);
       case "join":
         this.#memory.update({ forks: step.forks });
         return admit(step.cluster, false);

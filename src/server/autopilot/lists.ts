@@ -74,7 +74,8 @@ export class Lists {
     if (dropper !== undefined && silentMs >= timeouts.gone * this.#rules.electionMs) {
       return `it does not answer, and was taken off the list of ${dropper.name}`;
     }
-    if (silentMs >= this.#rules.deadAfterMs && !this.#isOnAnyList(name)) {
+    // As in etcd, a member that was added by hand keeps its place until it has started.
+    if (member.name !== "" && silentMs >= this.#rules.deadAfterMs && !this.#isOnAnyList(name)) {
       return "it does not answer, and no list names it";
     }
     return undefined;

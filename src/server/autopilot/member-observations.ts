@@ -26,6 +26,13 @@ export const isVoter = ({ member }: MemberObservation): boolean => !member.isLea
 export const namesOf = (all: readonly { name: string }[]): string =>
   all.map(({ name }) => name).join(", ");
 
+/** Whether `member add` has made this member, and the empty process will take its id. */
+export const isAddedFor = (member: Member, { isEmpty, takesAddedId, peerUrls }: Report): boolean =>
+  member.name === "" &&
+  isEmpty &&
+  takesAddedId === true &&
+  member.peerUrls.some((url) => peerUrls.includes(url));
+
 /** Returns what is known of each member of `cluster`, by name. `self` is this member's report. */
 export function observeMembers(
   cluster: ClusterView,
@@ -50,6 +57,7 @@ export function observeMembers(
       return { ...seen, presence: "withoutAutopilot" };
     const isSuccessor = (other: Report): boolean =>
       other.isEmpty &&
+      !isAddedFor(member, other) &&
       !cluster.members.some(({ id }) => id === other.id) &&
       (other.name === name || other.peerUrls.some((url) => urls.includes(url)));
     if (reports.some(isSuccessor)) return { ...seen, presence: "wiped" };

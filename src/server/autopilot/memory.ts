@@ -138,8 +138,11 @@ export class Memory {
   drawId(): void {
     const bytes = new Uint8Array(8);
     this.#options.random.fill(bytes);
-    const { isKeptRedundant } = this.#content;
-    this.#save({ id: new DataView(bytes.buffer).getBigUint64(0) || 1n, isKeptRedundant });
+    this.takeId(new DataView(bytes.buffer).getBigUint64(0) || 1n);
+  }
+
+  takeId(id: Id64): void {
+    this.#save({ id, isKeptRedundant: this.#content.isKeptRedundant });
   }
 
   update(

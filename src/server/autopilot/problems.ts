@@ -1,4 +1,5 @@
 // Finds what only an operator can mend: absent members, wrong flags, and other clusters.
+import { id64Hex } from "../../base/index.ts";
 import { isListed, listText, type Report } from "./report.ts";
 import { type Answers, reportsOf } from "./survey.ts";
 import { type MemberObservation, namesOf } from "./member-observations.ts";
@@ -39,8 +40,14 @@ function absentees(self: Report, answers: Answers, members: readonly MemberObser
     const what = `${name} answers at ${url}, but not at ${peerUrls.join(",")}, which it advertises`;
     return wait("member-absent", what, "correct its --initial-advertise-peer-urls");
   });
+  const silent = members.filter(({ presence }) => presence === "silent");
+  for (const { member } of silent.filter((one) => one.member.name === "")) {
+    const what = `the member at ${member.peerUrls.join(",")} was added, and has never started`;
+    const advice = `start it, or run: etcdctl member remove ${id64Hex(member.id)}`;
+    waits.push(wait("member-absent", what, advice, advice));
+  }
   const absent = [
-    ...members.filter(({ presence }) => presence === "silent"),
+    ...silent.filter(({ member }) => member.name !== ""),
     ...self.list.filter(({ name }) => ![...members, ...reports].some((one) => one.name === name)),
   ].filter(({ name }) => !misplaced.some((one) => one.name === name));
   if (absent.length === 0) return waits;

@@ -6,6 +6,7 @@ import { type Rules, timeouts } from "./options.ts";
 import type { Report } from "./report.ts";
 import { type Answers, reportsOf } from "./survey.ts";
 import {
+  isAddedFor,
   isVoter,
   type MemberObservation,
   namesOf,
@@ -174,7 +175,9 @@ class Reconciliation {
     const { self, answers } = this.#view;
     return reportsOf(answers).filter((report) => {
       const { id, name, isEmpty } = report;
-      if (!isEmpty || this.#members.some(({ member }) => member.id === id)) return false;
+      const hasPlace = ({ member }: MemberObservation): boolean =>
+        member.id === id || isAddedFor(member, report);
+      if (!isEmpty || this.#members.some(hasPlace)) return false;
       const namesake = this.#members.find((one) => one.name === name);
       if (namesake !== undefined && namesake.presence !== "wiped") {
         const what = `a second process answers as ${name}, at ${report.peerUrls.join(",")}`;

@@ -65,6 +65,8 @@ export interface Report {
   readonly rejoins: boolean;
   /** The member has no log. It has never used `id`, and asks to be added under it. */
   readonly isEmpty: boolean;
+  /** An empty member takes the id that `member add` has made for its address. Earlier versions do not. */
+  readonly takesAddedId?: boolean;
   /** 0 while the member opens its files. */
   readonly id: Id64;
   /** The disk holds the files of an earlier membership. */
@@ -137,6 +139,7 @@ const isReport = shape({
   voters: isCount,
   rejoins: isFlag,
   isEmpty: isFlag,
+  takesAddedId: optional(isFlag),
   id: isId,
   hasOldData: isFlag,
   isForceSpent: optional(isFlag),

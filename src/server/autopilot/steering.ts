@@ -3,8 +3,9 @@ import { type Id64, id64Hex } from "../../base/index.ts";
 import { EtcdError } from "../../core/errors/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
-import type { Booted, EtcdMember } from "../member/index.ts";
+import type { Booted, ChangeRequest, EtcdMember } from "../member/index.ts";
 import { forkAt, holdsNothingAfter, lastSharedIndex } from "./forks.ts";
+import { objectionTo } from "./manual-changes.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import { type Change, reconcile } from "./reconcile.ts";
 import { type ClusterView, drainPath, type Fork, type Report } from "./report.ts";
@@ -87,23 +88,18 @@ export class Steering {
 
   /** Makes the next change, if one is due and this member decides. Returns what the autopilot waits for. */
   step(self: Report, answers: Answers): readonly Wait[] {
-    const { loop, peers } = this.#member;
+    const { loop } = this.#member;
     if (loop.isStopped) return [];
     const observations = observeMembers(self.cluster!, self, answers);
     this.#redirect(observations);
     const caughtUp = this.#caughtUp(observations);
     if (loop.lead === 0n) return [leaderlessWait(observations)];
     if (!loop.isLeader && !this.#standsIn(observations)) return [];
-    const connected = new Set(
-      observations
-        .map((one) => one.member.id)
-        .filter((id) => peers?.transport.activeSinceMs(id) !== undefined),
-    );
     const { change, waits } = reconcile({
       self,
       answers,
       rules: this.#options,
-      connected,
+      connected: this.#connected(),
       caughtUp,
     });
     // A new leader knows the members only when it has applied an entry of its own term.
@@ -116,6 +112,22 @@ export class Steering {
     }
     if (change === undefined) this.#refusal = undefined;
     return this.#refusal === undefined ? waits : [...waits, this.#refusal];
+  }
+
+  /** Returns why an operator's change is refused, if it is. */
+  objectionTo(request: ChangeRequest, self: Report, answers: Answers): string | undefined {
+    return objectionTo(request, {
+      self,
+      answers,
+      rules: this.#options,
+      connected: this.#connected(),
+    });
+  }
+
+  #connected(): Set<Id64> {
+    const { cluster, peers } = this.#member;
+    const ids = cluster.members().map(({ id }) => id);
+    return new Set(ids.filter((id) => peers?.transport.activeSinceMs(id) !== undefined));
   }
 
   /**

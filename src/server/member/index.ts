@@ -46,3 +46,4 @@ export type { HashAnswer, PeerHash } from "./upkeep/corruption.ts";
 export { peerHashes } from "./upkeep/peer-hashes.ts";
 export { answerRenewalBatch, renewalBatchPath } from "./leases/renewal-batches.ts";
 export type { Opened, Proposal, ProposalKind } from "./turn/proposal.ts";
+export type { ChangeRequest } from "./cluster/membership-changes.ts";

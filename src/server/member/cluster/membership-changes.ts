@@ -1,6 +1,6 @@
 // Checks and proposes membership changes (EtcdServer.AddMember and related methods).
 import { encodeUtf8, enumName, type Id64, id64Hex } from "../../../base/index.ts";
-import { EtcdError, errors } from "../../../core/errors/index.ts";
+import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
 import {
   type Cluster,
   encodeConfChangeContext,
@@ -29,6 +29,16 @@ export interface MembershipChangesDeps {
 /** The members as they are after the change, or why it was not made. */
 export type Changed = (outcome: readonly Member[] | EtcdError) => void;
 
+/** A change that a client asks for. */
+export type ChangeRequest =
+  | { readonly kind: "add"; readonly isLearner: boolean }
+  | { readonly kind: "remove"; readonly id: Id64 }
+  | { readonly kind: "promote"; readonly id: Id64 }
+  | { readonly kind: "update"; readonly id: Id64; readonly peerUrls: readonly string[] };
+
+/** Returns why a change is refused, if it is. */
+type Vetter = (request: ChangeRequest) => string | undefined;
+
 /** A member connected for a shorter time does not count (etcdserver HealthInterval). */
 const healthIntervalMs = 5000;
 /** How much of the leader's log a learner must have to be promoted. */
@@ -38,9 +48,22 @@ export class MembershipChanges {
   /** Learners promoted through this member; failures by their reason. */
   readonly promotionCounts = { succeeded: 0, failed: new Map<string, number>() };
   readonly #deps: MembershipChangesDeps;
+  #vetter: Vetter | undefined;
 
   constructor(deps: MembershipChangesDeps) {
     this.#deps = deps;
+  }
+
+  vetWith(vetter: Vetter): void {
+    this.#vetter = vetter;
+  }
+
+  /** Throws if whoever else manages the members objects to a client's change. */
+  vet(request: ChangeRequest): void {
+    const reason = this.#vetter?.(request);
+    if (reason === undefined) return;
+    const error = new EtcdError(Code.FailedPrecondition, `quorate: ${reason}`);
+    throw this.#refuse(`rejecting member ${request.kind} request`, {}, error);
   }
 
   /** Adds a member with these URLs, sorted already; its id is made of them and the time. */

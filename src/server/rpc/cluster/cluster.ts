@@ -85,6 +85,7 @@ const add = (context: RpcContext): MethodHandler =>
     const urls = peerUrls(peerURLs);
     if (urls === undefined) throw errors.memberBadURLs();
     requireAdmin(context, call);
+    context.member.duties.membership.vet({ kind: "add", isLearner });
     context.member.duties.membership.add(
       urls,
       { isLearner },
@@ -100,6 +101,7 @@ const add = (context: RpcContext): MethodHandler =>
 const remove = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberRemoveRequest, (call, { ID }) => {
     requireAdmin(context, call);
+    context.member.duties.membership.vet({ kind: "remove", id: ID });
     context.member.duties.membership.remove(
       ID,
       changing(context, call),
@@ -112,6 +114,7 @@ const update = (context: RpcContext): MethodHandler =>
     requireAdmin(context, call);
     // etcd does not check the URLs, and all its members panic when they apply invalid ones.
     if (peerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
+    context.member.duties.membership.vet({ kind: "update", id: ID, peerUrls: peerURLs });
     context.member.duties.membership.update(
       ID,
       peerURLs,
@@ -124,5 +127,6 @@ const promote = (context: RpcContext): MethodHandler =>
   unary(context, decodeMemberPromoteRequest, (call, { ID }) => {
     requireAdmin(context, call);
     const { membership } = context.member.duties;
+    membership.vet({ kind: "promote", id: ID });
     membership.promote(ID, { token: tokenOf(call) }, changing(context, call));
   });
