@@ -53,6 +53,7 @@ export class Autopilot {
   /** This member's own Raft has learned of its removal. */
   #isRefused = false;
   #removedSinceMs: number | undefined;
+  #leaderlessSinceMs: number | undefined;
   /** Set while `awaitStanding` holds the member back. */
   #serve: (() => void) | undefined;
   #stopping: { readonly sinceMs: number; readonly done: () => void } | undefined;
@@ -179,7 +180,7 @@ export class Autopilot {
 
   /** Calls `done` when the cluster can do without this member, or after --quorate-autopilot-stop-timeout. */
   awaitStop(done: () => void): void {
-    const { clock, stopTimeoutMs, name, log } = this.#options;
+    const { clock, electionMs, stopTimeoutMs, name, log } = this.#options;
     if (stopTimeoutMs === 0) return done();
     const finish = (): void => {
       this.#isGone = true;
@@ -188,6 +189,9 @@ export class Autopilot {
     };
     // The first member is the one that comes back with a shorter list.
     if (name === this.#list[0]!.name) return finish();
+    // Only the time before the stop counts. A shrink may have no leader while the first member restarts.
+    const leaderlessMs = clock.nowMs() - (this.#leaderlessSinceMs ?? Infinity);
+    if (leaderlessMs >= timeouts.leaderless * electionMs) return finish();
     log.info("autopilot waits until the cluster can do without this member");
     this.#stopping = { sinceMs: clock.nowMs(), done: finish };
   }
@@ -356,6 +360,8 @@ export class Autopilot {
     const self = this.#report(steering.id);
     const { answers } = this.#survey;
     const { clusterId, leaderId, lastIndex, members } = self.cluster!;
+    if (leaderId === zeroId) this.#leaderlessSinceMs ??= this.#options.clock.nowMs();
+    else this.#leaderlessSinceMs = undefined;
     if (this.#stopping !== undefined && this.#mayStop(self)) return this.#stopping.done();
     const reports = reportsOf(answers);
     const peers = reports.filter(({ cluster }) => cluster?.clusterId === clusterId);

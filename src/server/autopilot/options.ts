@@ -49,6 +49,8 @@ export const timeouts = {
   gone: 5,
   /** A member that has drained its clients waits this long for its removal. It is longer than `gone`. */
   removal: 10,
+  /** A member that has had no leader for this long, when it is told to stop, has no quorum to keep. */
+  leaderless: 10,
   /** An address is polled for this long after its last request to us. */
   caller: 10,
   /** A wait is logged when it has lasted this long. */

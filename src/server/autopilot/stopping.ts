@@ -37,8 +37,6 @@ export function isDispensable(
   // If none of the members before it restarts, this one remains, and may be the one to bring the list.
   const before = names.filter((name) => name < self.name);
   if (isOverdue && before.every((name) => running.some((one) => one.name === name))) return true;
-  const remaining = others.filter(
-    (one) => running.includes(one) || (one.name === names[0] && one.presence !== "wiped"),
-  );
-  return remaining.length >= quorumOf(voters.length);
+  // A silent member may be restarting, or its machine may be gone.
+  return running.length >= quorumOf(voters.length);
 }

@@ -42,7 +42,8 @@ export class ClusterDuties {
     this.leadership = new Leadership({ loop, raft, cluster, peers, clock, log, electionMs });
     const { leadership } = this;
     this.#hungDisk = new HungDisk({ memberId, raft, leadership, clock, log, electionMs });
-    const promotions = forwarding === undefined ? undefined : new PromotionForwarding(forwarding);
+    const promotions =
+      forwarding === undefined ? undefined : new PromotionForwarding(forwarding, state);
     const shared = { loop, cluster, clock, log };
     this.membership = new MembershipChanges({
       ...shared,

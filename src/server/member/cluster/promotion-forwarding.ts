@@ -1,14 +1,22 @@
 // Promoting a learner through the leader (cluster_util.go promoteMemberHTTP).
 import { decodeUtf8, type Id64 } from "../../../base/index.ts";
-import { type EtcdError, errors } from "../../../core/errors/index.ts";
-import { type Member, parseMembers } from "../../../core/membership/index.ts";
+import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
+import { type Cluster, type Member, parseMembers } from "../../../core/membership/index.ts";
 import type { LeaderForwarding } from "./leader-forwarding.ts";
+
+interface Local {
+  readonly auth: { readonly isEnabled: boolean };
+  readonly cluster: Cluster;
+  readonly loop: { readonly lead: Id64 };
+}
 
 export class PromotionForwarding {
   readonly #forwarding: LeaderForwarding;
+  readonly #local: Local;
 
-  constructor(forwarding: LeaderForwarding) {
+  constructor(forwarding: LeaderForwarding, local: Local) {
     this.#forwarding = forwarding;
+    this.#local = local;
   }
 
   promote(
@@ -24,11 +32,25 @@ export class PromotionForwarding {
         const text = decodeUtf8(body) ?? "";
         if (status === 200) return parseMembers(text);
         if (status === 404) return errors.memberNotFound();
+        // The leader never sees the client's certificate. etcd asks again until its timeout.
+        if (status === 500 && token === undefined && this.#local.auth.isEnabled)
+          return this.#needsToken();
         if (status !== 412) return undefined;
         if (text.includes(errors.learnerNotReady().message)) return errors.learnerNotReady();
         return text.includes("can only promote a learner") ? errors.memberNotLearner() : undefined;
       },
       done,
+    );
+  }
+
+  #needsToken(): EtcdError {
+    const { cluster, loop } = this.#local;
+    const leader = cluster.member(loop.lead);
+    const named = leader === undefined ? "" : `, ${leader.name} at ${leader.clientUrls.join(",")}`;
+    return new EtcdError(
+      Code.FailedPrecondition,
+      "quorate: a follower cannot pass on the user of a certificate: " +
+        `log in with a password, or send this promotion to the leader${named}`,
     );
   }
 }
