@@ -12,7 +12,9 @@ test("etcd's steps after a lost quorum work, and a change that would be undone i
     new RegExp(`^(\\w+), started, ${name},`, "m").exec(await fleet.ctl("a", "member", "list"))?.[1];
   fleet.start("abc");
   await fleet.ctl("a", "put", "key", "kept");
-  await Promise.all([a.stop(), b.wipe(), c.wipe()]);
+  await Promise.all([b.wipe(), c.wipe()]);
+  // A forced start drops entries whose commit is not on the disk, as it may be after a kill.
+  await a.stop("SIGTERM");
   fleet.start("a", "abc", "--force-new-cluster");
   await a.ready();
 
