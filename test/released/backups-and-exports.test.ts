@@ -1,16 +1,23 @@
-// Release 0.2 stored revision times, backups and exports. Every later version reads them whole.
+// Releases stored revision times, backups and exports. Every later version reads them whole.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
-import { run } from "../e2e/command.ts";
-import { ServerProcess } from "../e2e/server-process.ts";
+import { test, type TestContext } from "node:test";
+import { etcdctl, run } from "../e2e/command.ts";
+import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
-import { allKeys, ctl, hashOf, keysOf, startOn, unpack } from "./released-data.ts";
-
-const pathOf = (file: string): string => join(import.meta.dirname, "f5d0398", file);
-const textOf = (file: string): string => readFileSync(pathOf(file), "utf8");
+import {
+  allKeys,
+  ctl,
+  hashOf,
+  keysOf,
+  type Release,
+  startOn,
+  unpack,
+  withAutopilot,
+  withFirstBackups,
+} from "./released-data.ts";
 
 async function quorate(...args: string[]): Promise<string> {
   const done = await run(join(projectRoot, "bin/quorate"), args, { environment: { TZ: "UTC" } });
@@ -23,51 +30,104 @@ const at = ({ endpoint }: ServerProcess): string[] => [
   "--command-timeout=60s",
 ];
 
-test("a data directory keeps its keys, its hash and the times of its revisions", async () => {
-  await using server = await startOn(pathOf("timed.tar.gz"));
-  assert.equal(await allKeys(server), keysOf(textOf("last.keys.json")));
-  const wanted = hashOf(textOf("hashkv.json"));
-  const hash = await ctl(server, "endpoint", "hashkv", `--rev=${wanted.revision}`, "-w", "json");
-  assert.deepEqual(hashOf(hash), wanted);
-  assert.equal(await quorate("history", "key/1", ...at(server)), textOf("key-1.history"));
-});
-
-for (const [keys, ...moment] of [["last.keys.json"], ["at-20.keys.json", "--at=20"]] as const) {
-  test(`an encrypted backup restores ${keys}`, async (t) => {
-    const store = mkdtempSync(join(tmpdir(), "quorate-released-"));
-    t.after(() => rmSync(store, { recursive: true }));
-    await unpack(pathOf("backups.tar.gz"), store);
-    await using server = await ServerProcess.start({
-      kind: "quorate",
-      prepare: async ({ dataDirectory, peerUrl }) => {
-        await quorate(
-          "restore",
-          `--dir=${store}`,
-          `--encryption-key-file=${pathOf("backup.key")}`,
-          `--data-dir=${dataDirectory}`,
-          `--initial-cluster=default=${peerUrl}`,
-          ...moment,
-        );
-      },
-    });
-    assert.equal(await allKeys(server), keysOf(textOf(keys)));
-    if (moment.length > 0) return;
-    assert.equal(await ctl(server, "user", "list"), "ann\n");
-    assert.match(await ctl(server, "lease", "list"), /^found 1 leases/);
-  });
-}
-
 const pairsOf = (json: string): string[][] =>
   (JSON.parse(json) as { kvs: { key: string; value: string }[] }).kvs.map(({ key, value }) => [
     key,
     value,
   ]);
 
+async function checkHistory(server: ServerProcess, release: Release): Promise<void> {
+  assert.equal(await allKeys(server), keysOf(release.text("last.keys.json")));
+  const wanted = hashOf(release.text("hashkv.json"));
+  const hash = await ctl(server, "endpoint", "hashkv", `--rev=${wanted.revision}`, "-w", "json");
+  assert.deepEqual(hashOf(hash), wanted);
+  assert.equal(await quorate("history", "key/1", ...at(server)), release.text("key-1.history"));
+}
+
+const accessOf = async (server: ServerProcess): Promise<string> =>
+  (await ctl(server, "user", "get", "ann")) +
+  (await ctl(server, "role", "get", "reader")) +
+  (await ctl(server, "lease", "list"));
+
+/** Returns the flags that name a copy of the store. */
+async function storeOf(t: TestContext, release: Release, name?: string): Promise<string[]> {
+  const store = mkdtempSync(join(tmpdir(), "quorate-released-"));
+  t.after(() => rmSync(store, { recursive: true }));
+  await unpack(release.path("backups.tar.gz"), store, name);
+  const isPlain = name === "compressed" || name === "plain";
+  return [
+    `--dir=${store}`,
+    ...(isPlain ? [] : [`--encryption-key-file=${release.path("backup.key")}`]),
+  ];
+}
+
+const restored = (...flags: string[]): Promise<ServerProcess> =>
+  ServerProcess.start({
+    kind: "quorate",
+    prepare: async ({ dataDirectory, peerUrl }) => {
+      const member = [`--data-dir=${dataDirectory}`, `--initial-cluster=default=${peerUrl}`];
+      await quorate("restore", ...member, ...flags);
+    },
+  });
+
+test("a data directory of f5d0398 keeps its keys, its hash and the times of its revisions", async () => {
+  await using server = await startOn(withFirstBackups.path("timed.tar.gz"));
+  await checkHistory(server, withFirstBackups);
+});
+
+test("an encrypted backup of f5d0398 restores its last moment, and an earlier revision", async (t) => {
+  const store = await storeOf(t, withFirstBackups);
+  await using last = await restored(...store);
+  assert.equal(await allKeys(last), keysOf(withFirstBackups.text("last.keys.json")));
+  assert.equal(await ctl(last, "user", "list"), "ann\n");
+  assert.match(await ctl(last, "lease", "list"), /^found 1 leases/);
+  await using earlier = await restored(...store, "--at=20");
+  assert.equal(await allKeys(earlier), keysOf(withFirstBackups.text("at-20.keys.json")));
+});
+
+for (const release of withAutopilot) {
+  test(`a directory of ${release.commit} under the autopilot keeps its history, users, repairs and limits`, async () => {
+    const [client = 0, peer = 0] = await freePorts(2);
+    await using server = await ServerProcess.start({
+      kind: "quorate",
+      flags: ["--quorate-autopilot", `--quorate-limits-file=${release.path("limits.yaml")}`],
+      address: { name: "r", ports: [client, peer], initialCluster: `r=http://127.0.0.1:${peer}` },
+      prepare: async ({ dataDirectory }) => {
+        await unpack(release.path("piloted.tar.gz"), dataDirectory);
+        copyFileSync(release.path("repairs"), join(dataDirectory, "member/repairs"));
+      },
+    });
+    await checkHistory(server, release);
+    assert.equal(await accessOf(server), release.text("access.txt"));
+    const metrics = await (await fetch(`http://${server.endpoint}/metrics`)).text();
+    assert.match(metrics, /^quorate_repairs_total 1$/m);
+    assert.match((await etcdctl(server.endpoint, ["put", "full/3", ""])).stderr, /full\//);
+  });
+
+  for (const name of ["encrypted", "compressed", "plain", "saved"]) {
+    test(`the store "${name}" of ${release.commit} is whole, and restores its last moment`, async (t) => {
+      const store = await storeOf(t, release, name);
+      await quorate("backup", "verify", "--all", ...store);
+      await using server = await restored(...store);
+      assert.equal(await allKeys(server), keysOf(release.text("last.keys.json")));
+      assert.equal(await accessOf(server), release.text("access.txt"));
+    });
+  }
+
+  test(`a store of ${release.commit} restores an earlier revision, and the same by its time`, async (t) => {
+    const store = await storeOf(t, release, "encrypted");
+    for (const moment of ["20", release.text("at-20.time").trim()]) {
+      await using server = await restored(...store, `--at=${moment}`);
+      assert.equal(await allKeys(server), keysOf(release.text("at-20.keys.json")));
+    }
+  });
+}
+
 for (const file of ["export.ndjson", "export.yaml"]) {
-  test(`${file} imports the keys and values that were exported`, async () => {
+  test(`${file} of f5d0398 imports the keys and values that were exported`, async () => {
     await using server = await ServerProcess.start({ kind: "quorate" });
-    await quorate("import", pathOf(file), ...at(server));
+    await quorate("import", withFirstBackups.path(file), ...at(server));
     const imported = await ctl(server, "get", "--prefix", "", "-w", "json");
-    assert.deepEqual(pairsOf(imported), pairsOf(textOf("last.keys.json")));
+    assert.deepEqual(pairsOf(imported), pairsOf(withFirstBackups.text("last.keys.json")));
   });
 }

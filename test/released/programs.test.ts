@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { parseImport } from "../../src/operations/transfer/index.ts";
 import { checkExamples, programOf } from "../client/page-examples.ts";
 import { assertCompiles } from "../type-check.ts";
+import { withAutopilot } from "./released-data.ts";
 
 const read = (file: string): Buffer => readFileSync(join(import.meta.dirname, file));
 
@@ -15,6 +16,8 @@ const pages = [
   "f5d0398/calls",
   "141207b5/client",
   "141207b5/from-etcd3",
+  "c63661a3/client",
+  "c63661a3/from-etcd3",
 ].map((name) => ({ name, text: String(read(`${name}.examples.txt`)) }));
 
 for (const { name, text } of pages)
@@ -29,13 +32,15 @@ test("the examples compile under strict", () => {
   });
 });
 
-test("each export of 141207b5 is read as the keys and values that were exported", () => {
-  const pairsOf = (name: string) =>
-    parseImport(read(`141207b5/${name}`), { name }).keys.map(({ key, value }) =>
-      [key, value].map((bytes) => Buffer.from(bytes!).toString("hex")),
-    );
-  const stored = pairsOf("last.keys.json");
-  assert.ok(stored.length > 0);
-  for (const format of ["csv", "ndjson", "yaml"])
-    assert.deepEqual(pairsOf(`export.${format}`), stored);
-});
+for (const { commit } of withAutopilot) {
+  test(`each export of ${commit} is read as the keys and values that were exported`, () => {
+    const pairsOf = (name: string) =>
+      parseImport(read(`${commit}/${name}`), { name }).keys.map(({ key, value }) =>
+        [key, value].map((bytes) => Buffer.from(bytes!).toString("hex")),
+      );
+    const stored = pairsOf("last.keys.json");
+    assert.ok(stored.length > 0);
+    for (const format of ["csv", "ndjson", "yaml"])
+      assert.deepEqual(pairsOf(`export.${format}`), stored);
+  });
+}

@@ -1,13 +1,41 @@
 // Starts servers on copies of released data, and reads them with etcdctl.
 import assert from "node:assert/strict";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { etcdctl, run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 
-/** Unpacks the contents of an archive's one folder. */
-export async function unpack(archive: string, folder: string): Promise<void> {
+/** The files that one release wrote. */
+export class Release {
+  readonly commit: string;
+
+  constructor(commit: string) {
+    this.commit = commit;
+  }
+
+  path(file: string): string {
+    return join(import.meta.dirname, this.commit, file);
+  }
+
+  text(file: string): string {
+    return readFileSync(this.path(file), "utf8");
+  }
+
+  lines(file: string): string[] {
+    return this.text(file).trim().split("\n");
+  }
+}
+
+/** The first release with revision times, backups and exports. */
+export const withFirstBackups = new Release("f5d0398");
+/** The releases with the autopilot, limits and backups of format 2. Their folders have the same files. */
+export const withAutopilot = [new Release("141207b5"), new Release("c63661a3")];
+
+/** Unpacks the contents of an archive's one folder, or of the folder `only`. */
+export async function unpack(archive: string, folder: string, only?: string): Promise<void> {
   mkdirSync(folder, { mode: 0o700, recursive: true });
-  const done = await run("tar", ["-xzf", archive, "-C", folder, "--strip-components=1"]);
+  const args = ["-xzf", archive, "-C", folder, "--strip-components=1"];
+  const done = await run("tar", only === undefined ? args : [...args, only]);
   assert.equal(done.code, 0, done.stderr);
 }
 
