@@ -79,6 +79,7 @@ export const known = {
     route: "proxy",
     holdMs: 5000,
   },
+  "slow lists behind a proxy": { ...lists, count: 80, bytesPerSecond: 100 * kB, route: "proxy" },
   "unread watches behind a proxy": {
     ...unread,
     method: "watchReplay",

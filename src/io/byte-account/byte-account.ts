@@ -1,5 +1,5 @@
-import { assert, MinHeap } from "../../base/index.ts";
-import type { Clock } from "../host/index.ts";
+import { assert, humanSize, MinHeap } from "../../base/index.ts";
+import type { Clock, Log } from "../host/index.ts";
 import { Holder, type HolderOwner, type Ledger } from "./holder.ts";
 import { Overdrafts } from "./overdrafts.ts";
 
@@ -33,6 +33,16 @@ export interface Eviction {
   readonly bytes: number;
   readonly largest: HolderOwner;
 }
+
+export const logEvictions =
+  (log: Log) =>
+  ({ calls, bytes, largest }: Eviction): void =>
+    log.warn("short of memory; reset calls whose clients stopped sending or reading", {
+      calls,
+      freed: humanSize(bytes),
+      remote: largest.peer?.address ?? "",
+      path: largest.path ?? "",
+    });
 
 interface AccountOptions {
   readonly clock: Pick<Clock, "later" | "after">;

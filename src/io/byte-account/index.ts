@@ -1,5 +1,11 @@
 // io/byte-account: bounds the memory that clients make a server hold (docs/adr/0034-load.md). Each call is
 // charged for bytes that have arrived or have been made. A call that keeps up never waits for one that has
 // stalled: the stalled one gives way.
-export { budgetBytesFor, ByteAccount, type Eviction, stalledText } from "./byte-account.ts";
+export {
+  budgetBytesFor,
+  ByteAccount,
+  type Eviction,
+  logEvictions,
+  stalledText,
+} from "./byte-account.ts";
 export type { Holder, HolderOwner } from "./holder.ts";

@@ -102,6 +102,7 @@ export class GrpcConnection {
       return call;
     }
     const { timeoutMs } = request;
+    call.pacer = request.pacer;
     const fields = this.#fieldsOf(request);
     if (timeoutMs === undefined) this.#http2.open(call, fields);
     else {

@@ -6,5 +6,6 @@ export { type ConnectionOptions, GrpcConnection } from "./connection.ts";
 export { dialErrorText, isTlsError } from "./dial-error.ts";
 export { type Endpoint, parseEndpoint } from "./endpoint.ts";
 export type { CallStatus } from "./status.ts";
+export type { PacedCall, Pacer } from "./stream-call.ts";
 export { after, nowMs } from "./timers.ts";
 export { callUnary } from "./unary.ts";

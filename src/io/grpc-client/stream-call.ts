@@ -13,6 +13,7 @@ import {
   errorCode,
   type HeaderField,
 } from "../http2/client/index.ts";
+import { PartReader, type PartSink } from "./part-reader.ts";
 import { type CallStatus, httpFault, statusOf } from "./status.ts";
 import { nowMs } from "./timers.ts";
 
@@ -23,11 +24,33 @@ export interface CallRequest {
   readonly metadata?: Readonly<Record<string, string | string[]>> | undefined;
   /** The timeout is also sent to the server. */
   readonly timeoutMs?: number | undefined;
+  readonly pacer?: Pacer | undefined;
+}
+
+/** Decides how much the server may send ahead. */
+export interface Pacer {
+  /** Returns the call's window, of the one that its link needs. After too little, it must call `refill`. */
+  windowFor(call: PacedCall, wantedBytes: number): number;
+}
+
+export interface PacedCall {
+  /** What the server may still send. */
+  readonly receiveWindow: number;
+  /** What has arrived of a message that is being collected, and what it lacks. */
+  readonly heldBytes: number;
+  readonly missingBytes: number;
+  /** Asks the pacer again. */
+  refill(): void;
 }
 
 export interface CallEvents {
   /** The bytes are borrowed until the callback returns. */
   onMessage(bytes: Uint8Array): void;
+  /**
+   * If this is present, a message that spans frames comes here instead, as it arrives. Its first part comes
+   * with `total`, the whole length. The bytes are borrowed.
+   */
+  readonly onPart?: ((part: Uint8Array, total: number | undefined) => void) | undefined;
   /** Called when more can be sent, after a `send` that returned false. */
   onDrain?(): void;
   /** The last event. It fires exactly once. */
@@ -55,11 +78,15 @@ function prefixFor(message: Uint8Array): Uint8Array {
   return prefix;
 }
 
-export class StreamCall extends ClientStream implements ClientCall, MessageSink {
+export class StreamCall
+  extends ClientStream
+  implements ClientCall, MessageSink, PartSink, PacedCall
+{
   deadlineMs = Infinity;
+  pacer: Pacer | undefined = undefined;
   readonly #connection: ClientConnection;
   readonly #events: CallEvents;
-  readonly #reader = new MessageReader(this);
+  readonly #reader: MessageReader | PartReader;
   readonly #receiveBytesMax: number;
   #hasHead = false;
   #status: CallStatus | undefined;
@@ -69,6 +96,7 @@ export class StreamCall extends ClientStream implements ClientCall, MessageSink 
     super();
     this.#connection = connection;
     this.#events = events;
+    this.#reader = events.onPart === undefined ? new MessageReader(this) : new PartReader(this);
     this.#receiveBytesMax = receiveBytesMax;
   }
 
@@ -78,6 +106,22 @@ export class StreamCall extends ClientStream implements ClientCall, MessageSink 
 
   get wantsMessages(): boolean {
     return !this.#hasEnded;
+  }
+
+  get heldBytes(): number {
+    return this.#reader instanceof MessageReader ? this.#reader.held : 0;
+  }
+
+  get missingBytes(): number {
+    return this.#reader instanceof MessageReader ? this.#reader.missing : 0;
+  }
+
+  refill(): void {
+    this.#connection.setPaused(this, this.isPaused);
+  }
+
+  override limitWindow(wantedBytes: number): number {
+    return this.pacer?.windowFor(this, wantedBytes) ?? wantedBytes;
   }
 
   send(message: Uint8Array): boolean {
@@ -130,8 +174,12 @@ export class StreamCall extends ClientStream implements ClientCall, MessageSink 
 
   onMessage(flag: number, bytes: Uint8Array, start: number, end: number): void {
     if (flag === 0) this.#events.onMessage(bytes.subarray(start, end));
-    else
-      this.fail({ code: Code.Internal, message: "grpc: a compressed message was not asked for" });
+    else this.fail(compressed);
+  }
+
+  onPart(flag: number, part: Uint8Array, total: number | undefined): void {
+    if (flag === 0) this.#events.onPart!(part, total);
+    else this.fail(compressed);
   }
 
   override onSent(): void {
@@ -162,6 +210,11 @@ export class StreamCall extends ClientStream implements ClientCall, MessageSink 
     this.#events.onEnd(status);
   }
 }
+
+const compressed: CallStatus = {
+  code: Code.Internal,
+  message: "grpc: a compressed message was not asked for",
+};
 
 const endWithoutStatus: CallStatus = {
   code: Code.Internal,

@@ -65,6 +65,11 @@ export interface ServerCall {
   usage?: CallUsage | undefined;
   /** Ends the call after the messages already sent. Without any, the response is trailers-only. */
   end(status: Status): void;
+  /**
+   * Ends the call so that its client repeats it, even within a message, where no status can be sent. It is
+   * only for calls without effect. Only gRPC's own transport has it.
+   */
+  refuse?(): void;
   /** Stops the delivery of messages. Flow control then stops the client. */
   pause(): void;
   resume(): void;

@@ -2,7 +2,7 @@
 import { concatBytes, emptyBytes, ownBytes, prefixBytes, writeUint32BE } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import { stalledText } from "../byte-account/index.ts";
-import { FieldList } from "../http2/index.ts";
+import { errorCode, FieldList } from "../http2/index.ts";
 import type { CallHost, CallStats, ConnectionState } from "./call-host.ts";
 import type { Deadlined } from "./deadline-wheel.ts";
 import { IncomingCall } from "./incoming-call.ts";
@@ -90,6 +90,12 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
     } else {
       this.sendHead(trailersOnly(200, this.call.contentType, status), true);
     }
+  }
+
+  refuse(): void {
+    if (this.ended) return;
+    this.#finish(Code.Unavailable);
+    this.reset(errorCode.refusedStream);
   }
 
   /**

@@ -2,8 +2,9 @@
 import { join } from "node:path";
 import { encodeUtf8 } from "../../base/index.ts";
 import { decodeMemberListResponse, encodeMemberListRequest } from "../../core/proto/index.ts";
+import { budgetBytesFor, ByteAccount, logEvictions } from "../../io/byte-account/index.ts";
 import { type Clock, every, type Log } from "../../io/host/index.ts";
-import { nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
+import { memoryLimitBytes, nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
 import {
   clientTls,
   defaultTls,
@@ -21,6 +22,7 @@ import { callUnary, GrpcChannel, parseEndpoint } from "../../io/grpc-client/inde
 import { withProfiles } from "../debugging/index.ts";
 import { methodCounts } from "../metrics/index.ts";
 import { proxyEndpoints, runProxyCommand } from "../tcpproxy/index.ts";
+import { firstWindowBytes } from "./answer-pace.ts";
 import { type ProxyFlags, proxyFlagSpecs, readProxyFlags } from "./flags.ts";
 import { GrpcProxy, keepRegistered } from "./grpc-proxy.ts";
 import { Ordering } from "./kv/ordering.ts";
@@ -53,6 +55,7 @@ async function start(flags: ProxyFlags, log: Log): Promise<void> {
     loadDefaultTls: () => Promise.resolve(defaultTls),
     dialTimeoutMs,
     receiveBytesMax: flags.receiveBytesMax,
+    firstWindowBytes,
     ...(flags.dialKeepalive && { keepalive: flags.dialKeepalive }),
   });
   const meters = new ProxyMeters();
@@ -65,12 +68,20 @@ async function start(flags: ProxyFlags, log: Log): Promise<void> {
     dialer: new PeerClient({ dialTimeoutMs, ...(upstream && { tls: upstream }) }),
   });
   const http = withProfiles({ enablePprof: flags.enablePprof, logLevel: "info" }, log, health);
-  const { outer, inner, leasing } = layersOn(channel, flags, { clock: nodeClock, log, meters });
+  const budgetBytes = budgetBytesFor(memoryLimitBytes());
+  const account = new ByteAccount({ clock: nodeClock, budgetBytes, onEviction: logEvictions(log) });
+  const { outer, inner, leasing } = layersOn(channel, flags, {
+    clock: nodeClock,
+    log,
+    meters,
+    account,
+  });
   if (leasing !== undefined) closeOnSignal(leasing);
   const proxy = new GrpcProxy({
     ...flags,
     channel: outer,
     uncached: inner,
+    account,
     meters,
     methodCounts: calls,
     callLog: flags.logsCalls ? log : undefined,
@@ -210,7 +221,12 @@ interface Layers {
 function layersOn(
   channel: GrpcChannel,
   flags: Pick<ProxyFlags, "namespace" | "leasingPrefix" | "isOrdered">,
-  deps: { readonly clock: Clock; readonly log: Log; readonly meters: ProxyMeters },
+  deps: {
+    readonly clock: Clock;
+    readonly log: Log;
+    readonly meters: ProxyMeters;
+    readonly account: ByteAccount;
+  },
 ): Layers {
   const ordering = flags.isOrdered ? new Ordering(channel, deps.clock, deps.meters) : undefined;
   const revisionMin = (): number => ordering?.revision ?? 0;

@@ -1,12 +1,16 @@
 // Forwards calls as bytes, in both directions.
 import { Code } from "../../core/errors/index.ts";
 import { ownServiceDescriptors, serviceDescriptors } from "../../core/proto/index.ts";
+import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
-import type { CallRequest, ClientCall } from "../../io/grpc-client/index.ts";
+import type { ClientCall } from "../../io/grpc-client/index.ts";
+import { AnswerPace } from "./answer-pace.ts";
+import { kvPaths } from "./kv/unary.ts";
 import { metadataOf, type Upstream } from "./upstream.ts";
 
 export interface ForwardingOptions {
   readonly channel: Upstream;
+  readonly account: ByteAccount;
   readonly nowMs: () => number;
   /** The size limit for a forwarded message. */
   readonly sendBytesMax: number;
@@ -27,44 +31,58 @@ export function forwardingMethods(options: ForwardingOptions): Map<string, Metho
   return methods;
 }
 
-function requestOf(call: ServerCall, nowMs: number): CallRequest {
-  const timeoutMs = call.deadlineMs === undefined ? undefined : call.deadlineMs - nowMs;
-  return { path: call.path, metadata: metadataOf(call), timeoutMs };
+/** Opens the call to the member, whose answers go to the client as they arrive. */
+function forward(
+  options: ForwardingOptions,
+  call: ServerCall,
+  { isUnary }: { isUnary: boolean },
+): ClientCall {
+  const timeoutMs = call.deadlineMs === undefined ? undefined : call.deadlineMs - options.nowMs();
+  const pacer = new AnswerPace(call, options.account);
+  let isAnswered = false;
+  /** What the client lacks of the message that it is being sent. */
+  let missingBytes = 0;
+  const onPart = (part: Uint8Array, total: number | undefined): void => {
+    isAnswered = true;
+    missingBytes = (total ?? missingBytes) - part.length;
+    call.sendPart!(part, total);
+  };
+  const upstream = options.channel.open(
+    { path: call.path, metadata: metadataOf(call), timeoutMs, pacer },
+    {
+      onPart,
+      onMessage: (bytes) => {
+        if (isUnary) call.reply(bytes);
+        else onPart(bytes, bytes.length);
+        pacer.onDelivered();
+      },
+      onEnd: (status) => {
+        pacer.close();
+        const isLost = missingBytes > 0 && status.code === Code.Unavailable;
+        if (isLost && call.path === kvPaths.range) call.refuse!();
+        else call.end(status.code === Code.OK && isUnary && !isAnswered ? noAnswer : status);
+      },
+    },
+  );
+  call.onCancel = () => upstream.cancel();
+  return upstream;
 }
+
+const noAnswer = { code: Code.Internal, message: "the member's answer has no message" };
 
 const unaryTo = (options: ForwardingOptions): MethodHandler => ({
   kind: "unary",
   handle: (call, request) => {
-    if (isTooLarge(call, request, options)) return;
-    let isAnswered = false;
-    const upstream = options.channel.open(requestOf(call, options.nowMs()), {
-      onMessage: (bytes) => {
-        isAnswered = true;
-        call.reply(bytes);
-      },
-      onEnd: (status) => {
-        if (!isAnswered) call.end(status.code === Code.OK ? noAnswer : status);
-      },
-    });
-    call.onCancel = () => upstream.cancel();
-    upstream.sendLast(request);
+    if (!isTooLarge(call, request, options))
+      forward(options, call, { isUnary: true }).sendLast(request);
   },
 });
-
-const noAnswer = { code: Code.Internal, message: "the member's answer has no message" };
 
 const streamTo = (options: ForwardingOptions): MethodHandler => ({
   kind: "stream",
   requests: "one",
   open: (call): RequestSink => {
-    const upstream: ClientCall = options.channel.open(requestOf(call, options.nowMs()), {
-      onMessage: (bytes) => {
-        if (!call.send(bytes)) upstream.pause();
-      },
-      onEnd: (status) => call.end(status),
-    });
-    call.onDrain = () => upstream.resume();
-    call.onCancel = () => upstream.cancel();
+    const upstream = forward(options, call, { isUnary: false });
     return {
       message: (bytes) => {
         if (isTooLarge(call, bytes, options)) return upstream.cancel();

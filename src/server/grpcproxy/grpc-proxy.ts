@@ -73,8 +73,8 @@ export class GrpcProxy {
       sendBytesMax,
     } = options;
     const nowMs = (): number => clock.nowMs();
-    const methods = forwardingMethods({ channel, nowMs, sendBytesMax });
     const account = options.account ?? new ByteAccount({ clock });
+    const methods = forwardingMethods({ channel, account, nowMs, sendBytesMax });
     const watching = {
       upstream,
       clock,

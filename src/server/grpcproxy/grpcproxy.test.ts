@@ -6,7 +6,16 @@ import { type TestContext, test } from "node:test";
 import { Code, errors } from "../../core/errors/index.ts";
 import {
   decodeMemberListResponse,
+  decodeRangeRequest,
+  encodeKeyValue,
   encodeMemberListResponse,
+  encodePutRequest,
+  encodeRangeRequest,
+  encodeRangeResponse,
+  makeKeyValue,
+  makePutRequest,
+  makeRangeRequest,
+  makeRangeResponse,
   makeMember,
   makeMemberListResponse,
 } from "../../core/proto/index.ts";
@@ -21,6 +30,11 @@ import { silentLog } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import { PeerClient } from "../../io/http/index.ts";
 import { flagSetOf, parseArguments } from "../../ctl/command-line/index.ts";
+import { untilTrue } from "../../../test/until.ts";
+import { ByteAccount } from "../../io/byte-account/index.ts";
+import { firstWindowBytes } from "./answer-pace.ts";
+import { cached } from "./kv/range-cache.ts";
+import { namespaced } from "./namespace.ts";
 import { syncEndpoints } from "./command.ts";
 import { type ProxyFlags, proxyFlagSpecs, readProxyFlags } from "./flags.ts";
 import { GrpcProxy } from "./grpc-proxy.ts";
@@ -31,11 +45,17 @@ const range = "/etcdserverpb.KV/Range";
 const put = "/etcdserverpb.KV/Put";
 const snapshot = "/etcdserverpb.Maintenance/Snapshot";
 const memberList = "/etcdserverpb.Cluster/MemberList";
+const budgetBytes = 16 << 20;
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
 function channelTo(t: TestContext, port: number): GrpcChannel {
   const endpoints = [parseEndpoint(`127.0.0.1:${port}`)];
-  const channel = new GrpcChannel({ endpoints, dialTimeoutMs: 60_000, receiveBytesMax: 1 << 24 });
+  const channel = new GrpcChannel({
+    endpoints,
+    dialTimeoutMs: 60_000,
+    receiveBytesMax: 1 << 24,
+    firstWindowBytes,
+  });
   t.after(() => channel.close());
   return channel;
 }
@@ -45,6 +65,7 @@ async function proxied(
   t: TestContext,
   methods: Readonly<Record<string, MethodHandler>>,
   advertiseClientUrl = "",
+  layers?: { readonly namespace: string },
 ) {
   const member = new GrpcServer({
     methods: new Map(Object.entries(methods)),
@@ -58,10 +79,15 @@ async function proxied(
   await once(server, "listening");
   const channel = channelTo(t, (server.address() as AddressInfo).port);
   const dialer = new PeerClient({ dialTimeoutMs: 60_000 });
+  const [meters, account] = [new ProxyMeters(), new ByteAccount({ clock: nodeClock, budgetBytes })];
+  const inner = layers?.namespace ? namespaced(channel, Buffer.from(layers.namespace)) : channel;
   const proxy = new GrpcProxy({
-    channel,
+    channel: layers
+      ? cached(inner, { clock: nodeClock, meters, account, revisionMin: () => 0 })
+      : inner,
+    account,
     uncached: channel,
-    meters: new ProxyMeters(),
+    meters,
     http: probes({ cluster: channel, self: undefined, dialer }),
     clock: nodeClock,
     advertiseClientUrl,
@@ -75,7 +101,7 @@ async function proxied(
     server.close();
     await proxy.close();
   });
-  return { client: channelTo(t, port), channel, port };
+  return { client: channelTo(t, port), channel, port, account, meters, member };
 }
 
 test("calls pass with metadata, errors and deadlines as they are", async (t) => {
@@ -249,4 +275,98 @@ test("flags are etcd's, with cobra's booleans", () => {
   assert.throws(() => flags("--tls-min-version=TLS1.1"), /tls-min-version is invalid/);
   assert.throws(() => flags("--tls-min-version=TLS1.3", "--tls-max-version=TLS1.2"), /is greater/);
   assert.throws(() => flags("--nonsense"), /nonsense/);
+});
+
+const answerOf = (key: Uint8Array, bytes: number): Uint8Array => {
+  const value = Buffer.alloc(bytes, "0123456789a");
+  return encodeRangeResponse(
+    makeRangeResponse({ kvs: [encodeKeyValue(makeKeyValue({ key, value }))] }),
+  );
+};
+
+/** A proxy with its cache, before a member whose values have as many bytes as a read's `limit` says. */
+async function proxiedValues(t: TestContext, namespace = "") {
+  const handle: Extract<MethodHandler, { kind: "unary" }>["handle"] = (call, request) => {
+    const { key, limit } = decodeRangeRequest(request);
+    call.reply(answerOf(key, limit));
+  };
+  const methods: Record<string, MethodHandler> = {
+    [range]: { kind: "unary", handle },
+    [put]: { kind: "unary", handle: (call) => call.reply(new Uint8Array(0)) },
+  };
+  const setup = await proxied(t, methods, "", { namespace });
+  const key = Buffer.from("k");
+  /** Begins a read whose client takes only its first window, until `finish`. */
+  const read = (limit: number, serializable = false) => {
+    const ended = Promise.withResolvers<CallStatus>();
+    const [parts, state] = [[] as Buffer[], { hasBegun: false }];
+    const onPart = (part: Uint8Array): void => {
+      state.hasBegun = true;
+      parts.push(Buffer.from(part));
+    };
+    const call = setup.client.open(
+      { path: range },
+      { onPart, onMessage: onPart, onEnd: ended.resolve },
+    );
+    call.pause();
+    call.sendLast(encodeRangeRequest(makeRangeRequest({ key, limit, serializable })));
+    const finish = async (): Promise<number> => {
+      call.resume();
+      const { code } = await ended.promise;
+      assert.ok(code !== Code.OK || Buffer.concat(parts).equals(answerOf(key, limit)));
+      return code;
+    };
+    return Object.assign(state, { finish });
+  };
+  const write = (bytes: number): Promise<unknown> =>
+    callUnary(
+      setup.client,
+      { path: put },
+      encodePutRequest(makePutRequest({ key, value: new Uint8Array(bytes) })),
+    );
+  return { ...setup, read, write };
+}
+
+test("unread lists of several times the budget hold up no other call, and arrive whole later", async (t) => {
+  const { read, write, account } = await proxiedValues(t);
+  const unread = Array.from({ length: 24 }, () => read(3_000_000));
+  await untilTrue("all have begun", () => unread.every(({ hasBegun }) => hasBegun));
+  await write(100_000);
+  assert.equal(await read(3_000_000).finish(), Code.OK);
+  assert.ok(account.bytes < budgetBytes / 2, `${account.bytes} bytes`);
+  for (const { finish } of unread) assert.equal(await finish(), Code.OK);
+  assert.deepEqual([account.bytes, account.isShortOfWindow, account.evictedCalls], [0, false, 0]);
+});
+
+test("answers that a namespace must rewrite wait for memory", async (t) => {
+  const { read, account } = await proxiedValues(t, "space/");
+  let bytesMax = 0;
+  using _sampler = setInterval(() => (bytesMax = Math.max(bytesMax, account.bytes)), 1);
+  const codes = await Promise.all(Array.from({ length: 24 }, () => read(2_000_000).finish()));
+  assert.deepEqual(new Set(codes), new Set([Code.OK]));
+  assert.ok(bytesMax > 0 && bytesMax <= budgetBytes + 2_000_000, `${bytesMax} bytes`);
+  assert.deepEqual([account.bytes, account.isShortOfWindow], [0, false]);
+});
+
+test("a long answer is cached as it passes, until a write or scarce memory", async (t) => {
+  const { read, write, meters, account } = await proxiedValues(t);
+  const hitsAfterRead = async (): Promise<number> => {
+    assert.equal(await read(500_000, true).finish(), Code.OK);
+    return meters.cacheHits;
+  };
+  await untilTrue("a read hits", async () => (await hitsAfterRead()) === 1);
+  await write(1);
+  assert.equal(await hitsAfterRead(), 1);
+  const other = account.open({ progress: undefined, evict: () => {} });
+  t.after(() => other.close());
+  other.setMade(budgetBytes / 4);
+  assert.equal(await hitsAfterRead(), 1);
+});
+
+test("a list whose member is lost halfway fails with Unavailable, so that its client repeats it", async (t) => {
+  const { read, member } = await proxiedValues(t);
+  const reading = read(10_000_000);
+  await untilTrue("it has begun", () => reading.hasBegun);
+  member.close();
+  assert.equal(await reading.finish(), Code.Unavailable);
 });

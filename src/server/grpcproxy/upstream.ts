@@ -41,6 +41,8 @@ export const rewriting = (
         const message = rewritten("response", bytes);
         if (message !== undefined) events.onMessage(message);
       },
+      // An answer that is rewritten must be whole.
+      onPart: rewrite.response === undefined ? events.onPart : undefined,
       onDrain: () => events.onDrain?.(),
       onEnd: (status) => events.onEnd(failure ?? status),
     });

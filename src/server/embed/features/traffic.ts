@@ -1,7 +1,7 @@
 // Wires a member's traffic accounting to the clock, the metrics and the file of limits.
-import { errorText, humanSize } from "../../../base/index.ts";
+import { errorText } from "../../../base/index.ts";
 import type { TrafficRow } from "../../../core/proto/index.ts";
-import { budgetBytesFor, ByteAccount } from "../../../io/byte-account/index.ts";
+import { budgetBytesFor, ByteAccount, logEvictions } from "../../../io/byte-account/index.ts";
 import {
   type Cancel,
   type Clock,
@@ -155,11 +155,5 @@ export const openAccount = (config: Config, clock: Clock, log: Log): ByteAccount
   new ByteAccount({
     clock,
     budgetBytes: budgetOf(config),
-    onEviction: ({ calls, bytes, largest }) =>
-      log.warn("short of memory; reset calls whose clients stopped sending or reading", {
-        calls,
-        freed: humanSize(bytes),
-        remote: largest.peer?.address ?? "",
-        path: largest.path ?? "",
-      }),
+    onEviction: logEvictions(log),
   });

@@ -38,7 +38,11 @@ const put = (upstream: Upstream, key: string): Promise<unknown> => {
 
 function cacheOn(upstream: Upstream, revisionMin = (): number => 0) {
   const [clock, meters] = [new ManualClock(), new ProxyMeters()];
-  return { clock, meters, cache: cached(upstream, { clock, meters, revisionMin }) };
+  return {
+    clock,
+    meters,
+    cache: cached(upstream, { clock, meters, revisionMin, account: { isScarce: false } }),
+  };
 }
 
 test("a cached answer expires, and is not served below the ordering's revision", async () => {

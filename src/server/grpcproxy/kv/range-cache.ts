@@ -1,7 +1,8 @@
 // The cache of serializable reads (proxy/grpcproxy/kv.go). Every read fills it, and writes through this
 // proxy invalidate it. Unlike etcd's, an entry serves only the token that read it, and expires.
-import { latin1FromBytes, ownBytes } from "../../../base/index.ts";
+import { BytePieces, latin1FromBytes, ownBytes } from "../../../base/index.ts";
 import * as proto from "../../../core/proto/index.ts";
+import type { ByteAccount } from "../../../io/byte-account/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { Lru } from "../lru.ts";
 import type { ProxyMeters } from "../metrics.ts";
@@ -12,6 +13,8 @@ import { handling, kvPaths, revisionOf, type UnaryCall, type UnaryHandler } from
 const cacheEntriesMax = 2048;
 const cacheBytesMax = 64 * 1024 * 1024;
 const cachedAnswerBytesMax = 1024 * 1024;
+/** Each client gets a copy, so a longer answer is not served while memory is scarce. */
+const scarceAnswerBytesMax = 64 * 1024;
 /** This bounds how long a change that bypasses the proxy stays unseen, also one of permissions. */
 const cacheAgeMsMax = 5000;
 /** A transaction that touches more ranges empties the cache. */
@@ -28,6 +31,7 @@ interface CacheDeps {
   readonly meters: ProxyMeters;
   /** Answers with a lower revision are not served. */
   readonly revisionMin: () => number;
+  readonly account: Pick<ByteAccount, "isScarce">;
 }
 
 /** An entry exists from the start of its read, so that a write during the read can invalidate it. */
@@ -36,6 +40,8 @@ interface Entry {
   readonly interval: Interval;
   readonly askedMs: number;
   answer: Uint8Array | undefined;
+  /** Collects a long answer while that passes to the first of its readers. */
+  parts: BytePieces | undefined;
 }
 
 export function cached(upstream: Upstream, deps: CacheDeps): Upstream {
@@ -44,7 +50,11 @@ export function cached(upstream: Upstream, deps: CacheDeps): Upstream {
     (rangesOf: (message: Uint8Array) => readonly KeyRange[]): UnaryHandler =>
     (message, call) => {
       const ranges = rangesOf(message);
-      return call.forward(message).finally(() => cache.invalidate(ranges));
+      const invalidate = (): void => cache.invalidate(ranges);
+      // The write has been applied when its answer begins, and the client may take long to read that.
+      return call
+        .pass(message, (_part, total) => total === undefined || invalidate())
+        .finally(invalidate);
     };
   const handlers: Readonly<Record<string, UnaryHandler>> = {
     [kvPaths.range]: (message, call) => cache.read(message, call),
@@ -80,29 +90,37 @@ class RangeCache {
     this.#deps = deps;
   }
 
-  async read(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+  async read(message: Uint8Array, call: UnaryCall): Promise<Uint8Array | undefined> {
     const { clock, meters } = this.#deps;
     const request = proto.decodeRangeRequest(message);
     const asked = latin1FromBytes(proto.encodeRangeRequest({ ...request, serializable: true }));
     const key = `${credentialsOf(call.request.metadata)}\n${asked}`;
     const known = this.#entries.get(key);
     if (request.serializable) {
-      if (known?.answer !== undefined && this.#isFresh(known, known.answer)) {
+      if (known?.answer !== undefined && this.#mayServe(known, known.answer)) {
         meters.cacheHits++;
         return known.answer;
       }
       meters.cacheMisses++;
     }
     // Concurrent reads of one range share an entry. Otherwise a busy range would never be cached.
-    const isShared = known !== undefined && known.answer === undefined;
+    const isShared = known !== undefined && known.answer === undefined && !this.#isOld(known);
     if (known !== undefined && !isShared) this.#delete(known);
     const entry = isShared ? known : this.#add(key, intervalOf(request), clock.nowMs());
     let answer: Uint8Array | undefined;
+    let isCollector = false;
+    const collect = (part: Uint8Array, total: number | undefined): void => {
+      if (total !== undefined) isCollector = this.#beginCollecting(entry, total);
+      if (isCollector) entry.parts?.push(ownBytes(part));
+    };
     try {
-      answer = await call.forward(message);
-      return answer;
+      const whole = await call.pass(message, collect);
+      answer = isCollector ? entry.parts?.take() : whole;
+      return whole;
     } finally {
-      this.#settle(entry, answer);
+      // A reader whose long answer another collects leaves the entry to that one.
+      if (answer !== undefined || isCollector || entry.parts === undefined)
+        this.#settle(entry, answer);
     }
   }
 
@@ -120,24 +138,39 @@ class RangeCache {
   }
 
   clear(): void {
+    for (const entry of this.#entries.values()) entry.parts = undefined;
     this.#entries.clear();
     this.#index.clear();
     this.#deps.meters.cacheKeys = 0;
   }
 
-  #isFresh({ askedMs }: Entry, answer: Uint8Array): boolean {
-    if (this.#deps.clock.nowMs() - askedMs >= cacheAgeMsMax) return false;
+  #isOld({ askedMs }: Entry): boolean {
+    return this.#deps.clock.nowMs() - askedMs >= cacheAgeMsMax;
+  }
+
+  #mayServe(entry: Entry, answer: Uint8Array): boolean {
+    if (this.#isOld(entry)) return false;
+    if (answer.length > scarceAnswerBytesMax && this.#deps.account.isScarce) return false;
     const revisionMin = this.#deps.revisionMin();
     return revisionMin === 0 || revisionOf(answer) >= revisionMin;
   }
 
   #add(key: string, interval: Interval, askedMs: number): Entry {
-    const entry = { key, interval, askedMs, answer: undefined };
+    const entry = { key, interval, askedMs, answer: undefined, parts: undefined };
     const bucket = bucketOf(interval);
     this.#index.set(bucket, (this.#index.get(bucket) ?? new Set<Entry>()).add(entry));
     this.#entries.set(key, entry, key.length);
     this.#deps.meters.cacheKeys = this.#entries.size;
     return entry;
+  }
+
+  /** The whole answer counts against the cache's size from now on. */
+  #beginCollecting(entry: Entry, total: number): boolean {
+    if (total > cachedAnswerBytesMax || entry.parts !== undefined) return false;
+    if (this.#entries.peek(entry.key) !== entry) return false;
+    entry.parts = new BytePieces();
+    this.#entries.set(entry.key, entry, entry.key.length + total);
+    return true;
   }
 
   #settle(entry: Entry, answer: Uint8Array | undefined): void {
@@ -149,6 +182,7 @@ class RangeCache {
   }
 
   #delete(entry: Entry): void {
+    entry.parts = undefined;
     const bucket = bucketOf(entry.interval);
     const entries = this.#index.get(bucket);
     entries?.delete(entry);

@@ -1,5 +1,5 @@
 // Lets a layer of the proxy answer unary calls with an async function.
-import { ownBytes } from "../../../base/index.ts";
+import { emptyBytes, ownBytes } from "../../../base/index.ts";
 import { Code, errors } from "../../../core/errors/index.ts";
 import { decodeCompactionResponse } from "../../../core/proto/index.ts";
 import {
@@ -28,9 +28,12 @@ export class UnaryCall implements Upstream {
   readonly request: CallRequest;
   readonly #upstream: Upstream;
   readonly #open = new Set<ClientCall>();
+  readonly #onPart: CallEvents["onPart"];
   #isCanceled = false;
 
-  constructor(upstream: Upstream, request: CallRequest) {
+  /** `onPart` takes the parts of a long answer to the client. */
+  constructor(upstream: Upstream, request: CallRequest, onPart?: CallEvents["onPart"]) {
+    this.#onPart = onPart;
     this.#upstream = upstream;
     this.request = request;
   }
@@ -54,14 +57,39 @@ export class UnaryCall implements Upstream {
     return callUnary(this, { ...this.request, path }, message);
   }
 
+  /**
+   * Like `forward`, for an answer that the client gets unchanged. A long one goes to it as it arrives, after
+   * `see` has borrowed each part. The result is then undefined.
+   */
+  async pass(message: Uint8Array, see?: CallEvents["onPart"]): Promise<Uint8Array | undefined> {
+    const toClient = this.#onPart;
+    if (toClient === undefined) return this.forward(message);
+    let hasParts = false;
+    const open: Upstream["open"] = (request, events) => {
+      const onPart = (part: Uint8Array, total: number | undefined): void => {
+        // `callUnary` accepts no call without an answer.
+        if (!hasParts) events.onMessage(emptyBytes);
+        hasParts = true;
+        see?.(part, total);
+        toClient(part, total);
+      };
+      return this.open(request, { ...events, onPart });
+    };
+    const answer = await callUnary({ open }, this.request, message);
+    return hasParts ? undefined : answer;
+  }
+
   cancel(): void {
     this.#isCanceled = true;
     for (const call of this.#open) call.cancel();
   }
 }
 
-/** A handler owns `message`. It may throw an EtcdError or a MalformedError. */
-export type UnaryHandler = (message: Uint8Array, call: UnaryCall) => Promise<Uint8Array>;
+/** A handler owns `message`. It may throw an EtcdError or a MalformedError. See `pass` for undefined. */
+export type UnaryHandler = (
+  message: Uint8Array,
+  call: UnaryCall,
+) => Promise<Uint8Array | undefined>;
 
 /** Routes each call to its handler, and forwards the calls that have none. */
 export const handling = (
@@ -71,7 +99,7 @@ export const handling = (
   open: (request, events) => {
     const handler = handlerOf(request.path);
     if (handler === undefined) return upstream.open(request, events);
-    const call = new UnaryCall(upstream, request);
+    const call = new UnaryCall(upstream, request, events.onPart);
     let hasEnded = false;
     const end = (status: CallStatus, answer?: Uint8Array): void => {
       if (hasEnded) return;

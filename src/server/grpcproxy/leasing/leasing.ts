@@ -65,13 +65,13 @@ export class Leasing {
     return { ...state, header: { ...state.header, revision } };
   }
 
-  async #range(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+  async #range(message: Uint8Array, call: UnaryCall): Promise<Uint8Array | undefined> {
     const request = proto.decodeRangeRequest(message);
-    if (!this.#mayAnswer(call) || !isPlainRead(request)) return call.forward(message);
+    if (!this.#mayAnswer(call) || !isPlainRead(request)) return call.pass(message);
     let state = this.#current(request.key);
     if (state !== undefined) this.#deps.meters.leasedReads++;
     else if (!request.serializable) state = await this.#load(request.key, call);
-    if (state === undefined) return call.forward(message);
+    if (state === undefined) return call.pass(message);
     return proto.encodeRangeResponse(answerOf(request, state));
   }
 
@@ -119,12 +119,12 @@ export class Leasing {
     return state;
   }
 
-  async #txn(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+  async #txn(message: Uint8Array, call: UnaryCall): Promise<Uint8Array | undefined> {
     const value = proto.decodeTxnRequest(message);
     const request = { case: "requestTxn", value } as const;
     if (writesOf(request).length > 0) return this.#write(request, message, call);
     const answer = this.#mayAnswer(call) ? readTxn(value, (key) => this.#current(key)) : undefined;
-    if (answer === undefined) return call.forward(message);
+    if (answer === undefined) return call.pass(message);
     this.#deps.meters.leasedReads++;
     return proto.encodeTxnResponse(answer);
   }
