@@ -1,11 +1,12 @@
 // What happened to a key or a range, from the oldest revision the cluster still has up to now.
-import { errors } from "../core/errors/index.ts";
+import { Code, errors } from "../core/errors/index.ts";
 import { makeWatchCreateRequest, type WatchResponse } from "../core/proto/codecs/index.ts";
 import type { KeyRange, Scope, Target } from "./keys.ts";
 import { type CallOptions, callRules, checkOptions, is } from "./options.ts";
 import type { Session } from "./session.ts";
-import { eventOf, revisionOf, type WatchEvent } from "./watch/event.ts";
-import { CallError, methods, timeoutError } from "./wire/index.ts";
+import { eventOf, isWithin, revisionOf, type WatchEvent } from "./watch/event.ts";
+import { firstWatchId } from "./watch/watch-ids.ts";
+import { CallError, methods, openEnd, timeoutError } from "./wire/index.ts";
 
 /** The options of `history`. The timeout applies to each wait for the server. */
 export interface HistoryOptions extends CallOptions {
@@ -21,10 +22,18 @@ interface HistoryRange extends KeyRange {
   readonly start: number;
   readonly end: number;
   readonly prevKv: boolean;
+  /**
+   * Go's proxy ignores progress requests, so only an event can show that the end is reached. Each revision
+   * has an event of some key, so all keys are watched there.
+   */
+  readonly watchesAll?: true;
 }
 
 /** A member ignores progress requests until the watch has caught up, so they are repeated. */
 const askAgainMs = 50;
+
+const gapText =
+  "this proxy leaves revisions out and answers no progress request: read the history at a member";
 
 export function history(
   session: Session,
@@ -60,32 +69,47 @@ async function* readAll(
 async function* read(
   session: Session,
   scope: Scope,
-  { start, end, ...range }: HistoryRange,
+  asked: HistoryRange,
   { signal, timeoutMs = Infinity, endpoint }: CallOptions & { endpoint?: string | undefined },
 ): AsyncGenerator<WatchEvent, number | undefined, undefined> {
   const { host, wire } = session;
+  const { start, end, watchesAll, ...range } = asked;
   using limit = session.abortScope([signal]);
   const failover = endpoint === undefined;
   const stream = wire.stream(methods.watch, { signal: limit.signal, endpoint, failover });
-  const value = makeWatchCreateRequest({ ...range, startRevision: start });
+  const watched = watchesAll ? { ...range, key: openEnd, rangeEnd: openEnd } : range;
+  const value = makeWatchCreateRequest({ ...watched, startRevision: start, watchId: firstWatchId });
   stream.send({ requestUnion: { case: "createRequest", value } });
   let waitingSinceMs = host.nowMs();
+  let hasProgress = false;
   let cancel = (): void => {};
   const requestProgress = (): void => {
     cancel = host.after(askAgainMs, () => {
-      if (host.nowMs() - waitingSinceMs > timeoutMs) return limit.abort(timeoutError());
-      if (stream.isHealthy) stream.send({ requestUnion: { case: "progressRequest", value: {} } });
+      const waitedMs = host.nowMs() - waitingSinceMs;
+      if (waitedMs > timeoutMs) return limit.abort(timeoutError());
+      if (watchesAll && waitedMs > session.timeoutMs && timeoutMs === Infinity)
+        return limit.abort(timeoutError());
+      if (hasProgress && stream.isHealthy)
+        stream.send({ requestUnion: { case: "progressRequest", value: {} } });
       if (!limit.signal.aborted) requestProgress();
     });
   };
   requestProgress();
   let next = start;
+  let hasFailed = false;
   try {
     for await (const response of stream) {
       if (response.canceled) return compactRevisionOrThrow(response);
+      if (response.created) hasProgress = response.watchId === firstWatchId;
+      if (!hasProgress && !watchesAll) break;
+      // The first revision of a cluster has no event.
+      if (watchesAll && end === 1) return undefined;
       waitingSinceMs = Infinity;
+      const [first] = response.events;
+      if (watchesAll && first !== undefined && revisionOf(first) > Math.max(next, start + 1))
+        throw new CallError(Code.Unimplemented, gapText);
       for (const encoded of response.events) {
-        if (revisionOf(encoded) <= end) yield eventOf(encoded, scope);
+        if (revisionOf(encoded) <= end && isWithin(range, encoded)) yield eventOf(encoded, scope);
       }
       waitingSinceMs = host.nowMs();
       if (revisionReached(response) >= end) return undefined;
@@ -93,14 +117,17 @@ async function* read(
     }
   } catch (error) {
     if (limit.signal.aborted || !failover || !session.wire.isTransient(error)) throw error;
+    hasFailed = true;
   } finally {
     cancel();
   }
+  const rest = { signal, timeoutMs, endpoint };
+  if (!hasFailed && !hasProgress && !watchesAll)
+    return yield* read(session, scope, { ...asked, watchesAll: true }, rest);
   // The member has failed. Another one has the same history.
   await session.sleep(askAgainMs, signal);
-  const rest = { signal, timeoutMs, endpoint };
   await session.send(methods.range, { key: range.key, revision: end, countOnly: true }, { signal });
-  const oldest = yield* read(session, scope, { ...range, start: next, end }, rest);
+  const oldest = yield* read(session, scope, { ...asked, start: next }, rest);
   if (oldest !== undefined && next > start) throw compacted(oldest);
   return oldest;
 }

@@ -1,5 +1,5 @@
 // Keys, ranges of keys, and the part of the key space that a namespace sees.
-import { emptyBytes } from "../base/index.ts";
+import { compareBytes, emptyBytes, isOpenEnd } from "../base/index.ts";
 import { errors } from "../core/errors/index.ts";
 import { CallError, openEnd, prefixEnd } from "./wire/index.ts";
 
@@ -16,6 +16,11 @@ export type Target = Bytes | Range;
 export interface KeyRange {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
+}
+
+export function contains({ key: from, rangeEnd }: KeyRange, key: Uint8Array): boolean {
+  if (rangeEnd.length === 0) return compareBytes(key, from) === 0;
+  return compareBytes(key, from) >= 0 && (isOpenEnd(rangeEnd) || compareBytes(key, rangeEnd) < 0);
 }
 
 export function toBytes(bytes: Bytes): Uint8Array {

@@ -1,10 +1,10 @@
 // Optimistic transactions. All reads see one revision, and the writes happen only if nothing that was
 // read has changed.
-import { compareBytes, isOpenEnd, latin1FromBytes } from "../base/index.ts";
+import { compareBytes, latin1FromBytes } from "../base/index.ts";
 import { makeKeyValue, type PutRequest } from "../core/proto/codecs/index.ts";
 import { conflict, retryOnConflict } from "./conflicts.ts";
 import { isCompacted } from "./error.ts";
-import type { Bytes, KeyRange, Scope, Target } from "./keys.ts";
+import { type Bytes, contains, type KeyRange, type Scope, type Target } from "./keys.ts";
 import {
   checkWriteOptions,
   deleteOperation,
@@ -126,11 +126,6 @@ export class Draft {
     const txn = new Txn(this.#session, this.#scope, [...this.#conditions.values()], [writes, []]);
     return (await txn.commit(this.#options)).succeeded;
   }
-}
-
-function contains({ key: from, rangeEnd }: KeyRange, key: Uint8Array): boolean {
-  if (rangeEnd.length === 0) return compareBytes(key, from) === 0;
-  return compareBytes(key, from) >= 0 && (isOpenEnd(rangeEnd) || compareBytes(key, rangeEnd) < 0);
 }
 
 /** Cuts sorted keys out of a range, because etcd refuses a transaction that deletes and puts one key. */

@@ -107,7 +107,9 @@ onEach("members report their status, and stream their whole database", async (fi
   const [member] = await etcd.cluster.members();
   const { endpoint } = fixture.server;
   const status = await etcd.maintenance.status({ endpoint });
-  assert.deepEqual([status.memberId, status.leaderId], [member?.id, member?.id]);
+  assert.equal(status.memberId, status.leaderId);
+  // A proxy lists itself, without an id.
+  assert.equal(member?.id, fixture.proxy === undefined ? status.memberId : 0n);
   assert.deepEqual(await etcd.cluster.sync(), member?.clientUrls);
   // A new server still writes its versions, so the file may grow between the two calls.
   await until("a snapshot is as long as the database and its checksum", async () => {

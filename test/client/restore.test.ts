@@ -10,7 +10,31 @@ import { run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../project-root.ts";
-import { aborted, kinds, take } from "./servers.ts";
+import {
+  aborted,
+  counterparts,
+  enableAuth,
+  kinds,
+  nameOf,
+  startCounterpart,
+  take,
+} from "./servers.ts";
+
+/** Starts a stopped member on a snapshot. */
+async function restore(server: ServerProcess, file: string): Promise<void> {
+  rmSync(server.dataDirectory, { recursive: true });
+  const { name, peerUrl, dataDirectory } = server;
+  const member = [`--name=${name}`, `--initial-advertise-peer-urls=${peerUrl}`];
+  const flags = [`--data-dir=${dataDirectory}`, `--initial-cluster=${name}=${peerUrl}`, ...member];
+  const restored = await run(join(projectRoot, "bin/etcdutl"), [
+    "snapshot",
+    "restore",
+    file,
+    ...flags,
+  ]);
+  assert.equal(restored.code, 0, restored.stderr);
+  await server.restart();
+}
 
 for (const kind of kinds) {
   test(`after a restore a view reloads, a watch throws and a lock is lost (${kind})`, async (t) => {
@@ -39,22 +63,7 @@ for (const kind of kinds) {
 
     await server.kill();
     await view.until((now) => !now.isCurrent);
-    rmSync(server.dataDirectory, { recursive: true });
-    const { name, peerUrl, dataDirectory } = server;
-    const member = [`--name=${name}`, `--initial-advertise-peer-urls=${peerUrl}`];
-    const flags = [
-      `--data-dir=${dataDirectory}`,
-      `--initial-cluster=${name}=${peerUrl}`,
-      ...member,
-    ];
-    const restored = await run(join(projectRoot, "bin/etcdutl"), [
-      "snapshot",
-      "restore",
-      file,
-      ...flags,
-    ]);
-    assert.equal(restored.code, 0, restored.stderr);
-    await server.restart();
+    await restore(server, file);
     await etcd.put("config/level", "warn");
 
     await view.until((now) => now.get("config/level")?.text === "warn");
@@ -68,5 +77,27 @@ for (const kind of kinds) {
     assert.equal(await etcd.count(own), 1);
     const instances = await etcd.registry("api").instances();
     await instances.until((now) => now.get("one")?.text === "new", { timeoutMs: waitMsMax });
+  });
+}
+
+// Go's member waits for the Raft index in a token, which a restored cluster has not reached.
+for (const counterpart of counterparts) {
+  test(`after a restore a client with a password logs in again (${nameOf(counterpart)})`, async (t) => {
+    const { member, endpoint } = await startCounterpart(t, counterpart, ["--bcrypt-cost=4"]);
+    const file = join(member.dataDirectory, "../snapshot.db");
+    await using open = connect({ endpoints: member.endpoint, timeoutMs: waitMsMax });
+    await Promise.all(Array.from({ length: 300 }, () => open.put("config/level", "info")));
+    const login = await enableAuth(open);
+    await using etcd = connect({ endpoints: endpoint, timeoutMs: waitMsMax, ...login });
+    await using watcher = connect({ endpoints: endpoint, ...login });
+    const view = await watcher.view("config/");
+    await pipeline(etcd.maintenance.snapshot(), createWriteStream(file));
+    await member.kill();
+    await restore(member, file);
+    assert.equal((await etcd.get("config/level"))?.text, "info");
+    await etcd.put("config/level", "warn");
+    // A proxy resumes its own watch, so its clients' streams do not break.
+    if (counterpart.proxy !== undefined) return;
+    await view.until((now) => now.get("config/level")?.text === "warn", { timeoutMs: waitMsMax });
   });
 }

@@ -11,6 +11,7 @@ import {
 } from "node:net";
 import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
 import { bothKinds, type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { startProxy } from "../proxy/proxy-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
 /** Each scenario runs on Go's etcd too. */
@@ -18,41 +19,78 @@ export const kinds = bothKinds;
 
 /** One server, and clients to it that are closed after the test. */
 export interface Fixture {
-  readonly server: ServerProcess;
+  /** The member. With a proxy, `endpoint` is the proxy's. */
+  readonly server: { readonly endpoint: string; readonly kind: Kind };
+  readonly proxy: Kind | undefined;
   connect(options?: Partial<ConnectOptions>): Etcd;
 }
 
 type Body = (fixture: Fixture) => Promise<void>;
 
+/** What a client may be connected to: each kind of member, and each kind of gRPC proxy before one. */
+export const counterparts: readonly { readonly kind: Kind; readonly proxy?: Kind }[] = [
+  ...kinds.map((kind) => ({ kind })),
+  { kind: "etcd", proxy: "etcd" },
+  { kind: "etcd", proxy: "quorate" },
+];
+
+type Counterpart = (typeof counterparts)[number];
+
+export const nameOf = ({ kind, proxy }: Counterpart): string =>
+  proxy === undefined ? kind : `${proxy}'s proxy`;
+
+/** Starts a member and its proxy. `ends` gets what stops them. */
+export async function startCounterpart(
+  ends: { after(end: () => unknown): void },
+  { kind, proxy }: Counterpart,
+  flags: readonly string[] = [],
+): Promise<{ readonly member: ServerProcess; readonly endpoint: string }> {
+  const member = await ServerProcess.start({ kind, flags: ["--unsafe-no-fsync", ...flags] });
+  ends.after(() => member.dispose());
+  if (proxy === undefined) return { member, endpoint: member.endpoint };
+  return { member, endpoint: (await startProxy(ends, proxy, member.endpoint)).address };
+}
+
 /**
- * Returns a `test` function that runs each test on each of `kinds`. The tests of a file share the
+ * Returns a `test` function that runs each test on each of `counterparts`. The tests of a file share the
  * servers.
  */
 export function testsOnEachServer(): (name: string, body: Body) => void {
-  const servers = new Map<Kind, Promise<ServerProcess>>();
-  const started = (kind: Kind): Promise<ServerProcess> => {
-    let server = servers.get(kind);
-    if (server === undefined) servers.set(kind, (server = ServerProcess.start({ kind })));
-    return server;
+  const started = new Map<Counterpart, ReturnType<typeof startCounterpart>>();
+  const ends: (() => unknown)[] = [];
+  const start = (counterpart: Counterpart): ReturnType<typeof startCounterpart> => {
+    if (!started.has(counterpart))
+      started.set(counterpart, startCounterpart({ after: (end) => ends.push(end) }, counterpart));
+    return started.get(counterpart)!;
   };
   after(async () => {
-    for (const result of await Promise.allSettled(servers.values())) {
-      if (result.status === "fulfilled") await result.value.dispose();
-    }
+    await Promise.allSettled(started.values());
+    for (const end of ends.toReversed()) await end();
   });
   return (name, body) => {
-    for (const kind of kinds) {
-      void test(`${name} (${kind})`, async (t) => {
-        const server = await started(kind);
+    for (const counterpart of counterparts) {
+      void test(`${name} (${nameOf(counterpart)})`, async (t) => {
+        const { kind, proxy } = counterpart;
+        const { endpoint } = await start(counterpart);
         const connectTo = (options: Partial<ConnectOptions> = {}): Etcd => {
-          const client = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax, ...options });
+          const client = connect({ endpoints: endpoint, timeoutMs: waitMsMax, ...options });
           t.after(() => client.close());
           return client;
         };
-        await body({ server, connect: connectTo });
+        await body({ server: { endpoint, kind }, proxy, connect: connectTo });
       });
     }
   };
+}
+
+/** Adds the root user and enables auth. Returns that user's login. */
+export async function enableAuth(etcd: Etcd): Promise<{ username: string; password: string }> {
+  const login = { username: "root", password: "secret" };
+  await etcd.auth.addUser(login.username, login.password);
+  await etcd.auth.addRole("root");
+  await etcd.auth.grantRole("root", "root");
+  await etcd.auth.enable();
+  return login;
 }
 
 /** A TCP proxy in front of a server. It can cut or blackhole its connections. */

@@ -183,3 +183,54 @@ onEach("until refuses an async condition, which would always count as true", asy
   await using view = await fixture.connect().view("async/");
   await assert.rejects(view.until((() => Promise.resolve(false)) as never), /must not be async/);
 });
+
+onEach("views that open together each follow their own keys", async (fixture) => {
+  const etcd = fixture.connect().namespace("own/");
+  const names = ["api", "pay", "cfg"];
+  const views = await Promise.all(names.map((name) => etcd.view(`${name}/`)));
+  for (const name of names) await etcd.put(`${name}/1`, name);
+  for (const [at, view] of views.entries()) {
+    await view.until((now) => now.size > 0);
+    assert.deepEqual([...view.keys()], [`${names[at]}/1`]);
+  }
+});
+
+onEach("a watch that is closed before it was created takes no other's events", async (fixture) => {
+  const etcd = fixture.connect().namespace("early/");
+  const watches = ["a", "b", "c", "d"].map((key) => etcd.watch(key));
+  for (const at of [0, 2]) watches[at]!.close();
+  await assert.rejects(take(etcd.watch({ from: "z", to: "a" }), 1));
+  await Promise.all([watches[1]!.ready, watches[3]!.ready]);
+  for (const key of ["a", "b", "c", "d"]) await etcd.put(key, "1");
+  assert.equal((await take(watches[1]!, 1))[0]?.key, "b");
+  assert.equal((await take(watches[3]!, 1))[0]?.key, "d");
+});
+
+onEach("a quiet watch that resumes beside another is no restore", async (fixture) => {
+  const etcd = fixture.connect().namespace("beside/");
+  await using other = etcd.watch("key");
+  const revision = (await other.ready) + 1;
+  await using proxy = await FaultyProxy.to(fixture.server.endpoint);
+  const far = fixture.connect({ endpoints: proxy.endpoint }).namespace("beside/");
+  await using watch = far.watch("key", { revision });
+  assert.equal(await watch.ready, revision - 1);
+  // A view shares the stream, so it is current again only after the watch has resumed.
+  const view = await far.view("other");
+  proxy.cut();
+  await view.until((now) => !now.isCurrent);
+  await view.until((now) => now.isCurrent);
+  await etcd.put("key", "1");
+  assert.equal((await take(watch, 1))[0]?.modRevision, revision);
+});
+
+onEach("a history ends although later revisions belong to other keys", async (fixture) => {
+  const etcd = fixture.connect().namespace("past/");
+  await etcd.put("a", "1");
+  await etcd.delete("a");
+  await etcd.put("b", "1");
+  const events = await take(etcd.history("a"), Infinity);
+  assert.deepEqual(
+    events.map(({ type, key }) => `${type} ${key}`),
+    ["put a", "delete a"],
+  );
+});

@@ -78,9 +78,9 @@ export function targetKind(): Kind {
 /** For a test of a proxy or a tool, which only needs some server: Go's where it is built, else ours. */
 export const backingKind: Kind = hasPeer("etcd") ? "etcd" : "quorate";
 
-/** The executable of a kind. `QUORATE_SERVER` names another build of ours. */
+/** The executable of a kind. `QUORATE_SERVER` names another build of ours, `QUORATE_ETCD` of Go's. */
 export function executable(kind: Kind): string {
-  if (kind === "etcd") return peer("etcd");
+  if (kind === "etcd") return process.env["QUORATE_ETCD"] ?? peer("etcd");
   return process.env["QUORATE_SERVER"] ?? join(projectRoot, "bin/etcd");
 }
 

@@ -48,7 +48,9 @@ export class Cluster {
       { linearizable: false },
       options,
     );
-    return header?.clusterId ?? 0n;
+    if (header !== undefined) return header.clusterId;
+    // Go's proxy lists the members itself, without a header.
+    return (await this.#session.call(methods.status, {}, options)).header?.clusterId ?? 0n;
   }
 
   /** Replaces the client's endpoints with the client URLs of the voting members, and returns them. */

@@ -1,6 +1,7 @@
 // Watch events: a key was written or deleted.
+import { openEnd } from "../../base/index.ts";
 import { decodeEvent, decodeKeyValue, EventType } from "../../core/proto/codecs/index.ts";
-import type { Scope } from "../keys.ts";
+import { contains, type KeyRange, type Scope } from "../keys.ts";
 import { Keyed, Pair, pairOf } from "../pair.ts";
 
 /** A key was written. The event is its new pair. */
@@ -50,3 +51,12 @@ export function eventOf(encoded: Uint8Array, scope: Scope): WatchEvent {
 /** The revision of an event that is still encoded. */
 export const revisionOf = (encoded: Uint8Array): number =>
   decodeKeyValue(decodeEvent(encoded).kv ?? nothing).modRevision;
+
+/** True if an encoded event belongs to a watch of this range. A watch's empty key stands for the lowest. */
+export function isWithin(
+  { key, rangeEnd = nothing }: Partial<KeyRange>,
+  encoded: Uint8Array,
+): boolean {
+  const range = { key: key?.length ? key : openEnd, rangeEnd };
+  return contains(range, decodeKeyValue(decodeEvent(encoded).kv ?? nothing).key);
+}

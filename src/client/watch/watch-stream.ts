@@ -1,5 +1,5 @@
 // Watches that share one gRPC stream. When it breaks, they go on with a new one where they were.
-import { Code, codeName, errors } from "../../core/errors/index.ts";
+import { Code } from "../../core/errors/index.ts";
 import {
   makeWatchCreateRequest,
   type WatchRequest,
@@ -9,7 +9,7 @@ import { rolledBackError } from "../error.ts";
 import {
   abortScope,
   type Cancel,
-  CallError,
+  type CallError,
   closedError,
   exponentialBackoffMs,
   isClosed,
@@ -20,8 +20,10 @@ import {
   type Wire,
   type WireStream,
 } from "../wire/index.ts";
-import { revisionOf } from "./event.ts";
+import { cancelError } from "./cancel-error.ts";
+import { isWithin, revisionOf } from "./event.ts";
 import { findRollback } from "./rollback.ts";
+import { WatchIds } from "./watch-ids.ts";
 import type { Watcher } from "./watcher.ts";
 
 type Stream = WireStream<WatchRequest, WatchResponse>;
@@ -50,15 +52,12 @@ export class WatchStream {
   readonly #wire: Wire;
   /** Takes over a watch that needs a stream with a newer token. */
   readonly #handOver: (watcher: Watcher) => void;
-  /** All watchers, with their ids on the current stream. 0 while they have none. */
-  readonly #ids = new Map<Watcher, number>();
-  readonly #byId = new Map<number, Watcher>();
-  /** The ids of the create requests that have no answer yet, in order. */
-  readonly #creating = new Set<number>();
+  readonly #watchers = new Set<Watcher>();
+  /** The watchers' ids on the current stream. */
+  #ids = new WatchIds();
   /** Resumed watchers whose history has not been compared with the cluster's. */
   readonly #unverified = new Set<Watcher>();
   readonly #ended: ReturnType<typeof abortScope>;
-  #lastId = 0;
   #stream: Stream | undefined;
   /** Set once the server has refused this stream's token. Resolves with an error if there is no other. */
   #login: Promise<CallError | undefined> | undefined;
@@ -68,36 +67,33 @@ export class WatchStream {
     this.#wire = wire;
     this.#handOver = handOver;
     this.#ended = abortScope(wire.host, [wire.closed]);
-    this.#ids.set(first, 0);
+    this.#watchers.add(first);
   }
 
   /** False after the last watcher has left, and when the token has expired. */
   get acceptsWatchers(): boolean {
-    return this.#ids.size > 0 && this.#login === undefined;
+    return this.#watchers.size > 0 && this.#login === undefined;
   }
 
   /** True if the watch is open at a member that is not known to be down. */
   isHealthy(watcher: Watcher): boolean {
-    const id = this.#ids.get(watcher) ?? 0;
-    return id !== 0 && !this.#creating.has(id) && this.#stream?.isHealthy === true;
+    return this.#ids.isCreated(watcher) && this.#stream?.isHealthy === true;
   }
 
   add(watcher: Watcher): void {
-    this.#ids.set(watcher, 0);
-    if (this.#stream !== undefined) this.#create(this.#stream, watcher);
+    this.#watchers.add(watcher);
+    if (this.#stream === undefined) return;
+    this.#ids.add(watcher);
+    this.#sendCreates();
   }
 
   remove(watcher: Watcher): void {
-    const watchId = this.#ids.get(watcher);
-    if (watchId === undefined) return;
-    this.#ids.delete(watcher);
-    this.#byId.delete(watchId);
+    if (!this.#watchers.delete(watcher)) return;
     this.#unverified.delete(watcher);
+    const watchId = this.#ids.remove(watcher);
     // An unused stream would keep the process alive.
-    if (this.#ids.size === 0) this.#ended.abort();
-    else if (watchId !== 0) {
-      this.#stream?.send({ requestUnion: { case: "cancelRequest", value: { watchId } } });
-    }
+    if (this.#watchers.size === 0) this.#ended.abort();
+    else if (watchId !== undefined) this.#cancel(watchId);
   }
 
   requestProgress(): void {
@@ -112,7 +108,7 @@ export class WatchStream {
       try {
         for await (const response of this.#open()) {
           failures = 0;
-          if (response.created && !response.canceled) await this.#created(response);
+          if (response.created) await this.#created(response);
           else this.#received(response);
         }
       } catch (error) {
@@ -121,14 +117,15 @@ export class WatchStream {
       this.#close();
       await sleep(host, exponentialBackoffMs(failures, backoff, host.random), signal);
     }
-    this.#fail([...this.#ids.keys()], closedError());
+    this.#fail([...this.#watchers], closedError());
   }
 
   #open(): Stream {
     const stream = this.#wire.stream(methods.watch, { signal: this.#ended.signal, failover: true });
     this.#stream = stream;
     this.#login = undefined;
-    for (const watcher of this.#ids.keys()) this.#create(stream, watcher);
+    for (const watcher of this.#watchers) this.#ids.add(watcher);
+    this.#sendCreates();
     this.#scheduleProgress();
     return stream;
   }
@@ -137,18 +134,16 @@ export class WatchStream {
     this.#cancelProgress?.();
     this.#stream?.cancel();
     this.#stream = undefined;
-    const created = [...this.#byId].filter(([id]) => !this.#creating.has(id));
-    this.#byId.clear();
-    this.#creating.clear();
-    for (const watcher of this.#ids.keys()) this.#ids.set(watcher, 0);
+    const { created } = this.#ids;
+    this.#ids = new WatchIds();
     if (this.#wire.closed.aborted) return;
-    for (const [, watcher] of created) watcher.onInterrupted();
+    for (const watcher of created) watcher.onInterrupted();
   }
 
   async #broken(error: CallError): Promise<void> {
     const final = isStaleToken(error.message) ? await this.#logIn(error) : error;
     if (final === undefined || this.#wire.isTransient(final)) return;
-    if (isFinal(final)) this.#fail([...this.#ids.keys()], final);
+    if (isFinal(final)) this.#fail([...this.#watchers], final);
   }
 
   /** Returns undefined if a new stream is worth a try, or else the error for the watchers. */
@@ -162,33 +157,33 @@ export class WatchStream {
     return undefined;
   }
 
-  #create(stream: Stream, watcher: Watcher): void {
-    // Ids are never reused, so late events of a canceled watch are dropped.
-    const watchId = ++this.#lastId;
-    this.#ids.set(watcher, watchId);
-    this.#byId.set(watchId, watcher);
-    this.#creating.add(watchId);
-    if ((watcher.seen?.revision ?? 0) > 0) this.#unverified.add(watcher);
-    const startRevision = watcher.nextRevision;
-    const value = makeWatchCreateRequest({ ...watcher.request, startRevision, watchId });
-    stream.send({ requestUnion: { case: "createRequest", value } });
+  #sendCreates(): void {
+    for (const [watcher, watchId] of this.#ids.toSend()) {
+      if ((watcher.seen?.revision ?? 0) > 0) this.#unverified.add(watcher);
+      const startRevision = watcher.nextRevision;
+      const value = makeWatchCreateRequest({ ...watcher.request, startRevision, watchId });
+      this.#stream?.send({ requestUnion: { case: "createRequest", value } });
+    }
   }
 
-  /** Answers come in the order of the requests. That of a refused watch has no id. */
-  #takeCreating(): Watcher | undefined {
-    const [id = 0] = this.#creating;
-    this.#creating.delete(id);
-    return this.#byId.get(id);
+  #cancel(watchId: number): void {
+    this.#stream?.send({ requestUnion: { case: "cancelRequest", value: { watchId } } });
   }
 
   async #created(response: WatchResponse): Promise<void> {
+    const watcher = this.#ids.answered(response);
+    this.#sendCreates();
+    if (response.canceled) return watcher && this.#canceled(watcher, response);
     this.#wire.tokenAccepted();
-    const watcher = this.#takeCreating();
-    if (watcher === undefined) return;
+    if (watcher === undefined) return this.#cancel(response.watchId);
     // No further response is read meanwhile, so no event of another history is delivered.
     if (this.#unverified.has(watcher)) await this.#verify(watcher.request.key!);
-    if (!this.#ids.has(watcher)) return;
-    const revision = response.header?.revision ?? 0;
+    if (!this.#watchers.has(watcher)) return;
+    const { clusterId = 0n, revision = 0 } = response.header ?? {};
+    // A proxy that shares a watcher makes this answer up. Go's gives it the start revision, which the
+    // cluster may not have reached.
+    if (clusterId === 0n && watcher.nextRevision > 0)
+      return watcher.onCreated(Math.min(revision, watcher.nextRevision - 1));
     if (watcher.nextRevision === 0) watcher.nextRevision = revision + 1;
     watcher.seen?.note(response);
     watcher.onCreated(revision);
@@ -203,24 +198,26 @@ export class WatchStream {
   }
 
   #received(response: WatchResponse): void {
-    const { created, canceled, watchId, events } = response;
-    const watcher = created ? this.#takeCreating() : this.#byId.get(watchId);
-    if (canceled) return watcher && this.#canceled(watcher, response);
-    if (events.length === 0) return this.#progressed(response);
+    const watcher = this.#ids.watcherOf(response.watchId);
+    if (response.canceled || response.compactRevision > 0)
+      return watcher && this.#canceled(watcher, response);
+    if (response.events.length === 0) return this.#progressed(response);
     if (watcher === undefined) return;
+    const events = response.events.filter((event) => isWithin(watcher.request, event));
+    if (events.length === 0) return;
     // A revision's events arrive together, so resume at the next revision.
     watcher.nextRevision = revisionOf(events.at(-1)!) + 1;
-    watcher.seen?.note(response);
-    if (!watcher.onEvents(response)) this.remove(watcher);
+    const own = { ...response, events };
+    watcher.seen?.note(own);
+    if (!watcher.onEvents(own)) this.remove(watcher);
   }
 
   /** An answer without events says that there were none up to its revision. */
   #progressed(response: WatchResponse): void {
     const { watchId, header } = response;
-    for (const id of watchId < 0 ? [...this.#byId.keys()] : [watchId]) {
-      const watcher = this.#byId.get(id);
-      // The server wrote this before it knew the watches that it has not confirmed yet.
-      if (watcher === undefined || this.#creating.has(id)) continue;
+    // The server wrote a broadcast before it knew the watches that it has not confirmed yet.
+    for (const watcher of watchId < 0 ? this.#ids.created : [this.#ids.watcherOf(watchId)]) {
+      if (watcher === undefined) continue;
       watcher.nextRevision = Math.max(watcher.nextRevision, (header?.revision ?? 0) + 1);
       watcher.seen?.note(response);
       watcher.onProgress(response);
@@ -229,13 +226,14 @@ export class WatchStream {
 
   #canceled(watcher: Watcher, response: WatchResponse): void {
     const error = cancelError(response);
-    this.#byId.delete(this.#ids.get(watcher)!);
-    this.#ids.set(watcher, 0);
     if (!isStaleToken(response.cancelReason)) return this.#fail([watcher], error, response);
     // A stream keeps the token it began with. The watches that run on it stay, and lose nothing.
+    this.#ids.remove(watcher);
     this.#login ??= this.#logIn(error);
+    const ids = this.#ids;
     void this.#login.then((final) => {
-      if (this.#ids.get(watcher) !== 0) return;
+      // A new stream has taken the watcher along.
+      if (!this.#watchers.has(watcher) || this.#ids !== ids) return;
       if (final !== undefined) return this.#fail([watcher], final, response);
       this.remove(watcher);
       this.#handOver(watcher);
@@ -244,7 +242,7 @@ export class WatchStream {
 
   #fail(watchers: readonly Watcher[], error: CallError, response?: WatchResponse): void {
     for (const watcher of watchers) {
-      if (!this.#ids.has(watcher)) continue;
+      if (!this.#watchers.has(watcher)) continue;
       this.remove(watcher);
       watcher.onFailed(error, response);
     }
@@ -252,21 +250,11 @@ export class WatchStream {
 
   #scheduleProgress(): void {
     const request = (): void => {
-      if (this.#stream?.isHealthy === true) this.requestProgress();
+      // Go's proxy logs an error for each progress request, so it is only probed.
+      if (this.#ids.areKept === false) this.#stream?.expectAnswer();
+      else if (this.#stream?.isHealthy === true) this.requestProgress();
       this.#scheduleProgress();
     };
     this.#cancelProgress = this.#wire.host.after(progressMs, request, unref);
   }
-}
-
-/** The server words the reason as Go prints a status: `rpc error: code = PermissionDenied desc = …`. */
-function cancelError({ compactRevision, cancelReason }: WatchResponse): CallError {
-  const { path } = methods.watch;
-  if (compactRevision > 0) {
-    const { code, message } = errors.compacted();
-    return new CallError(code, message, { path, compactRevision });
-  }
-  const [, name, text] = /^rpc error: code = (\w+) desc = (.*)$/s.exec(cancelReason) ?? [];
-  const code = Object.values(Code).find((known) => codeName(known) === name);
-  return new CallError(code ?? Code.Unknown, text ?? cancelReason, { path });
 }

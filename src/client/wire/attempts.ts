@@ -20,10 +20,13 @@ import {
   deadlineText,
   isAmbiguous,
   isRefusedWithoutLeader,
+  isInterrupted,
   isStaleToken,
   isMemberUnavailable,
   mayRepeat,
+  withKnownCode,
 } from "./retry.ts";
+import type { TokenCheck } from "./token-check.ts";
 
 export interface WireCallOptions {
   /** The call ends with DeadlineExceeded after this time. */
@@ -63,6 +66,8 @@ export interface CallDeps {
   readonly host: Host;
   readonly balancer: Balancer;
   readonly credentials: Credentials;
+  /** Undefined for the login itself. */
+  readonly tokenCheck: TokenCheck | undefined;
   readonly sendBytesMax: number;
   readonly failover: boolean;
   readonly onAttemptFailed: ((failure: AttemptFailure) => void) | undefined;
@@ -126,6 +131,16 @@ export abstract class Attempts implements Movable {
     return this.#isOver;
   }
 
+  /** True until the first answer. */
+  get isWaiting(): boolean {
+    return !this.isCommitted;
+  }
+
+  /** Gives up the attempt under way if it carries this token. */
+  dropToken(token: string): void {
+    if (this.#usedToken === token) this.interrupt();
+  }
+
   /** Call this once. */
   start(): void {
     this.deps.open.add(this);
@@ -155,6 +170,7 @@ export abstract class Attempts implements Movable {
     if (this.#isOver) return;
     const { credentials, balancer } = this.deps;
     if (credentials.token === undefined) return this.#renewToken();
+    this.deps.tokenCheck?.callBegan();
     const health = balancer.pick(this.#requirement, this.options.timeoutMs);
     if (health === undefined) {
       this.#cancelWait = balancer.wait(() => this.#next());
@@ -195,6 +211,7 @@ export abstract class Attempts implements Movable {
     const { failover, needsQuorum } = this.kind;
     if (status.code === Code.OK) {
       this.deps.credentials.wasAccepted = true;
+      if (this.kind.path.startsWith("/etcdserverpb.KV/")) this.deps.tokenCheck?.served();
       if (needsQuorum) health.served();
       else health.answered();
       return this.#finish(undefined);
@@ -205,9 +222,10 @@ export abstract class Attempts implements Movable {
     this.#failed(isRefused ? { ...status, wasNotSent: true } : status);
   }
 
-  #failed(status: CallStatus): void {
+  #failed(received: CallStatus): void {
+    const status = withKnownCode(received);
     if (isAmbiguous(status)) this.#noteUnknownOutcome();
-    this.#report(status);
+    this.#report(received);
     if (this.#isOver) return;
     const isStale = isStaleToken(status.message);
     // The last attempt may be the first after an outage, in which the members forgot their tokens.
@@ -290,6 +308,8 @@ export abstract class Attempts implements Movable {
     if (this.#isOver) return;
     this.#isOver = true;
     this.deps.open.delete(this);
+    if (error !== undefined && this.isWaiting && isInterrupted(error))
+      this.deps.tokenCheck?.gaveUp();
     this.#cancelDeadline?.();
     this.#cancelWait?.();
     this.#unsubscribe?.();

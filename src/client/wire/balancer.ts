@@ -100,6 +100,11 @@ export class Balancer {
     return () => this.#waiting.delete(retry);
   }
 
+  /** Replaces the open probes, whose token no member will answer. */
+  probeAgain(): void {
+    for (const { health } of this.#subchannels) health?.probeAgain();
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#waiting.clear();

@@ -37,6 +37,8 @@ export class Credentials {
   /** The metadata of each call. The objects stay the same while the token does, which saves encoding. */
   metadata: Metadata = {};
   leaderMetadata: Metadata = {};
+  /** True if the token was obtained with a password. */
+  isFromLogin = false;
   /** True once a call has succeeded. */
   wasAccepted = false;
   readonly #host: Host;
@@ -45,7 +47,6 @@ export class Credentials {
   readonly #onSourceFailed: (error: CallError) => void;
   /** True if the secret comes from the user's function, which may return another one later. */
   readonly #canRotate: boolean;
-  #isFromLogin = false;
   #pending: Promise<void> | undefined;
   #endWait: (() => void) | undefined;
 
@@ -81,7 +82,7 @@ export class Credentials {
 
   /** False if the credentials function has returned the token that the server refused. */
   mayBeAccepted(refused: string | undefined): boolean {
-    return this.#isFromLogin || this.token !== refused;
+    return this.isFromLogin || this.token !== refused;
   }
 
   /**
@@ -100,6 +101,14 @@ export class Credentials {
     return this.#pending;
   }
 
+  /** Gets a new token although the present one was not refused. Calls do not wait for it. */
+  async replace(authenticate: Authenticate): Promise<void> {
+    if (this.#source === undefined) return;
+    const used = this.token;
+    const token = await this.#newToken(this.#source, authenticate);
+    if (this.token === used) this.#setToken(token);
+  }
+
   /**
    * The user's function may never return, so the wait for it ends, and the callers that are left ask again.
    * A token that comes later is still taken, because the function may only be slow.
@@ -108,7 +117,7 @@ export class Credentials {
     let cancel: Cancel | undefined;
     return new Promise<void>((resolve, reject) => {
       this.#endWait = resolve;
-      this.#newToken(source).then((token) => this.#setToken(token), reject);
+      this.#newToken(source, this.#authenticate).then((token) => this.#setToken(token), reject);
       if (!this.#canRotate) return;
       const overdue = (): void => {
         const message = `the credentials function has led to no token in ${loginWaitMs / 1000} s`;
@@ -119,15 +128,18 @@ export class Credentials {
     }).finally(() => cancel?.());
   }
 
-  async #newToken(source: () => Login | Promise<Login>): Promise<string> {
+  async #newToken(
+    source: () => Login | Promise<Login>,
+    authenticate: Authenticate,
+  ): Promise<string> {
     const login = await loginFrom(source).catch((error: CallError) => {
       this.#onSourceFailed(error);
       throw error;
     });
-    this.#isFromLogin = !("token" in login);
+    this.isFromLogin = !("token" in login);
     if ("token" in login) return login.token;
     try {
-      return await this.#authenticate(login.username, login.password);
+      return await authenticate(login.username, login.password);
     } catch (error) {
       if (errorText(error) === errors.authNotEnabled().message) return "";
       throw error;

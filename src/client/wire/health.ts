@@ -11,7 +11,7 @@ import { Code } from "../../core/errors/index.ts";
 import type { CallStatus, ClientCall } from "../../io/grpc-client/index.ts";
 import { type Cancel, type Connection, type Host, unref } from "./host.ts";
 import { methods } from "./methods.ts";
-import { isInterrupted } from "./retry.ts";
+import { isInterrupted, withKnownCode } from "./retry.ts";
 
 /** A member is probed when a call has had no answer for this long, or for a fifth of its timeout. */
 const stallMsDefault = 200;
@@ -145,6 +145,14 @@ export class Health {
     });
   }
 
+  probeAgain(): void {
+    this.#cancelProbe?.();
+    this.#cancelPing?.();
+    this.#cancelProbe = this.#cancelPing = undefined;
+    this.#roundTripMs = 0;
+    this.probe();
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
@@ -210,7 +218,7 @@ export class Health {
       if (isOver) return;
       isOver = true;
       cancelTimer();
-      done(status);
+      done(withKnownCode(status));
     };
     const expire = (): void => {
       cancel();

@@ -1,5 +1,5 @@
 // Decides which failures are retried (client/v3/retry.go, retry_interceptor.go).
-import { Code, errors } from "../../core/errors/index.ts";
+import { Code, errorByMessage, errors } from "../../core/errors/index.ts";
 import type { CallStatus } from "../../io/grpc-client/index.ts";
 
 export const attemptsMax = 100;
@@ -23,6 +23,12 @@ export function exponentialBackoffMs(
 }
 
 export const deadlineText = "context deadline exceeded";
+
+/** Go's proxy passes a member's errors on with the code Unknown. clientv3 knows them by their text. */
+export function withKnownCode(status: CallStatus): CallStatus {
+  const known = status.code === Code.Unknown ? errorByMessage(status.message) : undefined;
+  return known === undefined ? status : { ...status, code: known.code };
+}
 
 /** True if the call ended without the cluster's verdict: it was cut off, or ran out of time. */
 export const isInterrupted = ({ code, message }: CallStatus): boolean =>

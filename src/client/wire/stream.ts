@@ -24,6 +24,8 @@ export interface WireStream<Request, Response> extends AsyncIterable<Response>, 
   readonly isOpen: boolean;
   /** Returns false if much waits to be sent. A request after the end of the call is dropped. */
   send(request: Partial<Request>): boolean;
+  /** Has the member probed, unless it answers something soon. */
+  expectAnswer(): void;
   /** No more requests. Answers continue coming. */
   halfClose(): void;
   /** Ends the call at once; the iteration ends without an error. */
@@ -76,10 +78,14 @@ export class StreamAttempts<Request, Response>
     if (this.isOver) return true;
     const bytes = this.#method.encode(this.#method.make(request));
     this.#keep(bytes);
-    if (this.kind.failover && this.call !== undefined) this.health?.expectAnswer();
+    this.expectAnswer();
     const canTakeMore = this.call?.send(bytes) ?? false;
     if (this.#method.kind === "oneToMany") this.halfClose();
     return canTakeMore;
+  }
+
+  expectAnswer(): void {
+    if (this.kind.failover && this.call !== undefined) this.health?.expectAnswer();
   }
 
   halfClose(): void {

@@ -10,7 +10,7 @@ import {
   parseEndpoint,
 } from "../../io/grpc-client/index.ts";
 import type { ClientTls } from "../../io/http/index.ts";
-import type { AttemptFailure, CallDeps, WireCallOptions } from "./attempts.ts";
+import type { AttemptFailure, Attempts, CallDeps, WireCallOptions } from "./attempts.ts";
 import { UnaryCall } from "./unary-call.ts";
 import { notify } from "./notify.ts";
 import { Balancer } from "./balancer.ts";
@@ -21,6 +21,7 @@ import { methods, type StreamMethod, type UnaryMethod } from "./methods.ts";
 import { isInterrupted } from "./retry.ts";
 import { StreamAttempts, type WireStream } from "./stream.ts";
 import type { EndpointStatus } from "./subchannel.ts";
+import { TokenCheck } from "./token-check.ts";
 
 export interface WireOptions extends CredentialOptions {
   /** `http://host:port`, `https://…`, `unix:///file`, or a bare `host:port`. At least one. */
@@ -73,23 +74,39 @@ export class Wire implements AsyncDisposable {
     const metadata = (): Readonly<Record<string, string>> => credentials.metadata;
     const balancerDeps = { host: this.host, metadata, onChange: () => this.#notify() };
     this.#balancer = new Balancer(balancerDeps, parseAll(options.endpoints));
-    const authenticate = async (name: string, password: string): Promise<string> => {
-      const deps = { ...this.#depsFor(undefined), credentials: noCredentials(this.host) };
-      const { dialTimeoutMs: timeoutMs } = connection;
-      return (await unary(deps, methods.authenticate, { name, password }, { timeoutMs })).token;
-    };
+    const authenticateWith =
+      (changes: Partial<CallDeps>) => async (name: string, password: string) => {
+        const anonymous = { credentials: noCredentials(this.host), tokenCheck: undefined };
+        const deps = { ...this.#depsFor(undefined), ...anonymous, ...changes };
+        const { dialTimeoutMs: timeoutMs } = connection;
+        return (await unary(deps, methods.authenticate, { name, password }, { timeoutMs })).token;
+      };
+    const authenticate = authenticateWith({});
     const credentials = new Credentials(this.host, options, authenticate, ({ code, message }) => {
       const { path } = methods.authenticate;
       notify(onAttemptFailed, { path, attempt: 0, endpoint: undefined, code, message });
     });
+    const open = new Set<Attempts>();
+    const tokenCheck = new TokenCheck({
+      host: this.host,
+      credentials,
+      isWaiting: () => [...open].some(({ isWaiting }) => isWaiting),
+      logIn: () =>
+        credentials.replace(authenticateWith({ failover: false, onAttemptFailed: undefined })),
+      onRolledBack: (token) => {
+        this.#balancer.probeAgain();
+        for (const call of Array.from(open)) call.dropToken(token);
+      },
+    });
     this.#deps = {
       host: this.host,
+      tokenCheck,
       balancer: this.#balancer,
       credentials,
       sendBytesMax: options.sendBytesMax ?? sendBytesMaxDefault,
       failover: options.failover ?? false,
       onAttemptFailed,
-      open: new Set(),
+      open,
     };
   }
 
@@ -162,6 +179,7 @@ export class Wire implements AsyncDisposable {
   /** Notes that a stream's message showed its token to be good. */
   tokenAccepted(): void {
     this.#deps.credentials.wasAccepted = true;
+    this.#deps.tokenCheck?.served();
   }
 
   /** True if a call failed for a reason that can pass: an outage, or a secret that is being rotated. */
@@ -174,6 +192,7 @@ export class Wire implements AsyncDisposable {
   close(): void {
     this.#closed.abort(closedError());
     for (const call of this.#deps.open) call.abandon(closedError());
+    this.#deps.tokenCheck?.close();
     this.#balancer.close();
     for (const balancer of this.#others.values()) balancer.close();
     this.#others.clear();

@@ -1,0 +1,37 @@
+// Users and errors behind each kind of gRPC proxy. Go's passes errors on without their codes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Code, connect } from "../../src/client/index.ts";
+import { waitMsMax as timeoutMs } from "../wait-limit.ts";
+import { counterparts, enableAuth, nameOf, startCounterpart, take } from "./servers.ts";
+
+for (const counterpart of counterparts.filter(({ proxy }) => proxy !== undefined)) {
+  test(`a user's calls and refusals are those of a member (${nameOf(counterpart)})`, async (t) => {
+    const { member, endpoint } = await startCounterpart(t, counterpart, ["--bcrypt-cost=4"]);
+    await using direct = connect({ endpoints: member.endpoint, timeoutMs });
+    const id = await direct.cluster.id();
+    const login = await enableAuth(direct);
+    await using root = connect({ endpoints: endpoint, timeoutMs, ...login });
+    assert.equal(await root.cluster.id(), id);
+    await root.auth.addUser("ada", "pass");
+    await root.auth.addRole("own");
+    await root.auth.allow("own", "readwrite", { prefix: "ada/" });
+    await root.auth.grantRole("ada", "own");
+
+    await using ada = connect({
+      endpoints: endpoint,
+      timeoutMs,
+      username: "ada",
+      password: "pass",
+    });
+    const view = await ada.view("ada/");
+    await ada.put("ada/1", "1");
+    await view.until((now) => now.has("ada/1"));
+    const denied = { code: Code.PermissionDenied, message: "etcdserver: permission denied" };
+    await assert.rejects(ada.put("other", "1"), denied);
+    await assert.rejects(take(ada.watch("other"), 1), denied);
+    await assert.rejects(ada.view("other"), denied);
+    await assert.rejects(ada.lock("other"), denied);
+    await assert.rejects(ada.put("ada/1", "1", { lease: 1n }), { code: Code.NotFound });
+  });
+}
