@@ -116,7 +116,7 @@ async function* read(
       next = Math.max(next, revisionReached(response) + 1);
     }
   } catch (error) {
-    if (limit.signal.aborted || !failover || !session.wire.isTransient(error)) throw error;
+    if (limit.signal.aborted || !failover || !session.wire.isOutage(error)) throw error;
     hasFailed = true;
   } finally {
     cancel();

@@ -2,18 +2,16 @@
 import { traceCall } from "./diagnostics.ts";
 import { LeaseKeeper } from "./lease/keeper.ts";
 import { type CallOptions, callRules, checkOptions } from "./options.ts";
+import type { Retries, RetryOptions } from "./retries.ts";
 import { WatchHub } from "./watch/hub.ts";
 import {
   abortScope,
-  exponentialBackoffMs,
   type Host,
   sleep,
   type UnaryMethod,
   type Wire,
   type WireCallOptions,
 } from "./wire/index.ts";
-
-const backoff = { minMs: 100, maxMs: 2000 };
 
 export class Session {
   readonly wire: Wire;
@@ -53,29 +51,17 @@ export class Session {
     return traceCall(method.path, () => this.wire.call(method, request, options));
   }
 
-  /** Makes a call that is safe to repeat, through any outage, until it is answered or aborted. */
-  retryUntilAborted<Request, Response>(
+  /** Makes a call that is safe to repeat, until it succeeds, fails for good or is aborted. */
+  retry<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
-    { signal, ...own }: Pick<WireCallOptions, "signal" | "onUnknownOutcome">,
+    options: { readonly retries: Retries } & RetryOptions &
+      Pick<WireCallOptions, "onUnknownOutcome">,
   ): Promise<Response> {
-    return this.retry(signal, () => this.send(method, request, { signal, ...unlimited }, own));
-  }
-
-  /** Runs `attempt` again, with backoff, as long as it fails for a reason that can pass. */
-  async retry<Result>(
-    signal: AbortSignal | undefined,
-    attempt: () => Promise<Result>,
-    mayPass = (error: unknown): boolean => this.wire.isTransient(error),
-  ): Promise<Result> {
-    for (let failures = 0; ; failures++) {
-      try {
-        return await attempt();
-      } catch (error) {
-        if (signal?.aborted === true || !mayPass(error)) throw error;
-      }
-      await this.sleep(exponentialBackoffMs(failures, backoff, this.host.random), signal);
-    }
+    const { retries, signal, onUnknownOutcome } = options;
+    const attempt = () =>
+      this.send(method, request, { signal, ...unlimited }, { onUnknownOutcome });
+    return retries.run(attempt, options);
   }
 
   /** Returns a call's timeout as the wire takes it. */

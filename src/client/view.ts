@@ -8,6 +8,7 @@ import { type Bytes, type Scope, type Target, toBytes } from "./keys.ts";
 import { Listing } from "./listing.ts";
 import { checkOptions, isPromise, waitRules } from "./options.ts";
 import { Keyed, Pair } from "./pair.ts";
+import { Retries } from "./retries.ts";
 import { type Session, unlimited } from "./session.ts";
 import { Feed, needsReload } from "./watch/feed.ts";
 import {
@@ -60,8 +61,8 @@ const reloadMsMax = 100;
 const idOf = (key: Bytes): string => latin1FromBytes(toBytes(key));
 
 /**
- * A map in memory that follows the cluster. It keeps its contents during an outage. Its reads throw an
- * `EtcdError` once it can never follow again, as after the client was closed or a permission was revoked.
+ * A map in memory that follows the cluster. It keeps its contents during an outage, and while the cluster
+ * refuses it. Its reads throw an `EtcdError` after the client was closed.
  */
 export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   readonly #source: ViewSource;
@@ -70,6 +71,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   readonly #pairs = new Map<string, Pair>();
   /** The watch that brings the changes after `#revision`. Undefined while the keys are being read. */
   #feed: Feed | undefined;
+  readonly #retries: Retries;
   #wasCurrent = false;
   #revision = 0;
   #failure: unknown;
@@ -77,6 +79,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   private constructor(source: ViewSource, signal: AbortSignal | undefined) {
     const { wire } = source.session;
     this.#source = source;
+    this.#retries = new Retries(wire, () => this.#notify());
     this.#lifetime = source.session.abortScope([signal]);
     if (this.#lifetime.signal.aborted) return;
     const unsubscribe = wire.onChange(() => {
@@ -102,8 +105,10 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
       if (tlsError !== undefined) opening.abort();
     });
     try {
-      // A watch would try a failing login again and again.
-      await abortable(session.wire.logIn(), opening.signal);
+      // A credentials function that throws at the first login is a mistake, though it counts as an outage.
+      await abortable(session.wire.logIn(), opening.signal).catch((error: unknown) => {
+        if (session.wire.isOutage(error) || !view.#retries.allow(error)) throw error;
+      });
       await abortable(view.#reload(), opening.signal);
     } catch (error) {
       view.close();
@@ -111,6 +116,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
     } finally {
       unsubscribe();
     }
+    view.#retries.hasStarted = true;
     // This never rejects. A failure is thrown at the next read.
     void view.#follow();
     return view;
@@ -127,6 +133,12 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
    */
   get isCurrent(): boolean {
     return this.#feed?.isHealthy === true;
+  }
+
+  /** Why the view is not current. Undefined while it is. */
+  get error(): CallError | undefined {
+    if (this.isCurrent) return undefined;
+    return this.#lifetime.signal.aborted ? closedError() : this.#retries.reason;
   }
 
   /** The number of keys. */
@@ -190,7 +202,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   }
 
   /**
-   * Resolves as soon as `holds` is true of the view. It is called after each change, also of `isCurrent`.
+   * Resolves as soon as `holds` is true of the view. It is called after each change, also of `isCurrent` and `error`.
    * @throws {EtcdError} At the timeout, on an abort, or when the view is closed.
    * @example await view.until((now) => now.isCurrent && now.has("config/a"), { timeoutMs: 5000 });
    */
@@ -281,12 +293,12 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
     }
   }
 
-  /** Starts a watch, reads all keys, and reports what is different. It outlasts any outage. */
+  /** Starts a watch, reads all keys, and reports what is different. It outlasts any failure. */
   #reload(): Promise<void> {
     const { session, scope, target } = this.#source;
     const { signal } = this.#lifetime;
     const attempt = async (): Promise<void> => {
-      const options = { onInterruption: "fail", signal } as const;
+      const options = { onInterruption: "fail", signal, retries: this.#retries } as const;
       const feed = new Feed(session.watches, scope.range(target), options);
       try {
         await feed.ready;
@@ -299,11 +311,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
         throw error;
       }
     };
-    return session.retry(
-      signal,
-      attempt,
-      (error) => needsReload(error) || session.wire.isTransient(error),
-    );
+    return this.#retries.run(attempt, { signal });
   }
 
   async #readAll(signal: AbortSignal): Promise<{ pairs: Map<string, Pair>; revision: number }> {

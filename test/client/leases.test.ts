@@ -195,3 +195,12 @@ onEach("observing an election ends quietly on an abort, and with the client", as
   etcd.close();
   for (const step of steps) assert.equal((await step).done, true);
 });
+
+onEach("an update reaches a service that is registering again", async (fixture) => {
+  const etcd = fixture.connect();
+  await using one = await etcd.registry("updated").register("one", "up", { ttlSeconds: 600 });
+  await etcd.leases.revoke((await etcd.get(one.key))!.lease);
+  await one.update("draining");
+  assert.equal((await etcd.get(one.key))?.text, "draining");
+  assert.equal(one.error, undefined);
+});

@@ -76,6 +76,11 @@ export class KeyspaceView<Text extends string, Value>
     return this.#view.isCurrent;
   }
 
+  /** Why the view is not current. Undefined while it is. */
+  get error(): View["error"] {
+    return this.#view.error;
+  }
+
   /** The number of entries. */
   get size(): number {
     return this.#view.size;

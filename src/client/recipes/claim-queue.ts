@@ -3,8 +3,9 @@ import { isLeaseNotFound } from "../error.ts";
 import { type Bytes, type Scope, toBytes } from "../keys.ts";
 import { Lease } from "../lease/lease.ts";
 import { checkArgument, checkOptions, is, isObject, rule, waitRules } from "../options.ts";
+import { Retries } from "../retries.ts";
 import type { Session } from "../session.ts";
-import { abortable, abortedError } from "../wire/index.ts";
+import { abortable, abortedError, isInterrupted } from "../wire/index.ts";
 import { Contender, type QueueDeps } from "./contender.ts";
 
 /** The options of locks, permits and campaigns. */
@@ -63,10 +64,16 @@ export class ClaimQueue {
     const ownsLease = options.lease === undefined;
     using limit = session.abortScope([options.signal], timeoutMs);
     const { signal } = limit;
+    const retries = new Retries(session.wire);
     // The first grant has a call's timeout, so that a wrong endpoint does not look like a long queue.
-    let lease = options.lease ?? (await Lease.grant(session, { ttlSeconds, signal, timeoutMs }));
+    const first = { signal, isHandled: isInterrupted };
+    const grant = (timeoutMs?: number): Promise<Lease> =>
+      Lease.grant(session, { ttlSeconds, signal, timeoutMs });
+    let lease =
+      options.lease ??
+      (await retries.run(() => grant(timeoutMs), timeoutMs === undefined ? first : { signal }));
     for (;;) {
-      const contender = new Contender(this.deps, lease, { ownsLease });
+      const contender = new Contender(this.deps, lease, { ownsLease, retries });
       using attempt = session.abortScope([signal, lease.lost]);
       try {
         const state = await contender.enter(value, { signal: attempt.signal, waits });
@@ -81,8 +88,7 @@ export class ClaimQueue {
         if (!ownsLease || !(isLost || isLeaseNotFound(error))) throw error;
       }
       // The waiter has lost its key or its lease, and goes to the end of the queue.
-      if (ownsLease)
-        lease = await session.retry(signal, () => Lease.grant(session, { ttlSeconds, signal }));
+      if (ownsLease) lease = await retries.run(grant, { signal });
     }
   }
 

@@ -1,9 +1,11 @@
 // One key in a wait queue, from its put until it is removed again.
 import { Code } from "../../core/errors/index.ts";
 import type { TxnRequest } from "../../core/proto/codecs/index.ts";
+import { isLeaseNotFound } from "../error.ts";
 import type { Scope } from "../keys.ts";
 import type { Lease } from "../lease/lease.ts";
 import type { CallOptions } from "../options.ts";
+import type { Retries } from "../retries.ts";
 import type { Session } from "../session.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
 import { CallError, methods, onAbort } from "../wire/index.ts";
@@ -27,23 +29,35 @@ export class Contender {
   /** True if the lease was granted for this key alone. */
   readonly #ownsLease: boolean;
   readonly #queue: WaitQueue;
+  readonly #retries: Retries;
   readonly #lost = new AbortController();
   /** An attempt to put the key got no answer, so it may still be applied. */
   #mayBePutLate = false;
   #isRemoving = false;
 
-  constructor(deps: QueueDeps, lease: Lease, { ownsLease }: { readonly ownsLease: boolean }) {
+  constructor(
+    deps: QueueDeps,
+    lease: Lease,
+    { ownsLease, retries }: { readonly ownsLease: boolean; readonly retries: Retries },
+  ) {
     const { session, scope, name, permits } = deps;
     this.deps = deps;
     this.lease = lease;
     this.key = LeaseKeys.of(session, lease).add(scope, name);
     this.#ownsLease = ownsLease;
+    this.#retries = retries;
     const txn = (request: Partial<TxnRequest>, signal?: AbortSignal) =>
-      session.retryUntilAborted(methods.txn, request, {
+      session.retry(methods.txn, request, {
+        retries,
         signal,
+        isHandled: (error) => this.createRevision === 0 && isLeaseNotFound(error),
         onUnknownOutcome: () => (this.#mayBePutLate ||= this.createRevision === 0),
       });
-    this.#queue = new WaitQueue({ txn, watches: session.watches }, scope.key(`${name}/`), permits);
+    this.#queue = new WaitQueue(
+      { txn, watches: session.watches, retries },
+      scope.key(`${name}/`),
+      permits,
+    );
   }
 
   /** Aborts when the turn has ended, or may have. Reading it checks the lease against the clock. */
@@ -66,11 +80,14 @@ export class Contender {
   ): Promise<Position["state"]> {
     const request = { key: this.#entry.key, value, lease: this.lease.id };
     this.createRevision = (await this.#queue.enter(request, signal)).createRevision;
-    const check = (position: Position): void => this.#checkKeysAhead(position);
+    const check = (position: Position): void => {
+      this.#retries.hasStarted = true;
+      if (position.state === "waiting") this.#checkKeysAhead(position);
+    };
     const position = waits
       ? await this.#queue.waitForTurn(this.#entry, signal, check)
       : await this.#queue.position(this.#entry, signal);
-    if (position.state === "waiting") check(position);
+    check(position);
     this.lease.lost.throwIfAborted();
     if (position.state === "holding") this.#watchForLoss(position.revision);
     return position.state;
@@ -127,7 +144,7 @@ export class Contender {
       signal,
       onAbort(this.lease.lost, () => this.#lost.abort(this.lease.lost.reason)),
     );
-    // If the key cannot be watched, nobody would hear of its loss. That counts as a loss, too.
+    // The watch is retried while the lease lives, so it fails only when the turn has ended anyway.
     this.#queue.waitForLoss(this.#entry, revision, signal).then(
       () => this.#lose(this.#turnLostError()),
       (error: unknown) => this.#lose(error),
@@ -155,14 +172,16 @@ export class Contender {
     if (this.#isRemoving) return;
     this.#isRemoving = true;
     const { session } = this.deps;
-    const [request, signal] = [{ key: this.#entry.key }, this.lease.lost];
+    const request = { key: this.#entry.key };
+    const options = { signal: this.lease.lost, retries: this.#retries };
     const remove = async (): Promise<void> => {
       for (;;) {
-        const { header } = await session.retryUntilAborted(methods.deleteRange, request, {
-          signal,
-        });
+        const { header } = await session.retry(methods.deleteRange, request, options);
         if (!this.#mayBePutLate) return;
-        await waitForChange(session.watches, request, { revision: header?.revision ?? 0, signal });
+        await waitForChange(session.watches, request, {
+          revision: header?.revision ?? 0,
+          ...options,
+        });
       }
     };
     // The retries fail when the lease ends or the client closes. The key then expires with the lease.

@@ -4,6 +4,7 @@ import type { Bytes } from "../keys.ts";
 import { op, rangeRequest } from "../operations.ts";
 import { type CallOptions, checkOptions, is } from "../options.ts";
 import { type Pair, pairOf } from "../pair.ts";
+import { Retries } from "../retries.ts";
 import { Txn } from "../txn.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
 import { CallError, isClosed, methods } from "../wire/index.ts";
@@ -69,7 +70,7 @@ export class Election {
 
   /**
    * Yields the leader's pair, and again whenever the leader or its value changes.
-   * @throws {EtcdError} From the loop, if the keys may not be read.
+   * @throws {EtcdError} From the loop, if the keys may not be read when it begins.
    * @example for await (const leader of election.observe({ vacancies: true })) console.log(leader?.text);
    */
   observe(options?: ObserveOptions & { vacancies?: false }): AsyncGenerator<Pair, void, undefined>;
@@ -79,18 +80,21 @@ export class Election {
     const { session, scope } = this.#queue.deps;
     const { signal, vacancies = false } = options;
     const { key, rangeEnd } = this.#oldest;
+    const retries = new Retries(session.wire);
     let reported: Uint8Array | undefined;
     try {
       for (;;) {
-        const { kvs, header } = await session.retryUntilAborted(methods.range, this.#oldest, {
+        const { kvs, header } = await session.retry(methods.range, this.#oldest, {
           signal,
+          retries,
         });
+        retries.hasStarted = true;
         const [encoded = new Uint8Array(0)] = kvs;
         const isNew = reported === undefined || !equalBytes(reported, encoded);
         if (isNew && (vacancies || kvs.length > 0)) yield pairOf(kvs[0], scope);
         reported = encoded;
         const revision = header?.revision ?? 0;
-        await waitForChange(session.watches, { key, rangeEnd }, { revision, signal });
+        await waitForChange(session.watches, { key, rangeEnd }, { revision, signal, retries });
       }
     } catch (error) {
       if (signal?.aborted !== true && !isClosed(error)) throw error;

@@ -3,6 +3,7 @@
 import { id64Hex, latin1FromBytes } from "../../base/index.ts";
 import type { Scope } from "../keys.ts";
 import type { Lease } from "../lease/lease.ts";
+import { Retries } from "../retries.ts";
 import type { Session } from "../session.ts";
 import { methods, onAbort } from "../wire/index.ts";
 
@@ -72,11 +73,11 @@ export class LeaseKeys {
 
   async #deleteRemoved(): Promise<void> {
     const session = this.#session;
-    const options = { signal: this.#lease.lost };
+    const options = { signal: this.#lease.lost, retries: new Retries(session.wire) };
     const request = { ID: this.#lease.id, keys: true };
-    const { keys } = await session.retryUntilAborted(methods.leaseTimeToLive, request, options);
+    const { keys } = await session.retry(methods.leaseTimeToLive, request, options);
     for (const key of keys.filter((one) => this.#wasRemoved(latin1FromBytes(one)))) {
-      await session.retryUntilAborted(methods.deleteRange, { key }, options);
+      await session.retry(methods.deleteRange, { key }, options);
     }
   }
 

@@ -1,5 +1,5 @@
 // Services by name, each instance listed as long as its process lives.
-import { equalBytes, errorText } from "../../base/index.ts";
+import { equalBytes } from "../../base/index.ts";
 import { isLeaseNotFound } from "../error.ts";
 import { type Bytes, type Scope, toBytes } from "../keys.ts";
 import type { Kv } from "../kv.ts";
@@ -14,10 +14,11 @@ import {
   is,
 } from "../options.ts";
 import { pairOf } from "../pair.ts";
+import { Retries } from "../retries.ts";
 import { type Session, unlimited } from "../session.ts";
 import { View, type ViewOptions } from "../view.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
-import { exponentialBackoffMs, isClosed, methods } from "../wire/index.ts";
+import { abortable, type CallError, methods, onAbort } from "../wire/index.ts";
 
 export interface RegistryDeps {
   readonly kv: Pick<Kv, "lease" | "put">;
@@ -34,7 +35,6 @@ export interface RegisterOptions extends CallOptions {
 const ttlSecondsDefault = 10;
 /** The pause after the key was put again, so that two processes with one id do not fight. */
 const retryMs = 1000;
-const refusalBackoff = { minMs: 1000, maxMs: 10_000 };
 
 /** One instance. It is listed again by itself when it has lost its lease or its key. */
 export class Registration implements AsyncDisposable {
@@ -46,6 +46,10 @@ export class Registration implements AsyncDisposable {
   readonly #closed = new AbortController();
   #value: Bytes;
   #lease: Lease | undefined;
+  readonly #retries: Retries;
+  /** Resolves when a lost lease is replaced, or the instance is closed. */
+  #registeredAgain: Promise<void> = Promise.resolve();
+  #hasWarned = false;
 
   private constructor(
     { session, scope, kv }: RegistryDeps,
@@ -58,6 +62,7 @@ export class Registration implements AsyncDisposable {
     this.key = key;
     this.#value = value;
     this.#ttlSeconds = ttlSeconds;
+    this.#retries = new Retries(session.wire, (error) => this.#warnOfRefusal(error));
   }
 
   static async open(
@@ -66,19 +71,57 @@ export class Registration implements AsyncDisposable {
     options: RegisterOptions,
   ): Promise<Registration> {
     const registration = new Registration(deps, pair, options.ttlSeconds ?? ttlSecondsDefault);
-    await registration.#register(callOptionsOf(options));
+    const { session } = deps;
+    const { signal, timeoutMs = session.timeoutMs } = options;
+    const endsMs = session.host.nowMs() + timeoutMs;
+    const leftMs = (): number => endsMs - session.host.nowMs();
+    const attempt = (): Promise<void> =>
+      registration.#register({ ...callOptionsOf(options), timeoutMs: Math.max(1, leftMs()) });
+    const retries = registration.#retries;
+    // At the timeout, a refusal says more than the attempt that found no time.
+    await retries
+      .run(attempt, { signal, isHandled: () => leftMs() <= 0 })
+      .catch((error: unknown) => {
+        const isLate = leftMs() <= 0 && session.wire.isOutage(error);
+        throw isLate ? (retries.error ?? error) : error;
+      });
     return registration;
   }
 
+  /** Why the instance may not be listed, while it registers again. Undefined otherwise. */
+  get error(): CallError | undefined {
+    return this.#lease?.isAlive === true ? this.#retries.error : this.#retries.reason;
+  }
+
   /**
-   * Replaces the instance's value.
+   * Replaces the instance's value. If the instance has lost its lease, this waits for the next one.
    * @throws {EtcdError} If the put fails. The value still applies when the instance registers again.
    */
   async update(value: Bytes, options: CallOptions = {}): Promise<void> {
     checkOptions("update", options, callRules);
-    this.#value = value;
-    const { idempotent = true, ...rest } = callOptionsOf(options);
-    await this.#kv.put(this.key, value, { ...rest, idempotent, lease: this.#lease });
+    this.#value = toBytes(value);
+    const session = this.#session;
+    const { idempotent = true, timeoutMs = session.timeoutMs, ...rest } = callOptionsOf(options);
+    using limit = session.abortScope([rest.signal], timeoutMs);
+    const { signal } = limit;
+    for (;;) {
+      const lease = this.#lease!;
+      try {
+        await this.#kv.put(this.key, this.#value, {
+          ...rest,
+          signal,
+          timeoutMs,
+          idempotent,
+          lease,
+        });
+        if (lease === this.#lease && lease.isAlive) return;
+      } catch (error) {
+        if (!isLeaseNotFound(error) || this.#closed.signal.aborted) throw error;
+        lease.release();
+      }
+      if (this.#closed.signal.aborted) return;
+      if (lease === this.#lease) await abortable(this.#registeredAgain, signal);
+    }
   }
 
   /** Removes the instance. It never throws: without an answer, the instance goes with its lease. */
@@ -94,8 +137,9 @@ export class Registration implements AsyncDisposable {
 
   async #register(options: CallOptions): Promise<void> {
     const lease = await this.#kv.lease({ ttlSeconds: this.#ttlSeconds, ...options });
+    const value = this.#value;
     try {
-      await this.#kv.put(this.key, this.#value, { ...options, lease, idempotent: true });
+      await this.#kv.put(this.key, value, { ...options, lease, idempotent: true });
       // The lease may have been lost while the answer was on its way.
       lease.lost.throwIfAborted();
     } catch (error) {
@@ -103,61 +147,60 @@ export class Registration implements AsyncDisposable {
       throw error;
     }
     this.#lease = lease;
+    this.#retries.hasStarted = true;
+    this.#hasWarned = false;
     const { signal } = this.#closed;
     const registerAgain = (): Promise<void> => this.#register({ signal, ...unlimited });
-    lease.lost.addEventListener("abort", () => this.#keepTrying(signal, registerAgain), {
-      once: true,
-    });
+    onAbort(lease.lost, () => (this.#registeredAgain = this.#keepTrying(signal, registerAgain)));
     let attempts = 0;
-    this.#keepTrying(lease.lost, () => this.#keepListed(lease, attempts++ > 0));
+    void this.#keepTrying(lease.lost, () =>
+      this.#keepListed(lease, attempts++ > 0 || value !== this.#value),
+    );
   }
 
-  /** Puts the key again if it was deleted, or a restore has undone an update. */
-  async #keepListed(lease: Lease, mayBeRestored: boolean): Promise<void> {
+  /** Puts the key again if it was deleted, or has missed an update, as by a restore. */
+  async #keepListed(lease: Lease, mayBeOutdated: boolean): Promise<void> {
     const session = this.#session;
     const signal = lease.lost;
+    const options = { signal, retries: this.#retries };
     const request = { key: this.#scope.key(this.key) };
     for (;;) {
-      const { kvs, header } = await session.retryUntilAborted(methods.range, request, { signal });
+      const { kvs, header } = await session.send(methods.range, request, { signal, ...unlimited });
       const pair = pairOf(kvs[0], this.#scope);
       // A key with another lease belongs to a later registration of this id.
       const isOutdated =
-        mayBeRestored && pair?.lease === lease.id && !equalBytes(pair.bytes, toBytes(this.#value));
+        mayBeOutdated && pair?.lease === lease.id && !equalBytes(pair.bytes, toBytes(this.#value));
       if (pair !== undefined && !isOutdated) {
-        const from = { revision: header?.revision ?? 0, signal };
-        mayBeRestored = (await waitForChange(session.watches, request, from)) === "unknown";
+        this.#hasWarned = false;
+        const from = { revision: header?.revision ?? 0, ...options };
+        mayBeOutdated = (await waitForChange(session.watches, request, from)) === "unknown";
         continue;
       }
-      await this.#kv.put(this.key, this.#value, { lease, signal, ifUnchanged: pair });
+      await this.#kv
+        .put(this.key, this.#value, { lease, signal, ifUnchanged: pair })
+        .catch((error: unknown) => {
+          // The next renewal would find that out only after a third of the TTL.
+          if (isLeaseNotFound(error)) lease.release();
+          throw error;
+        });
       await session.sleep(retryMs, signal);
     }
   }
 
-  /**
-   * Runs `work` in the background until it succeeds or the signal aborts. Even a missing permission or a
-   * full database can pass, but somebody has to act, so those cause a warning.
-   */
-  #keepTrying(signal: AbortSignal, work: () => Promise<void>): void {
-    const session = this.#session;
-    const run = async (): Promise<void> => {
-      for (let refusals = 0; !signal.aborted; refusals++) {
-        try {
-          return await session.retry(signal, work);
-        } catch (error) {
-          if (signal.aborted || isClosed(error)) return;
-          if (refusals === 0 && !isLeaseNotFound(error))
-            process.emitWarning(
-              `cannot keep ${JSON.stringify(this.key)} registered: ${errorText(error)}`,
-              { code: "QUORATE_REGISTRATION_FAILED" },
-            );
-        }
-        await session.sleep(
-          exponentialBackoffMs(refusals, refusalBackoff, session.host.random),
-          signal,
-        );
-      }
-    };
-    void run();
+  /** Runs `work` until it succeeds, the signal aborts or the client is closed. It never rejects. */
+  #keepTrying(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
+    return signal.aborted ? Promise.resolve() : this.#retries.run(work, { signal }).catch(() => {});
+  }
+
+  /** A missing permission or a full database can pass, but somebody has to act. */
+  #warnOfRefusal(error: CallError): void {
+    if (this.#hasWarned || !this.#retries.hasStarted) return;
+    const { message } = error;
+    if (this.#session.wire.isOutage(error) || isLeaseNotFound(error)) return;
+    this.#hasWarned = true;
+    process.emitWarning(`cannot keep ${JSON.stringify(this.key)} registered: ${message}`, {
+      code: "QUORATE_REGISTRATION_FAILED",
+    });
   }
 }
 

@@ -21,6 +21,7 @@ import {
   type TxnResponse,
 } from "../../core/proto/codecs/index.ts";
 import type { KeyRange } from "../keys.ts";
+import type { Retries } from "../retries.ts";
 import type { WatchHub } from "../watch/hub.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
 
@@ -28,6 +29,7 @@ import { waitForChange } from "../watch/wait-for-change.ts";
 export interface QueueClient {
   readonly txn: (request: Partial<TxnRequest>, signal?: AbortSignal) => Promise<TxnResponse>;
   readonly watches: WatchHub;
+  readonly retries?: Retries;
 }
 
 export interface LockRequest {
@@ -106,16 +108,13 @@ export class WaitQueue {
       onWait?.(position);
       // With one permit, watch only the predecessor, so that a release wakes only one waiter.
       const range = this.#permits === 1 ? { key: ahead[0]!.key } : this.#range;
-      await waitForChange(this.#client.watches, { ...range, ...onlyDeletes }, { revision, signal });
+      await this.#waitForDelete(range, revision, signal);
     }
   }
 
   /** Resolves when an entry that was holding at `revision` does not hold any more. */
   async waitForLoss(entry: QueueEntry, revision: number, signal: AbortSignal): Promise<void> {
-    const request = { key: entry.key, ...onlyDeletes };
-    while (
-      (await waitForChange(this.#client.watches, request, { revision, signal })) !== "changed"
-    ) {
+    while ((await this.#waitForDelete({ key: entry.key }, revision, signal)) !== "changed") {
       // A restore can remove the key without an event, or bring back an earlier holder.
       const position = await this.position(entry, signal);
       if (position.state !== "holding") return;
@@ -128,6 +127,15 @@ export class WaitQueue {
     const value = makeDeleteRangeRequest({ key });
     const success: RequestOp[] = [{ request: { case: "requestDeleteRange", value } }];
     await this.#client.txn({ compare: [createdAt(key, createRevision)], success });
+  }
+
+  #waitForDelete(
+    range: Partial<KeyRange>,
+    revision: number,
+    signal: AbortSignal,
+  ): ReturnType<typeof waitForChange> {
+    const { watches, retries } = this.#client;
+    return waitForChange(watches, { ...range, ...onlyDeletes }, { revision, signal, retries });
   }
 }
 

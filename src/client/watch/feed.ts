@@ -2,15 +2,17 @@
 import { Code } from "../../core/errors/index.ts";
 import type { WatchCreateRequest, WatchResponse } from "../../core/proto/codecs/index.ts";
 import { isCompacted, isRolledBack } from "../error.ts";
+import { Retries } from "../retries.ts";
 import {
   abortedError,
   CallError,
   type Cancel,
+  closedError,
   isClosed,
   onAbort,
   type Reader,
 } from "../wire/index.ts";
-import { WatchHub } from "./hub.ts";
+import type { WatchHub } from "./hub.ts";
 import type { Watcher } from "./watcher.ts";
 import { SeenHistory } from "./rollback.ts";
 
@@ -27,6 +29,8 @@ export interface FeedOptions {
   readonly onInterruption: "verify" | "resume" | "fail";
   /** An abort ends the feed without an error. */
   readonly signal?: AbortSignal | undefined;
+  /** Those of the work that this watch is a part of. By default the watch is the whole work. */
+  readonly retries?: Retries | undefined;
 }
 
 const interruptedText = "the watch was interrupted";
@@ -44,7 +48,11 @@ export class Feed implements Watcher, Disposable {
   /** The server's last response, if it has canceled the watch. */
   cancelResponse: WatchResponse | undefined;
   readonly #hub: WatchHub;
-  readonly #failsOnInterruption: boolean;
+  readonly #onInterruption: FeedOptions["onInterruption"];
+  readonly #retries: Retries;
+  #refusals = 0;
+  #cancelRetry: Cancel | undefined;
+  #wasCreated = false;
   readonly #unsubscribe: Cancel;
   #onReady!: Reader<number>;
   #waiting: WatchResponse[] = [];
@@ -63,7 +71,8 @@ export class Feed implements Watcher, Disposable {
     this.request = request;
     this.nextRevision = request.startRevision ?? 0;
     this.seen = onInterruption === "resume" ? undefined : new SeenHistory();
-    this.#failsOnInterruption = onInterruption === "fail";
+    this.#onInterruption = onInterruption;
+    this.#retries = options.retries ?? new Retries(hub.wire);
     this.ready = new Promise((resolve, reject) => {
       this.#onReady = { resolve, reject };
     });
@@ -82,6 +91,11 @@ export class Feed implements Watcher, Disposable {
   /** True if the watch is open at a member that is not known to be down. */
   get isHealthy(): boolean {
     return this.#hub.streamOf(this)?.isHealthy(this) === true;
+  }
+
+  /** Why the watch is not healthy. */
+  get reason(): CallError {
+    return this.#error ?? (this.#isOver ? closedError() : this.#retries.reason);
   }
 
   /** Returns the next response, or undefined at the end. */
@@ -114,6 +128,7 @@ export class Feed implements Watcher, Disposable {
     this.#isOver = true;
     this.#error = error;
     this.#unsubscribe();
+    this.#cancelRetry?.();
     this.#hub.remove(this);
     if (whyNotReady !== undefined) this.#onReady.reject(whyNotReady);
     const reader = this.#reader;
@@ -129,10 +144,14 @@ export class Feed implements Watcher, Disposable {
   }
 
   onCreated(revision: number): void {
+    this.#wasCreated = true;
+    if (this.#onInterruption === "verify") this.#retries.hasStarted = true;
+    if (this.#onInterruption !== "fail") this.#retries.succeeded();
     this.#onReady.resolve(revision);
   }
 
   onEvents(response: WatchResponse): boolean {
+    this.#refusals = 0;
     this.#deliver(response);
     this.#isParked = this.#waitingBytes > waitingBytesMax;
     return !this.#isParked;
@@ -149,13 +168,40 @@ export class Feed implements Watcher, Disposable {
   }
 
   onInterrupted(): void {
-    if (this.#failsOnInterruption) this.end(new CallError(Code.Unavailable, interruptedText));
+    if (this.#onInterruption === "fail") this.end(new CallError(Code.Unavailable, interruptedText));
+  }
+
+  outlasts(error: CallError): boolean {
+    return this.#retries.allow(error);
   }
 
   /** After the client is closed, neither events nor errors are delivered. */
   onFailed(error: CallError, response?: WatchResponse): void {
+    if (!this.#isVerdict(error, response) && this.outlasts(error)) {
+      const pauseMs = this.#retries.pauseMs(this.#refusals++);
+      const unsubscribe = onAbort(this.#hub.wire.closed, () => this.onFailed(closedError()));
+      const cancel = this.#hub.host.after(pauseMs, () => {
+        unsubscribe();
+        this.#hub.add(this);
+      });
+      this.#cancelRetry = () => {
+        unsubscribe();
+        cancel();
+      };
+      if (this.#wasCreated) this.onInterrupted();
+      return;
+    }
     this.cancelResponse = response;
     this.end(isClosed(error) ? undefined : error, error);
+  }
+
+  /** True if the events cannot be had, or the server has canceled a watch that follows clientv3's rules. */
+  #isVerdict(error: CallError, response: WatchResponse | undefined): boolean {
+    if (isRolledBack(error)) return true;
+    if (response === undefined) return false;
+    return (
+      isCompacted(error) || (this.#onInterruption === "resume" && !this.#hub.wire.isOutage(error))
+    );
   }
 
   #deliver(response: WatchResponse): void {

@@ -6,13 +6,13 @@ import type { Watcher } from "./watcher.ts";
 
 export class WatchHub {
   readonly host: Host;
-  readonly #wire: Wire;
+  readonly wire: Wire;
   readonly #streams = new WeakMap<Watcher, WatchStream>();
   #newest: WatchStream | undefined;
 
   constructor(wire: Wire) {
     this.host = wire.host;
-    this.#wire = wire;
+    this.wire = wire;
   }
 
   /** Starts a watch, or resumes one that was removed. */
@@ -21,7 +21,7 @@ export class WatchHub {
       this.#streams.set(watcher, this.#newest);
       return this.#newest.add(watcher);
     }
-    this.#newest = new WatchStream(this.#wire, watcher, (refused) => this.add(refused));
+    this.#newest = new WatchStream(this.wire, watcher, (refused) => this.add(refused));
     this.#streams.set(watcher, this.#newest);
     void this.#newest.run();
   }

@@ -1,7 +1,7 @@
 // Waits for a change of keys, for recipes that then read those keys again.
 import type { WatchCreateRequest } from "../../core/proto/codecs/index.ts";
 import { abortedError, closedError, sleep } from "../wire/index.ts";
-import { Feed, needsReload } from "./feed.ts";
+import { Feed, type FeedOptions, needsReload } from "./feed.ts";
 import type { WatchHub } from "./hub.ts";
 
 /** How long a member may be behind the caller's read before the caller reads again. */
@@ -15,14 +15,19 @@ const retryMs = 20;
 export async function waitForChange(
   hub: WatchHub,
   request: Partial<WatchCreateRequest>,
-  { revision, signal }: { readonly revision: number; readonly signal: AbortSignal | undefined },
+  {
+    revision,
+    signal,
+    retries,
+  }: { readonly revision: number } & Pick<FeedOptions, "signal" | "retries">,
 ): Promise<"changed" | "unknown"> {
   const from = { ...request, startRevision: revision + 1 };
-  using feed = new Feed(hub, from, { onInterruption: "fail", signal });
+  using feed = new Feed(hub, from, { onInterruption: "fail", signal, retries });
   let cancel = (): void => {};
   try {
-    if ((await feed.ready) < revision)
-      cancel = hub.host.after(lagMsMax, () => feed.onInterrupted());
+    const reached = await feed.ready;
+    retries?.succeeded();
+    if (reached < revision) cancel = hub.host.after(lagMsMax, () => feed.onInterrupted());
     if ((await feed.take()) !== undefined) return "changed";
   } catch (error) {
     if (!needsReload(error)) throw error;

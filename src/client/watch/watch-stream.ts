@@ -1,5 +1,4 @@
 // Watches that share one gRPC stream. When it breaks, they go on with a new one where they were.
-import { Code } from "../../core/errors/index.ts";
 import {
   makeWatchCreateRequest,
   type WatchRequest,
@@ -12,7 +11,6 @@ import {
   type CallError,
   closedError,
   exponentialBackoffMs,
-  isClosed,
   isStaleToken,
   methods,
   sleep,
@@ -29,24 +27,11 @@ import type { Watcher } from "./watcher.ts";
 type Stream = WireStream<WatchRequest, WatchResponse>;
 
 const backoff = { minMs: 40, maxMs: 2000 };
-const loginRetryMs = 1000;
 /**
  * How often the server is asked for its progress. The answer moves quiet watches past revisions that may
  * be compacted, and a missing answer shows a frozen member.
  */
 const progressMs = 5000;
-
-/** Another member, or another attempt, would give the same answer. */
-const finalCodes: ReadonlySet<number> = new Set([
-  Code.InvalidArgument,
-  Code.PermissionDenied,
-  Code.FailedPrecondition,
-  Code.Unimplemented,
-  Code.Unauthenticated,
-]);
-
-const isFinal = (error: CallError): boolean =>
-  isClosed(error) || finalCodes.has(error.code) || error.message.includes("larger than max");
 
 export class WatchStream {
   readonly #wire: Wire;
@@ -107,9 +92,9 @@ export class WatchStream {
     for (let failures = 0; !signal.aborted; failures++) {
       try {
         for await (const response of this.#open()) {
-          failures = 0;
           if (response.created) await this.#created(response);
           else this.#received(response);
+          failures = 0;
         }
       } catch (error) {
         if (!signal.aborted) await this.#broken(error as CallError);
@@ -141,20 +126,20 @@ export class WatchStream {
   }
 
   async #broken(error: CallError): Promise<void> {
-    const final = isStaleToken(error.message) ? await this.#logIn(error) : error;
-    if (final === undefined || this.#wire.isTransient(final)) return;
-    if (isFinal(final)) this.#fail([...this.#watchers], final);
+    const failure = isStaleToken(error.message) ? await this.#logIn(error) : error;
+    if (failure === undefined) return;
+    this.#fail(
+      [...this.#watchers].filter((watcher) => !watcher.outlasts(failure)),
+      failure,
+    );
   }
 
-  /** Returns undefined if a new stream is worth a try, or else the error for the watchers. */
-  async #logIn(refusal: CallError): Promise<CallError | undefined> {
-    const error = await this.#wire.renewToken().then(
+  /** Returns undefined if there is a new token, or else the error for the watchers. */
+  #logIn(refusal: CallError): Promise<CallError | undefined> {
+    return this.#wire.renewToken().then(
       (isRenewed) => (isRenewed ? undefined : refusal),
       (failure: CallError) => failure,
     );
-    if (!this.#wire.isTransient(error)) return error;
-    await sleep(this.#wire.host, loginRetryMs, this.#ended.signal);
-    return undefined;
   }
 
   #sendCreates(): void {
@@ -177,7 +162,7 @@ export class WatchStream {
     this.#wire.tokenAccepted();
     if (watcher === undefined) return this.#cancel(response.watchId);
     // No further response is read meanwhile, so no event of another history is delivered.
-    if (this.#unverified.has(watcher)) await this.#verify(watcher.request.key!);
+    if (this.#unverified.has(watcher)) await this.#verify(watcher);
     if (!this.#watchers.has(watcher)) return;
     const { clusterId = 0n, revision = 0 } = response.header ?? {};
     // A proxy that shares a watcher makes this answer up. Go's gives it the start revision, which the
@@ -189,12 +174,19 @@ export class WatchStream {
     watcher.onCreated(revision);
   }
 
-  async #verify(key: Uint8Array): Promise<void> {
+  async #verify(resumed: Watcher): Promise<void> {
     const watchers = [...this.#unverified];
     const histories = watchers.map(({ seen }) => seen!);
-    const evidence = await findRollback(this.#wire, histories, { key, signal: this.#ended.signal });
-    for (const watcher of watchers) this.#unverified.delete(watcher);
-    if (evidence !== undefined) this.#fail(watchers, rolledBackError(evidence));
+    const limits = { key: resumed.request.key!, signal: this.#ended.signal };
+    try {
+      const evidence = await findRollback(this.#wire, histories, limits);
+      for (const watcher of watchers) this.#unverified.delete(watcher);
+      if (evidence !== undefined) this.#fail(watchers, rolledBackError(evidence));
+    } catch (error) {
+      if (limits.signal.aborted || this.#wire.isOutage(error)) throw error;
+      // A refusal may be about this key alone, so the other watches go on.
+      this.#fail([resumed], error as CallError);
+    }
   }
 
   #received(response: WatchResponse): void {

@@ -71,6 +71,16 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
     return this.#feed.ready;
   }
 
+  /** True while the watch is open at a member that serves. Otherwise it is retried, or has ended. */
+  get isCurrent(): boolean {
+    return this.#feed.isHealthy;
+  }
+
+  /** Why the watch is not current. Undefined while it is. */
+  get error(): CallError | undefined {
+    return this.isCurrent ? undefined : this.#feed.reason;
+  }
+
   async *[Symbol.asyncIterator](): AsyncGenerator<WatchEvent, void, undefined> {
     for await (const events of this.#responses()) {
       for (const encoded of events) yield eventOf(encoded, this.#scope);

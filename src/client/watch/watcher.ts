@@ -1,7 +1,7 @@
 // What a watch stream knows of each of its watches.
 import type { WatchCreateRequest, WatchResponse } from "../../core/proto/codecs/index.ts";
-import { CallError } from "../wire/index.ts";
-import { SeenHistory } from "./rollback.ts";
+import type { CallError } from "../wire/index.ts";
+import type { SeenHistory } from "./rollback.ts";
 
 export interface Watcher {
   /** The request without its start revision and id, which the stream sets. */
@@ -16,6 +16,8 @@ export interface Watcher {
   onProgress(response: WatchResponse): void;
   /** The stream has broken. The watch goes on with the next one, unless it removes itself. */
   onInterrupted(): void;
-  /** The last callback. It has the response if the server has canceled the watch. */
+  /** The stream was refused, or broke with this error. Returns false if the watcher gives up. */
+  outlasts(error: CallError): boolean;
+  /** The watcher was removed, and may add itself again. It has the response of a canceled watch. */
   onFailed(error: CallError, response?: WatchResponse): void;
 }

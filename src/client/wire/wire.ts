@@ -182,8 +182,8 @@ export class Wire implements AsyncDisposable {
     this.#deps.tokenCheck?.served();
   }
 
-  /** True if a call failed for a reason that can pass: an outage, or a secret that is being rotated. */
-  isTransient(error: unknown): boolean {
+  /** True if a call got no verdict, or was refused for a secret that is being rotated. */
+  isOutage(error: unknown): boolean {
     if (!(error instanceof CallError) || isClosed(error)) return false;
     return isInterrupted(error) || this.#deps.credentials.awaitsRotation(error);
   }
