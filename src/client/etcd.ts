@@ -6,6 +6,7 @@ import { Maintenance } from "./admin/maintenance.ts";
 import { Times } from "./admin/times.ts";
 import { Traffic } from "./admin/traffic.ts";
 import { channels } from "./diagnostics.ts";
+import { warnOnce } from "./foreign-options.ts";
 import { Scope } from "./keys.ts";
 import { Namespace } from "./namespace.ts";
 import {
@@ -196,6 +197,8 @@ export function connect(options: ConnectOptions | string | readonly string[]): E
     },
   });
   warnOfHalfLogin(given);
+  if (tls !== undefined && wire.endpoints.some((endpoint) => endpoint.startsWith("http://")))
+    warnOnce("connect ignores the option tls for an endpoint that begins with http://");
   const etcd = new Etcd(new Session(wire, timeoutMs));
   if (autoSyncIntervalMs !== undefined) syncLater(etcd.cluster, wire, autoSyncIntervalMs);
   return etcd;

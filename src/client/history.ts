@@ -41,7 +41,7 @@ export function history(
   target: Target,
   options: HistoryOptions,
 ): AsyncGenerator<WatchEvent, void, undefined> {
-  checkOptions("history", options, historyRules);
+  checkOptions("history", options, historyRules, target);
   return readAll(session, scope, target, options);
 }
 

@@ -187,7 +187,7 @@ export class Kv {
    * @throws {EtcdError} See `isCompacted`, if `revision` is no longer there.
    */
   async count(target: Target, options: GetOptions = {}): Promise<number> {
-    checkOptions("count", options, getRules);
+    checkOptions("count", options, getRules, target);
     const request = { ...rangeRequest(this.scope, target, options), countOnly: true };
     return (await this.session.send(methods.range, request, options)).count;
   }
@@ -205,7 +205,7 @@ export class Kv {
    */
   delete(target: Target, options?: DeleteOptions): Promise<Deleted>;
   async delete(target: Target, options: DeleteOptions = {}): Promise<Deleted> {
-    checkOptions("delete", options, deleteRules);
+    checkOptions("delete", options, deleteRules, target);
     if ("ifUnchanged" in options) return await this.#deleteIf(target, options);
     const { previous: prevKv = false } = options;
     const request = makeDeleteRangeRequest({ ...this.scope.range(target), prevKv });

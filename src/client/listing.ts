@@ -32,7 +32,7 @@ export class Listing implements AsyncIterable<Pair> {
   readonly #options: CallOptions;
 
   constructor(session: Session, scope: Scope, target: Target, options: RangeOptions & CallOptions) {
-    checkOptions("list", options, listRules);
+    checkOptions("list", options, listRules, target);
     this.#session = session;
     this.#scope = scope;
     this.#request = rangeRequest(scope, target, options);

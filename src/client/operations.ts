@@ -200,7 +200,7 @@ export const op = {
   },
   /** Reads a range. The result is its pairs. */
   list: (target: Target, options: RangeOptions = {}): Operation<Pair[]> => {
-    checkOptions("op.list", options, rangeRules);
+    checkOptions("op.list", options, rangeRules, target);
     return {
       request: (scope) => read(rangeRequest(scope, target, options)),
       result: (response, scope) =>

@@ -1,6 +1,7 @@
 // Checks the options of public calls. A misspelt guard or a forgotten `await` must not go unnoticed.
-// Other fields are ignored, because programs pass objects of their own, such as `{ signal, requestId }`.
+// Most other fields are ignored, because programs pass objects of their own, such as `{ signal, requestId }`.
 import { editDistance } from "../base/index.ts";
+import { checkForeignOption } from "./foreign-options.ts";
 
 export interface Rule {
   /** Completes the sentence "the option must be …". */
@@ -105,8 +106,24 @@ function isMisspelling(name: string, option: string): boolean {
   return isShuffled || editDistance(given, wanted) <= Math.min(2, Math.floor(wanted.length / 4));
 }
 
-/** Throws a TypeError for a wrong value or a misspelt name. An undefined value counts as absent. */
-export function checkOptions(call: string, options: unknown, rules: Rules): void {
+/**
+ * Throws a TypeError for a wrong value, a misspelt name, or an option that must not be ignored. An
+ * undefined value counts as absent. `target` is the call's key or range.
+ */
+export function checkOptions(call: string, options: unknown, rules: Rules, target?: unknown): void {
+  const range = isObject(target) && !ArrayBuffer.isView(target) ? target : undefined;
+  checkSomeOptions(call, options, rules, (name, value, options) =>
+    checkForeignOption(call, { name, value, options, range }),
+  );
+}
+
+/** Checks the options that a call takes for itself, before it passes them all on to another. */
+export function checkSomeOptions(
+  call: string,
+  options: unknown,
+  rules: Rules,
+  onOther?: (name: string, value: unknown, options: Record<string, unknown>) => void,
+): void {
   if (!isObject(options) || isPromise(options) || Array.isArray(options)) {
     throw new TypeError(`the options of ${call} must be an object, not ${describe(options)}`);
   }
@@ -115,10 +132,10 @@ export function checkOptions(call: string, options: unknown, rules: Rules): void
     if (value === undefined) continue;
     if (!Object.hasOwn(rules, name)) {
       const meant = Object.keys(rules).find((one) => !(one in options) && isMisspelling(name, one));
-      if (meant === undefined) continue;
-      throw new TypeError(`${call} has no option ${name}; did you mean ${meant}?`);
-    }
-    if (!rules[name]!.accepts(value))
+      if (meant !== undefined)
+        throw new TypeError(`${call} has no option ${name}; did you mean ${meant}?`);
+      onOther?.(name, value, options);
+    } else if (!rules[name]!.accepts(value))
       checkArgument(`the option ${name} of ${call}`, value, rules[name]!);
   }
 }

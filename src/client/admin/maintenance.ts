@@ -1,7 +1,14 @@
 // The Maintenance API. A call with an `endpoint` asks that member; otherwise any member answers.
 import { AlarmAction, AlarmType, DowngradeAction } from "../../core/proto/codecs/index.ts";
 import { type Bytes, toBytes } from "../keys.ts";
-import { type CallOptions, callRules, checkArgument, checkOptions, oneOf } from "../options.ts";
+import {
+  type CallOptions,
+  callOptionsOf,
+  callRules,
+  checkArgument,
+  checkOptions,
+  oneOf,
+} from "../options.ts";
 import type { Session } from "../session.ts";
 import { compactedAfter, methods } from "../wire/index.ts";
 
@@ -137,7 +144,10 @@ export class Maintenance {
     checkOptions("oldestRevision", options, callRules);
     const probe = { key: toBytes(key.length === 0 ? "\0" : key), revision: 1 };
     const timeoutMs = this.#session.limitOf(options.timeoutMs);
-    return (await compactedAfter(this.#session.wire, probe, { ...options, timeoutMs })) ?? 1;
+    return (
+      (await compactedAfter(this.#session.wire, probe, { ...callOptionsOf(options), timeoutMs })) ??
+      1
+    );
   }
 
   /**

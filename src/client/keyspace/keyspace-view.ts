@@ -1,6 +1,6 @@
 // A view whose keys and values are those of a keyspace.
 import { closing } from "../generators.ts";
-import { checkOptions } from "../options.ts";
+import { checkSomeOptions } from "../options.ts";
 import type { Pair } from "../pair.ts";
 import { View, type ViewOptions, type ViewSource } from "../view.ts";
 import type { Codec } from "./codec.ts";
@@ -49,7 +49,7 @@ export class KeyspaceView<Text extends string, Value>
     selection: Selection<Text, Value>,
     options: ViewOptions & InvalidValueOptions,
   ): Promise<KeyspaceView<Text, Value>> {
-    checkOptions("view", options, invalidValueRules);
+    checkSomeOptions("view", options, invalidValueRules);
     const { template, codec, parameters } = selection;
     const decoded: Decoded<Text, Value> = new WeakMap();
     const admit = async (pair: Pair): Promise<boolean> => {

@@ -2,7 +2,7 @@
 import { closing } from "../generators.ts";
 import type { Scope } from "../keys.ts";
 import type { DeleteGuard, GetOptions, Guard, Kv, NotWritten, PutOptions, Written } from "../kv.ts";
-import { type CallOptions, checkOptions } from "../options.ts";
+import { type CallOptions, checkSomeOptions } from "../options.ts";
 import type { Session } from "../session.ts";
 import type { ViewOptions } from "../view.ts";
 import type { Watch, WatchOptions } from "../watch/watch.ts";
@@ -93,7 +93,7 @@ export class Keyspace<Text extends string, Value, Input> {
     parameters: Partial<Parameters<Text>> = {},
     options: GetOptions & InvalidValueOptions = {},
   ): AsyncGenerator<Entry<Text, Value>, void, undefined> {
-    checkOptions("list", options, invalidValueRules);
+    checkSomeOptions("list", options, invalidValueRules);
     const prefix = this.#template.prefix(parameters);
     for await (const pair of this.#deps.kv.list({ prefix }, options)) {
       const found = match(this.#template, pair, parameters);
@@ -107,7 +107,7 @@ export class Keyspace<Text extends string, Value, Input> {
     parameters: Partial<Parameters<Text>> = {},
     options: WatchOptions & InvalidValueOptions = {},
   ): KeyspaceWatch<Text, Value> {
-    checkOptions("watch", options, invalidValueRules);
+    checkSomeOptions("watch", options, invalidValueRules);
     const watch = this.#deps.kv.watch({ prefix: this.#template.prefix(parameters) }, options);
     const close = (): void => watch.close();
     return Object.assign(closing(this.#eventsOf(watch, parameters, options), close), {

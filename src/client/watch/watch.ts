@@ -44,7 +44,7 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   readonly #scope: Scope;
 
   constructor(hub: WatchHub, scope: Scope, target: Target, options: WatchOptions) {
-    checkOptions("watch", options, watchRules);
+    checkOptions("watch", options, watchRules, target);
     const { only, signal, previous = false, revision = 0, timeoutMs = Infinity } = options;
     const without = only === "put" ? FilterType.NODELETE : FilterType.NOPUT;
     const request = {

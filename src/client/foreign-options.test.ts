@@ -1,0 +1,192 @@
+// Crosses every call that takes options with every option name of the client and of etcd's API.
+import assert from "node:assert/strict";
+import { readFileSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import * as proto from "../core/proto/codecs/index.ts";
+import { connect, type Etcd, json, op } from "./index.ts";
+
+const endpoints = `unix://${import.meta.dirname}/no-server`;
+const range = { prefix: "a/" };
+
+/** The fields of the client's option types, read from its sources. */
+function clientNames(): string[] {
+  const files = readdirSync(import.meta.dirname, { recursive: true, encoding: "utf8" });
+  return files
+    .filter(
+      (file) =>
+        file.endsWith(".ts") &&
+        !file.includes("wire") &&
+        !file.includes("feed") &&
+        !file.includes("retries"),
+    )
+    .map((file) => readFileSync(join(import.meta.dirname, file), "utf8"))
+    .flatMap((text) => text.match(/^export interface \w+(?:Options|Guard)\b[^]*?^}/gm) ?? [])
+    .flatMap((type) => Array.from(type.matchAll(/^ {2}readonly (\w+)/gm), (found) => found[1]!));
+}
+
+const apiNames = [
+  proto.makeRangeRequest({}),
+  proto.makePutRequest({}),
+  proto.makeDeleteRangeRequest({}),
+  proto.makeTxnRequest({}),
+  proto.makeWatchCreateRequest({}),
+  proto.makeLeaseGrantRequest({}),
+  proto.makeCompactionRequest({}),
+].flatMap((request) => Object.keys(request));
+
+const otherNames =
+  "ifAbsent ifPresent ifValue ifRevision prevExist prefix from to requestId iface".split(" ");
+const names = [...new Set([...clientNames(), ...apiNames, ...otherNames])].toSorted();
+
+const guards = "compare ifRevision ifValue prevExist";
+const writes = `${guards} ignoreValue`;
+const allGuards = `${writes} ifAbsent ifPresent ifUnchanged`;
+const filters =
+  "createdFrom createdTo modifiedFrom modifiedTo maxCreateRevision maxModRevision minCreateRevision minModRevision";
+
+type Call = (etcd: Etcd, options: never) => unknown;
+
+/** Each call, and the names that it must refuse. It must take every other name that is not its own. */
+const calls: Readonly<Record<string, readonly [call: Call, refused: string]>> = {
+  put: [(etcd, options) => etcd.put("a", "1", options), writes],
+  update: [(etcd, options) => etcd.update("a", () => "1", options), writes],
+  "op.put": [(_, options) => op.put("a", "1", options), writes],
+  "draft.put": [(etcd, options) => etcd.transact((draft) => draft.put("a", "1", options)), writes],
+  commit: [(etcd, options) => etcd.txn().commit(options), allGuards],
+  transact: [(etcd, options) => etcd.transact(() => {}, options), allGuards],
+  register: [(etcd, options) => etcd.registry("a").register("b", "1", options), allGuards],
+  "keyspace.put": [(etcd, options) => etcd.keyspace("a", json()).put({}, 1, options), writes],
+  "delete of a key": [(etcd, options) => etcd.delete("a", options), `${guards} ${filters}`],
+  "delete of a range": [
+    (etcd, options) => etcd.delete(range, options),
+    `${guards} ${filters} limit rangeEnd from to`,
+  ],
+  "keyspace.delete": [
+    (etcd, options) => etcd.keyspace("a", json()).delete({}, options),
+    `${guards} ${filters}`,
+  ],
+  "watch of a key": [(etcd, options) => etcd.watch("a", options), "prefix rangeEnd startRevision"],
+  "watch of a range": [(etcd, options) => etcd.watch(range, options), "rangeEnd startRevision"],
+  "keyspace.watch": [
+    (etcd, options) => etcd.keyspace("a", json()).watch({}, options),
+    "rangeEnd startRevision",
+  ],
+  history: [(etcd, options) => etcd.history("a", options), "prefix rangeEnd"],
+  get: [(etcd, options) => etcd.get("a", options), ""],
+  list: [(etcd, options) => etcd.list(range, options), ""],
+  count: [(etcd, options) => etcd.count(range, options), ""],
+  "op.list": [(_, options) => op.list(range, options), ""],
+  view: [(etcd, options) => etcd.view("a", options), ""],
+  instances: [(etcd, options) => etcd.registry("a").instances(options), ""],
+  observe: [(etcd, options) => etcd.election("a").observe(options).next(), ""],
+  leader: [(etcd, options) => etcd.election("a").leader(options), ""],
+  campaign: [(etcd, options) => etcd.election("a").campaign("1", options), ""],
+  lock: [(etcd, options) => etcd.lock("a", options), ""],
+  tryLock: [(etcd, options) => etcd.tryLock("a", options), ""],
+  acquire: [(etcd, options) => etcd.semaphore("a", 2).acquire(options), ""],
+  lease: [(etcd, options) => etcd.lease({ ttlSeconds: 1, ...(options as object) }), ""],
+  compact: [(etcd, options) => etcd.compact(1, options), ""],
+  members: [(etcd, options) => etcd.cluster.members(options), ""],
+  allow: [(etcd, options) => etcd.auth.allow("a", "read", "a", options), ""],
+  status: [(etcd, options) => etcd.maintenance.status(options), ""],
+  renew: [(etcd, options) => etcd.leases.renew(1n, options), ""],
+  connect: [
+    (_, options) => connect({ endpoints: "127.0.0.1:1", ...(options as object) }).close(),
+    "ca caFile cert certFile keyFile",
+  ],
+};
+
+/** Warnings come once in a process, so all tests share this list. */
+const warnings: string[] = [];
+process.removeAllListeners("warning").on("warning", ({ message }) => warnings.push(message));
+
+/** Returns the message of the call's TypeError. The client is closed, so nothing is sent. */
+async function mistakeOf(call: Call, options: object): Promise<string> {
+  const etcd = connect(endpoints);
+  etcd.close();
+  try {
+    await call(etcd, options as never);
+  } catch (error) {
+    if (error instanceof TypeError) return error.message;
+  }
+  return "";
+}
+
+test("a call refuses exactly the foreign options whose loss does harm", async () => {
+  assert.ok(
+    ["modifiedTo", "caFile", "vacancies", "startRevision"].every((one) => names.includes(one)),
+  );
+  for (const [call, [run, expected]] of Object.entries(calls)) {
+    const refused: string[] = [];
+    for (const name of names) {
+      if ((await mistakeOf(run, { [name]: true })).includes(`has no option ${name}:`))
+        refused.push(name);
+    }
+    assert.deepEqual(refused, expected.split(" ").filter(Boolean).toSorted(), call);
+  }
+});
+
+test("an ignored option that could matter causes one warning", async () => {
+  for (const [run] of Object.values(calls))
+    for (const name of names) await mistakeOf(run, { [name]: true });
+  await new Promise(setImmediate);
+  const ignored = warnings.map((text) =>
+    /^(\S+) ignores the option (\w+)/.exec(text)?.slice(1).join(" "),
+  );
+  const expected = [
+    "count modifiedTo",
+    "get prefix",
+    "delete prefix",
+    "view revision",
+    "observe timeoutMs",
+    "register lease",
+    "list maxModRevision",
+    "commit ttlSeconds",
+  ];
+  for (const one of expected) assert.equal(ignored.filter((other) => other === one).length, 1, one);
+  assert.deepEqual(
+    ignored.filter((one) => / (requestId|iface|username|serializable)$/.test(one ?? "")),
+    [],
+  );
+});
+
+test("options that ask for nothing else than the call does are taken without a word", async (t) => {
+  const { mock } = t.mock.method(process, "emitWarning", () => {});
+  const both = { from: "a", to: "b", timeoutMs: 1 };
+  const client = {
+    endpoints,
+    username: "a",
+    password: "b",
+    timeoutMs: 1,
+    keepalive: { timeMs: 1, timeoutMs: 1 },
+  };
+  const honest: [Call, object][] = [
+    [(etcd, options) => etcd.delete(both, options), both],
+    [calls["delete of a key"]![0], { limit: 10, keysOnly: true }],
+    [
+      calls["delete of a range"]![0],
+      { limit: 0, modifiedTo: undefined, prefix: true, dryRun: false },
+    ],
+    [calls["watch of a range"]![0], { prefix: true, startRevision: 0 }],
+    [calls["put"]![0], { ...client, limit: 1, ifValue: null, from: "ada", to: "bob" }],
+    [calls["connect"]![0], { ca: "text", tls: { ca: "text" }, key: "config/a" }],
+  ];
+  for (const [call, options] of honest) assert.equal(await mistakeOf(call, options), "");
+  assert.deepEqual(mock.calls, []);
+});
+
+test("guards that are false or zero, and protections inside tls, are refused too", async () => {
+  const harmful: [Call, object][] = [
+    [calls["put"]![0], { prevExist: false }],
+    [calls["put"]![0], { ifRevision: 0 }],
+    [calls["put"]![0], { if_value: "" }],
+    [calls["delete of a range"]![0], { max_mod_revision: 5 }],
+    [calls["connect"]![0], { ssl: true }],
+    [calls["connect"]![0], { tls: {}, caFile: "ca.pem" }],
+    [calls["connect"]![0], { tls: { rootCertificate: "text" } }],
+    [calls["connect"]![0], { tls: { crl: "text" } }],
+  ];
+  for (const [call, options] of harmful)
+    assert.match(await mistakeOf(call, options), /has no option/);
+});
