@@ -217,9 +217,13 @@ function logIn(
   request: AuthenticateRequest,
   done: (reply: Reply) => void,
 ): void {
-  server.authenticator.authenticate(request, (outcome) => {
+  const settle = (outcome: Settled | Error): void => {
     if (outcome instanceof Error && !(outcome instanceof EtcdError)) throw outcome;
     done(replyOf(server, outcome));
+  };
+  server.loop.readIndex((error) => {
+    if (error === undefined) server.authenticator.logIn(request, settle);
+    else settle(error);
   });
 }
 

@@ -2,12 +2,15 @@
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import { errors } from "../../core/errors/index.ts";
+import { after, type Cancel } from "../timer/index.ts";
 import type { PasswordAnswer, PasswordTask } from "./password-task.ts";
 
 type Done<Result> = (result: Result | Error) => void;
 
-/** Concurrent hashes. A flood of logins must leave CPU time for the member. */
-const threadsMax = 2;
+/** Concurrent hashes. Each thread takes about 10 MiB, and one core is left to the member. */
+const threadsMax = 32;
+/** A thread without work for this long ends. */
+const idleMsMax = 60_000;
 /** Passwords that may wait for a thread. More are refused, and the client may retry. */
 export const waitingPasswordsMax = 64;
 /** The valid bcrypt costs. etcd uses the default if another is configured. */
@@ -21,20 +24,22 @@ interface Waiting {
 interface Thread {
   readonly worker: Worker;
   current: Waiting | undefined;
+  cancelIdle: Cancel;
 }
 
 /** Threads start with the first password and do not keep the process alive. */
 export class BcryptPasswords {
+  /** The most threads that run. */
+  readonly threads: number;
   readonly #cost: number;
-  readonly #threadsMax: number;
-  readonly #threads: Thread[] = [];
+  readonly #pool: Thread[] = [];
   #waiting: Waiting[] = [];
   #nextId = 0;
 
   constructor(options: { readonly cost: number; readonly threadsMax?: number }) {
     this.#cost = options.cost;
     const spare = Math.max(1, availableParallelism() - 1);
-    this.#threadsMax = options.threadsMax ?? Math.min(threadsMax, spare);
+    this.threads = options.threadsMax ?? Math.min(threadsMax, spare);
   }
 
   hash(password: string, done: Done<Uint8Array>): void {
@@ -54,7 +59,7 @@ export class BcryptPasswords {
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const { done } of waiting) done(errors.stopped());
-    await Promise.all(this.#threads.map(({ worker }) => worker.terminate()));
+    await Promise.all(this.#pool.map(({ worker }) => worker.terminate()));
   }
 
   #run(task: PasswordTask, done: Waiting["done"]): void {
@@ -65,23 +70,31 @@ export class BcryptPasswords {
 
   #start(): void {
     while (this.#waiting.length > 0) {
-      const thread = this.#threads.find(({ current }) => current === undefined) ?? this.#open();
+      const thread = this.#pool.find(({ current }) => current === undefined) ?? this.#open();
       if (thread === undefined) return;
       const next = this.#waiting.shift()!;
+      thread.cancelIdle();
       thread.current = next;
       thread.worker.postMessage(next.task);
     }
   }
 
   #open(): Thread | undefined {
-    if (this.#threads.length >= this.#threadsMax) return undefined;
+    if (this.#pool.length >= this.threads) return undefined;
     const worker = new Worker(new URL("bcrypt-worker.ts", import.meta.url), {
       workerData: this.#cost,
     });
     worker.unref();
-    const thread: Thread = { worker, current: undefined };
-    this.#threads.push(thread);
-    worker.on("message", (answer: PasswordAnswer) => this.#settle(thread, answer));
+    const thread: Thread = { worker, current: undefined, cancelIdle: () => {} };
+    this.#pool.push(thread);
+    const end = (): void => {
+      this.#lose(thread, errors.stopped());
+      void worker.terminate();
+    };
+    worker.on("message", (answer: PasswordAnswer) => {
+      thread.cancelIdle = after(idleMsMax, end, { ref: false });
+      this.#settle(thread, answer);
+    });
     worker.on("error", (error) => this.#lose(thread, asError(error)));
     worker.on("exit", () => this.#lose(thread, errors.stopped()));
     return thread;
@@ -96,9 +109,10 @@ export class BcryptPasswords {
 
   /** Fails the task of a thread that died. The next task starts a new thread. */
   #lose(thread: Thread, error: Error): void {
-    const at = this.#threads.indexOf(thread);
+    const at = this.#pool.indexOf(thread);
     if (at < 0) return;
-    this.#threads.splice(at, 1);
+    this.#pool.splice(at, 1);
+    thread.cancelIdle();
     this.#settle(thread, error);
   }
 }

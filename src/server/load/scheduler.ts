@@ -28,8 +28,6 @@ const rateMs = 100;
 const aloneAfterMs = 10_000;
 const aloneFactor = 4;
 const abandonedBytesMax = 16 * 1024 * 1024;
-/** Half as many as bcrypt keeps busy, because each login also waits for the log. */
-const loginsMax = 4;
 /** Hashes delay compaction, so at most two run at a time: a gate admits a burst of twice its limit. */
 const hashesMax = 1;
 /** Parsing a request and writing its answer happen outside its steps, so they are estimated. */
@@ -59,7 +57,6 @@ export class Scheduler {
   readonly writes: Gate;
   /** In bytes. Queued writes whose clients have left, and which the memory budget no longer covers. */
   readonly abandonedWrites: Gate;
-  readonly logins: Gate;
   readonly hashes: Gate;
   /** In milliseconds. The sum spans rounds until it reaches the limit, so a light load sets no callback. */
   readonly #time: Gate;
@@ -82,7 +79,6 @@ export class Scheduler {
     this.writes = new Gate(writeBytesMax, host);
     this.#setLimits(aloneFactor);
     this.abandonedWrites = new Gate(abandonedBytesMax / 2, host);
-    this.logins = new Gate(loginsMax, host);
     this.hashes = new Gate(hashesMax, host);
     this.#host = {
       enqueue: time.enqueue,
@@ -94,7 +90,7 @@ export class Scheduler {
 
   /** Steps that are queued. */
   get waiting(): number {
-    return this.#time.waiting + this.writes.waiting + this.logins.waiting + this.hashes.waiting;
+    return this.#time.waiting + this.writes.waiting + this.hashes.waiting;
   }
 
   /** Whether this round still takes watch events. */
@@ -199,7 +195,6 @@ export class Scheduler {
     this.#eventsMs = 0;
     time.reset();
     time.drain(nowMs);
-    this.logins.drain(nowMs);
     this.hashes.drain(nowMs);
     if (this.writes.waiting > 0 && this.#deps.isNearBacklog()) this.#pollLater();
     else this.writes.drain(nowMs);

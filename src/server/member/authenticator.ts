@@ -40,25 +40,38 @@ export class Authenticator {
     this.#random = random;
   }
 
-  /** Checks the password after a linearizable read, then proposes the token for all members. */
-  authenticate(request: AuthenticateRequest, settle: Settle): void {
-    const { loop, clock } = this.#deps;
-    const untilMs = clock.nowMs() + loop.settings.requestTimeoutMs;
-    loop.readIndex((error) => {
-      if (error !== undefined) return settle(error);
-      this.#attempt(request, untilMs, settle);
-    });
+  /** How many passwords can be checked at the same time. */
+  get threads(): number {
+    return this.#deps.credentials.passwords.threads ?? 1;
   }
 
-  #attempt(request: AuthenticateRequest, untilMs: number, settle: Settle): void {
+  /**
+   * Checks the password, then proposes the token for all members. The caller has made a linearizable read.
+   * `checked` is called once, when the first check is over.
+   */
+  logIn(request: AuthenticateRequest, settle: Settle, checked: () => void = () => {}): void {
+    const { loop, clock } = this.#deps;
+    this.#attempt(request, clock.nowMs() + loop.settings.requestTimeoutMs, settle, checked);
+  }
+
+  #attempt(
+    request: AuthenticateRequest,
+    untilMs: number,
+    settle: Settle,
+    checked?: () => void,
+  ): void {
     const { auth, credentials, log } = this.#deps;
-    if (!auth.isEnabled) return settle(errors.authNotEnabled());
+    if (!auth.isEnabled) {
+      checked?.();
+      return settle(errors.authNotEnabled());
+    }
     const { name } = request;
     const { revision } = auth;
     const stored = auth.passwordOf(name);
     // An unknown or passwordless user must take as long as a known one.
     const hash = stored?.isGiven === true ? stored.hash : undefined;
     credentials.passwords.verify(request.password, hash, (matches) => {
+      checked?.();
       const refusal =
         matches === true ? undefined : this.#refusalOf(name, stored?.isGiven !== false, matches);
       if (refusal === undefined) return this.#propose(request, revision, untilMs, settle);

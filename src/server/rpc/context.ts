@@ -9,7 +9,7 @@ import {
 } from "../../core/proto/index.ts";
 import { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
-import { Scheduler } from "../load/index.ts";
+import { LoginQueue, Scheduler } from "../load/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 
 export interface ServerContext {
@@ -18,6 +18,7 @@ export interface ServerContext {
 
 export interface RpcContext extends ServerContext {
   readonly scheduler: Scheduler;
+  readonly logins: LoginQueue;
   readonly account: ByteAccount;
 }
 
@@ -27,6 +28,12 @@ export const contextOf = (
 ): RpcContext => ({
   member,
   account,
+  logins: new LoginQueue({
+    nowMs: () => member.clock.nowMs(),
+    // Each thread has its next password ready.
+    limit: 2 * member.authenticator.threads,
+    requestTimeoutMs: member.loop.settings.requestTimeoutMs,
+  }),
   scheduler: new Scheduler({
     clock: member.clock,
     isNearBacklog: () => member.isNearBacklog,

@@ -2,7 +2,7 @@
 // the member, and encodes the answer. It keeps no state of the cluster.
 import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
-import type { Scheduler } from "../load/index.ts";
+import type { LoginQueue, Scheduler } from "../load/index.ts";
 import type { Digest, EtcdMember } from "../member/index.ts";
 import type { Timeline } from "../revision-times/index.ts";
 import { authMethods } from "./auth/auth.ts";
@@ -34,6 +34,7 @@ export interface Services {
   readonly health: HealthService;
   readonly openCalls: OpenCalls;
   readonly scheduler: Scheduler;
+  readonly logins: LoginQueue;
   /**
    * Ends the streams whose callers require a leader: watches, keepalives and observers of elections. To
    * be called when three polls in a row, an election timeout apart, saw none (monitorLeader in
@@ -107,6 +108,7 @@ export function services(member: EtcdMember, options: ServiceOptions): Services 
     health,
     openCalls,
     scheduler: context.scheduler,
+    logins: context.logins,
     endStreamsRequiringLeader: () => leaderStreams.endAll(),
   };
 }

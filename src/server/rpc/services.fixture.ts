@@ -40,10 +40,10 @@ export function testServices(
       if (!call.ended) Object.assign(call, { ended: true }).onCancel?.("reset");
     // A lock's clean-up begins when its last write has timed out.
     clock.advance(2 * server.loop.settings.requestTimeoutMs + 1000);
-    const { writes, abandonedWrites, logins, hashes, waiting } = all.scheduler;
+    const { writes, abandonedWrites, hashes, waiting } = all.scheduler;
     const held = Object.entries({
       writes: writes.used + abandonedWrites.used,
-      logins: logins.used,
+      logins: all.logins.used + all.logins.waiting,
       hashes: hashes.used,
       waiting: waiting + account.waitingCalls,
       bytes: account.bytes,

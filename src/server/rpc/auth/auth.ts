@@ -26,6 +26,7 @@ import type { Job } from "../../load/index.ts";
 import type { Settled } from "../../member/index.ts";
 import { cancelledWith } from "../cancellation.ts";
 import { fail, type RpcContext, unary } from "../context.ts";
+import { awaited } from "../waits.ts";
 import { identify } from "./identity.ts";
 import { replying } from "../large-answer.ts";
 
@@ -103,12 +104,13 @@ export function authMethods(context: RpcContext): [string, MethodHandler][] {
 }
 
 function* loggingIn(context: RpcContext, call: ServerCall, request: AuthenticateRequest): Job {
-  const permit = yield* context.scheduler.logins.acquire(call, 1);
+  const { loop, authenticator } = context.member;
+  // The read comes before the queue, so that without a quorum all logins fail together.
+  const error = yield* awaited<Error | undefined>((done) => loop.readIndex(done));
+  if (error !== undefined) throw error;
+  const permit = yield* context.logins.acquire(call);
   // bcrypt goes on even if the client leaves.
-  context.member.authenticator.authenticate(request, (outcome) => {
-    permit.release();
-    settling(context, call)(outcome);
-  });
+  authenticator.logIn(request, settling(context, call), () => permit.release());
 }
 
 /** Like `replying`, but also handles errors from before the proposal. */

@@ -1,0 +1,115 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ManualClock } from "../../../test/manual-clock.ts";
+import { errors } from "../../core/errors/index.ts";
+import type { ServerCall } from "../../io/grpc/index.ts";
+import { anonymousUsage } from "./gate.ts";
+import { LoginQueue } from "./login-queue.ts";
+import { type Job, Task } from "./task.ts";
+
+const checkMs = 70;
+
+/** One thread that checks passwords, behind the queue. */
+class Member {
+  readonly clock = new ManualClock();
+  readonly queue = new LoginQueue({
+    nowMs: () => this.clock.nowMs(),
+    limit: 2,
+    requestTimeoutMs: 7000,
+  });
+  checks = 0;
+  #idleAtMs = 0;
+
+  /** `done` gets nothing if the login succeeded, and else the reason. */
+  logIn(
+    done: (failure?: unknown) => void,
+    { patienceMs = Infinity, usage = anonymousUsage() } = {},
+  ): void {
+    const call = { usage, ended: false };
+    const end = (failure?: unknown): void => {
+      if (call.ended) return;
+      call.ended = true;
+      task.close();
+      done(failure);
+    };
+    const host = {
+      enqueue: () => assert.fail("a login takes one step"),
+      beginStep: () => 0,
+      endStep: () => {},
+      fail: (_call: unknown, error: unknown) => end(error),
+    };
+    const task = new Task(host, call as ServerCall, this.#check(call, end));
+    task.run();
+    if (patienceMs < Infinity) this.clock.after(patienceMs, () => end("gave up"));
+  }
+
+  *#check(call: Pick<ServerCall, "usage">, done: () => void): Job {
+    const permit = yield* this.queue.acquire(call);
+    this.checks++;
+    this.#idleAtMs = Math.max(this.#idleAtMs, this.clock.nowMs()) + checkMs;
+    this.clock.after(this.#idleAtMs - this.clock.nowMs(), () => {
+      permit.release();
+      done();
+    });
+  }
+}
+
+test("400 clients that give up after five seconds and try again get in at the rate of the checks", () => {
+  const member = new Member();
+  let admitted = 0;
+  for (let client = 0; client < 400; client++) {
+    const attempt = (): void =>
+      member.logIn(
+        (failure) => {
+          if (failure === undefined) admitted++;
+          else member.clock.after((client * 37) % 1000, attempt);
+        },
+        { patienceMs: 5000 },
+      );
+    member.clock.after(client * 12.5, attempt);
+  }
+  member.clock.advance(1.25 * 400 * checkMs);
+  assert.equal(admitted, 400);
+  assert.deepEqual([member.queue.used, member.queue.waiting], [0, 0]);
+});
+
+test("400 patient clients get in, in their order, long after the request timeout", () => {
+  const member = new Member();
+  const admitted: unknown[] = [];
+  for (let client = 0; client < 400; client++) {
+    member.logIn((failure) => admitted.push(failure ?? client));
+  }
+  member.clock.advance(400 * checkMs);
+  assert.deepEqual(admitted, [...Array(400).keys()]);
+});
+
+test("a connection with a thousand logins delays another by a few checks", () => {
+  const member = new Member();
+  const usage = anonymousUsage();
+  for (let at = 0; at < 1000; at++) member.logIn(() => {}, { usage });
+  const outcomes: unknown[] = [];
+  member.logIn((failure) => outcomes.push(failure));
+  member.clock.advance(4 * checkMs);
+  assert.deepEqual(outcomes, [undefined]);
+});
+
+test("a patient client that a lasting crowd overtakes times out", () => {
+  const member = new Member();
+  for (let at = 0; at < 500; at++) {
+    member.clock.after(at * 20, () => member.logIn(() => {}, { patienceMs: 500 }));
+  }
+  member.clock.advance(2001);
+  const outcomes: unknown[] = [];
+  member.logIn((failure) => outcomes.push(failure));
+  member.clock.advance(7200);
+  assert.deepEqual(outcomes, [errors.timeout()]);
+});
+
+test("leaving early saves no check that has begun, and frees no place", () => {
+  const member = new Member();
+  for (let at = 0; at < 1000; at++) {
+    member.clock.after(at, () => member.logIn(() => {}, { patienceMs: 1 }));
+  }
+  member.clock.advance(1000);
+  assert.ok(member.checks <= 2 + 1000 / checkMs, `${member.checks} checks`);
+});

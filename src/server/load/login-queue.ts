@@ -1,0 +1,99 @@
+// The order in which logins get their password checked. A check takes about 0.1 s of a core.
+import { errors } from "../../core/errors/index.ts";
+import { Permit, type Step } from "./gate.ts";
+import type { Job } from "./task.ts";
+
+/** How long one client's giving up, or one connection's turn, affects the order. */
+const recentMs = 1000;
+
+export interface LoginQueueDeps {
+  readonly nowMs: () => number;
+  /** The checks that may be under way. */
+  readonly limit: number;
+  readonly requestTimeoutMs: number;
+}
+
+interface Login {
+  readonly connection: object;
+  readonly sinceMs: number;
+  readonly task: Pick<Step, "run">;
+  outcome: "admitted" | "timed out" | undefined;
+}
+
+/**
+ * The oldest login goes first. But while clients give up waiting, the oldest is about to give up too, and its check
+ * would be wasted. The newest then goes first (adaptive LIFO). A connection that has just had a turn yields to others.
+ */
+export class LoginQueue {
+  readonly #deps: LoginQueueDeps;
+  /** In order of arrival. */
+  readonly #waiting = new Set<Login>();
+  readonly #admittedMs = new WeakMap<object, number>();
+  #abandonedMs = -Infinity;
+  #used = 0;
+  #isAdmitting = false;
+
+  constructor(deps: LoginQueueDeps) {
+    this.#deps = deps;
+  }
+
+  get used(): number {
+    return this.#used;
+  }
+  get waiting(): number {
+    return this.#waiting.size;
+  }
+
+  /** @throws timeout, once a login that came a request timeout later has overtaken this one */
+  *acquire({ usage }: Step["call"]): Job<Permit> {
+    if (this.#used >= this.#deps.limit) yield* this.#wait(usage?.client ?? this);
+    this.#used++;
+    return new Permit(1, this.#giveBack);
+  }
+
+  *#wait(connection: object): Job {
+    const sinceMs = this.#deps.nowMs();
+    let login: Login | undefined;
+    try {
+      yield (task) => {
+        login = { connection, sinceMs, task, outcome: undefined };
+        this.#waiting.add(login);
+      };
+    } finally {
+      // The job is closed when its client leaves.
+      if (login !== undefined && this.#waiting.delete(login))
+        this.#abandonedMs = this.#deps.nowMs();
+    }
+    if (login?.outcome === "timed out") throw errors.timeout();
+  }
+
+  readonly #giveBack = (): void => {
+    this.#used--;
+    // A check may end before it returns.
+    if (this.#isAdmitting) return;
+    this.#isAdmitting = true;
+    while (this.#waiting.size > 0 && this.#used < this.#deps.limit) this.#admitNext();
+    this.#isAdmitting = false;
+  };
+
+  #admitNext(): void {
+    const nowMs = this.#deps.nowMs();
+    const order = [...this.#waiting];
+    if (nowMs - this.#abandonedMs < recentMs) order.reverse();
+    const hadTurn = ({ connection }: Login): boolean =>
+      nowMs - (this.#admittedMs.get(connection) ?? -Infinity) < recentMs;
+    const next = order.find((login) => !hadTurn(login)) ?? order[0]!;
+    this.#admittedMs.set(next.connection, nowMs);
+    this.#finish(next, "admitted");
+    for (const login of this.#waiting) {
+      if (next.sinceMs - login.sinceMs < this.#deps.requestTimeoutMs) break;
+      this.#finish(login, "timed out");
+    }
+  }
+
+  #finish(login: Login, outcome: Login["outcome"]): void {
+    this.#waiting.delete(login);
+    login.outcome = outcome;
+    login.task.run();
+  }
+}
