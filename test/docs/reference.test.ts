@@ -58,6 +58,8 @@ test("each variable that the source names is on a page", () => {
     // These are the codes of warnings.
     "QUORATE_REGISTRATION_FAILED",
     "QUORATE_INCOMPLETE_LOGIN",
+    "QUORATE_IGNORED_OPTION",
+    "QUORATE_IGNORED_FLAG",
   ];
   const names = namedInSource("*", /\b(?:AWS|ETCD|GOFAIL|QUORATE|SSL_CERT|XDG)_[A-Z_0-9]+\b/g);
   assert.ok(names.includes("AWS_REGION"));
