@@ -9,6 +9,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   client: ["client.ts", "clients for Node"],
   cluster: ["cluster/main.ts", "three members: puts, a slow member, a snapshot, failover"],
   "control-plane": ["kubernetes/control-plane.ts", "one member under Kubernetes' own programs"],
+  cost: ["cost/main.ts", "processor time and memory at a fixed rate, both sides at the same time"],
   distance: ["distance/main.ts", "far clients and far members, through a relay with delay"],
   everyday: ["everyday/main.ts", "three members with mutual TLS, from idle to saturation"],
   floods: ["floods/main.ts", "a quiet client beside floods of calls"],

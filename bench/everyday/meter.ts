@@ -1,6 +1,7 @@
 // Reads what processes use while a load runs, so that any part of the run can be evaluated afterwards.
 import { readdirSync, readFileSync } from "node:fs";
 import { usageOf } from "../../test/e2e/server-process.ts";
+import { median } from "../report.ts";
 
 /** Totals of all processes, or their increase in a second. */
 export interface Used {
@@ -10,7 +11,14 @@ export interface Used {
   readonly wakeUps: number;
 }
 
-interface Reading extends Used {
+/** Of the largest process. */
+export interface Memory {
+  readonly residentBytes: number;
+  /** The resident memory that no file backs. */
+  readonly anonymousBytes: number;
+}
+
+interface Reading extends Used, Memory {
   readonly atMs: number;
 }
 
@@ -41,6 +49,15 @@ export class Meter implements Disposable {
     return { cpuMs: rate("cpuMs"), writtenBytes: rate("writtenBytes"), wakeUps: rate("wakeUps") };
   }
 
+  /** The medians between two times. */
+  memory(fromMs: number, toMs: number): Memory {
+    const readings = this.#readings.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
+    return {
+      residentBytes: median(readings.map((one) => one.residentBytes)),
+      anonymousBytes: median(readings.map((one) => one.anonymousBytes)),
+    };
+  }
+
   [Symbol.dispose](): void {
     clearInterval(this.#timer);
   }
@@ -58,6 +75,8 @@ export class Meter implements Disposable {
         atMs: performance.now(),
         cpuMs: sum(usages.map((one) => one.cpuMilliseconds)),
         writtenBytes: sum(usages.map((one) => one.writtenBytes)),
+        residentBytes: Math.max(...usages.map((one) => one.residentBytes)),
+        anonymousBytes: Math.max(...usages.map((one) => one.anonymousBytes)),
         wakeUps: sum([...this.#wakeUps.values()]),
       });
     } catch (error) {

@@ -5,8 +5,8 @@ import { type Figures, formatFigure } from "../side-by-side.ts";
 /** The runs of each server, by its name. Go's etcd comes first, and Quorate second. */
 export type Runs = ReadonlyMap<string, readonly Figures[]>;
 
-const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
-const figureText = (value: number): string => (value === 0 ? "0" : formatFigure(value));
+export const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
+export const figureText = (value: number): string => (value === 0 ? "0" : formatFigure(value));
 
 /** The median, with the least and the largest value if they differ. */
 function withSpread(values: readonly number[]): string {

@@ -48,13 +48,15 @@ const tlsFlags = (prefix: "" | "peer-", own: Issued, ca: Issued): string[] => [
 interface Shape {
   readonly count: number;
   readonly hasPeerTls: boolean;
+  /** Another executable than that of the kind. */
+  readonly program?: string;
   /** A prefix for each member's command. */
   readonly wrapper?: readonly string[];
 }
 
 export async function startMembers(
   kind: Kind,
-  { count, hasPeerTls, wrapper = [] }: Shape,
+  { count, hasPeerTls, ...how }: Shape,
 ): Promise<Members> {
   await using owned = new AsyncDisposableStack();
   const folder = owned.use(new CertificateFolder());
@@ -73,7 +75,7 @@ export async function startMembers(
     Array.from({ length: count }, () => kind),
     {
       parents: Array.from({ length: count }, workFolder),
-      process: { wrapper },
+      process: how,
       flags: [
         `--quota-backend-bytes=${quotaBytes}`,
         ...tlsFlags("", server, ca),

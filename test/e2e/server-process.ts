@@ -54,6 +54,7 @@ export interface Usage {
   cpuMilliseconds: number;
   residentPeakBytes: number;
   residentBytes: number;
+  anonymousBytes: number;
   writtenBytes: number;
 }
 
@@ -284,6 +285,7 @@ export function usageOf(pid: number): Usage {
     cpuMilliseconds: ticks * millisecondsPerTick,
     residentPeakBytes: figure(status, /VmHWM:\s+(\d+) kB/) * 1024,
     residentBytes: figure(status, /VmRSS:\s+(\d+) kB/) * 1024,
+    anonymousBytes: figure(status, /RssAnon:\s+(\d+) kB/) * 1024,
     writtenBytes: figure(io, /^write_bytes: (\d+)/m),
   };
 }
