@@ -131,9 +131,9 @@ export abstract class Attempts implements Movable {
     return this.#isOver;
   }
 
-  /** True until the first answer. */
+  /** True until the first answer begins to arrive. */
   get isWaiting(): boolean {
-    return !this.isCommitted;
+    return !this.isCommitted && this.arrivingMs <= 0;
   }
 
   /** Gives up the attempt under way if it carries this token. */
@@ -153,6 +153,11 @@ export abstract class Attempts implements Movable {
   abandon(error: CallError | undefined): void {
     if (this.call !== undefined) this.#noteUnknownOutcome();
     this.#finish(error);
+  }
+
+  /** Above 0 while an answer arrives: when it would count as stopped. Such a call is not moved. */
+  protected get arrivingMs(): number {
+    return Math.ceil((this.health?.quietMsMax ?? 0) - (this.call?.quietMs ?? Infinity));
   }
 
   /** Gives up the attempt under way, as if its member had failed it. */

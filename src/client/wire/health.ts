@@ -7,6 +7,7 @@
 // A probe is a linearizable MemberList, which only a member with a quorum answers. A ping is a
 // serializable one, which any running member answers, so a lost ping means a dead connection or process.
 // stallMs is at least twice the round trip of the last ping, so a slow member does not count as down.
+// A ping that waits behind other bytes is not lost, so a member stays suspect while its bytes arrive.
 import { Code } from "../../core/errors/index.ts";
 import type { CallStatus, ClientCall } from "../../io/grpc-client/index.ts";
 import { type Cancel, type Connection, type Host, unref } from "./host.ts";
@@ -23,6 +24,9 @@ const probeIntervalMs = 200;
 const probeTimeoutMs = 10_000;
 /** While calls are made over a slow connection, its round trip is measured again this often. */
 const sampleMs = 1000;
+
+/** The slowest link that is waited for while it has shown no progress of an upload: 1 Mbit/s. */
+const uploadBytesPerMsMin = 125;
 
 export interface HealthDeps {
   readonly host: Host;
@@ -53,6 +57,10 @@ export class Health {
   /** How long the most urgent call waits before its member is probed, if the connection is fast. */
   #wantedStallMs = stallMsDefault;
   #openCalls = 0;
+  /** The size of the open calls' requests. */
+  #requestBytes = 0;
+  #pingedMs = 0;
+  #wasLate = false;
   /** When the member must have answered. Infinity while nothing waits. */
   #dueMs = Infinity;
   /** One timer serves all calls. It may fire before `#dueMs`, and is then set again. */
@@ -75,6 +83,24 @@ export class Health {
     return Math.max(this.#wantedStallMs, 2 * this.#roundTripMs);
   }
 
+  /** After this time without bytes, a connection or an answer has stopped. */
+  get quietMsMax(): number {
+    return 2 * this.#stallMs;
+  }
+
+  /** How much longer the open ping may wait behind other bytes. 0 or less if it does not. */
+  get #busyMs(): number {
+    const { quietMs = Infinity } = this.connection;
+    if (this.#cancelPing === undefined) return 0;
+    // A server acknowledges an upload only in steps. One that has done so since the ping is not frozen.
+    const wasHeard = this.#deps.host.nowMs() - quietMs > this.#pingedMs;
+    return (
+      this.quietMsMax +
+      (wasHeard ? Math.floor(this.#requestBytes / uploadBytesPerMsMin) : 0) -
+      quietMs
+    );
+  }
+
   get isProven(): boolean {
     return this.state === "ready" && this.#deps.host.nowMs() - this.#servedMs < provenMs;
   }
@@ -84,7 +110,7 @@ export class Health {
   }
 
   get isSilent(): boolean {
-    return this.state === "down" && this.#cancelPing !== undefined;
+    return this.state === "down" && this.#cancelPing !== undefined && this.#busyMs <= 0;
   }
 
   /** Notes that a request was sent, and that its answer should come soon. */
@@ -99,13 +125,15 @@ export class Health {
     this.#setDue(dueMs);
   }
 
-  callBegan(timeoutMs: number | undefined): void {
+  callBegan(requestBytes: number, timeoutMs: number | undefined): void {
     this.#openCalls++;
+    this.#requestBytes += requestBytes;
     this.expectAnswer(timeoutMs);
   }
 
-  callEnded(): void {
+  callEnded(requestBytes: number): void {
     this.#openCalls--;
+    this.#requestBytes -= requestBytes;
   }
 
   /** Notes an answer that a member without a quorum could give, too. */
@@ -185,6 +213,10 @@ export class Health {
       this.#ping();
       return this.#deps.onChange();
     }
+    // After a blocked event loop, timers run before the sockets are read.
+    this.#wasLate = !this.#wasLate && nowMs - this.#dueMs > this.#stallMs / 2;
+    const busyMs = this.#wasLate ? stallMsMin : this.#busyMs;
+    if (busyMs > 0) return this.#setDue(nowMs + Math.min(busyMs, this.#stallMs));
     this.#dueMs = Infinity;
     this.failed(this.error ?? "the member does not answer");
     if (this.isSilent) this.#deps.onSilent();
@@ -193,12 +225,15 @@ export class Health {
   #ping(): void {
     if (this.#cancelPing !== undefined || this.#isClosed) return;
     const sentMs = this.#deps.host.nowMs();
+    this.#pingedMs = sentMs;
     this.#cancelPing = this.#ask({ linearizable: false }, (status) => {
       this.#cancelPing = undefined;
       if (isInterrupted(status)) return;
       const stallMs = this.#stallMs;
       this.#roundTripMs = this.#deps.host.nowMs() - sentMs;
       this.#sampledMs = sentMs;
+      // The probe's answer has waited behind the same bytes.
+      if (this.state === "suspect") this.#setDue(Math.max(this.#dueMs, sentMs + this.#stallMs));
       // The member may only have paused. A second ping tells that from a slow connection.
       if (this.#roundTripMs > stallMs) this.#ping();
     });
@@ -221,11 +256,12 @@ export class Health {
       done(withKnownCode(status));
     };
     const expire = (): void => {
+      if (this.#busyMs > 0) return void (cancelTimer = host.after(probeTimeoutMs, expire, unref));
       cancel();
       done({ code: Code.DeadlineExceeded, message: "the member does not answer" });
       if (request.linearizable) this.#ping();
     };
-    const cancelTimer = host.after(probeTimeoutMs, expire, unref);
+    let cancelTimer = host.after(probeTimeoutMs, expire, unref);
     const call: ClientCall = this.connection.open({ path, metadata }, { onMessage() {}, onEnd });
     call.sendLast(encode(make(request)));
     return cancel;

@@ -40,6 +40,8 @@ export interface Connection {
   /** False when no further call can begin here. */
   readonly isUsable: boolean;
   readonly openCalls: number;
+  /** The time since bytes last arrived. Without it, only whole answers show that a member is alive. */
+  readonly quietMs?: number;
   /** Called once, when `isUsable` becomes false. */
   onLeave: () => void;
   /** Starts a call. No event fires before this returns. */

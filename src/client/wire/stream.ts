@@ -53,6 +53,7 @@ export class StreamAttempts<Request, Response>
   #taken = 0;
   #waitingBytes = 0;
   #isPaused = false;
+  #answers = 0;
   #reader: Reader<Uint8Array | undefined> | undefined;
   #error: CallError | undefined;
   #cancelMove: Cancel | undefined;
@@ -99,9 +100,13 @@ export class StreamAttempts<Request, Response>
 
   override move(): void {
     const { health } = this;
+    const answers = this.#answers;
     this.#cancelMove ??= this.deps.host.after(moveDelayMs, () => {
       this.#cancelMove = undefined;
-      if (health?.state === "down" || health?.connection.isUsable === false) this.interrupt();
+      if (health?.state !== "down" && health?.connection.isUsable !== false) return;
+      // Whole answers that keep coming must not hold a stream at a member without a quorum.
+      if (this.arrivingMs > 0 && this.#answers === answers) this.move();
+      else this.interrupt();
     });
   }
 
@@ -168,6 +173,7 @@ export class StreamAttempts<Request, Response>
 
   #received(bytes: Uint8Array): void {
     this.isCommitted = true;
+    this.#answers++;
     this.#requests = undefined;
     this.health?.answered();
     const reader = this.#reader;

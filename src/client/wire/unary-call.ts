@@ -4,6 +4,7 @@ import type { CallEvents, ClientCall } from "../../io/grpc-client/index.ts";
 import { Attempts, type CallDeps, type CallKind, type WireCallOptions } from "./attempts.ts";
 import { CallError } from "./call-error.ts";
 import type { Health } from "./health.ts";
+import type { Cancel } from "./host.ts";
 
 /**
  * A call moves to another member only this often. If all members are slow, it must stay to get an
@@ -17,6 +18,7 @@ export class UnaryCall extends Attempts {
   readonly #done: (outcome: Uint8Array | CallError) => void;
   #answer: Uint8Array | undefined;
   #moves = 0;
+  #cancelMove: Cancel | undefined;
 
   constructor(
     deps: CallDeps,
@@ -32,6 +34,12 @@ export class UnaryCall extends Attempts {
   }
 
   override move(): void {
+    const waitMs = this.arrivingMs;
+    this.#cancelMove?.();
+    if (waitMs > 0) {
+      this.#cancelMove = this.deps.host.after(waitMs, () => this.move());
+      return;
+    }
     this.#moves++;
     this.interrupt();
   }
@@ -44,15 +52,16 @@ export class UnaryCall extends Attempts {
   protected override attemptBegan(call: ClientCall, health: Health): void {
     this.#answer = undefined;
     if (this.kind.failover) {
-      health.callBegan(this.options.timeoutMs);
+      health.callBegan(this.#request.length, this.options.timeoutMs);
       if (this.kind.isRepeatable && this.#moves < movesMax) health.movable.add(this);
     }
     call.sendLast(this.#request);
   }
 
   protected override attemptEnded(health: Health): void {
+    this.#cancelMove?.();
     if (!this.kind.failover) return;
-    health.callEnded();
+    health.callEnded(this.#request.length);
     health.movable.delete(this);
   }
 

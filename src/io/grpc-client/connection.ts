@@ -38,6 +38,7 @@ export class GrpcConnection {
   #keepalive: Keepalive | undefined;
   #isTls = false;
   #received = 0;
+  #receivedMs = -Infinity;
   #isQueued = false;
   readonly #onWritten = (): void => this.#written();
   readonly #onFlush = (): void => this.#flush();
@@ -75,6 +76,7 @@ export class GrpcConnection {
     const untilMs = nowMs() + timeoutMs;
     const onBytes = (bytes: Uint8Array, length: number): void => {
       connection.#received++;
+      connection.#receivedMs = nowMs();
       if (!connection.#http2.receive(bytes, length)) connection.#socket?.destroy();
     };
     const socket = await dial(endpoint, { tls, timeoutMs, signal, firstAddress }, onBytes);
@@ -90,6 +92,11 @@ export class GrpcConnection {
 
   get openCalls(): number {
     return this.#http2.streams;
+  }
+
+  /** The time since bytes last arrived. */
+  get quietMs(): number {
+    return nowMs() - this.#receivedMs;
   }
 
   /** Starts a call. No event fires before this returns. */

@@ -58,6 +58,8 @@ export interface CallEvents {
 }
 
 export interface ClientCall {
+  /** The time since bytes of an answer last arrived, where that is known. */
+  readonly quietMs?: number;
   /** Copies and sends a message. Returns false if the caller should wait for `onDrain`. */
   send(message: Uint8Array): boolean;
   /** Sends the last or only request. */
@@ -91,6 +93,7 @@ export class StreamCall
   #hasHead = false;
   #status: CallStatus | undefined;
   #hasEnded = false;
+  #receivedMs = -Infinity;
 
   constructor(connection: ClientConnection, receiveBytesMax: number, events: CallEvents) {
     super();
@@ -102,6 +105,10 @@ export class StreamCall
 
   get isDone(): boolean {
     return this.#hasEnded;
+  }
+
+  get quietMs(): number {
+    return nowMs() - this.#receivedMs;
   }
 
   get wantsMessages(): boolean {
@@ -162,6 +169,7 @@ export class StreamCall
   }
 
   override onBody(bytes: Uint8Array, start: number, end: number): void {
+    this.#receivedMs = nowMs();
     this.#reader.push(bytes, start, end);
   }
 
