@@ -211,6 +211,7 @@ export class Kv {
     const request = makeDeleteRangeRequest({ ...this.scope.range(target), prevKv });
     const response = await this.session.send(methods.deleteRange, request, options);
     const { header, deleted, prevKvs } = response;
+    this.session.ttlLeases.remove(request);
     const previous = prevKvs.map((encoded) => new Pair(encoded, this.scope));
     return { deleted, revision: header?.revision ?? 0, previous };
   }
@@ -314,7 +315,8 @@ export class Kv {
     try {
       const leased = { ...rest, lease: ID, timeoutMs: endsMs - session.host.nowMs() };
       const outcome: Written | NotWritten = await this.put(key, value, leased);
-      if (!outcome.written) revoke();
+      if (outcome.written) session.ttlLeases.add(this.scope.key(key), ID, ttlSeconds!);
+      else revoke();
       return outcome;
     } catch (error) {
       if (!isOutcomeUnknown(error)) revoke();
@@ -331,6 +333,7 @@ export class Kv {
       options,
     );
     const [pair, deleted = 0] = results;
+    if (succeeded) this.session.ttlLeases.remove(this.scope.range(key));
     const previous = succeeded && options.previous === true && pair !== undefined ? [pair] : [];
     return { succeeded, deleted, revision, previous, current: succeeded ? undefined : pair };
   }

@@ -1,6 +1,7 @@
 // What all parts of a client share: the wire, the watch and lease streams, and the default timeout.
 import { traceCall } from "./diagnostics.ts";
 import { LeaseKeeper } from "./lease/keeper.ts";
+import { TtlLeases } from "./lease/ttl-leases.ts";
 import { type CallOptions, callRules, checkOptions } from "./options.ts";
 import type { Retries, RetryOptions } from "./retries.ts";
 import { WatchHub } from "./watch/hub.ts";
@@ -18,6 +19,7 @@ export class Session {
   readonly host: Host;
   readonly watches: WatchHub;
   readonly leases: LeaseKeeper;
+  readonly ttlLeases: TtlLeases;
   /** The timeout of calls that set none. */
   readonly timeoutMs: number;
 
@@ -26,6 +28,7 @@ export class Session {
     this.host = wire.host;
     this.watches = new WatchHub(wire);
     this.leases = new LeaseKeeper(wire);
+    this.ttlLeases = new TtlLeases(wire);
     this.timeoutMs = timeoutMs;
   }
 

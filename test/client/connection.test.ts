@@ -2,13 +2,16 @@
 import assert from "node:assert/strict";
 import { subscribe, tracingChannel, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
+import { connect as connectSocket, createServer } from "node:net";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
 import { test } from "node:test";
 import { type CallTrace, connect, type EtcdError } from "../../src/client/index.ts";
 import { nodeHost } from "../../src/client/wire/wire.ts";
 import { methods, Wire } from "../../src/client/wire/index.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
 import { run } from "../e2e/command.ts";
+import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { ManualClock } from "../manual-clock.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { projectRoot } from "../project-root.ts";
@@ -225,4 +228,24 @@ test("a lease that cannot be renewed is lost with the cause, and a check reads t
   const lock = await etcd.lock("job", { ttlSeconds: 3600 });
   clock.pause(3_600_000);
   assert.deepEqual([lock.isHeld, lock.lease.isAlive], [false, false]);
+});
+
+test("a client whose members advertise an address that it cannot reach keeps working", async () => {
+  const advertised = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  const flags = [`--advertise-client-urls=${advertised}`];
+  await using server = await ServerProcess.start({ kind: "etcd", flags });
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+  assert.deepEqual(await etcd.cluster.sync(), [advertised]);
+  await etcd.put("a", "1");
+  assert.deepEqual(await etcd.cluster.sync(), [advertised, server.endpoint]);
+  await using mapping = createServer((near) => {
+    const far = connectSocket(Number(server.endpoint.split(":")[1]), "127.0.0.1");
+    pipeline(near, far, near, () => {});
+  }).listen(Number(new URL(advertised).port), "127.0.0.1");
+  await once(mapping, "listening");
+  await untilTrue(
+    "the given endpoint is dropped",
+    async () => (await etcd.cluster.sync()).length === 1,
+  );
+  etcd.close();
 });

@@ -4,7 +4,7 @@ import { mock } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { Code, isLeaseNotFound, type Lock } from "../../src/client/index.ts";
 import { etcdctl } from "../e2e/command.ts";
-import { until } from "../until.ts";
+import { until, untilTrue } from "../until.ts";
 import { aborted, FaultyProxy, testsOnEachServer } from "./servers.ts";
 
 /** Short enough to wait for, and long enough to outlast a stall of a busy machine. */
@@ -203,4 +203,22 @@ onEach("an update reaches a service that is registering again", async (fixture) 
   await one.update("draining");
   assert.equal((await etcd.get(one.key))?.text, "draining");
   assert.equal(one.error, undefined);
+});
+
+onEach("puts with a TTL leave no empty leases behind, and end no other key", async (fixture) => {
+  const etcd = fixture.connect();
+  const leases: bigint[] = [];
+  for (const key of ["ttl/shared", "ttl/a", "ttl/a", "ttl/a", "ttl/b", "ttl/c"]) {
+    await etcd.put(key, "1", { ttlSeconds: 86_400 });
+    leases.push((await etcd.get(key))!.lease);
+  }
+  await etcd.put("borrower", "1", { lease: leases[0] });
+  await etcd.put("ttl/shared", "2", { ttlSeconds: 86_400 });
+  await etcd.delete("ttl/b");
+  await etcd.delete({ prefix: "ttl/c" });
+  const left = async (): Promise<bigint[]> =>
+    (await etcd.leases.ids()).filter((id) => leases.includes(id));
+  await untilTrue("the empty leases are revoked", async () => (await left()).length <= 2);
+  assert.deepEqual(new Set(await left()), new Set([leases[0], leases[3]]));
+  assert.deepEqual([await etcd.count("borrower"), await etcd.count({ prefix: "ttl/" })], [1, 2]);
 });

@@ -53,11 +53,14 @@ export class Cluster {
     return (await this.#session.call(methods.status, {}, options)).header?.clusterId ?? 0n;
   }
 
-  /** Replaces the client's endpoints with the client URLs of the voting members, and returns them. */
+  /**
+   * Replaces the client's endpoints with the client URLs of the voting members, and returns them. While none of
+   * those can be reached, the client also uses the endpoints that it was given.
+   */
   async sync(options?: CallOptions): Promise<readonly string[]> {
     const voters = (await this.members(options)).filter((one) => one.name !== "" && !one.isLearner);
     const endpoints = voters.flatMap(({ clientUrls }) => clientUrls);
-    if (endpoints.length > 0) this.#session.wire.setEndpoints(endpoints);
+    if (endpoints.length > 0) this.#session.wire.learnEndpoints(endpoints);
     return this.#session.wire.endpoints;
   }
 

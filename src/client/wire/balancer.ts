@@ -54,6 +54,11 @@ export class Balancer {
     return this.#subchannels.every(({ isUntrusted }) => isUntrusted);
   }
 
+  /** True if the last dial of every endpoint has failed. */
+  get isUnreachable(): boolean {
+    return !this.#isClosed && this.#subchannels.every(({ dialError }) => dialError !== undefined);
+  }
+
   /** True if no call is running or waiting. */
   get isIdle(): boolean {
     const isBusy = this.#subchannels.some(({ health }) => (health?.connection.openCalls ?? 0) > 0);

@@ -59,6 +59,10 @@ export class Wire implements AsyncDisposable {
   readonly #others = new Map<string, Balancer>();
   readonly #listeners = new Set<() => void>();
   readonly #closed = new AbortController();
+  #given: readonly string[];
+  #learned: readonly string[] | undefined;
+  /** True while the given endpoints are used beside the learned ones. */
+  #usesGiven = false;
 
   /** Connects with the first call. Throws on an invalid endpoint. */
   constructor(options: WireOptions) {
@@ -73,6 +77,7 @@ export class Wire implements AsyncDisposable {
     this.host = options.host === undefined ? nodeHost(connection) : hostFrom(options.host);
     const metadata = (): Readonly<Record<string, string>> => credentials.metadata;
     const balancerDeps = { host: this.host, metadata, onChange: () => this.#notify() };
+    this.#given = options.endpoints;
     this.#balancer = new Balancer(balancerDeps, parseAll(options.endpoints));
     const authenticateWith =
       (changes: Partial<CallDeps>) => async (name: string, password: string) => {
@@ -136,7 +141,22 @@ export class Wire implements AsyncDisposable {
 
   /** Replaces the endpoints. Running calls on a removed one finish. */
   setEndpoints(endpoints: readonly string[]): void {
+    this.#given = endpoints;
+    this.#learned = undefined;
     this.#balancer.setEndpoints(parseAll(endpoints));
+  }
+
+  /**
+   * Uses the endpoints that the members advertise. Behind a port mapping none of them can be reached, so
+   * the given ones are kept in reserve.
+   */
+  learnEndpoints(endpoints: readonly string[]): void {
+    const isReached = this.statuses.some(
+      (one) => one.state === "ready" && endpoints.includes(one.endpoint),
+    );
+    this.#learned = endpoints;
+    this.#usesGiven &&= !isReached;
+    this.#useEndpoints(endpoints);
   }
 
   /**
@@ -204,7 +224,16 @@ export class Wire implements AsyncDisposable {
     return Promise.resolve();
   }
 
+  #useEndpoints(learned: readonly string[]): void {
+    const all = this.#usesGiven ? new Set([...learned, ...this.#given]) : learned;
+    this.#balancer.setEndpoints(parseAll([...all]));
+  }
+
   #notify(): void {
+    if (this.#learned !== undefined && !this.#usesGiven && this.#balancer.isUnreachable) {
+      this.#usesGiven = true;
+      this.#useEndpoints(this.#learned);
+    }
     for (const listener of this.#listeners) listener();
   }
 
