@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { indexPage, readIndex } from "./manual/index-page.ts";
 import { anchorsOf, isExternal, linkPattern, withoutFences } from "./manual/markdown.ts";
 
-const pages = globSync(["*.md", "docs/**/*.md", "deploy/*.md"]).toSorted();
+const pages = globSync(["*.md", "docs/**/*.md", "deploy/*.md", "examples/*/*.md"]).toSorted();
 const found: string[] = [];
 
 /** File paths in the docs are relative to one of these folders. */
