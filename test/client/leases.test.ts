@@ -160,13 +160,13 @@ onEach("a service is listed while it lives, and again when its lease was lost", 
   await instances.until((now) => now.size === 0);
 });
 
-onEach("a service whose lease is lost while it is being listed is told so", async (fixture) => {
+onEach("a service whose lease is lost while it is being listed gets another", async (fixture) => {
   const etcd = fixture.connect();
   const lease = await etcd.lease({ ttlSeconds: 600 });
-  mock.method(etcd, "lease", () => Promise.resolve(lease));
-  mock.method(etcd, "put", () => lease[Symbol.asyncDispose]());
-  const registering = etcd.registry("late").register("one", "10.0.0.1:80");
-  await assert.rejects(registering, (error) => error === lease.lost.reason);
+  mock.method(etcd, "lease", () => Promise.resolve(lease), { times: 1 });
+  mock.method(etcd, "put", () => lease[Symbol.asyncDispose](), { times: 1 });
+  await using one = await etcd.registry("late").register("one", "10.0.0.1:80", { ttlSeconds: 600 });
+  assert.notEqual((await etcd.get(one.key))?.lease ?? lease.id, lease.id);
 });
 
 onEach("a lease without keep-alive ends, and cannot be renewed after that", async (fixture) => {

@@ -1,6 +1,7 @@
 // A lock has one holder, and a holder that loses it is notified.
 import assert from "node:assert/strict";
-import { Code, isLeaseNotFound, op, when } from "../../src/client/index.ts";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { type CallTrace, Code, isLeaseNotFound, op, when } from "../../src/client/index.ts";
 import { untilTrue } from "../until.ts";
 import { aborted, FaultyProxy, testsOnEachServer } from "./servers.ts";
 
@@ -150,5 +151,24 @@ onEach(
     await listed("first");
     await first.close();
     assert.equal(await etcd.get(first.key), undefined);
+  },
+);
+
+onEach(
+  "a free lock or permit takes one transaction, and a taken one is not given",
+  async (fixture) => {
+    const etcd = fixture.connect();
+    let txns = 0;
+    const count = (call: unknown): void =>
+      void (txns += Number((call as CallTrace).path.endsWith("/Txn")));
+    subscribe("tracing:quorate:client:call:start", count);
+    const semaphore = etcd.semaphore("one-call", 2);
+    await Promise.all([semaphore.acquire(), semaphore.acquire(), etcd.lock("one-lock")]);
+    unsubscribe("tracing:quorate:client:call:start", count);
+    assert.equal(txns, 3);
+    assert.deepEqual(
+      [await semaphore.tryAcquire(), await etcd.tryLock("one-lock")],
+      [undefined, undefined],
+    );
   },
 );

@@ -198,7 +198,7 @@ const scenarios: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
 };
 
 for (const [name, scenario] of Object.entries(scenarios)) {
-  test(`a ${name} outlasts every error at every request, but for mistakes at its start`, async (t) => {
+  test(`${name}: it outlasts every error at every request, but for mistakes at its start`, async (t) => {
     t.mock.method(process, "emitWarning", () => {});
     const world = startQuietWorld(1);
     await world.runUntil(world.sleep(4000));

@@ -79,14 +79,15 @@ export class Contender {
     { signal, waits }: { readonly signal: AbortSignal; readonly waits: boolean },
   ): Promise<Position["state"]> {
     const request = { key: this.#entry.key, value, lease: this.lease.id };
-    this.createRevision = (await this.#queue.enter(request, signal)).createRevision;
+    const entry = await this.#queue.enter(request, signal);
+    this.createRevision = entry.createRevision;
     const check = (position: Position): void => {
       this.#retries.hasStarted = true;
       if (position.state === "waiting") this.#checkKeysAhead(position);
     };
     const position = waits
-      ? await this.#queue.waitForTurn(this.#entry, signal, check)
-      : await this.#queue.position(this.#entry, signal);
+      ? await this.#queue.waitForTurn(entry, signal, check)
+      : await this.#queue.firstPosition(entry, signal);
     check(position);
     this.lease.lost.throwIfAborted();
     if (position.state === "holding") this.#watchForLoss(position.revision);

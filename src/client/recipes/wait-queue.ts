@@ -42,6 +42,8 @@ export interface LockRequest {
 export interface QueueEntry {
   readonly key: Uint8Array;
   readonly createRevision: number;
+  /** Set if the key had its turn as soon as it was put. */
+  readonly isFirst?: boolean;
 }
 
 export interface Position {
@@ -70,13 +72,16 @@ export class WaitQueue {
     const put = { case: "requestPut", value: makePutRequest({ key, value, lease }) } as const;
     const request = {
       compare: [createdAt(key, 0)],
-      success: [{ request: put }],
+      // As in Go, a free lock takes one call.
+      success: [{ request: put }, read({ ...this.#range, countOnly: true })],
       failure: [read({ key })],
     };
     const { succeeded, header, responses } = await this.#client.txn(request, signal);
     // If the key exists, an earlier attempt has put it, and its answer was lost.
     const createRevision = succeeded ? header!.revision : pairsOf(responses[0])[0]!.createRevision;
-    return { key, createRevision };
+    const counted = responses[1]?.response;
+    const isFirst = counted?.case === "responseRange" && counted.value.count <= this.#permits;
+    return { key, createRevision, isFirst };
   }
 
   /** Reads the entry and the keys ahead of it, at one revision. */
@@ -95,14 +100,20 @@ export class WaitQueue {
     return { state, ahead, revision: header?.revision ?? 0 };
   }
 
+  /** Like `position`, right after `enter`. */
+  firstPosition(entry: QueueEntry, signal: AbortSignal): Promise<Position> {
+    if (entry.isFirst !== true) return this.position(entry, signal);
+    return Promise.resolve({ state: "holding", ahead: [], revision: entry.createRevision });
+  }
+
   /** Resolves when the entry is holding or gone. `onWait` may throw to end the wait. */
   async waitForTurn(
     entry: QueueEntry,
     signal: AbortSignal,
     onWait?: (position: Position) => void,
   ): Promise<Position> {
-    for (;;) {
-      const position = await this.position(entry, signal);
+    let position = await this.firstPosition(entry, signal);
+    for (; ; position = await this.position(entry, signal)) {
       const { state, ahead, revision } = position;
       if (state !== "waiting") return position;
       onWait?.(position);

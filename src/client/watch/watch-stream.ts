@@ -40,6 +40,8 @@ export class WatchStream {
   readonly #watchers = new Set<Watcher>();
   /** The watchers' ids on the current stream. */
   #ids = new WatchIds();
+  /** The watchers that the server had confirmed when it was last asked for its progress. */
+  #askedFor = new WeakSet<Watcher>();
   /** Resumed watchers whose history has not been compared with the cluster's. */
   readonly #unverified = new Set<Watcher>();
   readonly #ended: ReturnType<typeof abortScope>;
@@ -75,6 +77,7 @@ export class WatchStream {
   remove(watcher: Watcher): void {
     if (!this.#watchers.delete(watcher)) return;
     this.#unverified.delete(watcher);
+    this.#askedFor.delete(watcher);
     const watchId = this.#ids.remove(watcher);
     // An unused stream would keep the process alive.
     if (this.#watchers.size === 0) this.#ended.abort();
@@ -82,6 +85,7 @@ export class WatchStream {
   }
 
   requestProgress(): void {
+    this.#askedFor = new WeakSet(this.#ids.created);
     this.#stream?.send({ requestUnion: { case: "progressRequest", value: {} } });
   }
 
@@ -207,10 +211,11 @@ export class WatchStream {
   /** An answer without events says that there were none up to its revision. */
   #progressed(response: WatchResponse): void {
     const { watchId, header } = response;
-    // The server wrote a broadcast before it knew the watches that it has not confirmed yet.
     for (const watcher of watchId < 0 ? this.#ids.created : [this.#ids.watcherOf(watchId)]) {
       if (watcher === undefined) continue;
-      watcher.nextRevision = Math.max(watcher.nextRevision, (header?.revision ?? 0) + 1);
+      // The confirmation of a later watch can overtake a broadcast that says nothing about it.
+      if (watchId >= 0 || this.#askedFor.has(watcher))
+        watcher.nextRevision = Math.max(watcher.nextRevision, (header?.revision ?? 0) + 1);
       watcher.seen?.note(response);
       watcher.onProgress(response);
     }

@@ -1,0 +1,128 @@
+// A watch stream against a scripted server, which answers in orders that real ones produce only by chance.
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { ManualClock } from "../../../test/manual-clock.ts";
+import * as proto from "../../core/proto/index.ts";
+import type { CallEvents } from "../../io/grpc-client/index.ts";
+import { type ClientHost, methods, Wire } from "../wire/index.ts";
+import { Feed } from "./feed.ts";
+import { WatchHub } from "./hub.ts";
+
+const settled = (): Promise<void> => new Promise((done) => setImmediate(done));
+
+function scripted(t: TestContext) {
+  const clock = new ManualClock();
+  const requests: string[] = [];
+  let server: CallEvents;
+  const send = (bytes: Uint8Array): boolean => {
+    const { case: kind, value } = proto.decodeWatchRequest(bytes).requestUnion!;
+    if (kind === "createRequest") requests.push(`create ${String(Buffer.from(value.key))}`);
+    if (kind === "cancelRequest") requests.push(`cancel ${value.watchId}`);
+    if (kind === "progressRequest") requests.push("progress");
+    return true;
+  };
+  const nothing = (): void => {};
+  const host: ClientHost = {
+    nowMs: () => clock.nowMs(),
+    after: (ms, fn) => clock.after(ms, fn),
+    random: () => 0,
+    dial: (endpoint) =>
+      Promise.resolve({
+        endpoint,
+        isUsable: true,
+        openCalls: 0,
+        onLeave: nothing,
+        retire: nothing,
+        close: nothing,
+        open: ({ path }, events) => {
+          if (path === methods.watch.path) server = events;
+          return {
+            send,
+            sendLast: nothing,
+            halfClose: nothing,
+            cancel: nothing,
+            pause: nothing,
+            resume: nothing,
+          };
+        },
+      }),
+  };
+  const wire = new Wire({ endpoints: ["a:1"], host });
+  t.after(() => wire.close());
+  const hub = new WatchHub(wire);
+  return {
+    clock,
+    /** Returns the requests since the last call. */
+    sent: (): Promise<string[]> => settled().then(() => requests.splice(0)),
+    watch: (key: string): Feed =>
+      new Feed(hub, { key: Buffer.from(key), startRevision: 2 }, { onInterruption: "resume" }),
+    answer: (response: Partial<proto.WatchResponse>): Promise<void> => {
+      const header = proto.makeResponseHeader({ clusterId: 1n, revision: 100 });
+      server.onMessage(proto.encodeWatchResponse(proto.makeWatchResponse({ header, ...response })));
+      return settled();
+    },
+  };
+}
+
+const eventAt = (key: string): Uint8Array => {
+  const kv = proto.encodeKeyValue(proto.makeKeyValue({ key: Buffer.from(key), modRevision: 5 }));
+  return proto.encodeEvent(proto.makeEvent({ kv }));
+};
+
+for (const [firstId, next] of [
+  [0, ["create b"]],
+  [1, ["create b", "create c"]],
+] as const) {
+  test(`after a first watch with the id ${firstId}, ${next.length} are created at once`, async (t) => {
+    const { watch, sent, answer } = scripted(t);
+    for (const key of ["a", "b", "c"]) watch(key);
+    assert.deepEqual(await sent(), ["create a"]);
+    await answer({ created: true, watchId: firstId });
+    assert.deepEqual(await sent(), next);
+  });
+}
+
+test("a watch that ends before its creation is canceled by the server's id", async (t) => {
+  const { watch, sent, answer } = scripted(t);
+  const [first] = [watch("a"), watch("b")];
+  await sent();
+  first.end(undefined);
+  await answer({ created: true, watchId: 7 });
+  assert.deepEqual(await sent(), ["create b", "cancel 7"]);
+});
+
+test("a key outside the watch's range is never delivered", async (t) => {
+  const { watch, sent, answer } = scripted(t);
+  const feed = watch("a");
+  await sent();
+  await answer({ created: true, watchId: 1 });
+  await answer({ watchId: 1, events: [eventAt("b")] });
+  assert.equal(feed.nextRevision, 2);
+  await answer({ watchId: 1, events: [eventAt("aa"), eventAt("a")] });
+  assert.deepEqual(
+    (await feed.take())?.events.map((one) => Buffer.from(one)),
+    [Buffer.from(eventAt("a"))],
+  );
+});
+
+// etcd sends confirmations and progress from two queues, in any order.
+test("progress that was asked for before a watch existed does not skip its history", async (t) => {
+  const { watch, sent, answer } = scripted(t);
+  const old = watch("a");
+  await sent();
+  await answer({ created: true, watchId: 1 });
+  old.requestProgress();
+  const young = watch("b");
+  await answer({ created: true, watchId: 2 });
+  await answer({ watchId: -1 });
+  assert.deepEqual([old.nextRevision, young.nextRevision], [101, 2]);
+});
+
+test("a server that ignores ids gets no progress requests", async (t) => {
+  const { watch, sent, answer, clock } = scripted(t);
+  watch("a");
+  await sent();
+  await answer({ created: true, watchId: 0 });
+  clock.advance(6000);
+  assert.deepEqual(await sent(), []);
+});
