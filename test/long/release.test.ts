@@ -72,12 +72,20 @@ test(
   "each file has a bill of materials with its libraries, its Node and its Debian packages",
   { skip },
   () => {
-    const urlsOf = (end: string): string[] => {
-      const text = readFileSync(`${made(end)}.cdx.json`, "utf8");
-      return (JSON.parse(text) as { components: { purl: string }[] }).components.map(
-        ({ purl }) => purl,
-      );
-    };
+    const sbomOf = (end: string) =>
+      JSON.parse(readFileSync(`${made(end)}.cdx.json`, "utf8")) as {
+        serialNumber: string;
+        components: { type: string; name: string; version: string; purl?: string }[];
+      };
+    const urlsOf = (end: string): string[] =>
+      sbomOf(end).components.flatMap(({ purl }) => purl ?? []);
+    const serials = [".tgz", ".tar.gz", ".oci.tar"].map((end) => sbomOf(end).serialNumber);
+    assert.equal(new Set(serials).size, 3);
+    for (const serial of serials)
+      assert.match(serial, /^urn:uuid:\w{8}-\w{4}-5\w{3}-[89ab]\w{3}-\w{12}$/);
+    const system = sbomOf(".oci.tar").components.find(({ type }) => type === "operating-system")!;
+    for (const url of urlsOf(".oci.tar").filter((one) => one.startsWith("pkg:deb/")))
+      assert.ok(url.includes(`&distro=${system.name}-${system.version}`), url);
     const libraries = urlsOf(".tgz");
     const { devDependencies: pinned } = manifest;
     // The commands bundle the first, and the console's page the second.
@@ -165,6 +173,9 @@ test(
     ];
     assert.equal(pod.exec(...etcdctl, ...tls, "put", "/registry/a", "1"), "OK\n");
     assert.equal(pod.exec("cat", "/proc/1/cmdline").split("\0")[0], command.join(" "));
+    // `kubectl cp` runs tar in the container. Scanners read both files.
+    assert.match(pod.exec("tar", "cf", "-", "/etc/os-release"), /VERSION_ID=/);
+    assert.match(pod.exec("cat", "/var/lib/dpkg/status.d/libc6"), /^Source: glibc$/m);
     assert.equal(await pod.end("TERM"), 0);
     assert.deepEqual(readdirSync(volumes[data]), ["member"]);
   },

@@ -1,6 +1,14 @@
 // The external programs that packing and releasing run, and what makes their output reproducible.
 import { spawnSync } from "node:child_process";
-import { chmodSync, lstatSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { root } from "../runtime.mjs";
@@ -33,6 +41,8 @@ export function tar(archive, directory, names, group = 0) {
   run("tar", [...same, ...compression, "-cf", archive, ...names], directory);
 }
 
+const statusFolder = "var/lib/dpkg/status.d";
+
 /**
  * Downloads Debian packages, unpacks them into `tree`, and returns them as components of a bill of
  * materials. Throws if apt does not have them.
@@ -43,6 +53,10 @@ export function unpackDebianPackages(names, tree) {
     run("apt-get", ["download", "-q", "-o", "APT::Sandbox::User=root", ...names], folder);
     return readdirSync(folder).map((file) => {
       run("dpkg-deb", ["-x", file, tree], folder);
+      const name = file.split("_")[0];
+      // Scanners read this folder in an image without dpkg's database.
+      mkdirSync(join(tree, statusFolder), { recursive: true });
+      writeFileSync(join(tree, statusFolder, name), run("dpkg-deb", ["--field", file], folder));
       return debianComponent(run("dpkg-deb", [debianFormat, "--show", file], folder));
     });
   } finally {

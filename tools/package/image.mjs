@@ -16,10 +16,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { debianArchitectures, tar, unpackDebianPackages } from "./commands.mjs";
+import { buildSystem } from "./sbom.mjs";
 
-/** BusyBox is the shell that bin/launch.sh needs. */
+/** BusyBox is the shell that bin/launch.sh needs, and the tar that `kubectl cp` needs. */
 const packages = ["libc6", "libgcc-s1", "libstdc++6", "libatomic1", "busybox-static"];
-const commands = ["sh", "cat", "find", "head", "ls", "readlink"];
+const commands = ["sh", "cat", "find", "head", "ls", "readlink", "tar"];
 /** The image runs as root, like etcd's. This user is for those who choose to run without privileges. */
 const user = { id: 999, name: "etcd" };
 const home = "/opt/quorate";
@@ -73,6 +74,9 @@ function fillTree(tree, files, programs) {
     join(tree, "etc/passwd"),
     `root:x:0:0:root:/root:/bin/sh\n${user.name}:x:${user.id}:${user.id}::/nonexistent:/bin/sh\n`,
   );
+  const { name, version } = buildSystem();
+  writeFileSync(join(tree, "etc/os-release"), `ID=${name}\nVERSION_ID="${version}"\n`);
+  if (name === "debian") writeFileSync(join(tree, "etc/debian_version"), `${version}\n`);
   writeFileSync(join(tree, "etc/group"), `root:x:0:\n${user.name}:x:${user.id}:\n`);
 }
 
