@@ -47,7 +47,7 @@ for (const hasAutopilot of [true, false])
     await site.refuses(/records no data loss/, "backup", "acknowledge", first);
     await lose(first);
     const { out } = await quorate({ endpoints: fleet.endpoints("ab") }, "doctor");
-    assert.match(out, /critical: .*the cluster has lost data, and no empty one is bootstrapped/);
+    assert.match(out, /critical: the cluster has lost data, and no empty one is bootstrapped/);
 
     await site.run("backup", "acknowledge", first);
     assert.equal(await fleet.ctl("a", "get", "key"), "");

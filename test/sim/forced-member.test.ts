@@ -43,7 +43,15 @@ function leadWithNewId(fleet: Fleet): Machine {
   return last;
 }
 
-for (const seed of [1, 2, 3]) {
+/** An old side that has run for a minute must send a snapshot. */
+const cases = [
+  { seed: 1, apartMs: 0 },
+  { seed: 2, apartMs: 0 },
+  { seed: 3, apartMs: 0 },
+  { seed: 4, apartMs: 60_000 },
+];
+
+for (const { seed, apartMs } of cases) {
   test(`the old side's new leader writes nothing into a forced member (seed ${seed})`, () => {
     const fleet = forcedFleet(seed);
     const [forced, ...old] = fleet.machines as [Machine, ...Machine[]];
@@ -56,6 +64,7 @@ for (const seed of [1, 2, 3]) {
     );
     for (const [from, to] of links) fleet.network.block(from, to);
     const leader = leadWithNewId(fleet);
+    fleet.pass(apartMs);
     fleet.writes = false;
     fleet.pass(1000 + 130 * seed);
     const { loop } = forced.server!;

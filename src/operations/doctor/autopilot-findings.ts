@@ -14,12 +14,15 @@ const severities = new Map<string | undefined, Severity>([
   ["catching-up", "note"],
 ]);
 
+/** The bootstrap guard also waits without the autopilot. */
+const backupReasons = new Set<string | undefined>(["data-loss", "backup-unknown"]);
+
 /** Several members often wait for the same thing. It is listed once. */
 export function autopilotFindings(pages: readonly Metrics[]): Finding[] {
   const waits = pages.flatMap((page) => page.labelsOf("quorate_autopilot_waiting"));
   const findings = waits.map(({ reason, what = "", advice = "" }) => ({
     severity: severities.get(reason) ?? "warning",
-    what: `the autopilot waits: ${escapeForTerminal(what)}`,
+    what: (backupReasons.has(reason) ? "" : "the autopilot waits: ") + escapeForTerminal(what),
     advice: escapeForTerminal(advice),
   }));
   return [...new Map(findings.map((finding) => [finding.what, finding])).values()];

@@ -86,7 +86,7 @@ export function leaderlessWait(observations: readonly MemberObservation[]): Wait
     `there is no leader, and these voters do not answer: ${namesOf(silent)}`,
     `start them. If they are gone for good, empty their data directories, ${force}`,
     `${checkPods}. If replicaCount was lowered, set it back to ${voters.length} first, and keep all ` +
-      `claims. Only if their volumes are gone for good, delete their claims, and ${annotate}`,
+      `claims. Only if their volumes are gone for good, delete their claims and pods, and ${annotate}`,
   );
 }
 
