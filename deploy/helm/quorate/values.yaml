@@ -67,11 +67,13 @@ backup:
   existingClaim: ""
   # A secret whose entry "key" is an encryption key file.
   encryptionKeySecret: ""
+  # Pods that have all lost their volumes wait for a restore, instead of bootstrapping an empty cluster.
+  guardBootstrap: false
   # More --quorate-backup-* flags, without that prefix, such as {retention-age: 30d}.
   flags: {}
 
 restore:
-  # Runs no member, but a Job that restores the first one from the backup.
+  # Runs no member, but a Job that restores the first one from the backup. An upgrade repeats a Job that failed.
   enabled: false
   # Flags of `quorate restore`, such as [--at=1234].
   args: []

@@ -18,7 +18,7 @@
   {{- fail "set backup.s3.bucket or backup.existingClaim, not both" -}}
 {{- end -}}
 {{- if not (or $backup.s3.bucket $backup.existingClaim) -}}
-  {{- if or .Values.restore.enabled $backup.s3.credentialsSecret (include "quorate.backupFlags" . | fromJson) -}}
+  {{- if or .Values.restore.enabled $backup.s3.credentialsSecret $backup.guardBootstrap (include "quorate.backupFlags" . | fromJson) -}}
     {{- fail "backups and restores need backup.s3.bucket or backup.existingClaim" -}}
   {{- end -}}
 {{- end -}}
@@ -52,6 +52,18 @@
         {{- fail (printf "the pod %s is of an earlier chart, and would stop before it has left the cluster: first upgrade with replicaCount=%d, and delete that pod if it is not replaced" $pod.metadata.name (int $set.spec.replicas)) -}}
       {{- end -}}
     {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- /* Members would bootstrap an empty cluster in place of the restored one. */ -}}
+{{- if not (or $set .Values.restore.enabled) -}}
+  {{- $state := include "quorate.restoreState" . -}}
+  {{- $job := include "quorate.lastRestoreJob" . -}}
+  {{- if eq $state "running" -}}
+    {{- fail (printf "no member is started, because the Job %s has not finished" $job) -}}
+  {{- else if eq $state "failed" -}}
+    {{- fail (printf "no member is started, because the Job %s has failed: see `kubectl logs job/%s`, and upgrade with restore.enabled=true to run it again. If `helm rollback` has led here, roll back once more" $job $job) -}}
+  {{- else if and (not $state) .Release.IsUpgrade (include "quorate.restoreRecord" . | fromJson).restoreJob -}}
+    {{- fail (printf "no member is started, because the Job %s is gone, and may have failed: upgrade with restore.enabled=true to run it again. If it had succeeded, run `kubectl delete configmap %s`" $job (include "quorate.lastSizeName" .)) -}}
   {{- end -}}
 {{- end -}}
 {{- /* Members that do not run cannot leave, so a stopped cluster must start with a quorum of them. */ -}}

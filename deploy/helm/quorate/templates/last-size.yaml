@@ -9,3 +9,7 @@ metadata:
     helm.sh/resource-policy: keep
 data:
   members: {{ ternary (include "quorate.members" .) (include "quorate.lastSize" .) (gt (int .Values.replicaCount) 0) | quote }}
+  {{- if .Values.restore.enabled }}
+  restoreJob: {{ include "quorate.restoreJob" . }}
+  restoreValues: {{ include "quorate.valuesSum" . | quote }}
+  {{- end }}

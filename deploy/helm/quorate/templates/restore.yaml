@@ -14,7 +14,7 @@ spec: {{- include "quorate.claim" . | nindent 2 }}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ include "quorate.name" . }}-restore
+  name: {{ include "quorate.restoreJob" . }}
   namespace: {{ quote .Release.Namespace }}
   labels: {{- include "quorate.labels" . | nindent 4 }}
 spec:

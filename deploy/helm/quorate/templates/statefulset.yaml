@@ -16,6 +16,9 @@ metadata:
     # checks.yaml of this chart and of its earlier versions reads these at the next upgrade.
     quorate/members: {{ include "quorate.members" . | quote }}
     quorate/peers: {{ $scheme }}://{{ include "quorate.domain" . }}
+    {{- if include "quorate.keepsRegistry" . }}
+    quorate/keeps-registry: "true"
+    {{- end }}
 spec:
   replicas: {{ .Values.replicaCount }}
   serviceName: {{ $name }}-members
@@ -95,6 +98,9 @@ spec:
             {{- end }}
             {{- range $flag, $value := include "quorate.backupFlags" . | fromJson }}
             - {{ printf "--quorate-backup-%s=%s" $flag $value | quote }}
+            {{- end }}
+            {{- if .Values.backup.guardBootstrap }}
+            - --quorate-backup-guard-bootstrap
             {{- end }}
             {{- with .Values.autoCompactionRetention }}
             - --auto-compaction-mode={{ $.Values.autoCompactionMode | default "periodic" }}

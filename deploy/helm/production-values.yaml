@@ -1,0 +1,29 @@
+# The recommended setup. Copy this file, and change the image and the bucket. docs/deploy.md creates its Secrets.
+image:
+  repository: registry.example/quorate
+
+antiAffinity: required
+autoCompactionRetention: 1h
+
+tls:
+  # With cert-manager, write instead: certManager: { issuerRef: { name: my-ca, kind: ClusterIssuer } }
+  existingSecret: etcd-tls
+
+auth:
+  existingSecret: etcd-root
+
+backup:
+  s3:
+    endpoint: s3.eu-west-1.amazonaws.com
+    bucket: etcd-backups
+    # Each cluster needs a folder of its own.
+    folder: db
+    credentialsSecret: etcd-s3
+  encryptionKeySecret: etcd-backup-key
+  guardBootstrap: true
+
+# Both need the Prometheus operator. Add the labels by which your Prometheus selects them.
+metrics:
+  podMonitor: true
+  alerts: true
+  labels: {}
