@@ -48,17 +48,18 @@ export function unpackImage(archive: string, bundle: string): void {
 }
 
 export class Container implements AsyncDisposable {
-  readonly #name = `quorate-${process.pid}-${containerCount++}`;
+  /** The name by which runc knows it. */
+  readonly name = `quorate-${process.pid}-${containerCount++}`;
   readonly #closed: Promise<unknown[]>;
   #hasEnded = false;
   log = "";
 
   /** `bundle` is what `umoci unpack` made. */
   constructor(bundle: string, options: ContainerOptions) {
-    const folder = join(bundle, this.#name);
+    const folder = join(bundle, this.name);
     mkdirSync(folder);
     writeFileSync(join(folder, "config.json"), JSON.stringify(configOf(bundle, options)));
-    const child = spawn("runc", ["run", this.#name], { cwd: folder });
+    const child = spawn("runc", ["run", this.name], { cwd: folder });
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding("utf8").on("data", (text: string) => (this.log += text));
     }
@@ -72,27 +73,27 @@ export class Container implements AsyncDisposable {
   }
 
   exec(...command: string[]): string {
-    return run("runc", ["exec", this.#name, ...command], { cwd: "/" });
+    return run("runc", ["exec", this.name, ...command], { cwd: "/" });
   }
 
   /** Like `exec`, for a command that may wait or fail. */
   attempt(...command: string[]): Promise<Finished> {
-    return runAside("runc", ["exec", this.#name, ...command]);
+    return runAside("runc", ["exec", this.name, ...command]);
   }
 
   /** Sends a signal without waiting. The container may have ended already. */
   signal(signal: "TERM" | "KILL"): void {
-    spawnSync("runc", ["kill", this.#name, signal]);
+    spawnSync("runc", ["kill", this.name, signal]);
   }
 
   /** Sends a signal, if one is given, and returns the exit code. */
   async end(signal?: "TERM" | "QUIT" | "KILL"): Promise<unknown> {
-    if (signal !== undefined) run("runc", ["kill", this.#name, signal], { cwd: "/" });
+    if (signal !== undefined) run("runc", ["kill", this.name, signal], { cwd: "/" });
     return (await this.#closed)[0];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    spawnSync("runc", ["delete", "--force", this.#name]);
+    spawnSync("runc", ["delete", "--force", this.name]);
     await this.#closed;
   }
 }

@@ -3,42 +3,30 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { mkdirSync, readFileSync } from "node:fs";
-import { connect as dial, createServer } from "node:net";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { parse } from "yaml";
 import { connect } from "../../../src/client/index.ts";
 import { fetchPage } from "../../../src/operations/metrics/index.ts";
-import { startGateway } from "../../backup/gateway.ts";
 import { PutLoad } from "../../e2e/put-load.ts";
-import { ServerProcess } from "../../e2e/server-process.ts";
 import { CertificateFolder, type Issued } from "../../integration/tls/certificates.ts";
 import { projectRoot } from "../../project-root.ts";
 import { untilTrue } from "../../until.ts";
 import { waitMsMax } from "../../wait-limit.ts";
-import { ApiServer } from "../clients/kubernetes/api-server.ts";
-import { startControllers } from "../clients/kubernetes/controllers.ts";
-import { condaProgram } from "../conda.ts";
+import { startBucket, startControlPlane } from "./control-plane.ts";
 import { chart, podValues } from "./helm.ts";
 import type { Metadata } from "./kube-objects.ts";
-import { bridgeAddress, Network } from "./network.ts";
+import { Network } from "./network.ts";
 import { Release } from "./release.ts";
 
 const [bundle = "", folder = ""] = process.argv.slice(2);
 const machine = { bundle, folder, network: new Network(folder) };
-const store = await ServerProcess.start({ kind: "etcd", flags: ["--unsafe-no-fsync"] });
-const api = await ApiServer.start(condaProgram("kube-apiserver")!, store.endpoint, [
-  `--advertise-address=${bridgeAddress}`,
-]);
-const controllers = startControllers(condaProgram("kube-controller-manager")!, api, [
-  "--controllers=statefulset,job,disruption,garbagecollector,pvc-protection",
-]);
+const { api, stop } = await startControlPlane();
 const certificates = new CertificateFolder();
 const ca = await certificates.authority("ca");
 after(async () => {
-  for (const part of [controllers, api, store]) await part[Symbol.asyncDispose]();
+  await stop();
   certificates[Symbol.dispose]();
 });
 
@@ -177,7 +165,8 @@ void test("a paused cluster resumes, but not with fewer pods than its quorum", a
 void test("the earlier chart is upgraded with the same values, and then shrinks", async () => {
   await using release = await Release.prepare("earlier", api, machine);
   await using load = loadOn(release);
-  const values = { global: { storageClass: "ignored" } };
+  const global = { storageClass: "ignored", imageRegistry: "mirror.example" };
+  const values = { global, image: { repository: "acme/quorate" } };
   release.chart = join(import.meta.dirname, "earlier-chart.tgz");
   await release.upgrade(values);
   await release.settles(3);
@@ -188,6 +177,7 @@ void test("the earlier chart is upgraded with the same values, and then shrinks"
   assert.doesNotMatch(String(release.pod(0).pod.spec.containers[0].command), /compaction/);
   await release.upgrade({ ...values, replicaCount: 1 });
   await release.settles(1);
+  assert.match(release.pod(0).pod.spec.containers[0].image, /^acme\/quorate:/);
   await load.more(10);
   await load.stop();
   await load.check(release.endpoints[0]!);
@@ -264,27 +254,19 @@ void test("with most disks lost the pods wait, until one is told to go on alone"
   assert.equal(await release.exec(0, "etcdctl", patient, "get", "kept"), "kept\nyes\n");
 });
 
-void test("TLS, a root password and a backup in S3, through a wipe, growth and a restore", async (t) => {
+void test("TLS, a root password and a backup in S3, through a wipe, growth and a restore", async () => {
   await using release = await Release.prepare("secure", api, machine);
   const { namespace } = release;
-  await using s3 = await startGateway();
-  const relay = createServer((socket) => {
-    const target = dial(Number(s3.direct.split(":")[1]), "127.0.0.1");
-    socket.on("error", () => target.destroy()).pipe(target);
-    target.on("error", () => socket.destroy()).pipe(socket);
-  });
-  await once(relay.listen(9000, bridgeAddress), "listening");
-  t.after(() => relay.close());
+  await using s3 = await startBucket();
   const own = await addTlsSecret(release);
-  const { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY } = s3.variables;
-  await namespace.addSecret("s3", { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY });
+  await namespace.addSecret("s3", s3.credentials);
   await namespace.addSecret("key", { key: randomBytes(32).toString("hex") });
   const values = {
     shrinkTimeoutSeconds: 20,
     auth: { rootPassword: "a $(b) 'c'" },
     tls: { existingSecret: "tls" },
     backup: {
-      s3: { bucket: "bucket", endpoint: `http://${bridgeAddress}:9000`, credentialsSecret: "s3" },
+      s3: { ...s3.values, credentialsSecret: "s3" },
       encryptionKeySecret: "key",
       flags: { "snapshot-retention": 3 },
     },

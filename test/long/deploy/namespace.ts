@@ -4,6 +4,7 @@ import type { ApiServer } from "../clients/kubernetes/api-server.ts";
 
 const groups: Readonly<Record<string, string>> = {
   statefulsets: "apis/apps",
+  prometheusrules: "apis/monitoring.coreos.com",
   jobs: "apis/batch",
   poddisruptionbudgets: "apis/policy",
 };

@@ -14,6 +14,8 @@ export interface Attachment extends Disposable {
   readonly address: string;
   /** The file of its network namespace. */
   readonly path: string;
+  /** Pulls the cable, or puts it back. */
+  setLink(state: "up" | "down"): void;
 }
 
 function system(line: string): void {
@@ -48,7 +50,8 @@ export class Network {
     system(`ip -n ${name} address add ${address}/24 dev eth0`);
     for (const link of ["lo", "eth0"]) system(`ip -n ${name} link set ${link} up`);
     const detach = (): void => system(`ip netns delete ${name}`);
-    return { address, path: `/run/netns/${name}`, [Symbol.dispose]: detach };
+    const setLink = (state: string): void => system(`ip link set ${name} ${state}`);
+    return { address, path: `/run/netns/${name}`, setLink, [Symbol.dispose]: detach };
   }
 
   /** Replaces all names. The file keeps its length, so that no reader finds it empty. */

@@ -9,6 +9,8 @@ export class PodRunner implements AsyncDisposable {
   readonly all: RunningPod[] = [];
   /** Pods of these names stay Pending. */
   readonly unschedulable = new Set<string>();
+  /** The uids of claims whose volumes are gone. A pod that has one stays Pending. */
+  readonly lostClaims = new Set<string>();
   readonly #current = new Map<string, RunningPod>();
   readonly #deletions = new Map<string, Promise<void>>();
   readonly #namespace: Namespace;
@@ -33,12 +35,19 @@ export class PodRunner implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isStopped = true;
     await this.#done;
-    await Promise.all([...this.pods.map((pod) => pod.end("KILL")), ...this.#deletions.values()]);
+    await Promise.all([...this.all.map((pod) => pod.end("KILL")), ...this.#deletions.values()]);
   }
 
   async #run(): Promise<void> {
     while (!this.#isStopped) {
-      for (const pod of await this.#namespace.list<Pod>("pods")) await this.#sync(pod);
+      const pods = await this.#namespace.list<Pod>("pods");
+      for (const [uid, running] of this.#current) {
+        if (pods.some(({ metadata }) => metadata.uid === uid)) continue;
+        // It was deleted by force. A silent node does not hear of that.
+        this.#current.delete(uid);
+        if (!running.isSilent) await running.end("KILL");
+      }
+      for (const pod of pods) await this.#sync(pod);
       const services = await this.#namespace.list<Service>("services");
       this.#machine.network.publish(services.flatMap((service) => this.#recordsOf(service)));
       await pause(300);
@@ -48,6 +57,7 @@ export class PodRunner implements AsyncDisposable {
   async #sync(pod: Pod): Promise<void> {
     const { name, uid, deletionTimestamp } = pod.metadata;
     const running = this.#current.get(uid);
+    if (running?.isSilent) return;
     if (deletionTimestamp !== undefined) {
       if (!this.#deletions.has(uid)) this.#deletions.set(uid, this.#delete(pod));
     } else if (running !== undefined) running.pod = pod;
@@ -64,7 +74,7 @@ export class PodRunner implements AsyncDisposable {
   async #hasClaims({ spec }: Pod): Promise<boolean> {
     const claims = await this.#namespace.list<{ metadata: Metadata }>("persistentvolumeclaims");
     const usable = claims.flatMap(({ metadata }) =>
-      metadata.deletionTimestamp ? [] : metadata.name,
+      metadata.deletionTimestamp || this.lostClaims.has(metadata.uid) ? [] : metadata.name,
     );
     return spec.volumes.every(
       ({ persistentVolumeClaim: claim }) => claim === undefined || usable.includes(claim.claimName),

@@ -1,6 +1,6 @@
 // Turns a pod into the settings of its container, as a kubelet does.
 import assert from "node:assert/strict";
-import { chmodSync, chownSync, mkdirSync, writeFileSync } from "node:fs";
+import { chmodSync, chownSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ContainerOptions } from "../../package/container.ts";
 import type { Metadata, Pod, Volume } from "./kube-objects.ts";
@@ -79,7 +79,10 @@ async function folderOf(
   if (secret === undefined) return folder;
   const data = await secretOf(namespace, secret.secretName);
   for (const { key, path } of secret.items ??
-    [...data.keys()].map((one) => ({ key: one, path: one })))
-    writeFileSync(join(folder, path), data.get(key)!, { mode: secret.defaultMode });
+    [...data.keys()].map((one) => ({ key: one, path: one }))) {
+    // A reader never sees half a file.
+    writeFileSync(join(folder, "next"), data.get(key)!, { mode: secret.defaultMode });
+    renameSync(join(folder, "next"), join(folder, path));
+  }
   return folder;
 }

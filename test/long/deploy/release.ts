@@ -16,13 +16,13 @@ export class Release implements AsyncDisposable {
   readonly namespace: Namespace;
   readonly runner: PodRunner;
   chart = chart;
-  readonly #kubeconfig: string;
+  readonly kubeconfig: string;
   readonly #folder: string;
 
   private constructor(namespace: Namespace, api: ApiServer, machine: Machine) {
     this.namespace = namespace;
     this.runner = new PodRunner(namespace, machine);
-    this.#kubeconfig = api.kubeconfig();
+    this.kubeconfig = api.kubeconfig();
     this.#folder = machine.folder;
   }
 
@@ -43,12 +43,12 @@ export class Release implements AsyncDisposable {
 
   tryUpgrade(values: object, ...flags: string[]): Promise<Finished> {
     const words = ["upgrade", "--install", "--reset-values", "db", this.chart, ...flags];
-    return helm([...words, `--namespace=${this.namespace.name}`], values, this.#kubeconfig);
+    return helm([...words, `--namespace=${this.namespace.name}`], values, this.kubeconfig);
   }
 
   /** Runs a command of helm that takes no values, and expects success. */
   async helm(...words: string[]): Promise<void> {
-    const flags = [`--namespace=${this.namespace.name}`, `--kubeconfig=${this.#kubeconfig}`];
+    const flags = [`--namespace=${this.namespace.name}`, `--kubeconfig=${this.kubeconfig}`];
     const { code, stderr } = await run(condaProgram("helm")!, [...words, ...flags]);
     assert.equal(code, 0, stderr);
   }

@@ -12,6 +12,8 @@ export interface Machine {
   /** Holds the volumes. */
   readonly folder: string;
   readonly network: Network;
+  /** Whether an image can be pulled. Default: every one. */
+  readonly hasImage?: (image: string) => boolean;
 }
 
 const restartDelayMs = 1000;
@@ -20,6 +22,8 @@ export class RunningPod {
   /** As the API server last showed it. */
   pod: Pod;
   isReady = false;
+  /** Its node has neither a network nor a kubelet. The container runs on. */
+  isSilent = false;
   /** The exit codes of containers that ended although the pod was not deleted. */
   readonly exitCodes: unknown[] = [];
   /** The exit code at the pod's deletion. */
@@ -47,6 +51,16 @@ export class RunningPod {
     return this.containers.at(-1)!;
   }
 
+  setSilent(isSilent: boolean): void {
+    this.isSilent = isSilent;
+    this.#attachment.setLink(isSilent ? "down" : "up");
+  }
+
+  /** Brings changed Secrets into the volumes. */
+  async refresh(): Promise<void> {
+    await settingsOf(this.pod, this.#namespace, this.#machine.folder);
+  }
+
   async end(signal: "TERM" | "KILL"): Promise<void> {
     this.#isEnding = true;
     // A container that is still starting misses a signal.
@@ -59,7 +73,11 @@ export class RunningPod {
   async #run(): Promise<void> {
     using attachment = this.#attachment;
     const { bundle, folder, network } = this.#machine;
-    for (;;) {
+    if (this.#machine.hasImage?.(this.pod.spec.containers[0].image) === false) {
+      await this.#report("Pending", false);
+      while (!this.#isEnding) await pause(100);
+    }
+    while (!this.#isEnding) {
       const settings = await settingsOf(this.pod, this.#namespace, folder);
       if (this.#isEnding) return;
       const volumes = { ...settings.volumes, "/etc/hosts": network.hostsFile };
@@ -93,7 +111,7 @@ export class RunningPod {
     }
     const live = async (): Promise<void> => {
       for await (const isAlive of this.#verdicts(livenessProbe!, signal))
-        if (!isAlive) this.container.signal("TERM");
+        if (!isAlive && !this.isSilent) this.container.signal("TERM");
     };
     const ready = async (): Promise<void> => {
       for await (const isReady of this.#verdicts(readinessProbe!, signal))

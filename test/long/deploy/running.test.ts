@@ -40,7 +40,7 @@ before(() => {
 });
 after(() => rmSync(folder, { recursive: true }));
 
-for (const subject of ["production", "compose", "chart", "kubeadm"]) {
+for (const subject of ["production", "compose", "chart", "drill", "kubeadm"]) {
   test(`the scenarios of ${subject} pass`, { skip }, () => {
     const work = mkdtempSync(join(tmpdir(), `quorate-${subject}-`));
     const file = join(import.meta.dirname, `${subject}-scenarios.ts`);
