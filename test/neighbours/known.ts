@@ -10,7 +10,7 @@ import { under } from "../proxy/bare-client.ts";
 import { Connection, messagesOf } from "./connection.ts";
 import { compact, put, store, watchRequest } from "./honest-client.ts";
 import { run, servedMsMax, within } from "./run.ts";
-import { known } from "./scenario.ts";
+import { known, knownHeavy } from "./scenario.ts";
 import type { Judging } from "../judging.ts";
 
 /** etcd's request timeout, with the default election timeout. */
@@ -82,7 +82,10 @@ async function compactBehindLargeRevision(kind: Kind): Promise<void> {
 export function testKnownNeighbours(kind: Kind, judging: Judging): void {
   // The cases wait most of their time.
   void describe(kind, { concurrency: 4 }, () => {
-    for (const [name, scenario] of Object.entries(known).toReversed()) {
+    for (const [name, scenario] of Object.entries({
+      ...known,
+      ...(judging.measures && knownHeavy),
+    }).toReversed()) {
       void test(`an honest client is served beside ${name}`, async () => {
         assert.deepEqual(await run(kind, scenario, judging), {});
       });

@@ -86,10 +86,6 @@ function memoryOf({ pid }: ServerProcess): number {
   }
 }
 
-/** The socket buffers hide the progress of such a reader: see the promises in docs/internals/overload.md. */
-const looksFrozen = ({ route, method, bytesPerSecond, budget }: Scenario): boolean =>
-  route === "json" && method === "watchLive" && bytesPerSecond <= 50_000 && budget === "small";
-
 /** What went wrong, by the name of the check. */
 export type Complaints = Record<string, string>;
 
@@ -135,7 +131,7 @@ export async function run(
   for (let round = 0; round < 3; round++) await check("compaction", compaction);
 
   // A frozen neighbour may be reset. One that kept making progress must get to its end.
-  if (scenario.bytesPerSecond > 0 && !looksFrozen(scenario)) {
+  if (scenario.bytesPerSecond > 0) {
     await check(
       "neighbour",
       async () => {

@@ -79,7 +79,6 @@ export const known = {
     route: "proxy",
     holdMs: 5000,
   },
-  "slow lists behind a proxy": { ...lists, count: 80, bytesPerSecond: 100 * kB, route: "proxy" },
   "unread watches behind a proxy": {
     ...unread,
     method: "watchReplay",
@@ -96,6 +95,22 @@ export const known = {
   },
   "frozen lists": { ...lists, count: 80, bytesPerSecond: 0 },
   "slow lists": { ...lists, count: 12, bytesPerSecond: 50 * kB, budget: "small", holdMs: 25_000 },
+} as const satisfies Record<string, Scenario>;
+
+/** These move hundreds of megabytes, so only the long tier has them. */
+export const knownHeavy = {
+  "slow lists behind a proxy": { ...lists, count: 80, bytesPerSecond: 100 * kB, route: "proxy" },
+  "slow JSON watchers": {
+    ...usual,
+    method: "watchLive",
+    count: 40,
+    keys: 10,
+    valueBytes: MB,
+    bytesPerSecond: 50 * kB,
+    route: "json",
+    budget: "small",
+    holdMs: 25_000,
+  },
 } as const satisfies Record<string, Scenario>;
 
 /** The most bytes that the calls of a drawn neighbour move together. Go's etcd holds them all, twice. */

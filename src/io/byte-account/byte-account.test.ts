@@ -95,7 +95,7 @@ test("slow calls that overdraw hold up no others, up to a number and until the b
     }
     return waiters.filter(({ isResumed }) => isResumed).length;
   };
-  assert.deepEqual([resumedBeside(48), resumedBeside(64)], [16 + 1, 1], "and the newest call");
+  assert.deepEqual([resumedBeside(48), resumedBeside(64)], [16, 1]);
   assert.equal(resumedBeside(48, false), 1, "it is the member that is slow");
 });
 
@@ -110,6 +110,41 @@ test("a new call does not queue behind a crowd of slow ones", () => {
   const newcomer = holding(1).wait(MiB);
   clock.settle();
   assert.ok(newcomer.isResumed);
+});
+
+test("a new call does not queue behind a crowd of frozen ones", () => {
+  const { clock, holding } = setUp();
+  holding(30 * MiB).progress = undefined;
+  const crowd = Array.from({ length: 150 }, () => holding(1).wait(MiB));
+  const newcomer = holding(1).wait(MiB);
+  for (let check = 0; check < 4; check++) {
+    for (const waiter of crowd) if (waiter.isResumed) waiter.progress = 0;
+    clock.advance(250);
+  }
+  assert.ok(newcomer.isResumed);
+});
+
+test("calls that overdraw and then stop keep their places, so that they cannot fill the budget", () => {
+  const { clock, holding } = setUp();
+  holding(30 * MiB).progress = undefined;
+  const crowd = Array.from({ length: 150 }, () => holding(1).wait(MiB));
+  for (let check = 0; check < 70; check++) {
+    for (const waiter of crowd)
+      if (waiter.isResumed) Object.assign(waiter, { progress: 0, readsInBursts: true });
+    clock.advance(250);
+  }
+  assert.equal(crowd.filter(({ isResumed }) => isResumed).length, 16);
+});
+
+test("a client that reads in bursts has 20 s for each", () => {
+  const secondsUntilReset = (readsInBursts: boolean): number => {
+    const { clock, holding } = setUp();
+    const reader = Object.assign(holding(40 * MiB), { readsInBursts });
+    for (let at = 0; at < 2; at++) holding(1).wait(MiB);
+    while (!reader.isEvicted) clock.advance(250);
+    return Math.floor(clock.nowMs() / 1000);
+  };
+  assert.deepEqual([secondsUntilReset(true), secondsUntilReset(false)], [20, 5]);
 });
 
 test("only stalled calls give way to one that waits, the largest first, and no more than must", () => {

@@ -16,6 +16,8 @@ const lentShare = 1 / 4;
 const checkMs = 250;
 /** A stalled call gives way after this long if another call needs its memory. */
 const stalledMsMax = 5000;
+/** A client's system can buffer half a megabyte, and takes no more until that is read: 10 s at 50 kB/s. */
+const burstGapMsMax = 20_000;
 /** It gives way after this long if memory is scarce, because nobody can buffer ahead meanwhile. */
 const idleMsMax = 60_000;
 
@@ -112,6 +114,11 @@ export class ByteAccount {
 
   get waitingCalls(): number {
     return this.#waiters.size;
+  }
+
+  /** A count that changes when any client that is waited for sends or reads. */
+  get progress(): number {
+    return this.#holders.reduce((sum, { owner }) => sum + (owner.progress ?? 0), 0);
   }
 
   /** While this is true, wide windows that are not in use should be given back. */
@@ -254,7 +261,8 @@ export class ByteAccount {
       const isIdle = progress !== undefined && progress === holder.progress;
       holder.idleChecks = isIdle ? holder.idleChecks + 1 : 0;
       holder.progress = progress;
-      if (holder.idleChecks * checkMs >= stalledMsMax) stalled.push(holder);
+      const limitMs = holder.owner.readsInBursts === true ? burstGapMsMax : stalledMsMax;
+      if (holder.idleChecks * checkMs >= limitMs) stalled.push(holder);
     }
     this.#overdrafts.check();
     this.#evict(stalled.sort((a, b) => b.bytes - a.bytes));

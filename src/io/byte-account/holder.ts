@@ -7,6 +7,8 @@ export interface HolderOwner {
    * for its client.
    */
   readonly progress: number | undefined;
+  /** Its client has no window to send, so its progress shows only when its system takes a further burst. */
+  readonly readsInBursts?: boolean;
   /** Ends the call, because its client has stalled. This must close the holder. */
   evict(): void;
   /** Names the call in the log. */

@@ -1,13 +1,16 @@
 // Lets waiting calls go on although their messages do not fit. Otherwise half-sent uploads could block each
 // other for ever, and a message that is too long would never pass. The rules:
 //
-// 1. One call overdraws at a time: the one that has waited longest.
-// 2. A call whose client is slow does not count as that one, unless the budget is used up.
+// 1. One call overdraws at a time. The longest wait and the newest call take turns.
+// 2. A call whose client is slow does not count as that one. Once the budget is used up, only one whose
+//    client has stopped does not.
 // 3. Beside 16 slow ones, only a call that is newer than all of them overdraws. Beside 32, none does.
 import type { Holder } from "./holder.ts";
 
 /** An upload that overdraws is charged only as it arrives, so their number needs a limit. */
 const slowCallsMax = 16;
+/** A client that has moved nothing for this many checks has stopped. */
+const stoppedChecks = 2;
 
 interface Overdraft {
   /** Its call has given back all that it held. That may be only the moment between request and answer. */
@@ -18,6 +21,7 @@ interface Overdraft {
 
 export class Overdrafts {
   readonly #open = new Map<Holder, Overdraft>();
+  #isTurnOfNewest = false;
 
   /** Whether any message fits for this holder. */
   covers(holder: Holder): boolean {
@@ -38,31 +42,27 @@ export class Overdrafts {
     const open = this.#open;
     for (const [holder, { isSpent, isSlow }] of open) {
       if (isSpent && holder.bytes === 0) open.delete(holder);
-      else if (!isSlow || isFull) return undefined;
+      else if (!isSlow || (isFull && holder.idleChecks < stoppedChecks)) return undefined;
     }
     if (open.size >= 2 * slowCallsMax) return undefined;
-    const next = open.size < slowCallsMax ? waiters.values().next().value : this.#newest(waiters);
-    if (next !== undefined) open.set(next.holder, { isSpent: false, isSlow: false });
+    const isCrowded = open.size >= slowCallsMax;
+    const [oldest] = waiters;
+    const next = isCrowded || this.#isTurnOfNewest ? newestOf(waiters) : oldest!;
+    if (isCrowded && [...open.keys()].some(({ serial }) => serial >= next.holder.serial))
+      return undefined;
+    this.#isTurnOfNewest = !this.#isTurnOfNewest;
+    open.set(next.holder, { isSpent: false, isSlow: false });
     return next;
   }
 
-  /** Follows each check of the holders. A call that has stalled for two checks loses its overdraft. */
+  /** Follows each check of the holders. */
   check(): void {
     for (const [holder, overdraft] of this.#open) {
       overdraft.isSlow ||= holder.progress !== undefined;
-      if (holder.bytes === 0 || holder.idleChecks > 1) this.#open.delete(holder);
+      if (holder.bytes === 0) this.#open.delete(holder);
     }
-  }
-
-  /** The newest call that waits, if it is newer than all that overdraw. */
-  #newest<Waiter extends { readonly holder: Holder }>(
-    waiters: Iterable<Waiter>,
-  ): Waiter | undefined {
-    let serial = Math.max(...Array.from(this.#open.keys(), (holder) => holder.serial));
-    let newest: Waiter | undefined;
-    for (const waiter of waiters) {
-      if (waiter.holder.serial > serial) [newest, serial] = [waiter, waiter.holder.serial];
-    }
-    return newest;
   }
 }
+
+const newestOf = <Waiter extends { readonly holder: Holder }>(waiters: Iterable<Waiter>): Waiter =>
+  [...waiters].reduce((a, b) => (a.holder.serial > b.holder.serial ? a : b));

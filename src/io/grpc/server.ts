@@ -107,6 +107,11 @@ export class GrpcServer {
     this.#http2.flush();
   }
 
+  /** Whether any long request or answer is on its way, and moves. Ask repeatedly. */
+  isTransferring(): boolean {
+    return this.#http2.isTransferring();
+  }
+
   get stats(): GrpcStats {
     return { ...this.#http2.stats, ...this.#counts };
   }

@@ -51,3 +51,4 @@ export {
   type TlsVersion,
 } from "./tls/tls-info.ts";
 export { systemPool } from "./tls/system-pool.ts";
+export { sendProgressOf } from "../node-internals/index.ts";

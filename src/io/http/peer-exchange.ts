@@ -89,4 +89,6 @@ export interface PeerResponse {
   abort(): void;
   /** Registers callbacks for the end of back-pressure, and for the connection's close. */
   watch(events: { onDrain(): void; onClose(): void }): void;
+  /** A count that changes when the peer takes bytes, although no `onDrain` has come. */
+  sendProgress?(): number;
 }

@@ -1,6 +1,6 @@
 // Adapts requests of Node's HTTP/1.1 server to the peer interfaces.
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
-import { writeAtOnce } from "../node-internals/index.ts";
+import { sendProgressOf, writeAtOnce } from "../node-internals/index.ts";
 import { remoteAddressOf } from "./remote-address.ts";
 import type { HeaderFields, PeerBodyEvents, PeerRequest, PeerResponse } from "./peer-exchange.ts";
 
@@ -104,6 +104,11 @@ class NodePeerResponse implements PeerResponse {
     const isWritable = socket.write("\r\n", "latin1");
     socket.uncork();
     return isWritable;
+  }
+
+  sendProgress(): number {
+    const { socket } = this.#answer;
+    return socket === null ? 0 : sendProgressOf(socket);
   }
 
   end(): void {

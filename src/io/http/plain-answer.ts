@@ -1,6 +1,6 @@
 // Writes an HTTP/1.1 answer straight to its socket, with the same bytes as Node's server.
 import type { Socket } from "node:net";
-import { writeAtOnce } from "../node-internals/index.ts";
+import { sendProgressOf, writeAtOnce } from "../node-internals/index.ts";
 import { STATUS_CODES } from "./node-http.ts";
 
 /** Header names and values, alternating. */
@@ -49,6 +49,10 @@ export class PlainAnswer {
 
   get waitingBytes(): number {
     return this.#socket.writableLength;
+  }
+
+  get sendProgress(): number {
+    return sendProgressOf(this.#socket);
   }
 
   /** Sends the complete response in one write. */

@@ -1,6 +1,11 @@
 // Joins a connection to a duplex stream. All output of one event loop iteration goes out in one write.
 import type { Duplex } from "node:stream";
-import { beginReading, copiesOnWrite, writeAtOnce } from "../node-internals/index.ts";
+import {
+  beginReading,
+  copiesOnWrite,
+  sendProgressOf,
+  writeAtOnce,
+} from "../node-internals/index.ts";
 import { type ConnectionHost, type ConnectionOptions, Http2Connection } from "./connection.ts";
 import { type Outgoing, recycleChunks } from "./output-buffer.ts";
 import type { RequestHead } from "./request-head.ts";
@@ -15,6 +20,8 @@ const blockedFactor = 4;
 const readMsMax = 2;
 /** After a GOAWAY, the peer has this long to read it before the socket is closed. */
 const lingerMs = 1_000;
+/** A long request or answer counts as under way until it has not moved for this long. */
+const transferGapMs = 2_000;
 
 /** What a socket needs from its server. */
 export interface SocketOwner extends Pick<ConnectionHost, "account" | "longHeads"> {
@@ -46,6 +53,10 @@ export class ConnectionSocket implements ConnectionHost {
   /** The time that input has taken since the last flush. */
   #readMs = 0;
   #endedMs: number | undefined;
+  /** The bytes of long requests and answers so far, and when they were last seen to move. */
+  #transferredBytes = 0;
+  #transferredMs = -Infinity;
+  #sendProgress = 0;
   #writesIssued = 0;
   #writesDone = 0;
   /** The write that has not finished, and since when. */
@@ -106,13 +117,32 @@ export class ConnectionSocket implements ConnectionHost {
     if (this.#blocked === undefined) this.#afterWrite();
   }
 
+  get sendProgress(): number {
+    return sendProgressOf(this.#duplex);
+  }
+
+  /** Whether a long request or answer is on its way, and moves. Ask repeatedly. */
+  isTransferring(nowMs: number): boolean {
+    this.#noteSendProgress(nowMs);
+    this.#noteTransfer(nowMs);
+    return this.connection.failure === undefined && nowMs - this.#transferredMs < transferGapMs;
+  }
+
   /** Checks the timeouts. Called once a second. */
   tick(nowMs: number): void {
-    // A full socket buffer can take nothing for long while its client reads slowly, and sends updates.
-    const sinceMs = Math.max(this.#blocked?.sinceMs ?? nowMs, this.connection.lastReadMs);
-    const isStuck = nowMs - sinceMs > this.#owner.options.stallTimeoutMs;
-    const isLeft = this.#endedMs !== undefined && nowMs - this.#endedMs > lingerMs;
-    if (isStuck || isLeft || !this.connection.tick(nowMs)) this.destroy();
+    const { connection } = this;
+    const blockedMs = this.#blocked?.sinceMs ?? nowMs;
+    this.#noteTransfer(nowMs);
+    if (nowMs - blockedMs > lingerMs || connection.awaitsKeepaliveAck)
+      this.#noteSendProgress(nowMs);
+    const isStuck =
+      nowMs - Math.max(blockedMs, connection.aliveMs) > this.#owner.options.stallTimeoutMs;
+    // A closed socket answers a window update with a reset, which loses what the client has not read.
+    const isLeft =
+      this.#endedMs !== undefined &&
+      nowMs - this.#endedMs > lingerMs &&
+      !this.isTransferring(nowMs);
+    if (isStuck || isLeft || !connection.tick(nowMs)) this.destroy();
   }
 
   destroy(): void {
@@ -120,9 +150,27 @@ export class ConnectionSocket implements ConnectionHost {
     this.#onClose();
   }
 
+  #noteTransfer(nowMs: number): void {
+    const { sender, windows } = this.connection;
+    const bytes = sender.sentBytes + windows.uploadedBytes;
+    if (bytes !== this.#transferredBytes) this.#transferredMs = nowMs;
+    this.#transferredBytes = bytes;
+  }
+
+  #noteSendProgress(nowMs: number): void {
+    const progress = this.sendProgress;
+    if (progress !== this.#sendProgress && progress > 0) {
+      this.connection.aliveMs = nowMs;
+      this.#transferredMs = nowMs;
+    }
+    this.#sendProgress = progress;
+  }
+
   #onBytes(bytes: Uint8Array, length: number): void {
     const { connection } = this;
     const startMs = this.#owner.nowMs();
+    // After our last byte, only the client's window updates show that it still reads.
+    if (this.#endedMs !== undefined && this.isTransferring(startMs)) this.#transferredMs = startMs;
     connection.receive(bytes, 0, length, startMs);
     this.#readMs += this.#owner.nowMs() - startMs;
     if (this.#readMs >= readMsMax) this.#setPaused(true);

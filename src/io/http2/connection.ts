@@ -55,6 +55,8 @@ export interface ConnectionHost {
   wake(connection: Http2Connection): void;
   /** There is output that may wait a few milliseconds, to share a write. */
   wakeSoon(connection: Http2Connection): void;
+  /** A count that changes when the peer takes bytes from a full socket. */
+  readonly sendProgress?: number;
 }
 
 /** RFC 9113 §6.8: a GOAWAY with the highest stream id still accepts the requests in flight. */
@@ -76,7 +78,8 @@ export class Http2Connection {
   /** A slot for the layer above. */
   owner: unknown = undefined;
   bytesReceived = 0;
-  lastReadMs: number;
+  /** When the peer last sent bytes, or took some that had to wait. */
+  aliveMs: number;
   /** The error that ended the connection, if any. */
   failure: ConnectionError | undefined = undefined;
   readonly #host: ConnectionHost;
@@ -91,7 +94,7 @@ export class Http2Connection {
     this.options = options;
     this.nowMs = nowMs;
     this.#openedMs = nowMs;
-    this.lastReadMs = nowMs;
+    this.aliveMs = nowMs;
     this.#host = host;
     this.account = host.account;
     this.#pings = new Pings(options.keepalive);
@@ -115,6 +118,14 @@ export class Http2Connection {
     return this.streams.size;
   }
 
+  get sendProgress(): number {
+    return this.#host.sendProgress ?? 0;
+  }
+
+  get awaitsKeepaliveAck(): boolean {
+    return this.#keepalivePingsOut > 0;
+  }
+
   /** Nothing more will be received; what `output` holds should still be written. */
   get isFailed(): boolean {
     return this.#isClosed || this.failure !== undefined;
@@ -134,7 +145,7 @@ export class Http2Connection {
   receive(bytes: Uint8Array, start: number, end: number, nowMs: number): void {
     if (this.isFailed) return;
     this.nowMs = nowMs;
-    this.lastReadMs = nowMs;
+    this.aliveMs = nowMs;
     this.bytesReceived += end - start;
     try {
       this.#receiver.read(bytes, start, end);
@@ -154,7 +165,7 @@ export class Http2Connection {
     if (headers.continues !== 0 && isLate(headers.openedMs)) {
       this.#fail(new ConnectionError(errorCode.enhanceYourCalm, "headers without an end"));
     } else {
-      const action = this.#pings.afterSilence(nowMs, this.lastReadMs);
+      const action = this.#pings.afterSilence(nowMs, this.aliveMs);
       if (action === "close") return false;
       if (action === "ping") {
         this.sender.writePing(keepalivePing);

@@ -56,12 +56,12 @@ export class Pings {
   }
 
   /** Decides whether to ping or close an idle connection. */
-  afterSilence(nowMs: number, lastReadMs: number): "nothing" | "ping" | "close" {
-    if (this.#sentAtMs !== undefined && lastReadMs > this.#sentAtMs) this.#sentAtMs = undefined;
+  afterSilence(nowMs: number, aliveMs: number): "nothing" | "ping" | "close" {
+    if (this.#sentAtMs !== undefined && aliveMs > this.#sentAtMs) this.#sentAtMs = undefined;
     if (this.#sentAtMs !== undefined) {
       return nowMs - this.#sentAtMs >= this.#policy.timeoutMs ? "close" : "nothing";
     }
-    if (nowMs - lastReadMs < this.#policy.timeMs) return "nothing";
+    if (nowMs - aliveMs < this.#policy.timeMs) return "nothing";
     this.#sentAtMs = nowMs;
     return "ping";
   }

@@ -112,6 +112,12 @@ export class Http2Server {
     for (const socket of this.#sockets) socket.destroy();
   }
 
+  /** Whether any long request or answer is on its way, and moves. Ask repeatedly. */
+  isTransferring(): boolean {
+    const nowMs = this.#clock.nowMs();
+    return [...this.#sockets].filter((socket) => socket.isTransferring(nowMs)).length > 0;
+  }
+
   get stats(): Http2Stats {
     const stats = {
       openConnections: this.#sockets.size,

@@ -96,7 +96,7 @@ export abstract class Http2Stream implements HolderOwner {
    */
   get progress(): number | undefined {
     const { bytesReceived, sender, windows } = this.connection;
-    if (this.isReady) return bytesReceived + sender.sentBytes;
+    if (this.isReady) return bytesReceived + sender.sentBytes + this.connection.sendProgress;
     if (this.queuedBytes > 0) return this.sentBytes;
     return this.needs > 0 && this.receiveWindow > 0 ? windows.uploadedBytes : undefined;
   }

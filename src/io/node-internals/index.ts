@@ -2,6 +2,7 @@
 // Each function has a way through Node's public interfaces too, which it takes while the internals are off.
 export { prepareAlert } from "./bad-certificate.ts";
 export { RefusalAlert } from "./refusal-alert.ts";
+export { sendProgressOf } from "./send-progress.ts";
 export { adoptSocket, beginReading, copiesOnWrite, decryptIntoShared } from "./socket-reader.ts";
 export { usesNodeInternals, whyInternalsAreOff } from "./switch.ts";
 export { closeOnTlsError } from "./tls.ts";

@@ -230,6 +230,21 @@ test("a blocked connection gets no writes until it drains, and is closed after f
   assert.ok(fake.raft.notes.includes("unreachable 187"));
 });
 
+test("a blocked connection whose peer still takes bytes stays, until five seconds after the last", () => {
+  const fake = withPeer();
+  const messages = attach(fake, "message");
+  const untilMs = fake.clock.nowMs() + 20_000;
+  Object.assign(messages, {
+    isWritable: false,
+    sendProgress: () => Math.min(fake.clock.nowMs(), untilMs),
+  });
+  fake.transport.send([toPeer(8)]);
+  fake.clock.advance(24_999);
+  assert.equal(messages.isAborted, false);
+  fake.clock.advance(1);
+  assert.equal(messages.isAborted, true);
+});
+
 test("a full queue drops new messages and reports that to raft", () => {
   const fake = withPeer();
   const messages = attach(fake, "message");

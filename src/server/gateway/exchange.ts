@@ -40,6 +40,8 @@ export interface Exchange {
   whenSent?(done: () => void): void;
   /** Bytes that wait for the client. */
   readonly waitingBytes: number;
+  /** Changes when the client takes bytes that have left `waitingBytes` for the system's buffer. */
+  readonly sendProgress?: number;
   onDrain: (() => void) | undefined;
   /** The client has gone before the answer was whole. */
   onGone: (() => void) | undefined;

@@ -41,6 +41,7 @@ export class GatewayCall implements ServerCall, HolderOwner {
   readonly metadata: Metadata;
   readonly deadlineMs: number | undefined;
   readonly peer: Peer;
+  readonly readsInBursts = true;
   context: unknown = undefined;
   usage: CallUsage | undefined = undefined;
   ended = false;
@@ -101,7 +102,9 @@ export class GatewayCall implements ServerCall, HolderOwner {
   }
 
   get progress(): number | undefined {
-    return this.#unreadBytes > 0 ? this.bufferedBytes : undefined;
+    return this.#unreadBytes > 0
+      ? this.bufferedBytes + (this.#exchange.sendProgress ?? 0)
+      : undefined;
   }
 
   evict(): void {

@@ -3,6 +3,7 @@ import {
   PlainAnswer,
   type PlainRequest,
   remoteAddressOf,
+  sendProgressOf,
   type ServerResponse,
 } from "../../io/http/index.ts";
 import type { BodyEvents, Exchange, HeaderFields } from "./exchange.ts";
@@ -39,6 +40,11 @@ export class HttpExchange implements Exchange {
 
   get waitingBytes(): number {
     return this.#response.writableLength;
+  }
+
+  /** The socket of HTTP/2 also moves for other calls. */
+  get sendProgress(): number {
+    return this.#request.httpVersion === "2.0" ? 0 : sendProgressOf(this.#request.socket);
   }
 
   read(events: BodyEvents): void {

@@ -3,6 +3,7 @@
 import {
   type IncomingMessage,
   remoteAddressOf,
+  sendProgressOf,
   type UpgradeStream,
   WebSocketConnection,
   type WebSocketOptions,
@@ -54,12 +55,14 @@ class WebSocketExchange implements Exchange {
   onDrain: (() => void) | undefined = undefined;
   onGone: (() => void) | undefined = undefined;
   readonly #socket: WebSocketConnection;
+  readonly #stream: UpgradeStream;
   #events: BodyEvents | undefined;
 
   constructor(request: IncomingMessage, socket: WebSocketConnection) {
     this.headers = headersOf(request);
     this.remoteAddress = remoteAddressOf(request.socket);
     this.#socket = socket;
+    this.#stream = request.socket;
   }
 
   start(first: Uint8Array, options: WebSocketOptions): void {
@@ -81,6 +84,10 @@ class WebSocketExchange implements Exchange {
 
   get waitingBytes(): number {
     return this.#socket.waitingBytes;
+  }
+
+  get sendProgress(): number {
+    return sendProgressOf(this.#stream);
   }
 
   read(events: BodyEvents): void {

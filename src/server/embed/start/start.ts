@@ -145,7 +145,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   // A forced member records its fork before any client can write.
   autopilot?.ready();
   const clients = await ports.open();
-  drain = new ClientDrain({ member, served, grpc: serving.grpc, clients });
+  drain = new ClientDrain({ member, served, grpc: serving.grpc, clients, ...forClients });
   member.unreadyReason = undefined;
   clients.logReady();
   backup?.start(member, served.methods, metrics.registry);

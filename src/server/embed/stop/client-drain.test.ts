@@ -10,12 +10,16 @@ import { ClientDrain } from "./client-drain.ts";
 test("a stop waits for a lock's call to delete its key, although all clients have left", async () => {
   const host = leadingServer();
   const served = testServices(host);
-  const closed = { drain: () => Promise.resolve() } as unknown as GrpcServer;
+  const closed = {
+    drain: () => Promise.resolve(),
+    isTransferring: () => false,
+  } as unknown as GrpcServer;
   const drain = new ClientDrain({
     member: host.server,
     served,
     grpc: closed,
     clients: closed as unknown as Listeners,
+    account: { progress: 0 },
   });
   let isDrained = false;
   served.openCalls.scriptBegan();
@@ -24,4 +28,36 @@ test("a stop waits for a lock's call to delete its key, although all clients hav
   assert.equal(isDrained, false);
   served.openCalls.scriptEnded();
   await drained;
+});
+
+test("a stop waits for a transfer while that moves, up to the request timeout", async () => {
+  const stopMs = async (protocol: "grpc" | "json", movesMs: number): Promise<number> => {
+    const host = leadingServer();
+    const { clock } = host;
+    const startMs = clock.nowMs();
+    const passedMs = (): number => clock.nowMs() - startMs;
+    const open = {
+      drain: () => new Promise(() => {}),
+      isTransferring: () => protocol === "grpc" && passedMs() < movesMs,
+    };
+    const drain = new ClientDrain({
+      member: host.server,
+      served: testServices(host),
+      grpc: open as unknown as GrpcServer,
+      clients: open as unknown as Listeners,
+      account: {
+        get progress(): number {
+          return protocol === "json" ? 1 + Math.min(passedMs(), movesMs) : 0;
+        },
+      },
+    });
+    const state = { isDrained: false };
+    void drain.begin("stopping").then(() => (state.isDrained = true));
+    for (; !state.isDrained; await nextRound()) clock.advance(250);
+    return passedMs();
+  };
+  const timeoutMs = leadingServer().server.loop.settings.requestTimeoutMs;
+  assert.deepEqual([await stopMs("grpc", 0), await stopMs("json", 0)], [1000, 1000]);
+  assert.deepEqual([await stopMs("grpc", 3000), await stopMs("json", 2000)], [3000, 4000]);
+  assert.deepEqual([await stopMs("grpc", 1e6), await stopMs("json", 1e6)], [timeoutMs, timeoutMs]);
 });

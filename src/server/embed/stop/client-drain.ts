@@ -1,5 +1,6 @@
 // Sends a member's clients away before it stops or is removed (docs/adr/0035-orderly-stop.md).
 import { setImmediate as nextRound } from "node:timers/promises";
+import type { ByteAccount } from "../../../io/byte-account/index.ts";
 import type { GrpcServer } from "../../../io/grpc/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import type { Services } from "../../rpc/index.ts";
@@ -8,12 +9,17 @@ import type { Listeners } from "../listen/listeners.ts";
 /** The grace period for running calls, and the extra time for writes that Raft has not answered by then. */
 const graceMs = 1000;
 const writeGraceMs = 1000;
+/** A transfer that moves may go on until the request timeout, as in etcd. It is looked at this often. */
+const pollMs = 250;
+/** A transfer of HTTP/1 that has not moved for this long is given up. */
+const gapMs = 2000;
 
 interface Parts {
   readonly member: EtcdMember;
   readonly served: Services;
   readonly grpc: GrpcServer;
   readonly clients: Listeners;
+  readonly account: Pick<ByteAccount, "progress">;
 }
 
 export class ClientDrain {
@@ -26,7 +32,7 @@ export class ClientDrain {
 
   /**
    * Turns the member unready, and tells clients to go elsewhere. Resolves when their calls and the clean-up
-   * of those have ended, or after the grace period. Calls that are left go on until `close`.
+   * of those have ended, or after the grace period and any transfer that moves. Calls that are left go on until `close`.
    */
   begin(reason: string): Promise<void> {
     return (this.#drained ??= new Promise((resolve) => {
@@ -34,12 +40,29 @@ export class ClientDrain {
       member.unreadyReason = reason;
       served.health.shutdown();
       served.openCalls.drain();
-      member.clock.after(graceMs, () => {
+      this.#afterGrace(() => {
         member.clock.after(member.loop.pendingProposals > 0 ? writeGraceMs : 0, resolve);
       });
       const closed = Promise.all([clients.drain(), grpc.drain(Infinity)]);
       void closed.then(() => served.openCalls.afterScripts(resolve));
     }));
+  }
+
+  #afterGrace(done: () => void): void {
+    const { member, grpc, account } = this.#parts;
+    const { clock } = member;
+    const startMs = clock.nowMs();
+    let [progress, movedMs] = [account.progress, -Infinity];
+    const poll = (): void => {
+      const [nowMs, before] = [clock.nowMs(), progress];
+      progress = account.progress;
+      if (progress !== before && progress > 0) movedMs = nowMs;
+      const isMoving = grpc.isTransferring() || nowMs - movedMs < gapMs;
+      const limitMs = isMoving ? member.loop.settings.requestTimeoutMs : graceMs;
+      if (nowMs - startMs >= limitMs) done();
+      else clock.after(Math.min(pollMs, startMs + limitMs - nowMs), poll);
+    };
+    poll();
   }
 
   /** Call this when Raft has stopped. It sends the last answers, and closes the connections. */
