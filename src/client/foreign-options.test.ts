@@ -36,7 +36,9 @@ const apiNames = [
 ].flatMap((request) => Object.keys(request));
 
 const otherNames =
-  "ifAbsent ifPresent ifValue ifRevision prevExist prefix from to requestId iface".split(" ");
+  "ifAbsent ifPresent ifValue ifRevision prevExist prefix from to endpoint requestId iface".split(
+    " ",
+  );
 const names = [...new Set([...clientNames(), ...apiNames, ...otherNames])].toSorted();
 
 const guards = "compare ifRevision ifValue prevExist";
@@ -139,7 +141,7 @@ test("an ignored option that could matter causes one warning", async () => {
     "get prefix",
     "delete prefix",
     "view revision",
-    "observe timeoutMs",
+    "observe endpoint",
     "register lease",
     "list maxModRevision",
     "commit ttlSeconds",

@@ -114,7 +114,8 @@ const meanings: readonly Meaning[] = [
     advice: "only list has a limit",
     on: {
       ...onReads,
-      read: ({ range }) => (range === undefined ? "ignore" : "warn"),
+      // One key is within any limit, and etcd's count is that of the whole range.
+      read: "ignore",
       delete: ({ range }) => (range === undefined ? "ignore" : "refuse"),
     },
   },
@@ -171,9 +172,13 @@ const meanings: readonly Meaning[] = [
     countsFalse: true,
   },
   {
-    names: anyOf("keysonly countonly sort sortorder sorttarget only filters"),
+    names: anyOf("countonly sort sortorder sorttarget only filters"),
     advice: "it returns or removes everything, in the usual order",
-    on: { ...onReads, delete: ({ name }) => (/^count/i.test(name) ? "warn" : "ignore") },
+    on: {
+      ...onReads,
+      read: ({ name }) => (name === "sort" ? "ignore" : "warn"),
+      delete: ({ name }) => (/^count/i.test(name) ? "warn" : "ignore"),
+    },
   },
   {
     names: anyOf("previous prevkv"),
@@ -182,7 +187,7 @@ const meanings: readonly Meaning[] = [
   },
   { names: anyOf("progressnotify"), advice: "it reports only events", on: { watch: "warn" } },
   {
-    names: anyOf("signal timeout(ms)? endpoint"),
+    names: anyOf("signal endpoint"),
     advice: "it is not limited by that",
     on: { watch: "warn", follow: "warn", lease: "warn", connect: "warn" },
   },

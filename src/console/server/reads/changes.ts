@@ -1,5 +1,5 @@
 // Changes by revision, newest first, from history and as they happen.
-import { isCompacted, type WatchEvent } from "../../../client/index.ts";
+import { Code, isCompacted, type WatchEvent } from "../../../client/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type ChangeFilter, passes } from "../change-filter.ts";
 import { type Context, currentRevision, eventsBetween, rangeOf } from "../context.ts";
@@ -196,6 +196,13 @@ export async function oldestVersion(
   return version!;
 }
 
+/** A revoked permission, an expired token, a changed password. */
+const refusedUser: ReadonlySet<number> = new Set([
+  Code.PermissionDenied,
+  Code.Unauthenticated,
+  Code.InvalidArgument,
+]);
+
 /**
  * The changes after a revision, a few times a second. `isFull` says that older ones may be missing from
  * an answer: a busy cluster makes more than anybody can read.
@@ -219,6 +226,9 @@ export async function* watch(
   while (!signal.aborted) {
     await new Promise<void>((resolve) => void clock.after(liveIntervalMs, resolve));
     if (failure !== undefined) throw failure;
+    // The client would retry these for ever, and the page would look live.
+    const { error } = events;
+    if (error !== undefined && refusedUser.has(error.code)) throw error;
     if (found.length > 0)
       yield {
         isFull: found.length === revisionsMax,
