@@ -1,35 +1,38 @@
 import { Code } from "../../core/errors/index.ts";
-import type { CancelReason, ServerCall } from "./method.ts";
+import type { CancelReason, EndListener, ServerCall } from "./method.ts";
 import type { Status } from "./status.ts";
 
-/** Calls back once, when the call has its status or its client is gone. Only observed calls pay for it. */
-export function observeEnd(call: ServerCall, ended: (status: Status) => void): void {
-  let isOver = false;
-  const once = (status: Status): void => {
-    if (isOver) return;
-    isOver = true;
-    ended(status);
-  };
-  const reply = call.reply.bind(call);
-  call.reply = (message) => {
-    reply(message);
-    once({ code: Code.OK, message: "" });
-  };
-  const end = call.end.bind(call);
-  call.end = (status) => {
-    end(status);
-    once(status);
-  };
-  let own = call.onCancel;
-  Object.defineProperty(call, "onCancel", {
-    configurable: true,
-    get: () => (reason: CancelReason) => {
-      const code = reason === "deadline" ? Code.DeadlineExceeded : Code.Canceled;
-      once({ code, message: `the client stopped waiting (${reason})` });
-      own?.(reason);
-    },
-    set: (handler: ServerCall["onCancel"]) => {
-      own = handler;
-    },
+/** Those who wait for the end of one call. Each is told once, in the order in which they came. */
+export class EndListeners {
+  #listeners: EndListener[] | undefined = undefined;
+
+  add(listener: EndListener): void {
+    if (this.#listeners === undefined) this.#listeners = [listener];
+    else this.#listeners.push(listener);
+  }
+
+  notify(status: Status, cancelled?: CancelReason): void {
+    const listeners = this.#listeners;
+    if (listeners === undefined) return;
+    this.#listeners = undefined;
+    for (const listener of listeners) listener(status, cancelled);
+  }
+}
+
+export const okStatus: Status = { code: Code.OK, message: "" };
+
+/** The status of a call whose client has left. Only listeners see it. */
+export const abandonedStatus = (reason: CancelReason): Status => ({
+  code: Code.Canceled,
+  message: `the client stopped waiting (${reason})`,
+});
+
+/** Calls back if the client, its connection, its deadline or the server ends the call before its handler does. */
+export function whenCancelled(
+  call: Pick<ServerCall, "onEnd">,
+  act: (reason: CancelReason) => void,
+): void {
+  call.onEnd((_status, cancelled) => {
+    if (cancelled !== undefined) act(cancelled);
   });
 }

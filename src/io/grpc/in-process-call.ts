@@ -1,7 +1,7 @@
 // The server's side of a call whose client is in the same process. It has no socket and no framing.
-import { Code } from "../../core/errors/index.ts";
+import { abandonedStatus, EndListeners, okStatus } from "./call-end.ts";
 import type { Metadata } from "./metadata.ts";
-import type { CancelReason, Peer, ServerCall } from "./method.ts";
+import type { CancelReason, EndListener, Peer, ServerCall } from "./method.ts";
 import type { Status } from "./status.ts";
 
 interface InProcessClient {
@@ -29,9 +29,9 @@ export class InProcessCall implements ServerCall {
   readonly room = Infinity;
   context: unknown;
   ended = false;
-  onCancel: ((reason: CancelReason) => void) | undefined = undefined;
   onDrain: (() => void) | undefined = undefined;
   readonly #client: InProcessClient;
+  readonly #endListeners = new EndListeners();
 
   constructor(client: InProcessClient) {
     this.path = client.path;
@@ -45,9 +45,13 @@ export class InProcessCall implements ServerCall {
     return this.#client.bufferedBytes?.() ?? 0;
   }
 
+  onEnd(listener: EndListener): void {
+    this.#endListeners.add(listener);
+  }
+
   reply(message: Uint8Array): void {
     this.send(message);
-    this.end({ code: Code.OK, message: "" });
+    this.end(okStatus);
   }
 
   send(message: Uint8Array): boolean {
@@ -55,9 +59,18 @@ export class InProcessCall implements ServerCall {
   }
 
   end(status: Status): void {
+    this.#end(status, undefined);
+  }
+
+  fail(status: Status, reason: CancelReason = "reset"): void {
+    this.#end(status, reason);
+  }
+
+  #end(status: Status, cancelled: CancelReason | undefined): void {
     if (this.ended) return;
     this.ended = true;
     this.#client.onEnd(status);
+    this.#endListeners.notify(status, cancelled);
   }
 
   // Requests have no flow control: these clients send few of them.
@@ -65,9 +78,9 @@ export class InProcessCall implements ServerCall {
   resume(): void {}
 
   /** Cancels the call from the client's side. */
-  cancel(): void {
+  cancel(reason: CancelReason = "reset"): void {
     if (this.ended) return;
     this.ended = true;
-    this.onCancel?.("reset");
+    this.#endListeners.notify(abandonedStatus(reason), reason);
   }
 }

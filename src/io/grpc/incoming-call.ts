@@ -51,7 +51,7 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
     this.call = (head.memo ??= readCallHead(head, host.methods, host.methodCounts)) as CallHead;
   }
 
-  /** Ends the call without its handler, which learns of it by `onCancel`. */
+  /** Ends the call without its handler, which learns of it as of a cancellation. */
   abstract fail(status: Status): void;
   /** The request of a unary call, borrowed. */
   abstract onRequest(message: Uint8Array): void;

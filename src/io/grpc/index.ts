@@ -18,4 +18,5 @@ export type {
 export { MethodCounts } from "./method-counts.ts";
 export { GrpcServer, type GrpcServerOptions, type GrpcStats } from "./server.ts";
 export type { Status } from "./status.ts";
-export { observeEnd } from "./call-end.ts";
+export { abandonedStatus, EndListeners, okStatus, whenCancelled } from "./call-end.ts";
+export type { EndListener } from "./method.ts";

@@ -16,6 +16,9 @@ export interface Peer {
 
 export type CancelReason = "reset" | "connection" | "deadline";
 
+/** With `cancelled`, the client, its connection, a bad request or the deadline ended the call before its handler did. */
+export type EndListener = (status: Status, cancelled: CancelReason | undefined) => void;
+
 /** What one connection's calls to one method and key prefix cost. Each layer adds its part. */
 export interface CallUsage {
   /** Stands for the user, else the certificate's common name, else the host. */
@@ -73,8 +76,10 @@ export interface ServerCall {
   /** Stops the delivery of messages. Flow control then stops the client. */
   pause(): void;
   resume(): void;
-  /** The client, its connection, a bad request or the deadline ended the call before its handler did. */
-  onCancel: ((reason: CancelReason) => void) | undefined;
+  /** Ends the call without its handler, which learns of it as of a cancellation. */
+  fail(status: Status, reason?: CancelReason): void;
+  /** Adds a listener. It is called once, after the call has ended, unless it has ended already. */
+  onEnd(listener: EndListener): void;
   onDrain: (() => void) | undefined;
   /** A slot for the handler's state. */
   context: unknown;

@@ -3,12 +3,13 @@ import { concatBytes, emptyBytes, ownBytes, prefixBytes, writeUint32BE } from ".
 import { Code } from "../../core/errors/index.ts";
 import { stalledText } from "../byte-account/index.ts";
 import { errorCode, FieldList } from "../http2/index.ts";
+import { abandonedStatus, EndListeners, okStatus } from "./call-end.ts";
 import type { CallHost, CallStats, ConnectionState } from "./call-host.ts";
 import type { Deadlined } from "./deadline-wheel.ts";
 import { IncomingCall } from "./incoming-call.ts";
 import type { Piece } from "./kept-requests.ts";
 import { type Metadata, quoted } from "./metadata.ts";
-import type { CallUsage, CancelReason, Peer, ServerCall } from "./method.ts";
+import type { CallUsage, CancelReason, EndListener, Peer, ServerCall } from "./method.ts";
 import { okTrailers, type Status, trailersOf, trailersOnly } from "./status.ts";
 
 /** `send` returns false above this many unread bytes, which is grpc-go's write quota. */
@@ -27,7 +28,6 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   readonly path: string = this.head.path;
   readonly deadlineMs: number | undefined =
     this.call.timeoutMs === undefined ? undefined : this.openedMs + this.call.timeoutMs;
-  onCancel: ((reason: CancelReason) => void) | undefined = undefined;
   onDrain: (() => void) | undefined = undefined;
   context: unknown = undefined;
   usage: CallUsage | undefined = undefined;
@@ -36,6 +36,7 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   wheelSlot = -1;
   /** Counted as begun, and not yet as ended. */
   #isStarted = false;
+  readonly #endListeners = new EndListeners();
   #wantsDrain = false;
   #record: CallRecord | undefined = undefined;
 
@@ -51,15 +52,22 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
     return this.queuedBytes;
   }
 
+  onEnd(listener: EndListener): void {
+    this.#endListeners.add(listener);
+  }
+
   reply(message: Uint8Array): void {
     if (this.ended) return;
     this.#countSent(message.length, message.length);
     this.#finish(Code.OK, message);
     const { replyHead } = this.call;
-    if (replyHead instanceof FieldList) return this.respond(replyHead, prefix, message, okTrailers);
-    if (!this.headSent) this.sendHead(replyHead, false);
-    this.sendBody(prefix, message, false);
-    this.sendTrailers(okTrailers);
+    if (replyHead instanceof FieldList) this.respond(replyHead, prefix, message, okTrailers);
+    else {
+      if (!this.headSent) this.sendHead(replyHead, false);
+      this.sendBody(prefix, message, false);
+      this.sendTrailers(okTrailers);
+    }
+    this.#endListeners.notify(okStatus);
   }
 
   send(message: Uint8Array): boolean {
@@ -80,6 +88,10 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   }
 
   end(status: Status): void {
+    this.#end(status, undefined);
+  }
+
+  #end(status: Status, cancelled: CancelReason | undefined): void {
     if (this.ended) return;
     this.#finish(status.code);
     if (this.headSent) {
@@ -90,12 +102,14 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
     } else {
       this.sendHead(trailersOnly(200, this.call.contentType, status), true);
     }
+    this.#endListeners.notify(status, cancelled);
   }
 
   refuse(): void {
     if (this.ended) return;
     this.#finish(Code.Unavailable);
     this.reset(errorCode.refusedStream);
+    this.#endListeners.notify({ code: Code.Unavailable, message: "refused" });
   }
 
   /**
@@ -110,8 +124,7 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
       return super.evict();
     }
     this.connection.sender.forget(this);
-    this.end({ code: isResumable ? Code.Internal : Code.ResourceExhausted, message: stalledText });
-    this.#cancel("reset");
+    this.fail({ code: isResumable ? Code.Internal : Code.ResourceExhausted, message: stalledText });
   }
 
   onOpen(isEnd: boolean): void {
@@ -150,7 +163,7 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
     this.#record?.release();
     this.#record = undefined;
     this.#finish(Code.Canceled);
-    this.#cancel(cause);
+    this.#endListeners.notify(abandonedStatus(cause), cause);
   }
 
   onSent(): void {
@@ -160,9 +173,7 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   }
 
   fail(status: Status, reason: CancelReason = "reset"): void {
-    if (this.ended) return;
-    this.end(status);
-    this.#cancel(reason);
+    this.#end(status, reason);
   }
 
   onDeadline(): void {
@@ -198,10 +209,6 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
     const refused = this.host.intercept?.(this);
     if (refused !== undefined) this.end(refused);
     return refused !== undefined;
-  }
-
-  #cancel(reason: CancelReason): void {
-    this.onCancel?.(reason);
   }
 
   /** Stops reading the request, and records how the call has ended. */

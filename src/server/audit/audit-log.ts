@@ -2,12 +2,7 @@
 import { concatBytes, emptyBytes, type Id64, ownBytes } from "../../base/index.ts";
 import { Code, EtcdError, errors } from "../../core/errors/index.ts";
 import { AlarmType, decodeCompactionResponse, MalformedError } from "../../core/proto/index.ts";
-import {
-  type MethodHandler,
-  observeEnd,
-  type ServerCall,
-  type Status,
-} from "../../io/grpc/index.ts";
+import { type MethodHandler, type ServerCall, type Status } from "../../io/grpc/index.ts";
 import type { EtcdMember, Settled } from "../member/index.ts";
 import { userNameOf } from "../rpc/index.ts";
 import type { AuditFile } from "./audit-file.ts";
@@ -88,7 +83,7 @@ export class AuditLog {
     // A change of password ends the token that it was made with.
     const userBefore = userNameOf({ member }, call);
     const wasFull = member.alarms.isRaised(AlarmType.NOSPACE);
-    observeEnd(call, (status) => {
+    call.onEnd((status) => {
       const { answer } = kept;
       const user = userBefore ?? userNameOf({ member }, call);
       try {

@@ -83,8 +83,7 @@ function clientSide(
     halfClose: () => enter(() => sink?.halfClose()),
     cancel: () =>
       enter(() => {
-        call.end({ code: Code.Canceled, message: "context canceled" });
-        call.onCancel?.("reset");
+        call.fail({ code: Code.Canceled, message: "context canceled" });
       }),
     pause: () => void (isPaused = true),
     resume: () => {

@@ -10,6 +10,10 @@ import {
   type Peer,
   type ServerCall,
   type Status,
+  abandonedStatus,
+  type EndListener,
+  EndListeners,
+  okStatus,
 } from "../../io/grpc/index.ts";
 import type { Cancel, Clock } from "../../io/host/index.ts";
 import type { Exchange, HeaderFields } from "./exchange.ts";
@@ -45,13 +49,11 @@ export class GatewayCall implements ServerCall, HolderOwner {
   context: unknown = undefined;
   usage: CallUsage | undefined = undefined;
   ended = false;
-  onCancel: ((reason: CancelReason) => void) | undefined = undefined;
   onDrain: (() => void) | undefined = undefined;
   /** Ends the wait for the deadline. */
   cancelDeadline: Cancel | undefined = undefined;
   onPause: ((paused: boolean) => void) | undefined = undefined;
-  /** Called once, however the call ends. */
-  onEnd: (() => void) | undefined = undefined;
+  readonly #endListeners = new EndListeners();
   readonly #exchange: Exchange;
   readonly #route: Route;
   readonly #counts: MethodCounts | undefined;
@@ -107,6 +109,10 @@ export class GatewayCall implements ServerCall, HolderOwner {
       : undefined;
   }
 
+  onEnd(listener: EndListener): void {
+    this.#endListeners.add(listener);
+  }
+
   evict(): void {
     this.#exchange.abort();
     this.#abort("reset");
@@ -121,6 +127,7 @@ export class GatewayCall implements ServerCall, HolderOwner {
     this.#finish(Code.OK);
     this.#exchange.answer(200, answeredFields, json);
     if (isCounted) this.#exchange.whenSent!(() => this.#countUnread(0));
+    this.#endListeners.notify(okStatus);
   }
 
   send(message: Uint8Array): boolean {
@@ -157,6 +164,10 @@ export class GatewayCall implements ServerCall, HolderOwner {
   }
 
   end(status: Status): void {
+    this.#end(status, undefined);
+  }
+
+  #end(status: Status, cancelled: CancelReason | undefined): void {
     if (this.ended) return;
     this.#finish(status.code);
     const { requestStream, responseStream } = this.#route;
@@ -164,14 +175,11 @@ export class GatewayCall implements ServerCall, HolderOwner {
     else if (requestStream || responseStream) this.#endStream(status);
     else if (this.#hasBegun) this.#finishWhenRead();
     else this.#exchange.answer(httpStatusOf(status.code), errorFields(status), statusJson(status));
+    this.#endListeners.notify(status, cancelled);
   }
 
-  /** Ends the call without its handler, which learns of it by `onCancel`. */
   fail(status: Status, reason: CancelReason = "reset"): void {
-    if (this.ended) return;
-    const { onCancel } = this;
-    this.end(status);
-    onCancel?.(reason);
+    this.#end(status, reason);
   }
 
   /** The deadline has passed. */
@@ -243,14 +251,13 @@ export class GatewayCall implements ServerCall, HolderOwner {
     this.#countUnread(0);
     if (this.ended) return;
     this.#finish(Code.Canceled);
-    this.onCancel?.(reason);
+    this.#endListeners.notify(abandonedStatus(reason), reason);
   }
 
   #finish(code: number): void {
     this.ended = true;
     this.cancelDeadline?.();
     this.#countUnread(this.#unreadBytes);
-    this.onEnd?.();
     this.#counts?.end(code);
     this.#counts?.seconds?.observe((this.#clock.nowMs() - this.#startedMs) / 1000);
   }

@@ -25,6 +25,7 @@ import {
   MethodCounts,
   type RequestSink,
   type ServerCall,
+  whenCancelled,
 } from "../../io/grpc/index.ts";
 import type { BodyEvents, Exchange } from "./exchange.ts";
 import { fromJson } from "./from-json.ts";
@@ -199,7 +200,7 @@ test("a deadline in Grpc-Timeout ends the call", () => {
   });
   const reasons: string[] = [];
   const exchange = post(gateway, "/v3/watch", "", { "grpc-timeout": "50m" });
-  opened!.onCancel = (reason) => reasons.push(reason);
+  whenCancelled(opened!, (reason) => reasons.push(reason));
   clock.advance(60);
   assert.deepEqual(reasons, ["deadline"]);
   assert.equal(exchange.status, 504);
@@ -237,7 +238,7 @@ test("a stream takes requests in any pieces, stops while it is paused, and ends 
   exchange.write("{}");
   assert.equal(seen.length, 3);
   let cancelled = "";
-  opened!.onCancel = (reason) => (cancelled = reason);
+  whenCancelled(opened!, (reason) => (cancelled = reason));
   exchange.onGone!();
   assert.deepEqual([cancelled, opened!.ended], ["connection", true]);
   assert.equal(counts.get("/etcdserverpb.Watch/Watch")!.handled[Code.Canceled], 1);

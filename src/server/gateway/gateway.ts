@@ -87,7 +87,7 @@ export class Gateway {
         // A lock or a stream may stay open for days.
         const isShortLived = !route.responseStream && route.method.startsWith("/etcdserverpb.");
         if (!isShortLived) upload?.release();
-        else if (upload !== undefined) call.onEnd = () => upload.release();
+        else if (upload !== undefined) call.onEnd(() => upload.release());
         this.#serveOne(route, call, handler, request);
       };
       this.#parse(exchange, upload, () => fromJsonInSteps(route.request, body.firstValue()), serve);
@@ -178,7 +178,7 @@ export class Gateway {
       if (heldBytes <= freeUploadBytes) upload.update(0, 0);
       else upload.update(heldBytes, heldBytes);
     };
-    call.onEnd = () => upload.release();
+    call.onEnd(() => upload.release());
     call.onPause = (paused) => {
       upload.holdBack(paused);
       requests.setPaused(paused);

@@ -2,7 +2,12 @@
 import { Code } from "../../core/errors/index.ts";
 import { ownServiceDescriptors, serviceDescriptors } from "../../core/proto/index.ts";
 import type { ByteAccount } from "../../io/byte-account/index.ts";
-import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
+import {
+  type MethodHandler,
+  type RequestSink,
+  type ServerCall,
+  whenCancelled,
+} from "../../io/grpc/index.ts";
 import type { ClientCall } from "../../io/grpc-client/index.ts";
 import { AnswerPace } from "./answer-pace.ts";
 import { kvPaths } from "./kv/unary.ts";
@@ -64,7 +69,7 @@ function forward(
       },
     },
   );
-  call.onCancel = () => upstream.cancel();
+  whenCancelled(call, () => upstream.cancel());
   return upstream;
 }
 

@@ -8,7 +8,6 @@ import {
   GrpcServer,
   type MethodCounts,
   type MethodHandler,
-  observeEnd,
   type ServerCall,
 } from "../../io/grpc/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
@@ -128,7 +127,7 @@ export class GrpcProxy {
 function logCall(call: ServerCall, clock: Clock, log: Log): undefined {
   const startedMs = clock.nowMs();
   let sentBytes = 0;
-  observeEnd(call, ({ code, message }) => {
+  call.onEnd(({ code, message }) => {
     const duration = formatDuration(clock.nowMs() - startedMs);
     const outcome = { duration, code, error: message, "response size": sentBytes };
     log.info("finished call", { method: call.path, remote: call.peer.address, ...outcome });

@@ -19,7 +19,7 @@ import {
   makeMember,
   makeMemberListResponse,
 } from "../../core/proto/index.ts";
-import { GrpcServer, type MethodHandler } from "../../io/grpc/index.ts";
+import { GrpcServer, type MethodHandler, whenCancelled } from "../../io/grpc/index.ts";
 import {
   type CallStatus,
   callUnary,
@@ -137,7 +137,7 @@ test("a client that cancels a stream cancels it on the member", async (t) => {
     kind: "stream",
     requests: "one",
     open: (call) => {
-      call.onCancel = () => cancelled.resolve();
+      whenCancelled(call, () => cancelled.resolve());
       return { message: (bytes) => void call.send(bytes), halfClose: () => {} };
     },
   };

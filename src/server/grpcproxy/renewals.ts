@@ -2,7 +2,12 @@
 // that was sent after its request arrived, so its TTL is true. The proxy never renews on its own.
 import { Code } from "../../core/errors/index.ts";
 import * as proto from "../../core/proto/index.ts";
-import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
+import {
+  type MethodHandler,
+  type RequestSink,
+  type ServerCall,
+  whenCancelled,
+} from "../../io/grpc/index.ts";
 import type { CallStatus, ClientCall } from "../../io/grpc-client/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { Lru } from "./lru.ts";
@@ -81,7 +86,7 @@ class KeepAliveStream implements RequestSink {
     this.#call = call;
     this.#metadata = metadataOf(call);
     this.#credentials = credentialsOf(this.#metadata);
-    call.onCancel = () => this.#abandon();
+    whenCancelled(call, () => this.#abandon());
     call.onDrain = () => {
       this.#isUnread = false;
       this.#pace();

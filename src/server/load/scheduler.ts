@@ -101,7 +101,7 @@ export class Scheduler {
   /** Runs a job's first step now, or at its turn. The job is closed when its call ends. */
   start(call: ServerCall, job: Job, isUrgent = false): void {
     const task = this.#begin(new Task(this.#host, call, job), isUrgent);
-    if (task !== undefined) call.onCancel = () => task.close();
+    if (task !== undefined) call.onEnd(() => task.close());
   }
 
   /** For a job that takes over something. One that is closed before its first step could not give it back. */

@@ -1,5 +1,14 @@
 // Hands requests to handlers as a transport does: their bytes are overwritten when the handler returns.
-import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
+import {
+  type MethodHandler,
+  type RequestSink,
+  type ServerCall,
+  abandonedStatus,
+  type CancelReason,
+  type EndListener,
+  EndListeners,
+  type Status,
+} from "../../io/grpc/index.ts";
 
 function lend(request: Uint8Array, use: (borrowed: Uint8Array) => void): void {
   const borrowed = Uint8Array.from(request);
@@ -30,4 +39,31 @@ export function invoke(
   const sink = openStream(handler, fake);
   sink.message(request);
   return sink;
+}
+
+/** The end of a fake call, and its listeners. */
+export class FakeCallEnd {
+  ended = false;
+  status: { code: number; message: string } | undefined;
+  readonly #listeners = new EndListeners();
+
+  onEnd(listener: EndListener): void {
+    this.#listeners.add(listener);
+  }
+
+  end({ code, message }: Status, cancelled?: CancelReason): void {
+    this.ended = true;
+    this.status ??= { code, message };
+    this.#listeners.notify({ code, message }, cancelled);
+  }
+
+  fail(status: Status): void {
+    if (!this.ended) this.end(status, "reset");
+  }
+
+  /** The client leaves. The handler may still give a status. */
+  cancel(reason: CancelReason = "reset"): void {
+    this.#listeners.notify(abandonedStatus(reason), reason);
+    this.ended = true;
+  }
 }

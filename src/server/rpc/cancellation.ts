@@ -1,5 +1,5 @@
 // Tells a proposal that the client of its call has left.
-import type { CancelReason, ServerCall } from "../../io/grpc/index.ts";
+import { type CancelReason, type ServerCall, whenCancelled } from "../../io/grpc/index.ts";
 import type { Opened, Proposal } from "../member/index.ts";
 import type { ServerContext } from "./context.ts";
 
@@ -26,10 +26,10 @@ export function cancelledWith(context: ServerContext, call: ServerCall): Opened 
     if (proposal !== undefined && reason !== undefined)
       cancelProposal(context, call, proposal, reason);
   };
-  call.onCancel = (given) => {
+  whenCancelled(call, (given) => {
     reason = given;
     cancel();
-  };
+  });
   return (opened) => {
     proposal = opened;
     cancel();

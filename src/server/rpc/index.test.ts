@@ -26,20 +26,18 @@ import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index
 import { leadingServer, testMemberId, testServer } from "../member/member.fixture.ts";
 import type { Services } from "./index.ts";
 import { testServices } from "./services.fixture.ts";
-import { invoke } from "./call.fixture.ts";
+import { FakeCallEnd, invoke } from "./call.fixture.ts";
 
-class OneCall {
+class OneCall extends FakeCallEnd {
   readonly path: string;
   readonly peer = { address: "client:1", commonName: undefined };
   readonly metadata = { get: (): string | undefined => undefined };
-  ended = false;
-  status: { code: number; message: string } | undefined;
   readonly messages: Uint8Array[] = [];
-  onCancel: ((reason: "reset" | "connection" | "deadline") => void) | undefined;
   onDrain: (() => void) | undefined;
   sink: RequestSink | undefined;
 
   constructor(path: string) {
+    super();
     this.path = path;
   }
   reply(message: Uint8Array): void {
@@ -50,10 +48,6 @@ class OneCall {
   send(message: Uint8Array): boolean {
     this.messages.push(ownBytes(message));
     return true;
-  }
-  end({ code, message }: { code: number; message: string }): void {
-    this.ended = true;
-    this.status ??= { code, message };
   }
   pause(): void {}
   resume(): void {}
@@ -225,7 +219,7 @@ test("a health watch gets every change once, and stays open for an unknown servi
   assert.deepEqual(watching.messages.map(statusOf), [SERVING, NOT_SERVING, SERVING]);
   assert.deepEqual(unknown.messages.map(statusOf), [SERVICE_UNKNOWN]);
   assert.equal(unknown.ended, false);
-  watching.onCancel!("reset");
+  watching.cancel("reset");
   all.health.setServing(false);
   assert.equal(watching.messages.length, 3);
 });
@@ -364,7 +358,7 @@ test("keepalive streams that require a leader end when there is none; others sta
     handler.open(Object.assign(one, { metadata }) as unknown as ServerCall);
     return one;
   });
-  opened[2]!.onCancel?.("reset");
+  opened[2]!.cancel("reset");
   all.endStreamsRequiringLeader();
   assert.deepEqual(
     opened.map(({ status }) => status?.message),

@@ -1,7 +1,7 @@
 // The calls that do not end by themselves, so that a member that stops can end them. Locks and elections
 // wait in watches of their own. They leave their queues when those end.
 import { errors } from "../../core/errors/index.ts";
-import type { MethodHandler, RequestSink, ServerCall, Status } from "../../io/grpc/index.ts";
+import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { KeepAliveStream } from "./lease/keep-alive.ts";
 
@@ -63,14 +63,14 @@ export class OpenCalls {
 
   /** Ends all streams now. */
   close(): void {
-    for (const [call] of this.#streams) endStream(call, errors.stopped());
+    for (const [call] of this.#streams) call.fail(errors.stopped());
   }
 
   #endSoon(streams: readonly [ServerCall, RequestSink][]): void {
     this.#clock.after(lingerMs, () => {
       for (const [call, sink] of streams) {
         if (sink instanceof KeepAliveStream) sink.endAfterAnswers(errors.stopped());
-        else if (!finitePaths.includes(call.path)) endStream(call, errors.stopped());
+        else if (!finitePaths.includes(call.path)) call.fail(errors.stopped());
       }
     });
   }
@@ -79,11 +79,4 @@ export class OpenCalls {
     this.#streams = this.#streams.filter(([call]) => !call.ended);
     this.#sweepAtSize = Math.max(sweepSizeMin, 2 * this.#streams.length);
   }
-}
-
-/** The handler cleans up as if its client had left. */
-function endStream(call: ServerCall, status: Status): void {
-  if (call.ended) return;
-  call.end(status);
-  call.onCancel?.("reset");
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { afterEach } from "node:test";
 import { ByteAccount } from "../../io/byte-account/index.ts";
-import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
+import { type MethodHandler, type ServerCall, abandonedStatus } from "../../io/grpc/index.ts";
 import type { TestServer } from "../member/member.fixture.ts";
 import { type ServiceOptions, type Services, services } from "./index.ts";
 
@@ -36,8 +36,7 @@ export function testServices(
     wrap,
   });
   checks.push(() => {
-    for (const call of Array.from(calls))
-      if (!call.ended) Object.assign(call, { ended: true }).onCancel?.("reset");
+    for (const call of Array.from(calls)) if (!call.ended) call.fail(abandonedStatus("reset"));
     // A lock's clean-up begins when its last write has timed out.
     clock.advance(2 * server.loop.settings.requestTimeoutMs + 1000);
     const { writes, abandonedWrites, hashes, waiting } = all.scheduler;

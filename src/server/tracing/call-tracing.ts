@@ -2,12 +2,7 @@
 // the call is a child span.
 import { splitHostPort } from "../../base/index.ts";
 import { Code, codeName } from "../../core/errors/index.ts";
-import {
-  type MethodHandler,
-  observeEnd,
-  type RequestSink,
-  type ServerCall,
-} from "../../io/grpc/index.ts";
+import { type MethodHandler, type RequestSink, type ServerCall } from "../../io/grpc/index.ts";
 import type { Clock, Log, Random } from "../../io/host/index.ts";
 import { describe } from "./request-attributes.ts";
 import { type Attributes, type Span, type SpanContext, SpanKind, traceParent } from "./span.ts";
@@ -95,7 +90,7 @@ export class CallTracing {
         const begun = this.#begin(call);
         if (begun !== undefined) {
           const inner = this.#inner(call.path, request, begun);
-          observeEnd(call, ({ code }) => {
+          call.onEnd(({ code }) => {
             if (inner !== undefined) this.#end(inner);
             this.#finish(begun, code);
           });
@@ -112,7 +107,7 @@ export class CallTracing {
         const begun = this.#begin(call);
         if (begun === undefined) return handler.open(call);
         const inner: Span[] = [];
-        observeEnd(call, ({ code }) => {
+        call.onEnd(({ code }) => {
           for (const span of inner) this.#end(span);
           this.#finish(begun, code);
         });

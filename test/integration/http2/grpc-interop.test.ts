@@ -5,7 +5,12 @@ import { after, before, test } from "node:test";
 import * as grpc from "@grpc/grpc-js";
 import { frameType } from "../../../src/io/http2/frame.ts";
 import { RawClient } from "./raw-client.ts";
-import { GrpcServer, type MethodHandler, type ServerCall } from "../../../src/io/grpc/index.ts";
+import {
+  GrpcServer,
+  type MethodHandler,
+  type ServerCall,
+  whenCancelled,
+} from "../../../src/io/grpc/index.ts";
 import { gunzip, Mux } from "../../../src/io/http/index.ts";
 import { nodeClock } from "../../../src/io/host/node/index.ts";
 import { echoMethods, maxReceiveBytes } from "./grpc-process.ts";
@@ -72,7 +77,7 @@ const remember: MethodHandler = {
   kind: "unary",
   handle: (call) => {
     seen.push(call);
-    call.onCancel = (reason) => cancelled.push(reason);
+    whenCancelled(call, (reason) => cancelled.push(reason));
   },
 };
 

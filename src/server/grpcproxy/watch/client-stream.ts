@@ -1,7 +1,7 @@
 import { Code, watchCancelReasons } from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { ByteAccount } from "../../../io/byte-account/index.ts";
-import type { RequestSink, ServerCall } from "../../../io/grpc/index.ts";
+import { type RequestSink, type ServerCall, whenCancelled } from "../../../io/grpc/index.ts";
 import type { CallStatus } from "../../../io/grpc-client/index.ts";
 import type { Cancel, Clock } from "../../../io/host/index.ts";
 import { isMemberLost, type Metadata, metadataOf, statusOf, type Upstream } from "../upstream.ts";
@@ -72,10 +72,10 @@ export class ClientStream implements RequestSink, WatcherOwner {
     this.metadata = metadataOf(call);
     this.#own = new UpstreamStream(upstream, this.metadata);
     this.#outbox = new Outbox(call, account, () => this.#onFlowChange());
-    call.onCancel = () => {
+    whenCancelled(call, () => {
       this.#close();
       this.#outbox.clear();
-    };
+    });
   }
 
   message(bytes: Uint8Array): void {

@@ -50,17 +50,15 @@ import type { PasswordDone } from "../../member/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
 import type { Services } from "../index.ts";
 import { testServices } from "../services.fixture.ts";
-import { invoke } from "../call.fixture.ts";
+import { FakeCallEnd, invoke } from "../call.fixture.ts";
 
 const noBytes = new Uint8Array(0);
 const bytes = encodeUtf8;
 
-class OneCall {
+class OneCall extends FakeCallEnd {
   readonly path: string;
   readonly metadata: { get(name: string): string | undefined };
   readonly peer: { address: string; commonName: string | undefined };
-  ended = false;
-  status: { code: number; message: string } | undefined;
   readonly messages: Uint8Array[] = [];
   bufferedBytes = 0;
   isPaused = false;
@@ -68,6 +66,7 @@ class OneCall {
   onDrain: (() => void) | undefined;
 
   constructor(path: string, fields: Readonly<Record<string, string>>, commonName?: string) {
+    super();
     this.path = path;
     this.metadata = { get: (name) => fields[name] };
     this.peer = { address: "", commonName };
@@ -79,10 +78,6 @@ class OneCall {
   send(message: Uint8Array): boolean {
     this.messages.push(ownBytes(message));
     return this.takesMore;
-  }
-  end({ code, message }: { code: number; message: string }): void {
-    this.ended = true;
-    this.status ??= { code, message };
   }
   pause(): void {
     this.isPaused = true;

@@ -34,7 +34,7 @@ import {
 } from "../../member/member.fixture.ts";
 import { monitorLeader } from "../index.ts";
 import { testServices } from "../services.fixture.ts";
-import { invoke } from "../call.fixture.ts";
+import { FakeCallEnd, invoke } from "../call.fixture.ts";
 
 const noBytes = new Uint8Array(0);
 const ok = { code: 0, message: "" };
@@ -54,19 +54,15 @@ function call(test: TestServer, path: string, request: Uint8Array = noBytes): He
   const sha256 = () => createHash("sha256");
   const all = testServices(test, { maxTxnOps: 128, maxRequestBytes: 4096, sha256 });
   const heard: Heard = { status: undefined, reply: noBytes };
-  const one = {
+  const one = Object.assign(new FakeCallEnd(), {
     path,
     metadata: { get: () => undefined },
-    ended: false,
     reply: (bytes: Uint8Array) => {
       heard.reply = ownBytes(bytes);
       one.end(ok);
     },
-    end: ({ code, message }: { code: number; message: string }) => {
-      one.ended = true;
-      heard.status ??= { code, message };
-    },
-  };
+  });
+  one.onEnd((status) => (heard.status ??= status));
   const handler = all.methods.get(`/etcdserverpb.${path}`)!;
   invoke(handler, one, request);
   test.clock.settle();

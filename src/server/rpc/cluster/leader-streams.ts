@@ -20,9 +20,6 @@ export class LeaderStreams {
   endAll(): void {
     const calls = [...this.#calls];
     this.#calls.clear();
-    for (const call of calls) {
-      call.end(errors.noLeader());
-      call.onCancel?.("reset");
-    }
+    for (const call of calls) call.fail(errors.noLeader());
   }
 }

@@ -29,11 +29,11 @@ import {
   makePutRequest,
   makeRangeRequest,
 } from "../../../core/proto/index.ts";
-import type { CancelReason, Metadata } from "../../../io/grpc/index.ts";
+import type { Metadata } from "../../../io/grpc/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
 import type { Services } from "../index.ts";
 import { testServices } from "../services.fixture.ts";
-import { invoke } from "../call.fixture.ts";
+import { FakeCallEnd, invoke } from "../call.fixture.ts";
 
 const noMetadata = { get: () => undefined, getAll: () => [], getBinary: () => undefined };
 const hasLeader = {
@@ -42,19 +42,17 @@ const hasLeader = {
 };
 
 /** A fake call whose client can cancel or stop reading. */
-class Call {
+class Call extends FakeCallEnd {
   readonly path: string;
   readonly metadata;
   readonly peer = { address: "test", commonName: undefined };
-  ended = false;
-  status: { code: number; message: string } | undefined;
   readonly messages: Uint8Array[] = [];
   reads = true;
   bufferedBytes = 0;
-  onCancel: ((reason: CancelReason) => void) | undefined;
   onDrain: (() => void) | undefined;
 
   constructor(path: string, metadata: Pick<Metadata, "get">) {
+    super();
     this.path = path;
     this.metadata = metadata;
   }
@@ -68,13 +66,9 @@ class Call {
     if (!this.reads) this.bufferedBytes += 8 * 1024 * 1024;
     return this.reads;
   }
-  end({ code, message }: { code: number; message: string }): void {
-    this.ended = true;
-    this.status ??= { code, message };
-  }
   goAway(): void {
     this.ended = true;
-    this.onCancel?.("reset");
+    this.cancel();
   }
 }
 

@@ -1,7 +1,7 @@
 // A service method that makes several calls one after another, written as a generator: each `yield`
 // is one thing waited for. It runs on callbacks alone, so that a simulator steps through it.
 import { EtcdError, errors } from "../../../core/errors/index.ts";
-import type { ServerCall } from "../../../io/grpc/index.ts";
+import { type ServerCall, whenCancelled } from "../../../io/grpc/index.ts";
 
 /** Cancels a step. Undefined if the step cannot be cancelled and will complete. */
 export type GiveUp = (() => void) | undefined;
@@ -26,8 +26,9 @@ export function runScript<Result>(
   finish: (outcome: { readonly result: Result } | { readonly error: unknown }) => void,
 ): void {
   const run = new ScriptRun(script, finish);
-  call.onCancel = (reason) =>
-    run.cancel(reason === "deadline" ? errors.contextDeadlineExceeded() : errors.contextCanceled());
+  whenCancelled(call, (reason) =>
+    run.cancel(reason === "deadline" ? errors.contextDeadlineExceeded() : errors.contextCanceled()),
+  );
   run.resume(undefined);
 }
 

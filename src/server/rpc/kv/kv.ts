@@ -133,7 +133,7 @@ function whenReadable(
   const { loop } = context.member;
   // Without a quorum the wait is long, and must not keep calls whose clients have given up.
   let waiting: { call: ServerCall; makeJob: () => Job } | undefined = { call, makeJob };
-  call.onCancel = () => (waiting = undefined);
+  call.onEnd(() => (waiting = undefined));
   const start = (error?: EtcdError): void => {
     if (waiting === undefined) return;
     if (error === undefined) context.scheduler.start(waiting.call, waiting.makeJob());

@@ -41,7 +41,7 @@ class Rig {
       onEnd: ({ message }) => this.answers.push(message || "ok"),
     });
     invoke(this.served.methods.get(path)!, Object.assign(call, { deadlineMs }), request);
-    return (reason) => Object.assign(call, { ended: true }).onCancel?.(reason);
+    return (reason) => call.cancel(reason);
   }
 
   /** Time passes under a healthy leader. */

@@ -5,7 +5,7 @@ import { mayReadRecords, type Operation, readRecordsOf } from "../../../core/app
 import type { AuthInfo } from "../../../core/auth/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import type { Store } from "../../../core/mvcc/index.ts";
-import type { ServerCall } from "../../../io/grpc/index.ts";
+import { type ServerCall, whenCancelled } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Proposal, ProposalKind } from "../../member/index.ts";
 import { fits, memory, withRecords } from "../waits.ts";
@@ -49,13 +49,13 @@ export function propose<Request>(
   const proposal = member.loop.proposer.open(kind.name, replying(context, call));
   // No closure here keeps `write`: decoded requests would fill V8's old generation.
   const weight = entryBytes + write.bytes.length;
-  call.onCancel = (reason) => {
+  whenCancelled(call, (reason) => {
     cancelProposal(context, call, proposal, reason);
     if (proposal.state !== "queued") return;
     const permit = scheduler.abandonedWrites.tryAcquire(call, weight);
     if (permit === undefined) proposal.finish(errors.contextCanceled());
     else proposal.hold(permit);
-  };
+  });
   if (proposal.isUrgent) return submit(context, kind, write, proposal);
   const task = scheduler.startDetached(call, proposing(context, call, kind, write, proposal));
   if (task === undefined) return;

@@ -12,7 +12,7 @@ import {
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import { anonymousUsage } from "../../load/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
-import { invoke } from "../call.fixture.ts";
+import { FakeCallEnd, invoke } from "../call.fixture.ts";
 import type { Services } from "../index.ts";
 import { testServices } from "../services.fixture.ts";
 
@@ -91,22 +91,18 @@ export class Turns {
       this.sent(part.length);
       return parts.push(ownBytes(part)) > 0;
     };
-    const call = {
+    const call = Object.assign(new FakeCallEnd(), {
       path,
       metadata: { get: () => undefined },
       peer: { address: "client" },
-      ended: false,
       bufferedBytes: 0,
       room: 256 * 1024,
       reply: (message: Uint8Array) => void take(message),
       send: take,
       sendPart: take,
       resume() {},
-      end(status: { code: number }) {
-        assert.equal(status.code, 0);
-        this.ended = true;
-      },
-    };
+    });
+    call.onEnd(({ code }, cancelled) => assert.ok(code === 0 || cancelled !== undefined));
     return call as unknown as ServerCall;
   }
 

@@ -335,7 +335,7 @@ test("an unread answer has no time limit, and releases the store when its client
   const { clock, server } = turns.test;
   clock.advance(120_000);
   assert.deepEqual([call.ended, server.store.isPinned], [false, true]);
-  call.onCancel!("reset");
+  call.fail({ code: 1, message: "" });
   assert.equal(server.store.isPinned, false);
 });
 

@@ -82,7 +82,7 @@ function revoke(context: RpcContext): MethodHandler {
 const keepAlive = (context: RpcContext, streams: LeaderStreams): MethodHandler => ({
   kind: "stream",
   open: (call) => {
-    call.onCancel = () => streams.remove(call);
+    call.onEnd(() => streams.remove(call));
     streams.add(call);
     return new KeepAliveStream(context, call, () => streams.remove(call));
   },

@@ -12,22 +12,18 @@ import {
 import type { MethodHandler } from "../../../io/grpc/index.ts";
 import type { BackendDone, DurableBackend } from "../../member/index.ts";
 import { services } from "../index.ts";
-import { invoke } from "../call.fixture.ts";
+import { FakeCallEnd, invoke } from "../call.fixture.ts";
 
 /** A call that records what it is sent. */
-class KeptCall {
+class KeptCall extends FakeCallEnd {
   readonly messages: Uint8Array[] = [];
   readonly replies: Uint8Array[] = [];
-  status: { code: number; message: string } | undefined;
   send(message: Uint8Array): boolean {
     this.messages.push(ownBytes(message));
     return true;
   }
   reply(message: Uint8Array): void {
     this.replies.push(ownBytes(message));
-  }
-  end(status: { code: number; message: string }): void {
-    this.status = status;
   }
 }
 

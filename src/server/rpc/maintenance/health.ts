@@ -75,7 +75,7 @@ export class HealthService {
       const known = service === "";
       call.send(this.#message(known ? this.#status : ServingStatus.SERVICE_UNKNOWN));
       if (known) this.#watching.add(call);
-      call.onCancel = () => this.#watching.delete(call);
+      call.onEnd(() => this.#watching.delete(call));
     });
   }
 }

@@ -10,7 +10,13 @@ import {
   type WatchRequest,
   type WatchResponse,
 } from "../../../core/proto/index.ts";
-import type { CallUsage, MethodHandler, ServerCall, Status } from "../../../io/grpc/index.ts";
+import {
+  type CallUsage,
+  type MethodHandler,
+  type ServerCall,
+  type Status,
+  whenCancelled,
+} from "../../../io/grpc/index.ts";
 import type { WatchSink, WatchStream, EventRun } from "../../../core/mvcc/watch/index.ts";
 import { fits } from "../waits.ts";
 import { WatchOutbox } from "./watch-outbox.ts";
@@ -60,8 +66,9 @@ class WatchCall implements WatchSink {
     this.#outbox = new WatchOutbox(call, options.scheduler, () => {
       if (this.#waitsFor === "client") this.#resume();
     });
-    call.onCancel = (reason) =>
-      this.end(reason === "deadline" ? deadlineExceeded : errors.watchCanceled());
+    whenCancelled(call, (reason) =>
+      this.end(reason === "deadline" ? deadlineExceeded : errors.watchCanceled()),
+    );
     options.leaderStreams.add(call);
   }
 
@@ -160,7 +167,6 @@ class WatchCall implements WatchSink {
     this.#closed = true;
     this.#outbox.close();
     this.call.onDrain = undefined;
-    this.call.onCancel = undefined;
     this.#options.leaderStreams.remove(this.call);
     this.#watchers.close();
     this.#accounts?.clear();

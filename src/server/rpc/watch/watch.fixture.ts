@@ -16,20 +16,17 @@ import {
 import type { WatchHub } from "../../../core/mvcc/watch/index.ts";
 import { ManualClock } from "../../../../test/manual-clock.ts";
 import { ByteAccount, type Holder } from "../../../io/byte-account/index.ts";
-import { openStream } from "../call.fixture.ts";
+import { FakeCallEnd, openStream } from "../call.fixture.ts";
 import { watchMethods } from "./watch-call.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
 
 /** A client stream. While it does not read, what it is sent counts as buffered. */
-class FakeCall {
+class FakeCall extends FakeCallEnd {
   readonly path = "/etcdserverpb.Watch/Watch";
   readonly peer = { address: "client" };
-  ended = false;
-  status: { code: number; message: string } | undefined;
   bufferedBytes = 0;
   paused = false;
   reading = true;
-  onCancel: ((reason: "reset" | "connection" | "deadline") => void) | undefined;
   onDrain: (() => void) | undefined;
   context: unknown;
   readonly markBytes = 64 * 1024;
@@ -39,6 +36,7 @@ class FakeCall {
   #sent: Uint8Array[] = [];
 
   constructor(account: ByteAccount) {
+    super();
     this.holder = account.open(this);
   }
 
@@ -50,11 +48,6 @@ class FakeCall {
     if (!this.reading) this.bufferedBytes += message.length;
     this.holder.setUnread(this.bufferedBytes);
     return this.bufferedBytes <= this.markBytes;
-  }
-
-  end(status: { code: number; message: string }): void {
-    this.ended = true;
-    this.status = { code: status.code, message: status.message };
   }
 
   pause(): void {

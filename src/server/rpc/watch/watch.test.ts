@@ -131,8 +131,7 @@ test("a client's cancellation ends the stream as Canceled and takes its watchers
   const { world, account, connect } = start();
   const client = connect();
   client.create("a");
-  const { onCancel } = client.call;
-  onCancel?.("reset");
+  client.call.cancel();
   assert.deepEqual(client.call.status, { code: 1, message: "etcdserver: watch canceled" });
   assert.deepEqual([world.hub.counts.watchers, world.hub.counts.streams], [0, 0]);
   assert.equal(account.bytes, 0);
@@ -263,7 +262,7 @@ test("a client that asks without reading the answers is not read from until it d
 test("a call whose deadline passes ends as DeadlineExceeded", () => {
   const { connect } = start();
   const client = connect();
-  client.call.onCancel?.("deadline");
+  client.call.cancel("deadline");
   assert.deepEqual(client.call.status, { code: 4, message: "context deadline exceeded" });
 });
 
@@ -296,7 +295,7 @@ test("an arbitrary request ends at most its own stream", (context) => {
     client.message(request);
     if (round % 500 === 0) world.write("a=1");
     if (round % 100 === 0) world.catchUp();
-    client.call.onCancel?.("reset");
+    client.call.cancel("reset");
     assert.equal(client.call.ended, true);
   }
   assert.equal(eventTexts(witness.call.take()).length, 40);
@@ -327,7 +326,7 @@ test("a stream that a failpoint delays sends everything later, in order", () => 
   assert.deepEqual(slow.call.take(), []);
   assert.ok(slow.call.paused, "answers that wait are not asked for without end");
   armed = false;
-  closed.call.onCancel?.("reset");
+  closed.call.cancel("reset");
   for (const fire of timers.splice(0)) fire();
   world.catchUp();
   const responses = slow.call.take();
