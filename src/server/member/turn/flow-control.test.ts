@@ -192,15 +192,16 @@ test("a leader's own decision fails at once when it is lost, and goes to no othe
   assert.deepEqual([forwarded(3), answers], [[], [lost]]);
 });
 
-test("a write that was lost long ago is proposed again after a transfer, but fails after a failover", () => {
-  for (const context of ["CampaignTransfer", ""]) {
-    const { server, clock, receive, commit, forwarded, answers, settle } = follower();
-    server.loop.propose("put", put(), settle);
-    clock.advance(1500);
-    receive(MessageType.MsgVote, { from: 3n, term: 3, context: new TextEncoder().encode(context) });
-    commit(3);
-    assert.deepEqual([forwarded(3).length, answers.length], context === "" ? [0, 1] : [1, 0]);
-  }
+// In etcd, a leader that has stalled passes such a write on when it wakes up.
+test("a write whose client still waits goes to the next leader, also after a long election", () => {
+  const { server, clock, receive, commit, forwarded, answers, settle } = follower();
+  server.loop.propose("put", put(), settle);
+  clock.advance(2500);
+  receive(MessageType.MsgVote, { from: 3n, term: 3 });
+  commit(3);
+  assert.deepEqual([forwarded(3), answers], [forwarded(2), []]);
+  commit(3, forwarded(3)[0]);
+  assert.deepEqual(answers, ["ok"]);
 });
 
 test("clients are told of a missing leader in an election, but not in a transfer", () => {

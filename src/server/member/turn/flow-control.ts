@@ -10,7 +10,7 @@ import { turnBytesMax } from "./apply-thread.ts";
 import { HeldMessages, proposalDropped, type Stepped } from "./held-messages.ts";
 import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 import type { OpenProposals } from "./open-proposals.ts";
-import { lateWriteMs, type Proposal } from "./proposal.ts";
+import type { Proposal } from "./proposal.ts";
 import { firstWithin, ProposalQueue } from "./proposal-queue.ts";
 
 /** Committed entries that may be unapplied. etcd refuses proposals here (exceedsRequestLimit). */
@@ -27,8 +27,6 @@ export interface FlowControlDeps extends Pick<RaftLoopDeps, "raft" | "clock" | "
   readonly applyGap: () => number;
   /** Returns the term of the last applied entry. */
   readonly appliedTerm: () => number;
-  /** Whether a leadership transfer may be what has dropped a proposal. */
-  readonly wasTransferred: () => boolean;
 }
 
 /** A message of proposals that went to the leader. It is done when its last caller is answered. */
@@ -100,18 +98,15 @@ export class FlowControl {
     this.#hasOlderOwn = !this.own.isEmpty;
   }
 
-  /** Queues the proposals again that an earlier leader has dropped. */
+  /** Queues the proposals again that an earlier leader has dropped. `#propose` drops those whose clients have left. */
   #recoverLost(appliedTerm: number): void {
-    const { open, clock, wasTransferred } = this.#deps;
-    // After a failover, the client of an older write may have written elsewhere since.
-    const oldestMs = wasTransferred() ? -Infinity : clock.nowMs() - lateWriteMs;
     const again: Proposal[] = [];
     this.#oldestTerm = Infinity;
-    for (const proposal of open.inRaft()) {
-      const { term, isRepeatable, bytes, sinceMs } = proposal;
+    for (const proposal of this.#deps.open.inRaft()) {
+      const { term, isRepeatable, bytes } = proposal;
       if (term >= appliedTerm) this.#oldestTerm = Math.min(this.#oldestTerm, term);
       // Raft empties a change of the configuration that it refuses.
-      else if (!isRepeatable || bytes === 0 || sinceMs < oldestMs) {
+      else if (!isRepeatable || bytes === 0) {
         proposal.finish(errors.timeoutDueToLeaderFail());
       } else {
         proposal.waitAgain();
