@@ -244,10 +244,12 @@ test("the event loop and garbage collection metrics have values", async () => {
   assert.equal(kinds.length, 4);
 });
 
-test("OpenMetrics is served on request", async () => {
-  const text = await get("quorate", "/metrics", {
-    headers: { Accept: "application/openmetrics-text;version=1.0.0,*/*;q=0.1" },
-  });
-  assert.ok(text.endsWith("# EOF\n"));
-  assert.match(text, /^# TYPE etcd_mvcc_put counter\netcd_mvcc_put_total /m);
+test("Prometheus gets etcd's names, although it prefers OpenMetrics", async () => {
+  const Accept =
+    "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5,*/*;q=0.1";
+  for (const kind of ["etcd", "quorate"] as const) {
+    const text = await get(kind, "/metrics", { headers: { Accept } });
+    assert.match(text, /^etcd_server_health_failures \d/m, kind);
+    assert.doesNotMatch(text, /^# EOF/m, kind);
+  }
 });

@@ -95,13 +95,10 @@ test("the labels of peers stop growing, and those of a lasting member stay", () 
       meters.snapshotSent(id, 1);
       counters.of(id.toString(16)).sentBytes++;
     }
-    if (hour % (hours / 2) === 0) lines.push(registry.text("prometheus").split("\n").length);
+    if (hour % (hours / 2) === 0) lines.push(registry.text().split("\n").length);
   }
   assert.equal(lines[1], lines[0]);
-  assert.match(
-    registry.text("prometheus"),
-    new RegExp(`round_trip_time_seconds_count{To="2"} ${hours}\n`),
-  );
+  assert.match(registry.text(), new RegExp(`round_trip_time_seconds_count{To="2"} ${hours}\n`));
 });
 
 test("the traffic report has only the last callers, though they change every week", async () => {

@@ -19,7 +19,7 @@ function metricsOf(
   const store =
     `quorate_backup_store_info{location="${location}",key="${key}"} 1\n` +
     `quorate_backup_store_up ${up}\n`;
-  return registry.text("prometheus") + store;
+  return registry.text() + store;
 }
 
 const allFindings: typeof backupFindings = (pages) => [

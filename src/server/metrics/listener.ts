@@ -6,20 +6,18 @@ import {
   wantsGzip,
 } from "../../io/http/index.ts";
 import type { MetricsRegistry } from "./registry.ts";
-import { contentTypes } from "./text-format.ts";
+import { contentType } from "./text-format.ts";
 
-/** Serves /metrics, in the OpenMetrics format if the client asks for it (as promhttp does). */
+/** Serves /metrics. Like etcd it never answers in OpenMetrics, which would add `_total` to the names of some counters. */
 export function metricsListener(
   registry: MetricsRegistry,
   scrapes: { ok: number; failed: number },
   log: Log,
 ): (request: IncomingMessage, response: ServerResponse) => void {
   return ({ headers }, response) => {
-    const wantsOpen = headers.accept?.includes("application/openmetrics-text") === true;
-    const format = wantsOpen ? "openmetrics" : "prometheus";
     let text: string;
     try {
-      text = registry.text(format);
+      text = registry.text();
     } catch (error) {
       scrapes.failed++;
       log.warn("failed to gather metrics", { error });
@@ -30,7 +28,7 @@ export function metricsListener(
       return;
     }
     scrapes.ok++;
-    response.setHeader("Content-Type", contentTypes[format]);
+    response.setHeader("Content-Type", contentType);
     if (!wantsGzip(headers["accept-encoding"])) return void response.end(text);
     compressed(text, (body, isCompressed) => {
       if (isCompressed) response.setHeader("Content-Encoding", "gzip");

@@ -33,7 +33,7 @@ test("a histogram is written cumulatively, and labels by their names", () => {
   const seconds = new Histogram(exponentialBounds(1, 2, 2));
   for (const value of [0.5, 1, 1.5, 9]) seconds.observe(value);
   const family = histogram("x", "a\nb", { labels: ["to", "from"], bounds: [1, 2, 2] });
-  const text = familyText(family, [{ labels: ['"t', "f"], value: seconds }], "prometheus");
+  const text = familyText(family, [{ labels: ['"t', "f"], value: seconds }]);
   const labels = 'from="f",to="\\"t"';
   assert.equal(
     text,
@@ -45,15 +45,12 @@ test("a histogram is written cumulatively, and labels by their names", () => {
 test("a metric without a source is zero, or absent if it has labels", () => {
   const registry = new MetricsRegistry();
   registry.add([counter("b_total", "b"), gauge("a", "a", { labels: ["x"] })]);
-  assert.equal(
-    registry.text("prometheus"),
-    "# HELP b_total b\n# TYPE b_total counter\nb_total 0\n",
-  );
+  assert.equal(registry.text(), "# HELP b_total b\n# TYPE b_total counter\nb_total 0\n");
   registry.feed("a", () => [{ labels: ["1"], value: 5 }]);
   registry.feedValue("b_total", () => 3);
   assert.equal(
-    registry.text("openmetrics"),
-    '# HELP a a\n# TYPE a gauge\na{x="1"} 5\n# HELP b b\n# TYPE b counter\nb_total 3\n# EOF\n',
+    registry.text(),
+    '# HELP a a\n# TYPE a gauge\na{x="1"} 5\n# HELP b_total b\n# TYPE b_total counter\nb_total 3\n',
   );
 });
 
@@ -78,7 +75,7 @@ test("a running member feeds its families, and every call is counted by its meth
   });
   counts.get("/etcdserverpb.KV/Put")!.end(0);
   counts.get("/etcdserverpb.KV/Put")!.seconds!.observe(0.3);
-  const text = registry.text("prometheus");
+  const text = registry.text();
   const put = 'grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"';
   const watch = 'grpc_method="Watch",grpc_service="etcdserverpb.Watch",grpc_type="bidi_stream"';
   for (const line of [

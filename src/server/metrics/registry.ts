@@ -1,7 +1,7 @@
 // The registry of metric families and their readers.
 import { assert, Histogram } from "../../base/index.ts";
 import type { Family, Reader, Sample } from "./family.ts";
-import { familyText, type TextFormat } from "./text-format.ts";
+import { familyText } from "./text-format.ts";
 
 const noLabels: readonly string[] = [];
 
@@ -54,10 +54,10 @@ export class MetricsRegistry {
     });
   }
 
-  text(format: TextFormat): string {
+  text(): string {
     let text = "";
-    for (const { family, read } of this.#sorted()) text += familyText(family, read(), format);
-    return format === "openmetrics" ? `${text}# EOF\n` : text;
+    for (const { family, read } of this.#sorted()) text += familyText(family, read());
+    return text;
   }
 
   #sorted(): readonly { family: Family; read: Reader }[] {

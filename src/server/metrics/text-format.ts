@@ -1,31 +1,23 @@
-// Prometheus' text format 0.0.4 and OpenMetrics 1.0.0, as client_golang writes them.
+// Prometheus' text format 0.0.4, as client_golang writes it.
 import { Histogram } from "../../base/index.ts";
 import type { Quantiles } from "../../io/host/index.ts";
 import type { Family, Sample } from "./family.ts";
 
-export type TextFormat = "prometheus" | "openmetrics";
-
-export const contentTypes: Readonly<Record<TextFormat, string>> = {
-  prometheus: "text/plain; version=0.0.4; charset=utf-8; escaping=underscores",
-  openmetrics: "application/openmetrics-text; version=1.0.0; charset=utf-8; escaping=underscores",
-};
+export const contentType = "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
 /** The lines of one family; none when it has no samples. */
-export function familyText(family: Family, samples: Iterable<Sample>, format: TextFormat): string {
+export function familyText(family: Family, samples: Iterable<Sample>): string {
   const { name, kind, help } = family;
   const lines: string[] = [];
-  // OpenMetrics counts `x` in samples called `x_total`.
-  const isCounter = format === "openmetrics" && kind === "counter";
-  const base = isCounter ? name.replace(/_total$/, "") : name;
   for (const { labels, value } of samples) {
     const pairs = pairsOf(family, labels);
     if (typeof value === "number") {
-      lines.push(`${base}${isCounter ? "_total" : ""}${inBraces(pairs)} ${floatText(value)}`);
+      lines.push(`${name}${inBraces(pairs)} ${floatText(value)}`);
     } else if (value instanceof Histogram) pushHistogram(lines, name, pairs, value);
     else pushSummary(lines, name, pairs, value);
   }
   if (lines.length === 0) return "";
-  return `# HELP ${base} ${escapeHelp(help)}\n# TYPE ${base} ${kind}\n${lines.join("\n")}\n`;
+  return `# HELP ${name} ${escapeHelp(help)}\n# TYPE ${name} ${kind}\n${lines.join("\n")}\n`;
 }
 
 /** Most samples bring the same array of labels to every scrape. */
