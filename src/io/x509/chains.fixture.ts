@@ -32,14 +32,21 @@ const ec = (namedCurve = "P-256"): KeyPair => generateKeyPairSync("ec", { namedC
 const rsa = (modulusLength: number): KeyPair => generateKeyPairSync("rsa", { modulusLength });
 
 const sha256 = seq(der(6, "608648016503040201"), "0500");
+const pssWithSalt = (bytes: string): Buffer =>
+  seq(
+    der(6, "2a864886f70d01010a"),
+    seq(
+      der(0xa0, sha256),
+      der(0xa1, seq(der(6, "2a864886f70d010108"), sha256)),
+      `a2030201${bytes}`,
+    ),
+  );
 const algorithms = {
   ec: seq(der(6, "2a8648ce3d040302")),
   sha1: seq(der(6, "2a8648ce3d0401")),
   rsa: seq(der(6, "2a864886f70d01010b"), "0500"),
-  pss: seq(
-    der(6, "2a864886f70d01010a"),
-    seq(der(0xa0, sha256), der(0xa1, seq(der(6, "2a864886f70d010108"), sha256)), "a203020120"),
-  ),
+  pss: pssWithSalt("20"),
+  longSalt: pssWithSalt("40"),
   ed25519: seq(der(6, "2b6570")),
 };
 
@@ -75,9 +82,9 @@ function make(name: string, template: Template, issuer?: Made): Made {
     extensions.length > 0 ? der(0xa3, seq(...extensions)) : "",
   );
   const digest = algorithm === "ed25519" ? null : algorithm === "sha1" ? "sha1" : "sha256";
-  const padding = algorithm === "pss" && {
+  const padding = (algorithm === "pss" || algorithm === "longSalt") && {
     padding: constants.RSA_PKCS1_PSS_PADDING,
-    saltLength: 32,
+    saltLength: algorithm === "pss" ? 32 : 64,
   };
   const signature = der(3, "00", sign(digest, body, { key, ...padding }));
   return { name, keys, x509: new X509Certificate(seq(body, algorithms[algorithm], signature)) };
@@ -180,6 +187,7 @@ export function chainCases(): { trusted: Made[]; cases: ChainCase[] } {
   accept("RSA of 1,024 bits", makeLeaf(root({ keys: rsa(1024) }), { keys: rsa(1024) }));
   refuse("RSA of 512 bits", makeLeaf(root({ keys: rsa(512) })));
   accept("RSA-PSS", makeLeaf(root({ keys: rsa(1024) }), { algorithm: "pss" }));
+  refuse("long salt", makeLeaf(root({ keys: rsa(1024) }), { algorithm: "longSalt" }));
   accept("Ed25519", makeLeaf(root({ keys: generateKeyPairSync("ed25519") })));
   refuse("secp256k1", ...via({ keys: ec("secp256k1") }));
 

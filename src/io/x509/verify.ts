@@ -40,7 +40,12 @@ const curves: readonly string[] = ["secp224r1", "prime256v1", "secp384r1", "secp
 /** RSA or ECDSA with SHA-256, SHA-384 or SHA-512, and Ed25519. */
 const strongSignature = /^(?:2a864886f70d01010[bcd]|2a8648ce3d04030[234]|2b6570)$/;
 const rsaPss = "2a864886f70d01010a";
-const strongHash = /^60864801650304020[123]$/;
+/** The length of SHA-256, SHA-384 and SHA-512, by their ids. */
+const hashBytes: Readonly<Record<string, number>> = {
+  "608648016503040201": 32,
+  "608648016503040202": 48,
+  "608648016503040203": 64,
+};
 const keyCertSign = 0x04;
 
 /** Returns the certificates that were sent if the first one is trusted, or else the refusal. */
@@ -142,17 +147,23 @@ function maySign(parent: Certificate, isAnchor: boolean): boolean {
   return usages === undefined || unsignedOf(usages) === 0 || (usages[0]! & keyCertSign) !== 0;
 }
 
+/** Go knows RSA-PSS only with one strong hash for the message and the mask, and a salt as long as that hash. */
+function isGosPss(parameters: Parameters<typeof partsOf>[0]): boolean {
+  const [hash, mask, salt] = partsOf(parameters).map((field) => partsOf(field)[0]);
+  const [hashId, maskHashId] = [hash, partsOf(mask)[1]].map((each) => hexOf(partsOf(each)[0]));
+  return (
+    hashId === maskHashId && salt !== undefined && unsignedOf(salt.bytes) === hashBytes[hashId!]
+  );
+}
+
 /** `below` begins with the leaf, and ends with the certificate that `parent` has signed. */
 function whyNotIssuer(
   parent: Certificate,
   below: readonly Certificate[],
 ): CertificateError | undefined {
   const [algorithm, parameters] = below.at(-1)!.signatureAlgorithm;
-  const pssHash = (): string => hexOf(partsOf(partsOf(partsOf(parameters)[0])[0])[0]);
   const isStrong =
-    hexOf(algorithm) === rsaPss
-      ? strongHash.test(pssHash())
-      : strongSignature.test(hexOf(algorithm));
+    hexOf(algorithm) === rsaPss ? isGosPss(parameters) : strongSignature.test(hexOf(algorithm));
   if (!isStrong) return refusal("cannot verify signature: insecure algorithm", alerts.unknownCa);
   const [, pathLength] = partsOf(parent.extension("basicConstraints"));
   const isTooLong = pathLength !== undefined && below.length - 1 > unsignedOf(pathLength.bytes);
