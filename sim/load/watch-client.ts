@@ -180,7 +180,7 @@ export class WatchClient {
     );
     const isTaken = this.#watches.some(({ id }) => id === created.watchId);
     hold(!isTaken, "W12 watch ids are unique", () => `${this.name}: ${created.watchId} twice`);
-    watch.id = created.watchId;
+    watch.id = Number(created.watchId);
     watch.next = start === 0 ? head + 1 : start;
     watch.start = watch.next;
     watch.heardMs = this.#nowMs;
@@ -230,14 +230,15 @@ export class WatchClient {
       },
       events: (id, run: EventRun) => {
         const bytes = concatBytes(run.frames);
-        deliver({ kind: "events", watch: find(id), bytes, first: run.firstRevision });
+        deliver({ kind: "events", watch: find(Number(id)), bytes, first: run.firstRevision });
       },
       progress: (id, revision) => {
-        const watches = id === -1 ? this.#watches.filter((watch) => watch.id >= 0) : [find(id)];
+        const watches =
+          id === -1 ? this.#watches.filter((watch) => watch.id >= 0) : [find(Number(id))];
         deliver({ kind: "progress", watches, revision });
       },
       compacted: (id, revision) => {
-        this.#received.push({ kind: "compacted", watch: find(id), revision });
+        this.#received.push({ kind: "compacted", watch: find(Number(id)), revision });
       },
     };
   }

@@ -146,6 +146,24 @@ for (const kind of bothKinds) {
       await untilTrue("all answers", () => client.messages.length === 1501);
     }
   });
+
+  test(`${kind} keeps watch ids apart that need all 64 bits`, async () => {
+    await using server = await ServerProcess.start({ kind });
+    const ids = ["1798557862000000001", "1798557862000000002", "-9007199254740993"];
+    const [first, ...others] = ids.map((watch_id) => ({
+      create_request: { key: "YQ==", watch_id },
+    }));
+    using client = new FramedClient(server.endpoint, "websocket", "/v3/watch", first!);
+    await untilTrue("the first answer", () => client.messages.length === 1);
+    for (const request of [...others, { cancel_request: { watch_id: ids[1] } }])
+      client.send(JSON.stringify(request));
+    await untilTrue("all answers", () => client.messages.length === 4);
+    await exchange(server, [put('{"key":"YQ=="}')], /revision/);
+    await untilTrue("both events", () => client.messages.length === 6);
+    const seen = client.messages.map((text) => /"watch_id":"(.*?)"/.exec(text)![1]!);
+    assert.deepEqual(seen.slice(0, 4), [...ids, ids[1]]);
+    assert.deepEqual(new Set(seen.slice(4)), new Set([ids[0], ids[2]]));
+  });
 }
 
 test("a request behind one with bare line feeds is not carried out", async () => {

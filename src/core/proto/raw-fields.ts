@@ -17,3 +17,11 @@ export function rawFields(bytes: Uint8Array): Map<number, (bigint | Uint8Array)[
   }
   return fields;
 }
+
+/** Reads all 64 bits of the id in a WatchRequest that creates or cancels. */
+export function exactWatchId(request: Uint8Array): bigint {
+  const [create, cancel] = [1, 2].map((field) => rawFields(request).get(field)?.at(-1));
+  const [message, idField] = create === undefined ? [cancel, 1] : [create, 7];
+  const id = message instanceof Uint8Array ? rawFields(message).get(idField)?.at(-1) : 0n;
+  return typeof id === "bigint" ? id : 0n;
+}

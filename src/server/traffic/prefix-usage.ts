@@ -2,7 +2,7 @@
 import { errors } from "../../core/errors/index.ts";
 import { emptyBytes, prefixEnd, readCount, readEnd } from "../../base/index.ts";
 import { RangeStream } from "../../core/mvcc/index.ts";
-import type { EventRun, WatchSink, WatchStream } from "../../core/mvcc/watch/index.ts";
+import type { EventRun, WatchId, WatchSink, WatchStream } from "../../core/mvcc/watch/index.ts";
 import {
   decodeEvent,
   decodeKeyValue,
@@ -49,7 +49,7 @@ export class PrefixUsage implements WatchSink {
     this.#watchers = undefined;
   }
 
-  events(_watchId: number, run: EventRun): void {
+  events(_watchId: WatchId, run: EventRun): void {
     for (const frame of run.frames) {
       // Reading the length moves `readEnd` to the event behind it.
       readCount(frame, 1);

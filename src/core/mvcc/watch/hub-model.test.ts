@@ -108,8 +108,8 @@ class Model {
     });
     const created = model.stream.create(spec);
     if (created.refused !== undefined) return;
-    assert.ok(!model.watchers.has(created.watchId), "a living id is not given again");
-    model.watchers.set(created.watchId, {
+    assert.ok(!model.watchers.has(Number(created.watchId)), "a living id is not given again");
+    model.watchers.set(Number(created.watchId), {
       spec,
       key,
       rangeEnd,

@@ -57,9 +57,12 @@ export interface WatchSink {
    * Sends events to one watcher, and never refuses. `run` and its bytes are borrowed, unless
    * `run.isLong`.
    */
-  events(watchId: number, run: EventRun, fragment: boolean): void;
+  events(watchId: WatchId, run: EventRun, fragment: boolean): void;
   /** Sends a response without events: the sink has received every event up to `revision`. */
-  progress(watchId: number, revision: number): void;
+  progress(watchId: WatchId, revision: number): void;
   /** The watcher ended, because the history it needs was compacted at `compactedRevision`. */
-  compacted(watchId: number, compactedRevision: number): void;
+  compacted(watchId: WatchId, compactedRevision: number): void;
 }
+
+/** Clients may choose any 64 bits. An id is a `bigint` only where a `number` cannot hold it. */
+export type WatchId = number | bigint;

@@ -1,6 +1,6 @@
 import { assert, latin1FromBytes } from "../../../base/index.ts";
 import { watchCancelReasons } from "../../errors/index.ts";
-import type { WatchSink } from "./source.ts";
+import type { WatchId, WatchSink } from "./source.ts";
 import { openEnd, option, singleKey, Watcher, WatcherState } from "./watcher.ts";
 
 /** A client's watch request. Bytes are borrowed. */
@@ -12,7 +12,7 @@ export interface WatchSpec {
   /** 0: from the next revision on. Must not be negative. */
   readonly startRevision: number;
   /** 0: the next free id. */
-  readonly watchId: number;
+  readonly watchId: WatchId;
   readonly noPut: boolean;
   readonly noDelete: boolean;
   readonly previousKv: boolean;
@@ -22,7 +22,7 @@ export interface WatchSpec {
 
 /** `refused` is the reason text a client sees, etcd's own (storage/mvcc/watcher.go). */
 export type WatchCreated =
-  | { readonly watchId: number; readonly refused?: undefined }
+  | { readonly watchId: WatchId; readonly refused?: undefined }
   | { readonly watchId: -1; readonly refused: string };
 
 const emptyRange: WatchCreated = { watchId: -1, refused: watchCancelReasons.emptyRange };
@@ -56,7 +56,7 @@ export interface StreamHost {
 export class WatchStream {
   readonly sink: WatchSink;
   readonly #host: StreamHost;
-  readonly #watchers = new Map<number, Watcher>();
+  readonly #watchers = new Map<WatchId, Watcher>();
   #nextId = 0;
   #parked: Watcher | undefined;
   #progressWanted = false;
@@ -97,7 +97,7 @@ export class WatchStream {
   }
 
   /** Ends a watcher and frees its id. False when there is none of that id. */
-  cancel(watchId: number): boolean {
+  cancel(watchId: WatchId): boolean {
     this.#host.assertQuiet();
     const watcher = this.#watchers.get(watchId);
     if (watcher === undefined) return false;

@@ -1,5 +1,6 @@
 import type { EncodedEvent } from "./event-run.ts";
 import type { WatcherIndex } from "./watcher-index.ts";
+import type { WatchId } from "./source.ts";
 import type { WatchStream } from "./stream.ts";
 
 /** The states of a watcher. */
@@ -36,7 +37,7 @@ export const variantCount = 8;
 
 /** One watch of one stream: its range, its options and the first revision it has not been given. */
 export class Watcher {
-  readonly id: number;
+  readonly id: WatchId;
   readonly stream: WatchStream;
   readonly key: string;
   /** `singleKey`, `openEnd`, or the first key past the range. */
@@ -54,7 +55,7 @@ export class Watcher {
   previous: Watcher | undefined = undefined;
 
   constructor(range: {
-    id: number;
+    id: WatchId;
     stream: WatchStream;
     key: string;
     end: string;

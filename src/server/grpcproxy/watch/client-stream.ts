@@ -81,8 +81,8 @@ export class ClientStream implements RequestSink, WatcherOwner {
   message(bytes: Uint8Array): void {
     try {
       const union = proto.decodeWatchRequest(bytes).requestUnion;
-      if (union?.case === "createRequest") this.#create(union.value, exactId(bytes, 1, 7));
-      else if (union?.case === "cancelRequest") this.#cancel(exactId(bytes, 2, 1));
+      if (union?.case === "createRequest") this.#create(union.value, proto.exactWatchId(bytes));
+      else if (union?.case === "cancelRequest") this.#cancel(proto.exactWatchId(bytes));
       else if (union?.case === "progressRequest") this.#requestProgress();
     } catch (error) {
       this.#end(statusOf(error));
@@ -366,11 +366,4 @@ export class ClientStream implements RequestSink, WatcherOwner {
     this.#watchers.clear();
     this.#parked.clear();
   }
-}
-
-/** Reads all 64 bits of the watch id in a request. */
-function exactId(bytes: Uint8Array, requestField: number, idField: number): bigint {
-  const request = proto.rawFields(bytes).get(requestField)?.at(-1);
-  const id = request instanceof Uint8Array ? proto.rawFields(request).get(idField)?.at(-1) : 0n;
-  return typeof id === "bigint" ? id : 0n;
 }

@@ -3,8 +3,7 @@ import { Code, errors, watchCancelReasons } from "../../../core/errors/index.ts"
 import {
   decodeWatchRequest,
   encodeResponseHeader,
-  encodeWatchResponse,
-  makeWatchResponse,
+  exactWatchId,
   MalformedError,
   type WatchCreateRequest,
   type WatchRequest,
@@ -17,10 +16,10 @@ import {
   type Status,
   whenCancelled,
 } from "../../../io/grpc/index.ts";
-import type { WatchSink, WatchStream, EventRun } from "../../../core/mvcc/watch/index.ts";
+import type { EventRun, WatchId, WatchSink, WatchStream } from "../../../core/mvcc/watch/index.ts";
 import { fits } from "../waits.ts";
 import { WatchOutbox } from "./watch-outbox.ts";
-import { RunResponses } from "./watch-response.ts";
+import { plainResponse, RunResponses } from "./watch-response.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
 
 const filterNoPut = 0;
@@ -106,9 +105,9 @@ class WatchCall implements WatchSink {
     const union = request.requestUnion;
     switch (union?.case) {
       case "createRequest":
-        return this.#create(union.value);
+        return this.#create(union.value, idOf(union.value, bytes));
       case "cancelRequest":
-        return this.#cancel(union.value.watchId);
+        return this.#cancel(idOf(union.value, bytes));
       case "progressRequest":
         return this.#watchers.requestProgress();
       case undefined:
@@ -120,7 +119,7 @@ class WatchCall implements WatchSink {
   /** The client sends no more requests. Its watchers stay until the call ends. */
   halfClose(): void {}
 
-  events(watchId: number, run: EventRun, fragment: boolean): void {
+  events(watchId: WatchId, run: EventRun, fragment: boolean): void {
     const { failpoints } = this.#options;
     failpoints?.reach("beforeSendWatchResponse", (ms) => {
       failpoints.after(ms, this.#outbox.hold());
@@ -151,14 +150,14 @@ class WatchCall implements WatchSink {
     this.#checkBuffer();
   }
 
-  progress(watchId: number, revision: number): void {
-    this.#answer({ watchId }, revision);
+  progress(watchId: WatchId, revision: number): void {
+    this.#answer(watchId, {}, revision);
   }
 
-  compacted(watchId: number, compactedRevision: number): void {
+  compacted(watchId: WatchId, compactedRevision: number): void {
     this.#accounts?.remove(watchId);
     // etcd leaves reason and header revision empty here (sendLoop in v3rpc/watch.go).
-    this.#answer({ watchId, canceled: true, compactRevision: compactedRevision }, 0);
+    this.#answer(watchId, { canceled: true, compactRevision: compactedRevision }, 0);
   }
 
   /** Ends the call and every watcher on it. Does nothing the second time. */
@@ -188,7 +187,7 @@ class WatchCall implements WatchSink {
     else if (!this.#closed && this.#requestsLeft > 0) this.call.resume();
   }
 
-  #create(request: WatchCreateRequest): void {
+  #create(request: WatchCreateRequest, chosenId: WatchId): void {
     const options = this.#options;
     if (request.startRevision < 0) return this.#refuse(watchCancelReasons.negativeStart);
     const { rangeEnd } = request;
@@ -199,7 +198,7 @@ class WatchCall implements WatchSink {
       key,
       rangeEnd,
       startRevision: request.startRevision,
-      watchId: request.watchId,
+      watchId: chosenId,
       noPut: request.filters.includes(filterNoPut),
       noDelete: request.filters.includes(filterNoDelete),
       previousKv: request.prevKv,
@@ -210,23 +209,23 @@ class WatchCall implements WatchSink {
     const usage = options.usageOf?.(this.call, key);
     if (usage !== undefined)
       (this.#accounts ??= new WatcherAccounts(this.call)).add(watchId, usage);
-    this.#answer({ watchId, created: true }, options.currentRevision());
+    this.#answer(watchId, { created: true }, options.currentRevision());
   }
 
   #refuse(cancelReason: string): void {
-    const refusal = { watchId: invalidWatchId, created: true, canceled: true, cancelReason };
-    this.#answer(refusal, this.#options.currentRevision());
+    const refusal = { created: true, canceled: true, cancelReason };
+    this.#answer(invalidWatchId, refusal, this.#options.currentRevision());
   }
 
-  #cancel(watchId: number): void {
+  #cancel(watchId: WatchId): void {
     if (!this.#watchers.cancel(watchId)) return;
     this.#accounts?.remove(watchId);
-    this.#answer({ watchId, canceled: true }, this.#options.currentRevision());
+    this.#answer(watchId, { canceled: true }, this.#options.currentRevision());
   }
 
-  #answer(fields: Partial<WatchResponse>, revision: number): void {
+  #answer(watchId: WatchId, fields: Partial<WatchResponse>, revision: number): void {
     const header = this.#options.header(revision);
-    this.#outbox.send(encodeWatchResponse(makeWatchResponse({ ...fields, header })));
+    this.#outbox.send(plainResponse(header, watchId, fields));
     this.#checkBuffer();
     if (this.#waitsFor === "client") this.call.pause();
   }
@@ -239,10 +238,13 @@ class WatchCall implements WatchSink {
   }
 }
 
+const idOf = ({ watchId }: { readonly watchId: number }, request: Uint8Array): WatchId =>
+  Number.isSafeInteger(watchId) ? watchId : exactWatchId(request);
+
 /** Counts the watchers of one stream, and their events, each under its own key prefix. */
 class WatcherAccounts {
   readonly #call: ServerCall;
-  readonly #byWatcher = new Map<number, CallUsage>();
+  readonly #byWatcher = new Map<WatchId, CallUsage>();
   /** Some watcher counts under another account than the call, to which the transport adds all bytes. */
   #isMixed = false;
 
@@ -250,7 +252,7 @@ class WatcherAccounts {
     this.#call = call;
   }
 
-  add(watchId: number, usage: CallUsage): void {
+  add(watchId: WatchId, usage: CallUsage): void {
     const call = this.#call;
     // Unread bytes must be taken from the account that they were added to.
     if (this.#byWatcher.size === 0 && call.bufferedBytes === 0) call.usage = usage;
@@ -259,7 +261,7 @@ class WatcherAccounts {
     usage.watchers++;
   }
 
-  remove(watchId: number): void {
+  remove(watchId: WatchId): void {
     const usage = this.#byWatcher.get(watchId);
     if (usage !== undefined) usage.watchers--;
     this.#byWatcher.delete(watchId);
@@ -269,7 +271,7 @@ class WatcherAccounts {
     for (const watchId of this.#byWatcher.keys()) this.remove(watchId);
   }
 
-  countEvents(watchId: number, bytes: number): void {
+  countEvents(watchId: WatchId, bytes: number): void {
     if (!this.#isMixed) return;
     const [own, shared] = [this.#byWatcher.get(watchId), this.#call.usage];
     if (own !== undefined) own.sentBytes += bytes;

@@ -38,7 +38,7 @@ test("for every id the bytes are those of the generated codec", () => {
   const { run, events } = runOf([10, 200, 0]);
   const responses = new RunResponses(run, encodeResponseHeader(header));
   const ids = [0, 1, 127, 128, 16383, 16384, 2097151, 2097152, 268435455, 268435456];
-  for (const watchId of [...ids, ...ids.toReversed(), -1, 2 ** 40, Infinity]) {
+  for (const watchId of [...ids, ...ids.toReversed(), -1, 2 ** 40, Number.MAX_SAFE_INTEGER]) {
     const expected = encodeWatchResponse(makeWatchResponse({ header, watchId, events }));
     assert.deepEqual(Buffer.from(responses.for(watchId)), Buffer.from(expected), `id ${watchId}`);
   }

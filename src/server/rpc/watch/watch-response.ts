@@ -1,9 +1,21 @@
 // Encodes WatchResponses on the hot path. Responses with the same events differ only in the watch id, so
 // the events are joined once and the id is overwritten for each watcher. That is safe because io/grpc
 // copies a message before `send` returns.
-import { concatBytes, emptyBytes, sizeCount, writeCount } from "../../../base/index.ts";
-import { encodeWatchResponse, makeWatchResponse } from "../../../core/proto/index.ts";
-import type { EventRun } from "../../../core/mvcc/watch/index.ts";
+import {
+  concatBytes,
+  emptyBytes,
+  encodeVarint,
+  sizeCount,
+  writeCount,
+} from "../../../base/index.ts";
+import {
+  encodeResponseHeader,
+  encodeWatchResponse,
+  makeWatchResponse,
+  type ResponseHeader,
+  type WatchResponse,
+} from "../../../core/proto/index.ts";
+import type { EventRun, WatchId } from "../../../core/mvcc/watch/index.ts";
 
 const headerTag = 0x0a;
 const watchIdTag = 0x10;
@@ -14,10 +26,12 @@ const pieceBytes = 128 * 1024;
 const smallIdMax = 0x0fffffff;
 
 /** The bytes of field 2; none for id 0, as proto3 has it. */
-function watchIdField(watchId: number): Uint8Array {
+function watchIdField(watchId: WatchId): Uint8Array {
   if (watchId === 0) return emptyBytes;
-  // Negative and huge ids fill ten bytes: leave those to the generated codec.
-  return encodeWatchResponse(makeWatchResponse({ watchId }));
+  return concatBytes([
+    Uint8Array.of(watchIdTag),
+    encodeVarint(BigInt.asUintN(64, BigInt(watchId))),
+  ]);
 }
 
 function smallIdLength(watchId: number): number {
@@ -39,6 +53,16 @@ function response(
   writeParts([idField, ...rest], bytes, writeHeader(header, bytes));
   return bytes;
 }
+
+/** Encodes a response without events. The generated codec would lose an id beyond 2^53. */
+export const plainResponse = (
+  header: ResponseHeader,
+  watchId: WatchId,
+  fields: Partial<WatchResponse>,
+): Uint8Array =>
+  response(encodeResponseHeader(header), watchIdField(watchId), [
+    encodeWatchResponse(makeWatchResponse(fields)),
+  ]);
 
 /** Writes field 1 at the start of `bytes`, and returns its end. */
 function writeHeader(header: Uint8Array, bytes: Uint8Array): number {
@@ -83,8 +107,8 @@ export class RunResponses {
   }
 
   /** The response for one watcher; valid until the next one of any run is asked for. */
-  for(watchId: number): Uint8Array {
-    if (watchId < 0 || watchId > smallIdMax) {
+  for(watchId: WatchId): Uint8Array {
+    if (typeof watchId === "bigint" || watchId < 0 || watchId > smallIdMax) {
       return response(this.#header, watchIdField(watchId), this.#run.frames);
     }
     const joined = this.#own ?? (shared.owner === this ? shared.bytes : this.#join());
@@ -121,7 +145,7 @@ export class RunResponses {
    * Splits the response into fragments below `bytesMax`, with at least one event each. A single event is
    * never split (sendFragments in v3rpc/watch.go).
    */
-  fragments(watchId: number, bytesMax: number): Uint8Array[] {
+  fragments(watchId: WatchId, bytesMax: number): Uint8Array[] {
     const { frames, byteLength } = this.#run;
     const idField = watchIdField(watchId);
     const overhead = this.#idAt + idField.length;
@@ -138,7 +162,7 @@ export class RunResponses {
    * carries the message's length. With `measures`, each message comes twice: first for `measurePart`.
    */
   *pieces(
-    watchId: number,
+    watchId: WatchId,
     bytesMax = Infinity,
     { measures = false } = {},
   ): Generator<ResponsePiece> {
