@@ -1,5 +1,5 @@
 // npm run mutate -- [--count N] [--seed N] [--survivors]: plants a sample of Stryker's mutants, one at a time,
-// and lists those that the unit tests of their area do not notice. Stryker's own runner would start a
+// and lists those that the quick tests of their area do not notice. Stryker's own runner would start a
 // process for each test file and mutant.
 import { spawnSync } from "node:child_process";
 import { globSync, readFileSync, writeFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import { parseArgs } from "node:util";
 import { seededRandom } from "../../src/base/index.ts";
 import { type Mutant, mutantsOf } from "./mutants.ts";
 
-/** Each area's sources, and the folders whose tests are responsible for it. */
+/** Each area's sources, and the folders whose tests are responsible for it. `simulated` runs after those. */
 const areas: Readonly<Record<string, string>> = {
   "src/server/member/turn": "src/server/{member,rpc/kv}",
   "src/server/rpc/kv": "src/server/rpc",
@@ -16,6 +16,7 @@ const areas: Readonly<Record<string, string>> = {
   "src/{core/lease,server/member/leases}": "src/{core/lease,server/member/leases,server/rpc/lease}",
   "src/core/mvcc": "src/core/{mvcc,apply}",
 };
+const simulated = ["test/sim/lost-proposals.test.ts", "test/sim/removal.test.ts"];
 const survivorsPath = ".cache/survivors.json";
 
 type Verdict = "killed" | "timed out" | "survived";
@@ -64,7 +65,7 @@ async function sampleOf(area: string): Promise<Mutant[]> {
 }
 
 for (const [area, folders] of Object.entries(areas)) {
-  const tests = globSync(`${folders}/**/*.test.ts`).toSorted();
+  const tests = [...globSync(`${folders}/**/*.test.ts`).toSorted(), ...simulated];
   const startMs = performance.now();
   if (run(tests) !== "survived") throw new Error(`the tests of ${area} fail without a mutant`);
   const timeoutMs = Math.ceil(3 * (performance.now() - startMs)) + 5000;

@@ -11,6 +11,7 @@ import {
   encodeAlarmRequest,
   encodeAuthenticateRequest,
   encodeAuthRoleAddRequest,
+  encodeAuthRoleDeleteRequest,
   encodeAuthRoleGrantPermissionRequest,
   encodeAuthUserAddRequest,
   encodeAuthUserChangePasswordRequest,
@@ -44,8 +45,10 @@ import {
   makeWatchRequest,
   PermissionType,
   type PutRequest,
+  SortTarget,
   type TxnRequest,
 } from "../../../core/proto/index.ts";
+import { ByteAccount } from "../../../io/byte-account/index.ts";
 import type { PasswordDone } from "../../member/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
 import type { Services } from "../index.ts";
@@ -461,6 +464,33 @@ test("a stream of keys ends when users change while it is read", () => {
   call.onDrain!();
   test_.clock.settle();
   assert.match(call.status!.message, /revision of auth store is old/);
+});
+
+test("a long read that has waited for memory is refused if its permission went meanwhile", () => {
+  const value = new Uint8Array(3000);
+  for (let key = 100; key < 200; key++) {
+    assert.equal(ask(kv("Put"), put({ key: bytes(`r${key}`), value }), root()), "ok");
+  }
+  const account = new ByteAccount({ clock: test_.clock });
+  const holder = account.open({ progress: undefined, evict: () => {} });
+  holder.setMade(account.budgetBytes);
+  const waits: (() => void)[] = [];
+  const full = {
+    fits: () => false,
+    wait: (_bytes: number, go: () => void) => waits.push(go),
+    setMade: () => {},
+  };
+  const call = Object.assign(new OneCall(kv("Range"), alice()), { holder: full, room: 0 });
+  const sorted = { key: bytes("r"), rangeEnd: bytes("s"), sortTarget: SortTarget.VALUE };
+  const { methods } = testServices(test_, { account });
+  invoke(methods.get(call.path)!, call, encodeRangeRequest(makeRangeRequest(sorted)));
+  test_.clock.settle();
+  assert.equal(waits.length, 1);
+  auth("RoleDelete", encodeAuthRoleDeleteRequest({ role: "alice" }), root());
+  holder.close();
+  waits[0]!();
+  test_.clock.settle();
+  assert.deepEqual([call.status?.message, call.messages], [`etcdserver: ${denied}`, []]);
 });
 
 test("a lease that expires is revoked, whoever owns its keys", () => {
