@@ -61,29 +61,8 @@ export async function startService(etcd, { name, address, log = console.log }) {
       .commit();
   }
 
-  async function work() {
-    await jobs.until(() => jobs.size > 0, { signal });
-    for (const job of jobs.values()) {
-      const lock = await etcd.tryLock(`locks/${job.key}`, { signal, ttlSeconds });
-      if (lock === undefined) continue;
-      try {
-        // Real work goes here, and stops when `lock.lost` aborts. It may run twice, but has one result.
-        const result = `${settings().greeting} from ${name}`;
-        const old = `results/${Number(job.text) - resultsKept}`;
-        const { succeeded } = await etcd
-          .txn()
-          .if(lock.held, when.unchanged(job))
-          .then(op.put(`results/${job.text}`, result), op.delete(job.key), op.delete(old))
-          .commit();
-        if (succeeded) log(`job ${job.text}: ${result}`);
-      } finally {
-        await lock.release();
-      }
-    }
-    await sleep(50);
-  }
-
-  const running = Promise.all([repeat(schedule), repeat(work)]);
+  const doJobs = () => work(etcd, jobs, { name, settings, log, signal });
+  const running = Promise.all([repeat(schedule), repeat(doJobs)]);
   return {
     status: () => ({
       settings: settings(),
@@ -98,4 +77,28 @@ export async function startService(etcd, { name, address, log = console.log }) {
       await Promise.allSettled([leadership?.release(), registration.close()]);
     },
   };
+}
+
+/** Waits for jobs, and does those that no other instance has locked. */
+async function work(etcd, jobs, { name, settings, log, signal }) {
+  await jobs.until(() => jobs.size > 0, { signal });
+  for (const job of jobs.values()) {
+    const lock = await etcd.tryLock(`locks/${job.key}`, { signal, ttlSeconds });
+    if (lock === undefined) continue;
+    try {
+      // Real work goes here, and stops when `lock.lost` aborts. It may run twice, but has one result.
+      const result = `${settings().greeting} from ${name}`;
+      const old = `results/${Number(job.text) - resultsKept}`;
+      const { succeeded } = await etcd
+        .txn()
+        .if(lock.held, when.unchanged(job))
+        .then(op.put(`results/${job.text}`, result), op.delete(job.key))
+        .then(op.delete(old))
+        .commit();
+      if (succeeded) log(`job ${job.text}: ${result}`);
+    } finally {
+      await lock.release();
+    }
+  }
+  await sleep(50);
 }

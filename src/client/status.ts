@@ -5,7 +5,7 @@ import {
   type ConnectionState,
   type EndpointStatus,
   notify,
-  Wire,
+  type Wire,
 } from "./wire/index.ts";
 
 /** The state of a client, and that of each of its endpoints. */

@@ -8,7 +8,7 @@ import {
 } from "../core/proto/codecs/index.ts";
 import { type Condition, encodeCondition } from "./conditions.ts";
 import { isOutcomeUnknown } from "./error.ts";
-import { Scope } from "./keys.ts";
+import type { Scope } from "./keys.ts";
 import type { Operation, OperationResults } from "./operations.ts";
 import {
   type CallOptions,

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { connect } from "../../src/client/index.ts";
+import { connect, type Etcd, type Namespace, type View } from "../../src/client/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
@@ -19,6 +19,27 @@ function copyOfExample(): UserProject {
   project.link("zod");
   return project;
 }
+
+async function addAppUser(root: Etcd): Promise<void> {
+  await root.auth.addUser("app", "pass");
+  await root.auth.addRole("app");
+  await root.auth.allow("app", "readwrite", { prefix: "demo/" });
+  await root.auth.grantRole("app", "app");
+}
+
+/** Waits for the results of the jobs so far. Each must have been written once. */
+async function checkResults(demo: Namespace, results: View): Promise<void> {
+  const count = Number((await demo.get("count"))!.text);
+  const keys = Array.from({ length: Math.min(count, 500) }, (_, at) => `results/${count - at}`);
+  await results.until((now) => keys.every((key) => now.has(key)), { timeoutMs });
+  for (const { version } of results.values()) assert.equal(version, 1);
+}
+
+const everyStatusHas = (addresses: readonly string[], text: string): Promise<void> =>
+  untilTrue(`each instance's status has ${text}`, async () => {
+    const statuses = await Promise.all(addresses.map(async (url) => (await fetch(url)).text()));
+    return statuses.every((status) => status.includes(text));
+  });
 
 test("the example's own tests pass", () => {
   using project = copyOfExample();
@@ -38,15 +59,9 @@ test("the example stores one result for each job, whatever happens", async (t) =
   const flags = ["--bcrypt-cost=4", `--quorate-limits-file=${join(project.folder, "limits.yaml")}`];
   await using server = await ServerProcess.start({ kind: "quorate", flags });
   await using open = connect({ endpoints: server.endpoint, timeoutMs });
-  await using root = connect({
-    endpoints: server.endpoint,
-    timeoutMs,
-    ...(await enableAuth(open)),
-  });
-  await root.auth.addUser("app", "pass");
-  await root.auth.addRole("app");
-  await root.auth.allow("app", "readwrite", { prefix: "demo/" });
-  await root.auth.grantRole("app", "app");
+  const rootLogin = await enableAuth(open);
+  await using root = connect({ endpoints: server.endpoint, timeoutMs, ...rootLogin });
+  await addAppUser(root);
   const demo = root.namespace("demo/");
 
   let printed = "";
@@ -61,20 +76,13 @@ test("the example stores one result for each job, whatever happens", async (t) =
     t.after(() => child.kill("SIGKILL"));
     return child;
   };
-  const [results, instances] = [
-    await demo.view("results/"),
-    await demo.registry("instances").instances(),
-  ];
+  const results = await demo.view("results/");
+  const instances = await demo.registry("instances").instances();
   const doomed = start("doomed");
   await untilTrue("the first instance leads", () => printed.includes("doomed is the scheduler"));
   const survivor = start("one", "two");
   await instances.until(({ size }) => size === 3, { timeoutMs });
   const addresses = ["one", "two"].map((name) => instances.get(name)!.text);
-  const everyStatusHas = (text: string): Promise<void> =>
-    untilTrue(`each instance's status has ${text}`, async () => {
-      const statuses = await Promise.all(addresses.map(async (url) => (await fetch(url)).text()));
-      return statuses.every((status) => status.includes(text));
-    });
 
   const faults: Readonly<Record<string, () => Promise<unknown>>> = {
     "a restart under a rate limit": async () => {
@@ -88,7 +96,7 @@ test("the example stores one result for each job, whatever happens", async (t) =
       await root.auth.revokeRole("app", "app");
       await server.kill();
       await server.restart();
-      await everyStatusHas('"trouble":"etcdserver: permission denied"');
+      await everyStatusHas(addresses, '"trouble":"etcdserver: permission denied"');
       await root.auth.grantRole("app", "app");
     },
     "a killed instance, whose election is deleted and compacted": async () => {
@@ -100,15 +108,12 @@ test("the example stores one result for each job, whatever happens", async (t) =
   for (const [greeting, fault] of Object.entries(faults)) {
     await fault();
     await demo.put("settings", JSON.stringify({ greeting, intervalMs: 50 }), { idempotent: true });
-    await everyStatusHas(greeting);
+    await everyStatusHas(addresses, greeting);
     const last = Number((await demo.get("count"))?.text ?? 0) + 2;
     await results.until((now) => now.has(`results/${last}`), { timeoutMs });
   }
   await instances.until((now) => [...now.keys()].toSorted().join() === "one,two", { timeoutMs });
-  const count = Number((await demo.get("count"))!.text);
-  const keys = Array.from({ length: Math.min(count, 500) }, (_, at) => `results/${count - at}`);
-  await results.until((now) => keys.every((key) => now.has(key)), { timeoutMs });
-  for (const { version } of results.values()) assert.equal(version, 1);
+  await checkResults(demo, results);
 
   survivor.kill("SIGTERM");
   assert.deepEqual(await once(survivor, "exit"), [0, null], printed);

@@ -4,7 +4,7 @@ import { makeWatchCreateRequest } from "../../core/proto/codecs/index.ts";
 import type { WireCallOptions } from "./attempts.ts";
 import { CallError } from "./call-error.ts";
 import { methods } from "./methods.ts";
-import { Wire } from "./wire.ts";
+import type { Wire } from "./wire.ts";
 
 interface Probe {
   /** Any key that the user may read. It need not exist. */
