@@ -82,7 +82,10 @@ export class Release implements AsyncDisposable {
   async wipe(...ordinals: number[]): Promise<void> {
     const old = ordinals.map((ordinal) => this.pod(ordinal));
     for (const ordinal of ordinals) await this.deleteClaim(ordinal);
-    for (const { pod } of old) await this.namespace.call("DELETE", `pods/${pod.metadata.name}`);
+    // Several pods that stop in order would keep the quorum until the first is replaced.
+    const options = ordinals.length > 1 ? { gracePeriodSeconds: 0 } : undefined;
+    for (const { pod } of old)
+      await this.namespace.call("DELETE", `pods/${pod.metadata.name}`, options);
     await untilTrue("new pods run", () =>
       ordinals.every((ordinal, at) => ![undefined, old[at]].includes(this.pod(ordinal))),
     );
