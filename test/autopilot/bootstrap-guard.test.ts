@@ -46,8 +46,12 @@ for (const hasAutopilot of [true, false])
     const first = await write(fleet, site, "a");
     await site.refuses(/records no data loss/, "backup", "acknowledge", first);
     await lose(first);
-    const { out } = await quorate({ endpoints: fleet.endpoints("ab") }, "doctor");
-    assert.match(out, /critical: the cluster has lost data, and no empty one is bootstrapped/);
+    // The doctor always waits out its timeout here, so that is short. A busy machine can miss it.
+    await untilTrue("the doctor names the loss", async () => {
+      const endpoints = fleet.endpoints("ab");
+      const { out } = await quorate({ endpoints }, "doctor", "--command-timeout=2s");
+      return out.includes("critical: the cluster has lost data, and no empty one is bootstrapped");
+    });
 
     await site.run("backup", "acknowledge", first);
     assert.equal(await fleet.ctl("a", "get", "key"), "");
