@@ -1,4 +1,5 @@
 // The worker thread that runs the calls of a `StoreThread`.
+import { readFileSync } from "node:fs";
 import { constants, getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { errorText } from "../base/index.ts";
@@ -21,8 +22,14 @@ const { flags, keys, compresses, ...settings } = workerData as StoreThreadData;
 const store = openObjectStore({ ...settings, host, text: (name) => flags[name]! }, blockingFs);
 const calls = localCalls(store, { host, keys, compresses, codec: blockingCodec });
 
+/** systemd's filters kill a process for a forbidden call. Those of containers return an error. */
+const mayBeKilled = (): boolean =>
+  process.env["INVOCATION_ID"] !== undefined &&
+  !/^Seccomp:\s*0$/m.test(readFileSync("/proc/self/status", "latin1"));
+
 function lowerPriority(): void {
   try {
+    if (mayBeKilled()) return;
     setPriority(Math.min(getPriority() + niceness, constants.priority.PRIORITY_LOW));
   } catch {
     // A sandbox may forbid it. The backup works at any priority.
