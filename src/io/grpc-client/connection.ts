@@ -3,6 +3,7 @@ import type { Socket } from "node:net";
 import { Code } from "../../core/errors/index.ts";
 import type { ClientTls } from "../http/index.ts";
 import { ClientConnection, recycleChunks, RequestFields } from "../http2/client/index.ts";
+import { dialError } from "../x509/index.ts";
 import { dial, type DialOptions } from "./dial.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { type CallEvents, type CallRequest, type ClientCall, StreamCall } from "./stream-call.ts";
@@ -247,7 +248,7 @@ function requestFields(
 }
 
 const readErrorText = (error: NodeJS.ErrnoException): string =>
-  error.code === "ECONNRESET" ? "connection reset by peer" : error.message;
+  error.code === "ECONNRESET" ? "connection reset by peer" : dialError(error).message;
 
 // Pings as grpc-go's client sends them (internal/transport/http2_client.go): only while calls are open,
 // only after silence, and never more often than servers allow.

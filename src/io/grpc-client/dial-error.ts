@@ -1,5 +1,6 @@
 // Dial errors with the texts of Go's net package and grpc-go, which users and scripts expect.
 import { errnoTexts, joinHostPort } from "../../base/index.ts";
+import { dialError } from "../x509/index.ts";
 
 interface SystemError extends Error {
   readonly code?: string;
@@ -16,10 +17,10 @@ function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   // A name with several addresses fails with the errors of each.
   const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
-  const { code = "", address, port, hostname, message } = first as SystemError;
+  const { code = "", address, port, hostname } = first as SystemError;
   if (code === "ENOTFOUND") return `dial tcp: lookup ${hostname}: no such host`;
   const reason = errnoTexts[code];
-  if (reason === undefined || address === undefined) return message;
+  if (reason === undefined || address === undefined) return dialError(first as Error).message;
   const where = port === undefined ? `unix ${address}` : `tcp ${joinHostPort(address, port)}`;
   return `dial ${where}: connect: ${reason}`;
 }

@@ -1,6 +1,7 @@
 // Makes requests to other members with Node's HTTP client.
 import type { AgentOptions, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
 import { adoptSocket, decryptIntoShared } from "../node-internals/index.ts";
+import { dialError } from "../x509/index.ts";
 import { ChunkReader } from "./chunk-reader.ts";
 import type { Caller, Dials } from "./dials.ts";
 import { request as httpRequest } from "./node-http.ts";
@@ -15,7 +16,6 @@ import type {
 } from "./peer-exchange.ts";
 import { isRetryable } from "./retry.ts";
 import type { ClientTls } from "./tls/client-tls.ts";
-import { dialError } from "./tls/handshake-error.ts";
 import { targetOf } from "./target.ts";
 
 export interface PeerClientOptions {

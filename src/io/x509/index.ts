@@ -2,6 +2,7 @@
 // Listeners, members, proxies, tools and the client all ask here. OpenSSL only checks the signatures.
 export { nameOnlyPem, peerCertificates } from "./certificate.ts";
 export { connectTls, type TlsDialOptions, verifyingServer } from "./connect.ts";
+export { dialError, handshakeError } from "./handshake-error.ts";
 export { canonicalIp, type CertificateNames, namesOf, whyNotValidFor } from "./host-names.ts";
 export { CertificatePool } from "./pool.ts";
 export { revokedSerials } from "./revocation-list.ts";

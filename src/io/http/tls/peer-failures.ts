@@ -1,8 +1,7 @@
 // Remembers the handshakes with peers that failed over a certificate, for the metrics.
 import { splitHostPort } from "../../../base/index.ts";
-import { CertificateError } from "../../x509/index.ts";
+import { CertificateError, dialError } from "../../x509/index.ts";
 import { withoutTime } from "./file-check.ts";
-import { dialError } from "./handshake-error.ts";
 import type { Rejection } from "./tls-acceptor.ts";
 
 export interface PeerFailure {

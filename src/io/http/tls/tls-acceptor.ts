@@ -2,11 +2,10 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { closeOnTlsError, prepareAlert } from "../../node-internals/index.ts";
-import { CertificateError } from "../../x509/index.ts";
+import { CertificateError, handshakeError } from "../../x509/index.ts";
 import { nodeTls } from "../node-tls.ts";
 import { remoteAddressOf } from "../remote-address.ts";
 import { setCommonName } from "./common-name.ts";
-import { handshakeError } from "./handshake-error.ts";
 import { type HandshakePace, HandshakeQueue } from "./handshake-queue.ts";
 import type { ServerTls, Verdict } from "./server-tls.ts";
 
