@@ -202,6 +202,13 @@ const scenarios: Record<string, [Series, Record<number, string[]>]> = {
       35: ["CertificateExpires"],
     },
   ],
+  "most keys are deleted, which one empty member does not imitate": [
+    {
+      "a etcd_debugging_mvcc_keys_total": "1000x19 10x100",
+      "b etcd_debugging_mvcc_keys_total": "1000x4 0x14 10x100",
+    },
+    { 15: [], 23: ["KeysDropped"], 40: [] },
+  ],
   "a repair waits, and then finishes": [
     {
       'c quorate_repair_stage,stage="found"': "0x9 1x19 0x90",

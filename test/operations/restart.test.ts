@@ -140,3 +140,25 @@ test("settings from a file are seen, and so is a later mistake in that file", as
   writeFileSync(path, `${readFileSync(path, "utf8")}\nheartbeat-interval: soon\n`);
   await expectCheck([server], ["restart", "found"], /cannot use its --config-file: .*unmarshal/);
 });
+
+test("a certificate of an unknown CA gets Go's text, and advice about the TLS flags", async () => {
+  const [own, stranger] = [await issue("server"), await issue("stranger", {}, otherCa)];
+  const flagsAt = (url: string): string[] => [
+    `--listen-client-urls=${url.replace("http", "https")}`,
+    `--cert-file=${own.certFile}`,
+    `--key-file=${own.keyFile}`,
+    `--trusted-ca-file=${ca.certFile}`,
+  ];
+  await using server = await ServerProcess.start({ kind: "quorate", flagsAt });
+  const tls = [
+    `--cacert=${ca.certFile}`,
+    `--cert=${stranger.certFile}`,
+    `--key=${stranger.keyFile}`,
+  ];
+  const expected =
+    /remote error: tls: unknown certificate authority\n.*members run, so check .*--cert/;
+  await untilTrue("the doctor names the refusal", async () => {
+    const where = { endpoints: [server.endpoint] };
+    return expected.test((await quorate(where, "doctor", ...tls, "--command-timeout=1s")).out);
+  });
+});

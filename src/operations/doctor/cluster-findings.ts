@@ -51,6 +51,13 @@ export function memberFindings(
   return found;
 }
 
+export const notListening = (member: string): Finding => ({
+  severity: "critical",
+  member,
+  what: "does not answer: its machine is up, but nothing listens on its port",
+  advice: "start it; if it keeps failing, its log names the cause (docs/recovery.md)",
+});
+
 export const notServing = (member: string): Finding => ({
   severity: "critical",
   member,

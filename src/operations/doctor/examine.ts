@@ -17,6 +17,7 @@ import {
   versionFindings,
 } from "./cluster-findings.ts";
 import { checkData } from "./data-findings.ts";
+import { checkDeletions } from "./deletion-findings.ts";
 import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
 import { listOf } from "./flag-findings.ts";
 import {
@@ -101,11 +102,11 @@ async function checksWithoutCluster(
   const quorum = quorumFindings(answers);
   const reported = fileFindings(pages);
   const whileRunning = isAboutCredentials(error)
-    ? "members run, so check --user and its password, or --cert and --key"
+    ? "members run, so check --user and its password, or --cacert, --cert and --key"
     : "members run, but do not serve: see the other findings, and the members' logs";
   const advice = quorum
     ? "with auth on, a login needs a quorum; run the doctor again when there is one"
-    : pages.length > 0
+    : pages.length > 0 || (error instanceof Error && error.cause instanceof HandshakeError)
       ? whileRunning
       : "check that members run, and check --endpoints, --user and the TLS flags; " +
         "a member that was started without a quorum answers no client";
@@ -199,6 +200,7 @@ async function clusterChecks(
       readStore === undefined
         ? withoutStore(pages)
         : checkStore(etcd, members, { readStore, timeoutMs: access.commandTimeoutMs }),
+    deletions: () => checkDeletions(members, access),
     restart: () =>
       restartOutcome(members, pages, [
         ...reported.all,

@@ -2,7 +2,7 @@
 import { escapeForTerminal } from "../../base/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import { type EndpointAnswer, nameOf, type SeenMember } from "../members/index.ts";
-import { notServing } from "./cluster-findings.ts";
+import { notListening, notServing } from "./cluster-findings.ts";
 import { type Finding, unchecked } from "./finding.ts";
 import { flagsOutcome, readAllFlags } from "./flag-findings.ts";
 import { freeSpaceOf, limitsFileFindings, repairUnderWay } from "./member-findings.ts";
@@ -15,12 +15,12 @@ export async function readMembers(
   otherEndpoints: readonly EndpointAnswer[],
   access: ClusterAccess,
 ) {
-  const [{ pages, missing }, silent, flags] = await Promise.all([
+  const [{ pages, missing }, { silent, closed }, flags] = await Promise.all([
     readAllMetrics(members, access),
     readSilentMetrics(members, otherEndpoints, access),
     readAllFlags(answering(members), access),
   ]);
-  const causes = causesOf(members, silent, pages);
+  const causes = causesOf(members, { silent, closed }, pages);
   const repairs = [...causes.values()].filter(({ member }) =>
     silent.some((page) => page.name === member && repairUnderWay(page) !== undefined),
   );
@@ -52,28 +52,40 @@ async function readAllMetrics(
   return { pages, missing };
 }
 
+interface Silent {
+  readonly silent: readonly MemberMetrics[];
+  /** The names of those whose port refuses connections. */
+  readonly closed: readonly string[];
+}
+
 /** A member that waits, or is being repaired, gives no status but serves its metrics. */
 async function readSilentMetrics(
   members: readonly SeenMember[],
   others: readonly EndpointAnswer[],
   access: ClusterAccess,
-): Promise<MemberMetrics[]> {
+): Promise<Silent> {
   const named = [
     ...members.map((seen) => ({ ...seen, name: nameOf(seen.member) })),
     ...others.map((other) => ({ ...other, name: escapeForTerminal(other.endpoint) })),
   ];
   const pages = named.flatMap(({ name, endpoint, status }) =>
     status === undefined && endpoint !== undefined
-      ? readMetrics({ name, isLeader: false }, endpoint, access)
+      ? readMetrics({ name, isLeader: false }, endpoint, access).then((page) => ({ name, page }))
       : [],
   );
-  return (await Promise.all(pages)).filter((page) => typeof page !== "string");
+  const answers = await Promise.all(pages);
+  return {
+    silent: answers.flatMap(({ page }) => (typeof page === "string" ? [] : page)),
+    closed: answers.flatMap(({ name, page }) =>
+      typeof page === "string" && page.includes("ECONNREFUSED") ? name : [],
+    ),
+  };
 }
 
 /** Why members give no status, where that is known. */
 function causesOf(
   members: readonly SeenMember[],
-  silent: readonly MemberMetrics[],
+  { silent, closed }: Silent,
   pages: readonly MemberMetrics[],
 ): Map<bigint, Finding> {
   const causes = new Map<bigint, Finding>();
@@ -83,7 +95,10 @@ function causesOf(
     const cause =
       (page && repairUnderWay(page)) ??
       refusedPeer(member, pages) ??
-      (page && notServing(page.name));
+      (page && notServing(page.name)) ??
+      (closed.includes(nameOf(member)) && !member.isLearner
+        ? notListening(nameOf(member))
+        : undefined);
     if (cause !== undefined) causes.set(member.id, cause);
   }
   return causes;

@@ -18,6 +18,7 @@ export const checkNames = [
   "backup",
   "backup-store",
   "restart",
+  "deletions",
 ] as const;
 export type CheckName = (typeof checkNames)[number];
 

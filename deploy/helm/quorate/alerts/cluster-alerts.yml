@@ -151,6 +151,16 @@ groups:
         annotations:
           summary: "The --{{ $labels.flag }} of {{ $labels.instance }} expires within 7 days, or has expired."
           description: Renew it. See docs/production.md.
+      - alert: QuorateKeysDropped
+        expr: |
+          max by (job) (etcd_debugging_mvcc_keys_total)
+          < (max by (job) (max_over_time(etcd_debugging_mvcc_keys_total[15m])) > 200) / 2
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has lost more than half of its keys within 15 minutes."
+          description: Run quorate doctor. If the deletion was not intended, see "Wrong writes" in docs/recovery.md.
       - alert: QuorateAutopilotWaits
         expr: max by (job, reason) (quorate_autopilot_waiting) > 0
         for: 10m
