@@ -1,6 +1,5 @@
-// The runbook docs/recovery.md, followed through one loss after the other on a cluster of three with auth
-// and mTLS. Every block
-// of the page runs as it is written. After each loss the cluster must hold every write, and the doctor must
+// The blocks of docs/recovery.md that test/drills leaves out, on a cluster of three with auth and mTLS, and
+// without the autopilot. After each loss the cluster must hold every write, and the doctor must
 // agree.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -14,7 +13,7 @@ import { waitMsMax } from "../wait-limit.ts";
 const page = readFileSync(join(projectRoot, "docs/recovery.md"), "utf8");
 const blocks = new Map<string, string>(
   page.split(/^##? /m).flatMap((section) => {
-    const found = [...section.matchAll(/^```sh.*\n([^]*?)^```$/gm)];
+    const found = [...section.matchAll(/^```sh.*test\/long.*\n([^]*?)^```$/gm)];
     return found.map(([, body], at) => [`${section.split("\n")[0]} ${at + 1}`, body!] as const);
   }),
 );
@@ -88,24 +87,20 @@ ETCDCTL_ENDPOINTS=m1:2379,m2:2379,m3:2379 retry etcdctl endpoint health
 ETCDCTL_ENDPOINTS=m1:2379 etcdctl user add root:$password
 ETCDCTL_ENDPOINTS=m1:2379 etcdctl auth enable
 retry quorate backup verify --dir /mnt/backups
-{ ${block("Disaster recovery 1")} } || [ $? = 1 ]
+export ETCDCTL_ENDPOINTS=https://m1:2379,https://m2:2379,https://m3:2379
+export ETCDCTL_USER=root:$password QUORATE_BACKUP_DIR=/mnt/backups
 ends founded
 
 stop 2; truncate -s 8192 m2.etcd/member/snap/db; start 2
 ends file; grep 'was repaired' doctor.log
 
 lose 2; on 2
-${block("A lost disk 1")}
+${block("Without the autopilot 1")}
 ends disk
 
 lose 3; on 3; write without-m3
-${block("A lost machine 1")}
+${block("Without the autopilot 2")}
 ends machine
-
-before=$(etcdctl get app/disk -w fields | awk '/"Revision"/ {print $3}')
-etcdctl del app/ --prefix; etcdctl put app/wrong x
-${block("Wrong writes 1")}
-ends revert
 
 while head -c 500000 /dev/zero | etcdctl put large > /dev/null; do :; done
 grep 'database space exceeded' etcdctl.log
@@ -120,41 +115,27 @@ ${block("A failing backup 2")}
 ends backup
 
 lose 2 3; on 1; sleep 3
-{ ${block("Lost quorum 1")} } > quorum.log
+quorate doctor > quorum.log || [ $? = 2 ]
 grep 'm1:2379 runs without a leader, as a voter' quorum.log
 stop 1
-${block("Lost quorum 2")}
-${block("Lost quorum 3")}
+${block("Without the autopilot 3")}
 write alone; on 2
-${block("Lost quorum 4")}
+${block("Without the autopilot 4")}
 addThird
 ends quorum
 
 retry quorate backup verify --live
 lose 1 2 3
-${block("Restore the whole cluster 1")}
+${block("Without the autopilot 5")}
 mv restored/* .; start 1 2 3
 ends restore
-
-stop 1 2 3; mv m2.etcd m2.lost; mv m3.etcd m3.lost; start 2 3
-write other-side; retry keysOf 2
-stop 2 3; on 2; name=m-side
-${block("Members hold different data 1")}
-test -s saved.ndjson
-stop -side; rm -r m1.etcd.copy m2.etcd m3.etcd; on 1
-${block("Lost quorum 3")}
-ETCDCTL_ENDPOINTS=m1:2379 retry etcdctl endpoint health; on 2
-${block("Lost quorum 4")}
-addThird
-${block("Members hold different data 2")}
-ends split
 
 retry quorate backup verify --live
 lose 1 2 3; start 1 2 3; : > written; write empty
 hasLost() { quorate doctor > doctor.log 2>&1; grep 'has lost data' doctor.log; }
 retry hasLost
 for timeline in $(grep -o 'acknowledge [0-9][0-9A-Za-z-]*' doctor.log | cut -d' ' -f2); do
-${block("The cluster has lost data 1")}
+  quorate backup acknowledge $timeline
 done
 ends acknowledged
 `;
@@ -163,7 +144,7 @@ const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "--",
 const hasNamespaces = spawnSync("unshare", [...alone, "ip link set lo up"]).status === 0;
 const skip = !hasNamespaces && "a network namespace needs root and iproute2";
 
-test("the drill uses every block of the runbook", () => assert.deepEqual([...unused], []));
+test("the drill uses each of its blocks", () => assert.deepEqual([...unused], []));
 
 test("the runbook brings a cluster through every kind of loss", { skip }, (context) => {
   const home = mkdtempSync(join(tmpdir(), "quorate-runbook-"));

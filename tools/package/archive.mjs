@@ -40,7 +40,7 @@ export function writeArchiveFiles(folder, system, manifest, npmPackage) {
     ["-xzf", npmPackage, "--strip-components=1", "--no-same-owner", "package/dist"],
     folder,
   );
-  rmSync(join(folder, "dist/types"), { recursive: true });
+  rmSync(join(folder, "dist/types"), { recursive: true, force: true });
   cpSync(join(root, "deploy/README.md"), join(folder, "README.md"));
   const { name, version, type, license } = manifest;
   writeFileSync(
@@ -62,6 +62,7 @@ export function writeArchiveFiles(folder, system, manifest, npmPackage) {
   for (const program of programs) symlinkSync(`bin/${program}`, join(folder, program));
   if (platform !== "linux") return [node];
   copy("deploy/etcd.service");
+  copy("deploy/production");
   return [node, copyLibatomic(folder, arch)];
 }
 
