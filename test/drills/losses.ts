@@ -1,0 +1,299 @@
+// The losses of docs/recovery.md. Each runs as the page says, and again with the operator's likeliest slip.
+// After each, scenarios.ts checks the writer's record, the doctor and the alerts.
+import assert from "node:assert/strict";
+import { until, untilTrue } from "../until.ts";
+import { releases } from "./archives.ts";
+import type { Machine } from "./machine.ts";
+import { fires } from "./prometheus.ts";
+import { block } from "./shell.ts";
+import type { Site } from "./site.ts";
+
+const powerOff = (machines: readonly Machine[]): Promise<unknown> => {
+  for (const machine of machines) machine.setLink("down");
+  return Promise.all(machines.map((machine) => machine.powerOff()));
+};
+
+const notRunning = (name: string): RegExp =>
+  new RegExp(`^critical: ${name} does not answer: its machine is up, but nothing listens`, "m");
+
+async function breakDisk(site: Site, machine: Machine): Promise<void> {
+  await machine.powerOff();
+  machine.replaceDisk("ro");
+  await machine.powerOn();
+  await fires("MemberDown", machine.address);
+  await site.doctor(notRunning(machine.name), /one more loss stops all writes/);
+  await machine.paste("mount -o remount,rw /var/lib/etcd");
+}
+
+/** Returns the revision that the backup has reached. */
+async function backedUp(site: Site): Promise<number> {
+  const goal = [...site.writer.record.values()].at(-1)!;
+  return until("the backup has caught up", async () => {
+    const report = await site.doctor(/restores revision \d+/);
+    const revision = Number(/restores revision (\d+)/.exec(report)![1]);
+    return revision >= goal ? revision : undefined;
+  });
+}
+
+/** Returns the survivor's revision and the backup's, as the doctor prints them. */
+async function quorumIsLost(site: Site): Promise<{ survivor: number; backup: number }> {
+  await fires("ClusterDown");
+  const position = /^note: m1 runs without a leader, as a voter at index \d+ and revision (\d+)/m;
+  const stored = /restores revision (\d+)/;
+  const report = await site.doctor(/^critical: there is no leader/m, position, stored);
+  return { survivor: Number(position.exec(report)![1]), backup: Number(stored.exec(report)![1]) };
+}
+
+interface Backup {
+  readonly timeline: string;
+  readonly revision: number;
+}
+
+async function loseAllDisks(site: Site): Promise<Backup> {
+  const revision = await backedUp(site);
+  await powerOff(site.machines);
+  await site.writer.stop();
+  await fires("ClusterDown");
+  for (const machine of site.machines) {
+    machine.replaceDisk("rw");
+    await machine.powerOn();
+  }
+  await fires("DataLoss");
+  const waits = /^critical: .*has lost data, and no empty one is bootstrapped.*?(\d{8}T\d+Z-\w+)/m;
+  const timeline = waits.exec(await site.doctor(waits))![1]!;
+  for (const machine of site.machines) await machine.paste(block("Restore the whole cluster 1"));
+  return { timeline, revision };
+}
+
+/** No more may be lost than the command prints, and that is no more than the backup had reported. */
+async function restoreOn(site: Site, machine: Machine, backup: Backup): Promise<void> {
+  const output = await machine.paste(
+    block("Restore the whole cluster 2", `timeline=${backup.timeline}`),
+  );
+  const revision = Number(/restored revision (\d+)/.exec(output)![1]);
+  assert.ok(revision >= backup.revision, output);
+  console.log(`the restore lost ${site.writer.forgetAfter(revision)} acknowledged writes`);
+}
+
+/** A script deletes all keys. Returns the line that sets `$before` to what the doctor names. */
+async function deleteKeys(site: Site): Promise<string> {
+  await site.admin("etcdctl del app/ --prefix");
+  await site.writer.more();
+  await site.writer.stop();
+  await fires("KeysDropped");
+  const dropped = /^note: most keys were deleted after revision (\d+)/m;
+  return `before=${dropped.exec(await site.doctor(dropped))![1]}`;
+}
+
+async function fillDisk(site: Site, machine: Machine): Promise<void> {
+  const [file, free] = [
+    "/var/lib/etcd/aside.1",
+    "$(df --output=avail -B1 /var/lib/etcd | tail -1)",
+  ];
+  await machine.paste(`fallocate -l $((${free} - 50000000)) ${file}`);
+  await fires("DiskNearlyFull", machine.address);
+  await site.doctor(new RegExp(`^critical: ${machine.name} has only .* free on the disk`, "m"));
+  const logged = machine.journal.length;
+  await machine.attempt(`cat /dev/zero >> ${file}`);
+  await untilTrue("the member lacks space", async () => {
+    await site.tryAdmin("head -c 1000000 /dev/zero | etcdctl put large --command-timeout=5s");
+    return /no space left|NOSPACE/.test(machine.journal.slice(logged));
+  });
+  assert.match(await machine.paste(block("A full disk 1")), /100%[^]*aside\.1/);
+}
+
+async function renew(site: Site, variables = ""): Promise<void> {
+  await site.admin(variables + site.withAddresses(block("Renew the certificates 1")));
+  await installRenewed(site);
+}
+
+async function installRenewed(site: Site): Promise<void> {
+  site.copy(site.workstation, site.machines[0], "m1.crt", "m1.key");
+  await site.machines[0].paste(block("Renew the certificates 2"));
+}
+
+async function failUpgrade(site: Site, machine: Machine): Promise<void> {
+  await machine.paste(`rm -f ${releases.broken}.tar.gz`);
+  site.copyArchive(releases.broken, machine);
+  const { isOk, output } = await machine.attempt(block("Upgrade 1", `release=${releases.broken}`));
+  assert.ok(!isOk, output);
+  assert.match(machine.journal, /this release does not start/);
+}
+
+const rollBack = (machine: Machine): Promise<string> =>
+  machine.paste(block("A failed upgrade 1", `release=${releases.first}`));
+
+export const losses: Readonly<Record<string, (site: Site) => Promise<void>>> = {
+  "a lost disk": async (site) => {
+    await breakDisk(site, site.machines[2]);
+    await site.machines[2].paste(block("A lost disk 1"));
+  },
+
+  "a lost disk, with etcd's member remove and member add out of habit": async (site) => {
+    const [, m2] = site.machines;
+    await m2.powerOff();
+    await fires("MemberDown", m2.address);
+    for (const command of [
+      "etcdctl member remove $(etcdctl member list | grep ', m2,' | cut -d, -f1)",
+      `etcdctl member add m2 --peer-urls https://${m2.address}:2380`,
+    ]) {
+      await untilTrue(command, async () => (await site.tryAdmin(command)).isOk);
+    }
+    m2.replaceDisk("rw");
+    await m2.powerOn();
+    await m2.paste(block("A lost disk 1"));
+  },
+
+  "a lost quorum": async (site) => {
+    const [m1, m2, m3] = site.machines;
+    await site.lead(m1);
+    await powerOff([m2, m3]);
+    const { survivor, backup } = await quorumIsLost(site);
+    assert.ok(backup <= survivor);
+    await m1.paste(block("Lost quorum 1"));
+    await site.writer.more();
+    for (const machine of [m2, m3]) await site.install(machine);
+  },
+
+  "a lost quorum, with the forced start left in etcd.conf": async (site) => {
+    const [m1, m2, m3] = site.machines;
+    await site.lead(m1);
+    await powerOff([m2, m3]);
+    await quorumIsLost(site);
+    const [forcing = "", rest = ""] = block("Lost quorum 1").split(/^(?=sed)/m);
+    await m1.paste(forcing);
+    for (const machine of [m2, m3]) {
+      machine.replaceDisk("rw");
+      await machine.powerOn();
+    }
+    await site.doctor(/^warning: m1 runs with --force-new-cluster/m, /^members +ok +3 of 3/m);
+    await m1.powerOff();
+    await site.writer.more();
+    await m1.powerOn();
+    await m1.paste(rest);
+  },
+
+  "a lost quorum, forced from a member that lagged, and the others return": async (site) => {
+    const { machines, writer, workstation } = site;
+    const [m1, m2, m3] = machines;
+    await site.lead(m2);
+    m1.setLink("down");
+    await writer.more();
+    await writer.more();
+    await writer.stop();
+    await backedUp(site);
+    await powerOff([m2, m3]);
+    m1.setLink("up");
+    const { survivor, backup } = await quorumIsLost(site);
+    assert.ok(backup > survivor, "the page says to restore instead");
+    await m1.paste(block("Lost quorum 1"));
+    await fires("DataLoss");
+    const advice = /has lost data[^]*?acknowledge ([^\s`]+)/;
+    const timeline = advice.exec(await site.doctor(advice))![1];
+    for (const machine of [m2, m3]) await machine.powerOn();
+    await fires("AutopilotWaits");
+    await site.doctor(/^critical: .*m2 has stopped serving, because it may hold writes/m);
+    for (const machine of [m2, m3]) await machine.paste(block("Restore the whole cluster 1"));
+    await m2.paste(block("Members hold different data 1"));
+    for (const machine of [m2, m3]) await machine.paste("systemctl start etcd");
+    site.copy(m2, workstation, "saved.ndjson");
+    await site.admin(block("Members hold different data 2"));
+    await site.admin(`timeline=${timeline}\n${block("The cluster has lost data 1")}`);
+  },
+
+  "the loss of all disks": async (site) => {
+    const [m1, ...others] = site.machines;
+    await restoreOn(site, m1, await loseAllDisks(site));
+    for (const machine of others) await machine.paste(block("Restore the whole cluster 3"));
+  },
+
+  "the loss of all disks, restored on two machines": async (site) => {
+    const [m1, m2, m3] = site.machines;
+    const backup = await loseAllDisks(site);
+    await restoreOn(site, m1, backup);
+    const again = block("Restore the whole cluster 2", `timeline=${backup.timeline}`);
+    await m2.paste(again.replace("systemctl start", "systemctl start --no-block"));
+    await site.doctor(/^critical: .*has stopped serving/m);
+    await m2.paste(block("A lost disk 1"));
+    await m3.paste(block("Restore the whole cluster 3"));
+  },
+
+  "a bad write": async (site) => {
+    await site.admin(block("Wrong writes 1", await deleteKeys(site)));
+  },
+
+  "a bad write, noticed after the compaction": async (site) => {
+    const before = await deleteKeys(site);
+    await backedUp(site);
+    await site.admin(`${before}; etcdctl compact $((before + 1))`);
+    const { isOk, output } = await site.tryAdmin(block("Wrong writes 1", before));
+    assert.ok(!isOk && /compact/.test(output), output);
+    await site.admin(block("Wrong writes 2", before));
+    await site.admin(block("Wrong writes 3"));
+  },
+
+  "a full disk": async (site) => {
+    const [, m2] = site.machines;
+    await fillDisk(site, m2);
+    await m2.paste(`rm /var/lib/etcd/aside.1\n${block("A full disk 2")}`);
+    await clearAlarm(site);
+  },
+
+  "a full disk, with the log deleted to make room": async (site) => {
+    const [, , m3] = site.machines;
+    await fillDisk(site, m3);
+    await m3.paste("rm /var/lib/etcd/data/member/wal/*.wal /var/lib/etcd/aside.1");
+    await m3.paste(block("A full disk 2"));
+    await clearAlarm(site);
+  },
+
+  "an expired certificate, and a restart in spite of the page": async (site) => {
+    const [m1] = site.machines;
+    await renew(site, "DAYS=0 ");
+    await fires("CertificateExpires", m1.address);
+    await site.doctor(/^critical: the certificate of \S+ has expired/m);
+    await m1.paste("systemctl restart --no-block etcd");
+    await fires("PeerHandshakesFail");
+    await site.doctor(
+      /^critical: m1 does not serve, and handshakes with its host fail: .*expired/m,
+    );
+    await renew(site);
+  },
+
+  "a renewal with the wrong name, and one that root alone can read": async (site) => {
+    const [m1] = site.machines;
+    await site.admin(`openssl req -new -key m1.key -subj /CN=m1 |
+      openssl x509 -req -CA ca.crt -CAkey ca.key -days 99 -out m1.crt \
+        -extfile <(echo subjectAltName=IP:${m1.address})`);
+    await installRenewed(site);
+    await fires("RestartWouldFail", m1.address);
+    await site.doctor(/^critical: m1 would not come back after a restart: .*common name is "m1"/m);
+    await renew(site);
+    await m1.paste("chown root /etc/etcd/m1.key");
+    await site.doctor(/^critical: m1 would not come back after a restart: .*permission denied/m);
+    await installRenewed(site);
+    await m1.paste("systemctl restart etcd");
+  },
+
+  "a failed upgrade": async (site) => {
+    const [m1] = site.machines;
+    await failUpgrade(site, m1);
+    await fires("MemberDown", m1.address);
+    await site.doctor(notRunning("m1"));
+    await rollBack(m1);
+  },
+
+  "a failed upgrade, continued on a second machine": async (site) => {
+    const [m1, m2] = site.machines;
+    for (const machine of [m1, m2]) await failUpgrade(site, machine);
+    await fires("ClusterDown");
+    await site.doctor(notRunning("m1"), notRunning("m2"), /^critical: there is no leader/m);
+    for (const machine of [m1, m2]) await rollBack(machine);
+  },
+};
+
+/** A member raises NOSPACE only if a write needed room while the disk was full. */
+async function clearAlarm(site: Site): Promise<void> {
+  if ((await site.doctor(/^members +ok/m)).includes("has no room"))
+    await site.admin("quorate space recover");
+}

@@ -1,0 +1,88 @@
+// Follows docs/production.md, and then docs/recovery.md through each loss. drills.test.ts starts this file in
+// new namespaces, with a folder to work in. Further arguments choose the losses that have one of these words.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { untilTrue } from "../until.ts";
+import { releases } from "./archives.ts";
+import { losses } from "./losses.ts";
+import { fires, startPrometheus, untilSeries } from "./prometheus.ts";
+import { block, unusedBlocks } from "./shell.ts";
+import { Site } from "./site.ts";
+
+const [folder = "", ...words] = process.argv.slice(2);
+const site = new Site(folder);
+const { machines, workstation } = site;
+
+async function drill(name: string, work: (site: Site) => Promise<void>): Promise<void> {
+  const startMs = performance.now();
+  console.log(`begun: ${name}`);
+  await work(site);
+  await site.isRecovered();
+  console.log(`passed in ${Math.round((performance.now() - startMs) / 1000)} s`);
+}
+
+async function setUp(): Promise<void> {
+  await site.prepare();
+  for (const machine of machines) await site.install(machine);
+  let output = "";
+  // The doctor may warn about the disk of a busy machine, so its exit code is not judged.
+  await untilTrue("the backup is verified", async () => {
+    ({ output } = await site.tryAdmin(block("3. Check the cluster and verify the backup 1")));
+    return /(is healthy[^]*){3}matches the running cluster[^]*^restart +ok/m.test(output);
+  }).catch(() => assert.fail(output));
+  assert.doesNotMatch(output, /^\S+ +(unchecked|skipped)/m);
+  await site.admin(block("4. Give an application access 1"));
+  await site.writer.fill(1000);
+  await checkAccess();
+
+  startPrometheus(workstation.home, join(folder, "prometheus"));
+  await untilSeries("up == 1 and on (job) job:quorate_cluster_expected", (count) => count === 3);
+  await site.writer.more();
+  await machines[2].paste(block("5. Turn on the alerts, and fire one 1"));
+  await fires("MemberDown", machines[2].address);
+  await machines[2].paste(block("5. Turn on the alerts, and fire one 2"));
+}
+
+async function checkAccess(): Promise<void> {
+  await using app = site.connect("app", machines);
+  await assert.rejects(app.put("other", "x"), /permission denied/);
+  const { address } = machines[0];
+  const curl = (user: string, rest: string) =>
+    workstation.attempt(`curl -sS --cacert ca.crt --cert ${user}.crt --key ${user}.key ${rest}`);
+  assert.ok(!(await curl("root", `https://${address}:2380/version`)).isOk, "a user is no peer");
+  await workstation.paste("./issue nameless json");
+  const login = `-d '{"name":"root","password":"'$(cat root.password)'"}'`;
+  const request = `${login} https://${address}:2379/v3/auth/authenticate`;
+  assert.match((await curl("json", request)).output, /"token"/);
+  assert.match((await curl("root", request)).output, /CommonName/);
+  // Python 3.13 verifies this strictly.
+  await workstation.paste("openssl verify -x509_strict -CAfile ca.crt m1.crt app.crt json.crt");
+}
+
+async function upgrade(): Promise<void> {
+  for (const machine of machines) {
+    site.copyArchive(releases.next, machine);
+    await machine.paste(block("Upgrade 1", `release=${releases.next}`));
+    const isLast = machine === machines[2];
+    await site.doctor(
+      isLast ? /^versions +ok/m : /^warning: members run different versions: .*Quorate 98/m,
+      (output) => !/^critical/m.test(output),
+    );
+  }
+}
+
+try {
+  await drill("the setup", setUp);
+  for (const [name, loss] of Object.entries(losses)) {
+    if (words.length === 0 || words.some((word) => name.includes(word))) await drill(name, loss);
+  }
+  await drill("an upgrade", upgrade);
+  if (words.length === 0) assert.deepEqual([...unusedBlocks], [], "every block has run");
+  for (const { journal } of machines) assert.doesNotMatch(journal, /exit status -31/, "no SIGSYS");
+} catch (error) {
+  for (const { name, journal } of machines) console.log(`${name}: ${journal.slice(-3000)}`);
+  console.log(error);
+  process.exit(1);
+}
+// This is process 1, so the machines and servers end with it.
+process.exit(0);

@@ -1,0 +1,159 @@
+// Builds the setup of docs/production.md from its blocks and files, and judges it after each drill.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { copyFileSync, linkSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { connect, type Etcd } from "../../src/client/index.ts";
+import { bridgeAddress, Network } from "../long/deploy/network.ts";
+import { peer } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
+import { until, untilTrue } from "../until.ts";
+import { releases, writeArchives } from "./archives.ts";
+import { Machine } from "./machine.ts";
+import { allResolve } from "./prometheus.ts";
+import { block, type Pasted, Shell } from "./shell.ts";
+import { Writer } from "./writer.ts";
+
+const s3Address = `${bridgeAddress}:19000`;
+
+export class Site {
+  readonly machines: readonly [Machine, Machine, Machine];
+  readonly workstation: Shell;
+  readonly folder: string;
+  #writer: Writer | undefined;
+
+  constructor(folder: string) {
+    const network = new Network(folder);
+    const machine = (name: string): Machine => new Machine(name, network.attach(), folder);
+    this.folder = folder;
+    this.machines = [machine("m1"), machine("m2"), machine("m3")];
+    const path = `${projectRoot}/bin`;
+    this.workstation = new Shell(join(folder, "workstation"), path);
+    mkdirSync(this.workstation.home);
+  }
+
+  /** It needs the application's certificate. */
+  get writer(): Writer {
+    return (this.#writer ??= new Writer(this.connect("app", this.machines)));
+  }
+
+  connect(user: string, machines: readonly Machine[]): Etcd {
+    const [ca, cert, key] = ["ca.crt", `${user}.crt`, `${user}.key`].map((file) =>
+      readFileSync(join(this.workstation.home, file)),
+    );
+    const endpoints = machines.map(({ address }) => `https://${address}:2379`);
+    return connect({ endpoints, tls: { ca: ca!, cert: cert!, key: key! } });
+  }
+
+  /** Puts the machines' addresses in place of the manual's. */
+  withAddresses(text: string): string {
+    return text.replaceAll(
+      /10\.0\.0\.(\d)/g,
+      (_, at: string) => this.machines[Number(at) - 1]!.address,
+    );
+  }
+
+  /** Step 1, with the edits that it asks for. */
+  async prepare(): Promise<void> {
+    const { workstation, folder } = this;
+    await writeArchives(folder);
+    this.copyArchive(releases.first, workstation);
+    const keys = "access_key=tester secret_key=right";
+    await workstation.paste(this.withAddresses(block("1. Prepare the files 1", keys)));
+    for (const name of ["etcd.conf", "admin.env", "prometheus.yml"]) {
+      const file = join(workstation.home, name);
+      const text = this.withAddresses(readFileSync(file, "utf8"));
+      writeFileSync(file, text.replace("s3.example.com", s3Address).replace("#ETCD_", "ETCD_"));
+    }
+    await workstation.paste(`mkdir -p s3/data/etcd s3/meta; cd s3
+      ../issue ca; ../issue member s3 ${bridgeAddress}; cp ca.crt ../s3-ca.crt`);
+    const flags = [`--port=${s3Address}`, "--access=tester", "--secret=right", "--quiet"];
+    const home = join(workstation.home, "s3");
+    const store = ["posix", `--sidecar=${home}/meta`, `${home}/data`];
+    const options = { cwd: home, stdio: "ignore", env: {} } as const;
+    spawn(
+      peer("versitygw"),
+      [...flags, `--cert=${home}/s3.crt`, `--key=${home}/s3.key`, ...store],
+      options,
+    ).unref();
+  }
+
+  copyArchive(release: string, to: Shell): void {
+    linkSync(join(this.folder, `${release}.tar.gz`), join(to.home, `${release}.tar.gz`));
+  }
+
+  copy(from: Shell, to: Shell, ...files: string[]): void {
+    for (const file of files) copyFileSync(join(from.home, file), join(to.home, basename(file)));
+  }
+
+  /** Step 2, on a bare machine. */
+  async install(machine: Machine): Promise<void> {
+    const { name, address } = machine;
+    await machine.replace();
+    this.copyArchive(releases.first, machine);
+    const shared = ["etcd.conf", "ca.crt", "backup.key", "root.password", "s3.credentials"];
+    this.copy(this.workstation, machine, ...shared, "s3-ca.crt", `${name}.crt`, `${name}.key`);
+    await machine.paste("install -D -m 644 s3-ca.crt /etc/etcd/s3-ca.crt");
+    await machine.paste(block("2. Install on each machine 1", `name=${name} ip=${address}`));
+  }
+
+  /** Runs commands on the workstation, with the administrator's variables and time for a busy machine. */
+  admin(commands: string): Promise<string> {
+    return this.workstation.paste(`${adminVariables}\n${commands}`);
+  }
+
+  tryAdmin(commands: string): Promise<Pasted> {
+    return this.workstation.attempt(`${adminVariables}\n${commands}`);
+  }
+
+  /** Runs the runbook's first block until the doctor's output passes. Returns that output. */
+  async doctor(...wanted: (RegExp | ((output: string) => boolean))[]): Promise<string> {
+    let [output, seconds] = ["", 1];
+    await untilTrue(`the doctor says ${wanted.join(" and ")}`, async () => {
+      // Each silent machine costs a timeout, so it begins short.
+      const timeout = `export ETCDCTL_COMMAND_TIMEOUT=${Math.min(seconds++, 10)}s`;
+      ({ output } = await this.workstation.attempt(`${timeout}\n${block("Disaster recovery 1")}`));
+      return wanted.every((one) => (one instanceof RegExp ? one.test(output) : one(output)));
+    }).catch((error: unknown) => assert.fail(`${String(error)}\n${output}`));
+    return output;
+  }
+
+  /** The runbook's end: three voters hold every recorded write, and the doctor and the alerts agree. */
+  async isRecovered(): Promise<void> {
+    await this.writer.more();
+    const recorded = [...this.writer.record.keys()];
+    for (const machine of this.machines) {
+      await using etcd = this.connect("root", [machine]);
+      const held = await until(`${machine.name} serves`, () =>
+        valuesOf(etcd).catch(() => undefined),
+      );
+      const lost = recorded.filter((key) => held.get(key) !== key);
+      assert.deepEqual(lost, [], `${machine.name} has every acknowledged write`);
+    }
+    const checks = ["members", "data", "certificates", "backup-store", "restart"];
+    await this.doctor(
+      ...checks.map((name) => new RegExp(`^${name} +ok`, "m")),
+      /^members +ok +3 of 3/m,
+      (output) => !/^critical/m.test(output),
+    );
+    await allResolve();
+    for (const machine of this.machines) await machine.paste("rm -rf /var/lib/etcd/aside.*");
+  }
+
+  /** Makes the machine the leader, so that it has every acknowledged write. */
+  async lead({ name }: Machine): Promise<void> {
+    const id = `$(etcdctl member list | grep ', ${name},' | cut -d, -f1)`;
+    await untilTrue(
+      `${name} leads`,
+      async () => (await this.tryAdmin(`etcdctl move-leader ${id}`)).isOk,
+    );
+  }
+}
+
+const adminVariables = ". ./admin.env; export ETCDCTL_COMMAND_TIMEOUT=60s ETCDCTL_DIAL_TIMEOUT=60s";
+
+async function valuesOf(etcd: Etcd): Promise<Map<string, string>> {
+  const values = new Map<string, string>();
+  for await (const { key, text } of etcd.list({ prefix: "app/" })) values.set(key, text);
+  return values;
+}
