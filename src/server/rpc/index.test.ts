@@ -11,6 +11,7 @@ import {
   decodePutResponse,
   decodeRangeResponse,
   decodeStatusResponse,
+  encodeCompactionRequest,
   encodeHealthCheckRequest,
   encodePutRequest,
   encodeRangeRequest,
@@ -102,6 +103,25 @@ test("a put is answered when it is applied, with the header of that moment", () 
     [header?.revision, header?.memberId, header?.raftTerm],
     [2, testMemberId, test.server.loop.term],
   );
+});
+
+test("a physical compaction answers when the database has committed it", () => {
+  const test = leadingServer();
+  const all = testServices(test);
+  for (let count = 0; count < 2; count++) call(all, "/etcdserverpb.KV/Put", put);
+  test.clock.settle();
+  const one = call(
+    all,
+    "/etcdserverpb.KV/Compact",
+    encodeCompactionRequest({ revision: 3, physical: true }),
+  );
+  const { backend } = test.server;
+  const commit = backend.durable.commit.bind(backend.durable);
+  const steps: string[] = [];
+  backend.durable.commit = (done) => commit((error) => (steps.push("committed"), done(error)));
+  one.onEnd(() => steps.push("answered"));
+  test.clock.advance(1000);
+  assert.deepEqual([steps.slice(-2), one.status], [["committed", "answered"], ok]);
 });
 
 test("a cancelled call gets no answer, and its entry is still applied", () => {

@@ -22,5 +22,6 @@
 export type { StoreEvent } from "../store-event.ts";
 export type { EventRun } from "./event-run.ts";
 export { WatchHub } from "./hub.ts";
-export type { WatchId, WatchSink, WatchSource } from "./source.ts";
+export type { WatchSink, WatchSource } from "./source.ts";
+export type { WatchId } from "./watch-id.ts";
 export type { WatchStream } from "./stream.ts";

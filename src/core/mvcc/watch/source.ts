@@ -2,6 +2,7 @@
 import type { RecordLoader } from "../cold-reads.ts";
 import type { StoreEvent } from "../store-event.ts";
 import type { EventRun } from "./event-run.ts";
+import type { WatchId } from "./watch-id.ts";
 
 export interface WatchSource {
   /** Undefined if no read waits for a disk. */
@@ -63,6 +64,3 @@ export interface WatchSink {
   /** The watcher ended, because the history it needs was compacted at `compactedRevision`. */
   compacted(watchId: WatchId, compactedRevision: number): void;
 }
-
-/** Clients may choose any 64 bits. An id is a `bigint` only where a `number` cannot hold it. */
-export type WatchId = number | bigint;

@@ -1,6 +1,7 @@
 import { assert, latin1FromBytes } from "../../../base/index.ts";
 import { watchCancelReasons } from "../../errors/index.ts";
-import type { WatchId, WatchSink } from "./source.ts";
+import type { WatchSink } from "./source.ts";
+import type { WatchId } from "./watch-id.ts";
 import { openEnd, option, singleKey, Watcher, WatcherState } from "./watcher.ts";
 
 /** A client's watch request. Bytes are borrowed. */

@@ -1,6 +1,6 @@
 import type { EncodedEvent } from "./event-run.ts";
 import type { WatcherIndex } from "./watcher-index.ts";
-import type { WatchId } from "./source.ts";
+import type { WatchId } from "./watch-id.ts";
 import type { WatchStream } from "./stream.ts";
 
 /** The states of a watcher. */
