@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { keepAlive, type KeepaliveTimes } from "./connection.ts";
+import { keepAlive, type KeepaliveTimes } from "./keepalive.ts";
 import { after, timeoutText } from "./timers.ts";
 
 const daysMs = 86_400_000;

@@ -5,7 +5,7 @@ import { type Finding, splitAdvice } from "./finding.ts";
 import { answering, followsLeader } from "./observation.ts";
 import { type MemberMetrics, releaseOf } from "./pages.ts";
 
-const silenceAdvice =
+export const silenceAdvice =
   "if its machine runs, read its log, and start it; else replace it (docs/recovery.md)";
 const applyGapMax = 5000;
 const fullShare = 0.95;
@@ -108,7 +108,7 @@ export const endpointFindings = (others: readonly EndpointAnswer[]): Finding[] =
         },
   );
 
-const noLeader: Finding = {
+export const noLeader: Finding = {
   severity: "critical",
   what: "there is no leader: nothing can be written",
   advice:
@@ -117,7 +117,7 @@ const noLeader: Finding = {
 };
 
 /** Gives what an operator needs to choose the member that continues. */
-const leaderless = (
+export const leaderless = (
   member: string,
   { index, revision, isLearner }: { index: number; revision: number; isLearner: boolean },
 ): Finding => ({
@@ -273,42 +273,4 @@ function roleFindings(member: string, status: MemberStatus): Finding[] {
     });
   }
   return found;
-}
-
-// Explains a lost quorum from the members' metrics, when no call of the client API is answered.
-
-interface Answer {
-  readonly name: string;
-  /** The metrics, or the reason why there are none. */
-  readonly page: MemberMetrics | string;
-}
-
-/** Undefined unless some member runs, and none has a leader. */
-export function quorumFindings(
-  answers: readonly Answer[],
-): { members: Finding[]; leader: Finding } | undefined {
-  const leaders = answers.flatMap(({ page }) =>
-    typeof page === "string" ? [] : (page.metrics.value("etcd_server_has_leader") ?? []),
-  );
-  if (leaders.length === 0 || leaders.includes(1)) return undefined;
-  const members = answers.flatMap(({ name: member, page }): Finding[] => {
-    if (typeof page === "string")
-      return [
-        {
-          severity: "critical",
-          member,
-          what: `does not answer: ${page}`,
-          advice: silenceAdvice,
-        },
-      ];
-    const [index, revision, isLearner] = [
-      "etcd_server_proposals_committed_total",
-      "etcd_debugging_mvcc_current_revision",
-      "etcd_server_is_learner",
-    ].map((name) => page.metrics.value(name));
-    // A member that is being repaired has neither, and a finding of its own.
-    if (index === undefined || revision === undefined) return [];
-    return [leaderless(member, { index, revision, isLearner: isLearner === 1 })];
-  });
-  return { members, leader: noLeader };
 }

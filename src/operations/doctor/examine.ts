@@ -12,24 +12,19 @@ import {
   leaderFindings,
   memberFindings,
   positionFindings,
-  quorumFindings,
   spaceFindings,
   versionFindings,
 } from "./cluster-findings.ts";
+import { quorumFindings } from "./quorum-findings.ts";
 import { checkData } from "./data-findings.ts";
 import { checkDeletions } from "./deletion-findings.ts";
 import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
 import { listOf } from "./flag-findings.ts";
-import {
-  canHeal,
-  checkTraffic,
-  clockFindings,
-  diskFindings,
-  freeSpaceOf,
-  repairFindings,
-  repairUnderWay,
-} from "./member-findings.ts";
-import { answering, checkProgress, type Observation, observe } from "./observation.ts";
+import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
+import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
+import { checkTraffic } from "./traffic-findings.ts";
+import { answering, type Observation, observe } from "./observation.ts";
+import { checkProgress } from "./progress-findings.ts";
 import { type MemberMetrics, readMetrics, releaseOf } from "./pages.ts";
 import { readMembers } from "./readings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";

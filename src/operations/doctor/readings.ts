@@ -5,7 +5,9 @@ import { type EndpointAnswer, nameOf, type SeenMember } from "../members/index.t
 import { notListening, notServing } from "./cluster-findings.ts";
 import { type Finding, unchecked } from "./finding.ts";
 import { flagsOutcome, readAllFlags } from "./flag-findings.ts";
-import { freeSpaceOf, limitsFileFindings, repairUnderWay } from "./member-findings.ts";
+import { freeSpaceOf } from "./member-findings.ts";
+import { repairUnderWay } from "./repair-findings.ts";
+import { limitsFileFindings } from "./traffic-findings.ts";
 import { answering } from "./observation.ts";
 import { type MemberMetrics, readMetrics } from "./pages.ts";
 import { fileFindings, refusedPeer } from "./restart-findings.ts";

@@ -50,7 +50,9 @@ export function readBackup(text: (name: string) => string): Record<string, strin
   const values = Object.fromEntries(
     backupMemberFlags.map(({ name, initial }) => [name, text(memberFlagPrefix + name) || initial]),
   );
-  return backupMemberFlags.every(({ name, initial }) => values[name] === initial) ? undefined : values;
+  return backupMemberFlags.every(({ name, initial }) => values[name] === initial)
+    ? undefined
+    : values;
 }
 
 export function readAudit(text: (name: string) => string): AuditOptions | undefined {

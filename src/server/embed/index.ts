@@ -16,7 +16,7 @@ export {
 } from "../config/index.ts";
 export { embeddedConfig } from "./embedded-config.ts";
 export { type TerminalOutput, runServer, withMembersByDns } from "./run.ts";
-export { type RunningServer as RunningMember, Supervisor } from "./start/start.ts";
+export { type RunningServer as RunningMember, Supervisor } from "./start/supervisor.ts";
 export { etcdVersion, gitSha, quorateVersion, versionText } from "./version.ts";
 
 /** Loads the member's code lazily, because --version and a refused flag need none of it. */

@@ -22,7 +22,7 @@ import {
 import { logDirectory, withFallbackDirectory } from "./start/data-directory.ts";
 import { withDefaultHost } from "./start/default-host.ts";
 import { DiscoveryError } from "./discovery/discovery.ts";
-import type { RunningServer } from "./start/start.ts";
+import type { RunningServer } from "./start/supervisor.ts";
 import { versionText } from "./version.ts";
 
 const logFlags = ["log-level", "log-format", "log-outputs", "config-file"] as const;

@@ -1,9 +1,7 @@
 // `etcd grpc-proxy start`: wires the proxy to sockets, TLS and the log.
 import { join } from "node:path";
-import { encodeUtf8 } from "../../base/index.ts";
-import { decodeMemberListResponse, encodeMemberListRequest } from "../../core/proto/index.ts";
 import { budgetBytesFor, ByteAccount, logEvictions } from "../../io/byte-account/index.ts";
-import { type Clock, every, type Log } from "../../io/host/index.ts";
+import { every, type Log } from "../../io/host/index.ts";
 import { memoryLimitBytes, nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
 import {
   clientTls,
@@ -18,20 +16,18 @@ import {
   type TlsInfo,
   tlsInfoText,
 } from "../../io/http/index.ts";
-import { callUnary, GrpcChannel, parseEndpoint } from "../../io/grpc-client/index.ts";
+import { GrpcChannel, parseEndpoint } from "../../io/grpc-client/index.ts";
 import { withProfiles } from "../debugging/index.ts";
 import { methodCounts } from "../metrics/index.ts";
 import { proxyEndpoints, runProxyCommand } from "../tcpproxy/index.ts";
 import { firstWindowBytes } from "./answer-pace.ts";
 import { type ProxyFlags, proxyFlagSpecs, readProxyFlags } from "./flags.ts";
-import { GrpcProxy, keepRegistered } from "./grpc-proxy.ts";
-import { Ordering } from "./kv/ordering.ts";
-import { cached } from "./kv/range-cache.ts";
+import { GrpcProxy } from "./grpc-proxy.ts";
+import { keepRegistered } from "./registry.ts";
 import { Leasing } from "./leasing/leasing.ts";
 import { ProxyMeters, proxyMetrics } from "./metrics.ts";
-import { namespaced } from "./namespace.ts";
 import { probes } from "./probes.ts";
-import type { Upstream } from "./upstream.ts";
+import { layersOn, syncEndpoints } from "./endpoints.ts";
 
 const dialTimeoutMs = 5_000;
 
@@ -184,58 +180,4 @@ function hostPort(text: string): { host: string; port: number } {
   const [, bracketed, plain, port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(text) ?? [];
   if (port === undefined) throw new Error(`listen tcp: address ${text}: missing port in address`);
   return { host: bracketed ?? plain ?? "", port: Number(port) };
-}
-
-// The proxy's targets: the endpoints it was given, or the members of the cluster they belong to.
-
-const memberList = "/etcdserverpb.Cluster/MemberList";
-const syncTimeoutMs = 5_000;
-
-/** Replaces the endpoints with the cluster's current members (clientv3's Sync). */
-export async function syncEndpoints(channel: GrpcChannel, log: Log): Promise<void> {
-  const request = encodeMemberListRequest({ linearizable: true });
-  try {
-    const call = { path: memberList, timeoutMs: syncTimeoutMs };
-    const { members } = decodeMemberListResponse(await callUnary(channel, call, request));
-    const found = members
-      .filter(({ name, isLearner }) => name !== "" && !isLearner)
-      .flatMap(({ clientURLs }) => clientURLs);
-    const known = channel.endpoints.map(({ text }) => text);
-    if (found.length === 0 || found.join() === known.join()) return;
-    channel.setEndpoints(found.map(parseEndpoint));
-    log.info("endpoints are those of the cluster's members", { endpoints: found });
-  } catch (error) {
-    log.warn("Auto sync endpoints failed.", { error });
-  }
-}
-
-interface Layers {
-  /** Takes the calls of clients. */
-  readonly outer: Upstream;
-  /** Takes the proxy's own calls, which are in the namespace but not cached. */
-  readonly inner: Upstream;
-  readonly leasing: Leasing | undefined;
-}
-
-/** Stacks the layers between the clients and the channel to the cluster. */
-function layersOn(
-  channel: GrpcChannel,
-  flags: Pick<ProxyFlags, "namespace" | "leasingPrefix" | "isOrdered">,
-  deps: {
-    readonly clock: Clock;
-    readonly log: Log;
-    readonly meters: ProxyMeters;
-    readonly account: ByteAccount;
-  },
-): Layers {
-  const ordering = flags.isOrdered ? new Ordering(channel, deps.clock, deps.meters) : undefined;
-  const revisionMin = (): number => ordering?.revision ?? 0;
-  const ordered = ordering?.upstream ?? channel;
-  const inner = flags.namespace === "" ? ordered : namespaced(ordered, encodeUtf8(flags.namespace));
-  const prefix = encodeUtf8(flags.leasingPrefix);
-  const leasing =
-    prefix.length === 0
-      ? undefined
-      : new Leasing({ ...deps, upstream: inner, prefix, revisionMin });
-  return { outer: cached(leasing?.upstream ?? inner, { ...deps, revisionMin }), inner, leasing };
 }

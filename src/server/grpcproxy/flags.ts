@@ -3,7 +3,8 @@ import { flags, type FlagSet, type FlagSpec } from "../../ctl/command-line/index
 import type { ConnectionOptions } from "../../io/grpc-client/index.ts";
 import { checkTlsVersions, noTls, type TlsInfo, type TlsVersion } from "../../io/http/index.ts";
 import { type Discovery, discoveryOf } from "../tcpproxy/index.ts";
-import type { GrpcProxyOptions, Registration } from "./grpc-proxy.ts";
+import type { GrpcProxyOptions } from "./grpc-proxy.ts";
+import type { Registration } from "./registry.ts";
 
 export interface ProxyFlags {
   readonly listenAddress: string;

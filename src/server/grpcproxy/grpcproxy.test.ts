@@ -35,7 +35,7 @@ import { ByteAccount } from "../../io/byte-account/index.ts";
 import { firstWindowBytes } from "./answer-pace.ts";
 import { cached } from "./kv/range-cache.ts";
 import { namespaced } from "./namespace.ts";
-import { syncEndpoints } from "./command.ts";
+import { syncEndpoints } from "./endpoints.ts";
 import { type ProxyFlags, proxyFlagSpecs, readProxyFlags } from "./flags.ts";
 import { GrpcProxy } from "./grpc-proxy.ts";
 import { ProxyMeters } from "./metrics.ts";

@@ -7,7 +7,6 @@ import type { PeerDialer } from "../../../io/http/index.ts";
 import { type DiskLock, type Host, type Log, StallMonitor } from "../../../io/host/index.ts";
 import { nodeClock, nodeHost, threadCpuMs } from "../../../io/host/node/index.ts";
 import { Snapshotter } from "../../../io/snap/index.ts";
-import type { Repair } from "../../healing/index.ts";
 import {
   type Digest,
   EtcdMember,
@@ -34,7 +33,7 @@ import {
   type PeerListeners,
 } from "../listen/listeners.ts";
 import { ServerMetrics } from "../features/metrics.ts";
-import { MemberRun, type RunDeps } from "./member-run.ts";
+import { MemberRun } from "./member-run.ts";
 import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
 import { checkFounding, linkOfRun, refuseWhileInDoubt } from "./repair.ts";
 import { enableAuth, readRootPassword } from "../features/root-password.ts";
@@ -44,6 +43,7 @@ import { type Serving, servingOf } from "../listen/serving.ts";
 import { logServing, logStarting } from "./start-log.ts";
 import { stopMember } from "../stop/stop.ts";
 import { etcdVersion } from "../version.ts";
+import { type RunningServer, Supervisor } from "./supervisor.ts";
 
 export interface StartOptions {
   /** Called when the member stops after a disk failure or a broken invariant. */
@@ -297,77 +297,4 @@ function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
   });
   run.own(() => member.loop.stop());
   return member;
-}
-
-// Starts a member, and starts it again each time that damage or the autopilot ends its run.
-export interface RunningServer {
-  readonly member: EtcdMember;
-  /**
-   * Lets calls under way end, hands the leadership over, writes the log and closes everything. "At once"
-   * waits for no call and no other member.
-   */
-  stop(how?: "in order" | "at once"): Promise<void>;
-}
-
-type Start = (run: MemberRun) => Promise<RunningServer>;
-
-/** Each repair costs the cluster an election and a snapshot. A disk that needs more must be replaced. */
-const repairsMax = 5;
-const repairsWindowMs = 3_600_000;
-
-export class Supervisor implements RunningServer {
-  readonly #deps: RunDeps;
-  readonly #start: Start;
-  #repairsMs: number[] = [];
-  #run: MemberRun | undefined;
-  /** The last run that became ready. */
-  #ready: { readonly run: MemberRun; readonly running: RunningServer } | undefined;
-  #isStopped = false;
-
-  constructor(deps: RunDeps, start: Start) {
-    this.#deps = deps;
-    this.#start = start;
-  }
-
-  get member(): EtcdMember {
-    return this.#ready!.running.member;
-  }
-
-  /** Resolves when the member serves clients, after a repair if it needs one. */
-  async start(found?: Repair): Promise<void> {
-    if (this.#isStopped) return;
-    if (found !== undefined) this.#repairsMs.push(this.#deps.host.clock.nowMs());
-    const run = new MemberRun(this.#deps, () => this.#mayRepair(), found);
-    this.#run = run;
-    const started = this.#start(run).catch((error: unknown) => {
-      if (run.endsForRepair(error)) return run.ended;
-      // The program that embeds the server may try again, so release the ports and locks.
-      run.abort();
-      throw error;
-    });
-    const outcome = await Promise.race([started, run.ended]);
-    if ("repair" in outcome) return this.start(outcome.repair);
-    this.#ready = { run, running: outcome };
-    run.ended.then(({ repair }) => this.start(repair)).catch(this.#deps.fail);
-  }
-
-  /** Ends a start that is under way as a kill would. `start` then resolves without a member. */
-  abortStart(): void {
-    this.#isStopped = true;
-    this.#run?.restart();
-  }
-
-  /** A repair that is under way goes on at the next start. */
-  async stop(how?: "in order" | "at once"): Promise<void> {
-    this.#isStopped = true;
-    const { run, running } = this.#ready!;
-    if (run.fence.isClosed) this.#run!.abort();
-    else await Promise.race([running.stop(how), run.ended]);
-  }
-
-  #mayRepair(): boolean {
-    const sinceMs = this.#deps.host.clock.nowMs() - repairsWindowMs;
-    this.#repairsMs = this.#repairsMs.filter((atMs) => atMs > sinceMs);
-    return this.#repairsMs.length < repairsMax;
-  }
 }

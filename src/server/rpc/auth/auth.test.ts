@@ -328,7 +328,7 @@ test("a token with a future auth revision cannot read, but can write as in etcd"
   assert.equal(ask(kv("Range"), range("w"), alice()), denied);
 });
 
-// Security advisories
+// Security advisories -----------------------------------------------------------------------------
 
 const leaseOf = (ID: bigint, ...keys: string[]): void => {
   const grant = encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID, TTL: 60 }));
@@ -435,7 +435,7 @@ test("CVE-2026-73499: an open-ended watch needs permission for the whole range",
   assert.match(watch("r", noBytes, { token: "x" }), /Unauthenticated.*invalid auth token/);
 });
 
-// Changes while a request is in flight
+// Changes while a request is in flight ------------------------------------------------------------
 
 test("a write proposed before users changed is refused when it is applied after", () => {
   const { server, clock } = test_;

@@ -1,0 +1,51 @@
+// Reports repairs (docs/healing.md) from the metrics of Quorate's members.
+import type { Metrics } from "../metrics/index.ts";
+import type { Finding } from "./finding.ts";
+import type { MemberMetrics } from "./pages.ts";
+
+const recentSeconds = 86_400;
+
+export const canHeal = ({ metrics }: MemberMetrics): boolean =>
+  metrics.value("quorate_repairs_total") !== undefined;
+
+const isAt = (metrics: Metrics, stage: string): boolean =>
+  metrics.value("quorate_repair_stage", `stage="${stage}"`) === 1;
+
+/** Explains why a member that serves its metrics gives no status. Undefined if no repair is the cause. */
+export function repairUnderWay({ name, metrics }: MemberMetrics): Finding | undefined {
+  if (isAt(metrics, "found")) {
+    return {
+      severity: "critical",
+      member: name,
+      what: "is damaged, and waits for a quorum of the others to repair it",
+      advice: "leave it running, and start the members that its log names in `waiting-for`",
+    };
+  }
+  if (!isAt(metrics, "clearing") && !isAt(metrics, "refilling")) return undefined;
+  return {
+    severity: "critical",
+    member: name,
+    what: "is being repaired: it neither serves nor votes until it has its data again",
+    advice: "leave it running, and stop no other member meanwhile",
+  };
+}
+
+export function repairFindings({ name, metrics, clockMs, askedMs }: MemberMetrics): Finding[] {
+  const count = metrics.value("quorate_repairs_total") ?? 0;
+  if (count === 0) return [];
+  const lastSeconds = metrics.value("quorate_repair_last_timestamp_seconds") ?? 0;
+  const ageSeconds = Math.max(0, Math.round((clockMs ?? askedMs) / 1000 - lastSeconds));
+  const hasFiles = metrics.value("quorate_repair_damaged_files") === 1;
+  const isRecent = ageSeconds < recentSeconds;
+  if (!isRecent && !hasFiles) return [];
+  const times = count === 1 ? "once," : `${count} times, last`;
+  const files = hasFiles ? "; delete member/*.damaged when you know that no data is missing" : "";
+  return [
+    {
+      severity: isRecent ? "warning" : "note",
+      member: name,
+      what: `was repaired ${times} ${formatDuration(ageSeconds * 1000)} ago`,
+      advice: `check its disk; its log names the damage in "repaired this member"${files}`,
+    },
+  ];
+}
