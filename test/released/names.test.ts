@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { program } from "../../src/cli/quorate/program.ts";
-import { Command } from "../../src/ctl/command-line/command.ts";
+import { Command } from "../../src/io/command-line/command.ts";
 import { program as etcdutl } from "../../src/ctl/etcdutl/program.ts";
 import { projectRoot } from "../project-root.ts";
 import { assertCompiles } from "../type-check.ts";

@@ -1,9 +1,9 @@
 // The pages of `quorate`, `etcdctl` and `etcdutl`, from the trees that also give their help.
 import { program as quorate } from "../../src/cli/quorate/program.ts";
-import { Command } from "../../src/ctl/command-line/command.ts";
-import { isZeroValue, kindNames, printValue } from "../../src/ctl/command-line/flag-value.ts";
-import { Flag } from "../../src/ctl/command-line/flag.ts";
-import { type Program, variableOf } from "../../src/ctl/command-line/index.ts";
+import { Command } from "../../src/io/command-line/command.ts";
+import { isZeroValue, kindNames, printValue } from "../../src/io/command-line/flag-value.ts";
+import { Flag } from "../../src/io/command-line/flag.ts";
+import { type Program, variableOf } from "../../src/io/command-line/index.ts";
 import { program as etcdctl } from "../../src/ctl/etcdctl/program.ts";
 import { program as etcdutl } from "../../src/ctl/etcdutl/program.ts";
 import { anchorOf } from "../manual/markdown.ts";

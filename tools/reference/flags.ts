@@ -1,7 +1,7 @@
 // The page of the server's flags.
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { variableOf } from "../../src/ctl/command-line/index.ts";
+import { variableOf } from "../../src/io/command-line/index.ts";
 import { fileKeyOf } from "../../src/server/config/config-file.ts";
 import {
   type GateName,

@@ -2,7 +2,7 @@
 import { accessSync, constants } from "node:fs";
 import { errorText, parseLoopbackAddress } from "../../base/index.ts";
 import { startConsole } from "../../console/server/index.ts";
-import { type Call, ExitError } from "../../ctl/command-line/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { readSettings } from "../../ctl/etcdctl/cluster/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { errorText } from "../../base/index.ts";
-import { type Call, ExitError } from "../../ctl/command-line/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { nodeDisk } from "../../io/host/node/index.ts";
 
 const indexUrl = new URL("../../../dist/console/playground/index.html", import.meta.url);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { CommandSpec } from "../../ctl/command-line/index.ts";
+import type { CommandSpec } from "../../io/command-line/index.ts";
 import { program } from "./program.ts";
 import { runQuorate } from "./run-quorate.ts";
 

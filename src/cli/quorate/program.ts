@@ -9,7 +9,7 @@ import {
   flags,
   helpText,
   type Program,
-} from "../../ctl/command-line/index.ts";
+} from "../../io/command-line/index.ts";
 import { connectionFlags } from "../../ctl/etcdctl/cluster/index.ts";
 import { clusterCommands, keyCommands } from "../../ctl/quorate/index.ts";
 import { delegates } from "./delegates.ts";

@@ -1,4 +1,4 @@
-import { runProgram, type Surroundings } from "../../ctl/command-line/index.ts";
+import { runProgram, type Surroundings } from "../../io/command-line/index.ts";
 import { standardOutput } from "../../ctl/printing/index.ts";
 import { program } from "./program.ts";
 

@@ -1,7 +1,7 @@
 // ctl/backup: `quorate backup` and `quorate restore`, for any etcd. They write nothing to a running cluster,
 // and never replace a data directory.
 import type { TimelineReport } from "../../backup/index.ts";
-import type { Call } from "../command-line/index.ts";
+import type { Call } from "../../io/command-line/index.ts";
 import type { StoredMoment } from "./named-store.ts";
 
 export type { StoredMoment };

@@ -9,7 +9,7 @@ import {
   usableTimelines,
 } from "../../backup/index.ts";
 import { errorText } from "../../base/index.ts";
-import type { Call } from "../command-line/index.ts";
+import type { Call } from "../../io/command-line/index.ts";
 import { Progress } from "../printing/index.ts";
 import { momentOf, withWorkspace } from "./workspace.ts";
 

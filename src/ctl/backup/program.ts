@@ -5,7 +5,7 @@ import {
   policyFlags,
   retentionFlags,
 } from "../../backup/flags/index.ts";
-import { type CommandSpec, exactly, flags, type FlagSpec } from "../command-line/index.ts";
+import { type CommandSpec, exactly, flags, type FlagSpec } from "../../io/command-line/index.ts";
 
 const { bool, int64, string } = flags;
 

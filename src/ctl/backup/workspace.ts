@@ -15,7 +15,7 @@ import {
 import { errorText } from "../../base/index.ts";
 import { Wire } from "../../client/wire/index.ts";
 import { nodeHost, nodeLog } from "../../io/host/node/index.ts";
-import { type Call, ExitError, variableOf } from "../command-line/index.ts";
+import { type Call, ExitError, variableOf } from "../../io/command-line/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";
 import { momentForms, parseMoment } from "../../operations/history/index.ts";
 import { loadTls, pause, readSettings } from "../etcdctl/cluster/index.ts";

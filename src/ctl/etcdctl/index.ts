@@ -1,7 +1,7 @@
 // ctl/etcdctl: the command line client, for any etcd. Commands, flags, texts, formats and exit codes
 // match Go's etcdctl 3.7. It loads only what a command needs, and writes all output before it returns.
 // It never exits the process.
-import { runProgram, type Surroundings } from "../command-line/index.ts";
+import { runProgram, type Surroundings } from "../../io/command-line/index.ts";
 import { exactArguments } from "./input/argument-bytes.ts";
 import { standardOutput } from "../printing/index.ts";
 import { program } from "./program.ts";

@@ -1,5 +1,5 @@
 // The whole program as data: its commands in their groups, and the flags that all of them take.
-import { flags, type Program } from "../command-line/index.ts";
+import { flags, type Program } from "../../io/command-line/index.ts";
 import { auth, elect, lock, role, user } from "./commands/access.ts";
 import {
   alarm,

@@ -1,6 +1,6 @@
 // ctl/etcdutl: the tool for the files of stopped members. Commands, flags, texts and exit codes match
 // Go's etcdutl. Inspecting a file never changes it. The module `offline` does the work.
-import { runProgram } from "../command-line/index.ts";
+import { runProgram } from "../../io/command-line/index.ts";
 import { standardOutput } from "../printing/index.ts";
 import { program } from "./program.ts";
 

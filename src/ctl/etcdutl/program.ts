@@ -1,5 +1,5 @@
 // The tree of commands. Their work is loaded when one is called.
-import { completionCommand, exactly, flags, type Program } from "../command-line/index.ts";
+import { completionCommand, exactly, flags, type Program } from "../../io/command-line/index.ts";
 import { snapshotCommand } from "./snapshot-command.ts";
 
 const { bool, duration, int64, string } = flags;

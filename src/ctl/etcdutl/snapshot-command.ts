@@ -1,4 +1,4 @@
-import { type CommandSpec, flags } from "../command-line/index.ts";
+import { type CommandSpec, flags } from "../../io/command-line/index.ts";
 
 const { bool, string } = flags;
 const directory = { completions: "directories" } as const;

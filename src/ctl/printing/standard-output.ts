@@ -1,6 +1,6 @@
 // The program's default input and output.
 import { terminalSafeJson } from "../../base/index.ts";
-import type { Call, Shield, Surroundings } from "../command-line/index.ts";
+import type { Call, Shield, Surroundings } from "../../io/command-line/index.ts";
 
 /** After `shield`, a failed write must not change the exit code. */
 let isShielded = false;

@@ -6,7 +6,7 @@ import {
   describeValue,
   furtherDifferences,
 } from "../../operations/values/index.ts";
-import { type Call, ExitError } from "../command-line/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
 
 /** The key that a command names, or its prefix with `--prefix`. */
 export const targetOf = ({ arguments: [key = ""], flags }: Call): Target =>

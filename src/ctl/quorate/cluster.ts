@@ -1,7 +1,7 @@
 // Connects a command to the cluster that its flags name.
 import { escapeForTerminal } from "../../base/index.ts";
 import { type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
-import { type Call, ExitError } from "../command-line/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { hintFor, readSettings, type Settings } from "../etcdctl/cluster/index.ts";
 import { connectWith, OperationError } from "../../operations/connection/index.ts";
 

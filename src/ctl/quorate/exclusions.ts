@@ -2,7 +2,7 @@
 import { type Etcd, isPermissionDenied } from "../../client/index.ts";
 import { contains, type Plan, rangeOf } from "../../operations/history/index.ts";
 import { escapeBytes, unescaped } from "../../operations/values/index.ts";
-import { type Call, ExitError } from "../command-line/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
 
 type Exclusion = Uint8Array | { readonly prefix: Uint8Array };
 

@@ -9,7 +9,7 @@ import {
   scan,
   timeText,
 } from "../../operations/history/index.ts";
-import { type Call, ExitError } from "../command-line/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
 
 /** The revision that a flag names, directly or by a time; undefined if the flag is not given. */
 export async function revisionOf(

@@ -1,6 +1,6 @@
 // The arguments and flags of the commands.
 import { storeFlagSpecs } from "../backup/index.ts";
-import { atLeast, between, type CommandSpec, exactly, flags } from "../command-line/index.ts";
+import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/command-line/index.ts";
 
 const { bool, int64, string } = flags;
 

@@ -19,7 +19,7 @@ import {
   splitText,
 } from "../../operations/history/index.ts";
 import { escapeBytes } from "../../operations/values/index.ts";
-import { type Call, ExitError } from "../command-line/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { differenceLines, valueFormatter } from "./arguments.ts";
 import { planJson } from "./json.ts";
 import { isJson, jsonLine } from "../printing/index.ts";

@@ -1,5 +1,5 @@
 // The flags of `etcd grpc-proxy start`: cobra's rules and etcd's names (etcdmain/grpc_proxy.go).
-import { flags, type FlagSet, type FlagSpec } from "../../ctl/command-line/index.ts";
+import { flags, type FlagSet, type FlagSpec } from "../../io/command-line/index.ts";
 import type { ConnectionOptions } from "../../io/grpc-client/index.ts";
 import { checkTlsVersions, noTls, type TlsInfo, type TlsVersion } from "../../io/http/index.ts";
 import { type Discovery, discoveryOf } from "../tcpproxy/index.ts";

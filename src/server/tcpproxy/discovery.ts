@@ -1,5 +1,5 @@
 // --discovery-srv of `etcd gateway` and `etcd grpc-proxy`.
-import type { FlagSet } from "../../ctl/command-line/index.ts";
+import type { FlagSet } from "../../io/command-line/index.ts";
 import { readFile } from "node:fs/promises";
 import { type DiscoveredEndpoint, discoverServices, type Resolver } from "../../io/dns/index.ts";
 import type { Log } from "../../io/host/index.ts";

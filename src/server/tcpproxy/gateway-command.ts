@@ -1,6 +1,6 @@
 // `etcd gateway start`: etcdmain/gateway.go. Its flags are cobra's, not the server's.
 import { lookup } from "node:dns/promises";
-import { flags, type FlagSet } from "../../ctl/command-line/index.ts";
+import { flags, type FlagSet } from "../../io/command-line/index.ts";
 import type { Log } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import { discoveryOf, proxyEndpoints } from "./discovery.ts";

@@ -1,11 +1,6 @@
 // What `etcd gateway` and `etcd grpc-proxy` share: the `start` command, its log and its exit codes.
 import { errorText } from "../../base/index.ts";
-import {
-  type Call,
-  type FlagSet,
-  type FlagSpec,
-  runProgram,
-} from "../../ctl/command-line/index.ts";
+import { type Call, type FlagSet, type FlagSpec, runProgram } from "../../io/command-line/index.ts";
 import { type Log, redactArguments } from "../../io/host/index.ts";
 import { nodeLog, notifyReady } from "../../io/host/node/index.ts";
 

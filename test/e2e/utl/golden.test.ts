@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { gzipSync } from "node:zlib";
-import { runProgram } from "../../../src/ctl/command-line/index.ts";
+import { runProgram } from "../../../src/io/command-line/index.ts";
 import { program } from "../../../src/ctl/etcdutl/program.ts";
 import { peer } from "../../peers/peers.ts";
 import { run } from "../command.ts";

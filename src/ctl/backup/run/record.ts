@@ -13,7 +13,7 @@ import {
 } from "../../../backup/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import { metricsListener, MetricsRegistry } from "../../../server/metrics/index.ts";
-import type { Call } from "../../command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import { interruption } from "../../etcdctl/cluster/index.ts";
 import { clusterOf, withWorkspace } from "../workspace.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";

@@ -11,7 +11,7 @@ import {
 import { existsOn } from "../../../io/host/index.ts";
 import { nodeHost } from "../../../io/host/node/index.ts";
 import { parseInitialCluster } from "../../../io/initial-cluster/index.ts";
-import type { Call } from "../../command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import { isJson, jsonLine, Progress } from "../../printing/index.ts";
 import { momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 

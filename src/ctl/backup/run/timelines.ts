@@ -16,7 +16,7 @@ import {
   timeText,
 } from "../../../backup/index.ts";
 import { humanSize } from "../../../base/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { isJson, jsonLine, tableText } from "../../printing/index.ts";
 import { withWorkspace } from "../workspace.ts";
 

@@ -29,7 +29,7 @@ import { type Etcd, isCompacted } from "../../../client/index.ts";
 import { hashTimeoutMs } from "../../../client/wire/index.ts";
 import { connectWith } from "../../../operations/connection/index.ts";
 import { nameOf, nextPoll, pollMs, seenMembers } from "../../../operations/members/index.ts";
-import type { Call } from "../../command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import { isJson, Progress } from "../../printing/index.ts";
 import { clusterOf, momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 

@@ -10,7 +10,7 @@ import {
   type UnaryMethod,
   Wire,
 } from "../../../client/wire/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { logText } from "../client-log.ts";
 import { loadDescriptions, render, type Style, type View } from "../print/view.ts";
 import { loadTls, readSettings, type Settings } from "./settings.ts";

@@ -1,6 +1,6 @@
 // Helps commands that ask members one by one: those of `--endpoints`, or all of the cluster.
 import { methods } from "../../../client/wire/index.ts";
-import type { Call } from "../../command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import type { Client } from "./client.ts";
 import { clientFor } from "./client.ts";
 import { readSettings, type Settings } from "./settings.ts";

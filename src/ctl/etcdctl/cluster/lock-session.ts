@@ -3,7 +3,7 @@
 import { id64Hex } from "../../../base/index.ts";
 import { WaitQueue, WatchHub } from "../../../client/primitives/index.ts";
 import { CallError, methods, onAbort } from "../../../client/wire/index.ts";
-import { ExitError } from "../../command-line/index.ts";
+import { ExitError } from "../../../io/command-line/index.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { type Client, failureText } from "./client.ts";
 import { keepAlive } from "./keep-alive.ts";

@@ -6,7 +6,7 @@ import {
   ExitError,
   setFlagsFromEnvironment,
   variableOf,
-} from "../../command-line/index.ts";
+} from "../../../io/command-line/index.ts";
 import { logText } from "../client-log.ts";
 import { askPassword } from "../input/password.ts";
 import { type Format, formats, type Style } from "../print/view.ts";

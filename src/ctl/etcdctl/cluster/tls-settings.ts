@@ -2,7 +2,7 @@
 import { errorText } from "../../../base/index.ts";
 import { type ClientTls, clientTls, noTls } from "../../../io/http/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
-import { ExitError } from "../../command-line/index.ts";
+import { ExitError } from "../../../io/command-line/index.ts";
 
 export interface TlsFiles {
   readonly cert: string;

@@ -1,5 +1,5 @@
 // The flags and help texts of auth, user, role, lock and elect.
-import { type CommandSpec, flags } from "../../command-line/index.ts";
+import { type CommandSpec, flags } from "../../../io/command-line/index.ts";
 
 const { bool, string } = flags;
 const group = "authentication";

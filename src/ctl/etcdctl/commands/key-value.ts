@@ -1,5 +1,5 @@
 // The flags and help texts of get, put, del, txn, compaction, watch and lease. They match etcdctl's.
-import { type CommandSpec, flags } from "../../command-line/index.ts";
+import { type CommandSpec, flags } from "../../../io/command-line/index.ts";
 
 const { bool, int64, string } = flags;
 const group = "kv";

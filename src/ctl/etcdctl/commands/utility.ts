@@ -5,7 +5,7 @@ import {
   completionCommand,
   flags,
   flagUsages,
-} from "../../command-line/index.ts";
+} from "../../../io/command-line/index.ts";
 
 const { bool, int64, string } = flags;
 const group = "utility";

@@ -1,6 +1,6 @@
 // Parses ids and revisions in arguments. The errors are those of Go's strconv.
 import { quoteText } from "../../../base/index.ts";
-import { ExitError } from "../../command-line/index.ts";
+import { ExitError } from "../../../io/command-line/index.ts";
 
 /** strconv.ParseInt and ParseUint with 64 bits. */
 export function readInteger(

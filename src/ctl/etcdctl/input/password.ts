@@ -1,5 +1,5 @@
 // Reads passwords: from a terminal without echo, or as lines from a pipe.
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { inputOf } from "./standard-input.ts";
 
 export async function askPassword(call: Call, prompt: string): Promise<string> {

@@ -1,6 +1,6 @@
 // Parses a Go string literal (strconv.Unquote). An escaped byte that is not UTF-8 becomes a lone surrogate
 // (argument-bytes.ts).
-import { ExitError } from "../../command-line/index.ts";
+import { ExitError } from "../../../io/command-line/index.ts";
 
 export interface Quoted {
   readonly text: string;

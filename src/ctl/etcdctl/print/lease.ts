@@ -10,7 +10,7 @@ import {
   type LeaseTimeToLiveResponse,
   makeResponseHeader,
 } from "../../../core/proto/index.ts";
-import { ExitError } from "../../command-line/index.ts";
+import { ExitError } from "../../../io/command-line/index.ts";
 import { type Headed, headerFields, headerJson, type Page, type Style, type View } from "./view.ts";
 
 export const leaseHex = (id: bigint): string => id64Hex(id).padStart(16, "0");

@@ -1,7 +1,7 @@
 // How an answer looks in each format that `--write-out` knows.
 import { id64Hex, latin1FromBytes } from "../../../base/index.ts";
 import type { ResponseHeader } from "../../../core/proto/index.ts";
-import { ExitError } from "../../command-line/index.ts";
+import { ExitError } from "../../../io/command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
 import { type GoJson, goJson } from "./go-json.ts";
 import type * as messageTables from "./message-json.ts";

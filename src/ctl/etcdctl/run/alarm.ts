@@ -1,7 +1,7 @@
 // alarm list and disarm.
 import { methods } from "../../../client/wire/index.ts";
 import { AlarmAction, type AlarmResponse, AlarmType } from "../../../core/proto/index.ts";
-import { type Call, noArguments } from "../../command-line/index.ts";
+import { type Call, noArguments } from "../../../io/command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
 import { alarmView } from "../print/cluster.ts";
 

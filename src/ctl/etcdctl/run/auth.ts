@@ -1,7 +1,7 @@
 // auth enable, disable and status.
 import { methods } from "../../../client/wire/index.ts";
 import { errors } from "../../../core/errors/index.ts";
-import { type Call, ExitError, noArguments } from "../../command-line/index.ts";
+import { type Call, ExitError, noArguments } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { authStatusView } from "../print/access.ts";
 

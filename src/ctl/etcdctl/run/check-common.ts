@@ -2,7 +2,7 @@
 // cleanup.
 import { quoteText } from "../../../base/index.ts";
 import { methods, prefixEnd } from "../../../client/wire/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 

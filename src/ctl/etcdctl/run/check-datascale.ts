@@ -2,7 +2,7 @@
 import { errorText } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { fetchPage, Metrics, pageOptions, urlOf } from "../../../operations/metrics/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { readSettings, type Settings } from "../cluster/settings.ts";
 import { bar, Progress } from "../../printing/index.ts";
 import {

@@ -1,7 +1,7 @@
 // Runs the concurrent writes of `check`, and measures how long they take.
 import { randomBytes } from "node:crypto";
 import { methods } from "../../../client/wire/index.ts";
-import type { Call } from "../../command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import { type Client, clientFor, failureText } from "../cluster/client.ts";
 import type { Settings } from "../cluster/settings.ts";
 import { bytesOf } from "../input/argument-bytes.ts";

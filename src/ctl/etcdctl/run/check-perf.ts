@@ -1,6 +1,6 @@
 // check perf: a minute of writes at a steady rate, and whether the cluster kept up.
 import { methods } from "../../../client/wire/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
 import { pause } from "../cluster/pause.ts";
 import { readSettings } from "../cluster/settings.ts";

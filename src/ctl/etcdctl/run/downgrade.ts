@@ -1,7 +1,7 @@
 // downgrade validate, enable and cancel.
 import { methods } from "../../../client/wire/index.ts";
 import { DowngradeAction } from "../../../core/proto/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { downgradeView } from "../print/cluster.ts";
 

@@ -7,7 +7,7 @@ import {
   SortOrder,
   SortTarget,
 } from "../../../core/proto/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
 import { interruption, untilAborted } from "../cluster/pause.ts";
 import { waitForTurn } from "../cluster/lock-session.ts";

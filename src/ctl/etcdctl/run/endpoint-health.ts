@@ -2,7 +2,7 @@
 import { formatDuration } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { errors } from "../../../core/errors/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
 import { eachEndpoint, type EndpointClient } from "../cluster/each-member.ts";
 import { alarmName } from "../print/cluster.ts";

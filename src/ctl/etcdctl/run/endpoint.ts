@@ -1,7 +1,7 @@
 // endpoint status, endpoint hashkv and defrag, which ask each endpoint in turn.
 import { formatDuration } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
 import { eachEndpoint } from "../cluster/each-member.ts";
 import { type EndpointAnswer, hashView, statusView } from "../print/endpoint.ts";

@@ -8,7 +8,7 @@ import {
   SortOrder,
   SortTarget,
 } from "../../../core/proto/index.ts";
-import { type Call, ExitError, type FlagSet } from "../../command-line/index.ts";
+import { type Call, ExitError, type FlagSet } from "../../../io/command-line/index.ts";
 import { pause } from "../cluster/pause.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { hexLease } from "../input/integers.ts";

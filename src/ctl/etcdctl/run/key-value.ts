@@ -5,7 +5,7 @@ import {
   type RangeRequest,
   type RangeResponse,
 } from "../../../core/proto/index.ts";
-import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
+import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { type Client, connect, failureText } from "../cluster/client.ts";
 import { counterOf, readInteger } from "../input/integers.ts";
 import { inputOf } from "../input/standard-input.ts";

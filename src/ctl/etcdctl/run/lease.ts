@@ -2,7 +2,7 @@
 import { LeaseKeeper } from "../../../client/primitives/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { errors } from "../../../core/errors/index.ts";
-import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
+import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { connect, failureText } from "../cluster/client.ts";
 import { keepAlive as keepLeaseAlive } from "../cluster/keep-alive.ts";
 import { untilAborted } from "../cluster/pause.ts";

@@ -1,5 +1,5 @@
 import { methods } from "../../../client/wire/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { type Turn, waitForTurn } from "../cluster/lock-session.ts";
 import { interruption, untilAborted } from "../cluster/pause.ts";

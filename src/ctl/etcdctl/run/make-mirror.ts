@@ -9,7 +9,7 @@ import {
   makePutRequest,
   type RequestOp,
 } from "../../../core/proto/index.ts";
-import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
+import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { type Client, clientFor } from "../cluster/client.ts";
 import { pause } from "../cluster/pause.ts";
 import { readSettings, type Settings, userAndPassword } from "../cluster/settings.ts";

@@ -1,7 +1,7 @@
 // member add, remove, update, promote and list, and move-leader.
 import { methods } from "../../../client/wire/index.ts";
 import { quoteText, urlProblem } from "../../../base/index.ts";
-import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
+import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { eachEndpoint } from "../cluster/each-member.ts";
 import { hexMember, readInteger } from "../input/integers.ts";

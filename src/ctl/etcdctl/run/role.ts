@@ -2,7 +2,7 @@
 import { emptyBytes } from "../../../base/index.ts";
 import { methods, openEnd, prefixEnd } from "../../../client/wire/index.ts";
 import { type Permission, PermissionType } from "../../../core/proto/index.ts";
-import { type Call, ExitError, noArguments, onlyArgument } from "../../command-line/index.ts";
+import { type Call, ExitError, noArguments, onlyArgument } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { doneView, revokedView, roleListView, roleView } from "../print/access.ts";

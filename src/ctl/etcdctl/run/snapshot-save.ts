@@ -5,7 +5,7 @@ import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { errnoTexts, formatDuration, hexOf, humanSize } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { errorByMessage, EtcdError, statusText } from "../../../core/errors/index.ts";
-import { type Call, ExitError, onlyArgument } from "../../command-line/index.ts";
+import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { logText } from "../client-log.ts";
 import { type Client, clientFor, failureText } from "../cluster/client.ts";
 import { readSettings } from "../cluster/settings.ts";

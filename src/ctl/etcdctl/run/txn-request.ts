@@ -11,7 +11,12 @@ import {
   makeRangeRequest,
   type RequestOp,
 } from "../../../core/proto/index.ts";
-import { type Call, type CommandSpec, ExitError, runProgram } from "../../command-line/index.ts";
+import {
+  type Call,
+  type CommandSpec,
+  ExitError,
+  runProgram,
+} from "../../../io/command-line/index.ts";
 import { del, get, put } from "../commands/key-value.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { counterOf, hexLease, readInteger } from "../input/integers.ts";

@@ -1,7 +1,7 @@
 // txn: conditions and requests from standard input, a line each; empty lines end the three parts.
 import { methods } from "../../../client/wire/index.ts";
 import type { Compare, RequestOp } from "../../../core/proto/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { inputOf } from "../input/standard-input.ts";
 import { txnView } from "../print/key-value.ts";

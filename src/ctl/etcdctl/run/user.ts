@@ -1,6 +1,6 @@
 // The user commands.
 import { methods } from "../../../client/wire/index.ts";
-import { type Call, ExitError, noArguments, onlyArgument } from "../../command-line/index.ts";
+import { type Call, ExitError, noArguments, onlyArgument } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { askNewPassword, readPassword } from "../input/password.ts";
 import { doneView, roleView, userListView, userView } from "../print/access.ts";

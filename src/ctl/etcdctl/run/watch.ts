@@ -15,7 +15,7 @@ import {
   flagSetOf,
   parseArguments,
   UsageError,
-} from "../../command-line/index.ts";
+} from "../../../io/command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
 import { Watch, type WatchUpdate } from "../cluster/watch.ts";
 import { watch as watchCommand } from "../commands/key-value.ts";

@@ -3,7 +3,7 @@ import { humanSize } from "../../../base/index.ts";
 import { DiskError } from "../../../io/host/index.ts";
 import { nodeDisk } from "../../../io/host/node/index.ts";
 import { hashFile, snapshotStatus } from "../../../offline/inspect/index.ts";
-import { type Call, onlyArgument } from "../../command-line/index.ts";
+import { type Call, onlyArgument } from "../../../io/command-line/index.ts";
 import { exitOnFailure, printerOf } from "./output.ts";
 
 export async function status(call: Call): Promise<void> {

@@ -1,6 +1,6 @@
 // What a command ends with: its result in the format of --write-out, or an exit code.
 import { EtcdError } from "../../../core/errors/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
 
 type Value = number | string;

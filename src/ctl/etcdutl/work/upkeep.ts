@@ -8,7 +8,7 @@ import {
   migrateStorage,
   type StorageVersion,
 } from "../../../offline/upkeep/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { consoleLog } from "./console-log.ts";
 import { exitBadArguments, exitOnFailure } from "./output.ts";
 

@@ -7,7 +7,7 @@ import {
   type Finding,
 } from "../../../operations/doctor/index.ts";
 import { inspectNamedStore } from "../../backup/index.ts";
-import { type Call, ExitError, variableOf } from "../../command-line/index.ts";
+import { type Call, ExitError, variableOf } from "../../../io/command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
 
 /** The exit codes that Nagios and its successors expect. */

@@ -8,7 +8,7 @@ import {
   timeText,
 } from "../../../operations/history/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
-import type { Call } from "../../command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import { differenceLines, suggestPrefix, targetOf, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, versionJson } from "../json.ts";

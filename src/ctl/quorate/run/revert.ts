@@ -14,7 +14,7 @@ import {
   scan,
 } from "../../../operations/history/index.ts";
 import { readNamedStore, type StoredMoment } from "../../backup/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { suggestPrefix, targetOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { neededRevisionOf, sinceOf } from "../moments.ts";

@@ -2,7 +2,7 @@
 import type { Pair } from "../../../client/index.ts";
 import { changesBetween, leaseText } from "../../../operations/history/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
-import type { Call } from "../../command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import { differenceLines, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, versionJson } from "../json.ts";

@@ -1,7 +1,7 @@
 // space, top and space recover.
 import { errorText, escapeForTerminal, humanSize } from "../../../base/index.ts";
 import { planRecovery } from "../../../operations/space/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { isJson, jsonLine, tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { nameOf, seenMembers } from "../../../operations/members/index.ts";

@@ -11,7 +11,7 @@ import {
   trafficTable,
 } from "../../../operations/traffic/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { pause } from "../../etcdctl/cluster/index.ts";
 import { isJson, jsonLine, tableText } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";

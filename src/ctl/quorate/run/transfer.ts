@@ -14,7 +14,7 @@ import {
   importFormats,
   parseImport,
 } from "../../../operations/transfer/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { pagesAt } from "../moments.ts";

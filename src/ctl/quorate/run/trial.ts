@@ -8,7 +8,7 @@ import {
   type TrialOptions,
   type TrialReport,
 } from "../../../operations/trial/index.ts";
-import { type Call, ExitError } from "../../command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { interruption } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";

@@ -1,4 +1,4 @@
-// ctl/command-line: command lines that behave like Go's cobra and pflag, which etcd's tools use. A
+// io/command-line: command lines that behave like Go's cobra and pflag, which etcd's tools use. A
 // program is a tree of commands with their flags. Parsing, help, errors, exit codes and suggestions
 // match cobra's. It generates completion scripts for four shells. It never exits the process.
 export { atLeast, between, exactly, noArguments, onlyArgument } from "./argument-rules.ts";
