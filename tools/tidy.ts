@@ -60,6 +60,14 @@ for (const file of globSync("{src,sim,test,bench,tools}/**/*.ts")) {
   }
 }
 
+for (const file of globSync("{src,sim,bench,tools}/**/*.test.ts")) {
+  const subject = file.replace(/(\.[\w-]+)?\.test\.ts$/, "");
+  if (!["ts", "tsx", "mjs"].some((extension) => existsSync(`${subject}.${extension}`)))
+    found.push(
+      `${file}: a test is named FILE.test.ts or FILE.TOPIC.test.ts, after the file that it tests`,
+    );
+}
+
 for (const file of globSync("src/*/*/index.ts")) {
   if (!readFileSync(file, "utf8").startsWith("//"))
     found.push(`${file}: a module's entry point begins with a comment on what the module is for`);

@@ -25,7 +25,7 @@ type Verdict = "killed" | "timed out" | "survived";
 function run(tests: readonly string[], mutant?: Mutant, timeout?: number): Verdict {
   const file = mutant?.file ?? "";
   const distance = (test: string): number =>
-    Number(test !== file.replace(/ts$/, "test.ts")) + Number(dirname(test) !== dirname(file));
+    Number(!test.startsWith(file.replace(/ts$/, ""))) + Number(dirname(test) !== dirname(file));
   const ordered = tests.toSorted((a, b) => distance(a) - distance(b));
   const script = join(import.meta.dirname, "run-tests.ts");
   const { status, error } = spawnSync(
