@@ -1,5 +1,5 @@
 // Turns the ports' durability callbacks into promises.
-import { FileBackend } from "../io/backend/index.ts";
+import type { FileBackend } from "../io/backend/index.ts";
 import { settled } from "../io/host/index.ts";
 
 /**

@@ -1,5 +1,5 @@
 // Checks the consistency of a database's pages, as `bbolt check` does.
-import { Database } from "../io/bbolt/index.ts";
+import type { Database } from "../io/bbolt/index.ts";
 import type { Disk } from "../io/host/index.ts";
 import { UnusableFileError } from "./foreign-file.ts";
 import { openDatabase } from "./database-file.ts";

@@ -2,7 +2,7 @@
 import { ownBytes } from "../../base/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import type { CallRequest } from "./stream-call.ts";
-import { GrpcChannel } from "./channel.ts";
+import type { GrpcChannel } from "./channel.ts";
 
 /** Resolves with a copy of the response. Rejects with an EtcdError that has the server's status. */
 export function callUnary(

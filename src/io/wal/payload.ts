@@ -9,7 +9,7 @@ import {
   MalformedError,
   type WalSnapshot,
 } from "../../core/proto/index.ts";
-import { RecordDecoder } from "./record-decoder.ts";
+import type { RecordDecoder } from "./record-decoder.ts";
 import { walErrors } from "./wal-error.ts";
 
 /** Decodes an entry. Its data is a view that stays valid. */

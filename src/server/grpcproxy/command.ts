@@ -24,7 +24,7 @@ import { firstWindowBytes } from "./answer-pace.ts";
 import { type ProxyFlags, proxyFlagSpecs, readProxyFlags } from "./flags.ts";
 import { GrpcProxy } from "./grpc-proxy.ts";
 import { keepRegistered } from "./registry.ts";
-import { Leasing } from "./leasing/leasing.ts";
+import type { Leasing } from "./leasing/leasing.ts";
 import { ProxyMeters, proxyMetrics } from "./metrics.ts";
 import { probes } from "./probes.ts";
 import { layersOn, syncEndpoints } from "./endpoints.ts";

@@ -1,14 +1,15 @@
 // The proxy's targets: the endpoints it was given, or the members of the cluster they belong to.
 import { encodeUtf8 } from "../../base/index.ts";
 import { decodeMemberListResponse, encodeMemberListRequest } from "../../core/proto/index.ts";
-import { ByteAccount } from "../../io/byte-account/index.ts";
+import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
-import { callUnary, GrpcChannel, parseEndpoint } from "../../io/grpc-client/index.ts";
+import type { GrpcChannel } from "../../io/grpc-client/index.ts";
+import { callUnary, parseEndpoint } from "../../io/grpc-client/index.ts";
 import type { ProxyFlags } from "./flags.ts";
 import { Ordering } from "./kv/ordering.ts";
 import { cached } from "./kv/range-cache.ts";
 import { Leasing } from "./leasing/leasing.ts";
-import { ProxyMeters } from "./metrics.ts";
+import type { ProxyMeters } from "./metrics.ts";
 import { namespaced } from "./namespace.ts";
 import type { Upstream } from "./upstream.ts";
 

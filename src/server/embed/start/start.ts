@@ -33,7 +33,7 @@ import {
   type PeerListeners,
 } from "../listen/listeners.ts";
 import { ServerMetrics } from "../features/metrics.ts";
-import { MemberRun } from "./member-run.ts";
+import type { MemberRun } from "./member-run.ts";
 import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
 import { checkFounding, linkOfRun, refuseWhileInDoubt } from "./repair.ts";
 import { enableAuth, readRootPassword } from "../features/root-password.ts";

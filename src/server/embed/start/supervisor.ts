@@ -1,6 +1,6 @@
 // Starts a member, and starts it again each time that damage or the autopilot ends its run.
 import type { Repair } from "../../healing/index.ts";
-import { EtcdMember } from "../../member/index.ts";
+import type { EtcdMember } from "../../member/index.ts";
 import { MemberRun, type RunDeps } from "./member-run.ts";
 
 export interface RunningServer {

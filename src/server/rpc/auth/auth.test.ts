@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
 import { createHash } from "node:crypto";
-import { decodeUtf8, encodeUtf8, latin1FromBytes, ownBytes } from "../../../base/index.ts";
+import { encodeUtf8, latin1FromBytes, ownBytes } from "../../../base/index.ts";
 import { SimpleTokens } from "../../../core/auth/index.ts";
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import {
@@ -49,11 +49,11 @@ import {
   type TxnRequest,
 } from "../../../core/proto/index.ts";
 import { ByteAccount } from "../../../io/byte-account/index.ts";
-import type { PasswordDone } from "../../member/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
 import type { Services } from "../index.ts";
 import { testServices } from "../services.fixture.ts";
 import { FakeCallEnd, invoke } from "../call.fixture.ts";
+import { PlainPasswords } from "./passwords.fixture.ts";
 
 const noBytes = new Uint8Array(0);
 const bytes = encodeUtf8;
@@ -87,26 +87,6 @@ class OneCall extends FakeCallEnd {
   }
   resume(): void {
     this.isPaused = false;
-  }
-}
-
-const hashOf = (password: string): string => `$${password.split("").toReversed().join("")}`;
-
-/** A fake hasher that reverses the password. The test decides when a comparison completes. */
-class PlainPasswords {
-  completesAtOnce = true;
-  readonly asked: (() => void)[] = [];
-  readonly verified: (string | undefined)[] = [];
-
-  hash(password: string, done: PasswordDone<Uint8Array>): void {
-    done(bytes(hashOf(password)));
-  }
-  verify(password: string, hash: Uint8Array | undefined, done: PasswordDone<boolean>): void {
-    const text = hash === undefined ? undefined : decodeUtf8(hash);
-    this.verified.push(text);
-    const answer = (): void => done(text === hashOf(password));
-    if (this.completesAtOnce) answer();
-    else this.asked.push(answer);
   }
 }
 

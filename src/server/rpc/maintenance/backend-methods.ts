@@ -21,7 +21,7 @@ import {
 import { drained, fits, memory } from "../waits.ts";
 import { fail, type RpcContext, serverStream, unary } from "../context.ts";
 import { requireAdmin } from "../auth/identity.ts";
-import { HealthService } from "./health.ts";
+import type { HealthService } from "./health.ts";
 
 /** Four times etcd's blob size. Every gRPC client accepts it, and it needs fewer messages. */
 const blobBytes = 128 * 1024;
