@@ -58,6 +58,7 @@ test("each variable that the source names is on a page", () => {
     // These are the codes of warnings.
     "QUORATE_REGISTRATION_FAILED",
     "QUORATE_INCOMPLETE_LOGIN",
+    "QUORATE_STILL_REFUSED",
     "QUORATE_IGNORED_OPTION",
     "QUORATE_IGNORED_FLAG",
   ];
