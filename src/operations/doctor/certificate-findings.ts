@@ -34,11 +34,12 @@ export async function checkCertificates(
   const served = await Promise.all(
     visited.map((url) => servedCertificateFindings(url, commandTimeoutMs)),
   );
-  const what = `only the expiry was checked at ${visited.join(", ")}`;
+  const read = visited.filter((_, at) => !served[at]!.some(({ isUnchecked }) => isUnchecked));
+  const what = `only the expiry was checked at ${read.join(", ")}`;
   const advice = "search those members' logs for `rejected connection` before you restart one";
   const names = reporting.map(({ name }) => name).toSorted();
   const own = names.length === 0 ? [] : [`files and handshakes of ${names.join(", ")}`];
-  const dated = [...visited, ...files];
+  const dated = [...read, ...files];
   return {
     detail: [...own, ...(dated.length === 0 ? [] : [`expiry of ${dated.join(", ")}`])].join("; "),
     findings: [
@@ -46,7 +47,7 @@ export async function checkCertificates(
       ...served.flat(),
       ...fileCertificateFindings(tls?.cert ?? "", "chain"),
       ...fileCertificateFindings(tls?.cacert ?? "", "authorities"),
-      ...(visited.length === 0 ? [] : [unchecked(what, advice, "note")]),
+      ...(read.length === 0 ? [] : [unchecked(what, advice, "note")]),
     ],
   };
 }
