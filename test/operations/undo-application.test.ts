@@ -17,7 +17,20 @@ after(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-const steps = ["set", "lock", "elect", "register", "enqueue", "take", "finish", "crash"] as const;
+const steps = [
+  "set",
+  "lock",
+  "elect",
+  "register",
+  "enqueue",
+  "take",
+  "finish",
+  "crash",
+  "retry",
+  "signUp",
+  "leave",
+  "pay",
+] as const;
 const ways = ["undo", "revert", "undelete"] as const;
 type Way = (typeof ways)[number];
 const ttl = { ttlSeconds: 600 };
@@ -29,6 +42,8 @@ class Application {
   readonly revisions: number[] = [];
   readonly #held = new Map<string, AsyncDisposable & { readonly key: string }>();
   #worker: Lease | undefined;
+  /** The jobs that waited when the keys were last wiped. */
+  #lost: string[] = [];
 
   async run(...names: ((typeof steps)[number] | "wipe")[]): Promise<number> {
     const { prefix, revisions } = this;
@@ -45,10 +60,17 @@ class Application {
         register: () =>
           this.#replace(name, () => etcd.registry(`${prefix}api`).register(id, id, ttl)),
         enqueue: () => etcd.put(`${prefix}todo/${id}`, id),
+        retry: () => this.#retry(),
+        signUp: () => this.#signUp(id),
+        leave: () => this.#leave(),
+        pay: () => this.#pay(),
         take: () => this.#move("todo", "doing", lease),
         finish: () => this.#move("doing", "done", undefined),
         crash: () => this[Symbol.asyncDispose](),
-        wipe: () => etcd.delete({ prefix }),
+        wipe: async () => {
+          this.#lost = await this.keys(/^todo/);
+          return await etcd.delete({ prefix });
+        },
       }[name]();
       // A registration puts its key again at once, so the newest revision may not be the deletion.
       const made =
@@ -74,6 +96,10 @@ class Application {
     assert.deepEqual(jobs, [...new Set(jobs)], "a job is in two places");
     const [a, b] = pairs.filter(({ key }) => key.includes("cfg"));
     assert.equal(a?.text, b?.text, "the settings are of two versions");
+    const textsOf = (part: string): string[] =>
+      pairs.filter(({ key }) => key.includes(part)).map(({ text }) => text);
+    assert.deepEqual(textsOf("user/"), textsOf("mail"), "the users and their index differ");
+    assert.ok(textsOf("account/").filter(Boolean).length <= 1, "the coin is in two accounts");
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -81,6 +107,40 @@ class Application {
     this.#held.clear();
     await this.#worker?.revoke();
     this.#worker = undefined;
+  }
+
+  /** Enqueues a lost job again under its old key. */
+  async #retry(): Promise<void> {
+    const key = this.#lost.pop();
+    if (key !== undefined) await etcd.put(this.prefix + key, key.slice("todo/".length));
+  }
+
+  /** All users want the same address, which a unique index gives to one. */
+  async #signUp(id: string): Promise<void> {
+    const mail = `${this.prefix}mail`;
+    if ((await etcd.get(mail)) === undefined)
+      await etcd
+        .txn()
+        .then(op.put(`${this.prefix}user/${id}`, id), op.put(mail, id))
+        .commit();
+  }
+
+  async #leave(): Promise<void> {
+    const { prefix } = this;
+    await etcd
+      .txn()
+      .then(op.delete({ prefix: `${prefix}user/` }), op.delete(`${prefix}mail`))
+      .commit();
+  }
+
+  /** Passes one coin on to a new account, and keeps the empty one. */
+  async #pay(): Promise<void> {
+    const accounts = await etcd.list({ prefix: `${this.prefix}account/` }).all();
+    const payers = accounts.filter(({ text }) => text === "coin").map(({ key }) => op.put(key, ""));
+    await etcd
+      .txn()
+      .then(...payers, op.put(`${this.prefix}account/${accounts.length}`, "coin"))
+      .commit();
   }
 
   async #replace(
@@ -106,6 +166,8 @@ interface Mistake {
   readonly revision: number;
   /** Which piece of advice to follow, where there are several. */
   readonly choice: number;
+  /** Flags that the user adds without advice. */
+  readonly flags?: readonly string[];
 }
 
 const followed = new Set<string>();
@@ -118,7 +180,7 @@ const commandOf = (way: Way, { prefix, revision }: Mistake): (string | number)[]
   })[way];
 
 async function followCommands(way: Way, mistake: Mistake): Promise<void> {
-  let argv = commandOf(way, mistake);
+  let argv = [...commandOf(way, mistake), ...(mistake.flags ?? [])];
   for (let attempt = 0; attempt < 4; attempt++) {
     const { status, err } = await quorate(etcd, ...argv);
     const named = err.match(/quorate (?:undo|revert).*|--[a-z-]+/g) ?? [];
@@ -171,34 +233,55 @@ test("no advice leads to a state that the application could not have made", asyn
     fc.constantFrom(...ways),
     fc.nat(),
     fc.nat(),
-    fc.boolean(),
-    async (names, way, pick, choice, isConsole) => {
+    fc.constantFrom("console", "commands", "forced", "twice"),
+    async (names, way, pick, choice, user) => {
       await using app = new Application();
       await app.run("set", "enqueue", "take", ...names);
       const mistake = {
         prefix: app.prefix,
         revision: app.revisions[pick % app.revisions.length]!,
         choice,
+        flags: user === "forced" ? ["--force"] : [],
       };
       const claims = await app.keys(/lock|leader/);
-      await (isConsole ? followConsole : followCommands)(way, mistake);
+      const follow = user === "console" ? followConsole : followCommands;
+      await follow(way, mistake);
       await app.check();
+      if (user === "twice") {
+        await app.run("take", "finish");
+        await follow(way, mistake);
+        await app.check();
+      }
       assert.deepEqual(await app.keys(/lock|leader/), claims);
     },
   );
   // These reach each piece of advice, whatever the seed.
-  const examples: [((typeof steps)[number] | "wipe")[], Way, number, number, boolean][] = [
-    [[], "undo", 2, 0, false],
-    [[], "undo", 2, 0, true],
-    [[], "undelete", 2, 0, false],
-    [["finish"], "undo", 2, 0, false],
-    [["finish"], "undo", 2, 0, true],
-    [["finish", "crash"], "undo", 3, 0, false],
-    [["finish", "crash"], "undo", 3, 0, true],
-    [["finish", "wipe", "set"], "undo", 4, 0, false],
-    [["finish", "wipe", "set"], "undo", 4, 1, false],
+  const examples: [
+    ((typeof steps)[number] | "wipe")[],
+    Way,
+    number,
+    number,
+    "console" | "commands" | "forced" | "twice",
+  ][] = [
+    [[], "undo", 2, 0, "commands"],
+    [[], "undo", 2, 0, "console"],
+    [[], "undelete", 2, 0, "commands"],
+    [["finish"], "undo", 2, 0, "commands"],
+    [["finish"], "undo", 2, 0, "console"],
+    [["finish", "crash"], "undo", 3, 0, "commands"],
+    [["finish", "crash"], "undo", 3, 0, "console"],
+    [["finish", "wipe", "set"], "undo", 4, 0, "commands"],
+    [["finish", "wipe", "set"], "undo", 4, 1, "commands"],
+    [["enqueue", "wipe"], "undo", 4, 0, "twice"],
+    [["enqueue", "wipe", "retry", "take"], "undo", 4, 0, "commands"],
+    [["enqueue", "wipe", "retry", "take", "finish"], "undo", 4, 0, "forced"],
+    [["enqueue", "wipe", "retry", "take", "finish"], "undelete", 4, 0, "console"],
+    [["signUp", "leave", "signUp"], "undelete", 4, 0, "commands"],
+    [["signUp", "leave", "signUp"], "undelete", 4, 0, "console"],
+    [["signUp", "leave", "signUp"], "undo", 4, 0, "forced"],
+    [["pay", "pay", "pay"], "undo", 4, 0, "forced"],
   ];
-  await fc.assert(property, { examples, numRuns: scaled(60) });
+  await fc.assert(property, { examples, numRuns: examples.length + scaled(50) });
   for (const advice of [
     "--live-leases",
     "--partial",
@@ -253,4 +336,70 @@ test("keys that were deleted one by one come back together, and --since reaches 
   await etcd.delete({ prefix: "loop/" });
   await outputOf(etcd, "undelete", "loop/", "--prefix", "--since", revision);
   assert.equal(await etcd.count({ prefix: "loop/" }), 3);
+});
+
+const commit = async (
+  ...operations: ReturnType<typeof op.put | typeof op.delete>[]
+): Promise<number> =>
+  (
+    await etcd
+      .txn()
+      .then(...operations)
+      .commit()
+  ).revision;
+
+test("a repeated undo or undelete does what remains, although a worker has finished a job meanwhile", async () => {
+  for (const way of ["undo", "undelete"] as const) {
+    const app = new Application();
+    const { prefix } = app;
+    for (const job of [1, 2, 3]) await etcd.put(`${prefix}todo/${job}`, "job");
+    const { revision } = await etcd.delete({ prefix });
+    // The first transaction of the interrupted command.
+    await commit(op.put(`${prefix}todo/1`, "job"), op.put(`${prefix}todo/2`, "job"));
+    await commit(op.delete(`${prefix}todo/1`), op.put(`${prefix}done/1`, "job"));
+    const { status, err } = await quorate(etcd, ...commandOf(way, { prefix, revision, choice: 0 }));
+    assert.equal(status, 0, err);
+    assert.match(err, /1 key left out for being moved.*todo\/1/);
+    assert.deepEqual(await app.keys(/./), ["done/1", "todo/2", "todo/3"]);
+  }
+});
+
+test("undo stops at a key that was put and deleted again", async () => {
+  await etcd.put("again/job", "");
+  const { revision } = await etcd.delete("again/job");
+  await outputOf(etcd, "undo", revision);
+  await etcd.delete("again/job");
+  assert.match(await refusalOf(etcd, "undo", revision), /again\/job was changed again later/);
+  assert.match(await outputOf(etcd, "undo", revision, "--force"), /put +again\/job/);
+});
+
+test("undelete goes on after a key was set again by hand, or after a part of several deletions is back", async () => {
+  const keys = ["a", "b", "c", "d", "e"].map((name) => `hand/${name}`);
+  const since = await commit(...keys.map((key) => op.put(key, "old")));
+  await etcd.delete("hand/a");
+  await etcd.delete({ prefix: "hand/" });
+  await commit(op.put("hand/a", "old"), op.put("hand/b", "old"));
+  await etcd.put("hand/c", "new");
+  const out = await outputOf(etcd, "undelete", "hand/", "--prefix", "--since", since);
+  assert.equal(out, "put    hand/d  old\nput    hand/e  old\n");
+});
+
+test("only --partial or --exclude takes back a transaction on which a later one has built", async () => {
+  await commit(op.put("pay/a", "10"), op.put("pay/b", "0"), op.put("pay/c", "0"));
+  const first = await commit(op.put("pay/a", "5"), op.put("pay/b", "5"));
+  const second = await commit(op.put("pay/b", "2"), op.put("pay/c", "3"));
+  assert.match(await refusalOf(etcd, "undo", first, "--force"), /built on this one/);
+  const { err } = await quorate(etcd, "undo", first, "--partial", "--dry-run");
+  assert.match(err, /built on this one, and their changes stay in pay\/c/);
+  // Undoing them from the last to the first needs no flag.
+  for (const revision of [second, first]) await outputOf(etcd, "undo", revision);
+  assert.equal((await etcd.get("pay/a"))?.text, "10");
+
+  await commit(op.put("site/user/1", ""), op.put("site/mail", "1"));
+  await etcd.delete({ prefix: "site/" });
+  await commit(op.put("site/user/2", ""), op.put("site/mail", "2"));
+  const undelete = ["undelete", "site/", "--prefix"];
+  assert.match(await refusalOf(etcd, ...undelete, "--force"), /site\/user\/2[^]*built on this one/);
+  for (const flag of ["--partial", "--exclude=site/mail"])
+    assert.equal(await outputOf(etcd, ...undelete, flag, "--dry-run"), "put    site/user/1  \n");
 });

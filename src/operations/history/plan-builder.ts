@@ -1,8 +1,9 @@
 // Decides for each key whether a plan changes it. Every kind of plan goes through these rules.
-import { equalBytes, humanSize } from "../../base/index.ts";
+import { equalBytes, humanSize, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { isClaimKey, leaseReasonOf } from "./lease-rule.ts";
+import { keyList } from "./notes.ts";
 import type {
   Change,
   KeyState,
@@ -81,9 +82,21 @@ export class PlanBuilder {
     this.#count(key.length);
   }
 
+  /** The Latin-1 text of the keys that `exclude` has left out. */
+  excludedNames(): Set<string> {
+    const excluded = this.leftOut.filter(({ reason }) => reason === "excluded");
+    return new Set(excluded.map(({ key }) => latin1FromBytes(key)));
+  }
+
   finish(revision: number, otherKeys = noOtherKeys, split: readonly SplitKey[] = []): Plan {
     const { changes, leftOut, warnings } = this;
     const splitKeys = this.#options.partial === true || changes.length === 0 ? [] : split;
+    // The other split keys are named as left out.
+    const later = split.filter(({ reason }) => reason === "later");
+    if (this.#options.partial === true && changes.length > 0 && later.length > 0)
+      warnings.push(
+        `later transactions built on this one, and their changes stay in ${keyList(later)}`,
+      );
     const unchanged = this.#unchanged;
     return { revision, changes, leftOut, splitKeys, unchanged, otherKeys, warnings };
   }

@@ -1,9 +1,10 @@
-import { latin1FromBytes } from "../../base/index.ts";
+import { equalBytes, latin1FromBytes } from "../../base/index.ts";
 import type { DeleteEvent, Etcd, Target } from "../../client/index.ts";
 import { isEncryptedByKubernetes } from "../values/index.ts";
+import { furtherKeysOf, nameOf, searchLater, withoutRepeats } from "./later-transactions.ts";
 import { otherKeysOf } from "./other-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
-import type { Change, LeftOut, Plan, PlanOptions } from "./plan.ts";
+import type { Change, LeftOut, Plan, PlanOptions, SplitKey } from "./plan.ts";
 import { currentRevision, isOneKey, rangeOf, withPairs } from "./ranges.ts";
 import { splits } from "./split-keys.ts";
 import { beforeTermination, storedEvents } from "./stored-history.ts";
@@ -12,6 +13,7 @@ import { eventsMax, type Revisions, searchHistory, transactionsOf } from "./tran
 export interface UndeleteOptions extends PlanOptions {
   /** The first revision whose deletions count. Default: the last bulk deletion, or else the oldest. */
   readonly since?: number | undefined;
+  /** The last revision whose deletions count. */
   readonly until?: number | undefined;
 }
 
@@ -34,24 +36,30 @@ export async function planUndelete(
   const at = options.at ?? (await currentRevision(etcd, target));
   const revisions = { first: since ?? 0, last: Math.min(at, options.until ?? at), signal };
   const builder = new PlanBuilder(etcd, target, options);
-  const { deletions, moves, lastBulk } = await readDeletions(etcd, target, revisions, builder);
+  const history = await readDeletions(etcd, target, { ...revisions, at }, builder);
+  const { deletions, moves, lastBulk } = history;
   const revisionOf = new Map<string, number>();
   const found = withPairs(etcd, deletions, { revision: options.at, signal });
-  for await (const [{ key, event }, current] of found) {
+  for await (const [{ key, event, again }, current] of found) {
     if (current !== undefined) builder.leaveOut(key, "exists");
     if (current !== undefined || event === undefined) continue;
-    revisionOf.set(latin1FromBytes(key), event.modRevision);
-    if (moves.has(event.modRevision) && options.partial !== true) builder.leaveOut(key, "moved");
+    const last = again ?? event.modRevision;
+    const isMoved = (moves.has(event.modRevision) || moves.has(last)) && options.partial !== true;
+    revisionOf.set(latin1FromBytes(key), isMoved ? last : event.modRevision);
+    if (isMoved) builder.leaveOut(key, "moved");
     else if (event.modRevision < (since ?? lastBulk)) builder.leaveOut(key, "earlier");
-    else await addLastVersion(etcd, builder, event, signal);
+    else await addLastVersion(etcd, builder, { event, again }, signal);
   }
   const { changes, leftOut } = builder;
   const deletedAt = ({ key }: LeftOut | Change): number => revisionOf.get(latin1FromBytes(key))!;
   const undone = new Set(changes.map(deletedAt));
-  const splitKeys = leftOut.filter(
-    (each) =>
-      undone.has(deletedAt(each)) && splits(each.reason, { type: "delete" }, { hasPut: false }),
-  );
+  const splitKeys = [
+    ...leftOut.filter(
+      (each) =>
+        undone.has(deletedAt(each)) && splits(each.reason, { type: "delete" }, { hasPut: false }),
+    ),
+    ...(await laterKeysOf(etcd, { target, ...history, undone, signal }, builder)),
+  ];
   const isAmbiguous = since === undefined && undone.size > 1 && undone.has(lastBulk);
   if (undone.size > 1 && !isAmbiguous) {
     const sorted = [...undone].toSorted((a, b) => a - b);
@@ -73,18 +81,66 @@ export async function planUndelete(
 async function addLastVersion(
   etcd: Etcd,
   builder: PlanBuilder,
-  { keyBytes, previous }: DeleteEvent,
+  { event: { keyBytes, previous }, again }: { event: DeleteEvent; again: number | undefined },
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const last = previous && (await beforeTermination(etcd, previous, signal));
-  if (last !== undefined) await builder.add(wantedAs(keyBytes, last), undefined);
+  if (last !== undefined)
+    await builder.add(wantedAs(keyBytes, last), undefined, again !== undefined);
   else builder.leaveOut(keyBytes, previous === undefined ? "compacted" : "terminating");
+}
+
+interface LaterSearch extends Pick<Deletions, "recreations" | "keysOf"> {
+  readonly target: Target;
+  /** The revisions that the plan takes back. */
+  readonly undone: ReadonlySet<number>;
+  readonly signal: AbortSignal | undefined;
+}
+
+/**
+ * Returns the further keys of the transactions that created a key of an undone deletion again, as a new user
+ * takes over the unique index of a deleted one. A key that was set again alone has none.
+ */
+async function laterKeysOf(
+  etcd: Etcd,
+  { target, recreations, keysOf, undone, signal }: LaterSearch,
+  builder: PlanBuilder,
+): Promise<SplitKey[]> {
+  const excluded = builder.excludedNames();
+  const matters = ({ name, deletedAt, hadLease }: Recreation): boolean =>
+    undone.has(deletedAt) && keysOf.has(deletedAt) && !hadLease && !excluded.has(name);
+  const revisions = [...recreations].filter(([, all]) => all.some(matters)).map(([each]) => each);
+  if (revisions.length === 0) return [];
+  const found: SplitKey[][] = [];
+  const search = { first: revisions[0]!, last: revisions.at(-1)!, signal };
+  const warnings = await searchLater(etcd, target, search, (transaction) => {
+    const all = recreations.get(transaction.revision) ?? [];
+    // An interrupted undelete has put back keys of several deletions together.
+    const restored = new Set(all.filter(({ isSame }) => isSame).map(({ name }) => name));
+    for (const revision of new Set(all.filter(matters).map(({ deletedAt }) => deletedAt))) {
+      const own = keysOf.get(revision)!;
+      found.push(furtherKeysOf(transaction, (name) => own.has(name) || restored.has(name)));
+    }
+  });
+  builder.warnings.push(...warnings);
+  return withoutRepeats(found.flat());
+}
+
+/** A put of a deleted key. */
+interface Recreation {
+  readonly name: string;
+  readonly deletedAt: number;
+  readonly hadLease: boolean;
+  /** It wrote the value that was deleted. */
+  readonly isSame: boolean;
 }
 
 /** A key's last deletion. It has no event if the key was created again. */
 interface Deletion {
   readonly key: Uint8Array;
   readonly event?: DeleteEvent;
+  /** The last revision after `until` that deleted the key again. */
+  readonly again?: number;
 }
 
 interface Deletions {
@@ -93,29 +149,51 @@ interface Deletions {
   readonly moves: ReadonlySet<number>;
   /** The last revision that put nothing and deleted several keys without leases, or 0. */
   readonly lastBulk: number;
+  /** By the revision of the put, in order. */
+  readonly recreations: ReadonlyMap<number, readonly Recreation[]>;
+  /** The Latin-1 text of the keys that each revision deleted, if they are several. */
+  readonly keysOf: ReadonlyMap<number, ReadonlySet<string>>;
 }
 
 async function readDeletions(
   etcd: Etcd,
   target: Target,
-  { first, last, signal }: Revisions,
+  { first, last, at, signal }: Revisions & { readonly at: number },
   { warnings }: PlanBuilder,
 ): Promise<Deletions> {
   const deletions = new Map<string, Deletion>();
   const moves = new Set<number>();
+  const recreations = new Map<number, Recreation[]>();
+  const keysOf = new Map<number, Set<string>>();
   const plain: { revision: number; isBulk: boolean }[] = [];
   const onCompacted = (oldest: number): void =>
     void warnings.push(`history before revision ${oldest} is compacted`);
   const history = storedEvents(etcd, target, { since: first, signal, onCompacted });
-  for await (const { revision, events, hasPut } of transactionsOf(history, last)) {
+  for await (const { revision, events, hasPut } of transactionsOf(history, at)) {
+    const counts = revision <= last;
+    if (!counts && !events.some((event) => deletions.has(nameOf(event)))) continue;
+    const recreated: Recreation[] = [];
     for (const event of events) {
-      const name = latin1FromBytes(event.keyBytes);
-      if (event.type === "delete") deletions.set(name, { key: event.keyBytes, event });
-      else if (deletions.has(name)) deletions.set(name, { key: Uint8Array.from(event.keyBytes) });
+      const name = nameOf(event);
+      const known = deletions.get(name);
+      if (event.type === "delete") {
+        if (counts) deletions.set(name, { key: event.keyBytes, event });
+        else if (known !== undefined) deletions.set(name, { ...known, again: revision });
+      } else if (known?.event !== undefined) {
+        const { modRevision: deletedAt, previous } = known.event;
+        const isSame = previous !== undefined && equalBytes(previous.bytes, event.bytes);
+        if (event.version === 1)
+          recreated.push({ name, deletedAt, isSame, hadLease: (previous?.lease ?? 0n) !== 0n });
+        if (counts) deletions.set(name, { key: Uint8Array.from(event.keyBytes) });
+      }
     }
+    if (recreated.some(({ deletedAt }) => keysOf.has(deletedAt)))
+      recreations.set(revision, recreated);
+    const deleted = events.filter(({ type }) => type === "delete");
+    if (deleted.length > 1) keysOf.set(revision, new Set(deleted.map(nameOf)));
     const permanent = events.filter(({ previous }) => (previous?.lease ?? 0n) === 0n);
-    if (!hasPut) plain.push({ revision, isBulk: permanent.length > 1 });
-    else if (events.some(({ type }) => type === "delete")) moves.add(revision);
+    if (!hasPut) plain.push({ revision, isBulk: counts && permanent.length > 1 });
+    else if (deleted.length > 0) moves.add(revision);
   }
   if (plain.length > 0 && !isOneKey(rangeOf(target))) {
     // The put may lie outside the target. The newest deletions matter most, so the bounded search is
@@ -127,5 +205,11 @@ async function readDeletions(
     });
   }
   const bulk = plain.findLast(({ revision, isBulk }) => isBulk && !moves.has(revision));
-  return { deletions: [...deletions.values()], moves, lastBulk: bulk?.revision ?? 0 };
+  return {
+    deletions: [...deletions.values()],
+    moves,
+    lastBulk: bulk?.revision ?? 0,
+    recreations,
+    keysOf,
+  };
 }

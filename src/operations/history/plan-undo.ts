@@ -1,21 +1,25 @@
 import { latin1FromBytes } from "../../base/index.ts";
-import type { Etcd, Target, WatchEvent } from "../../client/index.ts";
+import type { Etcd, Pair, Target, WatchEvent } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { escapeBytes } from "../values/index.ts";
+import {
+  furtherKeysOf,
+  keysPutIn,
+  nameOf,
+  searchLater,
+  withoutRepeats,
+} from "./later-transactions.ts";
 import { otherKeysOf } from "./other-keys.ts";
 import { splits } from "./split-keys.ts";
 import { isSameState, PlanBuilder, stateOf, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions, SplitKey } from "./plan.ts";
 import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
 import { beforeTermination } from "./stored-history.ts";
-import { unreadHistory } from "./notes.ts";
-import { type Revisions, searchHistory, type Transaction } from "./transactions.ts";
+import type { Revisions } from "./transactions.ts";
 
 interface UndoOptions extends PlanOptions {
   /** Undo only these keys of the revision. The plan names the others. Default: all keys. */
   readonly target?: Target | undefined;
-  /** Goes on even if later transactions have built on this one. */
-  readonly force?: boolean | undefined;
 }
 
 export interface UndoPlan extends Plan {
@@ -25,7 +29,8 @@ export interface UndoPlan extends Plan {
 
 /**
  * Plans to make the keys that one revision changed what they were just before it. A deleted
- * Kubernetes object comes back as with `planUndelete`.
+ * Kubernetes object comes back as with `planUndelete`. If the revision only deleted, a key that was
+ * put again and then moved is left out, so that an interrupted undo can go on after workers have.
  *
  * @throws OperationError if the revision does not exist yet, or the state before it is compacted.
  * @throws EtcdError if the revision itself is compacted.
@@ -44,8 +49,13 @@ export async function planUndo(
     if (event.modRevision > revision) break;
     touched.push({ key: event.keyBytes, event });
   }
-  const builder = new PlanBuilder(etcd, target, options);
-  const overtaken = new Set<string>();
+  const events = new Map(touched.map(({ event }) => [nameOf(event), event]));
+  const hasPut = touched.some(({ event }) => event.type === "put");
+  const later = { first: revision + 1, last: at, signal };
+  // A deleted key that is absent now may have been put and deleted again, as a job that was done meanwhile.
+  const deleted = touched.filter(({ event }) => event.type === "delete").map(({ key }) => key);
+  const overtaken = await keysPutIn(etcd, deleted, later);
+  const currents = new Map<string, Pair | undefined>();
   for await (const [{ key, event }, current] of withPairs(etcd, touched, {
     revision: at,
     signal,
@@ -55,29 +65,41 @@ export async function planUndo(
       throw new OperationError(
         `what ${escapeBytes(key)} held before revision ${revision} is compacted`,
       );
-    const isChangedSince = !isSameState(stateOf(written), stateOf(current));
-    if (isChangedSince) overtaken.add(latin1FromBytes(key));
-    const isDeletion = written === undefined;
-    const before = isDeletion
-      ? await beforeTermination(etcd, event.previous!, signal)
-      : event.previous;
-    if (isDeletion && before === undefined) builder.leaveOut(key, "terminating");
-    else await builder.add(wantedAs(key, before), current, isChangedSince);
+    currents.set(nameOf(event), current);
+    if (!isSameState(stateOf(written), stateOf(current))) overtaken.add(nameOf(event));
   }
-  const events = new Map(touched.map(({ key, event }) => [latin1FromBytes(key), event]));
-  const hasPut = touched.some(({ event }) => event.type === "put");
-  let splitKeys: SplitKey[] = builder.leftOut.filter(({ key, reason }) =>
-    splits(reason, events.get(latin1FromBytes(key))!, { hasPut }),
+  const { uses, warnings } = await laterUsesOf(etcd, { target, events, overtaken, ...later });
+  const moved = new Set(
+    uses
+      .filter(({ name, kind }) => !hasPut && kind === "delete" && currents.get(name) === undefined)
+      .map(({ name }) => name),
   );
-  for (const { key, reason } of builder.leftOut)
-    if (reason === "excluded") overtaken.delete(latin1FromBytes(key));
-  if (hasPut && overtaken.size > 0 && builder.changes.length > 0 && options.force !== true) {
-    const later = { first: revision + 1, last: at, signal };
-    splitKeys = splitKeys.concat(
-      await laterKeysOf(etcd, { target, events, overtaken, ...later }, builder),
-    );
+  const builder = new PlanBuilder(etcd, target, options);
+  for (const [name, { type, keyBytes: key, previous }] of events) {
+    const isDeletion = type === "delete";
+    const before = isDeletion ? await beforeTermination(etcd, previous!, signal) : previous;
+    if (moved.has(name)) builder.leaveOut(key, "moved");
+    else if (isDeletion && before === undefined) builder.leaveOut(key, "terminating");
+    else await builder.add(wantedAs(key, before), currents.get(name), overtaken.has(name));
   }
-  const search = { range: rangeOf(target), changes: builder.changes, signal };
+  const { changes, leftOut } = builder;
+  if (changes.length > 0) builder.warnings.push(...warnings);
+  const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
+  const excluded = builder.excludedNames();
+  // After a deletion, a key that stays as it is matters only for the transaction that took its place.
+  const matters = ({ name, kind }: LaterUse): boolean =>
+    !excluded.has(name) &&
+    (hasPut ||
+      changed.has(name) ||
+      (kind === "create" && events.get(name)!.previous!.lease === 0n));
+  const splitKeys = [
+    ...leftOut.filter(
+      ({ key, reason }) =>
+        reason !== "moved" && splits(reason, events.get(latin1FromBytes(key))!, { hasPut }),
+    ),
+    ...withoutRepeats([...new Set(uses.filter(matters).map(({ further }) => further))].flat()),
+  ];
+  const search = { range: rangeOf(target), changes, signal };
   const otherKeys = await otherKeysOf(etcd, { ...search, first: revision, last: revision });
   return { ...builder.finish(at, otherKeys, splitKeys), isDeletion: !hasPut };
 }
@@ -90,27 +112,25 @@ interface LaterSearch extends Revisions {
   readonly overtaken: ReadonlySet<string>;
 }
 
-/**
- * Returns the further keys that later transactions put while they changed a key of the undone one. If a
- * job moved from a to b and then to c, undoing the first move would leave it in both a and c.
- */
-async function laterKeysOf(
+/** What a transaction that built on the undone one did to one of its keys. */
+interface LaterUse {
+  readonly name: string;
+  readonly kind: "create" | "update" | "delete";
+  readonly further: readonly SplitKey[];
+}
+
+async function laterUsesOf(
   etcd: Etcd,
   search: LaterSearch,
-  { warnings }: PlanBuilder,
-): Promise<SplitKey[]> {
-  const found = new Map<string, SplitKey>();
-  const visit = ({ events }: Transaction): void => {
-    if (!events.some(({ keyBytes }) => search.overtaken.has(latin1FromBytes(keyBytes)))) return;
-    for (const { type, keyBytes } of events) {
-      const name = latin1FromBytes(keyBytes);
-      if (type === "put" && !search.events.has(name))
-        found.set(name, { key: Uint8Array.from(keyBytes), reason: "later" });
+): Promise<{ uses: LaterUse[]; warnings: string[] }> {
+  const uses: LaterUse[] = [];
+  if (search.overtaken.size === 0) return { uses, warnings: [] };
+  const warnings = await searchLater(etcd, search.target, search, (transaction) => {
+    const further = furtherKeysOf(transaction, (name) => search.events.has(name));
+    for (const event of further.length > 0 ? transaction.events : []) {
+      const kind = event.type === "delete" ? "delete" : event.version === 1 ? "create" : "update";
+      if (search.overtaken.has(nameOf(event))) uses.push({ name: nameOf(event), kind, further });
     }
-  };
-  if (!(await searchHistory(etcd, { prefix: "" }, search, visit))) {
-    await searchHistory(etcd, search.target, search, visit);
-    warnings.push(`whether later transactions built on this one is not known: ${unreadHistory}`);
-  }
-  return [...found.values()];
+  });
+  return { uses, warnings };
 }

@@ -80,16 +80,37 @@ async function play(etcd: Etcd, root: string, steps: Scenario["steps"]): Promise
   return model;
 }
 
+/** The keys of a later step that are not among `own`, if it put any key. */
+const furtherIn = (one: Step, own: readonly string[]): string[] =>
+  hasPut(one) ? one.touched.filter((key) => !own.includes(key)) : [];
+
+/** Whether a key of step `at` has another state now, or was deleted there and touched again. */
+const isOvertaken = (steps: readonly Step[], at: number) => (key: string) =>
+  steps[at]!.state.has(key)
+    ? differ(steps[at]!.state, steps.at(-1)!.state)(key)
+    : steps.slice(at + 1).some(({ touched }) => touched.includes(key));
+
 /** The version that each key shall have again, and the steps that this takes back. */
 function goalOf({ steps }: Model, { way, partial }: Scenario, at: number) {
   const now = steps.at(-1)!.state;
   const before = (index: number, key: string) => [key, steps[index - 1]?.state.get(key)] as const;
   const inside = keys.filter(isInside);
-  if (way === "undo")
+  if (way === "undo") {
+    const own = steps[at]!.touched.filter(isInside);
+    const isMoved = (key: string): boolean =>
+      !putsInside(steps[at]!) &&
+      !now.has(key) &&
+      steps
+        .slice(at + 1)
+        .some(
+          (one) =>
+            one.touched.includes(key) && !one.state.has(key) && furtherIn(one, own).length > 0,
+        );
     return {
-      versions: steps[at]!.touched.filter(isInside).map((key) => before(at, key)),
+      versions: own.filter((key) => !isMoved(key)).map((key) => before(at, key)),
       undone: [steps[at]!],
     };
+  }
   if (way !== "undelete")
     return {
       versions: inside.map((key) => before(at + 1, key)),
@@ -116,7 +137,8 @@ function halvesOf(
   { way, excluded }: Scenario,
   { undone, changed, skipped }: { undone: Model["steps"]; changed: string[]; skipped: string[] },
 ): string[] {
-  if (way === "undelete" || undone.length === 0 || changed.length === 0) return [];
+  if (undone.length === 0 || changed.length === 0) return [];
+  if (way === "undelete") return takeoversOf(steps, excluded, changed);
   const [first, now] = [steps.indexOf(undone[0]!), steps.at(-1)!.state];
   // Excluding a key that needs no change has no effect, so it still connects transactions.
   const isExcluded = (key: string): boolean =>
@@ -131,14 +153,44 @@ function halvesOf(
     for (const tied of undone.map(tiedBy))
       if (tied.includes(key)) for (const other of tied) linked.add(other);
   const halves = skipped.filter((key) => linked.has(key));
-  if (way !== "undo" || !putsInside(undone[0]!)) return halves.toSorted();
+  if (way !== "undo") return halves.toSorted();
   const own = undone[0]!.touched.filter(isInside);
-  const overtaken = own.filter(differ(undone[0]!.state, now)).filter((key) => !isExcluded(key));
-  const later = steps
-    .slice(first + 1)
-    .filter(({ touched }) => touched.some((key) => overtaken.includes(key)))
-    .flatMap(({ touched, state }) => touched.filter((key) => state.has(key) && !own.includes(key)));
+  const overtaken = own.filter(isOvertaken(steps, first)).filter((key) => !isExcluded(key));
+  const later = steps.flatMap((one, index) => {
+    const matters = (key: string): boolean =>
+      putsInside(undone[0]!) ||
+      changed.includes(key) ||
+      (!steps[index - 1]!.state.has(key) && steps[first - 1]!.state.get(key)!.lease === 0n);
+    const builds =
+      index > first && one.touched.some((key) => overtaken.includes(key) && matters(key));
+    return builds ? furtherIn(one, own) : [];
+  });
   return [...halves, ...new Set(later)].toSorted();
+}
+
+/** The further keys of the steps that put a key again which was deleted together with a changed one. */
+function takeoversOf(steps: readonly Step[], excluded: string, changed: string[]): string[] {
+  const lastTouch = (key: string, end: number): number =>
+    steps.slice(0, end).findLastIndex(({ touched }) => touched.includes(key));
+  const undone = new Set(changed.map((key) => lastTouch(key, steps.length)));
+  const found = steps.flatMap((one, index) => {
+    const recreated = one.touched
+      .filter(
+        (key) => isInside(key) && !steps[index - 1]!.state.has(key) && lastTouch(key, index) > 0,
+      )
+      .map((key) => ({ key, at: lastTouch(key, index) }))
+      .map(({ key, at }) => ({ key, at, old: steps[at - 1]!.state.get(key)! }));
+    const restored = recreated.filter(({ key, old }) => old.value === one.state.get(key)!.value);
+    return recreated
+      .filter(({ key, at, old }) => undone.has(at) && old.lease === 0n && key !== excluded)
+      .flatMap(({ at }) =>
+        furtherIn(one, [
+          ...steps[at]!.touched.filter((key) => isInside(key) && !steps[at]!.state.has(key)),
+          ...restored.map(({ key }) => key),
+        ]),
+      );
+  });
+  return [...new Set(found)].toSorted();
 }
 
 const differ = (a: State, b: State) => (key: string) =>
@@ -203,7 +255,7 @@ async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
   assert.deepEqual(namesOf(plan.changes), changed);
   assert.deepEqual(
     namesOf(plan.changes.filter(({ isChangedSince }) => isChangedSince)),
-    way === "undo" ? changed.filter(differ(then, now)) : [],
+    way === "undo" ? changed.filter(isOvertaken(model.steps, at)) : [],
   );
   const shared =
     way === "undelete"
@@ -243,7 +295,23 @@ test("every way of taking back ends in the model's state, also after an interrup
   await using etcd = connect({ endpoints: server.endpoint });
   let run = 0;
   const property = fc.asyncProperty(scenario, (asked) => check(etcd, `${run++}/`, asked));
-  await fc.assert(property, { numRuns: scaled(25, 100) });
+  const put = (key: string, value?: string) => ({ key, value, lease: undefined });
+  const wiped = [
+    [put("in/a", "1"), put("in/b", "1")],
+    [put("in/a"), put("in/b")],
+  ];
+  // These reach each fate of a deleted key that was put again, whatever the seed.
+  const examples = [
+    [[put("in/a", "1")], [put("in/a")]],
+    [[put("in/a", "1")], [put("in/a"), put("out/a", "1")]],
+    [[put("in/a", "2"), put("in/c", "1")]],
+  ].flatMap((later) =>
+    ["undo", "undelete"].map((way) => {
+      const flags = { includeLeased: false, partial: false, excluded: "none", stopsAfterOne: true };
+      return [{ steps: [...wiped, ...later], way, pick: 2, ...flags }] as [Scenario];
+    }),
+  );
+  await fc.assert(property, { examples, numRuns: examples.length + scaled(25, 100) });
   t.diagnostic(`${refusals} plans were refused`);
 });
 

@@ -36,7 +36,7 @@ export type LeftOutReason =
   | "excluded"
   /** It exists, and only absent keys are written: by `planUndelete`, or with `ifAbsent`. */
   | "exists"
-  /** The transaction that deleted it also put a key, and `planUndelete` takes back only deletions. */
+  /** The transaction that deleted it also put a key, and the plan takes back only deletions. */
   | "moved"
   /** It was deleted before the deletion that `planUndelete` takes back. */
   | "earlier"
@@ -57,7 +57,7 @@ export interface LeftOut {
 export interface SplitKey extends Omit<LeftOut, "reason"> {
   readonly reason:
     | LeftOutReason
-    /** A later transaction changed it together with a key of the plan. */
+    /** A later transaction changed it together with a key of a transaction that the plan takes back. */
     | "later"
     /** The transactions that may connect it with the plan are compacted. */
     | "unknown";

@@ -125,11 +125,7 @@ export const undo = (call: Call): Promise<number | void> =>
         "quorate history KEY lists revisions",
       );
     const target = prefix === undefined ? undefined : { prefix };
-    const plan = await planUndo(etcd, moment.revision, {
-      ...planOptionsOf(call),
-      target,
-      force: call.flags.bool("force"),
-    });
+    const plan = await planUndo(etcd, moment.revision, { ...planOptionsOf(call), target });
     if (plan.changes.length + plan.unchanged === 0) {
       const below = prefix === undefined ? "" : ` that begins with "${escapeForTerminal(prefix)}"`;
       if (plan.leftOut.length === 0)

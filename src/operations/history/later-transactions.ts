@@ -1,0 +1,59 @@
+// Finds what happened to the keys of a transaction afterwards, which their present state does not show.
+import { compareBytes, keyAfter, latin1FromBytes } from "../../base/index.ts";
+import type { Etcd, Target, WatchEvent } from "../../client/index.ts";
+import { unreadHistory } from "./notes.ts";
+import type { SplitKey } from "./plan.ts";
+import { type Revisions, searchHistory, type Transaction } from "./transactions.ts";
+
+export const nameOf = ({ keyBytes }: WatchEvent): string => latin1FromBytes(keyBytes);
+
+/** Returns the Latin-1 text of those keys that were put in these revisions. */
+export async function keysPutIn(
+  etcd: Etcd,
+  keys: readonly Uint8Array[],
+  { first, last, signal }: Revisions,
+): Promise<Set<string>> {
+  const found = new Set<string>();
+  if (keys.length === 0 || first > last) return found;
+  const names = new Set(keys.map((key) => latin1FromBytes(key)));
+  const sorted = keys.toSorted(compareBytes);
+  const range = { from: sorted[0]!, to: keyAfter(sorted.at(-1)!) };
+  // This search has no bound, because one that gave up would bring a finished job back.
+  for await (const event of etcd.history(range, { revision: first, previous: false, signal })) {
+    if (event.modRevision > last) break;
+    if (event.type === "put" && names.has(nameOf(event))) found.add(nameOf(event));
+  }
+  return found;
+}
+
+/**
+ * Returns the further keys of a transaction that changed a key of an earlier one. If there are any, it has
+ * built on the earlier one: after a job moved from a to b and then to c, undoing the first move would leave
+ * it in both a and c. A transaction that only deletes, such as `del --prefix`, carries no value on.
+ */
+export const furtherKeysOf = (
+  { events, hasPut }: Transaction,
+  isOwn: (name: string) => boolean,
+): SplitKey[] =>
+  events
+    .filter((event) => hasPut && !isOwn(nameOf(event)))
+    .map(({ keyBytes }) => ({ key: Uint8Array.from(keyBytes), reason: "later" }));
+
+export const withoutRepeats = (keys: readonly SplitKey[]): SplitKey[] => [
+  ...new Map(keys.map((each) => [latin1FromBytes(each.key), each])).values(),
+];
+
+/**
+ * Visits the transactions of all keys. If it cannot read them all, it visits those of the target too, and
+ * returns a warning.
+ */
+export async function searchLater(
+  etcd: Etcd,
+  target: Target,
+  revisions: Revisions,
+  visit: (transaction: Transaction) => void,
+): Promise<string[]> {
+  if (await searchHistory(etcd, { prefix: "" }, revisions, visit)) return [];
+  await searchHistory(etcd, target, revisions, visit);
+  return [`whether later transactions built on this one is not known: ${unreadHistory}`];
+}
