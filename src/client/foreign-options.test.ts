@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import * as proto from "../core/proto/codecs/index.ts";
 import { connect, type Etcd, json, op } from "./index.ts";
+import { Scope } from "./keys.ts";
+import { Pair } from "./pair.ts";
 
 const endpoints = `unix://${import.meta.dirname}/no-server`;
 const range = { prefix: "a/" };
@@ -36,13 +38,13 @@ const apiNames = [
 ].flatMap((request) => Object.keys(request));
 
 const otherNames =
-  "ifAbsent ifPresent ifValue ifRevision prevExist prefix from to endpoint requestId iface".split(
+  "ifAbsent ifPresent ifValue ifRevision prevExist prefix from to endpoint requestId iface nx xx overwrite modRevision".split(
     " ",
   );
 const names = [...new Set([...clientNames(), ...apiNames, ...otherNames])].toSorted();
 
-const guards = "compare ifRevision ifValue prevExist";
-const writes = `${guards} ignoreValue`;
+const guards = "compare ifRevision ifValue modRevision prevExist";
+const writes = `${guards} ignoreValue nx xx`;
 const allGuards = `${writes} ifAbsent ifPresent ifUnchanged`;
 const filters =
   "createdFrom createdTo modifiedFrom modifiedTo maxCreateRevision maxModRevision minCreateRevision minModRevision";
@@ -129,6 +131,31 @@ test("a call refuses exactly the foreign options whose loss does harm", async ()
   }
 });
 
+test("a call refuses exactly the fields of a range whose loss does harm", async () => {
+  const deletes = `${guards} ${filters} ifAbsent ifPresent ifUnchanged limit rangeEnd`;
+  const withRange: Readonly<Record<string, readonly [call: Call, refused: string]>> = {
+    delete: [(etcd, target) => etcd.delete(target), deletes],
+    "op.delete": [(_, target) => op.delete(target), deletes],
+    "draft.delete": [(etcd, target) => etcd.transact((draft) => draft.delete(target)), deletes],
+    watch: [(etcd, target) => etcd.watch(target), "rangeEnd revision startRevision"],
+    history: [(etcd, target) => etcd.history(target), "rangeEnd"],
+    list: [(etcd, target) => etcd.list(target), ""],
+    count: [(etcd, target) => etcd.count(target), ""],
+    "op.list": [(_, target) => op.list(target), ""],
+    view: [(etcd, target) => etcd.view(target), ""],
+  };
+  for (const [call, [run, expected]] of Object.entries(withRange)) {
+    const refused: string[] = [];
+    for (const name of names) {
+      if ((await mistakeOf(run, { [name]: true, ...range })).includes(`${name} in its range:`))
+        refused.push(name);
+    }
+    assert.deepEqual(refused, expected.split(" ").filter(Boolean).toSorted(), call);
+  }
+  await new Promise(setImmediate);
+  assert.equal(warnings.filter((text) => text.startsWith("list ignores limit in its")).length, 1);
+});
+
 test("an ignored option that could matter causes one warning", async () => {
   for (const [run] of Object.values(calls))
     for (const name of names) await mistakeOf(run, { [name]: true });
@@ -156,6 +183,8 @@ test("an ignored option that could matter causes one warning", async () => {
 test("options that ask for nothing else than the call does are taken without a word", async (t) => {
   const { mock } = t.mock.method(process, "emitWarning", () => {});
   const both = { from: "a", to: "b", timeoutMs: 1 };
+  const stored = proto.makeKeyValue({ key: Buffer.from("a"), modRevision: 2, createRevision: 2 });
+  const pair = new Pair(proto.encodeKeyValue(stored), new Scope(new Uint8Array()));
   const client = {
     endpoints,
     username: "a",
@@ -165,6 +194,15 @@ test("options that ask for nothing else than the call does are taken without a w
   };
   const honest: [Call, object][] = [
     [(etcd, options) => etcd.delete(both, options), both],
+    [(etcd, options) => etcd.watch(options, options), { ...range, revision: 1 }],
+    [(etcd, options) => etcd.list(options, options), { ...range, limit: 1 }],
+    [(etcd, options) => etcd.watch(options, { revision: 2 }), { ...range, revision: 1 }],
+    [(etcd, options) => etcd.watch(options), { ...range, revision: 0, requestId: 1 }],
+    [(etcd, options) => etcd.delete(options), { ...range, limit: 0, ifAbsent: false }],
+    [calls["put"]![0], { overwrite: true, nx: false }],
+    [calls["put"]![0], pair],
+    [calls["put"]![0], { key: "a", modRevision: 2 }],
+    [calls["delete of a key"]![0], pair],
     [calls["delete of a key"]![0], { limit: 10, keysOnly: true }],
     [
       calls["delete of a range"]![0],
@@ -182,6 +220,9 @@ test("guards that are false or zero, and protections inside tls, are refused too
   const harmful: [Call, object][] = [
     [calls["put"]![0], { prevExist: false }],
     [calls["put"]![0], { ifRevision: 0 }],
+    [calls["put"]![0], { overwrite: false }],
+    [calls["put"]![0], { modRevision: 0 }],
+    [(etcd, both) => etcd.delete(both, both), { ...range, limit: 1 }],
     [calls["put"]![0], { if_value: "" }],
     [calls["delete of a range"]![0], { max_mod_revision: 5 }],
     [calls["connect"]![0], { ssl: true }],

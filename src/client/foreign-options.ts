@@ -26,6 +26,8 @@ const kinds: Readonly<Record<string, Kind>> = {
   transact: "write",
   register: "write",
   delete: "delete",
+  "op.delete": "delete",
+  "draft.delete": "delete",
   get: "read",
   list: "read",
   count: "read",
@@ -64,6 +66,8 @@ interface Meaning {
   readonly on: Partial<Record<Kind, Verdict | ((given: Given) => Verdict)>>;
   /** True if `false` asks for something too. */
   readonly countsFalse?: true;
+  /** In etcd's API, 0 turns an option off. A guard compares with it. */
+  readonly countsZero?: true;
 }
 
 const anyOf = (names: string): RegExp => new RegExp(`^(?:${names.replaceAll(" ", "|")})$`);
@@ -72,6 +76,7 @@ const guards: Meaning = {
   names: anyOf("prevvalue previndex prevrevision compare"),
   advice: "use ifAbsent, ifPresent or ifUnchanged of put, or a condition of txn",
   on: { write: "refuse", delete: "refuse", lease: "warn" },
+  countsZero: true,
 };
 
 const onReads = { read: "warn", watch: "warn", history: "warn", follow: "warn" } as const;
@@ -99,6 +104,18 @@ const rangeAdvice = "give { prefix } or { from, to } in place of the key";
 const meanings: readonly Meaning[] = [
   guards,
   { ...guards, names: anyOf("prevexist"), countsFalse: true },
+  { ...guards, names: anyOf("nx xx"), on: { write: "refuse" } },
+  {
+    ...guards,
+    names: anyOf("overwrite"),
+    on: { write: ({ value }) => (value === false ? "refuse" : "ignore") },
+    countsFalse: true,
+  },
+  {
+    ...guards,
+    names: anyOf("modrev(ision)?"),
+    on: { write: unlessStored, delete: unlessStored },
+  },
   {
     names: anyOf("ignorevalue dryrun"),
     advice: "the call would write",
@@ -165,6 +182,7 @@ const meanings: readonly Meaning[] = [
     advice: "it reads no past state, and compares no revision",
     on: { follow: "warn", write: "warn", delete: "warn" },
   },
+  { names: anyOf("since"), advice: "it begins at the option revision", on: { watch: "warn" } },
   {
     names: anyOf("lease ttl(seconds)? keeplease ignorelease keepalive"),
     advice: "the keys may end at another time than you expect",
@@ -226,25 +244,62 @@ function ofLifetime({ name, value }: Given): Verdict {
   return value === false ? "warn" : "ignore";
 }
 
+/** A pair or an event may be passed for its lease. Its modRevision asks for nothing. */
+function unlessStored({ options }: Given): Verdict {
+  return "key" in options || "createRevision" in options ? "ignore" : "refuse";
+}
+
 const warningsMax = 1000;
 const warned = new Set<string>();
+
+const rangeFields: ReadonlySet<string> = new Set(["prefix", "from", "to"]);
 
 /** Throws a TypeError, warns, or does nothing. */
 export function checkForeignOption(call: string, given: Given): void {
   const { name, value, range } = given;
   // One object may be both the range and the options.
-  if (value === null || range?.[name] === value) return;
+  if (rangeFields.has(name) && range?.[name] === value) return;
+  const [verdict, advice] = judge(call, given);
+  if (verdict === "refuse") throw new TypeError(`${call} has no option ${name}: ${advice}`);
+  if (verdict === "warn") warnOnce(`${call} ignores the option ${name}: ${advice}`);
+}
+
+/**
+ * Does the same for the other fields of a range, which no call reads. `own` has the names of the call's
+ * options. A field that `options` has too is judged there.
+ */
+export function checkRangeFields(
+  call: string,
+  range: Fields,
+  { own, options }: { readonly own: object; readonly options: Fields },
+): void {
+  for (const [name, value] of Object.entries(range)) {
+    if (rangeFields.has(name) || value === undefined) continue;
+    const isOwn = Object.hasOwn(own, name);
+    if (isOwn ? options[name] !== undefined : options[name] === value) continue;
+    let [verdict, advice] = judge(call, { name, value, options: range, range });
+    if (isOwn && verdict !== "refuse") {
+      if (!value) continue;
+      verdict = call === "watch" && name === "revision" ? "refuse" : "warn";
+      advice = "options come after the range, in an object of their own";
+    }
+    if (verdict === "refuse")
+      throw new TypeError(`${call} has no option ${name} in its range: ${advice}`);
+    if (verdict === "warn") warnOnce(`${call} ignores ${name} in its range: ${advice}`);
+  }
+}
+
+function judge(call: string, given: Given): [Verdict, advice: string] {
+  const { name, value } = given;
   const plain = name.toLowerCase().replaceAll(/[_-]/g, "");
   const meaning = /^if[A-Z_-]/.test(name)
     ? guards
     : meanings.find(({ names }) => names.test(plain));
-  if (meaning === undefined || (value === false && meaning.countsFalse !== true)) return;
-  // In etcd's API, 0 turns an option off. A guard compares with it.
-  if (value === 0 && meaning !== guards) return;
+  if (meaning === undefined || value === null) return ["ignore", ""];
+  if (value === false && meaning.countsFalse !== true) return ["ignore", ""];
+  if (value === 0 && meaning.countsZero !== true) return ["ignore", ""];
   const rule = meaning.on[kinds[call] ?? "other"] ?? "ignore";
-  const verdict = typeof rule === "function" ? rule(given) : rule;
-  if (verdict === "refuse") throw new TypeError(`${call} has no option ${name}: ${meaning.advice}`);
-  if (verdict === "warn") warnOnce(`${call} ignores the option ${name}: ${meaning.advice}`);
+  return [typeof rule === "function" ? rule(given) : rule, meaning.advice];
 }
 
 export function warnOnce(text: string): void {

@@ -218,6 +218,7 @@ export const op = {
   /** Deletes a key or a range. The result is the number of deleted keys. */
   delete(this: void, target: Target): Operation<number> {
     checkNoOptions("op.delete", arguments[1], noOptions);
+    checkOptions("op.delete", {}, {}, target);
     return {
       request: (scope) => deleteOperation(scope.range(target)).request(scope),
       result: (response) => answered(response, "responseDeleteRange").deleted,

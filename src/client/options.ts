@@ -1,7 +1,7 @@
 // Checks the options of public calls. A misspelt guard or a forgotten `await` must not go unnoticed.
 // Most other fields are ignored, because programs pass objects of their own, such as `{ signal, requestId }`.
 import { editDistance } from "../base/index.ts";
-import { checkForeignOption } from "./foreign-options.ts";
+import { checkForeignOption, checkRangeFields } from "./foreign-options.ts";
 
 export interface Rule {
   /** Completes the sentence "the option must be …". */
@@ -115,6 +115,8 @@ export function checkOptions(call: string, options: unknown, rules: Rules, targe
   checkSomeOptions(call, options, rules, (name, value, options) =>
     checkForeignOption(call, { name, value, options, range }),
   );
+  if (range !== undefined && isObject(options))
+    checkRangeFields(call, range, { own: rules, options });
 }
 
 /** Checks the options that a call takes for itself, before it passes them all on to another. */

@@ -96,6 +96,7 @@ export class Draft {
    */
   delete(target: Target): void {
     checkNoOptions("draft.delete", arguments[1], "read the key with draft.get to guard it");
+    checkOptions("draft.delete", {}, {}, target);
     this.#checkOpen();
     const range = this.#scope.range(target);
     for (const [id, { key }] of this.#puts) if (contains(range, key)) this.#puts.delete(id);

@@ -94,7 +94,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
 
   /** Resolves when the view has its first contents. */
   static async open(source: ViewSource, options: ViewOptions): Promise<View> {
-    checkOptions("view", options, waitRules);
+    checkOptions("view", options, waitRules, source.target);
     const { session } = source;
     const view = new View(source, options.signal);
     using opening = session.abortScope([options.signal], options.timeoutMs);
