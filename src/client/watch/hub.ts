@@ -9,6 +9,7 @@ export class WatchHub {
   readonly wire: Wire;
   readonly #streams = new WeakMap<Watcher, WatchStream>();
   #newest: WatchStream | undefined;
+  readonly #absence = { untilMs: -Infinity };
 
   constructor(wire: Wire) {
     this.host = wire.host;
@@ -21,7 +22,8 @@ export class WatchHub {
       this.#streams.set(watcher, this.#newest);
       return this.#newest.add(watcher);
     }
-    this.#newest = new WatchStream(this.wire, watcher, (refused) => this.add(refused));
+    const handOver = (refused: Watcher): void => this.add(refused);
+    this.#newest = new WatchStream(this.wire, watcher, handOver, this.#absence);
     this.#streams.set(watcher, this.#newest);
     void this.#newest.run();
   }

@@ -23,6 +23,11 @@ export class WatchIds {
     return [...this.#ids.keys()];
   }
 
+  /** True while a create request has no answer. */
+  get isCreating(): boolean {
+    return this.#creating.size > 0;
+  }
+
   isCreated(watcher: Watcher): boolean {
     return this.#ids.has(watcher);
   }

@@ -10,7 +10,7 @@ import { WatchHub } from "./hub.ts";
 
 const settled = (): Promise<void> => new Promise((done) => setImmediate(done));
 
-function scripted(t: TestContext) {
+function scripted(t: TestContext, credentials?: () => { token: string }) {
   const clock = new ManualClock();
   const requests: string[] = [];
   let server: CallEvents;
@@ -22,6 +22,12 @@ function scripted(t: TestContext) {
     return true;
   };
   const nothing = (): void => {};
+  const reads = { count: 0, areAnswered: true };
+  const answerRead = (events: CallEvents): void => {
+    if (!reads.areAnswered) return;
+    events.onMessage(new Uint8Array());
+    events.onEnd({ code: 0, message: "" });
+  };
   const host: ClientHost = {
     nowMs: () => clock.nowMs(),
     after: (ms, fn) => clock.after(ms, fn),
@@ -36,6 +42,8 @@ function scripted(t: TestContext) {
         close: nothing,
         open: ({ path }, events) => {
           if (path === methods.watch.path) server = events;
+          else queueMicrotask(() => answerRead(events));
+          if (path === methods.range.path) reads.count++;
           return {
             send,
             sendLast: nothing,
@@ -47,11 +55,19 @@ function scripted(t: TestContext) {
         },
       }),
   };
-  const wire = new Wire({ endpoints: ["a:1"], host });
+  const wire = new Wire({ endpoints: ["a:1"], host, credentials });
   t.after(() => wire.close());
   const hub = new WatchHub(wire);
   return {
     clock,
+    wire,
+    reads,
+    pass: async (seconds: number): Promise<void> => {
+      for (let left = 10 * seconds; left > 0; left--) {
+        clock.advance(100);
+        await settled();
+      }
+    },
     /** Returns the requests since the last call. */
     sent: (): Promise<string[]> => settled().then(() => requests.splice(0)),
     watch: (key: string): Feed =>
@@ -125,4 +141,65 @@ test("a server that ignores ids gets no progress requests", async (t) => {
   await answer({ created: true, watchId: 0 });
   clock.advance(6000);
   assert.deepEqual(await sent(), []);
+});
+
+for (const [who, token, watchId, expected] of [
+  ["Go's proxy with a token", "abc.1", 0, 5],
+  ["Go's proxy without auth", "", 0, 0],
+  ["a member with a token", "abc.1", 1, 0],
+] as const) {
+  test(`a quiet watch at ${who} makes ${expected} reads in 10 s`, async (t) => {
+    const { watch, sent, answer, pass, reads } = scripted(t, () => ({ token }));
+    watch("a");
+    await sent();
+    await answer({ created: true, watchId });
+    reads.count = 0;
+    await pass(10);
+    assert.equal(reads.count, expected);
+  });
+}
+
+for (const [kind, first, isLost] of [
+  ["simple token", "abc.1", true],
+  ["JWT", "a.b.c", false],
+] as const) {
+  test(`behind Go's proxy, a replaced ${kind} ${isLost ? "restarts" : "keeps"} the watches`, async (t) => {
+    let token: string = first;
+    const { watch, sent, answer, pass, wire } = scripted(t, () => ({ token }));
+    const feed = watch("a");
+    await sent();
+    await answer({ created: true, watchId: 0 });
+    token += "0";
+    await wire.renewToken();
+    await pass(6);
+    assert.deepEqual([feed.isHealthy, await sent()], [!isLost, []]);
+    await pass(2);
+    assert.deepEqual(await sent(), isLost ? ["create a"] : []);
+  });
+}
+
+test("a watch that Go's proxy drops says why and is retried, while the others go on", async (t) => {
+  const { watch, sent, answer, pass } = scripted(t, () => ({ token: "a.b.c" }));
+  const old = watch("a");
+  await sent();
+  await answer({ created: true, watchId: 0 });
+  const young = watch("b");
+  await pass(5);
+  assert.deepEqual(await sent(), ["create b"]);
+  await pass(2);
+  assert.match(young.reason.message, /its token has expired/);
+  assert.deepEqual(await sent(), ["create b"]);
+  await answer({ created: true, watchId: 0 });
+  assert.deepEqual([old.isHealthy, young.isHealthy], [true, true]);
+});
+
+test("a watch keeps waiting at a proxy that answers no reads either", async (t) => {
+  const { watch, sent, answer, pass, reads } = scripted(t, () => ({ token: "a.b.c" }));
+  watch("a");
+  await sent();
+  await answer({ created: true, watchId: 0 });
+  reads.areAnswered = false;
+  const young = watch("b");
+  await pass(30);
+  assert.doesNotMatch(young.reason.message, /its token has expired/);
 });

@@ -20,11 +20,17 @@ import {
 } from "../wire/index.ts";
 import { cancelError } from "./cancel-error.ts";
 import { isWithin, revisionOf } from "./event.ts";
+import { absenceMs, ProxyCheck } from "./proxy-check.ts";
 import { findRollback } from "./rollback.ts";
 import { WatchIds } from "./watch-ids.ts";
 import type { Watcher } from "./watcher.ts";
 
 type Stream = WireStream<WatchRequest, WatchResponse>;
+
+/** No stream of a client opens before this time, so that Go's proxy drops its dead watches. */
+interface Absence {
+  untilMs: number;
+}
 
 const backoff = { minMs: 40, maxMs: 2000 };
 /**
@@ -49,17 +55,22 @@ export class WatchStream {
   /** Set once the server has refused this stream's token. Resolves with an error if there is no other. */
   #login: Promise<CallError | undefined> | undefined;
   #cancelProgress: Cancel | undefined;
+  readonly #absence: Absence;
+  #proxyCheck: ProxyCheck | undefined;
+  /** True once a create request was dropped. All later ones would wait for its answer. */
+  #isBlocked = false;
 
-  constructor(wire: Wire, first: Watcher, handOver: (watcher: Watcher) => void) {
+  constructor(wire: Wire, first: Watcher, handOver: (watcher: Watcher) => void, absence: Absence) {
+    this.#absence = absence;
     this.#wire = wire;
     this.#handOver = handOver;
     this.#ended = abortScope(wire.host, [wire.closed]);
     this.#watchers.add(first);
   }
 
-  /** False after the last watcher has left, and when the token has expired. */
+  /** False after the last watcher has left, and when the stream can create no more watches. */
   get acceptsWatchers(): boolean {
-    return this.#watchers.size > 0 && this.#login === undefined;
+    return this.#watchers.size > 0 && this.#login === undefined && !this.#isBlocked;
   }
 
   /** True if the watch is open at a member that is not known to be down. */
@@ -94,6 +105,9 @@ export class WatchStream {
     const { host } = this.#wire;
     const { signal } = this.#ended;
     for (let failures = 0; !signal.aborted; failures++) {
+      const waitMs = this.#absence.untilMs - host.nowMs();
+      if (waitMs > 0) await sleep(host, waitMs, signal);
+      if (signal.aborted) break;
       try {
         for await (const response of this.#open()) {
           if (response.created) await this.#created(response);
@@ -116,11 +130,31 @@ export class WatchStream {
     for (const watcher of this.#watchers) this.#ids.add(watcher);
     this.#sendCreates();
     this.#scheduleProgress();
+    this.#isBlocked = false;
+    this.#proxyCheck = this.#checkProxy(stream);
     return stream;
+  }
+
+  #checkProxy(stream: Stream): ProxyCheck {
+    return new ProxyCheck({
+      wire: this.#wire,
+      ids: this.#ids,
+      key: () => (stream.isHealthy ? this.#watchers.values().next().value?.request.key : undefined),
+      onTokenLost: () => {
+        this.#absence.untilMs = this.#wire.host.nowMs() + absenceMs;
+        stream.cancel();
+      },
+      onCreateDropped: (error) => {
+        this.#isBlocked = true;
+        const waiting = [...this.#watchers].filter((watcher) => !this.#ids.isCreated(watcher));
+        this.#fail(waiting, error);
+      },
+    });
   }
 
   #close(): void {
     this.#cancelProgress?.();
+    this.#proxyCheck?.stop();
     this.#stream?.cancel();
     this.#stream = undefined;
     const { created } = this.#ids;
@@ -161,6 +195,7 @@ export class WatchStream {
 
   async #created(response: WatchResponse): Promise<void> {
     const watcher = this.#ids.answered(response);
+    this.#proxyCheck?.answered();
     this.#sendCreates();
     if (response.canceled) return watcher && this.#canceled(watcher, response);
     this.#wire.tokenAccepted();

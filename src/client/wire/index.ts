@@ -23,3 +23,4 @@ export { type Cancel, type ClientHost, type Connection, type Host, unref } from 
 export { methods, type UnaryMethod } from "./methods.ts";
 export type { Reader, WireStream } from "./stream.ts";
 export type { ConnectionState, EndpointStatus } from "./subchannel.ts";
+export { isSimpleToken } from "./token-check.ts";

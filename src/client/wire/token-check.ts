@@ -25,6 +25,8 @@ function indexOf(token = ""): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
+export const isSimpleToken = (token: string | undefined): boolean => indexOf(token) !== undefined;
+
 export class TokenCheck {
   readonly #deps: TokenCheckDeps;
   #cancel: Cancel | undefined;

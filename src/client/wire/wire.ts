@@ -128,6 +128,11 @@ export class Wire implements AsyncDisposable {
     return this.#balancer.isUntrusted ? this.#balancer.lastError : undefined;
   }
 
+  /** The token that calls carry. Undefined until the first login. Empty where none is needed. */
+  get token(): string | undefined {
+    return this.#deps.credentials.token;
+  }
+
   /** Aborts when the wire is closed. */
   get closed(): AbortSignal {
     return this.#closed.signal;
