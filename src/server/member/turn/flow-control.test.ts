@@ -193,7 +193,7 @@ test("a leader's own decision fails at once when it is lost, and goes to no othe
 });
 
 // In etcd, a leader that has stalled passes such a write on when it wakes up.
-test("a write whose client still waits goes to the next leader, also after a long election", () => {
+test("a forwarded write whose client still waits goes to the next leader, also after a long election", () => {
   const { server, clock, receive, commit, forwarded, answers, settle } = follower();
   server.loop.propose("put", put(), settle);
   clock.advance(2500);

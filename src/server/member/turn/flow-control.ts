@@ -10,7 +10,7 @@ import { turnBytesMax } from "./apply-thread.ts";
 import { HeldMessages, proposalDropped, type Stepped } from "./held-messages.ts";
 import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 import type { OpenProposals } from "./open-proposals.ts";
-import type { Proposal } from "./proposal.ts";
+import { lateWriteMs, type Proposal } from "./proposal.ts";
 import { firstWithin, ProposalQueue } from "./proposal-queue.ts";
 
 /** Committed entries that may be unapplied. etcd refuses proposals here (exceedsRequestLimit). */
@@ -27,6 +27,8 @@ export interface FlowControlDeps extends Pick<RaftLoopDeps, "raft" | "clock" | "
   readonly applyGap: () => number;
   /** Returns the term of the last applied entry. */
   readonly appliedTerm: () => number;
+  /** Whether a leadership transfer may be what has dropped a proposal. */
+  readonly wasTransferred: () => boolean;
 }
 
 /** A message of proposals that went to the leader. It is done when its last caller is answered. */
@@ -46,6 +48,8 @@ export class FlowControl {
   #hasOlderOwn = false;
   /** No own proposal that raft has taken, and that is still unapplied, has an earlier term. */
   #oldestTerm = Infinity;
+  /** The last term in which this member proposed as the leader. */
+  #ledTerm = 0;
 
   constructor(deps: FlowControlDeps) {
     this.#deps = deps;
@@ -100,13 +104,18 @@ export class FlowControl {
 
   /** Queues the proposals again that an earlier leader has dropped. `#propose` drops those whose clients have left. */
   #recoverLost(appliedTerm: number): void {
+    const { open, clock, wasTransferred } = this.#deps;
+    // A deposed leader may have been cut off with its client, who has written elsewhere since. etcd drops
+    // such a write too. A forwarded one survives there if the leader had only stalled.
+    const oldestMs = wasTransferred() ? -Infinity : clock.nowMs() - lateWriteMs;
     const again: Proposal[] = [];
     this.#oldestTerm = Infinity;
-    for (const proposal of this.#deps.open.inRaft()) {
-      const { term, isRepeatable, bytes } = proposal;
+    for (const proposal of open.inRaft()) {
+      const { term, isRepeatable, bytes, sinceMs } = proposal;
+      const isLate = term === this.#ledTerm && sinceMs < oldestMs;
       if (term >= appliedTerm) this.#oldestTerm = Math.min(this.#oldestTerm, term);
       // Raft empties a change of the configuration that it refuses.
-      else if (!isRepeatable || bytes === 0) {
+      else if (!isRepeatable || bytes === 0 || isLate) {
         proposal.finish(errors.timeoutDueToLeaderFail());
       } else {
         proposal.waitAgain();
@@ -189,6 +198,7 @@ export class FlowControl {
     const { raft } = this.#deps;
     const { term } = raft;
     this.#oldestTerm = Math.min(this.#oldestTerm, term);
+    if (raft.lead === raft.id) this.#ledTerm = term;
     const entries = proposals.map((proposal) => proposal.enterRaft(term));
     const refusal = raft.proposeEntries(entries, term);
     if (refusal === undefined) return;

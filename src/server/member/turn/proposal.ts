@@ -29,7 +29,7 @@ export interface ProposalHost {
 }
 
 /** A client may have gone on at another member after this long, and its old write must not follow. */
-const lateWriteMs = 1000;
+export const lateWriteMs = 1000;
 
 export class Proposal {
   readonly kind: ProposalKind;

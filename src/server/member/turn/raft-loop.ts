@@ -91,6 +91,7 @@ export class RaftLoop {
       open: this.#open,
       applyGap: () => this.#committedIndex - this.#applied.index,
       appliedTerm: () => this.#applied.term,
+      wasTransferred: () => deps.clock.nowMs() - this.#transferMs < deps.settings.requestTimeoutMs,
     });
     this.serializableReads = new SerializableReads(this, deps);
     this.meters = new MemberMeters(deps.log, deps.settings.warningApplyMs);
