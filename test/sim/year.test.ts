@@ -12,6 +12,7 @@ import { etcdFamilies, MetricsRegistry, NetworkMeters } from "../../src/server/m
 import { RevisionTimes } from "../../src/server/revision-times/index.ts";
 import { spansMax } from "../../src/server/revision-times/timeline.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
+import { anchorsMax } from "../../src/server/revision-times/anchors.ts";
 import { ManualClock } from "../manual-clock.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
@@ -40,7 +41,7 @@ test("the times of revisions keep their size, with a write every minute", async 
     clock.advance(1000);
     await settled();
     assert.ok(times.timeline.spans.length <= spansMax);
-    assert.ok(disk.stat("/times")!.size <= 36 * spansMax);
+    assert.ok(disk.stat("/times")!.size <= 36 * (spansMax + anchorsMax));
   }
   assert.equal(times.timeline.lastRevision, hours * 60 + 1);
   await times.close();
