@@ -35,5 +35,6 @@ export { type NewMember, restoreCluster } from "./restore/restore.ts";
 export { readKeys, type StoredKey } from "./restore/read-keys.ts";
 export type { RestoreContext } from "./restore/rebuild.ts";
 export { findDamage, type Verified, verifyBackup } from "./restore/verify.ts";
-export { openStore, readPolicy, readRetention } from "./settings.ts";
+export { checkS3Keys } from "./s3-settings.ts";
+export { openStore, readEncryptionKeys, readPolicy, readRetention } from "./settings.ts";
 export { TransientError } from "./store/object-store.ts";

@@ -107,6 +107,11 @@ function tlsOf(
   };
 }
 
+/** Throws if the S3 keys that the flags or variables give, or their file, are invalid. */
+export function checkS3Keys(settings: Settings): void {
+  givenKeys(settings.text, awsEnvironment(settings));
+}
+
 function awsEnvironment(settings: Settings): AwsEnvironment {
   const { environment, host } = settings;
   const exists = (path: string): boolean => {

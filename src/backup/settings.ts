@@ -28,8 +28,7 @@ export interface BackupStore extends Disposable {
 export function openStore(settings: Settings, { inThread = false } = {}): BackupStore {
   const { text, prefix, host } = settings;
   const store = openObjectStore(settings);
-  const keyFile = text("encryption-key-file");
-  const keys = keyFile === "" ? [] : parseKeys(readLines(settings, keyFile), keyFile);
+  const keys = readEncryptionKeys(settings);
   const compression = text("compression").toLowerCase();
   if (!["brotli", "none"].includes(compression)) refuse(settings, "compression", "brotli or none");
   const compresses = compression !== "none";
@@ -44,6 +43,12 @@ export function openStore(settings: Settings, { inThread = false } = {}): Backup
     archive: new Archive(storeCalls(store.location, thread.call), options),
     [Symbol.dispose]: () => thread.close(),
   };
+}
+
+/** Throws if the key file is invalid. Without one there are no keys. */
+export function readEncryptionKeys(settings: Settings): Uint8Array[] {
+  const file = settings.text("encryption-key-file");
+  return file === "" ? [] : parseKeys(readLines(settings, file), file);
 }
 
 /** Opens the folder or the S3 bucket. Throws unless the flags name exactly one of them. */

@@ -198,7 +198,7 @@ export const losses: Readonly<Record<string, (site: Site) => Promise<void>>> = {
     for (const machine of [m2, m3]) await machine.paste("systemctl start etcd");
     site.copy(m2, workstation, "saved.ndjson");
     await site.admin(block("Members hold different data 2"));
-    await site.admin(`timeline=${timeline}\n${block("The cluster has lost data 1")}`);
+    await site.admin(block("The cluster has lost data 1", `timeline=${timeline}`));
   },
 
   "the loss of all disks": async (site) => {

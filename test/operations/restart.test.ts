@@ -141,6 +141,34 @@ test("settings from a file are seen, and so is a later mistake in that file", as
   await expectCheck([server], ["restart", "found"], /cannot use its --config-file: .*unmarshal/);
 });
 
+test("an emptied key or credentials file of the backup is found while the member still runs", async () => {
+  const contents = {
+    "encryption-key-file": "ab".repeat(32),
+    "s3-credentials-file": "[default]\naws_access_key_id=a\naws_secret_access_key=b\n",
+  };
+  const [closedPort] = await freePorts(1);
+  await using server = await ServerProcess.start({
+    kind: "quorate",
+    flags: [
+      `--quorate-backup-s3-endpoint=http://127.0.0.1:${closedPort}`,
+      "--quorate-backup-s3-bucket=etcd",
+      ...Object.entries(contents).map(
+        ([name, text]) => `--quorate-backup-${name}=${folder.write(name, text)}`,
+      ),
+    ],
+  });
+  for (const [name, text] of Object.entries(contents)) {
+    await expectCheck([server], ["restart", "ok"]);
+    folder.write(name, "");
+    await expectCheck(
+      [server],
+      ["restart", "found"],
+      new RegExp(`cannot use its --quorate-backup-${name}`),
+    );
+    folder.write(name, text);
+  }
+});
+
 test("a certificate of an unknown CA gets Go's text, and advice about the TLS flags", async () => {
   const [own, stranger] = [await issue("server"), await issue("stranger", {}, otherCa)];
   const flagsAt = (url: string): string[] => [

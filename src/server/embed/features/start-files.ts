@@ -2,6 +2,7 @@
 import { accessSync, constants, statSync } from "node:fs";
 import { errorText } from "../../../base/index.ts";
 import { redactValue } from "../../../io/host/index.ts";
+import { nodeHost } from "../../../io/host/node/index.ts";
 import {
   noTls,
   type PeerFailures,
@@ -94,7 +95,7 @@ const unreadable = (readers: readonly Reader[]): FileProblem[] =>
   });
 
 /** The limits file has a metric of its own. */
-async function otherReaders({ settings, rootPasswordFile }: Config): Promise<Reader[]> {
+async function otherReaders({ settings, rootPasswordFile, backup }: Config): Promise<Reader[]> {
   const opens = (flag: string, path = settings.get(flag) ?? ""): Reader[] =>
     path === "" ? [] : [[flag, () => accessSync(path, constants.R_OK)]];
   const tokenKeys = (settings.get("auth-token") ?? "").matchAll(/,(?:pub|priv)-key=([^,]+)/g);
@@ -105,8 +106,19 @@ async function otherReaders({ settings, rootPasswordFile }: Config): Promise<Rea
   return [
     ["quorate-root-password-file", () => readRootPassword(rootPasswordFile ?? "")],
     ["config-file", () => readConfig && configFrom(readConfig())],
-    ...opens("quorate-backup-encryption-key-file"),
+    ...(backup === undefined ? [] : await backupReaders(backup)),
     ...opens("quorate-backup-s3-endpoint-ca"),
     ...[...tokenKeys].flatMap(([, file]) => opens("auth-token", file)),
+  ];
+}
+
+/** The backup's code is loaded only if a flag enables it. */
+async function backupReaders(flags: NonNullable<Config["backup"]>): Promise<Reader[]> {
+  const { checkS3Keys, readEncryptionKeys } = await import("../../../backup/index.ts");
+  const text = (name: string): string => flags[name]!;
+  const settings = { text, prefix: "quorate-backup-", environment: process.env, host: nodeHost };
+  return [
+    ["quorate-backup-encryption-key-file", () => readEncryptionKeys(settings)],
+    ["quorate-backup-s3-credentials-file", () => checkS3Keys(settings)],
   ];
 }
