@@ -54,7 +54,8 @@ async function checkAccess(): Promise<void> {
   const login = `-d '{"name":"root","password":"'$(cat root.password)'"}'`;
   const request = `${login} https://${address}:2379/v3/auth/authenticate`;
   assert.match((await curl("json", request)).output, /"token"/);
-  assert.match((await curl("root", request)).output, /CommonName/);
+  // The refusal may come before the body. Over HTTP/2, curl 7.88 then reports the stream's reset instead (RFC 9113 §8.1).
+  assert.match((await curl("root", `--http1.1 ${request}`)).output, /CommonName/);
   // Python 3.13 verifies this strictly.
   await workstation.paste("openssl verify -x509_strict -CAfile ca.crt m1.crt app.crt json.crt");
 }

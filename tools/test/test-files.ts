@@ -98,8 +98,11 @@ export const basicStages = (
   }));
 
 /** A file has one core, on which more threads and collections only cost Go's programs time. */
-export const e2eStage = (file: string): Stage =>
-  withEnvironment(testStage(file), { ...offline, GOMAXPROCS: "1", GOGC: "400" });
+export const e2eStage = (file: string): Stage => ({
+  ...withEnvironment(testStage(file), { ...offline, GOMAXPROCS: "1", GOGC: "400" }),
+  // One cluster goes through all losses in turn, and waits for real alerts.
+  ...(file.startsWith("test/drills/") && { minutesMax: 45 }),
+});
 
 /** The test runs on this Node. The programs that it starts from bin/ are the built ones, on `version`. */
 export const onNode = (version: string, file: string): Stage => ({
