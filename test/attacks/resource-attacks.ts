@@ -5,6 +5,7 @@ import { frameType, setting } from "../../src/io/http2/frame.ts";
 import { frame, uint32 } from "../../src/io/http2/http2.fixture.ts";
 import { envelope, RawClient, requestTo } from "../integration/http2/raw-client.ts";
 import type { Arena, Attack } from "./attacked-member.ts";
+import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { scaled } from "../scale.ts";
 
@@ -157,6 +158,10 @@ async function unfinished(port: number, connections: number, streamsEach: number
     }
   }
   const said = await largePut(port);
+  await untilTrue("stopped uploads are reset", async () => {
+    const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+    return /^quorate_request_memory_resets_total [1-9]/m.test(metrics);
+  });
   for (const session of sessions) session.destroy();
   return said;
 }

@@ -70,6 +70,18 @@ test("the longest wait overdraws, one at a time, and the shortest is resumed fir
   assert.ok(waiters[1]!.isResumed, "it overdraws next");
 });
 
+test("a shorter message in the middle of a crowd of stopped uploads overdraws within three turns", () => {
+  const { clock, holding } = setUp();
+  holding(60 * MiB);
+  const lengths = Array.from({ length: 101 }, (_, at) => (at === 50 ? MiB : 2 * MiB));
+  const waiters = lengths.map((bytes) => holding(1).wait(bytes));
+  for (let turn = 0; turn < 3; turn++) {
+    clock.settle();
+    for (const { isResumed, holder } of waiters) if (isResumed) holder.close();
+  }
+  assert.ok(waiters[50]!.isResumed);
+});
+
 test("a call keeps the overdraft for its answer, though it holds nothing for a moment", () => {
   const { clock, holding } = setUp();
   holding(64 * MiB);

@@ -237,8 +237,9 @@ export class ByteAccount {
       this.#waiters.delete(waiter);
       waiter.resume();
     }
-    if (this.#waiters.size === 0) return;
-    const waiter = this.#overdrafts.grant(this.#waiters, this);
+    const shortest = this.#shortestWaiter();
+    if (shortest === undefined) return;
+    const waiter = this.#overdrafts.grant(this.#waiters, { isFull: this.isFull, shortest });
     if (waiter === undefined) return;
     this.#waiters.delete(waiter);
     waiter.resume();

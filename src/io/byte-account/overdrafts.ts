@@ -1,7 +1,7 @@
 // Lets waiting calls go on although their messages do not fit. Otherwise half-sent uploads could block each
 // other for ever, and a message that is too long would never pass. The rules:
 //
-// 1. One call overdraws at a time. The longest wait and the newest call take turns.
+// 1. One call overdraws at a time. The longest wait, the newest call and the shortest message take turns.
 // 2. A call whose client is slow does not count as that one. Once the budget is used up, only one whose
 //    client has stopped does not.
 // 3. Beside 16 slow ones, only a call that is newer than all of them overdraws. Beside 32, none does.
@@ -21,7 +21,7 @@ interface Overdraft {
 
 export class Overdrafts {
   readonly #open = new Map<Holder, Overdraft>();
-  #isTurnOfNewest = false;
+  #grants = 0;
 
   /** Whether any message fits for this holder. */
   covers(holder: Holder): boolean {
@@ -37,7 +37,7 @@ export class Overdrafts {
   /** Gives an overdraft to one of the waiters, which come oldest first, if the rules allow it. */
   grant<Waiter extends { readonly holder: Holder }>(
     waiters: ReadonlySet<Waiter>,
-    { isFull }: { readonly isFull: boolean },
+    { isFull, shortest }: { readonly isFull: boolean; readonly shortest: Waiter },
   ): Waiter | undefined {
     const open = this.#open;
     for (const [holder, { isSpent, isSlow }] of open) {
@@ -47,10 +47,11 @@ export class Overdrafts {
     if (open.size >= 2 * slowCallsMax) return undefined;
     const isCrowded = open.size >= slowCallsMax;
     const [oldest] = waiters;
-    const next = isCrowded || this.#isTurnOfNewest ? newestOf(waiters) : oldest!;
+    const turn = this.#grants % 3;
+    const next = isCrowded || turn === 1 ? newestOf(waiters) : turn === 0 ? oldest! : shortest;
     if (isCrowded && [...open.keys()].some(({ serial }) => serial >= next.holder.serial))
       return undefined;
-    this.#isTurnOfNewest = !this.#isTurnOfNewest;
+    this.#grants++;
     open.set(next.holder, { isSpent: false, isSlow: false });
     return next;
   }

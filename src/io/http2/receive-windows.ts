@@ -111,7 +111,8 @@ export class ReceiveWindows {
     this.#adjust();
     if (bytes === 0 && this.#passedShort.delete(stream)) this.#passShort();
     if (stream.needs === 0 || change < 0) return;
-    this.uploadedBytes += change;
+    // The one byte that `tick` lets a waiting stream send must not vouch for the connection's stalled ones.
+    if (change > 1 || !this.#waiting.has(stream)) this.uploadedBytes += change;
     this.onUpload(bytes, bytes + stream.needs);
   }
 
