@@ -1,5 +1,6 @@
 // Reads the files of a start again, so that a mistake in one shows before the next start fails.
 import { accessSync, constants, statSync } from "node:fs";
+import { memberFlagPrefix } from "../../../backup/flags/index.ts";
 import { errorText } from "../../../base/index.ts";
 import { redactValue } from "../../../io/host/index.ts";
 import { nodeHost } from "../../../io/host/node/index.ts";
@@ -116,7 +117,7 @@ async function otherReaders({ settings, rootPasswordFile, backup }: Config): Pro
 async function backupReaders(flags: NonNullable<Config["backup"]>): Promise<Reader[]> {
   const { checkS3Keys, readEncryptionKeys } = await import("../../../backup/index.ts");
   const text = (name: string): string => flags[name]!;
-  const settings = { text, prefix: "quorate-backup-", environment: process.env, host: nodeHost };
+  const settings = { text, prefix: memberFlagPrefix, environment: process.env, host: nodeHost };
   return [
     ["quorate-backup-encryption-key-file", () => readEncryptionKeys(settings)],
     ["quorate-backup-s3-credentials-file", () => checkS3Keys(settings)],
