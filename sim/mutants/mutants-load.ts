@@ -27,7 +27,7 @@ export const loadMutants: readonly Mutant[] = mutantsOf("neighbours", [
     "lists-are-held",
     "the unsent rest of a list is never dropped",
     "server/rpc/large-answer.ts",
-    "this.#holder?.setMade(this.#extraBytes + this.body.heldBytes);",
-    "this.#holder?.setMade(this.#extraBytes + this.body.length);",
+    "this.#holder?.setHandlerBytes(this.#extraBytes + this.body.heldBytes);",
+    "this.#holder?.setHandlerBytes(this.#extraBytes + this.body.length);",
   ],
 ]);

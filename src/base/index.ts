@@ -44,10 +44,10 @@ export { joinHostPort, peerUrls, printedUrl, splitHostPort, urlProblem } from ".
 export {
   encodeVarint,
   readCount,
-  readEnd,
   readId,
   sizeCount,
   sizeId,
+  varintEnd,
   writeCount,
   writeId,
   writeUint32,

@@ -59,24 +59,24 @@ export function encodeVarint(value: number | bigint): Uint8Array {
   return bytes;
 }
 
-/** The position after the last varint that was read. The next read overwrites it. */
-export let readEnd = 0;
+/** Returns the position after the varint that begins at `start`. */
+export function varintEnd(bytes: Uint8Array, start: number): number {
+  let at = start;
+  while (bytes[at]! >= 128) at++;
+  return at + 1;
+}
 
 /** Reads a varint that is below 2^53. */
 export function readCount(bytes: Uint8Array, start: number): number {
   let at = start;
   let byte = bytes[at++]!;
-  if (byte < 128) {
-    readEnd = at;
-    return byte;
-  }
+  if (byte < 128) return byte;
   let value = byte & 127;
   // A read past the end gives undefined, which ends the loop.
   for (let scale = 128; byte >= 128; scale *= 128) {
     byte = bytes[at++]!;
     value += (byte & 127) * scale;
   }
-  readEnd = at;
   return value;
 }
 
@@ -89,6 +89,5 @@ export function readId(bytes: Uint8Array, start: number): bigint {
     byte = bytes[at++]!;
     value |= BigInt(byte & 127) << shift;
   }
-  readEnd = at;
   return BigInt.asUintN(64, value);
 }

@@ -169,6 +169,43 @@ test("previous values of puts, deletions and watch events count as ranges, as in
   assert.deepEqual([await counted("quorate"), await counted("etcd")], [7, 7]);
 });
 
+test("a read that starts over in steps, or fails, counts as many ranges as in etcd", async () => {
+  const base64 = (text: string): string => Buffer.from(text).toString("base64");
+  const all = { key: base64("long/"), range_end: base64("long0") };
+  const exists = { ...all, target: "VERSION", result: "GREATER", version: 0 };
+  const absent = { key: base64("long/0"), target: "VERSION", version: 0 };
+  const future = { key: base64("long/0"), revision: 1e9 };
+  const twice = [{ request_range: all }, { request_range: all }];
+  const put = { request_put: { key: base64("beside") } };
+  const requests: Record<string, [path: string, body: object]> = {
+    "long range": ["range", all],
+    "future range": ["range", future],
+    "short txn": ["txn", { compare: [exists, absent, exists], success: twice }],
+    "long txn": ["txn", { compare: [exists], success: twice }],
+    "future txn": ["txn", { compare: [exists], success: [{ request_range: future }] }],
+    "writing txn": ["txn", { compare: [exists], success: [put] }],
+    "long writing txn": ["txn", { compare: [exists], success: [put, ...twice] }],
+  };
+  const counted = async (kind: Kind): Promise<Record<string, number>> => {
+    const post = (path: string, body: object): Promise<string> =>
+      get(kind, `/v3/kv/${path}`, { method: "POST", body: JSON.stringify(body) });
+    const ranges = async (): Promise<number> =>
+      read(await get(kind, "/metrics")).samples.get("etcd_mvcc_range_total")!;
+    const value = base64("v".repeat(600_000));
+    for (let at = 0; at < 4; at++) await post("put", { key: base64(`long/${at}`), value });
+    const counts: Record<string, number> = {};
+    for (const [name, request] of Object.entries(requests)) {
+      const before = await ranges();
+      await post(...request);
+      counts[name] = (await ranges()) - before;
+    }
+    return counts;
+  };
+  const theirs = await counted("etcd");
+  assert.equal(theirs["long txn"], 3);
+  assert.deepEqual(await counted("quorate"), theirs);
+});
+
 /**
  * The metrics in etcd's alerts and Grafana dashboards (contrib/mixin, and grafana.json in its
  * documentation).

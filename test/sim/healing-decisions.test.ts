@@ -180,7 +180,7 @@ test("a process ends at the sixth damage within an hour", async () => {
   const deps = { config, log: silentLog, host: optionsOf(), fail: assert.ifError };
   const supervisor = new Supervisor(deps, (run) => {
     starts++;
-    run.own(() => closed++);
+    run.onAbort(() => closed++);
     return Promise.reject(damage);
   });
   await assert.rejects(supervisor.start(), damage);

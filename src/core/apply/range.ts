@@ -29,7 +29,7 @@ export function readShortRange(
   if (SlicedRange.isNeeded(store, request)) return undefined;
   const body = new ByteWriter(request.countOnly ? 16 : bytesExpected);
   const { isCut } = store.ranges.write(request, body, false, undefined, lengthMax);
-  if (!isCut) return { revision: store.readRevision, body };
+  if (!isCut && body.length <= lengthMax) return { revision: store.readRevision, body };
   body.release();
   return undefined;
 }

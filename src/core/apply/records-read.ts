@@ -57,13 +57,7 @@ class RecordsRead {
     const txn = operation.value;
     // Comparing a range may be slow, so visit both branches instead of evaluating it an extra time.
     if (this.#compares(txn)) return this.#branch(txn, undefined);
-    const { counts } = this.#store;
-    const { ranges } = counts;
-    try {
-      this.#branch(txn, new PathReader(choosePath(this.#store, txn)));
-    } finally {
-      counts.ranges = ranges;
-    }
+    this.#branch(txn, new PathReader(choosePath(this.#store, txn).branches));
   }
 
   /** Visits the records of the comparisons. Returns true if any comparison covers a range. */

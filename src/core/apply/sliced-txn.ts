@@ -6,6 +6,7 @@ import {
   SlicedRange,
   type SlicedSort,
   type Store,
+  type TxnPath,
 } from "../mvcc/index.ts";
 import type { TxnRequest } from "../proto/index.ts";
 import { txnRanges } from "./txn-range.ts";
@@ -17,19 +18,13 @@ const stepRangesMax = 256;
 
 type Plans = readonly (() => SlicedRange | SlicedSort)[];
 
-const plansOf = (store: Store, request: TxnRequest, succeeded: boolean): Plans =>
-  rangesOf(store, request, succeeded).map((range) => SlicedRange.plan(store, range));
-
-/** Plans a branch that may not be chosen, so it neither counts nor fails yet. */
+/** Plans a branch. Its error is returned, because the branch may not be chosen. */
 function plansOrError(store: Store, request: TxnRequest, succeeded: boolean): Plans | EtcdError {
-  const { ranges } = store.counts;
   try {
-    return plansOf(store, request, succeeded);
+    return rangesOf(store, request, succeeded).map((range) => SlicedRange.plan(store, range));
   } catch (error) {
     if (error instanceof EtcdError) return error;
     throw error;
-  } finally {
-    store.counts.ranges = ranges;
   }
 }
 
@@ -58,30 +53,30 @@ export class SlicedTxn {
     this.#store = store;
     this.headerRevision = store.readRevision;
     const choosing = choosePathInSteps(store, request);
-    const succeeded = choosing.next().value?.[0];
-    if (succeeded === undefined) {
+    const { value: path } = choosing.next();
+    if (path === undefined) {
       const success = plansOrError(store, request, true);
       this.#comparing = this.#compare(choosing, success, plansOrError(store, request, false));
-    } else this.#choose(succeeded, plansOf(store, request, succeeded));
+    } else this.#choose(path, plansOrError(store, request, path.branches[0]!));
     this.ranges = [...txnRanges(request, this.headerRevision)];
     this.#release = store.pin(this.ranges);
   }
 
   *#compare(
-    choosing: Generator<void, boolean[]>,
+    choosing: Generator<void, TxnPath>,
     success: Plans | EtcdError,
     failure: Plans | EtcdError,
   ): Generator<void, void> {
-    const succeeded = (yield* choosing)[0]!;
-    const plans = succeeded ? success : failure;
-    if (plans instanceof EtcdError) throw plans;
-    this.#store.counts.ranges += plans.length;
-    this.#choose(succeeded, plans);
+    const path = yield* choosing;
+    this.#choose(path, path.branches[0]! ? success : failure);
   }
 
-  #choose(succeeded: boolean, plans: Plans): void {
+  #choose({ branches, comparisons }: TxnPath, plans: Plans | EtcdError): void {
+    this.#store.counts.ranges += comparisons;
+    if (plans instanceof EtcdError) throw plans;
+    this.#store.counts.ranges += plans.length;
     this.#plans = plans;
-    writeSucceeded(this.body.writerFor(rangeHeadBytes), succeeded);
+    writeSucceeded(this.body.writerFor(rangeHeadBytes), branches[0]!);
   }
 
   /** Keys written, range by range. */

@@ -56,8 +56,9 @@ export function applyTxn(
   leases: LeaseLookup,
   answered = true,
 ): KvOutcome {
-  const path = choosePath(store, request);
-  const steps = new PathReader(path);
+  const { branches, comparisons } = choosePath(store, request);
+  store.counts.ranges += comparisons;
+  const steps = new PathReader(branches);
   checkTxn(store, request, leases, steps);
   steps.rewind();
   const body = answered ? new ByteWriter(256) : undefined;
@@ -83,16 +84,11 @@ export function largeTxn(
   const { store, stepKeys = stepKeysDefault } = machine;
   if (isReadOnlyTxn(request)) return undefined;
   if (!mayBeLarge(request, stepKeys) && !comparesRange(request)) return undefined;
-  const { ranges } = store.counts;
   const choosing = choosePathInSteps(store, request, stepKeys * readsPerChange);
-  const { value: chosen } = choosing.next();
+  let { value: chosen } = choosing.next();
   if (chosen !== undefined) {
-    const { keys, bytes } = weightOf(store, request, new PathReader(chosen));
-    if (keys <= stepKeys && bytes <= stepBytes) {
-      // The caller will evaluate the comparisons again.
-      store.counts.ranges = ranges;
-      return undefined;
-    }
+    const { keys, bytes } = weightOf(store, request, new PathReader(chosen.branches));
+    if (keys <= stepKeys && bytes <= stepBytes) return undefined;
   }
   const bytes = putBytes(request);
   let failure = bytes > 0 && machine.isOverQuota(bytes) ? errors.noSpace() : undefined;
@@ -100,7 +96,8 @@ export function largeTxn(
   body.cache.bytesMax = machine.cachedBytesMax ?? body.cache.bytesMax;
   const answer = new TxnAnswer(body);
   function* run(tx: WriteTx): Generator<void, void> {
-    const path = new PathReader(chosen ?? (yield* choosing));
+    chosen ??= yield* choosing;
+    const path = new PathReader(chosen.branches);
     try {
       checkTxn(store, request, leases, path);
     } catch (error) {
@@ -114,8 +111,11 @@ export function largeTxn(
   return {
     range: writtenRange(request),
     run,
-    finish: (revision) =>
-      failure ?? { revision, body, rest: answer.rest(), ranges: [...txnRanges(request, revision)] },
+    finish: (revision) => {
+      store.counts.ranges += chosen!.comparisons;
+      if (failure !== undefined) return failure;
+      return { revision, body, rest: answer.rest(), ranges: [...txnRanges(request, revision)] };
+    },
   };
 }
 
@@ -156,6 +156,7 @@ function* runOperationInSteps(
   const body = whole.end;
   const inner = operation.request;
   if (inner?.case === "requestRange") {
+    store.counts.ranges++;
     const [begin, revision] = [SlicedRange.plan(store, inner.value), store.readRevision];
     const isPast = inner.value.revision > 0;
     return whole.defer(function* (target) {
@@ -256,21 +257,31 @@ export function readShortTxn(
   request: TxnRequest,
   lengthMax: number,
 ): KvResponse | undefined {
-  const succeeded = choosePathInSteps(store, request).next().value?.[0];
-  if (succeeded === undefined) return undefined;
-  const ranges = rangesOf(store, request, succeeded);
+  const { value: path } = choosePathInSteps(store, request).next();
+  if (path === undefined) return undefined;
+  const succeeded = path.branches[0]!;
+  let ranges: RangeRequest[];
+  try {
+    ranges = rangesOf(store, request, succeeded);
+  } catch (error) {
+    // The error is the answer, and the comparisons were made.
+    store.counts.ranges += path.comparisons;
+    throw error;
+  }
   if (ranges.length > scansMax && ranges.filter(isScan).length > scansMax) return undefined;
   if (ranges.some((range) => SlicedRange.isNeeded(store, range))) return undefined;
   const body = new ByteWriter(256);
   writeSucceeded(body, succeeded);
   for (const range of ranges) {
     const start = body.beginMessage(responsesTag);
-    if (!runRange(store, range, body, lengthMax)) {
+    const isWhole = runRange(store, range, body, lengthMax);
+    body.endMessage(start);
+    if (!isWhole || body.length > lengthMax) {
       body.release();
       return undefined;
     }
-    body.endMessage(start);
   }
+  store.counts.ranges += path.comparisons + ranges.length;
   return { revision: store.readRevision, body };
 }
 
@@ -308,7 +319,9 @@ function runOperation(
   if (operation === undefined) return;
   switch (operation.case) {
     case "requestRange":
-      if (body !== undefined) runRange(store, operation.value, body);
+      if (body === undefined) return;
+      store.counts.ranges++;
+      runRange(store, operation.value, body);
       return;
     case "requestPut":
       return runPutOperation(store, tx!, operation.value, body);
@@ -387,5 +400,5 @@ function runRange(
   writeInnerHeader(body, store.readRevision);
   const { isCut } = store.ranges.write(request, body, false, undefined, lengthMax);
   body.endMessage(start);
-  return !isCut && body.length <= lengthMax;
+  return !isCut;
 }

@@ -47,6 +47,12 @@ export {
 export { Store } from "./store.ts";
 export type { Changes, StoreEvent } from "./store-event.ts";
 export { imageBlockBytes, KeyState, TreeIndex } from "./tree/index.ts";
-export { choosePath, choosePathInSteps, comparesRange, comparisonSteps } from "./txn-compare.ts";
+export {
+  choosePath,
+  choosePathInSteps,
+  comparesRange,
+  comparisonSteps,
+  type TxnPath,
+} from "./txn-compare.ts";
 export type { WriteTx } from "./write-tx.ts";
 export { type BucketName, bucketNames } from "./buckets.ts";

@@ -21,18 +21,30 @@ const bytesPerKey = 64;
 const state = new KeyState();
 const view = new KeyValueView();
 
-/**
- * Returns the branches that a transaction and its nested ones take, depth first. All comparisons see the
- * state before the transaction.
- */
-export function choosePath(store: Store, request: TxnRequest, path: boolean[] = []): boolean[] {
-  const succeeded = request.compare.every((compare) => holds(store, compare));
-  path.push(succeeded);
+/** The outcome of a transaction's comparisons. */
+export interface TxnPath {
+  /** Whether the transaction and each nested one succeeded, depth first. */
+  readonly branches: boolean[];
+  /** The comparisons that were evaluated. etcd's metrics count each as a range. */
+  comparisons: number;
+}
+
+/** Chooses the branches of a transaction and its nested ones. All see the state before the transaction. */
+export function choosePath(store: Store, request: TxnRequest, path = emptyPath()): TxnPath {
+  let succeeded = true;
+  for (const compare of request.compare) {
+    path.comparisons++;
+    succeeded = holds(store, compare);
+    if (!succeeded) break;
+  }
+  path.branches.push(succeeded);
   for (const { request: inner } of succeeded ? request.success : request.failure) {
     if (inner?.case === "requestTxn") choosePath(store, inner.value, path);
   }
   return path;
 }
+
+const emptyPath = (): TxnPath => ({ branches: [], comparisons: 0 });
 
 /** Whether the transaction, or one nested in it, compares a range of keys. */
 export const comparesRange = ({ compare, success, failure }: TxnRequest): boolean =>
@@ -50,8 +62,12 @@ export const choosePathInSteps = (
   store: Store,
   request: TxnRequest,
   stepKeys = comparedKeysPerStep,
-): Generator<void, boolean[]> =>
-  chooseInSteps({ store, revision: store.readRevision, stepKeys, left: stepKeys }, request, []);
+): Generator<void, TxnPath> =>
+  chooseInSteps(
+    { store, revision: store.readRevision, stepKeys, left: stepKeys },
+    request,
+    emptyPath(),
+  );
 
 interface Steps {
   readonly store: Store;
@@ -64,11 +80,11 @@ interface Steps {
 function* chooseInSteps(
   steps: Steps,
   request: TxnRequest,
-  path: boolean[],
-): Generator<void, boolean[]> {
+  path: TxnPath,
+): Generator<void, TxnPath> {
   let succeeded = true;
   for (const compare of request.compare) {
-    steps.store.counts.ranges++;
+    path.comparisons++;
     const scan = { compare, from: compare.key, found: false };
     let outcome: boolean | undefined;
     while ((outcome = continueScan(steps, scan)) === undefined) {
@@ -78,7 +94,7 @@ function* chooseInSteps(
     succeeded = outcome;
     if (!succeeded) break;
   }
-  path.push(succeeded);
+  path.branches.push(succeeded);
   for (const { request: inner } of succeeded ? request.success : request.failure) {
     if (inner?.case === "requestTxn") yield* chooseInSteps(steps, inner.value, path);
   }
@@ -87,7 +103,6 @@ function* chooseInSteps(
 
 /** Whether the comparison holds for every key of its range. An empty range compares as a missing key. */
 function holds(store: Store, compare: Compare): boolean {
-  store.counts.ranges++;
   const revision = store.readRevision;
   if (!hasRange(compare)) return holdsForOne(store, compare, revision);
   const steps = { store, revision, stepKeys: Infinity, left: Infinity };

@@ -21,5 +21,5 @@ export {
 export * from "./descriptors.ts";
 export { MalformedError, TooDeepError } from "./malformed.ts";
 export * from "./messages.ts";
-export { exactWatchId, rawFields } from "./raw-fields.ts";
+export { exactWatchId, rawFields, watchIdField } from "./raw-fields.ts";
 export * as wire from "./wire-read.ts";

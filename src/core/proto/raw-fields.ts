@@ -1,5 +1,5 @@
-// Reads the fields of a message that has no generated decoder.
-import { id64Signed } from "../../base/index.ts";
+// Reads and writes fields without a generated codec.
+import { concatBytes, emptyBytes, encodeVarint, id64Signed } from "../../base/index.ts";
 import { cursor, longTag, readBytes, readId64, skipField } from "./wire-read.ts";
 
 /** The values of each field number: a varint as a signed number, anything else as a view of its bytes. */
@@ -25,3 +25,12 @@ export function exactWatchId(request: Uint8Array): bigint {
   const id = message instanceof Uint8Array ? rawFields(message).get(idField)?.at(-1) : 0n;
   return typeof id === "bigint" ? id : 0n;
 }
+
+const watchIdTag = Uint8Array.of(0x10);
+
+/**
+ * Encodes all 64 bits of a WatchResponse's watch_id; the generated codec would lose ids beyond 2^53. Id 0
+ * has no bytes, as proto3 has it.
+ */
+export const watchIdField = (id: number | bigint): Uint8Array =>
+  id === 0 || id === 0n ? emptyBytes : concatBytes([watchIdTag, encodeVarint(id)]);

@@ -35,7 +35,7 @@ export class Defragmentation {
   readonly #done: Defragmented;
   readonly #wake: (() => void) | undefined;
   readonly #work: Work = { left: 0 };
-  #phase: "moving" | "settling" | "cutting" | "erasing" | "over" = "moving";
+  #phase: "moving" | "settling" | "truncating" | "erasing" | "over" = "moving";
   #planning: Generator<void, MovePlan> | undefined;
   #plan: MovePlan | undefined;
   #position: MovePosition | undefined;
@@ -106,10 +106,10 @@ export class Defragmentation {
         return this.#move(pages);
       case "settling":
         if (this.#settled < settlingCommits) return "commit";
-        this.#phase = "cutting";
+        this.#phase = "truncating";
         return "again";
-      case "cutting":
-        return this.#cut();
+      case "truncating":
+        return this.#truncate();
       case "erasing":
         return this.#erase(pages);
       case "over":
@@ -119,16 +119,16 @@ export class Defragmentation {
     }
   }
 
-  #cut(): Step {
+  #truncate(): Step {
     const wake = this.#wake;
     if (wake === undefined) {
       return this.#database.truncateUnused(truncatedBytesMax) ? "again" : this.#endPass();
     }
-    const isCutting = this.#database.cutUnused(truncatedBytesMax, (error) => {
+    const isTruncating = this.#database.truncateUnusedInBackground(truncatedBytesMax, (error) => {
       if (error !== undefined) this.fail(error);
       wake();
     });
-    return isCutting ? "wait" : this.#endPass();
+    return isTruncating ? "wait" : this.#endPass();
   }
 
   #move(pages: number): "commit" | "again" {

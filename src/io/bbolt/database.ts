@@ -26,7 +26,7 @@ export type CommitStage =
   | "building"
   | "syncing pages"
   | "syncing meta"
-  | "cutting"
+  | "truncating"
   | "broken";
 
 export type Committed = (error: Error | undefined) => void;
@@ -40,7 +40,7 @@ interface Running {
 
 /** One open file: one writer, any number of readers, all on one thread. */
 export class Database {
-  readonly #disk: DiskFile;
+  readonly #file: DiskFile;
   readonly #lock: DiskLock | undefined;
   readonly #pager: Pager;
   readonly #loader: PageLoader;
@@ -71,7 +71,7 @@ export class Database {
   #previousHighWater: number;
 
   private constructor(file: DiskFile, lock: DiskLock | undefined, options: DatabaseOptions) {
-    this.#disk = file;
+    this.#file = file;
     this.#lock = lock;
     this.#options = options;
     const meta = readMeta(file);
@@ -173,7 +173,7 @@ export class Database {
   }
   /** Reads the `checkpointSum` of the last commit. Another program's commit has none. */
   readCheckpointSum(): number | undefined {
-    return readStamp(this.#disk, "checkpoint", this.meta);
+    return readStamp(this.#file, "checkpoint", this.meta);
   }
   get openReaders(): number {
     let count = 0;
@@ -196,7 +196,7 @@ export class Database {
   /** See `Pager.withoutWaiting`. Returns a function that loads the missing bytes, if any are missing. */
   withoutWaiting(read: () => void): ((done: () => void) => void) | undefined {
     const missed = this.#pager.withoutWaiting(read);
-    return missed && ((done) => (this.prefetches ? this.#disk.prefetch!([missed], done) : done()));
+    return missed && ((done) => (this.prefetches ? this.#file.prefetch!([missed], done) : done()));
   }
 
   /** Pins the last committed state until it is closed. */
@@ -274,11 +274,11 @@ export class Database {
     this.#stage = "broken";
     commit.appendSums();
     if (this.#options.noSync !== true) {
-      this.#disk.syncNow();
+      this.#file.syncNow();
       this.#sums?.syncNow();
     } else this.#sums?.settle();
     commit.writeMeta();
-    if (this.#options.noSync !== true) this.#disk.syncNow();
+    if (this.#options.noSync !== true) this.#file.syncNow();
     this.#stage = "idle";
     this.#adopt(commit);
   }
@@ -338,17 +338,17 @@ export class Database {
   /**
    * Like `truncateUnused`, but off this thread, because the file system's journal may block. No commit
    * can start until `done`, which is not called after a close. Returns false if there is nothing to
-   * cut.
+   * truncate.
    */
-  cutUnused(bytesMax: number, done: Synced): boolean {
-    assert(this.#stage === "idle", "no commit runs while the file is cut");
-    const isCutting = this.#pager.shrinkInBackground(this.#unusedFrom(), bytesMax, (error) => {
-      if (this.#stage !== "cutting") return;
+  truncateUnusedInBackground(bytesMax: number, done: Synced): boolean {
+    assert(this.#stage === "idle", "no commit runs while the file is truncated");
+    const isTruncating = this.#pager.shrinkInBackground(this.#unusedFrom(), bytesMax, (error) => {
+      if (this.#stage !== "truncating") return;
       this.#stage = "idle";
       done(error);
     });
-    if (isCutting) this.#stage = "cutting";
-    return isCutting;
+    if (isTruncating) this.#stage = "truncating";
+    return isTruncating;
   }
 
   #unusedFrom(): number {
@@ -368,7 +368,7 @@ export class Database {
     for (let id = from, left = pages; id < highWater; id++) {
       if (!this.#freelist.isFree(id)) continue;
       if (left-- === 0) return id;
-      this.#disk.write(zeros, id * pageBytes);
+      this.#file.write(zeros, id * pageBytes);
     }
     return undefined;
   }
@@ -388,7 +388,7 @@ export class Database {
     this.#stage = "broken";
     this.#running = undefined;
     this.#lock?.release();
-    this.#disk.close();
+    this.#file.close();
     this.#sums?.close();
   }
 
@@ -427,7 +427,7 @@ export class Database {
   #sync(done: Committed): void {
     // Without syncs, the commit continues as soon as its pages are written.
     if (this.#options.noSync === true) done(undefined);
-    else this.#disk.sync(done);
+    else this.#file.sync(done);
   }
 
   #appendSums({ commit }: Running): boolean {
@@ -449,7 +449,7 @@ export class Database {
       failure ??= error;
       if (--left === 0) done(failure);
     };
-    this.#disk.sync(one);
+    this.#file.sync(one);
     sums.sync(one);
   }
 

@@ -46,7 +46,7 @@ export class Holder {
   readonly #ledger: Ledger;
   #received = 0;
   #unread = 0;
-  #made = 0;
+  #handlerBytes = 0;
   #shared: Map<object, { readonly bytes: number; uses: number }> | undefined;
   #cancelWaits: Set<() => void> | undefined;
   #isClosed = false;
@@ -73,11 +73,11 @@ export class Holder {
     this.#unread = bytes;
   }
 
-  /** Sets the bytes that the handler holds. */
-  setMade(bytes: number): void {
+  /** Sets the bytes that the handler holds, such as an answer that it is building. */
+  setHandlerBytes(bytes: number): void {
     if (this.#isClosed) return;
-    this.#ledger.charge(this, bytes - this.#made);
-    this.#made = bytes;
+    this.#ledger.charge(this, bytes - this.#handlerBytes);
+    this.#handlerBytes = bytes;
   }
 
   /** Sets the bytes that the handler could read again. This may call `dropCache` at once. */
@@ -133,7 +133,7 @@ export class Holder {
     this.setCached(0);
     this.setReceived(0);
     this.setUnread(0);
-    this.setMade(0);
+    this.setHandlerBytes(0);
     this.#isClosed = true;
     assert(this.bytes === 0, "a call that has ended holds nothing");
   }

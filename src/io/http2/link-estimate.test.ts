@@ -212,7 +212,7 @@ test("scarce memory takes wide windows back, and every request still arrives", (
   const link = new Link(long, shared);
   for (let round = 0; round < 3; round++) link.trips(1_000_000, { calls: 8 });
   const other = shared.account.open({ progress: undefined, evict: () => {} });
-  other.setMade(30 * MiB);
+  other.setHandlerBytes(30 * MiB);
   link.trips(1_000_000, { calls: 30 });
   assert.equal(link.server.windows.initialStreamWindow <= 65_535, true);
   other.close();

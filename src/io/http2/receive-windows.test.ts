@@ -169,7 +169,7 @@ test("messages of up to 64 KiB need not fit beside their connection's uploads, f
   for (let at = 0; at < 10; at++) uploader.open(2 * at + 1, 1024 * KiB);
   for (const id of uploader.left.keys()) while (uploader.push(id, 16_384));
   uploader.listen();
-  uploader.shared.account.open({ progress: undefined, evict: () => {} }).setMade(budget);
+  uploader.shared.account.open({ progress: undefined, evict: () => {} }).setHandlerBytes(budget);
   uploader.peer.connection.tick(1000);
   for (let trip = 0; trip < 3; trip++) uploader.listen();
   assert.equal(uploader.initialWindow, 1024);

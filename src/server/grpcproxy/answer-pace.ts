@@ -34,7 +34,7 @@ export class AnswerPace implements Pacer {
 
   /** The answer that was collected is now with the transport, which is charged for it. */
   onDelivered(): void {
-    if (this.#isHolding) this.#call.holder!.setMade(0);
+    if (this.#isHolding) this.#call.holder!.setHandlerBytes(0);
     this.#isHolding = false;
   }
 
@@ -45,7 +45,7 @@ export class AnswerPace implements Pacer {
   /** A layer needs this answer whole. Like an upload, it is charged as it arrives, and its rest must fit. */
   #mayCollect({ heldBytes, missingBytes }: PacedCall, holder: Holder): boolean {
     this.#isHolding = true;
-    holder.setMade(heldBytes);
+    holder.setHandlerBytes(heldBytes);
     if (this.#waitsForMemory) return false;
     if (heldBytes + missingBytes <= firstWindowBytes || holder.fits(missingBytes)) return true;
     this.#waitsForMemory = true;

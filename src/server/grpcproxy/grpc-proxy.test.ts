@@ -359,7 +359,7 @@ test("a long answer is cached as it passes, until a write or scarce memory", asy
   assert.equal(await hitsAfterRead(), 1);
   const other = account.open({ progress: undefined, evict: () => {} });
   t.after(() => other.close());
-  other.setMade(budgetBytes / 4);
+  other.setHandlerBytes(budgetBytes / 4);
   assert.equal(await hitsAfterRead(), 1);
 });
 

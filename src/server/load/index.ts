@@ -3,4 +3,4 @@
 export { anonymousUsage } from "./gate.ts";
 export { LoginQueue } from "./login-queue.ts";
 export { Scheduler, stepMs } from "./scheduler.ts";
-export type { Job, Wait } from "./task.ts";
+export type { Job, Suspension } from "./task.ts";

@@ -93,8 +93,8 @@ export class Scheduler {
     return this.#time.waiting + this.writes.waiting + this.hashes.waiting;
   }
 
-  /** Whether this round still takes watch events. */
-  get takesEvents(): boolean {
+  /** Whether this round has time left to send watch events. */
+  get hasEventBudget(): boolean {
     return this.#eventsMs < eventsMsMax;
   }
 

@@ -2,13 +2,14 @@ import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Step } from "./gate.ts";
 
 /**
- * A call's work, in steps of about half a millisecond. A bare `yield` ends a step. A job that yields a `Wait`
- * is in no queue until that wakes it. It is closed when its call ends, so `finally` can give things back.
+ * A call's work, in steps of about half a millisecond. A bare `yield` ends a step. A job that yields a
+ * `Suspension` is in no queue until that wakes it. It is closed when its call ends, so `finally` can release
+ * what it holds.
  */
-export type Job<Result = void> = Generator<Wait | void, Result, void>;
+export type Job<Result = void> = Generator<Suspension | void, Result, void>;
 
 /** Arranges for the job to go on: by `resume` at its next turn, or by `run` at once. */
-export type Wait = (task: Step & { resume(): void }) => void;
+export type Suspension = (task: Step & { resume(): void }) => void;
 
 export interface TaskHost {
   /** Runs the step in a later round. */
@@ -69,7 +70,7 @@ export class Task implements Step {
     job?.return();
   }
 
-  #step(job: Job): IteratorResult<Wait | void, void> {
+  #step(job: Job): IteratorResult<Suspension | void, void> {
     const mark = this.#host.beginStep(this.call);
     this.#isRunning = true;
     try {

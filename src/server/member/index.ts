@@ -33,7 +33,7 @@ export { probeRead } from "./probe-read.ts";
 export type { PeerTransport } from "./cluster/peers.ts";
 export { type Settled } from "./turn/raft-loop.ts";
 export type { ReceivedReader } from "./snapshot/received-database.ts";
-export type { LargeAnswer } from "./turn/answer-text.ts";
+export type { AnswerSize } from "./turn/answer-text.ts";
 export { type KindSeconds } from "./turn/meters.ts";
 export { messageText } from "./turn/request-text.ts";
 export { EtcdMember } from "./etcd-member.ts";

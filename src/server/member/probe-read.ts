@@ -9,6 +9,7 @@ export function probeRead(
 ): void {
   const request = makeRangeRequest({ keysOnly: true, limit: 1 });
   const fromMs = clock.nowMs();
+  store.counts.ranges++;
   store.ranges.write(request, new ByteWriter(16));
   const nowMs = clock.nowMs();
   const nothing = { revision: store.currentRevision, body: undefined };

@@ -152,7 +152,7 @@ class HeldAnswer {
   }
 
   charge(): void {
-    this.#holder?.setMade(this.#extraBytes + this.body.heldBytes);
+    this.#holder?.setHandlerBytes(this.#extraBytes + this.body.heldBytes);
     this.#holder?.setCached(this.body.cache.bytes);
   }
 
@@ -169,7 +169,7 @@ class HeldAnswer {
     this.body.release();
     for (const record of this.#kept) this.#holder?.release(record);
     this.#holder?.setCached(0);
-    this.#holder?.setMade(0);
+    this.#holder?.setHandlerBytes(0);
   }
 }
 

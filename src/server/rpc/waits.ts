@@ -2,18 +2,18 @@
 import { type Operation, visitRecordsRead } from "../../core/apply/index.ts";
 import { ReadAttempts, type Store, whenLoaded } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import type { Job, Wait } from "../load/index.ts";
+import type { Job, Suspension } from "../load/index.ts";
 import type { RpcContext } from "./context.ts";
 
 /** Ends a step. If that met a cold record, the next one waits until the record is loaded. */
 export const loaded =
-  (store: Store): Wait =>
+  (store: Store): Suspension =>
   (task) =>
     whenLoaded(store, () => task.resume());
 
 /** Waits until the transport has taken what was sent. A send must have returned false. */
 export const drained =
-  (call: ServerCall): Wait =>
+  (call: ServerCall): Suspension =>
   (task) => {
     call.onDrain = () => {
       call.onDrain = undefined;
@@ -30,7 +30,7 @@ export const fits = (
 
 /** Waits until bytes fit that did not. The job goes on at once, so that it is charged before the next. */
 export const memory =
-  (call: ServerCall, bytes: number): Wait =>
+  (call: ServerCall, bytes: number): Suspension =>
   (task) =>
     call.holder!.wait(bytes, () => task.run());
 
@@ -38,7 +38,7 @@ export const memory =
 export function* charge(context: RpcContext, call: ServerCall, bytes: number): Job {
   if (bytes === 0) return;
   while (!fits(context, call, bytes)) yield memory(call, bytes);
-  call.holder?.setMade(bytes);
+  call.holder?.setHandlerBytes(bytes);
 }
 
 /** Waits for work that calls back. */
@@ -64,7 +64,6 @@ export function* withRecords<Result>(
   const attempts = new ReadAttempts();
   for (;;) {
     const { store } = member;
-    const { ranges } = store.counts;
     let result: Result | undefined;
     const isRead = attempts.run(
       store,
@@ -72,7 +71,6 @@ export function* withRecords<Result>(
       ({ add }) => visitRecordsRead(store, operation(), add),
     );
     if (isRead) return result as Result;
-    store.counts.ranges = ranges;
     yield loaded(store);
   }
 }

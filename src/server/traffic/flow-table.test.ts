@@ -13,13 +13,15 @@ import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Flow } from "./flow.ts";
 import { connectionFlowsMax, connectionsMax, FlowTable } from "./flow-table.ts";
 import { heaviestOf, rowsOf } from "./report.ts";
-import { findKey, keyPathsByMethod, keySpan } from "./request-key.ts";
+import { findKey, keyPathsByMethod } from "./request-key.ts";
 
 interface Caller {
   readonly address?: string;
   readonly commonName?: string;
   readonly token?: string;
 }
+
+const keySpan = { start: 0, end: 0 };
 
 const newTable = (): FlowTable =>
   new FlowTable({
@@ -30,9 +32,9 @@ const newTable = (): FlowTable =>
 function put(table: FlowTable, key: string, caller: Caller = {}): Flow {
   const { address = "10.0.0.1:1", commonName, token } = caller;
   const request = encodePutRequest(makePutRequest({ key: encodeUtf8(key) }));
-  findKey(request, keyPathsByMethod["Put"]!);
+  findKey(request, keyPathsByMethod["Put"]!, keySpan);
   const call = { peer: { address, commonName }, context: token } as ServerCall;
-  const flow = table.flowOf(call, { name: "Put", id: 1 }, request);
+  const flow = table.flowOf(call, { name: "Put", id: 1 }, request, keySpan);
   flow.calls++;
   return flow;
 }
@@ -58,7 +60,7 @@ test("a transaction counts under its first comparison, or else its first operati
   const compare = [makeCompare({ target: 2, result: 1, key: encodeUtf8("compared") })];
   const keys = [{ compare, success }, { success }, {}].map((fields) => {
     const request = encodeTxnRequest(makeTxnRequest(fields));
-    findKey(request, keyPathsByMethod["Txn"]!);
+    findKey(request, keyPathsByMethod["Txn"]!, keySpan);
     return latin1FromBytes(request.subarray(keySpan.start, keySpan.end));
   });
   assert.deepEqual(keys, ["compared", "written", ""]);
@@ -69,7 +71,7 @@ test("whatever bytes a request has, the key that is found lies within it", () =>
   const likely = [0x0a, 0x12, 0x1a, 0x08, 1, 2, 3, 0x80, 0xff];
   for (let round = 0; round < 20_000; round++) {
     const request = Uint8Array.from({ length: random.below(14) }, () => likely[random.below(9)]!);
-    findKey(request, keyPathsByMethod["Txn"]!);
+    findKey(request, keyPathsByMethod["Txn"]!, keySpan);
     assert.ok(keySpan.start <= keySpan.end && keySpan.end <= request.length, String(request));
   }
 });

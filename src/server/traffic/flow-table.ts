@@ -3,7 +3,7 @@
 import { bytesFromLatin1, emptyBytes, latin1FromBytes } from "../../base/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import { Client, Flow } from "./flow.ts";
-import { keySpan } from "./request-key.ts";
+import type { KeySpan } from "./request-key.ts";
 
 export const connectionsMax = 4096;
 /** Hosts beyond that, each counted as one connection. */
@@ -59,8 +59,8 @@ export class FlowTable {
     this.#identities = identities;
   }
 
-  /** The flow of a call whose key is `keySpan` within `bytes`. */
-  flowOf(call: ServerCall, method: Method, bytes: Uint8Array): Flow {
+  /** The flow of a call whose key is at `key` within `bytes`. */
+  flowOf(call: ServerCall, method: Method, bytes: Uint8Array, key: KeySpan): Flow {
     const { address } = call.peer;
     let connection = this.#last;
     if (connection === undefined || connection.address !== address) {
@@ -70,16 +70,22 @@ export class FlowTable {
     const client = this.#clientOf(call, connection);
     const { last } = connection;
     const isAlike = last !== undefined && last.client === client && last.method === method.name;
-    if (isAlike && hasPrefixOf(last, bytes)) return last;
-    return (connection.last = this.#find(connection, client, method, bytes));
+    if (isAlike && hasPrefixOf(last, bytes, key)) return last;
+    return (connection.last = this.#find(connection, client, method, bytes, key));
   }
 
-  #find(connection: Connection, client: Client, method: Method, bytes: Uint8Array): Flow {
+  #find(
+    connection: Connection,
+    client: Client,
+    method: Method,
+    bytes: Uint8Array,
+    key: KeySpan,
+  ): Flow {
     const { flows } = connection;
     const seed = Math.imul(client.id * 256 + method.id, 0x9e3779b1);
-    const { start } = keySpan;
+    const { start } = key;
     for (let segments = segmentsMax; segments > 0; segments--) {
-      const end = prefixEndIn(bytes, segments);
+      const end = prefixEndIn(bytes, key, segments);
       const hash = hashOf(seed, bytes, start, end);
       const known = flows.get(hash);
       if (known !== undefined) return known;
@@ -171,11 +177,11 @@ export class FlowTable {
   }
 }
 
-function hasPrefixOf({ prefix, hasLongestPrefix }: Flow, bytes: Uint8Array): boolean {
-  const { start, end } = keySpan;
+function hasPrefixOf({ prefix, hasLongestPrefix }: Flow, bytes: Uint8Array, key: KeySpan): boolean {
+  const { start, end } = key;
   const fits = hasLongestPrefix
     ? end - start >= prefix.length
-    : prefixEndIn(bytes, segmentsMax) - start === prefix.length;
+    : prefixEndIn(bytes, key, segmentsMax) - start === prefix.length;
   if (!fits) return false;
   for (let at = prefix.length - 1; at >= 0; at--)
     if (bytes[start + at] !== prefix[at]) return false;
@@ -183,9 +189,9 @@ function hasPrefixOf({ prefix, hasLongestPrefix }: Flow, bytes: Uint8Array): boo
 }
 
 /** Where the key's first segments end: `/registry/pods/` for two. A key without a slash has none. */
-function prefixEndIn(bytes: Uint8Array, segments: number): number {
-  const { start } = keySpan;
-  const limit = Math.min(keySpan.end, start + prefixBytesMax);
+function prefixEndIn(bytes: Uint8Array, key: KeySpan, segments: number): number {
+  const { start } = key;
+  const limit = Math.min(key.end, start + prefixBytesMax);
   let end = start;
   for (let at = start + 1, left = segments; at < limit && left > 0; at++) {
     if (bytes[at] !== slash) continue;

@@ -1,6 +1,6 @@
 // The keys and bytes below one prefix: counted once in steps, then kept current by a watcher.
 import { errors } from "../../core/errors/index.ts";
-import { emptyBytes, prefixEnd, readCount, readEnd } from "../../base/index.ts";
+import { emptyBytes, prefixEnd, varintEnd } from "../../base/index.ts";
 import { RangeStream } from "../../core/mvcc/index.ts";
 import type { EventRun, WatchId, WatchSink, WatchStream } from "../../core/mvcc/watch/index.ts";
 import {
@@ -51,9 +51,8 @@ export class PrefixUsage implements WatchSink {
 
   events(_watchId: WatchId, run: EventRun): void {
     for (const frame of run.frames) {
-      // Reading the length moves `readEnd` to the event behind it.
-      readCount(frame, 1);
-      const { kv, prevKv } = decodeEvent(frame.subarray(readEnd));
+      // A frame is a tag of one byte, a length and the event.
+      const { kv, prevKv } = decodeEvent(frame.subarray(varintEnd(frame, 1)));
       const { key, value, version } = decodeKeyValue(kv!);
       // A tombstone has version 0, and a new key version 1.
       if (version > 0) this.#add(1, key.length + value.length);

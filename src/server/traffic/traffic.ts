@@ -14,7 +14,7 @@ import type { Limits } from "./limits.ts";
 import { OverloadMonitor } from "./overload-monitor.ts";
 import { PrefixQuotas } from "./prefix-quotas.ts";
 import { type Dimension, dimensionsOf, heaviestOf, rowsOf } from "./report.ts";
-import { findKey, type KeyPaths, keyPathsByMethod, keySpan } from "./request-key.ts";
+import { findKey, type KeyPaths, keyPathsByMethod, type KeySpan } from "./request-key.ts";
 
 /** `Traffic.tick` is to be called this often. */
 export const trafficTickMs = 500;
@@ -54,6 +54,8 @@ export class Traffic {
   waitMs = 0;
   readonly #deps: TrafficDeps;
   readonly #table: FlowTable;
+  /** Reused for every request, so that counting one allocates nothing. */
+  readonly #keySpan: KeySpan = { start: 0, end: 0 };
   readonly #monitor: OverloadMonitor;
   readonly #methods = new Map<string, Method>();
   #rates: UserRates | undefined;
@@ -110,9 +112,7 @@ export class Traffic {
 
   /** The flow under which a watcher of this key counts. */
   watcherFlow(call: ServerCall, key: Uint8Array): Flow {
-    keySpan.start = 0;
-    keySpan.end = key.length;
-    return this.#table.flowOf(call, this.#method("Watch"), key);
+    return this.#table.flowOf(call, this.#method("Watch"), key, { start: 0, end: key.length });
   }
 
   tick(): void {
@@ -151,8 +151,8 @@ export class Traffic {
   }
 
   #count(call: ServerCall, method: Method, paths: KeyPaths, request: Uint8Array): Flow {
-    findKey(request, paths);
-    const flow = this.#table.flowOf(call, method, request);
+    findKey(request, paths, this.#keySpan);
+    const flow = this.#table.flowOf(call, method, request, this.#keySpan);
     flow.calls++;
     flow.receivedBytes += request.length;
     return flow;

@@ -64,12 +64,9 @@ export class RangeStream {
   /** Like `next`, but does not wait for the disk. After "cold", call it again from `whenLoaded`. */
   nextLoaded(): RangeChunk | "cold" | undefined {
     const store = this.#store;
-    const { ranges } = store.counts;
     let chunk: RangeChunk | "cold" | undefined = "cold";
     const read = (): unknown => (chunk = this.next());
-    if (!this.#attempts.run(store, read, ({ add }) => visitRecordsOf(store, this.#request, add))) {
-      store.counts.ranges = ranges;
-    }
+    this.#attempts.run(store, read, ({ add }) => visitRecordsOf(store, this.#request, add));
     return chunk;
   }
 
@@ -99,6 +96,7 @@ export class RangeStream {
       request.limit = Math.max(1, Math.floor(Math.min(outcome.written, request.limit) / 2));
       return this.#keyChunk();
     }
+    this.#store.counts.ranges++;
     const { written, more, lastKey } = outcome;
     this.#sent += written;
     const nextKey = more ? keyAfter(lastKey) : lastKey;

@@ -94,9 +94,9 @@ export class RangeWriter {
     pinned?: Moment,
     lengthMax = Infinity,
   ): RangeOutcome {
-    // A sliced range was counted at its first step.
-    if (pinned === undefined) this.#store.counts.ranges++;
-    else assert(isChunk && this.#store.isPinned, "history is kept until it has been sent");
+    if (pinned !== undefined) {
+      assert(isChunk && this.#store.isPinned, "history is kept until it has been sent");
+    }
     const at = pinned?.at ?? this.#store.revisionToRead(request.revision);
     const subEnd = pinned?.subEnd;
     const end = rangeEndOf(request.rangeEnd);

@@ -70,7 +70,6 @@ export class SlicedRange {
       key: ownBytes(request.key),
       rangeEnd: ownBytes(request.rangeEnd),
     });
-    store.counts.ranges++;
     const countKeys = (): number =>
       store.ranges.count(own.key, rangeEndOf(own.rangeEnd), moment.at);
     // The present is counted by rank. The past takes a scan, which can wait.

@@ -5,11 +5,11 @@ import {
   compareBytes,
   hexOf,
   readCount,
-  readEnd,
   readId,
   seededRandom,
   sizeCount,
   sizeId,
+  varintEnd,
   writeCount,
   writeId,
 } from "../../../base/index.ts";
@@ -48,7 +48,7 @@ test("counts and identities survive the round trip at every length", () => {
       const end = writeCount(value, buffer, 2);
       assert.equal(end - 2, sizeCount(value), `size of ${value}`);
       assert.equal(readCount(buffer, 2), value);
-      assert.equal(readEnd, end);
+      assert.equal(varintEnd(buffer, 2), end);
     }
   }
   for (let bit = 0n; bit < 64n; bit++) {

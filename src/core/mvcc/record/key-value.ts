@@ -4,10 +4,10 @@ import {
   assert,
   type Id64,
   readCount,
-  readEnd,
   readId,
   sizeCount,
   sizeId,
+  varintEnd,
   writeCount,
   writeId,
   zeroId,
@@ -87,15 +87,7 @@ export class KeyValueView {
   read(buffer: Uint8Array, start: number, end: number): void {
     this.#clear(buffer, start);
     let at = start;
-    while (at < end) {
-      const field = at;
-      const tag = readCount(buffer, at);
-      // Each read of a varint moves `readEnd`.
-      at = readEnd;
-      if (tag === leaseTag) this.lease = readId(buffer, at);
-      else at = this.#readField(tag, field, at);
-      if (tag === leaseTag) at = readEnd;
-    }
+    while (at < end) at = this.#readField(buffer, at);
     assert(at === end, "a stored record is a whole KeyValue");
   }
 
@@ -107,9 +99,16 @@ export class KeyValueView {
     return this.buffer.subarray(this.valueStart, this.valueEnd);
   }
 
-  #readField(tag: number, field: number, start: number): number {
-    const number = readCount(this.buffer, start);
-    const at = readEnd;
+  /** Reads the field that begins at `field`, and returns the position after it. */
+  #readField(buffer: Uint8Array, field: number): number {
+    const tag = readCount(buffer, field);
+    const start = varintEnd(buffer, field);
+    const at = varintEnd(buffer, start);
+    if (tag === leaseTag) {
+      this.lease = readId(buffer, start);
+      return at;
+    }
+    const number = readCount(buffer, start);
     switch (tag) {
       case keyTag:
         this.keyStart = at;

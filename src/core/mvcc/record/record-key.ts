@@ -1,5 +1,5 @@
 // Checks that a record has the key under which the index lists it.
-import { assert, equalBytes, readCount, readEnd } from "../../../base/index.ts";
+import { assert, equalBytes, readCount, varintEnd } from "../../../base/index.ts";
 import type { Ref, TreeIndex } from "../tree/index.ts";
 import { keyTag, KeyValueView } from "./key-value.ts";
 
@@ -16,7 +16,7 @@ export function assertKeyOf(
   // etcd writes the key first, so the rest need not be decoded.
   if (buffer[start] === keyTag) {
     const length = readCount(buffer, start + 1);
-    if (keys.hasKey(entry, buffer, readEnd, length)) return;
+    if (keys.hasKey(entry, buffer, varintEnd(buffer, start + 1), length)) return;
   }
   view.read(buffer, start, end);
   assert(equalBytes(view.key, keys.key(entry)), "an indexed record has the key that was asked for");

@@ -4,7 +4,7 @@ import { assert } from "../../../base/index.ts";
 import type { Ref } from "./arena.ts";
 import { innerCapacity, InnerNode } from "./inner-node.ts";
 import type { KeyIndex } from "./key-index.ts";
-import { headOf, shared, sharedHead } from "./key-order.ts";
+import { headOf, sharedHead } from "./key-order.ts";
 import type { KeyState } from "./key-state.ts";
 import { LeafKeys } from "./leaf-keys.ts";
 import {
@@ -162,8 +162,9 @@ export class BTree {
     if (count < 2) return 0;
     const from = this.#sharedLow < this.#sharedHigh ? this.#sharedLow : this.#sharedHigh;
     if (from < prefixLength) {
-      const order = this.separators.compare(key, from, separators[1]!);
+      const shared = this.separators.shared(key, from, separators[1]!);
       if (shared < prefixLength) {
+        const order = this.separators.compare(key, shared, separators[1]!);
         if (order < 0) this.#sharedHigh = shared;
         else this.#sharedLow = shared;
         return order < 0 ? 0 : count - 1;
@@ -196,9 +197,10 @@ export class BTree {
     const prefixLength = words[base + 1]!;
     const from = this.#sharedLow < this.#sharedHigh ? this.#sharedLow : this.#sharedHigh;
     if (from < prefixLength) {
-      const order = this.#leafKeys.compare(key, from, words[base + leafRefs]!);
+      const first = words[base + leafRefs]!;
+      const shared = this.keys.shared(key, from, first);
       if (shared < prefixLength) {
-        if (order > 0) path.position = count;
+        if (this.keys.compare(key, shared, first) > 0) path.position = count;
         return false;
       }
     }
@@ -210,7 +212,7 @@ export class BTree {
       const other = words[base + leafHeads + middle]!;
       let side = head - other;
       if (side === 0) {
-        side = this.#leafKeys.compare(key, prefixLength, words[base + leafRefs + middle]!);
+        side = this.keys.compare(key, prefixLength, words[base + leafRefs + middle]!);
         if (side === 0) {
           path.position = middle;
           return true;

@@ -3,16 +3,12 @@ import { type Arena, chunkMask, chunkOf, chunkUnits, type Ref } from "./arena.ts
 import type { BTree } from "./b-tree.ts";
 import type { GarbageQueue } from "./garbage-queue.ts";
 import { InnerNode } from "./inner-node.ts";
-import { entryKeyOffset } from "./key-index.ts";
-import { compareFrom, headOf, shared } from "./key-order.ts";
+import { entryUnits, type KeyIndex, nodeUnits } from "./key-index.ts";
 import { leafHeads, leafRefs, setLive } from "./leaf-pool.ts";
 
 /** Nodes are not filled completely, so that the next inserts need no split. */
 const leafFill = 56;
 const innerFill = 56;
-const nodeUnits = 4;
-const deadFlag = 0x8000_0000;
-const subMask = 0x3fff_ffff;
 
 interface Child {
   readonly id: number;
@@ -31,6 +27,7 @@ interface Garbage {
 
 export class BulkLoad {
   readonly #tree: BTree;
+  readonly #keys: KeyIndex;
   readonly #arena: Arena;
   readonly #refs: Ref[] = [];
   readonly #children: Child[] = [];
@@ -42,6 +39,7 @@ export class BulkLoad {
 
   constructor(tree: BTree, arena: Arena) {
     this.#tree = tree;
+    this.#keys = tree.keys;
     this.#arena = arena;
   }
 
@@ -58,15 +56,11 @@ export class BulkLoad {
       const entry = (block * chunkUnits + unit) >>> 0;
       const last = this.#take(entry);
       block = chunkOf(last);
-      unit = (last & chunkMask) + (last === entry ? this.#entryUnits(entry) : nodeUnits);
+      unit =
+        (last & chunkMask) + (last === entry ? entryUnits(this.#keys.keyLength(entry)) : nodeUnits);
     }
     if (this.#refs.length > 0) this.#closeLeaf();
     this.#raise();
-  }
-
-  #entryUnits(entry: Ref): number {
-    const words = this.#arena.words[chunkOf(entry)]!;
-    return (entryKeyOffset + 4 + words[((entry & chunkMask) << 1) + 7]! + 7) >>> 3;
   }
 
   /** Adds an entry and queues its older revisions. Returns the last of their nodes. */
@@ -75,13 +69,10 @@ export class BulkLoad {
     this.#refs.push(entry);
     let ref = entry;
     for (;;) {
-      const words = this.#arena.words[chunkOf(ref)]!;
-      const at = (ref & chunkMask) << 1;
-      const main = this.#arena.doubles[chunkOf(ref)]![ref & chunkMask]!;
-      const flags = words[at + 4]!;
-      if (flags >= deadFlag) note(this.#tombstones, main, flags & subMask, entry);
+      const main = this.#keys.main(ref);
+      if (this.#keys.isDead(ref)) note(this.#tombstones, main, this.#keys.sub(ref), entry);
       else if (ref === entry) this.live++;
-      const older = words[at + 5]!;
+      const older = this.#keys.older(ref);
       if (older === 0) break;
       note(this.#superseded, main, entry, older);
       ref = older;
@@ -96,43 +87,28 @@ export class BulkLoad {
     const id = leaves.allocate();
     const words = leaves.words(id);
     const base = leaves.base(id);
-    const first = this.#key(refs[0]!);
-    const prefixLength = this.#sharedWith(first, refs.at(-1)!);
+    const first = this.#keys.key(refs[0]!);
+    const prefixLength = this.#keys.shared(first, 0, refs.at(-1)!);
     words[base] = refs.length;
     words[base + 1] = prefixLength;
     let live = 0;
     let newest = 0;
     for (let index = 0; index < refs.length; index++) {
       const ref = refs[index]!;
-      const chunk = chunkOf(ref);
-      const at = (ref & chunkMask) << 1;
-      const entry = this.#arena.words[chunk]!;
-      const bytes = this.#arena.bytes[chunk]!;
-      const start = (at << 2) + entryKeyOffset + 4;
       words[base + leafRefs + index] = ref;
-      words[base + leafHeads + index] = headOf(bytes, start, entry[at + 7]!, prefixLength);
-      if (entry[at + 4]! < deadFlag) {
+      words[base + leafHeads + index] = this.#keys.head(ref, prefixLength);
+      if (!this.#keys.isDead(ref)) {
         setLive(words, base, index, true);
         live++;
       }
-      const main = this.#arena.doubles[chunk]![ref & chunkMask]!;
+      const main = this.#keys.main(ref);
       if (main > newest) newest = main;
     }
     const before = this.#lastOfLeaf;
-    const separator = before === 0 ? 0 : this.#tree.separators.make(this.#key(before), first);
+    const separator = before === 0 ? 0 : this.#tree.separators.make(this.#keys.key(before), first);
     this.#children.push({ id, separator, live, newest });
     this.#lastOfLeaf = refs.at(-1)!;
     refs.length = 0;
-  }
-
-  #sharedWith(key: Uint8Array, ref: Ref): number {
-    const other = this.#key(ref);
-    compareFrom(key, 0, other, 0, other.length);
-    return shared;
-  }
-
-  #key(ref: Ref): Uint8Array {
-    return this.#tree.keys.key(ref);
   }
 
   /** Builds inner levels until one root is left. */

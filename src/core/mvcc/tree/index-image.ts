@@ -4,7 +4,7 @@
 import { assert, keyAfter, ownBytes } from "../../../base/index.ts";
 import { leastKey } from "../key.ts";
 import { type Arena, chunkMask, chunkOf, chunkUnits, type Ref } from "./arena.ts";
-import { entryKeyOffset, type KeyIndex } from "./key-index.ts";
+import { entryUnits, type KeyIndex, keyStart, nodeUnits } from "./key-index.ts";
 import type { TreeCursor } from "./tree-cursor.ts";
 import type { TreeIndex } from "./tree-index.ts";
 
@@ -12,7 +12,6 @@ export const imageBlockBytes = chunkUnits * 8;
 /** An index with a longer key, or a version beyond 32 bits, gets no image. */
 const keyBytesMax = 64 * 1024;
 const versionMax = 0xffff_fffe;
-const nodeUnits = 4;
 
 /**
  * Writes the image in steps while the index stays in use. Changes after `revision` are skipped.
@@ -66,11 +65,11 @@ export class IndexImageWriter {
     if (ref === 0) return true;
     const keyLength = keys.keyLength(entry);
     if (keyLength > keyBytesMax) return false;
-    let units = (entryKeyOffset + 4 + keyLength + 7) >>> 3;
+    let units = entryUnits(keyLength);
     this.#fit(units);
-    const start = ((entry & chunkMask) << 3) + entryKeyOffset + 4;
+    const start = keyStart(entry);
     const source = keys.arena.bytes[chunkOf(entry)]!;
-    const target = (this.#unit << 3) + entryKeyOffset + 4;
+    const target = keyStart(this.#refAt(this.#block, this.#unit));
     for (let at = 0; at < keyLength; at++) this.#bytes[target + at] = source[start + at]!;
     this.#words[(this.#unit << 1) + 7] = keyLength;
     this.#words[1]!++;

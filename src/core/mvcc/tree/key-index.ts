@@ -9,16 +9,23 @@
 //                                      word 6  version        word 7  key length (entries only)
 import { assert } from "../../../base/index.ts";
 import { type Arena, chunkMask, chunkOf, type Ref } from "./arena.ts";
+import { compareFrom, headOf, sharedFrom } from "./key-order.ts";
 import type { KeyState } from "./key-state.ts";
 
-/** Offset of the key's length and bytes in an entry. */
-export const entryKeyOffset = 28;
+/** The size of a node, and of an entry without its key. */
 const nodeBytes = 32;
 const deadFlag = 0x8000_0000;
 const leasedFlag = 0x4000_0000;
 const subMask = 0x3fff_ffff;
 /** A version that 32 bits cannot hold is kept in a map beside the arena. */
 const versionElsewhere = 0xffff_ffff;
+
+/** Where an entry's key begins in its chunk's bytes. */
+export const keyStart = (entry: Ref): number => ((entry & chunkMask) << 3) + nodeBytes;
+
+/** The arena's units of eight bytes that a node takes, and an entry with a key of this length. */
+export const nodeUnits = nodeBytes >>> 3;
+export const entryUnits = (keyLength: number): number => (nodeBytes + keyLength + 7) >>> 3;
 
 export class KeyIndex {
   readonly arena: Arena;
@@ -62,17 +69,34 @@ export class KeyIndex {
 
   /** The key's bytes, borrowed: the entry's own memory. */
   key(ref: Ref): Uint8Array {
-    const start = ((ref & chunkMask) << 3) + nodeBytes;
+    const start = keyStart(ref);
     return this.arena.bytes[chunkOf(ref)]!.subarray(start, start + this.keyLength(ref));
   }
 
   /** Whether the key equals bytes[start, start + length). It allocates nothing. */
   hasKey(ref: Ref, bytes: Uint8Array, start: number, length: number): boolean {
     if (length !== this.keyLength(ref)) return false;
-    const own = this.arena.bytes[chunkOf(ref)]!;
-    const from = ((ref & chunkMask) << 3) + nodeBytes;
-    for (let at = 0; at < length; at++) if (own[from + at] !== bytes[start + at]) return false;
+    const stored = this.arena.bytes[chunkOf(ref)]!;
+    const from = keyStart(ref);
+    for (let at = 0; at < length; at++) if (stored[from + at] !== bytes[start + at]) return false;
     return true;
+  }
+
+  /** Compares `key` with an entry's key, given that they share `from` bytes. */
+  compare(key: Uint8Array, from: number, entry: Ref): number {
+    const bytes = this.arena.bytes[chunkOf(entry)]!;
+    return compareFrom(key, from, bytes, keyStart(entry), this.keyLength(entry));
+  }
+
+  /** How many leading bytes `key` shares with an entry's key, given that it shares `from`. */
+  shared(key: Uint8Array, from: number, entry: Ref): number {
+    const bytes = this.arena.bytes[chunkOf(entry)]!;
+    return sharedFrom(key, from, bytes, keyStart(entry), this.keyLength(entry));
+  }
+
+  /** The four bytes of an entry's key from `at` on, as one number. */
+  head(entry: Ref, at: number): number {
+    return headOf(this.arena.bytes[chunkOf(entry)]!, keyStart(entry), this.keyLength(entry), at);
   }
 
   main(ref: Ref): number {

@@ -1,13 +1,10 @@
 // Compares a searched key with a key in the arena.
 
-/** How many leading bytes the last two keys compared have in common. Read it at once. */
-export let shared = 0;
-
 /**
- * Byte order of `key` against bytes[start, start + length); the first `from` bytes are known to be
- * equal.
+ * How many leading bytes `key` has in common with bytes[start, start + length). The first `from` bytes are
+ * known to be equal.
  */
-export function compareFrom(
+export function sharedFrom(
   key: Uint8Array,
   from: number,
   bytes: Uint8Array,
@@ -17,8 +14,23 @@ export function compareFrom(
   const limit = key.length < length ? key.length : length;
   let at = from;
   while (at < limit && key[at] === bytes[start + at]) at++;
-  shared = at;
-  return at < limit ? key[at]! - bytes[start + at]! : key.length - length;
+  return at;
+}
+
+/** How many leading bytes two keys have in common. */
+export const sharedLength = (key: Uint8Array, other: Uint8Array): number =>
+  sharedFrom(key, 0, other, 0, other.length);
+
+/** Byte order of `key` against bytes[start, start + length). The first `from` bytes are known to be equal. */
+export function compareFrom(
+  key: Uint8Array,
+  from: number,
+  bytes: Uint8Array,
+  start: number,
+  length: number,
+): number {
+  const at = sharedFrom(key, from, bytes, start, length);
+  return at < key.length && at < length ? key[at]! - bytes[start + at]! : key.length - length;
 }
 
 /** The four bytes from `at` on as one unsigned number; a missing byte counts as zero. */

@@ -1,6 +1,4 @@
-import { chunkMask, chunkOf, type Ref } from "./arena.ts";
-import { entryKeyOffset, type KeyIndex } from "./key-index.ts";
-import { compareFrom, headOf, shared } from "./key-order.ts";
+import type { KeyIndex } from "./key-index.ts";
 import { isLive, leafHeads, type LeafId, type LeafPool, leafRefs, setLive } from "./leaf-pool.ts";
 
 /** Maintains each leaf's shared key prefix, and each entry's head: the four bytes after that prefix. */
@@ -13,15 +11,6 @@ export class LeafKeys {
     this.#leaves = leaves;
   }
 
-  /** Compares `key` with an entry's key, given `from` shared bytes. Sets `shared`. */
-  compare(key: Uint8Array, from: number, entry: Ref): number {
-    const { arena } = this.#keys;
-    const chunk = chunkOf(entry);
-    const start = ((entry & chunkMask) << 3) + entryKeyOffset;
-    const length = arena.words[chunk]![start >> 2]!;
-    return compareFrom(key, from, arena.bytes[chunk]!, start + 4, length);
-  }
-
   /** Shortens the leaf's shared prefix to what `key`, about to be put in, shares. */
   narrow(id: LeafId, key: Uint8Array): void {
     const words = this.#leaves.words(id);
@@ -30,7 +19,7 @@ export class LeafKeys {
       words[base + 1] = key.length;
       return;
     }
-    this.compare(key, 0, words[base + leafRefs]!);
+    const shared = this.#keys.shared(key, 0, words[base + leafRefs]!);
     if (shared < words[base + 1]!) this.#setPrefix(id, shared);
   }
 
@@ -75,21 +64,12 @@ export class LeafKeys {
   }
 
   #setPrefix(id: LeafId, prefixLength: number): void {
-    const { arena } = this.#keys;
     const words = this.#leaves.words(id);
     const base = this.#leaves.base(id);
     words[base + 1] = prefixLength;
     for (let index = 0; index < words[base]!; index++) {
       const entry = words[base + leafRefs + index]!;
-      const start = ((entry & chunkMask) << 3) + entryKeyOffset;
-      const chunk = chunkOf(entry);
-      const length = arena.words[chunk]![start >> 2]!;
-      words[base + leafHeads + index] = headOf(
-        arena.bytes[chunk]!,
-        start + 4,
-        length,
-        prefixLength,
-      );
+      words[base + leafHeads + index] = this.#keys.head(entry, prefixLength);
     }
   }
 
@@ -100,7 +80,6 @@ export class LeafKeys {
     const count = words[base]!;
     if (count === 0) return 0;
     const last = this.#keys.key(words[base + leafRefs + count - 1]!);
-    this.compare(last, 0, words[base + leafRefs]!);
-    return shared;
+    return this.#keys.shared(last, 0, words[base + leafRefs]!);
   }
 }

@@ -1,6 +1,6 @@
 import { type Arena, chunkMask, chunkOf, type Ref } from "./arena.ts";
 import type { InnerNode } from "./inner-node.ts";
-import { compareFrom, headOf, shared } from "./key-order.ts";
+import { compareFrom, headOf, sharedFrom, sharedLength } from "./key-order.ts";
 
 /** Separators of inner nodes: keys of their own in the arena, no longer than they must be. */
 export class Separators {
@@ -12,8 +12,7 @@ export class Separators {
 
   /** The shortest key above `before` and not above `after`. */
   make(before: Uint8Array, after: Uint8Array): Ref {
-    compareFrom(before, 0, after, 0, after.length);
-    const length = Math.min(shared + 1, after.length);
+    const length = Math.min(sharedLength(before, after) + 1, after.length);
     const ref = this.#arena.allocate(4 + length);
     const chunk = chunkOf(ref);
     const word = (ref & chunkMask) << 1;
@@ -27,7 +26,7 @@ export class Separators {
     this.#arena.free(ref, 4 + length);
   }
 
-  /** Compares `key` with a separator, given `from` shared bytes. Sets `shared`. */
+  /** Compares `key` with a separator, given `from` shared bytes. */
   compare(key: Uint8Array, from: number, ref: Ref): number {
     const chunk = chunkOf(ref);
     const word = (ref & chunkMask) << 1;
@@ -35,12 +34,20 @@ export class Separators {
     return compareFrom(key, from, this.#arena.bytes[chunk]!, (word << 2) + 4, length);
   }
 
+  /** How many leading bytes `key` shares with a separator, given that it shares `from`. */
+  shared(key: Uint8Array, from: number, ref: Ref): number {
+    const chunk = chunkOf(ref);
+    const word = (ref & chunkMask) << 1;
+    const length = this.#arena.words[chunk]![word]!;
+    return sharedFrom(key, from, this.#arena.bytes[chunk]!, (word << 2) + 4, length);
+  }
+
   /** Notes that a child was put in at `index`: keeps the node's prefix and heads right. */
   inserted(inner: InnerNode, index: number): void {
     const { separators, count } = inner;
     if (count > 2) {
       const made = separators[index]!;
-      this.compare(this.#key(made), 0, separators[index === 1 ? 2 : 1]!);
+      const shared = this.shared(this.#key(made), 0, separators[index === 1 ? 2 : 1]!);
       if (shared >= inner.prefixLength) {
         inner.heads[index] = this.#head(made, inner.prefixLength);
         return;
@@ -53,8 +60,7 @@ export class Separators {
   refresh(inner: InnerNode): void {
     const { separators, heads, count } = inner;
     if (count < 2) return;
-    this.compare(this.#key(separators[count - 1]!), 0, separators[1]!);
-    inner.prefixLength = shared;
+    inner.prefixLength = this.shared(this.#key(separators[count - 1]!), 0, separators[1]!);
     for (let index = 1; index < count; index++) {
       heads[index] = this.#head(separators[index]!, inner.prefixLength);
     }

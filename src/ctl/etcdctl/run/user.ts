@@ -65,10 +65,10 @@ export async function changePassword(call: Call): Promise<void> {
   client.show(doneView("Password updated"), answer);
 }
 
-function userAndRole(call: Call, errorPrefix: string): { user: string; role: string } {
+function userAndRole(call: Call, failureText: string): { user: string; role: string } {
   const [user, role, ...more] = call.arguments;
   if (user !== undefined && role !== undefined && more.length === 0) return { user, role };
-  throw new ExitError(128, errorPrefix);
+  throw new ExitError(128, failureText);
 }
 
 export async function grantRole(call: Call): Promise<void> {

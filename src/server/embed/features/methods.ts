@@ -23,9 +23,9 @@ export async function openMethods(
   options: Pick<ServiceOptions, "sha256" | "watchFailpoints" | "timeline">,
 ): Promise<ServedMethods> {
   const { config, run } = deps;
-  const audit = run.owned(await openAudit(deps, member));
+  const audit = run.closeOnAbort(await openAudit(deps, member));
   const account = openAccount(config, deps.host.clock, deps.log);
-  const { traffic, close } = run.owned(await openTraffic(deps, member, account));
+  const { traffic, close } = run.closeOnAbort(await openTraffic(deps, member, account));
   const served = services(member, {
     ...config,
     ...audit,
@@ -35,7 +35,7 @@ export async function openMethods(
     watcherUsage: (call, key) => traffic.watcherFlow(call, key),
   });
   const { methods, endTraces } = await traced(traffic.wrap(served.methods), config.tracing, deps);
-  run.own(endTraces);
+  run.onAbort(endTraces);
   const closeMethods = (): Promise<unknown> => {
     close();
     return Promise.all([endTraces(), audit.close()]);

@@ -39,7 +39,7 @@ export async function openClientPorts(
   let stopPolling: Cancel | undefined;
   const open = (): Promise<ClientListeners> => {
     stopPolling?.();
-    return (opened ??= listen().then((listeners) => run.owned(listeners)));
+    return (opened ??= listen().then((listeners) => run.closeOnAbort(listeners)));
   };
   if (!isInitialized(config, disk) || run.healer.isRepairing || config.forceNewCluster)
     await open();

@@ -54,7 +54,7 @@ export async function awaitCluster(
     if (objection && !run.healer.isRepairing)
       await awaitBootstrap(run, listening, dialer, objection);
     await prepareRepair(run, listening, dialer);
-    const peers = run.owned(await listenForPeers(listening, member));
+    const peers = run.closeOnAbort(await listenForPeers(listening, member));
     return { peers, earlyProbes: duringRefill };
   }
   const link = linkOfRun(run, listening, dialer);
@@ -69,7 +69,7 @@ export async function awaitCluster(
     if (error instanceof RemovedError) autopilot.leave("it was removed while it was damaged");
     throw error;
   });
-  const peers = run.owned(
+  const peers = run.closeOnAbort(
     await listenForPeers(listening, member, autopilotRoutes(autopilot, { member, drain })),
   );
   const probes = waitingProbes(() => autopilot.status, listening, {

@@ -57,14 +57,14 @@ export class MemberRun {
   };
 
   /** Registers functions for an abort to call. Sockets and threads need this; `host` covers the rest. */
-  own(...closers: (() => unknown)[]): void {
+  onAbort(...closers: (() => unknown)[]): void {
     this.#closers.push(...closers);
     if (this.#isAborted) this.abort();
   }
 
   /** Returns `part`, and closes it if the run is aborted. */
-  owned<Part extends { close(): unknown }>(part: Part): Part {
-    this.own(() => part.close());
+  closeOnAbort<Part extends { close(): unknown }>(part: Part): Part {
+    this.onAbort(() => part.close());
     return part;
   }
 

@@ -33,7 +33,7 @@ export function linkOfRun(
   const onTlsError = (host: string, error: Error): void => peerFailures.noteDial(host, error);
   const deps = { ...run.host, log, dialer, onTlsError };
   const link = peerLink(config, clientTls(security.peer, log), deps);
-  run.owned(link.dialer);
+  run.closeOnAbort(link.dialer);
   return link;
 }
 
@@ -71,7 +71,7 @@ export async function prepareRepair(
       askMembers: askMembersByHttp(link.ask, roster.clusterId),
       connect: (raft) => {
         const transport = new Transport({ ...options, raft, snapshots: noSnapshots });
-        run.own(() => transport.stop());
+        run.onAbort(() => transport.stop());
         return transport;
       },
     };
@@ -91,12 +91,12 @@ export async function servingProbes<Result>(
   wait: (done: (result: Result) => void) => void,
 ): Promise<Result> {
   const probes = [
-    run.owned(await listenForProbes(listening, answer)),
-    run.owned(await listenForMetrics(listening, answer)),
+    run.closeOnAbort(await listenForProbes(listening, answer)),
+    run.closeOnAbort(await listenForMetrics(listening, answer)),
   ];
   // The clock's timers do not keep the process alive, and no peer may be there.
   const alive = setInterval(() => {}, 2 ** 30);
-  run.own(() => clearInterval(alive));
+  run.onAbort(() => clearInterval(alive));
   return new Promise<Result>(wait).finally(async () => {
     await Promise.all(probes.map((listeners) => listeners.close()));
     clearInterval(alive);

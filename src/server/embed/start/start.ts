@@ -111,7 +111,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const wake = (): void => member?.loop.wake();
   const files = await openFiles({ config, host, log, meter: metrics.disk, wake, fail, failpoint });
   const { backend, snapshotter, directoryLock } = files;
-  const login = run.owned(openCredentials(config, options.tokenClock ?? host.clock, log));
+  const login = run.closeOnAbort(openCredentials(config, options.tokenClock ?? host.clock, log));
   const link = linkOfRun(run, listening, dialer);
   const boot = { config, host, log, ...files, failpoint, walMeter: metrics.disk, healer };
   const forceNewCluster = autopilot?.forces ?? config.forceNewCluster;
@@ -129,7 +129,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const { served, closeMethods, ...forClients } = await openMethods(deps, member, extras);
   const intercept = refuseWhileInDoubt(healer, options.intercept);
   const serving = servingOf({ config, log, member, metrics, intercept, served, ...forClients });
-  run.owned(serving.grpc);
+  run.closeOnAbort(serving.grpc);
   flush = () => serving.grpc.flush();
   logServing(config, log, member);
   const serve = (): void => enableAuth(member, rootPassword, () => becomeReady(serving));
@@ -138,9 +138,9 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const serveIfMember = (): void => (autopilot ? autopilot.awaitStanding(serve) : serve());
   healer.start(member, booted, { ask: link.ask, fail, ready: serveIfMember });
   const background = startBackground(config, log, member, { served, metrics });
-  run.own(background.stop, () => clearInterval(background.alive));
+  run.onAbort(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
-  const probes = run.owned(await listenForMetrics(listening, serving.metricsHttp));
+  const probes = run.closeOnAbort(await listenForMetrics(listening, serving.metricsHttp));
   await ready;
   // A forced member records its fork before any client can write.
   autopilot?.ready();
@@ -184,7 +184,7 @@ async function loadBackup(
   if (backup === undefined) return undefined;
   const { memberBackup } = await import("../../backup/index.ts");
   const text = (name: string): string => backup[name]!;
-  return run.owned(
+  return run.closeOnAbort(
     memberBackup({ text, environment: process.env, host: run.host, log, dataDirectory }),
   );
 }
@@ -281,7 +281,7 @@ function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
     ask: link.ask,
     connect: (port) => {
       const transport = connect(port);
-      run.own(() => transport.stop());
+      run.onAbort(() => transport.stop());
       peers.serve((request, response) => transport.handle(request, response));
       return transport;
     },
@@ -295,6 +295,6 @@ function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
       hooks.endTurn();
     },
   });
-  run.own(() => member.loop.stop());
+  run.onAbort(() => member.loop.stop());
   return member;
 }

@@ -7,7 +7,7 @@ import type { Cancel, Clock } from "../../../io/host/index.ts";
 import { isMemberLost, type Metadata, metadataOf, statusOf, type Upstream } from "../upstream.ts";
 import type { Batch } from "./batch.ts";
 import type { WatchGroups } from "./groups.ts";
-import { Outbox, watchIdField } from "./outbox.ts";
+import { Outbox } from "./outbox.ts";
 import { UpstreamStream } from "./upstream-stream.ts";
 import { Watcher, type WatcherOwner } from "./watcher.ts";
 
@@ -19,7 +19,7 @@ const resumeMsMax = 10_000;
 /** The most pending progress requests. Further ones get no answer of their own. */
 const progressOwedMax = 100;
 
-const noWatcher = watchIdField(-1n);
+const noWatcher = proto.watchIdField(-1n);
 const memberBehind = {
   code: Code.Unavailable,
   message: "the member's revision is lower than the one this watch has seen",
@@ -172,7 +172,7 @@ export class ClientStream implements RequestSink, WatcherOwner {
       while (this.#watchers.has(this.#nextId)) this.#nextId++;
       id = this.#nextId++;
     }
-    watcher.idField = watchIdField(id);
+    watcher.idField = proto.watchIdField(id);
     watcher.nextRevision ||= header.revision + 1;
     this.#watchers.set(id, watcher);
     this.#groups.add(watcher);

@@ -1,4 +1,4 @@
-import { concatBytes, encodeVarint } from "../../../base/index.ts";
+import { concatBytes } from "../../../base/index.ts";
 import type { ByteAccount, Holder } from "../../../io/byte-account/index.ts";
 import type { ServerCall, Status } from "../../../io/grpc/index.ts";
 
@@ -8,11 +8,6 @@ const outboxBytesMax = 4 * 1024 * 1024;
 const pieceBytes = 64 * 1024;
 /** What a queued response costs beyond its bytes. */
 const responseOverheadBytes = 256;
-const watchIdTag = Uint8Array.of(0x10);
-
-/** Encodes a WatchResponse's watch_id. The generated codec would lose ids beyond 2^53. */
-export const watchIdField = (id: bigint): Uint8Array =>
-  concatBytes([watchIdTag, encodeVarint(BigInt.asUintN(64, id))]);
 
 interface Queued {
   readonly idField: Uint8Array;

@@ -1,7 +1,7 @@
 // Formats answers as etcd's log lines do, by their counts and sizes (server/etcdserver/txn/util.go). It
 // reads the encoded bytes, to avoid decoding them again.
 
-import { emptyBytes, readCount, readEnd, sizeCount } from "../../../base/index.ts";
+import { emptyBytes, readCount, sizeCount, varintEnd } from "../../../base/index.ts";
 
 /** An answer without its header, which carries this revision. */
 export interface PlainAnswer {
@@ -12,8 +12,8 @@ export interface PlainAnswer {
     | undefined;
 }
 
-/** An answer that was read in steps: the bytes of its body, and how many pairs each range has. */
-export interface LargeAnswer {
+/** The length of an answer's body, and how many pairs each of its ranges has. */
+export interface AnswerSize {
   readonly revision: number;
   readonly bytes: number;
   readonly counts: readonly number[];
@@ -24,7 +24,7 @@ const responsesField = 3;
 const rangeField = 1;
 const bytesWire = 2;
 
-export function rangeAnswerText(answer: PlainAnswer | LargeAnswer): string {
+export function rangeAnswerText(answer: PlainAnswer | AnswerSize): string {
   const { revision, bytes, counts } = "counts" in answer ? answer : rangeOf(answer);
   return `${rangesText(counts)} size:${sizeOf(revision, bytes)}`;
 }
@@ -35,17 +35,17 @@ export const writeAnswerText = (answer: {
   readonly body: { readonly length: number } | undefined;
 }): string => `size:${sizeOf(answer.revision, answer.body?.length ?? 0)}`;
 
-export function txnAnswerText(answer: PlainAnswer | LargeAnswer): string {
+export function txnAnswerText(answer: PlainAnswer | AnswerSize): string {
   const { revision, bytes, counts } = "counts" in answer ? answer : txnOf(answer);
   return `responses:<${rangesText(counts)}> size:${sizeOf(revision, bytes)}`;
 }
 
-function rangeOf({ revision, body }: PlainAnswer): LargeAnswer {
+function rangeOf({ revision, body }: PlainAnswer): AnswerSize {
   const bytes = bytesOf(body);
   return { revision, bytes: bytes.length, counts: [pairsIn(bytes)] };
 }
 
-function txnOf({ revision, body }: PlainAnswer): LargeAnswer {
+function txnOf({ revision, body }: PlainAnswer): AnswerSize {
   const bytes = bytesOf(body);
   const counts: number[] = [];
   for (const operation of submessages(bytes, responsesField)) {
@@ -70,9 +70,9 @@ function* submessages(bytes: Uint8Array, field: number): Generator<Uint8Array> {
   let at = 0;
   while (at < bytes.length) {
     const tag = readCount(bytes, at);
-    // Each read of a varint moves `readEnd`.
-    const value = readCount(bytes, readEnd);
-    at = readEnd;
+    at = varintEnd(bytes, at);
+    const value = readCount(bytes, at);
+    at = varintEnd(bytes, at);
     if ((tag & 7) !== bytesWire) continue;
     if (tag >>> 3 === field) yield bytes.subarray(at, at + value);
     at += value;

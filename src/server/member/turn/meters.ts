@@ -6,7 +6,7 @@ import type { Entry } from "../../../core/raft/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import type { ReadCounts } from "./read-index.ts";
 import {
-  type LargeAnswer,
+  type AnswerSize,
   type PlainAnswer,
   rangeAnswerText,
   txnAnswerText,
@@ -90,7 +90,7 @@ export class MemberMeters {
   /** Records a successful or failed range. `readMs` excludes the wait for a read index. */
   ranged(
     request: object,
-    outcome: PlainAnswer | LargeAnswer | EtcdError,
+    outcome: PlainAnswer | AnswerSize | EtcdError,
     tookMs: number,
     readMs: number,
   ): void {
@@ -104,7 +104,7 @@ export class MemberMeters {
   }
 
   /** A transaction that only reads was answered, or failed. */
-  readTxn(request: object, outcome: PlainAnswer | LargeAnswer | EtcdError, tookMs: number): void {
+  readTxn(request: object, outcome: PlainAnswer | AnswerSize | EtcdError, tookMs: number): void {
     const isOk = !(outcome instanceof EtcdError);
     this.requestSeconds.observe("ReadonlyTxn", isOk, tookMs / 1000);
     if (tookMs <= this.#warningApplyMs) return;

@@ -453,12 +453,12 @@ test("a long read that has waited for memory is refused if its permission went m
   }
   const account = new ByteAccount({ clock: test_.clock });
   const holder = account.open({ progress: undefined, evict: () => {} });
-  holder.setMade(account.budgetBytes);
+  holder.setHandlerBytes(account.budgetBytes);
   const waits: (() => void)[] = [];
   const full = {
     fits: () => false,
     wait: (_bytes: number, go: () => void) => waits.push(go),
-    setMade: () => {},
+    setHandlerBytes: () => {},
   };
   const call = Object.assign(new OneCall(kv("Range"), alice()), { holder: full, room: 0 });
   const sorted = { key: bytes("r"), rangeEnd: bytes("s"), sortTarget: SortTarget.VALUE };

@@ -50,14 +50,14 @@ interface QueueEntry {
   /** Whether this call created the key. */
   readonly isNew: boolean;
   /** The header of the answer, if the key was the oldest already. */
-  readonly heldSince: ResponseHeader | undefined;
+  readonly headerIfHeld: ResponseHeader | undefined;
 }
 
 function* lock(caller: Caller, { name, lease }: LockRequest): Script<Uint8Array> {
   const prefix = prefixOf(name);
   const entry = yield* queue(caller, prefix, yield* sessionLease(caller, lease));
   const { key } = entry;
-  const header = entry.heldSince ?? (yield* waitForLock(caller, prefix, entry));
+  const header = entry.headerIfHeld ?? (yield* waitForLock(caller, prefix, entry));
   if (entry.isNew) yield* orWithdraw(caller, entry, stillAsked());
   return encodeLockResponse({ header, key });
 }
@@ -74,7 +74,7 @@ function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<QueueEn
   const revision = isNew ? (header?.revision ?? 0) : (foundIn(entered, 0)?.createRevision ?? 0);
   const holder = foundIn(entered, 1);
   const isHeld = holder === undefined || holder.createRevision === revision;
-  return { key, revision, isNew, heldSince: isHeld ? header : undefined };
+  return { key, revision, isNew, headerIfHeld: isHeld ? header : undefined };
 }
 
 /**

@@ -14,7 +14,7 @@ import { RangeStream, SlicedRange, SlicedSort, type Store } from "../../../core/
 import type { RangeRequest, TxnRequest } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import { type Job, stepMs } from "../../load/index.ts";
-import type { LargeAnswer as AnswerSize } from "../../member/index.ts";
+import type { AnswerSize } from "../../member/index.ts";
 import { charge, drained, loaded, withRecords } from "../waits.ts";
 import type { RpcContext } from "../context.ts";
 import { requireRange, requireReadTxn } from "../auth/identity.ts";
@@ -36,6 +36,8 @@ export function* reading(context: RpcContext, call: ServerCall, read: Read): Job
   const { member } = context;
   read.readFromMs = member.clock.nowMs();
   authorize(context, call, read);
+  // A range counts once, however often it starts over. A transaction counts when its branch is known.
+  if (read.operation.case === "requestRange") member.store.counts.ranges++;
   try {
     const authRevision = member.auth.revision;
     const short = yield* withRecords(
@@ -55,18 +57,10 @@ export function* reading(context: RpcContext, call: ServerCall, read: Read): Job
 }
 
 /** Returns undefined if the answer is longer than `lengthMax`, or has too many keys. */
-function readShort(store: Store, { operation }: Read, lengthMax: number): KvResponse | undefined {
-  const { ranges } = store.counts;
-  const short =
-    operation.case === "requestRange"
-      ? readShortRange(store, operation.value, lengthMax)
-      : readShortTxn(store, operation.value, lengthMax);
-  if (short !== undefined && (short.body?.length ?? 0) <= lengthMax) return short;
-  short?.body?.release();
-  // The read starts over, and counts once.
-  store.counts.ranges = ranges;
-  return undefined;
-}
+const readShort = (store: Store, { operation }: Read, lengthMax: number): KvResponse | undefined =>
+  operation.case === "requestRange"
+    ? readShortRange(store, operation.value, lengthMax)
+    : readShortTxn(store, operation.value, lengthMax);
 
 function* readingInSteps(context: RpcContext, call: ServerCall, read: Read): Job {
   const { member } = context;

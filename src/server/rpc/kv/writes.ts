@@ -60,10 +60,7 @@ export const txns = (context: RpcContext, quotas: Quotas | undefined): WriteKind
 /** Many comparisons of a long range end at their first key. */
 function hasLongComparisons(store: Store, request: TxnRequest): boolean {
   if (!comparesRange(request) || comparisonSteps(store, request) <= 1) return false;
-  const { ranges } = store.counts;
-  const { done } = choosePathInSteps(store, request).next();
-  store.counts.ranges = ranges;
-  return done !== true;
+  return choosePathInSteps(store, request).next().done !== true;
 }
 
 /** Reserves a write's growth against the quotas of its prefixes until it has completed. */

@@ -222,7 +222,7 @@ test("while memory is scarce, each stream is held to the transport's high-water 
   client.create("a");
   client.call.take();
   client.call.reading = false;
-  connect().call.holder.setMade(account.budgetBytes / 4);
+  connect().call.holder.setHandlerBytes(account.budgetBytes / 4);
   for (let round = 0; round < 300; round++) world.write(`a=${"x".repeat(1000)}`);
   assert.ok(client.call.bufferedBytes > 64 * 1024);
   assert.ok(client.call.bufferedBytes < 66 * 1024);
@@ -235,7 +235,7 @@ test("a long event waits for memory that others hold, and a short one does not",
   long.create("a");
   short.create("b");
   for (const { call } of [long, short]) call.take();
-  other.call.holder.setMade(800_000);
+  other.call.holder.setHandlerBytes(800_000);
   world.write(`a=${"x".repeat(500_000)}`);
   world.write("b=1");
   assert.deepEqual([eventTexts(long.call.take()), eventTexts(short.call.take())], [[], ["b@3"]]);
@@ -247,7 +247,7 @@ test("a long event waits for memory that others hold, and a short one does not",
 
 test("a client that asks without reading the answers is not read from until it does", () => {
   const { account, connect } = start();
-  connect().call.holder.setMade(account.budgetBytes / 4);
+  connect().call.holder.setHandlerBytes(account.budgetBytes / 4);
   const client = connect();
   client.call.reading = false;
   let asked = 0;
@@ -348,7 +348,7 @@ test("a burst of requests on one stream is spread over rounds", () => {
   const rounds: (() => void)[] = [];
   const later = (_call: unknown, run: () => void): void => void rounds.push(run);
   const client = start({
-    scheduler: { takesEvents: true, countEvents: () => {}, later },
+    scheduler: { hasEventBudget: true, countEvents: () => {}, later },
   }).connect();
   for (let round = 0; round < 3; round++) {
     for (let at = 0; at < 1000 && !client.call.paused; at++) client.create("a");

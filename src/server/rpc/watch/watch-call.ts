@@ -82,11 +82,11 @@ class WatchCall implements WatchSink {
   takes(run: EventRun): boolean {
     const { call } = this;
     const { scheduler } = this.#options;
-    if (!scheduler.takesEvents) scheduler.later(call, this.#resume);
+    if (!scheduler.hasEventBudget) scheduler.later(call, this.#resume);
     else if (fits(this.#options, call, run.byteLength) || call.holder!.fits(run.byteLength, run))
       return true;
     else call.holder!.wait(run.byteLength, this.#resume);
-    this.#waitsFor = scheduler.takesEvents ? "memory" : "turn";
+    this.#waitsFor = scheduler.hasEventBudget ? "memory" : "turn";
     return false;
   }
 

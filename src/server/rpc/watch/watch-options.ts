@@ -14,7 +14,7 @@ export interface WatchFailpoints {
 }
 
 export interface WatchServiceOptions {
-  readonly scheduler: Pick<Scheduler, "later" | "takesEvents" | "countEvents">;
+  readonly scheduler: Pick<Scheduler, "later" | "hasEventBudget" | "countEvents">;
   readonly account: ByteAccount;
   readonly hub: WatchHub;
   /** The store's current revision, for create and cancel responses. */

@@ -134,6 +134,6 @@ export class WatchOutbox {
   #countCopied(bytes: number): void {
     this.#queuedBytes += bytes;
     this.#copiedBytes += bytes;
-    this.#call.holder?.setMade(this.#copiedBytes);
+    this.#call.holder?.setHandlerBytes(this.#copiedBytes);
   }
 }

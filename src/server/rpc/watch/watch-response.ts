@@ -1,18 +1,13 @@
 // Encodes WatchResponses on the hot path. Responses with the same events differ only in the watch id, so
 // the events are joined once and the id is overwritten for each watcher. That is safe because io/grpc
 // copies a message before `send` returns.
-import {
-  concatBytes,
-  emptyBytes,
-  encodeVarint,
-  sizeCount,
-  writeCount,
-} from "../../../base/index.ts";
+import { concatBytes, emptyBytes, sizeCount, writeCount } from "../../../base/index.ts";
 import {
   encodeResponseHeader,
   encodeWatchResponse,
   makeWatchResponse,
   type ResponseHeader,
+  watchIdField,
   type WatchResponse,
 } from "../../../core/proto/index.ts";
 import type { EventRun, WatchId } from "../../../core/mvcc/watch/index.ts";
@@ -24,15 +19,6 @@ const fragmentField = Uint8Array.of(0x38, 0x01);
 const pieceBytes = 128 * 1024;
 // Ids past this are rare, and encoded the slow way.
 const smallIdMax = 0x0fffffff;
-
-/** The bytes of field 2; none for id 0, as proto3 has it. */
-function watchIdField(watchId: WatchId): Uint8Array {
-  if (watchId === 0) return emptyBytes;
-  return concatBytes([
-    Uint8Array.of(watchIdTag),
-    encodeVarint(BigInt.asUintN(64, BigInt(watchId))),
-  ]);
-}
 
 function smallIdLength(watchId: number): number {
   if (watchId === 0) return 0;

@@ -106,7 +106,7 @@ export function serve(
     leaderStreams: { add: () => {}, remove: () => {} },
     fragmentBytesMax: 2 * 1024 * 1024,
     account: new ByteAccount({ clock: new ManualClock() }),
-    scheduler: { takesEvents: true, countEvents: () => {}, later: (_, run) => run() },
+    scheduler: { hasEventBudget: true, countEvents: () => {}, later: (_, run) => run() },
     ...more,
   };
   return {
