@@ -3,9 +3,6 @@ import { propertyType, valueType, zeroOf } from "./emit-types.ts";
 import { type FieldModel, isOneof, type MessageModel, type OneofModel } from "./schema.ts";
 
 const readers: Readonly<Record<string, string>> = {
-  bytes: "readBytes",
-  string: "readText",
-  raw: "readBytes",
   bool: "readBool",
   enum: "readInt32",
   int32: "readInt32",
@@ -19,16 +16,22 @@ const scalarKinds = new Set(["bool", "enum", "int32", "uint32", "int64", "uint64
 /** The suffix keeps field names from colliding with our own variables or with keywords. */
 const local = (property: string): string => `${property}_`;
 
-/** The expression that reads one value at `at` and moves `cursor` past it. */
-const readExpression = (field: FieldModel): string => `${readers[field.kind]}(bytes, at, end)`;
+/** The lines that read one value at `at`, pass its expression to `use`, and move `at` past it. */
+function readLines(field: FieldModel, use: (value: string) => string, end = "end"): string[] {
+  if (scalarKinds.has(field.kind)) {
+    return [use(`${readers[field.kind]}(bytes, at, ${end})`), "at = varintEnd(bytes, at);"];
+  }
+  const value = `${field.kind === "string" ? "textAt" : "viewAt"}(bytes, at, to)`;
+  return ["const to = readLength(bytes, at, end);", use(value), "at = to;"];
+}
 
-/** The call that decodes the sub-message in [cursor, to). */
+/** The call that decodes the sub-message whose length stands at `at`, and which ends at `to`. */
 function subCall(part: MessageModel, into: string): string {
   const depth = part.recursive ? ", deeper(depth)" : "";
-  if (part.merged) return `read${part.name}(bytes, cursor, to, ${into}${depth})`;
+  if (part.merged) return `read${part.name}(bytes, varintEnd(bytes, at), to, ${into}${depth})`;
   return part.recursive
-    ? `read${part.name}(bytes, cursor, to, undefined${depth})`
-    : `decode${part.name}(bytes, cursor, to)`;
+    ? `read${part.name}(bytes, varintEnd(bytes, at), to, undefined${depth})`
+    : `decode${part.name}(bytes, varintEnd(bytes, at), to)`;
 }
 
 function singularCase(field: FieldModel, parts: ReadonlyMap<string, MessageModel>): string[] {
@@ -43,13 +46,12 @@ function singularCase(field: FieldModel, parts: ReadonlyMap<string, MessageModel
   }
   if (field.kind === "raw") {
     return [
-      "const view = readBytes(bytes, at, end);",
-      "at = cursor;",
+      ...readLines(field, (value) => `const view = ${value};`),
       `if (${name} === undefined) ${name} = view;`,
       `else (${name}More ??= [${name}]).push(view);`,
     ];
   }
-  return [`${name} = ${readExpression(field)};`, "at = cursor;"];
+  return readLines(field, (value) => `${name} = ${value};`);
 }
 
 function repeatedCase(field: FieldModel, parts: ReadonlyMap<string, MessageModel>): string[] {
@@ -62,7 +64,7 @@ function repeatedCase(field: FieldModel, parts: ReadonlyMap<string, MessageModel
       "at = to;",
     ];
   }
-  return [`${name}.push(${readExpression(field)});`, "at = cursor;"];
+  return readLines(field, (value) => `${name}.push(${value});`);
 }
 
 function oneofCase(
@@ -73,10 +75,10 @@ function oneofCase(
 ): string[] {
   const name = local(oneof.property);
   if (oneof === message.rawUnion) {
-    return [
-      `${name} = join${oneof.typeName}(${name}, "${field.property}", readBytes(bytes, at, end));`,
-      "at = cursor;",
-    ];
+    return readLines(
+      field,
+      (value) => `${name} = join${oneof.typeName}(${name}, "${field.property}", ${value});`,
+    );
   }
   if (field.kind === "message") {
     const part = parts.get(field.message)!;
@@ -89,10 +91,7 @@ function oneofCase(
       "at = to;",
     ];
   }
-  return [
-    `${name} = { case: "${field.property}", value: ${readExpression(field)} };`,
-    "at = cursor;",
-  ];
+  return readLines(field, (value) => `${name} = { case: "${field.property}", value: ${value} };`);
 }
 
 function caseLines(tag: number, remark: string, body: string[]): string[] {
@@ -109,10 +108,9 @@ function packedCase(field: FieldModel): string[] {
   const name = local(field.property);
   return caseLines((field.number << 3) | 2, `${field.name}, packed`, [
     "const to = readLength(bytes, at, end);",
-    "at = cursor;",
+    "at = varintEnd(bytes, at);",
     "while (at < to) {",
-    `  ${name}.push(${readExpression(field).replace("end)", "to)")});`,
-    "  at = cursor;",
+    ...readLines(field, (value) => `${name}.push(${value});`, "to").map((line) => `  ${line}`),
     "}",
   ]);
 }
@@ -205,7 +203,7 @@ export function emitDecode(
     "    let tag = bytes[at++]!;",
     "    if (tag > 127) {",
     "      tag = longTag(bytes, at - 1, end);",
-    "      at = cursor;",
+    "      at = varintEnd(bytes, at - 1);",
     "    }",
   );
   if (message.members.length === 0) lines.push("    at = skipField(bytes, at, end, tag);");

@@ -6,19 +6,18 @@ import { emitEnum, emitTypes } from "./emit-types.ts";
 import { readSchema } from "./schema.ts";
 
 const readers = [
-  "cursor",
   "deeper",
   "longTag",
   "readBool",
-  "readBytes",
   "readId64",
   "readInt32",
   "readInt64",
   "readLength",
-  "readText",
   "readUint32",
   "readUint64",
   "skipField",
+  "textAt",
+  "viewAt",
 ];
 const writers = [
   "sizeDelimited",
@@ -74,7 +73,7 @@ export function generate(protoFolder: string): Readonly<Record<GeneratedName, st
   ].join("\n");
   const head = [
     ...note,
-    importOf(["concatBytes", "emptyBytes"], "../../base/index.ts", body).trimEnd(),
+    importOf(["concatBytes", "emptyBytes", "varintEnd"], "../../base/index.ts", body).trimEnd(),
     importOf(["allocate"], "./allocate.ts", body).trimEnd(),
     importOf(["joinInternalRaftRequestRequest"], "./dispatch-order.ts", body).trimEnd(),
     importOf(["forcedFields"], "./presence.ts", body).trimEnd(),

@@ -1,6 +1,7 @@
 // Recognises v2 requests, which etcd 3.5 and older logged for member names and the cluster version. The
 // message no longer exists in the API, so only its identifying fields are read.
-import { cursor, longTag, readId64, readText, skipField } from "./wire-read.ts";
+import { varintEnd } from "../../base/index.ts";
+import { longTag, readId64, skipField, textAt } from "./wire-read.ts";
 
 const idTag = 8;
 const methodTag = 18;
@@ -16,15 +17,15 @@ export interface LegacyRequest {
 export function legacyRequestOf(bytes: Uint8Array): LegacyRequest | undefined {
   if (bytes[0] !== idTag) return undefined;
   const id = readId64(bytes, 1, bytes.length);
-  if (bytes[cursor] !== methodTag) return undefined;
+  let at = varintEnd(bytes, 1);
+  if (bytes[at] !== methodTag) return undefined;
   let [method, path] = ["", ""];
-  let at = cursor;
   while (at < bytes.length) {
     const tag = longTag(bytes, at, bytes.length);
-    at = cursor;
-    if (tag === methodTag) method = readText(bytes, at, bytes.length);
-    else if (tag === pathTag) path = readText(bytes, at, bytes.length);
-    at = tag === methodTag || tag === pathTag ? cursor : skipField(bytes, at, bytes.length, tag);
+    const start = varintEnd(bytes, at);
+    at = skipField(bytes, start, bytes.length, tag);
+    if (tag === methodTag) method = textAt(bytes, start, at);
+    else if (tag === pathTag) path = textAt(bytes, start, at);
   }
   return { id, method, path };
 }

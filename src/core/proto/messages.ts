@@ -3,6 +3,7 @@
 import {
   concatBytes,
   emptyBytes,
+  varintEnd,
 } from "../../base/index.ts";
 import {
   allocate,
@@ -14,19 +15,18 @@ import {
   forcedFields,
 } from "./presence.ts";
 import {
-  cursor,
   deeper,
   longTag,
   readBool,
-  readBytes,
   readId64,
   readInt32,
   readInt64,
   readLength,
-  readText,
   readUint32,
   readUint64,
   skipField,
+  textAt,
+  viewAt,
 } from "./wire-read.ts";
 import {
   sizeDelimited,
@@ -220,12 +220,12 @@ function readUserAddOptions(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // no_password
         noPassword_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -281,24 +281,30 @@ export function decodeUser(bytes: Uint8Array, start = 0, end = bytes.length): Us
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // password
-        password_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // password
+        const to = readLength(bytes, at, end);
+        password_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 26: // roles
-        roles_.push(readText(bytes, at, end));
-        at = cursor;
+      }
+      case 26: { // roles
+        const to = readLength(bytes, at, end);
+        roles_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       case 34: { // options
         const to = readLength(bytes, at, end);
-        options_ = readUserAddOptions(bytes, cursor, to, options_);
+        options_ = readUserAddOptions(bytes, varintEnd(bytes, at), to, options_);
         at = to;
         break;
       }
@@ -387,21 +393,25 @@ function readPermission(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // permType
         permType_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 18: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 18: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 26: // range_end
-        rangeEnd_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 26: { // range_end
+        const to = readLength(bytes, at, end);
+        rangeEnd_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -462,16 +472,18 @@ export function decodeRole(bytes: Uint8Array, start = 0, end = bytes.length): Ro
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 18: { // keyPermission
         const to = readLength(bytes, at, end);
-        keyPermission_.push(readPermission(bytes, cursor, to, undefined));
+        keyPermission_.push(readPermission(bytes, varintEnd(bytes, at), to, undefined));
         at = to;
         break;
       }
@@ -530,16 +542,16 @@ export function decodeMetadata(bytes: Uint8Array, start = 0, end = bytes.length)
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // NodeID
         nodeID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // ClusterID
         clusterID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -608,20 +620,22 @@ function readRequestHeader(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 18: // username
-        username_ = readText(bytes, at, end);
-        at = cursor;
+      case 18: { // username
+        const to = readLength(bytes, at, end);
+        username_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 24: // auth_revision
         authRevision_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -723,139 +737,199 @@ export function decodeInternalRaftRequest(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 802: { // header
         const to = readLength(bytes, at, end);
-        header_ = readRequestHeader(bytes, cursor, to, header_);
+        header_ = readRequestHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
-      case 26: // range
-        request_ = joinInternalRaftRequestRequest(request_, "range", readBytes(bytes, at, end));
-        at = cursor;
+      case 26: { // range
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "range", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 34: // put
-        request_ = joinInternalRaftRequestRequest(request_, "put", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 34: { // put
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "put", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 42: // delete_range
-        request_ = joinInternalRaftRequestRequest(request_, "deleteRange", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 42: { // delete_range
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "deleteRange", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 50: // txn
-        request_ = joinInternalRaftRequestRequest(request_, "txn", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 50: { // txn
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "txn", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 58: // compaction
-        request_ = joinInternalRaftRequestRequest(request_, "compaction", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 58: { // compaction
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "compaction", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 66: // lease_grant
-        request_ = joinInternalRaftRequestRequest(request_, "leaseGrant", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 66: { // lease_grant
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "leaseGrant", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 74: // lease_revoke
-        request_ = joinInternalRaftRequestRequest(request_, "leaseRevoke", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 74: { // lease_revoke
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "leaseRevoke", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 82: // alarm
-        request_ = joinInternalRaftRequestRequest(request_, "alarm", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 82: { // alarm
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "alarm", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 90: // lease_checkpoint
-        request_ = joinInternalRaftRequestRequest(request_, "leaseCheckpoint", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 90: { // lease_checkpoint
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "leaseCheckpoint", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8002: // auth_enable
-        request_ = joinInternalRaftRequestRequest(request_, "authEnable", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8002: { // auth_enable
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authEnable", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8090: // auth_disable
-        request_ = joinInternalRaftRequestRequest(request_, "authDisable", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8090: { // auth_disable
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authDisable", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8098: // authenticate
-        request_ = joinInternalRaftRequestRequest(request_, "authenticate", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8098: { // authenticate
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authenticate", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8106: // auth_status
-        request_ = joinInternalRaftRequestRequest(request_, "authStatus", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8106: { // auth_status
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authStatus", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8802: // auth_user_add
-        request_ = joinInternalRaftRequestRequest(request_, "authUserAdd", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8802: { // auth_user_add
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authUserAdd", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8810: // auth_user_delete
-        request_ = joinInternalRaftRequestRequest(request_, "authUserDelete", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8810: { // auth_user_delete
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authUserDelete", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8818: // auth_user_get
-        request_ = joinInternalRaftRequestRequest(request_, "authUserGet", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8818: { // auth_user_get
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authUserGet", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8826: // auth_user_change_password
-        request_ = joinInternalRaftRequestRequest(request_, "authUserChangePassword", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8826: { // auth_user_change_password
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authUserChangePassword", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8834: // auth_user_grant_role
-        request_ = joinInternalRaftRequestRequest(request_, "authUserGrantRole", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8834: { // auth_user_grant_role
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authUserGrantRole", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8842: // auth_user_revoke_role
-        request_ = joinInternalRaftRequestRequest(request_, "authUserRevokeRole", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8842: { // auth_user_revoke_role
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authUserRevokeRole", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8850: // auth_user_list
-        request_ = joinInternalRaftRequestRequest(request_, "authUserList", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8850: { // auth_user_list
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authUserList", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 8858: // auth_role_list
-        request_ = joinInternalRaftRequestRequest(request_, "authRoleList", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 8858: { // auth_role_list
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authRoleList", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 9602: // auth_role_add
-        request_ = joinInternalRaftRequestRequest(request_, "authRoleAdd", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 9602: { // auth_role_add
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authRoleAdd", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 9610: // auth_role_delete
-        request_ = joinInternalRaftRequestRequest(request_, "authRoleDelete", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 9610: { // auth_role_delete
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authRoleDelete", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 9618: // auth_role_get
-        request_ = joinInternalRaftRequestRequest(request_, "authRoleGet", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 9618: { // auth_role_get
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authRoleGet", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 9626: // auth_role_grant_permission
-        request_ = joinInternalRaftRequestRequest(request_, "authRoleGrantPermission", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 9626: { // auth_role_grant_permission
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authRoleGrantPermission", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 9634: // auth_role_revoke_permission
-        request_ = joinInternalRaftRequestRequest(request_, "authRoleRevokePermission", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 9634: { // auth_role_revoke_permission
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "authRoleRevokePermission", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 10402: // cluster_version_set
-        request_ = joinInternalRaftRequestRequest(request_, "clusterVersionSet", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 10402: { // cluster_version_set
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "clusterVersionSet", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 10410: // cluster_member_attr_set
-        request_ = joinInternalRaftRequestRequest(request_, "clusterMemberAttrSet", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 10410: { // cluster_member_attr_set
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "clusterMemberAttrSet", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 10418: // downgrade_info_set
-        request_ = joinInternalRaftRequestRequest(request_, "downgradeInfoSet", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 10418: { // downgrade_info_set
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "downgradeInfoSet", viewAt(bytes, at, to));
+        at = to;
         break;
-      case 79202: // downgrade_version_test
-        request_ = joinInternalRaftRequestRequest(request_, "downgradeVersionTest", readBytes(bytes, at, end));
-        at = cursor;
+      }
+      case 79202: { // downgrade_version_test
+        const to = readLength(bytes, at, end);
+        request_ = joinInternalRaftRequestRequest(request_, "downgradeVersionTest", viewAt(bytes, at, to));
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -984,7 +1058,7 @@ export function decodeEmptyResponse(bytes: Uint8Array, start = 0, end = bytes.le
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -1026,21 +1100,27 @@ export function decodeInternalAuthenticateRequest(bytes: Uint8Array, start = 0, 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // password
-        password_ = readText(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // password
+        const to = readLength(bytes, at, end);
+        password_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 26: // simple_token
-        simpleToken_ = readText(bytes, at, end);
-        at = cursor;
+      }
+      case 26: { // simple_token
+        const to = readLength(bytes, at, end);
+        simpleToken_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -1122,24 +1202,24 @@ function readResponseHeader(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // cluster_id
         clusterId_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // member_id
         memberId_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // revision
         revision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // raft_term
         raftTerm_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -1264,60 +1344,64 @@ function readRangeRequest(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // range_end
-        rangeEnd_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // range_end
+        const to = readLength(bytes, at, end);
+        rangeEnd_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 24: // limit
         limit_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // revision
         revision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 40: // sort_order
         sortOrder_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 48: // sort_target
         sortTarget_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 56: // serializable
         serializable_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 64: // keys_only
         keysOnly_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 72: // count_only
         countOnly_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 80: // min_mod_revision
         minModRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 88: // max_mod_revision
         maxModRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 96: // min_create_revision
         minCreateRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 104: // max_create_revision
         maxCreateRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -1460,26 +1544,28 @@ function readRangeResponse(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
-      case 18: // kvs
-        kvs_.push(readBytes(bytes, at, end));
-        at = cursor;
+      case 18: { // kvs
+        const to = readLength(bytes, at, end);
+        kvs_.push(viewAt(bytes, at, to));
+        at = to;
         break;
+      }
       case 24: // more
         more_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // count
         count_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -1578,32 +1664,36 @@ function readPutRequest(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // value
-        value_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // value
+        const to = readLength(bytes, at, end);
+        value_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 24: // lease
         lease_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // prev_kv
         prevKv_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 40: // ignore_value
         ignoreValue_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 48: // ignore_lease
         ignoreLease_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -1697,18 +1787,19 @@ function readPutResponse(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // prev_kv
-        const view = readBytes(bytes, at, end);
-        at = cursor;
+        const to = readLength(bytes, at, end);
+        const view = viewAt(bytes, at, to);
+        at = to;
         if (prevKv_ === undefined) prevKv_ = view;
         else (prevKv_More ??= [prevKv_]).push(view);
         break;
@@ -1787,20 +1878,24 @@ function readDeleteRangeRequest(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // range_end
-        rangeEnd_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // range_end
+        const to = readLength(bytes, at, end);
+        rangeEnd_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 24: // prev_kv
         prevKv_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -1879,23 +1974,25 @@ function readDeleteRangeResponse(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // deleted
         deleted_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 26: // prev_kvs
-        prevKvs_.push(readBytes(bytes, at, end));
-        at = cursor;
+      case 26: { // prev_kvs
+        const to = readLength(bytes, at, end);
+        prevKvs_.push(viewAt(bytes, at, to));
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -1972,14 +2069,14 @@ function readRequestOp(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // request_range
         const to = readLength(bytes, at, end);
         const into: RangeRequest | undefined =
           request_?.case === "requestRange" ? request_.value : undefined;
-        request_ = { case: "requestRange", value: readRangeRequest(bytes, cursor, to, into) };
+        request_ = { case: "requestRange", value: readRangeRequest(bytes, varintEnd(bytes, at), to, into) };
         at = to;
         break;
       }
@@ -1987,7 +2084,7 @@ function readRequestOp(
         const to = readLength(bytes, at, end);
         const into: PutRequest | undefined =
           request_?.case === "requestPut" ? request_.value : undefined;
-        request_ = { case: "requestPut", value: readPutRequest(bytes, cursor, to, into) };
+        request_ = { case: "requestPut", value: readPutRequest(bytes, varintEnd(bytes, at), to, into) };
         at = to;
         break;
       }
@@ -1995,7 +2092,7 @@ function readRequestOp(
         const to = readLength(bytes, at, end);
         const into: DeleteRangeRequest | undefined =
           request_?.case === "requestDeleteRange" ? request_.value : undefined;
-        request_ = { case: "requestDeleteRange", value: readDeleteRangeRequest(bytes, cursor, to, into) };
+        request_ = { case: "requestDeleteRange", value: readDeleteRangeRequest(bytes, varintEnd(bytes, at), to, into) };
         at = to;
         break;
       }
@@ -2003,7 +2100,7 @@ function readRequestOp(
         const to = readLength(bytes, at, end);
         const into: TxnRequest | undefined =
           request_?.case === "requestTxn" ? request_.value : undefined;
-        request_ = { case: "requestTxn", value: readTxnRequest(bytes, cursor, to, into, deeper(depth)) };
+        request_ = { case: "requestTxn", value: readTxnRequest(bytes, varintEnd(bytes, at), to, into, deeper(depth)) };
         at = to;
         break;
       }
@@ -2106,14 +2203,14 @@ function readResponseOp(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // response_range
         const to = readLength(bytes, at, end);
         const into: RangeResponse | undefined =
           response_?.case === "responseRange" ? response_.value : undefined;
-        response_ = { case: "responseRange", value: readRangeResponse(bytes, cursor, to, into) };
+        response_ = { case: "responseRange", value: readRangeResponse(bytes, varintEnd(bytes, at), to, into) };
         at = to;
         break;
       }
@@ -2121,7 +2218,7 @@ function readResponseOp(
         const to = readLength(bytes, at, end);
         const into: PutResponse | undefined =
           response_?.case === "responsePut" ? response_.value : undefined;
-        response_ = { case: "responsePut", value: readPutResponse(bytes, cursor, to, into) };
+        response_ = { case: "responsePut", value: readPutResponse(bytes, varintEnd(bytes, at), to, into) };
         at = to;
         break;
       }
@@ -2129,7 +2226,7 @@ function readResponseOp(
         const to = readLength(bytes, at, end);
         const into: DeleteRangeResponse | undefined =
           response_?.case === "responseDeleteRange" ? response_.value : undefined;
-        response_ = { case: "responseDeleteRange", value: readDeleteRangeResponse(bytes, cursor, to, into) };
+        response_ = { case: "responseDeleteRange", value: readDeleteRangeResponse(bytes, varintEnd(bytes, at), to, into) };
         at = to;
         break;
       }
@@ -2137,7 +2234,7 @@ function readResponseOp(
         const to = readLength(bytes, at, end);
         const into: TxnResponse | undefined =
           response_?.case === "responseTxn" ? response_.value : undefined;
-        response_ = { case: "responseTxn", value: readTxnResponse(bytes, cursor, to, into, deeper(depth)) };
+        response_ = { case: "responseTxn", value: readTxnResponse(bytes, varintEnd(bytes, at), to, into, deeper(depth)) };
         at = to;
         break;
       }
@@ -2243,44 +2340,50 @@ export function decodeCompare(bytes: Uint8Array, start = 0, end = bytes.length):
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // result
         result_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // target
         target_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 26: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 26: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 514: // range_end
-        rangeEnd_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 514: { // range_end
+        const to = readLength(bytes, at, end);
+        rangeEnd_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 32: // version
         targetUnion_ = { case: "version", value: readInt64(bytes, at, end) };
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 40: // create_revision
         targetUnion_ = { case: "createRevision", value: readInt64(bytes, at, end) };
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 48: // mod_revision
         targetUnion_ = { case: "modRevision", value: readInt64(bytes, at, end) };
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 58: // value
-        targetUnion_ = { case: "value", value: readBytes(bytes, at, end) };
-        at = cursor;
+      case 58: { // value
+        const to = readLength(bytes, at, end);
+        targetUnion_ = { case: "value", value: viewAt(bytes, at, to) };
+        at = to;
         break;
+      }
       case 64: // lease
         targetUnion_ = { case: "lease", value: readId64(bytes, at, end) };
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -2413,24 +2516,24 @@ function readTxnRequest(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // compare
         const to = readLength(bytes, at, end);
-        compare_.push(decodeCompare(bytes, cursor, to));
+        compare_.push(decodeCompare(bytes, varintEnd(bytes, at), to));
         at = to;
         break;
       }
       case 18: { // success
         const to = readLength(bytes, at, end);
-        success_.push(readRequestOp(bytes, cursor, to, undefined, deeper(depth)));
+        success_.push(readRequestOp(bytes, varintEnd(bytes, at), to, undefined, deeper(depth)));
         at = to;
         break;
       }
       case 26: { // failure
         const to = readLength(bytes, at, end);
-        failure_.push(readRequestOp(bytes, cursor, to, undefined, deeper(depth)));
+        failure_.push(readRequestOp(bytes, varintEnd(bytes, at), to, undefined, deeper(depth)));
         at = to;
         break;
       }
@@ -2515,22 +2618,22 @@ function readTxnResponse(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // succeeded
         succeeded_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 26: { // responses
         const to = readLength(bytes, at, end);
-        responses_.push(readResponseOp(bytes, cursor, to, undefined, deeper(depth)));
+        responses_.push(readResponseOp(bytes, varintEnd(bytes, at), to, undefined, deeper(depth)));
         at = to;
         break;
       }
@@ -2597,16 +2700,16 @@ export function decodeCompactionRequest(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // revision
         revision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // physical
         physical_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -2659,12 +2762,12 @@ export function decodeCompactionResponse(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -2710,7 +2813,7 @@ export function decodeHashRequest(bytes: Uint8Array, start = 0, end = bytes.leng
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -2746,12 +2849,12 @@ export function decodeHashKVRequest(bytes: Uint8Array, start = 0, end = bytes.le
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // revision
         revision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -2807,26 +2910,26 @@ export function decodeHashKVResponse(bytes: Uint8Array, start = 0, end = bytes.l
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // hash
         hash_ = readUint32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // compact_revision
         compactRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // hash_revision
         hashRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -2896,18 +2999,18 @@ export function decodeHashResponse(bytes: Uint8Array, start = 0, end = bytes.len
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // hash
         hash_ = readUint32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -2957,7 +3060,7 @@ export function decodeSnapshotRequest(bytes: Uint8Array, start = 0, end = bytes.
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -3002,27 +3105,31 @@ export function decodeSnapshotResponse(bytes: Uint8Array, start = 0, end = bytes
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // remaining_bytes
         remainingBytes_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 26: // blob
-        blob_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 26: { // blob
+        const to = readLength(bytes, at, end);
+        blob_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 34: // version
-        version_ = readText(bytes, at, end);
-        at = cursor;
+      }
+      case 34: { // version
+        const to = readLength(bytes, at, end);
+        version_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -3094,14 +3201,14 @@ export function decodeWatchRequest(bytes: Uint8Array, start = 0, end = bytes.len
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // create_request
         const to = readLength(bytes, at, end);
         const into: WatchCreateRequest | undefined =
           requestUnion_?.case === "createRequest" ? requestUnion_.value : undefined;
-        requestUnion_ = { case: "createRequest", value: readWatchCreateRequest(bytes, cursor, to, into) };
+        requestUnion_ = { case: "createRequest", value: readWatchCreateRequest(bytes, varintEnd(bytes, at), to, into) };
         at = to;
         break;
       }
@@ -3109,7 +3216,7 @@ export function decodeWatchRequest(bytes: Uint8Array, start = 0, end = bytes.len
         const to = readLength(bytes, at, end);
         const into: WatchCancelRequest | undefined =
           requestUnion_?.case === "cancelRequest" ? requestUnion_.value : undefined;
-        requestUnion_ = { case: "cancelRequest", value: readWatchCancelRequest(bytes, cursor, to, into) };
+        requestUnion_ = { case: "cancelRequest", value: readWatchCancelRequest(bytes, varintEnd(bytes, at), to, into) };
         at = to;
         break;
       }
@@ -3117,7 +3224,7 @@ export function decodeWatchRequest(bytes: Uint8Array, start = 0, end = bytes.len
         const to = readLength(bytes, at, end);
         const into: WatchProgressRequest | undefined =
           requestUnion_?.case === "progressRequest" ? requestUnion_.value : undefined;
-        requestUnion_ = { case: "progressRequest", value: readWatchProgressRequest(bytes, cursor, to, into) };
+        requestUnion_ = { case: "progressRequest", value: readWatchProgressRequest(bytes, varintEnd(bytes, at), to, into) };
         at = to;
         break;
       }
@@ -3239,49 +3346,53 @@ function readWatchCreateRequest(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // range_end
-        rangeEnd_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // range_end
+        const to = readLength(bytes, at, end);
+        rangeEnd_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 24: // start_revision
         startRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // progress_notify
         progressNotify_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 40: // filters
         filters_.push(readInt32(bytes, at, end));
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 42: { // filters, packed
         const to = readLength(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         while (at < to) {
           filters_.push(readInt32(bytes, at, to));
-          at = cursor;
+          at = varintEnd(bytes, at);
         }
         break;
       }
       case 48: // prev_kv
         prevKv_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 56: // watch_id
         watchId_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 64: // fragment
         fragment_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -3389,12 +3500,12 @@ function readWatchCancelRequest(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // watch_id
         watchId_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -3445,7 +3556,7 @@ function readWatchProgressRequest(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -3502,43 +3613,47 @@ export function decodeWatchResponse(bytes: Uint8Array, start = 0, end = bytes.le
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // watch_id
         watchId_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // created
         created_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // canceled
         canceled_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 40: // compact_revision
         compactRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 50: // cancel_reason
-        cancelReason_ = readText(bytes, at, end);
-        at = cursor;
+      case 50: { // cancel_reason
+        const to = readLength(bytes, at, end);
+        cancelReason_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 56: // fragment
         fragment_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 90: // events
-        events_.push(readBytes(bytes, at, end));
-        at = cursor;
+      case 90: { // events
+        const to = readLength(bytes, at, end);
+        events_.push(viewAt(bytes, at, to));
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -3631,16 +3746,16 @@ export function decodeLeaseGrantRequest(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // TTL
         TTL_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -3702,27 +3817,29 @@ export function decodeLeaseGrantResponse(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // TTL
         TTL_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 34: // error
-        error_ = readText(bytes, at, end);
-        at = cursor;
+      case 34: { // error
+        const to = readLength(bytes, at, end);
+        error_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -3788,12 +3905,12 @@ export function decodeLeaseRevokeRequest(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -3840,12 +3957,12 @@ export function decodeLeaseRevokeResponse(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -3899,16 +4016,16 @@ export function decodeLeaseCheckpoint(bytes: Uint8Array, start = 0, end = bytes.
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // remaining_TTL
         remainingTTL_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -3961,12 +4078,12 @@ export function decodeLeaseCheckpointRequest(bytes: Uint8Array, start = 0, end =
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // checkpoints
         const to = readLength(bytes, at, end);
-        checkpoints_.push(decodeLeaseCheckpoint(bytes, cursor, to));
+        checkpoints_.push(decodeLeaseCheckpoint(bytes, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -4017,12 +4134,12 @@ export function decodeLeaseCheckpointResponse(bytes: Uint8Array, start = 0, end 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -4073,12 +4190,12 @@ export function decodeLeaseKeepAliveRequest(bytes: Uint8Array, start = 0, end = 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -4131,22 +4248,22 @@ export function decodeLeaseKeepAliveResponse(bytes: Uint8Array, start = 0, end =
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // TTL
         TTL_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -4223,16 +4340,16 @@ function readLeaseTimeToLiveRequest(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // keys
         keys_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -4313,31 +4430,33 @@ function readLeaseTimeToLiveResponse(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // TTL
         TTL_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // grantedTTL
         grantedTTL_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 42: // keys
-        keys_.push(readBytes(bytes, at, end));
-        at = cursor;
+      case 42: { // keys
+        const to = readLength(bytes, at, end);
+        keys_.push(viewAt(bytes, at, to));
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -4404,7 +4523,7 @@ export function decodeLeaseLeasesRequest(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -4440,12 +4559,12 @@ export function decodeLeaseStatus(bytes: Uint8Array, start = 0, end = bytes.leng
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -4495,18 +4614,18 @@ export function decodeLeaseLeasesResponse(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // leases
         const to = readLength(bytes, at, end);
-        leases_.push(decodeLeaseStatus(bytes, cursor, to));
+        leases_.push(decodeLeaseStatus(bytes, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -4593,28 +4712,34 @@ function readMember(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 18: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
+      case 18: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 26: // peerURLs
-        peerURLs_.push(readText(bytes, at, end));
-        at = cursor;
+      }
+      case 26: { // peerURLs
+        const to = readLength(bytes, at, end);
+        peerURLs_.push(textAt(bytes, at, to));
+        at = to;
         break;
-      case 34: // clientURLs
-        clientURLs_.push(readText(bytes, at, end));
-        at = cursor;
+      }
+      case 34: { // clientURLs
+        const to = readLength(bytes, at, end);
+        clientURLs_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       case 40: // isLearner
         isLearner_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -4688,16 +4813,18 @@ export function decodeMemberAddRequest(bytes: Uint8Array, start = 0, end = bytes
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // peerURLs
-        peerURLs_.push(readText(bytes, at, end));
-        at = cursor;
+      case 10: { // peerURLs
+        const to = readLength(bytes, at, end);
+        peerURLs_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       case 16: // isLearner
         isLearner_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -4756,24 +4883,24 @@ export function decodeMemberAddResponse(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // member
         const to = readLength(bytes, at, end);
-        member_ = readMember(bytes, cursor, to, member_);
+        member_ = readMember(bytes, varintEnd(bytes, at), to, member_);
         at = to;
         break;
       }
       case 26: { // members
         const to = readLength(bytes, at, end);
-        members_.push(readMember(bytes, cursor, to, undefined));
+        members_.push(readMember(bytes, varintEnd(bytes, at), to, undefined));
         at = to;
         break;
       }
@@ -4838,12 +4965,12 @@ export function decodeMemberRemoveRequest(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -4893,18 +5020,18 @@ export function decodeMemberRemoveResponse(bytes: Uint8Array, start = 0, end = b
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // members
         const to = readLength(bytes, at, end);
-        members_.push(readMember(bytes, cursor, to, undefined));
+        members_.push(readMember(bytes, varintEnd(bytes, at), to, undefined));
         at = to;
         break;
       }
@@ -4965,17 +5092,19 @@ export function decodeMemberUpdateRequest(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 18: // peerURLs
-        peerURLs_.push(readText(bytes, at, end));
-        at = cursor;
+      case 18: { // peerURLs
+        const to = readLength(bytes, at, end);
+        peerURLs_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -5030,18 +5159,18 @@ export function decodeMemberUpdateResponse(bytes: Uint8Array, start = 0, end = b
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // members
         const to = readLength(bytes, at, end);
-        members_.push(readMember(bytes, cursor, to, undefined));
+        members_.push(readMember(bytes, varintEnd(bytes, at), to, undefined));
         at = to;
         break;
       }
@@ -5099,12 +5228,12 @@ export function decodeMemberListRequest(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // linearizable
         linearizable_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -5154,18 +5283,18 @@ export function decodeMemberListResponse(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // members
         const to = readLength(bytes, at, end);
-        members_.push(readMember(bytes, cursor, to, undefined));
+        members_.push(readMember(bytes, varintEnd(bytes, at), to, undefined));
         at = to;
         break;
       }
@@ -5223,12 +5352,12 @@ export function decodeMemberPromoteRequest(bytes: Uint8Array, start = 0, end = b
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -5278,18 +5407,18 @@ export function decodeMemberPromoteResponse(bytes: Uint8Array, start = 0, end = 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // members
         const to = readLength(bytes, at, end);
-        members_.push(readMember(bytes, cursor, to, undefined));
+        members_.push(readMember(bytes, varintEnd(bytes, at), to, undefined));
         at = to;
         break;
       }
@@ -5342,7 +5471,7 @@ export function decodeDefragmentRequest(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -5378,12 +5507,12 @@ export function decodeDefragmentResponse(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -5434,12 +5563,12 @@ export function decodeMoveLeaderRequest(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // targetID
         targetID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -5486,12 +5615,12 @@ export function decodeMoveLeaderResponse(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -5548,20 +5677,20 @@ export function decodeAlarmRequest(bytes: Uint8Array, start = 0, end = bytes.len
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // action
         action_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // memberID
         memberID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // alarm
         alarm_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -5623,16 +5752,16 @@ export function decodeAlarmMember(bytes: Uint8Array, start = 0, end = bytes.leng
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // memberID
         memberID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // alarm
         alarm_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -5688,18 +5817,18 @@ export function decodeAlarmResponse(bytes: Uint8Array, start = 0, end = bytes.le
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // alarms
         const to = readLength(bytes, at, end);
-        alarms_.push(decodeAlarmMember(bytes, cursor, to));
+        alarms_.push(decodeAlarmMember(bytes, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -5761,17 +5890,19 @@ export function decodeDowngradeRequest(bytes: Uint8Array, start = 0, end = bytes
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // action
         action_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 18: // version
-        version_ = readText(bytes, at, end);
-        at = cursor;
+      case 18: { // version
+        const to = readLength(bytes, at, end);
+        version_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -5826,19 +5957,21 @@ export function decodeDowngradeResponse(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
-      case 18: // version
-        version_ = readText(bytes, at, end);
-        at = cursor;
+      case 18: { // version
+        const to = readLength(bytes, at, end);
+        version_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -5892,13 +6025,15 @@ export function decodeDowngradeVersionTestRequest(bytes: Uint8Array, start = 0, 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // ver
-        ver_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // ver
+        const to = readLength(bytes, at, end);
+        ver_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -5939,7 +6074,7 @@ export function decodeStatusRequest(bytes: Uint8Array, start = 0, end = bytes.le
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -6011,62 +6146,68 @@ export function decodeStatusResponse(bytes: Uint8Array, start = 0, end = bytes.l
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
-      case 18: // version
-        version_ = readText(bytes, at, end);
-        at = cursor;
+      case 18: { // version
+        const to = readLength(bytes, at, end);
+        version_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 24: // dbSize
         dbSize_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // leader
         leader_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 40: // raftIndex
         raftIndex_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 48: // raftTerm
         raftTerm_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 56: // raftAppliedIndex
         raftAppliedIndex_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 66: // errors
-        errors_.push(readText(bytes, at, end));
-        at = cursor;
+      case 66: { // errors
+        const to = readLength(bytes, at, end);
+        errors_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       case 72: // dbSizeInUse
         dbSizeInUse_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 80: // isLearner
         isLearner_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 90: // storageVersion
-        storageVersion_ = readText(bytes, at, end);
-        at = cursor;
+      case 90: { // storageVersion
+        const to = readLength(bytes, at, end);
+        storageVersion_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 96: // dbSizeQuota
         dbSizeQuota_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 106: { // downgradeInfo
         const to = readLength(bytes, at, end);
-        downgradeInfo_ = readDowngradeInfo(bytes, cursor, to, downgradeInfo_);
+        downgradeInfo_ = readDowngradeInfo(bytes, varintEnd(bytes, at), to, downgradeInfo_);
         at = to;
         break;
       }
@@ -6206,17 +6347,19 @@ function readDowngradeInfo(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // enabled
         enabled_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 18: // targetVersion
-        targetVersion_ = readText(bytes, at, end);
-        at = cursor;
+      case 18: { // targetVersion
+        const to = readLength(bytes, at, end);
+        targetVersion_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -6263,7 +6406,7 @@ export function decodeAuthEnableRequest(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -6294,7 +6437,7 @@ export function decodeAuthDisableRequest(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -6325,7 +6468,7 @@ export function decodeAuthStatusRequest(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -6364,17 +6507,21 @@ export function decodeAuthenticateRequest(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // password
-        password_ = readText(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // password
+        const to = readLength(bytes, at, end);
+        password_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -6435,27 +6582,33 @@ export function decodeAuthUserAddRequest(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
-        break;
-      case 18: // password
-        password_ = readText(bytes, at, end);
-        at = cursor;
-        break;
-      case 26: { // options
+      case 10: { // name
         const to = readLength(bytes, at, end);
-        options_ = readUserAddOptions(bytes, cursor, to, options_);
+        name_ = textAt(bytes, at, to);
         at = to;
         break;
       }
-      case 34: // hashedPassword
-        hashedPassword_ = readText(bytes, at, end);
-        at = cursor;
+      case 18: { // password
+        const to = readLength(bytes, at, end);
+        password_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
+      case 26: { // options
+        const to = readLength(bytes, at, end);
+        options_ = readUserAddOptions(bytes, varintEnd(bytes, at), to, options_);
+        at = to;
+        break;
+      }
+      case 34: { // hashedPassword
+        const to = readLength(bytes, at, end);
+        hashedPassword_ = textAt(bytes, at, to);
+        at = to;
+        break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -6521,13 +6674,15 @@ export function decodeAuthUserGetRequest(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -6573,13 +6728,15 @@ export function decodeAuthUserDeleteRequest(bytes: Uint8Array, start = 0, end = 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -6631,21 +6788,27 @@ export function decodeAuthUserChangePasswordRequest(bytes: Uint8Array, start = 0
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // password
-        password_ = readText(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // password
+        const to = readLength(bytes, at, end);
+        password_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 26: // hashedPassword
-        hashedPassword_ = readText(bytes, at, end);
-        at = cursor;
+      }
+      case 26: { // hashedPassword
+        const to = readLength(bytes, at, end);
+        hashedPassword_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -6706,17 +6869,21 @@ export function decodeAuthUserGrantRoleRequest(bytes: Uint8Array, start = 0, end
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // user
-        user_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // user
+        const to = readLength(bytes, at, end);
+        user_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // role
-        role_ = readText(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // role
+        const to = readLength(bytes, at, end);
+        role_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -6771,17 +6938,21 @@ export function decodeAuthUserRevokeRoleRequest(bytes: Uint8Array, start = 0, en
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // role
-        role_ = readText(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // role
+        const to = readLength(bytes, at, end);
+        role_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -6833,13 +7004,15 @@ export function decodeAuthRoleAddRequest(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -6885,13 +7058,15 @@ export function decodeAuthRoleGetRequest(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // role
-        role_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // role
+        const to = readLength(bytes, at, end);
+        role_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -6932,7 +7107,7 @@ export function decodeAuthUserListRequest(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -6963,7 +7138,7 @@ export function decodeAuthRoleListRequest(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -6999,13 +7174,15 @@ export function decodeAuthRoleDeleteRequest(bytes: Uint8Array, start = 0, end = 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // role
-        role_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // role
+        const to = readLength(bytes, at, end);
+        role_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -7054,16 +7231,18 @@ export function decodeAuthRoleGrantPermissionRequest(bytes: Uint8Array, start = 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 18: { // perm
         const to = readLength(bytes, at, end);
-        perm_ = readPermission(bytes, cursor, to, perm_);
+        perm_ = readPermission(bytes, varintEnd(bytes, at), to, perm_);
         at = to;
         break;
       }
@@ -7125,21 +7304,27 @@ export function decodeAuthRoleRevokePermissionRequest(bytes: Uint8Array, start =
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // role
-        role_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // role
+        const to = readLength(bytes, at, end);
+        role_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 26: // range_end
-        rangeEnd_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 26: { // range_end
+        const to = readLength(bytes, at, end);
+        rangeEnd_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -7197,12 +7382,12 @@ export function decodeAuthEnableResponse(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -7253,12 +7438,12 @@ export function decodeAuthDisableResponse(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -7315,22 +7500,22 @@ export function decodeAuthStatusResponse(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // enabled
         enabled_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // authRevision
         authRevision_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -7394,19 +7579,21 @@ export function decodeAuthenticateResponse(bytes: Uint8Array, start = 0, end = b
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
-      case 18: // token
-        token_ = readText(bytes, at, end);
-        at = cursor;
+      case 18: { // token
+        const to = readLength(bytes, at, end);
+        token_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -7460,12 +7647,12 @@ export function decodeAuthUserAddResponse(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -7519,19 +7706,21 @@ export function decodeAuthUserGetResponse(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
-      case 18: // roles
-        roles_.push(readText(bytes, at, end));
-        at = cursor;
+      case 18: { // roles
+        const to = readLength(bytes, at, end);
+        roles_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -7585,12 +7774,12 @@ export function decodeAuthUserDeleteResponse(bytes: Uint8Array, start = 0, end =
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -7641,12 +7830,12 @@ export function decodeAuthUserChangePasswordResponse(bytes: Uint8Array, start = 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -7697,12 +7886,12 @@ export function decodeAuthUserGrantRoleResponse(bytes: Uint8Array, start = 0, en
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -7753,12 +7942,12 @@ export function decodeAuthUserRevokeRoleResponse(bytes: Uint8Array, start = 0, e
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -7809,12 +7998,12 @@ export function decodeAuthRoleAddResponse(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -7868,18 +8057,18 @@ export function decodeAuthRoleGetResponse(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // perm
         const to = readLength(bytes, at, end);
-        perm_.push(readPermission(bytes, cursor, to, undefined));
+        perm_.push(readPermission(bytes, varintEnd(bytes, at), to, undefined));
         at = to;
         break;
       }
@@ -7940,19 +8129,21 @@ export function decodeAuthRoleListResponse(bytes: Uint8Array, start = 0, end = b
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
-      case 18: // roles
-        roles_.push(readText(bytes, at, end));
-        at = cursor;
+      case 18: { // roles
+        const to = readLength(bytes, at, end);
+        roles_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -8009,19 +8200,21 @@ export function decodeAuthUserListResponse(bytes: Uint8Array, start = 0, end = b
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
-      case 18: // users
-        users_.push(readText(bytes, at, end));
-        at = cursor;
+      case 18: { // users
+        const to = readLength(bytes, at, end);
+        users_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -8075,12 +8268,12 @@ export function decodeAuthRoleDeleteResponse(bytes: Uint8Array, start = 0, end =
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -8131,12 +8324,12 @@ export function decodeAuthRoleGrantPermissionResponse(bytes: Uint8Array, start =
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -8187,12 +8380,12 @@ export function decodeAuthRoleRevokePermissionResponse(bytes: Uint8Array, start 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -8243,12 +8436,12 @@ export function decodeRangeStreamResponse(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // range_response
         const to = readLength(bytes, at, end);
-        rangeResponse_ = readRangeResponse(bytes, cursor, to, rangeResponse_);
+        rangeResponse_ = readRangeResponse(bytes, varintEnd(bytes, at), to, rangeResponse_);
         at = to;
         break;
       }
@@ -8298,13 +8491,15 @@ export function decodeHealthCheckRequest(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // service
-        service_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // service
+        const to = readLength(bytes, at, end);
+        service_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -8362,12 +8557,12 @@ function readHealthCheckResponse(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // status
         status_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -8409,7 +8604,7 @@ export function decodeHealthListRequest(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     at = skipField(bytes, at, end, tag);
   }
@@ -8445,12 +8640,12 @@ export function decodeHealthListResponse(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // statuses
         const to = readLength(bytes, at, end);
-        statuses_.push(decodeHealthStatusesEntry(bytes, cursor, to));
+        statuses_.push(decodeHealthStatusesEntry(bytes, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -8503,16 +8698,18 @@ export function decodeHealthStatusesEntry(bytes: Uint8Array, start = 0, end = by
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // key
-        key_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // key
+        const to = readLength(bytes, at, end);
+        key_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 18: { // value
         const to = readLength(bytes, at, end);
-        value_ = readHealthCheckResponse(bytes, cursor, to, value_);
+        value_ = readHealthCheckResponse(bytes, varintEnd(bytes, at), to, value_);
         at = to;
         break;
       }
@@ -8575,20 +8772,20 @@ export function decodeLease(bytes: Uint8Array, start = 0, end = bytes.length): L
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // TTL
         TTL_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // RemainingTTL
         remainingTTL_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -8647,12 +8844,12 @@ export function decodeLeaseInternalRequest(bytes: Uint8Array, start = 0, end = b
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // LeaseTimeToLiveRequest
         const to = readLength(bytes, at, end);
-        leaseTimeToLiveRequest_ = readLeaseTimeToLiveRequest(bytes, cursor, to, leaseTimeToLiveRequest_);
+        leaseTimeToLiveRequest_ = readLeaseTimeToLiveRequest(bytes, varintEnd(bytes, at), to, leaseTimeToLiveRequest_);
         at = to;
         break;
       }
@@ -8703,12 +8900,12 @@ export function decodeLeaseInternalResponse(bytes: Uint8Array, start = 0, end = 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // LeaseTimeToLiveResponse
         const to = readLength(bytes, at, end);
-        leaseTimeToLiveResponse_ = readLeaseTimeToLiveResponse(bytes, cursor, to, leaseTimeToLiveResponse_);
+        leaseTimeToLiveResponse_ = readLeaseTimeToLiveResponse(bytes, varintEnd(bytes, at), to, leaseTimeToLiveResponse_);
         at = to;
         break;
       }
@@ -8774,16 +8971,18 @@ function readRaftAttributes(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // peer_urls
-        peerUrls_.push(readText(bytes, at, end));
-        at = cursor;
+      case 10: { // peer_urls
+        const to = readLength(bytes, at, end);
+        peerUrls_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       case 16: // is_learner
         isLearner_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -8852,17 +9051,21 @@ function readAttributes(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // client_urls
-        clientUrls_.push(readText(bytes, at, end));
-        at = cursor;
+      }
+      case 18: { // client_urls
+        const to = readLength(bytes, at, end);
+        clientUrls_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -8920,22 +9123,22 @@ export function decodeMembershipMember(bytes: Uint8Array, start = 0, end = bytes
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // ID
         ID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 18: { // raft_attributes
         const to = readLength(bytes, at, end);
-        raftAttributes_ = readRaftAttributes(bytes, cursor, to, raftAttributes_);
+        raftAttributes_ = readRaftAttributes(bytes, varintEnd(bytes, at), to, raftAttributes_);
         at = to;
         break;
       }
       case 26: { // member_attributes
         const to = readLength(bytes, at, end);
-        memberAttributes_ = readAttributes(bytes, cursor, to, memberAttributes_);
+        memberAttributes_ = readAttributes(bytes, varintEnd(bytes, at), to, memberAttributes_);
         at = to;
         break;
       }
@@ -8998,13 +9201,15 @@ export function decodeClusterVersionSetRequest(bytes: Uint8Array, start = 0, end
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // ver
-        ver_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // ver
+        const to = readLength(bytes, at, end);
+        ver_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -9053,16 +9258,16 @@ export function decodeClusterMemberAttrSetRequest(bytes: Uint8Array, start = 0, 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // member_ID
         memberID_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 18: { // member_attributes
         const to = readLength(bytes, at, end);
-        memberAttributes_ = readAttributes(bytes, cursor, to, memberAttributes_);
+        memberAttributes_ = readAttributes(bytes, varintEnd(bytes, at), to, memberAttributes_);
         at = to;
         break;
       }
@@ -9121,17 +9326,19 @@ export function decodeDowngradeInfoSetRequest(bytes: Uint8Array, start = 0, end 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // enabled
         enabled_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 18: // ver
-        ver_ = readText(bytes, at, end);
-        at = cursor;
+      case 18: { // ver
+        const to = readLength(bytes, at, end);
+        ver_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -9198,32 +9405,36 @@ export function decodeKeyValue(bytes: Uint8Array, start = 0, end = bytes.length)
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 16: // create_revision
         createRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // mod_revision
         modRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // version
         version_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 42: // value
-        value_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 42: { // value
+        const to = readLength(bytes, at, end);
+        value_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 48: // lease
         lease_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -9308,23 +9519,25 @@ export function decodeEvent(bytes: Uint8Array, start = 0, end = bytes.length): E
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // type
         type_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 18: { // kv
-        const view = readBytes(bytes, at, end);
-        at = cursor;
+        const to = readLength(bytes, at, end);
+        const view = viewAt(bytes, at, to);
+        at = to;
         if (kv_ === undefined) kv_ = view;
         else (kv_More ??= [kv_]).push(view);
         break;
       }
       case 26: { // prev_kv
-        const view = readBytes(bytes, at, end);
-        at = cursor;
+        const to = readLength(bytes, at, end);
+        const view = viewAt(bytes, at, to);
+        at = to;
         if (prevKv_ === undefined) prevKv_ = view;
         else (prevKv_More ??= [prevKv_]).push(view);
         break;
@@ -9400,28 +9613,28 @@ export function decodeRevisionSpan(bytes: Uint8Array, start = 0, end = bytes.len
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // first_revision
         firstRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // last_revision
         lastRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // earliest_ms
         earliestMs_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // latest_ms
         latestMs_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 40: // exact
         exact_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -9495,16 +9708,16 @@ export function decodeRevisionTimesRequest(bytes: Uint8Array, start = 0, end = b
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // first_revision
         firstRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // last_revision
         lastRevision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -9563,24 +9776,24 @@ export function decodeRevisionTimesResponse(bytes: Uint8Array, start = 0, end = 
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // spans
         const to = readLength(bytes, at, end);
-        spans_.push(decodeRevisionSpan(bytes, cursor, to));
+        spans_.push(decodeRevisionSpan(bytes, varintEnd(bytes, at), to));
         at = to;
         break;
       }
       case 24: // more
         more_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -9643,12 +9856,12 @@ export function decodeRevisionAtRequest(bytes: Uint8Array, start = 0, end = byte
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // time_ms
         timeMs_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -9701,22 +9914,22 @@ export function decodeRevisionAtResponse(bytes: Uint8Array, start = 0, end = byt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // revision
         revision_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // revision_max
         revisionMax_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -9780,16 +9993,18 @@ export function decodeTrafficRequest(bytes: Uint8Array, start = 0, end = bytes.l
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // group_by
-        groupBy_.push(readText(bytes, at, end));
-        at = cursor;
+      case 10: { // group_by
+        const to = readLength(bytes, at, end);
+        groupBy_.push(textAt(bytes, at, to));
+        at = to;
         break;
+      }
       case 16: // limit
         limit_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -9906,64 +10121,74 @@ function readTrafficRow(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // user
-        user_ = readText(bytes, at, end);
-        at = cursor;
+      case 10: { // user
+        const to = readLength(bytes, at, end);
+        user_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // host
-        host_ = readText(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // host
+        const to = readLength(bytes, at, end);
+        host_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 26: // address
-        address_ = readText(bytes, at, end);
-        at = cursor;
+      }
+      case 26: { // address
+        const to = readLength(bytes, at, end);
+        address_ = textAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 32: // connections
         connections_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 42: // method
-        method_ = readText(bytes, at, end);
-        at = cursor;
+      case 42: { // method
+        const to = readLength(bytes, at, end);
+        method_ = textAt(bytes, at, to);
+        at = to;
         break;
-      case 50: // prefix
-        prefix_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 50: { // prefix
+        const to = readLength(bytes, at, end);
+        prefix_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 56: // calls
         calls_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 64: // refused_calls
         refusedCalls_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 72: // received_bytes
         receivedBytes_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 80: // sent_bytes
         sentBytes_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 88: // cpu_us
         cpuUs_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 96: // wait_us
         waitUs_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 104: // watchers
         watchers_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 112: // unread_bytes
         unreadBytes_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -10103,32 +10328,34 @@ export function decodePrefixQuota(bytes: Uint8Array, start = 0, end = bytes.leng
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // prefix
-        prefix_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // prefix
+        const to = readLength(bytes, at, end);
+        prefix_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 16: // keys
         keys_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // bytes
         bytes_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // keys_max
         keysMax_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 40: // bytes_max
         bytesMax_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 48: // counted
         counted_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -10220,38 +10447,38 @@ export function decodeTrafficResponse(bytes: Uint8Array, start = 0, end = bytes.
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 16: // window_ms
         windowMs_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 26: { // rows
         const to = readLength(bytes, at, end);
-        rows_.push(readTrafficRow(bytes, cursor, to, undefined));
+        rows_.push(readTrafficRow(bytes, varintEnd(bytes, at), to, undefined));
         at = to;
         break;
       }
       case 32: // more
         more_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 42: { // culprit
         const to = readLength(bytes, at, end);
-        culprit_ = readTrafficRow(bytes, cursor, to, culprit_);
+        culprit_ = readTrafficRow(bytes, varintEnd(bytes, at), to, culprit_);
         at = to;
         break;
       }
       case 50: { // quotas
         const to = readLength(bytes, at, end);
-        quotas_.push(decodePrefixQuota(bytes, cursor, to));
+        quotas_.push(decodePrefixQuota(bytes, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -10344,25 +10571,27 @@ export function decodeEntry(bytes: Uint8Array, start = 0, end = bytes.length): E
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // Type
         type_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // Term
         term_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // Index
         index_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 34: // Data
-        data_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 34: { // Data
+        const to = readLength(bytes, at, end);
+        data_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -10446,22 +10675,22 @@ function readSnapshotMetadata(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // conf_state
         const to = readLength(bytes, at, end);
-        confState_ = readConfState(bytes, cursor, to, confState_);
+        confState_ = readConfState(bytes, varintEnd(bytes, at), to, confState_);
         at = to;
         break;
       }
       case 16: // index
         index_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // term
         term_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -10533,16 +10762,18 @@ function readSnapshot(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // data
-        data_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // data
+        const to = readLength(bytes, at, end);
+        data_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 18: { // metadata
         const to = readLength(bytes, at, end);
-        metadata_ = readSnapshotMetadata(bytes, cursor, to, metadata_);
+        metadata_ = readSnapshotMetadata(bytes, varintEnd(bytes, at), to, metadata_);
         at = to;
         break;
       }
@@ -10647,68 +10878,70 @@ function readMessage(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // type
         type_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // to
         to_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // from
         from_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // term
         term_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 40: // logTerm
         logTerm_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 48: // index
         index_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 58: { // entries
         const to = readLength(bytes, at, end);
-        entries_.push(decodeEntry(bytes, cursor, to));
+        entries_.push(decodeEntry(bytes, varintEnd(bytes, at), to));
         at = to;
         break;
       }
       case 64: // commit
         commit_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 74: { // snapshot
         const to = readLength(bytes, at, end);
-        snapshot_ = readSnapshot(bytes, cursor, to, snapshot_);
+        snapshot_ = readSnapshot(bytes, varintEnd(bytes, at), to, snapshot_);
         at = to;
         break;
       }
       case 80: // reject
         reject_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 88: // rejectHint
         rejectHint_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 98: // context
-        context_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 98: { // context
+        const to = readLength(bytes, at, end);
+        context_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 104: // vote
         vote_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 114: { // responses
         const to = readLength(bytes, at, end);
-        responses_.push(readMessage(bytes, cursor, to, undefined, deeper(depth)));
+        responses_.push(readMessage(bytes, varintEnd(bytes, at), to, undefined, deeper(depth)));
         at = to;
         break;
       }
@@ -10844,20 +11077,20 @@ export function decodeHardState(bytes: Uint8Array, start = 0, end = bytes.length
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // term
         term_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // vote
         vote_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // commit
         commit_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -10938,64 +11171,64 @@ function readConfState(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // voters
         voters_.push(readId64(bytes, at, end));
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 10: { // voters, packed
         const to = readLength(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         while (at < to) {
           voters_.push(readId64(bytes, at, to));
-          at = cursor;
+          at = varintEnd(bytes, at);
         }
         break;
       }
       case 16: // learners
         learners_.push(readId64(bytes, at, end));
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 18: { // learners, packed
         const to = readLength(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         while (at < to) {
           learners_.push(readId64(bytes, at, to));
-          at = cursor;
+          at = varintEnd(bytes, at);
         }
         break;
       }
       case 24: // voters_outgoing
         votersOutgoing_.push(readId64(bytes, at, end));
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 26: { // voters_outgoing, packed
         const to = readLength(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         while (at < to) {
           votersOutgoing_.push(readId64(bytes, at, to));
-          at = cursor;
+          at = varintEnd(bytes, at);
         }
         break;
       }
       case 32: // learners_next
         learnersNext_.push(readId64(bytes, at, end));
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 34: { // learners_next, packed
         const to = readLength(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         while (at < to) {
           learnersNext_.push(readId64(bytes, at, to));
-          at = cursor;
+          at = varintEnd(bytes, at);
         }
         break;
       }
       case 40: // auto_leave
         autoLeave_ = readBool(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -11073,25 +11306,27 @@ export function decodeConfChange(bytes: Uint8Array, start = 0, end = bytes.lengt
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // id
         id_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // type
         type_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 24: // node_id
         nodeId_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 34: // context
-        context_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 34: { // context
+        const to = readLength(bytes, at, end);
+        context_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -11154,16 +11389,16 @@ export function decodeConfChangeSingle(bytes: Uint8Array, start = 0, end = bytes
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // type
         type_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // node_id
         nodeId_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -11218,23 +11453,25 @@ export function decodeConfChangeV2(bytes: Uint8Array, start = 0, end = bytes.len
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // transition
         transition_ = readInt32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 18: { // changes
         const to = readLength(bytes, at, end);
-        changes_.push(decodeConfChangeSingle(bytes, cursor, to));
+        changes_.push(decodeConfChangeSingle(bytes, varintEnd(bytes, at), to));
         at = to;
         break;
       }
-      case 26: // context
-        context_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 26: { // context
+        const to = readLength(bytes, at, end);
+        context_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -11297,17 +11534,19 @@ export function decodeSnapSnapshot(bytes: Uint8Array, start = 0, end = bytes.len
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // crc
         crc_ = readUint32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 18: // data
-        data_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 18: { // data
+        const to = readLength(bytes, at, end);
+        data_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -11363,21 +11602,25 @@ export function decodeCampaignRequest(bytes: Uint8Array, start = 0, end = bytes.
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 16: // lease
         lease_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 26: // value
-        value_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 26: { // value
+        const to = readLength(bytes, at, end);
+        value_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -11438,18 +11681,18 @@ export function decodeCampaignResponse(bytes: Uint8Array, start = 0, end = bytes
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // leader
         const to = readLength(bytes, at, end);
-        leader_ = readLeaderKey(bytes, cursor, to, leader_);
+        leader_ = readLeaderKey(bytes, varintEnd(bytes, at), to, leader_);
         at = to;
         break;
       }
@@ -11531,24 +11774,28 @@ function readLeaderKey(
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = viewAt(bytes, at, to);
+        at = to;
         break;
-      case 18: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      }
+      case 18: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 24: // rev
         rev_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 32: // lease
         lease_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -11613,13 +11860,15 @@ export function decodeLeaderRequest(bytes: Uint8Array, start = 0, end = bytes.le
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -11669,18 +11918,19 @@ export function decodeLeaderResponse(bytes: Uint8Array, start = 0, end = bytes.l
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
       case 18: { // kv
-        const view = readBytes(bytes, at, end);
-        at = cursor;
+        const to = readLength(bytes, at, end);
+        const view = viewAt(bytes, at, to);
+        at = to;
         if (kv_ === undefined) kv_ = view;
         else (kv_More ??= [kv_]).push(view);
         break;
@@ -11739,12 +11989,12 @@ export function decodeResignRequest(bytes: Uint8Array, start = 0, end = bytes.le
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // leader
         const to = readLength(bytes, at, end);
-        leader_ = readLeaderKey(bytes, cursor, to, leader_);
+        leader_ = readLeaderKey(bytes, varintEnd(bytes, at), to, leader_);
         at = to;
         break;
       }
@@ -11794,12 +12044,12 @@ export function decodeResignResponse(bytes: Uint8Array, start = 0, end = bytes.l
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -11853,19 +12103,21 @@ export function decodeProclaimRequest(bytes: Uint8Array, start = 0, end = bytes.
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // leader
         const to = readLength(bytes, at, end);
-        leader_ = readLeaderKey(bytes, cursor, to, leader_);
+        leader_ = readLeaderKey(bytes, varintEnd(bytes, at), to, leader_);
         at = to;
         break;
       }
-      case 18: // value
-        value_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 18: { // value
+        const to = readLength(bytes, at, end);
+        value_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -11918,12 +12170,12 @@ export function decodeProclaimResponse(bytes: Uint8Array, start = 0, end = bytes
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -11977,16 +12229,18 @@ export function decodeLockRequest(bytes: Uint8Array, start = 0, end = bytes.leng
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // name
-        name_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // name
+        const to = readLength(bytes, at, end);
+        name_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       case 16: // lease
         lease_ = readId64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       default:
         at = skipField(bytes, at, end, tag);
@@ -12042,19 +12296,21 @@ export function decodeLockResponse(bytes: Uint8Array, start = 0, end = bytes.len
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
-      case 18: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 18: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -12108,13 +12364,15 @@ export function decodeUnlockRequest(bytes: Uint8Array, start = 0, end = bytes.le
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
-      case 10: // key
-        key_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 10: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -12160,12 +12418,12 @@ export function decodeUnlockResponse(bytes: Uint8Array, start = 0, end = bytes.l
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 10: { // header
         const to = readLength(bytes, at, end);
-        header_ = readResponseHeader(bytes, cursor, to, header_);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
         at = to;
         break;
       }
@@ -12222,21 +12480,23 @@ export function decodeWalRecord(bytes: Uint8Array, start = 0, end = bytes.length
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // type
         type_ = readInt64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // crc
         crc_ = readUint32(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
-      case 26: // data
-        data_ = readBytes(bytes, at, end);
-        at = cursor;
+      case 26: { // data
+        const to = readLength(bytes, at, end);
+        data_ = viewAt(bytes, at, to);
+        at = to;
         break;
+      }
       default:
         at = skipField(bytes, at, end, tag);
     }
@@ -12296,20 +12556,20 @@ export function decodeWalSnapshot(bytes: Uint8Array, start = 0, end = bytes.leng
     let tag = bytes[at++]!;
     if (tag > 127) {
       tag = longTag(bytes, at - 1, end);
-      at = cursor;
+      at = varintEnd(bytes, at - 1);
     }
     switch (tag) {
       case 8: // index
         index_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 16: // term
         term_ = readUint64(bytes, at, end);
-        at = cursor;
+        at = varintEnd(bytes, at);
         break;
       case 26: { // conf_state
         const to = readLength(bytes, at, end);
-        confState_ = readConfState(bytes, cursor, to, confState_);
+        confState_ = readConfState(bytes, varintEnd(bytes, at), to, confState_);
         at = to;
         break;
       }

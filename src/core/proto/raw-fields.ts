@@ -1,6 +1,6 @@
 // Reads and writes fields without a generated codec.
-import { concatBytes, emptyBytes, encodeVarint, id64Signed } from "../../base/index.ts";
-import { cursor, longTag, readBytes, readId64, skipField } from "./wire-read.ts";
+import { concatBytes, emptyBytes, encodeVarint, id64Signed, varintEnd } from "../../base/index.ts";
+import { longTag, readId64, skipField, viewAt } from "./wire-read.ts";
 
 /** The values of each field number: a varint as a signed number, anything else as a view of its bytes. */
 export function rawFields(bytes: Uint8Array): Map<number, (bigint | Uint8Array)[]> {
@@ -8,11 +8,11 @@ export function rawFields(bytes: Uint8Array): Map<number, (bigint | Uint8Array)[
   const end = bytes.length;
   for (let at = 0; at < end;) {
     const tag = longTag(bytes, at, end);
-    const start = cursor;
+    const start = varintEnd(bytes, at);
     at = skipField(bytes, start, end, tag);
     const values = fields.get(tag >>> 3) ?? [];
     if ((tag & 7) === 0) values.push(id64Signed(readId64(bytes, start, end)));
-    else values.push((tag & 7) === 2 ? readBytes(bytes, start, end) : bytes.subarray(start, at));
+    else values.push((tag & 7) === 2 ? viewAt(bytes, start, at) : bytes.subarray(start, at));
     fields.set(tag >>> 3, values);
   }
   return fields;

@@ -1,13 +1,11 @@
-// Reading the protobuf wire format: varints, lengths, and unknown fields. A reader takes (bytes, at,
-// end), returns the value and leaves the next position in `cursor`, so that reading a message allocates
-// nothing but the message (docs/adr/0006).
-import { decodeUtf8 } from "../../base/index.ts";
+// Reading the protobuf wire format: varints, lengths, and unknown fields. A reader takes (bytes, at, end),
+// checks the value and returns it. `varintEnd` then gives the next position, so that reading a message
+// allocates nothing but the message (docs/adr/0006).
+import { decodeUtf8, varintEnd } from "../../base/index.ts";
 import { invalidText, malformed, tooDeep } from "./malformed.ts";
 
-/** Where the last reader stopped. Read it at once: the next reader overwrites it. */
-export let cursor = 0;
-
 // The two halves of the last varint, kept as int32: a larger number would be boxed for each store.
+// Each reader uses them before it returns.
 let low = 0;
 let high = 0;
 
@@ -19,8 +17,8 @@ scratch64[0] = 1n;
 const lowHalf = scratch32[0] === 1 ? 0 : 1;
 const highHalf = 1 - lowHalf;
 
-/** Reads one varint into `low` and `high`; at most 10 bytes, as Go does. */
-function readVarint(bytes: Uint8Array, start: number, end: number): void {
+/** Reads one varint into `low` and `high`; at most 10 bytes, as Go does. Returns the position after it. */
+function readVarint(bytes: Uint8Array, start: number, end: number): number {
   let at = start;
   let shift = 0;
   let value = 0;
@@ -31,8 +29,7 @@ function readVarint(bytes: Uint8Array, start: number, end: number): void {
     if (byte < 128) {
       low = value;
       high = 0;
-      cursor = at;
-      return;
+      return at;
     }
   }
   if (at >= end) throw malformed();
@@ -50,7 +47,7 @@ function readVarint(bytes: Uint8Array, start: number, end: number): void {
     }
   }
   high = value;
-  cursor = at;
+  return at;
 }
 
 /** Reads a field tag of more than one byte. */
@@ -64,10 +61,7 @@ export function longTag(bytes: Uint8Array, at: number, end: number): number {
 export function readUint32(bytes: Uint8Array, at: number, end: number): number {
   if (at < end) {
     const byte = bytes[at]!;
-    if (byte < 128) {
-      cursor = at + 1;
-      return byte;
-    }
+    if (byte < 128) return byte;
   }
   readVarint(bytes, at, end);
   return low >>> 0;
@@ -81,10 +75,7 @@ export function readInt32(bytes: Uint8Array, at: number, end: number): number {
 export function readBool(bytes: Uint8Array, at: number, end: number): boolean {
   if (at < end) {
     const byte = bytes[at]!;
-    if (byte < 128) {
-      cursor = at + 1;
-      return byte !== 0;
-    }
+    if (byte < 128) return byte !== 0;
   }
   readVarint(bytes, at, end);
   return (low | high) !== 0;
@@ -94,10 +85,7 @@ export function readBool(bytes: Uint8Array, at: number, end: number): boolean {
 export function readInt64(bytes: Uint8Array, at: number, end: number): number {
   if (at < end) {
     const byte = bytes[at]!;
-    if (byte < 128) {
-      cursor = at + 1;
-      return byte;
-    }
+    if (byte < 128) return byte;
   }
   readVarint(bytes, at, end);
   if (high === 0) return low >>> 0;
@@ -110,10 +98,7 @@ export function readInt64(bytes: Uint8Array, at: number, end: number): number {
 export function readUint64(bytes: Uint8Array, at: number, end: number): number {
   if (at < end) {
     const byte = bytes[at]!;
-    if (byte < 128) {
-      cursor = at + 1;
-      return byte;
-    }
+    if (byte < 128) return byte;
   }
   readVarint(bytes, at, end);
   if (high === 0) return low >>> 0;
@@ -129,37 +114,28 @@ export function readId64(bytes: Uint8Array, at: number, end: number): bigint {
   return scratch64[0]!;
 }
 
-/** The end of a length-delimited value; `cursor` is left at its first byte. */
+/** The end of a length-delimited value whose length stands at `at`. */
 export function readLength(bytes: Uint8Array, at: number, end: number): number {
   if (at < end) {
     const byte = bytes[at]!;
     if (byte < 128) {
-      cursor = at + 1;
       const to = at + 1 + byte;
       if (to > end) throw malformed();
       return to;
     }
   }
-  readVarint(bytes, at, end);
-  const to = cursor + (low >>> 0);
+  const to = readVarint(bytes, at, end) + (low >>> 0);
   if (high !== 0 || to > end) throw malformed();
   return to;
 }
 
-/** A view of a length-delimited value. */
-export function readBytes(bytes: Uint8Array, at: number, end: number): Uint8Array {
-  const to = readLength(bytes, at, end);
-  const from = cursor;
-  cursor = to;
-  return bytes.subarray(from, to);
-}
+/** A view of the value whose length stands at `at`, and for which `readLength` has returned `to`. */
+export const viewAt = (bytes: Uint8Array, at: number, to: number): Uint8Array =>
+  bytes.subarray(varintEnd(bytes, at), to);
 
-/** A `string` field, which must be UTF-8. */
-export function readText(bytes: Uint8Array, at: number, end: number): string {
-  const to = readLength(bytes, at, end);
-  const from = cursor;
-  cursor = to;
-  const text = decodeUtf8(bytes, from, to);
+/** Like `viewAt`, for a `string` field, which must be UTF-8. */
+export function textAt(bytes: Uint8Array, at: number, to: number): string {
+  const text = decodeUtf8(bytes, varintEnd(bytes, at), to);
   if (text === undefined) throw invalidText();
   return text;
 }
@@ -172,8 +148,7 @@ export function skipField(bytes: Uint8Array, at: number, end: number, tag: numbe
   if (tag < 8) throw malformed();
   switch (tag & 7) {
     case 0:
-      readVarint(bytes, at, end);
-      return cursor;
+      return readVarint(bytes, at, end);
     case 1:
       if (at + 8 > end) throw malformed();
       return at + 8;
@@ -194,7 +169,7 @@ function skipGroup(bytes: Uint8Array, start: number, end: number, number: number
   let at = start;
   while (open.length > 0) {
     const tag = longTag(bytes, at, end);
-    at = cursor;
+    at = varintEnd(bytes, at);
     if ((tag & 7) === 3) {
       if (tag < 8 || open.length === groupDepthMax) throw malformed();
       open.push(tag >>> 3);

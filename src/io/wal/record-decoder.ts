@@ -1,5 +1,5 @@
 // Reads records one after the other through the files of a log (server/storage/wal/decoder.go).
-import { crc32c } from "../../base/index.ts";
+import { crc32c, varintEnd } from "../../base/index.ts";
 import { MalformedError, wire } from "../../core/proto/index.ts";
 import type { DiskFile } from "../host/index.ts";
 import { frameHeaderBytes, RecordType, sectorBytes } from "./record.ts";
@@ -117,16 +117,14 @@ export class RecordDecoder {
     try {
       for (let at = start; at < end;) {
         const tag = wire.longTag(bytes, at, end);
-        if (tag === 0x08) {
-          this.type = wire.readUint64(bytes, wire.cursor, end);
-          at = wire.cursor;
-        } else if (tag === 0x10) {
-          this.recordCrc = wire.readUint32(bytes, wire.cursor, end);
-          at = wire.cursor;
-        } else if (tag === 0x1a) {
-          at = this.end = wire.readLength(bytes, wire.cursor, end);
-          this.start = wire.cursor;
-        } else at = wire.skipField(bytes, wire.cursor, end, tag);
+        const value = varintEnd(bytes, at);
+        at = wire.skipField(bytes, value, end, tag);
+        if (tag === 0x08) this.type = wire.readUint64(bytes, value, end);
+        else if (tag === 0x10) this.recordCrc = wire.readUint32(bytes, value, end);
+        else if (tag === 0x1a) {
+          this.start = varintEnd(bytes, value);
+          this.end = at;
+        }
       }
       return true;
     } catch (error) {
