@@ -347,3 +347,23 @@ test("a read that came during a round is asked for as soon as that round ends", 
   fromLeader(MessageType.MsgReadIndexResp, { index: 1, entries: question!.entries });
   assert.deepEqual(seen, ["asked", "asked", "first"]);
 });
+
+test("a removed leader confirms no read of a peer, but takes its other messages", () => {
+  const sent: Message[] = [];
+  const { server, clock } = leadingServer({}, { send: (messages) => sent.push(...messages) });
+  let taken = 0;
+  const answersTo = (type: MessageType, fields: Partial<Message>): number[] => {
+    server.loop.receive({ ...newMessage(type, testMemberId), from: 2n, ...fields }, () => taken++);
+    clock.settle();
+    return sent.splice(0).map((answer) => answer.type);
+  };
+  const read = { entries: [newEntry(EntryType.EntryNormal, encodeUtf8("12345678"))] };
+  assert.deepEqual(answersTo(MessageType.MsgReadIndex, read), [MessageType.MsgReadIndexResp]);
+  server.loop.refuseRequests();
+  assert.deepEqual(answersTo(MessageType.MsgReadIndex, read), []);
+  assert.deepEqual(answersTo(MessageType.MsgHeartbeat, { term: server.loop.term + 1 }), [
+    MessageType.MsgHeartbeatResp,
+  ]);
+  // The transport counts each message until then.
+  assert.equal(taken, 3);
+});
