@@ -1,85 +1,124 @@
-// npm run mutate -- [--count N] [--seed N] [--survivors]: plants a sample of Stryker's mutants, one at a time,
-// and lists those that the quick tests of their area do not notice. Stryker's own runner would start a
-// process for each test file and mutant.
-import { spawnSync } from "node:child_process";
-import { globSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+// npm run mutate -- [WORD…] [--count N] [--seed N] [--survivors]: plants a sample of Stryker's mutants, one at
+// a time, and lists those that the quick tests of their area do not notice. Words choose areas.
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { seededRandom } from "../../src/base/index.ts";
-import { type Mutant, mutantsOf } from "./mutants.ts";
+import { filesMatching } from "../test/test-files.ts";
+import { judge, type Outcome, testsReaching } from "./judge.ts";
+import { type Mutant, mutantsOf, relocated } from "./mutants.ts";
 
-/** Each area's sources, and the folders whose tests are responsible for it. `simulated` runs after those. */
+/** Each area's sources, and the folders whose tests are responsible for it, besides `simulated`. */
 const areas: Readonly<Record<string, string>> = {
+  "src/core/mvcc": "src/core/{mvcc,apply}",
+  "src/{core/lease,server/member/leases}": "src/{core/lease,server/member/leases,server/rpc/lease}",
+  "src/server/load": "src/server/{load,rpc/kv}",
   "src/server/member/turn": "src/server/{member,rpc/kv}",
   "src/server/rpc/kv": "src/server/rpc",
-  "src/server/load": "src/server/{load,rpc/kv}",
-  "src/{core/lease,server/member/leases}": "src/{core/lease,server/member/leases,server/rpc/lease}",
-  "src/core/mvcc": "src/core/{mvcc,apply}",
 };
 const simulated = ["test/sim/lost-proposals.test.ts", "test/sim/removal.test.ts"];
-const survivorsPath = ".cache/survivors.json";
+const resultsPath = ".cache/mutants.json";
 
-type Verdict = "killed" | "timed out" | "survived";
-
-/** Runs the mutated file's own test first, then its neighbours, then the rest. */
-function run(tests: readonly string[], mutant?: Mutant, timeout?: number): Verdict {
-  const file = mutant?.file ?? "";
-  const distance = (test: string): number =>
-    Number(!test.startsWith(file.replace(/ts$/, ""))) + Number(dirname(test) !== dirname(file));
-  const ordered = tests.toSorted((a, b) => distance(a) - distance(b));
-  const script = join(import.meta.dirname, "run-tests.ts");
-  const { status, error } = spawnSync(
-    process.execPath,
-    [
-      "--max-old-space-size=1500",
-      "--single-threaded-gc",
-      script,
-      JSON.stringify({ mutant }),
-      ...ordered,
-    ],
-    { stdio: "ignore", timeout, killSignal: "SIGKILL" },
-  );
-  if (error !== undefined) return "timed out";
-  return status === 0 ? "survived" : "killed";
+interface Trial {
+  mutant: Mutant;
+  outcome?: Outcome;
 }
 
-const { values } = parseArgs({
+interface Sample {
+  readonly seed: number;
+  readonly count: number;
+  readonly trials: readonly Trial[];
+}
+
+function refuse(reason: string): never {
+  console.error(reason);
+  process.exit(2);
+}
+
+const { values, positionals: words } = parseArgs({
+  allowPositionals: true,
   options: {
     count: { type: "string", default: "40" },
     seed: { type: "string", default: "1" },
     survivors: { type: "boolean", default: false },
   },
 });
-const random = seededRandom(Number(values.seed));
-const survivors = JSON.parse(
-  values.survivors ? readFileSync(survivorsPath, "utf8") : "{}",
-) as Record<string, Mutant[]>;
+const [seed, count] = [Number(values.seed), Number(values.count)];
+if (!Number.isInteger(seed)) refuse("--seed takes a whole number");
+if (!Number.isInteger(count) || count < 1) refuse("--count takes a whole number above 0");
+const names = Object.keys(areas);
+const unknown = words.find((word) => !names.some((area) => area.includes(word)));
+if (unknown !== undefined) refuse(`no area has "${unknown}" in its name: ${names.join(" ")}`);
+const chosen = names.filter((area) => words.length === 0 || words.some((w) => area.includes(w)));
 
-async function sampleOf(area: string): Promise<Mutant[]> {
-  const files = globSync(`${area}/**/*.ts`).filter(
-    (file) => !/\.(test|fixture|fuzz)\.ts$/.test(file),
-  );
-  const all = await mutantsOf(files.toSorted());
-  const length = Math.min(Number(values.count), all.length);
-  return Array.from({ length }, () => all.splice(random.below(all.length), 1)[0]!);
+const saved = existsSync(resultsPath) ? readFileSync(resultsPath, "utf8") : "{}";
+const samples = JSON.parse(saved) as Record<string, Sample>;
+
+function save(): void {
+  writeFileSync(`${resultsPath}.new`, JSON.stringify(samples, undefined, 1));
+  renameSync(`${resultsPath}.new`, resultsPath);
 }
 
-for (const [area, folders] of Object.entries(areas)) {
-  const tests = [...globSync(`${folders}/**/*.test.ts`).toSorted(), ...simulated];
-  const startMs = performance.now();
-  if (run(tests) !== "survived") throw new Error(`the tests of ${area} fail without a mutant`);
-  const timeoutMs = Math.ceil(3 * (performance.now() - startMs)) + 5000;
-  const counts: Record<Verdict, number> = { killed: 0, "timed out": 0, survived: 0 };
-  survivors[area] = (survivors[area] ?? (await sampleOf(area))).filter((mutant) => {
-    if (!readFileSync(mutant.file, "utf8").startsWith(mutant.original, mutant.offset)) {
-      throw new Error(`${mutant.file} has changed since its mutant was made`);
-    }
-    const verdict = run(tests, mutant, timeoutMs);
-    counts[verdict]++;
+async function draw(area: string): Promise<Sample> {
+  const files = filesMatching(`${area}/**/*.ts`);
+  const all = await mutantsOf(files.filter((file) => !/\.(test|fixture|fuzz)\.ts$/.test(file)));
+  const random = seededRandom(seed);
+  const trials = Array.from({ length: Math.min(count, all.length) }, () => ({
+    mutant: all.splice(random.below(all.length), 1)[0]!,
+  }));
+  return { seed, count, trials };
+}
+
+const isOpen = ({ outcome }: Trial): boolean => outcome === undefined;
+
+function judgeOpenTrials(area: string): void {
+  const { trials } = samples[area]!;
+  for (const trial of trials.filter(isOpen)) {
+    const { file } = trial.mutant;
+    const moved = relocated(trial.mutant, existsSync(file) ? readFileSync(file, "utf8") : "");
+    if (moved === undefined) trial.outcome = { verdict: "source changed" };
+    else trial.mutant = moved;
+  }
+  save();
+  const open = trials.filter(isOpen);
+  if (open.length === 0) return;
+  console.log(`${area}: trying ${open.length} of ${trials.length} mutants`);
+  const reaching = testsReaching(
+    open.map(({ mutant }) => mutant),
+    [...filesMatching(`${areas[area]}/**/*.test.ts`), ...simulated],
+  );
+  for (const [at, trial] of open.entries()) {
+    trial.outcome = judge(trial.mutant, reaching[at]!);
+    save();
+  }
+}
+
+function print(area: string): void {
+  const counts: Record<string, number> = { killed: 0, "timed out": 0, survived: 0 };
+  for (const { mutant, outcome } of samples[area]!.trials) {
+    const { verdict, detail } = outcome!;
+    counts[verdict] = (counts[verdict] ?? 0) + 1;
+    if (verdict === "killed") continue;
     const change = `${mutant.original} => ${mutant.replacement}`.replaceAll(/\s+/g, " ");
-    if (verdict !== "killed") console.log(`${verdict} ${mutant.file}:${mutant.line}: ${change}`);
-    return verdict === "survived";
-  });
+    const note = detail === undefined ? "" : ` (${detail})`;
+    console.log(`${verdict}${note} ${mutant.file}:${mutant.line}: ${change}`);
+  }
   console.log(area, counts);
-  writeFileSync(survivorsPath, JSON.stringify(survivors));
+}
+
+const wasInterrupted = chosen.some((area) => samples[area]?.trials.some(isOpen));
+if (wasInterrupted) console.log(`The last run goes on. To begin anew, delete ${resultsPath}`);
+for (const area of chosen) {
+  const sample = samples[area];
+  if (values.survivors) {
+    if (sample === undefined) refuse(`${area} has no saved run whose survivors could be tried`);
+    if (wasInterrupted) continue;
+    for (const trial of sample.trials)
+      if (trial.outcome?.verdict === "survived") delete trial.outcome;
+  } else if (!wasInterrupted || sample?.seed !== seed || sample.count !== count) {
+    samples[area] = await draw(area);
+  }
+}
+for (const area of chosen) {
+  judgeOpenTrials(area);
+  print(area);
 }
