@@ -1,7 +1,12 @@
 // Plain gRPC calls, for benches that make their own load.
+import type { MethodPath, RequestBytes, ResponseBytes } from "../src/core/proto/index.ts";
 import { callUnary, GrpcChannel, parseEndpoint } from "../src/io/grpc-client/index.ts";
 
 const timeoutMs = 120_000;
+
+/** A method's path without its package, such as `KV/Put`. */
+type ShortName<Path = MethodPath> = Path extends `/etcdserverpb.${infer Name}` ? Name : never;
+type PathOf<Name extends string> = Extract<MethodPath, `/etcdserverpb.${Name}`>;
 
 /** One connection to `host:port`. */
 export class Channel extends GrpcChannel {
@@ -10,8 +15,11 @@ export class Channel extends GrpcChannel {
     super({ endpoints, dialTimeoutMs: timeoutMs, receiveBytesMax: 2 ** 30 });
   }
 
-  /** `method` is written as `KV/Put`. Rejects unless the call succeeds. */
-  call(method: string, request: Uint8Array): Promise<Uint8Array> {
+  /** Rejects unless the call succeeds. */
+  call<Name extends ShortName>(
+    method: Name,
+    request: RequestBytes<PathOf<NoInfer<Name>>>,
+  ): Promise<ResponseBytes<PathOf<Name>>> {
     return callUnary(this, { path: `/etcdserverpb.${method}`, timeoutMs }, request);
   }
 

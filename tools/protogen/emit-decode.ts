@@ -31,7 +31,7 @@ function subCall(part: MessageModel, into: string): string {
   if (part.merged) return `read${part.name}(bytes, varintEnd(bytes, at), to, ${into}${depth})`;
   return part.recursive
     ? `read${part.name}(bytes, varintEnd(bytes, at), to, undefined${depth})`
-    : `decode${part.name}(bytes, varintEnd(bytes, at), to)`;
+    : `decode${part.name}(bytes as Uint8Array, varintEnd(bytes, at), to)`;
 }
 
 function singularCase(field: FieldModel, parts: ReadonlyMap<string, MessageModel>): string[] {
@@ -180,7 +180,7 @@ export function emitDecode(
   const { name } = message;
   const inner = message.merged || message.recursive;
   const lines: string[] = [
-    `export function decode${name}(bytes: Uint8Array, start = 0, end = bytes.length): ${name} {`,
+    `export function decode${name}(bytes: Encoded<"${message.fullName}">, start = 0, end = bytes.length): ${name} {`,
   ];
   if (inner) {
     const depth = message.recursive ? ", 0" : "";

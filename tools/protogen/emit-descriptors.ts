@@ -63,8 +63,29 @@ export function emitDescriptors({ messages, enums, services }: Schema): string {
     ),
     "/** The services that only Quorate has. */",
     ...serviceLines("ownServiceDescriptors", services.filter(isOwn)),
+    "/** The type of every message by its full protobuf name. */",
+    "export interface MessageTypes {",
+    ...messages.map(
+      ({ fullName, name }) => `  ${quote(fullName)}: ReturnType<typeof make${name}>;`,
+    ),
+    "}",
+    "",
+    "/** The service, kind and messages of every method by its path. */",
+    "export interface MethodTypes {",
+    ...services.flatMap(methodTypeLines),
+    "}",
   ].join("\n");
 }
+
+const methodTypeLines = ({ fullName, methods }: Schema["services"][number]): string[] =>
+  methods.flatMap(({ name, request, response, requestStream, responseStream }) => [
+    `  ${quote(`/${fullName}/${name}`)}: {`,
+    `    service: ${quote(fullName)};`,
+    `    kind: ${quote(requestStream ? "bidiStreaming" : responseStream ? "serverStreaming" : "unary")};`,
+    `    request: ${quote(request)};`,
+    `    response: ${quote(response)};`,
+    "  };",
+  ]);
 
 const isOwn = ({ fullName }: Schema["services"][number]): boolean =>
   fullName.startsWith("quoratepb.");

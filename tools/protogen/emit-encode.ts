@@ -290,7 +290,7 @@ export function emitEncode(message: MessageModel, parts: Parts): string {
   const { name } = message;
   return [
     ...(message.rawUnion ? emitRawUnion(message, parts) : emitPlain(message, parts)),
-    `export function encode${name}(m: ${name}): Uint8Array {`,
+    `export function encode${name}(m: ${name}): Encoded<"${message.fullName}"> {`,
     `  const bytes = allocate(size${name}(m));`,
     `  write${name}(m, bytes, 0);`,
     "  return bytes;",

@@ -76,6 +76,7 @@ export function generate(protoFolder: string): Readonly<Record<GeneratedName, st
     importOf(["concatBytes", "emptyBytes", "varintEnd"], "../../base/index.ts", body).trimEnd(),
     importOf(["allocate"], "./allocate.ts", body).trimEnd(),
     importOf(["joinInternalRaftRequestRequest"], "./dispatch-order.ts", body).trimEnd(),
+    'import type { Encoded } from "./encoded.ts";',
     importOf(["forcedFields"], "./presence.ts", body).trimEnd(),
     importOf(readers, "./wire-read.ts", body).trimEnd(),
     importOf(writers, "./wire-write.ts", body).trimEnd(),

@@ -21,19 +21,20 @@ export interface StreamMethod<Request, Response> extends Method<Request, Respons
   readonly kind: "oneToMany" | "manyToMany";
 }
 
-type Codecs<Request, Response> = [
-  path: string,
-  make: (init: Partial<Request>) => Request,
-  encode: (request: Request) => Uint8Array,
-  decode: (bytes: Uint8Array) => Response,
+/** The compiler checks the codecs against the path. A table of them would make the bundle load all. */
+type Codecs<Path extends proto.MethodPath> = [
+  path: Path,
+  make: NoInfer<(init: Partial<proto.RequestOf<Path>>) => proto.RequestOf<Path>>,
+  encode: NoInfer<(request: proto.RequestOf<Path>) => proto.RequestBytes<Path>>,
+  decode: NoInfer<(bytes: proto.ResponseBytes<Path>) => proto.ResponseOf<Path>>,
   repeats?: typeof repeatable,
 ];
 
 const repeatable = "repeatable";
 
-const methodOf = <Request, Response>(
-  ...[path, make, encode, decode, repeats]: Codecs<Request, Response>
-): Method<Request, Response> => ({
+const methodOf = <Path extends proto.MethodPath>(
+  ...[path, make, encode, decode, repeats]: Codecs<Path>
+): Method<proto.RequestOf<Path>, proto.ResponseOf<Path>> => ({
   path,
   make,
   encode,
@@ -41,17 +42,26 @@ const methodOf = <Request, Response>(
   isRepeatable: repeats !== undefined,
 });
 
-const unary = <Request, Response>(
-  ...codecs: Codecs<Request, Response>
-): UnaryMethod<Request, Response> => ({ kind: "unary", ...methodOf(...codecs) });
+const unary = <Path extends proto.PathOfKind<"unary">>(
+  ...codecs: Codecs<Path>
+): UnaryMethod<proto.RequestOf<Path>, proto.ResponseOf<Path>> => ({
+  kind: "unary",
+  ...methodOf(...codecs),
+});
 
-const oneToMany = <Request, Response>(
-  ...codecs: Codecs<Request, Response>
-): StreamMethod<Request, Response> => ({ kind: "oneToMany", ...methodOf(...codecs) });
+const oneToMany = <Path extends proto.PathOfKind<"serverStreaming">>(
+  ...codecs: Codecs<Path>
+): StreamMethod<proto.RequestOf<Path>, proto.ResponseOf<Path>> => ({
+  kind: "oneToMany",
+  ...methodOf(...codecs),
+});
 
-const manyToMany = <Request, Response>(
-  ...codecs: Codecs<Request, Response>
-): StreamMethod<Request, Response> => ({ kind: "manyToMany", ...methodOf(...codecs) });
+const manyToMany = <Path extends proto.PathOfKind<"bidiStreaming">>(
+  ...codecs: Codecs<Path>
+): StreamMethod<proto.RequestOf<Path>, proto.ResponseOf<Path>> => ({
+  kind: "manyToMany",
+  ...methodOf(...codecs),
+});
 
 export const methods = {
   // etcdserverpb.KV

@@ -2673,3 +2673,498 @@ export const ownServiceDescriptors: Readonly<Record<string, readonly MethodDescr
     },
   ],
 };
+
+/** The type of every message by its full protobuf name. */
+export interface MessageTypes {
+  "authpb.UserAddOptions": ReturnType<typeof makeUserAddOptions>;
+  "authpb.User": ReturnType<typeof makeUser>;
+  "authpb.Permission": ReturnType<typeof makePermission>;
+  "authpb.Role": ReturnType<typeof makeRole>;
+  "etcdserverpb.Metadata": ReturnType<typeof makeMetadata>;
+  "etcdserverpb.RequestHeader": ReturnType<typeof makeRequestHeader>;
+  "etcdserverpb.InternalRaftRequest": ReturnType<typeof makeInternalRaftRequest>;
+  "etcdserverpb.EmptyResponse": ReturnType<typeof makeEmptyResponse>;
+  "etcdserverpb.InternalAuthenticateRequest": ReturnType<typeof makeInternalAuthenticateRequest>;
+  "etcdserverpb.ResponseHeader": ReturnType<typeof makeResponseHeader>;
+  "etcdserverpb.RangeRequest": ReturnType<typeof makeRangeRequest>;
+  "etcdserverpb.RangeResponse": ReturnType<typeof makeRangeResponse>;
+  "etcdserverpb.PutRequest": ReturnType<typeof makePutRequest>;
+  "etcdserverpb.PutResponse": ReturnType<typeof makePutResponse>;
+  "etcdserverpb.DeleteRangeRequest": ReturnType<typeof makeDeleteRangeRequest>;
+  "etcdserverpb.DeleteRangeResponse": ReturnType<typeof makeDeleteRangeResponse>;
+  "etcdserverpb.RequestOp": ReturnType<typeof makeRequestOp>;
+  "etcdserverpb.ResponseOp": ReturnType<typeof makeResponseOp>;
+  "etcdserverpb.Compare": ReturnType<typeof makeCompare>;
+  "etcdserverpb.TxnRequest": ReturnType<typeof makeTxnRequest>;
+  "etcdserverpb.TxnResponse": ReturnType<typeof makeTxnResponse>;
+  "etcdserverpb.CompactionRequest": ReturnType<typeof makeCompactionRequest>;
+  "etcdserverpb.CompactionResponse": ReturnType<typeof makeCompactionResponse>;
+  "etcdserverpb.HashRequest": ReturnType<typeof makeHashRequest>;
+  "etcdserverpb.HashKVRequest": ReturnType<typeof makeHashKVRequest>;
+  "etcdserverpb.HashKVResponse": ReturnType<typeof makeHashKVResponse>;
+  "etcdserverpb.HashResponse": ReturnType<typeof makeHashResponse>;
+  "etcdserverpb.SnapshotRequest": ReturnType<typeof makeSnapshotRequest>;
+  "etcdserverpb.SnapshotResponse": ReturnType<typeof makeSnapshotResponse>;
+  "etcdserverpb.WatchRequest": ReturnType<typeof makeWatchRequest>;
+  "etcdserverpb.WatchCreateRequest": ReturnType<typeof makeWatchCreateRequest>;
+  "etcdserverpb.WatchCancelRequest": ReturnType<typeof makeWatchCancelRequest>;
+  "etcdserverpb.WatchProgressRequest": ReturnType<typeof makeWatchProgressRequest>;
+  "etcdserverpb.WatchResponse": ReturnType<typeof makeWatchResponse>;
+  "etcdserverpb.LeaseGrantRequest": ReturnType<typeof makeLeaseGrantRequest>;
+  "etcdserverpb.LeaseGrantResponse": ReturnType<typeof makeLeaseGrantResponse>;
+  "etcdserverpb.LeaseRevokeRequest": ReturnType<typeof makeLeaseRevokeRequest>;
+  "etcdserverpb.LeaseRevokeResponse": ReturnType<typeof makeLeaseRevokeResponse>;
+  "etcdserverpb.LeaseCheckpoint": ReturnType<typeof makeLeaseCheckpoint>;
+  "etcdserverpb.LeaseCheckpointRequest": ReturnType<typeof makeLeaseCheckpointRequest>;
+  "etcdserverpb.LeaseCheckpointResponse": ReturnType<typeof makeLeaseCheckpointResponse>;
+  "etcdserverpb.LeaseKeepAliveRequest": ReturnType<typeof makeLeaseKeepAliveRequest>;
+  "etcdserverpb.LeaseKeepAliveResponse": ReturnType<typeof makeLeaseKeepAliveResponse>;
+  "etcdserverpb.LeaseTimeToLiveRequest": ReturnType<typeof makeLeaseTimeToLiveRequest>;
+  "etcdserverpb.LeaseTimeToLiveResponse": ReturnType<typeof makeLeaseTimeToLiveResponse>;
+  "etcdserverpb.LeaseLeasesRequest": ReturnType<typeof makeLeaseLeasesRequest>;
+  "etcdserverpb.LeaseStatus": ReturnType<typeof makeLeaseStatus>;
+  "etcdserverpb.LeaseLeasesResponse": ReturnType<typeof makeLeaseLeasesResponse>;
+  "etcdserverpb.Member": ReturnType<typeof makeMember>;
+  "etcdserverpb.MemberAddRequest": ReturnType<typeof makeMemberAddRequest>;
+  "etcdserverpb.MemberAddResponse": ReturnType<typeof makeMemberAddResponse>;
+  "etcdserverpb.MemberRemoveRequest": ReturnType<typeof makeMemberRemoveRequest>;
+  "etcdserverpb.MemberRemoveResponse": ReturnType<typeof makeMemberRemoveResponse>;
+  "etcdserverpb.MemberUpdateRequest": ReturnType<typeof makeMemberUpdateRequest>;
+  "etcdserverpb.MemberUpdateResponse": ReturnType<typeof makeMemberUpdateResponse>;
+  "etcdserverpb.MemberListRequest": ReturnType<typeof makeMemberListRequest>;
+  "etcdserverpb.MemberListResponse": ReturnType<typeof makeMemberListResponse>;
+  "etcdserverpb.MemberPromoteRequest": ReturnType<typeof makeMemberPromoteRequest>;
+  "etcdserverpb.MemberPromoteResponse": ReturnType<typeof makeMemberPromoteResponse>;
+  "etcdserverpb.DefragmentRequest": ReturnType<typeof makeDefragmentRequest>;
+  "etcdserverpb.DefragmentResponse": ReturnType<typeof makeDefragmentResponse>;
+  "etcdserverpb.MoveLeaderRequest": ReturnType<typeof makeMoveLeaderRequest>;
+  "etcdserverpb.MoveLeaderResponse": ReturnType<typeof makeMoveLeaderResponse>;
+  "etcdserverpb.AlarmRequest": ReturnType<typeof makeAlarmRequest>;
+  "etcdserverpb.AlarmMember": ReturnType<typeof makeAlarmMember>;
+  "etcdserverpb.AlarmResponse": ReturnType<typeof makeAlarmResponse>;
+  "etcdserverpb.DowngradeRequest": ReturnType<typeof makeDowngradeRequest>;
+  "etcdserverpb.DowngradeResponse": ReturnType<typeof makeDowngradeResponse>;
+  "etcdserverpb.DowngradeVersionTestRequest": ReturnType<typeof makeDowngradeVersionTestRequest>;
+  "etcdserverpb.StatusRequest": ReturnType<typeof makeStatusRequest>;
+  "etcdserverpb.StatusResponse": ReturnType<typeof makeStatusResponse>;
+  "etcdserverpb.DowngradeInfo": ReturnType<typeof makeDowngradeInfo>;
+  "etcdserverpb.AuthEnableRequest": ReturnType<typeof makeAuthEnableRequest>;
+  "etcdserverpb.AuthDisableRequest": ReturnType<typeof makeAuthDisableRequest>;
+  "etcdserverpb.AuthStatusRequest": ReturnType<typeof makeAuthStatusRequest>;
+  "etcdserverpb.AuthenticateRequest": ReturnType<typeof makeAuthenticateRequest>;
+  "etcdserverpb.AuthUserAddRequest": ReturnType<typeof makeAuthUserAddRequest>;
+  "etcdserverpb.AuthUserGetRequest": ReturnType<typeof makeAuthUserGetRequest>;
+  "etcdserverpb.AuthUserDeleteRequest": ReturnType<typeof makeAuthUserDeleteRequest>;
+  "etcdserverpb.AuthUserChangePasswordRequest": ReturnType<typeof makeAuthUserChangePasswordRequest>;
+  "etcdserverpb.AuthUserGrantRoleRequest": ReturnType<typeof makeAuthUserGrantRoleRequest>;
+  "etcdserverpb.AuthUserRevokeRoleRequest": ReturnType<typeof makeAuthUserRevokeRoleRequest>;
+  "etcdserverpb.AuthRoleAddRequest": ReturnType<typeof makeAuthRoleAddRequest>;
+  "etcdserverpb.AuthRoleGetRequest": ReturnType<typeof makeAuthRoleGetRequest>;
+  "etcdserverpb.AuthUserListRequest": ReturnType<typeof makeAuthUserListRequest>;
+  "etcdserverpb.AuthRoleListRequest": ReturnType<typeof makeAuthRoleListRequest>;
+  "etcdserverpb.AuthRoleDeleteRequest": ReturnType<typeof makeAuthRoleDeleteRequest>;
+  "etcdserverpb.AuthRoleGrantPermissionRequest": ReturnType<typeof makeAuthRoleGrantPermissionRequest>;
+  "etcdserverpb.AuthRoleRevokePermissionRequest": ReturnType<typeof makeAuthRoleRevokePermissionRequest>;
+  "etcdserverpb.AuthEnableResponse": ReturnType<typeof makeAuthEnableResponse>;
+  "etcdserverpb.AuthDisableResponse": ReturnType<typeof makeAuthDisableResponse>;
+  "etcdserverpb.AuthStatusResponse": ReturnType<typeof makeAuthStatusResponse>;
+  "etcdserverpb.AuthenticateResponse": ReturnType<typeof makeAuthenticateResponse>;
+  "etcdserverpb.AuthUserAddResponse": ReturnType<typeof makeAuthUserAddResponse>;
+  "etcdserverpb.AuthUserGetResponse": ReturnType<typeof makeAuthUserGetResponse>;
+  "etcdserverpb.AuthUserDeleteResponse": ReturnType<typeof makeAuthUserDeleteResponse>;
+  "etcdserverpb.AuthUserChangePasswordResponse": ReturnType<typeof makeAuthUserChangePasswordResponse>;
+  "etcdserverpb.AuthUserGrantRoleResponse": ReturnType<typeof makeAuthUserGrantRoleResponse>;
+  "etcdserverpb.AuthUserRevokeRoleResponse": ReturnType<typeof makeAuthUserRevokeRoleResponse>;
+  "etcdserverpb.AuthRoleAddResponse": ReturnType<typeof makeAuthRoleAddResponse>;
+  "etcdserverpb.AuthRoleGetResponse": ReturnType<typeof makeAuthRoleGetResponse>;
+  "etcdserverpb.AuthRoleListResponse": ReturnType<typeof makeAuthRoleListResponse>;
+  "etcdserverpb.AuthUserListResponse": ReturnType<typeof makeAuthUserListResponse>;
+  "etcdserverpb.AuthRoleDeleteResponse": ReturnType<typeof makeAuthRoleDeleteResponse>;
+  "etcdserverpb.AuthRoleGrantPermissionResponse": ReturnType<typeof makeAuthRoleGrantPermissionResponse>;
+  "etcdserverpb.AuthRoleRevokePermissionResponse": ReturnType<typeof makeAuthRoleRevokePermissionResponse>;
+  "etcdserverpb.RangeStreamResponse": ReturnType<typeof makeRangeStreamResponse>;
+  "grpc.health.v1.HealthCheckRequest": ReturnType<typeof makeHealthCheckRequest>;
+  "grpc.health.v1.HealthCheckResponse": ReturnType<typeof makeHealthCheckResponse>;
+  "grpc.health.v1.HealthListRequest": ReturnType<typeof makeHealthListRequest>;
+  "grpc.health.v1.HealthListResponse": ReturnType<typeof makeHealthListResponse>;
+  "grpc.health.v1.HealthListResponse.StatusesEntry": ReturnType<typeof makeHealthStatusesEntry>;
+  "leasepb.Lease": ReturnType<typeof makeLease>;
+  "leasepb.LeaseInternalRequest": ReturnType<typeof makeLeaseInternalRequest>;
+  "leasepb.LeaseInternalResponse": ReturnType<typeof makeLeaseInternalResponse>;
+  "membershippb.RaftAttributes": ReturnType<typeof makeRaftAttributes>;
+  "membershippb.Attributes": ReturnType<typeof makeAttributes>;
+  "membershippb.Member": ReturnType<typeof makeMembershipMember>;
+  "membershippb.ClusterVersionSetRequest": ReturnType<typeof makeClusterVersionSetRequest>;
+  "membershippb.ClusterMemberAttrSetRequest": ReturnType<typeof makeClusterMemberAttrSetRequest>;
+  "membershippb.DowngradeInfoSetRequest": ReturnType<typeof makeDowngradeInfoSetRequest>;
+  "mvccpb.KeyValue": ReturnType<typeof makeKeyValue>;
+  "mvccpb.Event": ReturnType<typeof makeEvent>;
+  "quoratepb.RevisionSpan": ReturnType<typeof makeRevisionSpan>;
+  "quoratepb.RevisionTimesRequest": ReturnType<typeof makeRevisionTimesRequest>;
+  "quoratepb.RevisionTimesResponse": ReturnType<typeof makeRevisionTimesResponse>;
+  "quoratepb.RevisionAtRequest": ReturnType<typeof makeRevisionAtRequest>;
+  "quoratepb.RevisionAtResponse": ReturnType<typeof makeRevisionAtResponse>;
+  "quoratepb.TrafficRequest": ReturnType<typeof makeTrafficRequest>;
+  "quoratepb.TrafficRow": ReturnType<typeof makeTrafficRow>;
+  "quoratepb.PrefixQuota": ReturnType<typeof makePrefixQuota>;
+  "quoratepb.TrafficResponse": ReturnType<typeof makeTrafficResponse>;
+  "raftpb.Entry": ReturnType<typeof makeEntry>;
+  "raftpb.SnapshotMetadata": ReturnType<typeof makeSnapshotMetadata>;
+  "raftpb.Snapshot": ReturnType<typeof makeSnapshot>;
+  "raftpb.Message": ReturnType<typeof makeMessage>;
+  "raftpb.HardState": ReturnType<typeof makeHardState>;
+  "raftpb.ConfState": ReturnType<typeof makeConfState>;
+  "raftpb.ConfChange": ReturnType<typeof makeConfChange>;
+  "raftpb.ConfChangeSingle": ReturnType<typeof makeConfChangeSingle>;
+  "raftpb.ConfChangeV2": ReturnType<typeof makeConfChangeV2>;
+  "snappb.snapshot": ReturnType<typeof makeSnapSnapshot>;
+  "v3electionpb.CampaignRequest": ReturnType<typeof makeCampaignRequest>;
+  "v3electionpb.CampaignResponse": ReturnType<typeof makeCampaignResponse>;
+  "v3electionpb.LeaderKey": ReturnType<typeof makeLeaderKey>;
+  "v3electionpb.LeaderRequest": ReturnType<typeof makeLeaderRequest>;
+  "v3electionpb.LeaderResponse": ReturnType<typeof makeLeaderResponse>;
+  "v3electionpb.ResignRequest": ReturnType<typeof makeResignRequest>;
+  "v3electionpb.ResignResponse": ReturnType<typeof makeResignResponse>;
+  "v3electionpb.ProclaimRequest": ReturnType<typeof makeProclaimRequest>;
+  "v3electionpb.ProclaimResponse": ReturnType<typeof makeProclaimResponse>;
+  "v3lockpb.LockRequest": ReturnType<typeof makeLockRequest>;
+  "v3lockpb.LockResponse": ReturnType<typeof makeLockResponse>;
+  "v3lockpb.UnlockRequest": ReturnType<typeof makeUnlockRequest>;
+  "v3lockpb.UnlockResponse": ReturnType<typeof makeUnlockResponse>;
+  "walpb.Record": ReturnType<typeof makeWalRecord>;
+  "walpb.Snapshot": ReturnType<typeof makeWalSnapshot>;
+}
+
+/** The service, kind and messages of every method by its path. */
+export interface MethodTypes {
+  "/etcdserverpb.KV/Range": {
+    service: "etcdserverpb.KV";
+    kind: "unary";
+    request: "etcdserverpb.RangeRequest";
+    response: "etcdserverpb.RangeResponse";
+  };
+  "/etcdserverpb.KV/RangeStream": {
+    service: "etcdserverpb.KV";
+    kind: "serverStreaming";
+    request: "etcdserverpb.RangeRequest";
+    response: "etcdserverpb.RangeStreamResponse";
+  };
+  "/etcdserverpb.KV/Put": {
+    service: "etcdserverpb.KV";
+    kind: "unary";
+    request: "etcdserverpb.PutRequest";
+    response: "etcdserverpb.PutResponse";
+  };
+  "/etcdserverpb.KV/DeleteRange": {
+    service: "etcdserverpb.KV";
+    kind: "unary";
+    request: "etcdserverpb.DeleteRangeRequest";
+    response: "etcdserverpb.DeleteRangeResponse";
+  };
+  "/etcdserverpb.KV/Txn": {
+    service: "etcdserverpb.KV";
+    kind: "unary";
+    request: "etcdserverpb.TxnRequest";
+    response: "etcdserverpb.TxnResponse";
+  };
+  "/etcdserverpb.KV/Compact": {
+    service: "etcdserverpb.KV";
+    kind: "unary";
+    request: "etcdserverpb.CompactionRequest";
+    response: "etcdserverpb.CompactionResponse";
+  };
+  "/etcdserverpb.Watch/Watch": {
+    service: "etcdserverpb.Watch";
+    kind: "bidiStreaming";
+    request: "etcdserverpb.WatchRequest";
+    response: "etcdserverpb.WatchResponse";
+  };
+  "/etcdserverpb.Lease/LeaseGrant": {
+    service: "etcdserverpb.Lease";
+    kind: "unary";
+    request: "etcdserverpb.LeaseGrantRequest";
+    response: "etcdserverpb.LeaseGrantResponse";
+  };
+  "/etcdserverpb.Lease/LeaseRevoke": {
+    service: "etcdserverpb.Lease";
+    kind: "unary";
+    request: "etcdserverpb.LeaseRevokeRequest";
+    response: "etcdserverpb.LeaseRevokeResponse";
+  };
+  "/etcdserverpb.Lease/LeaseKeepAlive": {
+    service: "etcdserverpb.Lease";
+    kind: "bidiStreaming";
+    request: "etcdserverpb.LeaseKeepAliveRequest";
+    response: "etcdserverpb.LeaseKeepAliveResponse";
+  };
+  "/etcdserverpb.Lease/LeaseTimeToLive": {
+    service: "etcdserverpb.Lease";
+    kind: "unary";
+    request: "etcdserverpb.LeaseTimeToLiveRequest";
+    response: "etcdserverpb.LeaseTimeToLiveResponse";
+  };
+  "/etcdserverpb.Lease/LeaseLeases": {
+    service: "etcdserverpb.Lease";
+    kind: "unary";
+    request: "etcdserverpb.LeaseLeasesRequest";
+    response: "etcdserverpb.LeaseLeasesResponse";
+  };
+  "/etcdserverpb.Cluster/MemberAdd": {
+    service: "etcdserverpb.Cluster";
+    kind: "unary";
+    request: "etcdserverpb.MemberAddRequest";
+    response: "etcdserverpb.MemberAddResponse";
+  };
+  "/etcdserverpb.Cluster/MemberRemove": {
+    service: "etcdserverpb.Cluster";
+    kind: "unary";
+    request: "etcdserverpb.MemberRemoveRequest";
+    response: "etcdserverpb.MemberRemoveResponse";
+  };
+  "/etcdserverpb.Cluster/MemberUpdate": {
+    service: "etcdserverpb.Cluster";
+    kind: "unary";
+    request: "etcdserverpb.MemberUpdateRequest";
+    response: "etcdserverpb.MemberUpdateResponse";
+  };
+  "/etcdserverpb.Cluster/MemberList": {
+    service: "etcdserverpb.Cluster";
+    kind: "unary";
+    request: "etcdserverpb.MemberListRequest";
+    response: "etcdserverpb.MemberListResponse";
+  };
+  "/etcdserverpb.Cluster/MemberPromote": {
+    service: "etcdserverpb.Cluster";
+    kind: "unary";
+    request: "etcdserverpb.MemberPromoteRequest";
+    response: "etcdserverpb.MemberPromoteResponse";
+  };
+  "/etcdserverpb.Maintenance/Alarm": {
+    service: "etcdserverpb.Maintenance";
+    kind: "unary";
+    request: "etcdserverpb.AlarmRequest";
+    response: "etcdserverpb.AlarmResponse";
+  };
+  "/etcdserverpb.Maintenance/Status": {
+    service: "etcdserverpb.Maintenance";
+    kind: "unary";
+    request: "etcdserverpb.StatusRequest";
+    response: "etcdserverpb.StatusResponse";
+  };
+  "/etcdserverpb.Maintenance/Defragment": {
+    service: "etcdserverpb.Maintenance";
+    kind: "unary";
+    request: "etcdserverpb.DefragmentRequest";
+    response: "etcdserverpb.DefragmentResponse";
+  };
+  "/etcdserverpb.Maintenance/Hash": {
+    service: "etcdserverpb.Maintenance";
+    kind: "unary";
+    request: "etcdserverpb.HashRequest";
+    response: "etcdserverpb.HashResponse";
+  };
+  "/etcdserverpb.Maintenance/HashKV": {
+    service: "etcdserverpb.Maintenance";
+    kind: "unary";
+    request: "etcdserverpb.HashKVRequest";
+    response: "etcdserverpb.HashKVResponse";
+  };
+  "/etcdserverpb.Maintenance/Snapshot": {
+    service: "etcdserverpb.Maintenance";
+    kind: "serverStreaming";
+    request: "etcdserverpb.SnapshotRequest";
+    response: "etcdserverpb.SnapshotResponse";
+  };
+  "/etcdserverpb.Maintenance/MoveLeader": {
+    service: "etcdserverpb.Maintenance";
+    kind: "unary";
+    request: "etcdserverpb.MoveLeaderRequest";
+    response: "etcdserverpb.MoveLeaderResponse";
+  };
+  "/etcdserverpb.Maintenance/Downgrade": {
+    service: "etcdserverpb.Maintenance";
+    kind: "unary";
+    request: "etcdserverpb.DowngradeRequest";
+    response: "etcdserverpb.DowngradeResponse";
+  };
+  "/etcdserverpb.Auth/AuthEnable": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthEnableRequest";
+    response: "etcdserverpb.AuthEnableResponse";
+  };
+  "/etcdserverpb.Auth/AuthDisable": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthDisableRequest";
+    response: "etcdserverpb.AuthDisableResponse";
+  };
+  "/etcdserverpb.Auth/AuthStatus": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthStatusRequest";
+    response: "etcdserverpb.AuthStatusResponse";
+  };
+  "/etcdserverpb.Auth/Authenticate": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthenticateRequest";
+    response: "etcdserverpb.AuthenticateResponse";
+  };
+  "/etcdserverpb.Auth/UserAdd": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthUserAddRequest";
+    response: "etcdserverpb.AuthUserAddResponse";
+  };
+  "/etcdserverpb.Auth/UserGet": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthUserGetRequest";
+    response: "etcdserverpb.AuthUserGetResponse";
+  };
+  "/etcdserverpb.Auth/UserList": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthUserListRequest";
+    response: "etcdserverpb.AuthUserListResponse";
+  };
+  "/etcdserverpb.Auth/UserDelete": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthUserDeleteRequest";
+    response: "etcdserverpb.AuthUserDeleteResponse";
+  };
+  "/etcdserverpb.Auth/UserChangePassword": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthUserChangePasswordRequest";
+    response: "etcdserverpb.AuthUserChangePasswordResponse";
+  };
+  "/etcdserverpb.Auth/UserGrantRole": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthUserGrantRoleRequest";
+    response: "etcdserverpb.AuthUserGrantRoleResponse";
+  };
+  "/etcdserverpb.Auth/UserRevokeRole": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthUserRevokeRoleRequest";
+    response: "etcdserverpb.AuthUserRevokeRoleResponse";
+  };
+  "/etcdserverpb.Auth/RoleAdd": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthRoleAddRequest";
+    response: "etcdserverpb.AuthRoleAddResponse";
+  };
+  "/etcdserverpb.Auth/RoleGet": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthRoleGetRequest";
+    response: "etcdserverpb.AuthRoleGetResponse";
+  };
+  "/etcdserverpb.Auth/RoleList": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthRoleListRequest";
+    response: "etcdserverpb.AuthRoleListResponse";
+  };
+  "/etcdserverpb.Auth/RoleDelete": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthRoleDeleteRequest";
+    response: "etcdserverpb.AuthRoleDeleteResponse";
+  };
+  "/etcdserverpb.Auth/RoleGrantPermission": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthRoleGrantPermissionRequest";
+    response: "etcdserverpb.AuthRoleGrantPermissionResponse";
+  };
+  "/etcdserverpb.Auth/RoleRevokePermission": {
+    service: "etcdserverpb.Auth";
+    kind: "unary";
+    request: "etcdserverpb.AuthRoleRevokePermissionRequest";
+    response: "etcdserverpb.AuthRoleRevokePermissionResponse";
+  };
+  "/grpc.health.v1.Health/Check": {
+    service: "grpc.health.v1.Health";
+    kind: "unary";
+    request: "grpc.health.v1.HealthCheckRequest";
+    response: "grpc.health.v1.HealthCheckResponse";
+  };
+  "/grpc.health.v1.Health/List": {
+    service: "grpc.health.v1.Health";
+    kind: "unary";
+    request: "grpc.health.v1.HealthListRequest";
+    response: "grpc.health.v1.HealthListResponse";
+  };
+  "/grpc.health.v1.Health/Watch": {
+    service: "grpc.health.v1.Health";
+    kind: "serverStreaming";
+    request: "grpc.health.v1.HealthCheckRequest";
+    response: "grpc.health.v1.HealthCheckResponse";
+  };
+  "/quoratepb.History/RevisionTimes": {
+    service: "quoratepb.History";
+    kind: "unary";
+    request: "quoratepb.RevisionTimesRequest";
+    response: "quoratepb.RevisionTimesResponse";
+  };
+  "/quoratepb.History/RevisionAt": {
+    service: "quoratepb.History";
+    kind: "unary";
+    request: "quoratepb.RevisionAtRequest";
+    response: "quoratepb.RevisionAtResponse";
+  };
+  "/quoratepb.Traffic/Traffic": {
+    service: "quoratepb.Traffic";
+    kind: "unary";
+    request: "quoratepb.TrafficRequest";
+    response: "quoratepb.TrafficResponse";
+  };
+  "/v3electionpb.Election/Campaign": {
+    service: "v3electionpb.Election";
+    kind: "unary";
+    request: "v3electionpb.CampaignRequest";
+    response: "v3electionpb.CampaignResponse";
+  };
+  "/v3electionpb.Election/Proclaim": {
+    service: "v3electionpb.Election";
+    kind: "unary";
+    request: "v3electionpb.ProclaimRequest";
+    response: "v3electionpb.ProclaimResponse";
+  };
+  "/v3electionpb.Election/Leader": {
+    service: "v3electionpb.Election";
+    kind: "unary";
+    request: "v3electionpb.LeaderRequest";
+    response: "v3electionpb.LeaderResponse";
+  };
+  "/v3electionpb.Election/Observe": {
+    service: "v3electionpb.Election";
+    kind: "serverStreaming";
+    request: "v3electionpb.LeaderRequest";
+    response: "v3electionpb.LeaderResponse";
+  };
+  "/v3electionpb.Election/Resign": {
+    service: "v3electionpb.Election";
+    kind: "unary";
+    request: "v3electionpb.ResignRequest";
+    response: "v3electionpb.ResignResponse";
+  };
+  "/v3lockpb.Lock/Lock": {
+    service: "v3lockpb.Lock";
+    kind: "unary";
+    request: "v3lockpb.LockRequest";
+    response: "v3lockpb.LockResponse";
+  };
+  "/v3lockpb.Lock/Unlock": {
+    service: "v3lockpb.Lock";
+    kind: "unary";
+    request: "v3lockpb.UnlockRequest";
+    response: "v3lockpb.UnlockResponse";
+  };
+}

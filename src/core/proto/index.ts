@@ -4,6 +4,7 @@
 // - Decoders throw only MalformedError, and never read outside their range.
 // - Decoded byte fields are views of the input.
 // - The caller owns the result of encodeFoo, but its `.buffer` may be shared. Never transfer it.
+// - The compiler refuses to decode or send the bytes of one message as another (`Encoded`).
 // - Values are not validated: unknown enum numbers and empty keys pass.
 export type {
   EnumDescriptor,
@@ -19,7 +20,9 @@ export {
   legacyText,
 } from "./legacy-request.ts";
 export * from "./descriptors.ts";
+export type { Encoded } from "./encoded.ts";
 export { MalformedError, TooDeepError } from "./malformed.ts";
 export * from "./messages.ts";
+export type * from "./method-types.ts";
 export { exactWatchId, rawFields, watchIdField } from "./raw-fields.ts";
 export * as wire from "./wire-read.ts";

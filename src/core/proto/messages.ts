@@ -11,6 +11,7 @@ import {
 import {
   joinInternalRaftRequestRequest,
 } from "./dispatch-order.ts";
+import type { Encoded } from "./encoded.ts";
 import {
   forcedFields,
 } from "./presence.ts";
@@ -201,7 +202,7 @@ export function makeUserAddOptions(init: Partial<UserAddOptions> = {}): UserAddO
   };
 }
 
-export function decodeUserAddOptions(bytes: Uint8Array, start = 0, end = bytes.length): UserAddOptions {
+export function decodeUserAddOptions(bytes: Encoded<"authpb.UserAddOptions">, start = 0, end = bytes.length): UserAddOptions {
   return readUserAddOptions(bytes, start, end, undefined);
 }
 
@@ -249,7 +250,7 @@ export function writeUserAddOptions(m: UserAddOptions, target: Uint8Array, start
   }
   return at;
 }
-export function encodeUserAddOptions(m: UserAddOptions): Uint8Array {
+export function encodeUserAddOptions(m: UserAddOptions): Encoded<"authpb.UserAddOptions"> {
   const bytes = allocate(sizeUserAddOptions(m));
   writeUserAddOptions(m, bytes, 0);
   return bytes;
@@ -271,7 +272,7 @@ export function makeUser(init: Partial<User> = {}): User {
   };
 }
 
-export function decodeUser(bytes: Uint8Array, start = 0, end = bytes.length): User {
+export function decodeUser(bytes: Encoded<"authpb.User">, start = 0, end = bytes.length): User {
   let at = start;
   let name_ = emptyBytes;
   let password_ = emptyBytes;
@@ -350,7 +351,7 @@ export function writeUser(m: User, target: Uint8Array, start: number): number {
   }
   return at;
 }
-export function encodeUser(m: User): Uint8Array {
+export function encodeUser(m: User): Encoded<"authpb.User"> {
   const bytes = allocate(sizeUser(m));
   writeUser(m, bytes, 0);
   return bytes;
@@ -370,7 +371,7 @@ export function makePermission(init: Partial<Permission> = {}): Permission {
   };
 }
 
-export function decodePermission(bytes: Uint8Array, start = 0, end = bytes.length): Permission {
+export function decodePermission(bytes: Encoded<"authpb.Permission">, start = 0, end = bytes.length): Permission {
   return readPermission(bytes, start, end, undefined);
 }
 
@@ -446,7 +447,7 @@ export function writePermission(m: Permission, target: Uint8Array, start: number
   }
   return at;
 }
-export function encodePermission(m: Permission): Uint8Array {
+export function encodePermission(m: Permission): Encoded<"authpb.Permission"> {
   const bytes = allocate(sizePermission(m));
   writePermission(m, bytes, 0);
   return bytes;
@@ -464,7 +465,7 @@ export function makeRole(init: Partial<Role> = {}): Role {
   };
 }
 
-export function decodeRole(bytes: Uint8Array, start = 0, end = bytes.length): Role {
+export function decodeRole(bytes: Encoded<"authpb.Role">, start = 0, end = bytes.length): Role {
   let at = start;
   let name_ = emptyBytes;
   const keyPermission_: Permission[] = [];
@@ -516,7 +517,7 @@ export function writeRole(m: Role, target: Uint8Array, start: number): number {
   }
   return at;
 }
-export function encodeRole(m: Role): Uint8Array {
+export function encodeRole(m: Role): Encoded<"authpb.Role"> {
   const bytes = allocate(sizeRole(m));
   writeRole(m, bytes, 0);
   return bytes;
@@ -534,7 +535,7 @@ export function makeMetadata(init: Partial<Metadata> = {}): Metadata {
   };
 }
 
-export function decodeMetadata(bytes: Uint8Array, start = 0, end = bytes.length): Metadata {
+export function decodeMetadata(bytes: Encoded<"etcdserverpb.Metadata">, start = 0, end = bytes.length): Metadata {
   let at = start;
   let nodeID_: bigint = 0n;
   let clusterID_: bigint = 0n;
@@ -577,7 +578,7 @@ export function writeMetadata(m: Metadata, target: Uint8Array, start: number): n
   at = writeId64(m.clusterID, target, at);
   return at;
 }
-export function encodeMetadata(m: Metadata): Uint8Array {
+export function encodeMetadata(m: Metadata): Encoded<"etcdserverpb.Metadata"> {
   const bytes = allocate(sizeMetadata(m));
   writeMetadata(m, bytes, 0);
   return bytes;
@@ -597,7 +598,7 @@ export function makeRequestHeader(init: Partial<RequestHeader> = {}): RequestHea
   };
 }
 
-export function decodeRequestHeader(bytes: Uint8Array, start = 0, end = bytes.length): RequestHeader {
+export function decodeRequestHeader(bytes: Encoded<"etcdserverpb.RequestHeader">, start = 0, end = bytes.length): RequestHeader {
   return readRequestHeader(bytes, start, end, undefined);
 }
 
@@ -671,7 +672,7 @@ export function writeRequestHeader(m: RequestHeader, target: Uint8Array, start: 
   }
   return at;
 }
-export function encodeRequestHeader(m: RequestHeader): Uint8Array {
+export function encodeRequestHeader(m: RequestHeader): Encoded<"etcdserverpb.RequestHeader"> {
   const bytes = allocate(sizeRequestHeader(m));
   writeRequestHeader(m, bytes, 0);
   return bytes;
@@ -728,7 +729,7 @@ export function makeInternalRaftRequest(init: Partial<InternalRaftRequest> = {})
   };
 }
 
-export function decodeInternalRaftRequest(bytes: Uint8Array, start = 0, end = bytes.length): InternalRaftRequest {
+export function decodeInternalRaftRequest(bytes: Encoded<"etcdserverpb.InternalRaftRequest">, start = 0, end = bytes.length): InternalRaftRequest {
   let at = start;
   let header_: RequestHeader | undefined;
   let ID_: bigint = 0n;
@@ -1040,7 +1041,7 @@ export function writeInternalRaftRequest(m: InternalRaftRequest, target: Uint8Ar
   }
   return at;
 }
-export function encodeInternalRaftRequest(m: InternalRaftRequest): Uint8Array {
+export function encodeInternalRaftRequest(m: InternalRaftRequest): Encoded<"etcdserverpb.InternalRaftRequest"> {
   const bytes = allocate(sizeInternalRaftRequest(m));
   writeInternalRaftRequest(m, bytes, 0);
   return bytes;
@@ -1052,7 +1053,7 @@ export function makeEmptyResponse(_init: Partial<EmptyResponse> = {}): EmptyResp
   return {};
 }
 
-export function decodeEmptyResponse(bytes: Uint8Array, start = 0, end = bytes.length): EmptyResponse {
+export function decodeEmptyResponse(bytes: Encoded<"etcdserverpb.EmptyResponse">, start = 0, end = bytes.length): EmptyResponse {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -1071,7 +1072,7 @@ export function sizeEmptyResponse(_m: EmptyResponse): number {
 export function writeEmptyResponse(_m: EmptyResponse, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeEmptyResponse(m: EmptyResponse): Uint8Array {
+export function encodeEmptyResponse(m: EmptyResponse): Encoded<"etcdserverpb.EmptyResponse"> {
   const bytes = allocate(sizeEmptyResponse(m));
   writeEmptyResponse(m, bytes, 0);
   return bytes;
@@ -1091,7 +1092,7 @@ export function makeInternalAuthenticateRequest(init: Partial<InternalAuthentica
   };
 }
 
-export function decodeInternalAuthenticateRequest(bytes: Uint8Array, start = 0, end = bytes.length): InternalAuthenticateRequest {
+export function decodeInternalAuthenticateRequest(bytes: Encoded<"etcdserverpb.InternalAuthenticateRequest">, start = 0, end = bytes.length): InternalAuthenticateRequest {
   let at = start;
   let name_: string = "";
   let password_: string = "";
@@ -1155,7 +1156,7 @@ export function writeInternalAuthenticateRequest(m: InternalAuthenticateRequest,
   }
   return at;
 }
-export function encodeInternalAuthenticateRequest(m: InternalAuthenticateRequest): Uint8Array {
+export function encodeInternalAuthenticateRequest(m: InternalAuthenticateRequest): Encoded<"etcdserverpb.InternalAuthenticateRequest"> {
   const bytes = allocate(sizeInternalAuthenticateRequest(m));
   writeInternalAuthenticateRequest(m, bytes, 0);
   return bytes;
@@ -1177,7 +1178,7 @@ export function makeResponseHeader(init: Partial<ResponseHeader> = {}): Response
   };
 }
 
-export function decodeResponseHeader(bytes: Uint8Array, start = 0, end = bytes.length): ResponseHeader {
+export function decodeResponseHeader(bytes: Encoded<"etcdserverpb.ResponseHeader">, start = 0, end = bytes.length): ResponseHeader {
   return readResponseHeader(bytes, start, end, undefined);
 }
 
@@ -1261,7 +1262,7 @@ export function writeResponseHeader(m: ResponseHeader, target: Uint8Array, start
   }
   return at;
 }
-export function encodeResponseHeader(m: ResponseHeader): Uint8Array {
+export function encodeResponseHeader(m: ResponseHeader): Encoded<"etcdserverpb.ResponseHeader"> {
   const bytes = allocate(sizeResponseHeader(m));
   writeResponseHeader(m, bytes, 0);
   return bytes;
@@ -1301,7 +1302,7 @@ export function makeRangeRequest(init: Partial<RangeRequest> = {}): RangeRequest
   };
 }
 
-export function decodeRangeRequest(bytes: Uint8Array, start = 0, end = bytes.length): RangeRequest {
+export function decodeRangeRequest(bytes: Encoded<"etcdserverpb.RangeRequest">, start = 0, end = bytes.length): RangeRequest {
   return readRangeRequest(bytes, start, end, undefined);
 }
 
@@ -1497,7 +1498,7 @@ export function writeRangeRequest(m: RangeRequest, target: Uint8Array, start: nu
   }
   return at;
 }
-export function encodeRangeRequest(m: RangeRequest): Uint8Array {
+export function encodeRangeRequest(m: RangeRequest): Encoded<"etcdserverpb.RangeRequest"> {
   const bytes = allocate(sizeRangeRequest(m));
   writeRangeRequest(m, bytes, 0);
   return bytes;
@@ -1519,7 +1520,7 @@ export function makeRangeResponse(init: Partial<RangeResponse> = {}): RangeRespo
   };
 }
 
-export function decodeRangeResponse(bytes: Uint8Array, start = 0, end = bytes.length): RangeResponse {
+export function decodeRangeResponse(bytes: Encoded<"etcdserverpb.RangeResponse">, start = 0, end = bytes.length): RangeResponse {
   return readRangeResponse(bytes, start, end, undefined);
 }
 
@@ -1609,7 +1610,7 @@ export function writeRangeResponse(m: RangeResponse, target: Uint8Array, start: 
   }
   return at;
 }
-export function encodeRangeResponse(m: RangeResponse): Uint8Array {
+export function encodeRangeResponse(m: RangeResponse): Encoded<"etcdserverpb.RangeResponse"> {
   const bytes = allocate(sizeRangeResponse(m));
   writeRangeResponse(m, bytes, 0);
   return bytes;
@@ -1635,7 +1636,7 @@ export function makePutRequest(init: Partial<PutRequest> = {}): PutRequest {
   };
 }
 
-export function decodePutRequest(bytes: Uint8Array, start = 0, end = bytes.length): PutRequest {
+export function decodePutRequest(bytes: Encoded<"etcdserverpb.PutRequest">, start = 0, end = bytes.length): PutRequest {
   return readPutRequest(bytes, start, end, undefined);
 }
 
@@ -1747,7 +1748,7 @@ export function writePutRequest(m: PutRequest, target: Uint8Array, start: number
   }
   return at;
 }
-export function encodePutRequest(m: PutRequest): Uint8Array {
+export function encodePutRequest(m: PutRequest): Encoded<"etcdserverpb.PutRequest"> {
   const bytes = allocate(sizePutRequest(m));
   writePutRequest(m, bytes, 0);
   return bytes;
@@ -1765,7 +1766,7 @@ export function makePutResponse(init: Partial<PutResponse> = {}): PutResponse {
   };
 }
 
-export function decodePutResponse(bytes: Uint8Array, start = 0, end = bytes.length): PutResponse {
+export function decodePutResponse(bytes: Encoded<"etcdserverpb.PutResponse">, start = 0, end = bytes.length): PutResponse {
   return readPutResponse(bytes, start, end, undefined);
 }
 
@@ -1835,7 +1836,7 @@ export function writePutResponse(m: PutResponse, target: Uint8Array, start: numb
   }
   return at;
 }
-export function encodePutResponse(m: PutResponse): Uint8Array {
+export function encodePutResponse(m: PutResponse): Encoded<"etcdserverpb.PutResponse"> {
   const bytes = allocate(sizePutResponse(m));
   writePutResponse(m, bytes, 0);
   return bytes;
@@ -1855,7 +1856,7 @@ export function makeDeleteRangeRequest(init: Partial<DeleteRangeRequest> = {}): 
   };
 }
 
-export function decodeDeleteRangeRequest(bytes: Uint8Array, start = 0, end = bytes.length): DeleteRangeRequest {
+export function decodeDeleteRangeRequest(bytes: Encoded<"etcdserverpb.DeleteRangeRequest">, start = 0, end = bytes.length): DeleteRangeRequest {
   return readDeleteRangeRequest(bytes, start, end, undefined);
 }
 
@@ -1931,7 +1932,7 @@ export function writeDeleteRangeRequest(m: DeleteRangeRequest, target: Uint8Arra
   }
   return at;
 }
-export function encodeDeleteRangeRequest(m: DeleteRangeRequest): Uint8Array {
+export function encodeDeleteRangeRequest(m: DeleteRangeRequest): Encoded<"etcdserverpb.DeleteRangeRequest"> {
   const bytes = allocate(sizeDeleteRangeRequest(m));
   writeDeleteRangeRequest(m, bytes, 0);
   return bytes;
@@ -1951,7 +1952,7 @@ export function makeDeleteRangeResponse(init: Partial<DeleteRangeResponse> = {})
   };
 }
 
-export function decodeDeleteRangeResponse(bytes: Uint8Array, start = 0, end = bytes.length): DeleteRangeResponse {
+export function decodeDeleteRangeResponse(bytes: Encoded<"etcdserverpb.DeleteRangeResponse">, start = 0, end = bytes.length): DeleteRangeResponse {
   return readDeleteRangeResponse(bytes, start, end, undefined);
 }
 
@@ -2029,7 +2030,7 @@ export function writeDeleteRangeResponse(m: DeleteRangeResponse, target: Uint8Ar
   }
   return at;
 }
-export function encodeDeleteRangeResponse(m: DeleteRangeResponse): Uint8Array {
+export function encodeDeleteRangeResponse(m: DeleteRangeResponse): Encoded<"etcdserverpb.DeleteRangeResponse"> {
   const bytes = allocate(sizeDeleteRangeResponse(m));
   writeDeleteRangeResponse(m, bytes, 0);
   return bytes;
@@ -2052,7 +2053,7 @@ export function makeRequestOp(init: Partial<RequestOp> = {}): RequestOp {
   };
 }
 
-export function decodeRequestOp(bytes: Uint8Array, start = 0, end = bytes.length): RequestOp {
+export function decodeRequestOp(bytes: Encoded<"etcdserverpb.RequestOp">, start = 0, end = bytes.length): RequestOp {
   return readRequestOp(bytes, start, end, undefined, 0);
 }
 
@@ -2163,7 +2164,7 @@ export function writeRequestOp(m: RequestOp, target: Uint8Array, start: number):
   }
   return at;
 }
-export function encodeRequestOp(m: RequestOp): Uint8Array {
+export function encodeRequestOp(m: RequestOp): Encoded<"etcdserverpb.RequestOp"> {
   const bytes = allocate(sizeRequestOp(m));
   writeRequestOp(m, bytes, 0);
   return bytes;
@@ -2186,7 +2187,7 @@ export function makeResponseOp(init: Partial<ResponseOp> = {}): ResponseOp {
   };
 }
 
-export function decodeResponseOp(bytes: Uint8Array, start = 0, end = bytes.length): ResponseOp {
+export function decodeResponseOp(bytes: Encoded<"etcdserverpb.ResponseOp">, start = 0, end = bytes.length): ResponseOp {
   return readResponseOp(bytes, start, end, undefined, 0);
 }
 
@@ -2297,7 +2298,7 @@ export function writeResponseOp(m: ResponseOp, target: Uint8Array, start: number
   }
   return at;
 }
-export function encodeResponseOp(m: ResponseOp): Uint8Array {
+export function encodeResponseOp(m: ResponseOp): Encoded<"etcdserverpb.ResponseOp"> {
   const bytes = allocate(sizeResponseOp(m));
   writeResponseOp(m, bytes, 0);
   return bytes;
@@ -2329,7 +2330,7 @@ export function makeCompare(init: Partial<Compare> = {}): Compare {
   };
 }
 
-export function decodeCompare(bytes: Uint8Array, start = 0, end = bytes.length): Compare {
+export function decodeCompare(bytes: Encoded<"etcdserverpb.Compare">, start = 0, end = bytes.length): Compare {
   let at = start;
   let result_: number = 0;
   let target_: number = 0;
@@ -2472,7 +2473,7 @@ export function writeCompare(m: Compare, target: Uint8Array, start: number): num
   }
   return at;
 }
-export function encodeCompare(m: Compare): Uint8Array {
+export function encodeCompare(m: Compare): Encoded<"etcdserverpb.Compare"> {
   const bytes = allocate(sizeCompare(m));
   writeCompare(m, bytes, 0);
   return bytes;
@@ -2492,7 +2493,7 @@ export function makeTxnRequest(init: Partial<TxnRequest> = {}): TxnRequest {
   };
 }
 
-export function decodeTxnRequest(bytes: Uint8Array, start = 0, end = bytes.length): TxnRequest {
+export function decodeTxnRequest(bytes: Encoded<"etcdserverpb.TxnRequest">, start = 0, end = bytes.length): TxnRequest {
   return readTxnRequest(bytes, start, end, undefined, 0);
 }
 
@@ -2521,7 +2522,7 @@ function readTxnRequest(
     switch (tag) {
       case 10: { // compare
         const to = readLength(bytes, at, end);
-        compare_.push(decodeCompare(bytes, varintEnd(bytes, at), to));
+        compare_.push(decodeCompare(bytes as Uint8Array, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -2574,7 +2575,7 @@ export function writeTxnRequest(m: TxnRequest, target: Uint8Array, start: number
   }
   return at;
 }
-export function encodeTxnRequest(m: TxnRequest): Uint8Array {
+export function encodeTxnRequest(m: TxnRequest): Encoded<"etcdserverpb.TxnRequest"> {
   const bytes = allocate(sizeTxnRequest(m));
   writeTxnRequest(m, bytes, 0);
   return bytes;
@@ -2594,7 +2595,7 @@ export function makeTxnResponse(init: Partial<TxnResponse> = {}): TxnResponse {
   };
 }
 
-export function decodeTxnResponse(bytes: Uint8Array, start = 0, end = bytes.length): TxnResponse {
+export function decodeTxnResponse(bytes: Encoded<"etcdserverpb.TxnResponse">, start = 0, end = bytes.length): TxnResponse {
   return readTxnResponse(bytes, start, end, undefined, 0);
 }
 
@@ -2674,7 +2675,7 @@ export function writeTxnResponse(m: TxnResponse, target: Uint8Array, start: numb
   }
   return at;
 }
-export function encodeTxnResponse(m: TxnResponse): Uint8Array {
+export function encodeTxnResponse(m: TxnResponse): Encoded<"etcdserverpb.TxnResponse"> {
   const bytes = allocate(sizeTxnResponse(m));
   writeTxnResponse(m, bytes, 0);
   return bytes;
@@ -2692,7 +2693,7 @@ export function makeCompactionRequest(init: Partial<CompactionRequest> = {}): Co
   };
 }
 
-export function decodeCompactionRequest(bytes: Uint8Array, start = 0, end = bytes.length): CompactionRequest {
+export function decodeCompactionRequest(bytes: Encoded<"etcdserverpb.CompactionRequest">, start = 0, end = bytes.length): CompactionRequest {
   let at = start;
   let revision_: number = 0;
   let physical_: boolean = false;
@@ -2739,7 +2740,7 @@ export function writeCompactionRequest(m: CompactionRequest, target: Uint8Array,
   }
   return at;
 }
-export function encodeCompactionRequest(m: CompactionRequest): Uint8Array {
+export function encodeCompactionRequest(m: CompactionRequest): Encoded<"etcdserverpb.CompactionRequest"> {
   const bytes = allocate(sizeCompactionRequest(m));
   writeCompactionRequest(m, bytes, 0);
   return bytes;
@@ -2755,7 +2756,7 @@ export function makeCompactionResponse(init: Partial<CompactionResponse> = {}): 
   };
 }
 
-export function decodeCompactionResponse(bytes: Uint8Array, start = 0, end = bytes.length): CompactionResponse {
+export function decodeCompactionResponse(bytes: Encoded<"etcdserverpb.CompactionResponse">, start = 0, end = bytes.length): CompactionResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -2795,7 +2796,7 @@ export function writeCompactionResponse(m: CompactionResponse, target: Uint8Arra
   }
   return at;
 }
-export function encodeCompactionResponse(m: CompactionResponse): Uint8Array {
+export function encodeCompactionResponse(m: CompactionResponse): Encoded<"etcdserverpb.CompactionResponse"> {
   const bytes = allocate(sizeCompactionResponse(m));
   writeCompactionResponse(m, bytes, 0);
   return bytes;
@@ -2807,7 +2808,7 @@ export function makeHashRequest(_init: Partial<HashRequest> = {}): HashRequest {
   return {};
 }
 
-export function decodeHashRequest(bytes: Uint8Array, start = 0, end = bytes.length): HashRequest {
+export function decodeHashRequest(bytes: Encoded<"etcdserverpb.HashRequest">, start = 0, end = bytes.length): HashRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -2826,7 +2827,7 @@ export function sizeHashRequest(_m: HashRequest): number {
 export function writeHashRequest(_m: HashRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeHashRequest(m: HashRequest): Uint8Array {
+export function encodeHashRequest(m: HashRequest): Encoded<"etcdserverpb.HashRequest"> {
   const bytes = allocate(sizeHashRequest(m));
   writeHashRequest(m, bytes, 0);
   return bytes;
@@ -2842,7 +2843,7 @@ export function makeHashKVRequest(init: Partial<HashKVRequest> = {}): HashKVRequ
   };
 }
 
-export function decodeHashKVRequest(bytes: Uint8Array, start = 0, end = bytes.length): HashKVRequest {
+export function decodeHashKVRequest(bytes: Encoded<"etcdserverpb.HashKVRequest">, start = 0, end = bytes.length): HashKVRequest {
   let at = start;
   let revision_: number = 0;
   while (at < end) {
@@ -2878,7 +2879,7 @@ export function writeHashKVRequest(m: HashKVRequest, target: Uint8Array, start: 
   }
   return at;
 }
-export function encodeHashKVRequest(m: HashKVRequest): Uint8Array {
+export function encodeHashKVRequest(m: HashKVRequest): Encoded<"etcdserverpb.HashKVRequest"> {
   const bytes = allocate(sizeHashKVRequest(m));
   writeHashKVRequest(m, bytes, 0);
   return bytes;
@@ -2900,7 +2901,7 @@ export function makeHashKVResponse(init: Partial<HashKVResponse> = {}): HashKVRe
   };
 }
 
-export function decodeHashKVResponse(bytes: Uint8Array, start = 0, end = bytes.length): HashKVResponse {
+export function decodeHashKVResponse(bytes: Encoded<"etcdserverpb.HashKVResponse">, start = 0, end = bytes.length): HashKVResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let hash_: number = 0;
@@ -2973,7 +2974,7 @@ export function writeHashKVResponse(m: HashKVResponse, target: Uint8Array, start
   }
   return at;
 }
-export function encodeHashKVResponse(m: HashKVResponse): Uint8Array {
+export function encodeHashKVResponse(m: HashKVResponse): Encoded<"etcdserverpb.HashKVResponse"> {
   const bytes = allocate(sizeHashKVResponse(m));
   writeHashKVResponse(m, bytes, 0);
   return bytes;
@@ -2991,7 +2992,7 @@ export function makeHashResponse(init: Partial<HashResponse> = {}): HashResponse
   };
 }
 
-export function decodeHashResponse(bytes: Uint8Array, start = 0, end = bytes.length): HashResponse {
+export function decodeHashResponse(bytes: Encoded<"etcdserverpb.HashResponse">, start = 0, end = bytes.length): HashResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let hash_: number = 0;
@@ -3042,7 +3043,7 @@ export function writeHashResponse(m: HashResponse, target: Uint8Array, start: nu
   }
   return at;
 }
-export function encodeHashResponse(m: HashResponse): Uint8Array {
+export function encodeHashResponse(m: HashResponse): Encoded<"etcdserverpb.HashResponse"> {
   const bytes = allocate(sizeHashResponse(m));
   writeHashResponse(m, bytes, 0);
   return bytes;
@@ -3054,7 +3055,7 @@ export function makeSnapshotRequest(_init: Partial<SnapshotRequest> = {}): Snaps
   return {};
 }
 
-export function decodeSnapshotRequest(bytes: Uint8Array, start = 0, end = bytes.length): SnapshotRequest {
+export function decodeSnapshotRequest(bytes: Encoded<"etcdserverpb.SnapshotRequest">, start = 0, end = bytes.length): SnapshotRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -3073,7 +3074,7 @@ export function sizeSnapshotRequest(_m: SnapshotRequest): number {
 export function writeSnapshotRequest(_m: SnapshotRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeSnapshotRequest(m: SnapshotRequest): Uint8Array {
+export function encodeSnapshotRequest(m: SnapshotRequest): Encoded<"etcdserverpb.SnapshotRequest"> {
   const bytes = allocate(sizeSnapshotRequest(m));
   writeSnapshotRequest(m, bytes, 0);
   return bytes;
@@ -3095,7 +3096,7 @@ export function makeSnapshotResponse(init: Partial<SnapshotResponse> = {}): Snap
   };
 }
 
-export function decodeSnapshotResponse(bytes: Uint8Array, start = 0, end = bytes.length): SnapshotResponse {
+export function decodeSnapshotResponse(bytes: Encoded<"etcdserverpb.SnapshotResponse">, start = 0, end = bytes.length): SnapshotResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let remainingBytes_: number = 0;
@@ -3172,7 +3173,7 @@ export function writeSnapshotResponse(m: SnapshotResponse, target: Uint8Array, s
   }
   return at;
 }
-export function encodeSnapshotResponse(m: SnapshotResponse): Uint8Array {
+export function encodeSnapshotResponse(m: SnapshotResponse): Encoded<"etcdserverpb.SnapshotResponse"> {
   const bytes = allocate(sizeSnapshotResponse(m));
   writeSnapshotResponse(m, bytes, 0);
   return bytes;
@@ -3194,7 +3195,7 @@ export function makeWatchRequest(init: Partial<WatchRequest> = {}): WatchRequest
   };
 }
 
-export function decodeWatchRequest(bytes: Uint8Array, start = 0, end = bytes.length): WatchRequest {
+export function decodeWatchRequest(bytes: Encoded<"etcdserverpb.WatchRequest">, start = 0, end = bytes.length): WatchRequest {
   let at = start;
   let requestUnion_: WatchRequestRequestUnion | undefined;
   while (at < end) {
@@ -3283,7 +3284,7 @@ export function writeWatchRequest(m: WatchRequest, target: Uint8Array, start: nu
   }
   return at;
 }
-export function encodeWatchRequest(m: WatchRequest): Uint8Array {
+export function encodeWatchRequest(m: WatchRequest): Encoded<"etcdserverpb.WatchRequest"> {
   const bytes = allocate(sizeWatchRequest(m));
   writeWatchRequest(m, bytes, 0);
   return bytes;
@@ -3313,7 +3314,7 @@ export function makeWatchCreateRequest(init: Partial<WatchCreateRequest> = {}): 
   };
 }
 
-export function decodeWatchCreateRequest(bytes: Uint8Array, start = 0, end = bytes.length): WatchCreateRequest {
+export function decodeWatchCreateRequest(bytes: Encoded<"etcdserverpb.WatchCreateRequest">, start = 0, end = bytes.length): WatchCreateRequest {
   return readWatchCreateRequest(bytes, start, end, undefined);
 }
 
@@ -3465,7 +3466,7 @@ export function writeWatchCreateRequest(m: WatchCreateRequest, target: Uint8Arra
   }
   return at;
 }
-export function encodeWatchCreateRequest(m: WatchCreateRequest): Uint8Array {
+export function encodeWatchCreateRequest(m: WatchCreateRequest): Encoded<"etcdserverpb.WatchCreateRequest"> {
   const bytes = allocate(sizeWatchCreateRequest(m));
   writeWatchCreateRequest(m, bytes, 0);
   return bytes;
@@ -3481,7 +3482,7 @@ export function makeWatchCancelRequest(init: Partial<WatchCancelRequest> = {}): 
   };
 }
 
-export function decodeWatchCancelRequest(bytes: Uint8Array, start = 0, end = bytes.length): WatchCancelRequest {
+export function decodeWatchCancelRequest(bytes: Encoded<"etcdserverpb.WatchCancelRequest">, start = 0, end = bytes.length): WatchCancelRequest {
   return readWatchCancelRequest(bytes, start, end, undefined);
 }
 
@@ -3529,7 +3530,7 @@ export function writeWatchCancelRequest(m: WatchCancelRequest, target: Uint8Arra
   }
   return at;
 }
-export function encodeWatchCancelRequest(m: WatchCancelRequest): Uint8Array {
+export function encodeWatchCancelRequest(m: WatchCancelRequest): Encoded<"etcdserverpb.WatchCancelRequest"> {
   const bytes = allocate(sizeWatchCancelRequest(m));
   writeWatchCancelRequest(m, bytes, 0);
   return bytes;
@@ -3541,7 +3542,7 @@ export function makeWatchProgressRequest(_init: Partial<WatchProgressRequest> = 
   return {};
 }
 
-export function decodeWatchProgressRequest(bytes: Uint8Array, start = 0, end = bytes.length): WatchProgressRequest {
+export function decodeWatchProgressRequest(bytes: Encoded<"etcdserverpb.WatchProgressRequest">, start = 0, end = bytes.length): WatchProgressRequest {
   return readWatchProgressRequest(bytes, start, end, undefined);
 }
 
@@ -3569,7 +3570,7 @@ export function sizeWatchProgressRequest(_m: WatchProgressRequest): number {
 export function writeWatchProgressRequest(_m: WatchProgressRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeWatchProgressRequest(m: WatchProgressRequest): Uint8Array {
+export function encodeWatchProgressRequest(m: WatchProgressRequest): Encoded<"etcdserverpb.WatchProgressRequest"> {
   const bytes = allocate(sizeWatchProgressRequest(m));
   writeWatchProgressRequest(m, bytes, 0);
   return bytes;
@@ -3599,7 +3600,7 @@ export function makeWatchResponse(init: Partial<WatchResponse> = {}): WatchRespo
   };
 }
 
-export function decodeWatchResponse(bytes: Uint8Array, start = 0, end = bytes.length): WatchResponse {
+export function decodeWatchResponse(bytes: Encoded<"etcdserverpb.WatchResponse">, start = 0, end = bytes.length): WatchResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let watchId_: number = 0;
@@ -3720,7 +3721,7 @@ export function writeWatchResponse(m: WatchResponse, target: Uint8Array, start: 
   }
   return at;
 }
-export function encodeWatchResponse(m: WatchResponse): Uint8Array {
+export function encodeWatchResponse(m: WatchResponse): Encoded<"etcdserverpb.WatchResponse"> {
   const bytes = allocate(sizeWatchResponse(m));
   writeWatchResponse(m, bytes, 0);
   return bytes;
@@ -3738,7 +3739,7 @@ export function makeLeaseGrantRequest(init: Partial<LeaseGrantRequest> = {}): Le
   };
 }
 
-export function decodeLeaseGrantRequest(bytes: Uint8Array, start = 0, end = bytes.length): LeaseGrantRequest {
+export function decodeLeaseGrantRequest(bytes: Encoded<"etcdserverpb.LeaseGrantRequest">, start = 0, end = bytes.length): LeaseGrantRequest {
   let at = start;
   let TTL_: number = 0;
   let ID_: bigint = 0n;
@@ -3785,7 +3786,7 @@ export function writeLeaseGrantRequest(m: LeaseGrantRequest, target: Uint8Array,
   }
   return at;
 }
-export function encodeLeaseGrantRequest(m: LeaseGrantRequest): Uint8Array {
+export function encodeLeaseGrantRequest(m: LeaseGrantRequest): Encoded<"etcdserverpb.LeaseGrantRequest"> {
   const bytes = allocate(sizeLeaseGrantRequest(m));
   writeLeaseGrantRequest(m, bytes, 0);
   return bytes;
@@ -3807,7 +3808,7 @@ export function makeLeaseGrantResponse(init: Partial<LeaseGrantResponse> = {}): 
   };
 }
 
-export function decodeLeaseGrantResponse(bytes: Uint8Array, start = 0, end = bytes.length): LeaseGrantResponse {
+export function decodeLeaseGrantResponse(bytes: Encoded<"etcdserverpb.LeaseGrantResponse">, start = 0, end = bytes.length): LeaseGrantResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let ID_: bigint = 0n;
@@ -3882,7 +3883,7 @@ export function writeLeaseGrantResponse(m: LeaseGrantResponse, target: Uint8Arra
   }
   return at;
 }
-export function encodeLeaseGrantResponse(m: LeaseGrantResponse): Uint8Array {
+export function encodeLeaseGrantResponse(m: LeaseGrantResponse): Encoded<"etcdserverpb.LeaseGrantResponse"> {
   const bytes = allocate(sizeLeaseGrantResponse(m));
   writeLeaseGrantResponse(m, bytes, 0);
   return bytes;
@@ -3898,7 +3899,7 @@ export function makeLeaseRevokeRequest(init: Partial<LeaseRevokeRequest> = {}): 
   };
 }
 
-export function decodeLeaseRevokeRequest(bytes: Uint8Array, start = 0, end = bytes.length): LeaseRevokeRequest {
+export function decodeLeaseRevokeRequest(bytes: Encoded<"etcdserverpb.LeaseRevokeRequest">, start = 0, end = bytes.length): LeaseRevokeRequest {
   let at = start;
   let ID_: bigint = 0n;
   while (at < end) {
@@ -3934,7 +3935,7 @@ export function writeLeaseRevokeRequest(m: LeaseRevokeRequest, target: Uint8Arra
   }
   return at;
 }
-export function encodeLeaseRevokeRequest(m: LeaseRevokeRequest): Uint8Array {
+export function encodeLeaseRevokeRequest(m: LeaseRevokeRequest): Encoded<"etcdserverpb.LeaseRevokeRequest"> {
   const bytes = allocate(sizeLeaseRevokeRequest(m));
   writeLeaseRevokeRequest(m, bytes, 0);
   return bytes;
@@ -3950,7 +3951,7 @@ export function makeLeaseRevokeResponse(init: Partial<LeaseRevokeResponse> = {})
   };
 }
 
-export function decodeLeaseRevokeResponse(bytes: Uint8Array, start = 0, end = bytes.length): LeaseRevokeResponse {
+export function decodeLeaseRevokeResponse(bytes: Encoded<"etcdserverpb.LeaseRevokeResponse">, start = 0, end = bytes.length): LeaseRevokeResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -3990,7 +3991,7 @@ export function writeLeaseRevokeResponse(m: LeaseRevokeResponse, target: Uint8Ar
   }
   return at;
 }
-export function encodeLeaseRevokeResponse(m: LeaseRevokeResponse): Uint8Array {
+export function encodeLeaseRevokeResponse(m: LeaseRevokeResponse): Encoded<"etcdserverpb.LeaseRevokeResponse"> {
   const bytes = allocate(sizeLeaseRevokeResponse(m));
   writeLeaseRevokeResponse(m, bytes, 0);
   return bytes;
@@ -4008,7 +4009,7 @@ export function makeLeaseCheckpoint(init: Partial<LeaseCheckpoint> = {}): LeaseC
   };
 }
 
-export function decodeLeaseCheckpoint(bytes: Uint8Array, start = 0, end = bytes.length): LeaseCheckpoint {
+export function decodeLeaseCheckpoint(bytes: Encoded<"etcdserverpb.LeaseCheckpoint">, start = 0, end = bytes.length): LeaseCheckpoint {
   let at = start;
   let ID_: bigint = 0n;
   let remainingTTL_: number = 0;
@@ -4055,7 +4056,7 @@ export function writeLeaseCheckpoint(m: LeaseCheckpoint, target: Uint8Array, sta
   }
   return at;
 }
-export function encodeLeaseCheckpoint(m: LeaseCheckpoint): Uint8Array {
+export function encodeLeaseCheckpoint(m: LeaseCheckpoint): Encoded<"etcdserverpb.LeaseCheckpoint"> {
   const bytes = allocate(sizeLeaseCheckpoint(m));
   writeLeaseCheckpoint(m, bytes, 0);
   return bytes;
@@ -4071,7 +4072,7 @@ export function makeLeaseCheckpointRequest(init: Partial<LeaseCheckpointRequest>
   };
 }
 
-export function decodeLeaseCheckpointRequest(bytes: Uint8Array, start = 0, end = bytes.length): LeaseCheckpointRequest {
+export function decodeLeaseCheckpointRequest(bytes: Encoded<"etcdserverpb.LeaseCheckpointRequest">, start = 0, end = bytes.length): LeaseCheckpointRequest {
   let at = start;
   const checkpoints_: LeaseCheckpoint[] = [];
   while (at < end) {
@@ -4083,7 +4084,7 @@ export function decodeLeaseCheckpointRequest(bytes: Uint8Array, start = 0, end =
     switch (tag) {
       case 10: { // checkpoints
         const to = readLength(bytes, at, end);
-        checkpoints_.push(decodeLeaseCheckpoint(bytes, varintEnd(bytes, at), to));
+        checkpoints_.push(decodeLeaseCheckpoint(bytes as Uint8Array, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -4111,7 +4112,7 @@ export function writeLeaseCheckpointRequest(m: LeaseCheckpointRequest, target: U
   }
   return at;
 }
-export function encodeLeaseCheckpointRequest(m: LeaseCheckpointRequest): Uint8Array {
+export function encodeLeaseCheckpointRequest(m: LeaseCheckpointRequest): Encoded<"etcdserverpb.LeaseCheckpointRequest"> {
   const bytes = allocate(sizeLeaseCheckpointRequest(m));
   writeLeaseCheckpointRequest(m, bytes, 0);
   return bytes;
@@ -4127,7 +4128,7 @@ export function makeLeaseCheckpointResponse(init: Partial<LeaseCheckpointRespons
   };
 }
 
-export function decodeLeaseCheckpointResponse(bytes: Uint8Array, start = 0, end = bytes.length): LeaseCheckpointResponse {
+export function decodeLeaseCheckpointResponse(bytes: Encoded<"etcdserverpb.LeaseCheckpointResponse">, start = 0, end = bytes.length): LeaseCheckpointResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -4167,7 +4168,7 @@ export function writeLeaseCheckpointResponse(m: LeaseCheckpointResponse, target:
   }
   return at;
 }
-export function encodeLeaseCheckpointResponse(m: LeaseCheckpointResponse): Uint8Array {
+export function encodeLeaseCheckpointResponse(m: LeaseCheckpointResponse): Encoded<"etcdserverpb.LeaseCheckpointResponse"> {
   const bytes = allocate(sizeLeaseCheckpointResponse(m));
   writeLeaseCheckpointResponse(m, bytes, 0);
   return bytes;
@@ -4183,7 +4184,7 @@ export function makeLeaseKeepAliveRequest(init: Partial<LeaseKeepAliveRequest> =
   };
 }
 
-export function decodeLeaseKeepAliveRequest(bytes: Uint8Array, start = 0, end = bytes.length): LeaseKeepAliveRequest {
+export function decodeLeaseKeepAliveRequest(bytes: Encoded<"etcdserverpb.LeaseKeepAliveRequest">, start = 0, end = bytes.length): LeaseKeepAliveRequest {
   let at = start;
   let ID_: bigint = 0n;
   while (at < end) {
@@ -4219,7 +4220,7 @@ export function writeLeaseKeepAliveRequest(m: LeaseKeepAliveRequest, target: Uin
   }
   return at;
 }
-export function encodeLeaseKeepAliveRequest(m: LeaseKeepAliveRequest): Uint8Array {
+export function encodeLeaseKeepAliveRequest(m: LeaseKeepAliveRequest): Encoded<"etcdserverpb.LeaseKeepAliveRequest"> {
   const bytes = allocate(sizeLeaseKeepAliveRequest(m));
   writeLeaseKeepAliveRequest(m, bytes, 0);
   return bytes;
@@ -4239,7 +4240,7 @@ export function makeLeaseKeepAliveResponse(init: Partial<LeaseKeepAliveResponse>
   };
 }
 
-export function decodeLeaseKeepAliveResponse(bytes: Uint8Array, start = 0, end = bytes.length): LeaseKeepAliveResponse {
+export function decodeLeaseKeepAliveResponse(bytes: Encoded<"etcdserverpb.LeaseKeepAliveResponse">, start = 0, end = bytes.length): LeaseKeepAliveResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let ID_: bigint = 0n;
@@ -4301,7 +4302,7 @@ export function writeLeaseKeepAliveResponse(m: LeaseKeepAliveResponse, target: U
   }
   return at;
 }
-export function encodeLeaseKeepAliveResponse(m: LeaseKeepAliveResponse): Uint8Array {
+export function encodeLeaseKeepAliveResponse(m: LeaseKeepAliveResponse): Encoded<"etcdserverpb.LeaseKeepAliveResponse"> {
   const bytes = allocate(sizeLeaseKeepAliveResponse(m));
   writeLeaseKeepAliveResponse(m, bytes, 0);
   return bytes;
@@ -4319,7 +4320,7 @@ export function makeLeaseTimeToLiveRequest(init: Partial<LeaseTimeToLiveRequest>
   };
 }
 
-export function decodeLeaseTimeToLiveRequest(bytes: Uint8Array, start = 0, end = bytes.length): LeaseTimeToLiveRequest {
+export function decodeLeaseTimeToLiveRequest(bytes: Encoded<"etcdserverpb.LeaseTimeToLiveRequest">, start = 0, end = bytes.length): LeaseTimeToLiveRequest {
   return readLeaseTimeToLiveRequest(bytes, start, end, undefined);
 }
 
@@ -4379,7 +4380,7 @@ export function writeLeaseTimeToLiveRequest(m: LeaseTimeToLiveRequest, target: U
   }
   return at;
 }
-export function encodeLeaseTimeToLiveRequest(m: LeaseTimeToLiveRequest): Uint8Array {
+export function encodeLeaseTimeToLiveRequest(m: LeaseTimeToLiveRequest): Encoded<"etcdserverpb.LeaseTimeToLiveRequest"> {
   const bytes = allocate(sizeLeaseTimeToLiveRequest(m));
   writeLeaseTimeToLiveRequest(m, bytes, 0);
   return bytes;
@@ -4403,7 +4404,7 @@ export function makeLeaseTimeToLiveResponse(init: Partial<LeaseTimeToLiveRespons
   };
 }
 
-export function decodeLeaseTimeToLiveResponse(bytes: Uint8Array, start = 0, end = bytes.length): LeaseTimeToLiveResponse {
+export function decodeLeaseTimeToLiveResponse(bytes: Encoded<"etcdserverpb.LeaseTimeToLiveResponse">, start = 0, end = bytes.length): LeaseTimeToLiveResponse {
   return readLeaseTimeToLiveResponse(bytes, start, end, undefined);
 }
 
@@ -4505,7 +4506,7 @@ export function writeLeaseTimeToLiveResponse(m: LeaseTimeToLiveResponse, target:
   }
   return at;
 }
-export function encodeLeaseTimeToLiveResponse(m: LeaseTimeToLiveResponse): Uint8Array {
+export function encodeLeaseTimeToLiveResponse(m: LeaseTimeToLiveResponse): Encoded<"etcdserverpb.LeaseTimeToLiveResponse"> {
   const bytes = allocate(sizeLeaseTimeToLiveResponse(m));
   writeLeaseTimeToLiveResponse(m, bytes, 0);
   return bytes;
@@ -4517,7 +4518,7 @@ export function makeLeaseLeasesRequest(_init: Partial<LeaseLeasesRequest> = {}):
   return {};
 }
 
-export function decodeLeaseLeasesRequest(bytes: Uint8Array, start = 0, end = bytes.length): LeaseLeasesRequest {
+export function decodeLeaseLeasesRequest(bytes: Encoded<"etcdserverpb.LeaseLeasesRequest">, start = 0, end = bytes.length): LeaseLeasesRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -4536,7 +4537,7 @@ export function sizeLeaseLeasesRequest(_m: LeaseLeasesRequest): number {
 export function writeLeaseLeasesRequest(_m: LeaseLeasesRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeLeaseLeasesRequest(m: LeaseLeasesRequest): Uint8Array {
+export function encodeLeaseLeasesRequest(m: LeaseLeasesRequest): Encoded<"etcdserverpb.LeaseLeasesRequest"> {
   const bytes = allocate(sizeLeaseLeasesRequest(m));
   writeLeaseLeasesRequest(m, bytes, 0);
   return bytes;
@@ -4552,7 +4553,7 @@ export function makeLeaseStatus(init: Partial<LeaseStatus> = {}): LeaseStatus {
   };
 }
 
-export function decodeLeaseStatus(bytes: Uint8Array, start = 0, end = bytes.length): LeaseStatus {
+export function decodeLeaseStatus(bytes: Encoded<"etcdserverpb.LeaseStatus">, start = 0, end = bytes.length): LeaseStatus {
   let at = start;
   let ID_: bigint = 0n;
   while (at < end) {
@@ -4588,7 +4589,7 @@ export function writeLeaseStatus(m: LeaseStatus, target: Uint8Array, start: numb
   }
   return at;
 }
-export function encodeLeaseStatus(m: LeaseStatus): Uint8Array {
+export function encodeLeaseStatus(m: LeaseStatus): Encoded<"etcdserverpb.LeaseStatus"> {
   const bytes = allocate(sizeLeaseStatus(m));
   writeLeaseStatus(m, bytes, 0);
   return bytes;
@@ -4606,7 +4607,7 @@ export function makeLeaseLeasesResponse(init: Partial<LeaseLeasesResponse> = {})
   };
 }
 
-export function decodeLeaseLeasesResponse(bytes: Uint8Array, start = 0, end = bytes.length): LeaseLeasesResponse {
+export function decodeLeaseLeasesResponse(bytes: Encoded<"etcdserverpb.LeaseLeasesResponse">, start = 0, end = bytes.length): LeaseLeasesResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const leases_: LeaseStatus[] = [];
@@ -4625,7 +4626,7 @@ export function decodeLeaseLeasesResponse(bytes: Uint8Array, start = 0, end = by
       }
       case 18: { // leases
         const to = readLength(bytes, at, end);
-        leases_.push(decodeLeaseStatus(bytes, varintEnd(bytes, at), to));
+        leases_.push(decodeLeaseStatus(bytes as Uint8Array, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -4661,7 +4662,7 @@ export function writeLeaseLeasesResponse(m: LeaseLeasesResponse, target: Uint8Ar
   }
   return at;
 }
-export function encodeLeaseLeasesResponse(m: LeaseLeasesResponse): Uint8Array {
+export function encodeLeaseLeasesResponse(m: LeaseLeasesResponse): Encoded<"etcdserverpb.LeaseLeasesResponse"> {
   const bytes = allocate(sizeLeaseLeasesResponse(m));
   writeLeaseLeasesResponse(m, bytes, 0);
   return bytes;
@@ -4685,7 +4686,7 @@ export function makeMember(init: Partial<Member> = {}): Member {
   };
 }
 
-export function decodeMember(bytes: Uint8Array, start = 0, end = bytes.length): Member {
+export function decodeMember(bytes: Encoded<"etcdserverpb.Member">, start = 0, end = bytes.length): Member {
   return readMember(bytes, start, end, undefined);
 }
 
@@ -4787,7 +4788,7 @@ export function writeMember(m: Member, target: Uint8Array, start: number): numbe
   }
   return at;
 }
-export function encodeMember(m: Member): Uint8Array {
+export function encodeMember(m: Member): Encoded<"etcdserverpb.Member"> {
   const bytes = allocate(sizeMember(m));
   writeMember(m, bytes, 0);
   return bytes;
@@ -4805,7 +4806,7 @@ export function makeMemberAddRequest(init: Partial<MemberAddRequest> = {}): Memb
   };
 }
 
-export function decodeMemberAddRequest(bytes: Uint8Array, start = 0, end = bytes.length): MemberAddRequest {
+export function decodeMemberAddRequest(bytes: Encoded<"etcdserverpb.MemberAddRequest">, start = 0, end = bytes.length): MemberAddRequest {
   let at = start;
   const peerURLs_: string[] = [];
   let isLearner_: boolean = false;
@@ -4854,7 +4855,7 @@ export function writeMemberAddRequest(m: MemberAddRequest, target: Uint8Array, s
   }
   return at;
 }
-export function encodeMemberAddRequest(m: MemberAddRequest): Uint8Array {
+export function encodeMemberAddRequest(m: MemberAddRequest): Encoded<"etcdserverpb.MemberAddRequest"> {
   const bytes = allocate(sizeMemberAddRequest(m));
   writeMemberAddRequest(m, bytes, 0);
   return bytes;
@@ -4874,7 +4875,7 @@ export function makeMemberAddResponse(init: Partial<MemberAddResponse> = {}): Me
   };
 }
 
-export function decodeMemberAddResponse(bytes: Uint8Array, start = 0, end = bytes.length): MemberAddResponse {
+export function decodeMemberAddResponse(bytes: Encoded<"etcdserverpb.MemberAddResponse">, start = 0, end = bytes.length): MemberAddResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let member_: Member | undefined;
@@ -4942,7 +4943,7 @@ export function writeMemberAddResponse(m: MemberAddResponse, target: Uint8Array,
   }
   return at;
 }
-export function encodeMemberAddResponse(m: MemberAddResponse): Uint8Array {
+export function encodeMemberAddResponse(m: MemberAddResponse): Encoded<"etcdserverpb.MemberAddResponse"> {
   const bytes = allocate(sizeMemberAddResponse(m));
   writeMemberAddResponse(m, bytes, 0);
   return bytes;
@@ -4958,7 +4959,7 @@ export function makeMemberRemoveRequest(init: Partial<MemberRemoveRequest> = {})
   };
 }
 
-export function decodeMemberRemoveRequest(bytes: Uint8Array, start = 0, end = bytes.length): MemberRemoveRequest {
+export function decodeMemberRemoveRequest(bytes: Encoded<"etcdserverpb.MemberRemoveRequest">, start = 0, end = bytes.length): MemberRemoveRequest {
   let at = start;
   let ID_: bigint = 0n;
   while (at < end) {
@@ -4994,7 +4995,7 @@ export function writeMemberRemoveRequest(m: MemberRemoveRequest, target: Uint8Ar
   }
   return at;
 }
-export function encodeMemberRemoveRequest(m: MemberRemoveRequest): Uint8Array {
+export function encodeMemberRemoveRequest(m: MemberRemoveRequest): Encoded<"etcdserverpb.MemberRemoveRequest"> {
   const bytes = allocate(sizeMemberRemoveRequest(m));
   writeMemberRemoveRequest(m, bytes, 0);
   return bytes;
@@ -5012,7 +5013,7 @@ export function makeMemberRemoveResponse(init: Partial<MemberRemoveResponse> = {
   };
 }
 
-export function decodeMemberRemoveResponse(bytes: Uint8Array, start = 0, end = bytes.length): MemberRemoveResponse {
+export function decodeMemberRemoveResponse(bytes: Encoded<"etcdserverpb.MemberRemoveResponse">, start = 0, end = bytes.length): MemberRemoveResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const members_: Member[] = [];
@@ -5066,7 +5067,7 @@ export function writeMemberRemoveResponse(m: MemberRemoveResponse, target: Uint8
   }
   return at;
 }
-export function encodeMemberRemoveResponse(m: MemberRemoveResponse): Uint8Array {
+export function encodeMemberRemoveResponse(m: MemberRemoveResponse): Encoded<"etcdserverpb.MemberRemoveResponse"> {
   const bytes = allocate(sizeMemberRemoveResponse(m));
   writeMemberRemoveResponse(m, bytes, 0);
   return bytes;
@@ -5084,7 +5085,7 @@ export function makeMemberUpdateRequest(init: Partial<MemberUpdateRequest> = {})
   };
 }
 
-export function decodeMemberUpdateRequest(bytes: Uint8Array, start = 0, end = bytes.length): MemberUpdateRequest {
+export function decodeMemberUpdateRequest(bytes: Encoded<"etcdserverpb.MemberUpdateRequest">, start = 0, end = bytes.length): MemberUpdateRequest {
   let at = start;
   let ID_: bigint = 0n;
   const peerURLs_: string[] = [];
@@ -5133,7 +5134,7 @@ export function writeMemberUpdateRequest(m: MemberUpdateRequest, target: Uint8Ar
   }
   return at;
 }
-export function encodeMemberUpdateRequest(m: MemberUpdateRequest): Uint8Array {
+export function encodeMemberUpdateRequest(m: MemberUpdateRequest): Encoded<"etcdserverpb.MemberUpdateRequest"> {
   const bytes = allocate(sizeMemberUpdateRequest(m));
   writeMemberUpdateRequest(m, bytes, 0);
   return bytes;
@@ -5151,7 +5152,7 @@ export function makeMemberUpdateResponse(init: Partial<MemberUpdateResponse> = {
   };
 }
 
-export function decodeMemberUpdateResponse(bytes: Uint8Array, start = 0, end = bytes.length): MemberUpdateResponse {
+export function decodeMemberUpdateResponse(bytes: Encoded<"etcdserverpb.MemberUpdateResponse">, start = 0, end = bytes.length): MemberUpdateResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const members_: Member[] = [];
@@ -5205,7 +5206,7 @@ export function writeMemberUpdateResponse(m: MemberUpdateResponse, target: Uint8
   }
   return at;
 }
-export function encodeMemberUpdateResponse(m: MemberUpdateResponse): Uint8Array {
+export function encodeMemberUpdateResponse(m: MemberUpdateResponse): Encoded<"etcdserverpb.MemberUpdateResponse"> {
   const bytes = allocate(sizeMemberUpdateResponse(m));
   writeMemberUpdateResponse(m, bytes, 0);
   return bytes;
@@ -5221,7 +5222,7 @@ export function makeMemberListRequest(init: Partial<MemberListRequest> = {}): Me
   };
 }
 
-export function decodeMemberListRequest(bytes: Uint8Array, start = 0, end = bytes.length): MemberListRequest {
+export function decodeMemberListRequest(bytes: Encoded<"etcdserverpb.MemberListRequest">, start = 0, end = bytes.length): MemberListRequest {
   let at = start;
   let linearizable_: boolean = false;
   while (at < end) {
@@ -5257,7 +5258,7 @@ export function writeMemberListRequest(m: MemberListRequest, target: Uint8Array,
   }
   return at;
 }
-export function encodeMemberListRequest(m: MemberListRequest): Uint8Array {
+export function encodeMemberListRequest(m: MemberListRequest): Encoded<"etcdserverpb.MemberListRequest"> {
   const bytes = allocate(sizeMemberListRequest(m));
   writeMemberListRequest(m, bytes, 0);
   return bytes;
@@ -5275,7 +5276,7 @@ export function makeMemberListResponse(init: Partial<MemberListResponse> = {}): 
   };
 }
 
-export function decodeMemberListResponse(bytes: Uint8Array, start = 0, end = bytes.length): MemberListResponse {
+export function decodeMemberListResponse(bytes: Encoded<"etcdserverpb.MemberListResponse">, start = 0, end = bytes.length): MemberListResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const members_: Member[] = [];
@@ -5329,7 +5330,7 @@ export function writeMemberListResponse(m: MemberListResponse, target: Uint8Arra
   }
   return at;
 }
-export function encodeMemberListResponse(m: MemberListResponse): Uint8Array {
+export function encodeMemberListResponse(m: MemberListResponse): Encoded<"etcdserverpb.MemberListResponse"> {
   const bytes = allocate(sizeMemberListResponse(m));
   writeMemberListResponse(m, bytes, 0);
   return bytes;
@@ -5345,7 +5346,7 @@ export function makeMemberPromoteRequest(init: Partial<MemberPromoteRequest> = {
   };
 }
 
-export function decodeMemberPromoteRequest(bytes: Uint8Array, start = 0, end = bytes.length): MemberPromoteRequest {
+export function decodeMemberPromoteRequest(bytes: Encoded<"etcdserverpb.MemberPromoteRequest">, start = 0, end = bytes.length): MemberPromoteRequest {
   let at = start;
   let ID_: bigint = 0n;
   while (at < end) {
@@ -5381,7 +5382,7 @@ export function writeMemberPromoteRequest(m: MemberPromoteRequest, target: Uint8
   }
   return at;
 }
-export function encodeMemberPromoteRequest(m: MemberPromoteRequest): Uint8Array {
+export function encodeMemberPromoteRequest(m: MemberPromoteRequest): Encoded<"etcdserverpb.MemberPromoteRequest"> {
   const bytes = allocate(sizeMemberPromoteRequest(m));
   writeMemberPromoteRequest(m, bytes, 0);
   return bytes;
@@ -5399,7 +5400,7 @@ export function makeMemberPromoteResponse(init: Partial<MemberPromoteResponse> =
   };
 }
 
-export function decodeMemberPromoteResponse(bytes: Uint8Array, start = 0, end = bytes.length): MemberPromoteResponse {
+export function decodeMemberPromoteResponse(bytes: Encoded<"etcdserverpb.MemberPromoteResponse">, start = 0, end = bytes.length): MemberPromoteResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const members_: Member[] = [];
@@ -5453,7 +5454,7 @@ export function writeMemberPromoteResponse(m: MemberPromoteResponse, target: Uin
   }
   return at;
 }
-export function encodeMemberPromoteResponse(m: MemberPromoteResponse): Uint8Array {
+export function encodeMemberPromoteResponse(m: MemberPromoteResponse): Encoded<"etcdserverpb.MemberPromoteResponse"> {
   const bytes = allocate(sizeMemberPromoteResponse(m));
   writeMemberPromoteResponse(m, bytes, 0);
   return bytes;
@@ -5465,7 +5466,7 @@ export function makeDefragmentRequest(_init: Partial<DefragmentRequest> = {}): D
   return {};
 }
 
-export function decodeDefragmentRequest(bytes: Uint8Array, start = 0, end = bytes.length): DefragmentRequest {
+export function decodeDefragmentRequest(bytes: Encoded<"etcdserverpb.DefragmentRequest">, start = 0, end = bytes.length): DefragmentRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -5484,7 +5485,7 @@ export function sizeDefragmentRequest(_m: DefragmentRequest): number {
 export function writeDefragmentRequest(_m: DefragmentRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeDefragmentRequest(m: DefragmentRequest): Uint8Array {
+export function encodeDefragmentRequest(m: DefragmentRequest): Encoded<"etcdserverpb.DefragmentRequest"> {
   const bytes = allocate(sizeDefragmentRequest(m));
   writeDefragmentRequest(m, bytes, 0);
   return bytes;
@@ -5500,7 +5501,7 @@ export function makeDefragmentResponse(init: Partial<DefragmentResponse> = {}): 
   };
 }
 
-export function decodeDefragmentResponse(bytes: Uint8Array, start = 0, end = bytes.length): DefragmentResponse {
+export function decodeDefragmentResponse(bytes: Encoded<"etcdserverpb.DefragmentResponse">, start = 0, end = bytes.length): DefragmentResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -5540,7 +5541,7 @@ export function writeDefragmentResponse(m: DefragmentResponse, target: Uint8Arra
   }
   return at;
 }
-export function encodeDefragmentResponse(m: DefragmentResponse): Uint8Array {
+export function encodeDefragmentResponse(m: DefragmentResponse): Encoded<"etcdserverpb.DefragmentResponse"> {
   const bytes = allocate(sizeDefragmentResponse(m));
   writeDefragmentResponse(m, bytes, 0);
   return bytes;
@@ -5556,7 +5557,7 @@ export function makeMoveLeaderRequest(init: Partial<MoveLeaderRequest> = {}): Mo
   };
 }
 
-export function decodeMoveLeaderRequest(bytes: Uint8Array, start = 0, end = bytes.length): MoveLeaderRequest {
+export function decodeMoveLeaderRequest(bytes: Encoded<"etcdserverpb.MoveLeaderRequest">, start = 0, end = bytes.length): MoveLeaderRequest {
   let at = start;
   let targetID_: bigint = 0n;
   while (at < end) {
@@ -5592,7 +5593,7 @@ export function writeMoveLeaderRequest(m: MoveLeaderRequest, target: Uint8Array,
   }
   return at;
 }
-export function encodeMoveLeaderRequest(m: MoveLeaderRequest): Uint8Array {
+export function encodeMoveLeaderRequest(m: MoveLeaderRequest): Encoded<"etcdserverpb.MoveLeaderRequest"> {
   const bytes = allocate(sizeMoveLeaderRequest(m));
   writeMoveLeaderRequest(m, bytes, 0);
   return bytes;
@@ -5608,7 +5609,7 @@ export function makeMoveLeaderResponse(init: Partial<MoveLeaderResponse> = {}): 
   };
 }
 
-export function decodeMoveLeaderResponse(bytes: Uint8Array, start = 0, end = bytes.length): MoveLeaderResponse {
+export function decodeMoveLeaderResponse(bytes: Encoded<"etcdserverpb.MoveLeaderResponse">, start = 0, end = bytes.length): MoveLeaderResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -5648,7 +5649,7 @@ export function writeMoveLeaderResponse(m: MoveLeaderResponse, target: Uint8Arra
   }
   return at;
 }
-export function encodeMoveLeaderResponse(m: MoveLeaderResponse): Uint8Array {
+export function encodeMoveLeaderResponse(m: MoveLeaderResponse): Encoded<"etcdserverpb.MoveLeaderResponse"> {
   const bytes = allocate(sizeMoveLeaderResponse(m));
   writeMoveLeaderResponse(m, bytes, 0);
   return bytes;
@@ -5668,7 +5669,7 @@ export function makeAlarmRequest(init: Partial<AlarmRequest> = {}): AlarmRequest
   };
 }
 
-export function decodeAlarmRequest(bytes: Uint8Array, start = 0, end = bytes.length): AlarmRequest {
+export function decodeAlarmRequest(bytes: Encoded<"etcdserverpb.AlarmRequest">, start = 0, end = bytes.length): AlarmRequest {
   let at = start;
   let action_: number = 0;
   let memberID_: bigint = 0n;
@@ -5726,7 +5727,7 @@ export function writeAlarmRequest(m: AlarmRequest, target: Uint8Array, start: nu
   }
   return at;
 }
-export function encodeAlarmRequest(m: AlarmRequest): Uint8Array {
+export function encodeAlarmRequest(m: AlarmRequest): Encoded<"etcdserverpb.AlarmRequest"> {
   const bytes = allocate(sizeAlarmRequest(m));
   writeAlarmRequest(m, bytes, 0);
   return bytes;
@@ -5744,7 +5745,7 @@ export function makeAlarmMember(init: Partial<AlarmMember> = {}): AlarmMember {
   };
 }
 
-export function decodeAlarmMember(bytes: Uint8Array, start = 0, end = bytes.length): AlarmMember {
+export function decodeAlarmMember(bytes: Encoded<"etcdserverpb.AlarmMember">, start = 0, end = bytes.length): AlarmMember {
   let at = start;
   let memberID_: bigint = 0n;
   let alarm_: number = 0;
@@ -5791,7 +5792,7 @@ export function writeAlarmMember(m: AlarmMember, target: Uint8Array, start: numb
   }
   return at;
 }
-export function encodeAlarmMember(m: AlarmMember): Uint8Array {
+export function encodeAlarmMember(m: AlarmMember): Encoded<"etcdserverpb.AlarmMember"> {
   const bytes = allocate(sizeAlarmMember(m));
   writeAlarmMember(m, bytes, 0);
   return bytes;
@@ -5809,7 +5810,7 @@ export function makeAlarmResponse(init: Partial<AlarmResponse> = {}): AlarmRespo
   };
 }
 
-export function decodeAlarmResponse(bytes: Uint8Array, start = 0, end = bytes.length): AlarmResponse {
+export function decodeAlarmResponse(bytes: Encoded<"etcdserverpb.AlarmResponse">, start = 0, end = bytes.length): AlarmResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const alarms_: AlarmMember[] = [];
@@ -5828,7 +5829,7 @@ export function decodeAlarmResponse(bytes: Uint8Array, start = 0, end = bytes.le
       }
       case 18: { // alarms
         const to = readLength(bytes, at, end);
-        alarms_.push(decodeAlarmMember(bytes, varintEnd(bytes, at), to));
+        alarms_.push(decodeAlarmMember(bytes as Uint8Array, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -5864,7 +5865,7 @@ export function writeAlarmResponse(m: AlarmResponse, target: Uint8Array, start: 
   }
   return at;
 }
-export function encodeAlarmResponse(m: AlarmResponse): Uint8Array {
+export function encodeAlarmResponse(m: AlarmResponse): Encoded<"etcdserverpb.AlarmResponse"> {
   const bytes = allocate(sizeAlarmResponse(m));
   writeAlarmResponse(m, bytes, 0);
   return bytes;
@@ -5882,7 +5883,7 @@ export function makeDowngradeRequest(init: Partial<DowngradeRequest> = {}): Down
   };
 }
 
-export function decodeDowngradeRequest(bytes: Uint8Array, start = 0, end = bytes.length): DowngradeRequest {
+export function decodeDowngradeRequest(bytes: Encoded<"etcdserverpb.DowngradeRequest">, start = 0, end = bytes.length): DowngradeRequest {
   let at = start;
   let action_: number = 0;
   let version_: string = "";
@@ -5931,7 +5932,7 @@ export function writeDowngradeRequest(m: DowngradeRequest, target: Uint8Array, s
   }
   return at;
 }
-export function encodeDowngradeRequest(m: DowngradeRequest): Uint8Array {
+export function encodeDowngradeRequest(m: DowngradeRequest): Encoded<"etcdserverpb.DowngradeRequest"> {
   const bytes = allocate(sizeDowngradeRequest(m));
   writeDowngradeRequest(m, bytes, 0);
   return bytes;
@@ -5949,7 +5950,7 @@ export function makeDowngradeResponse(init: Partial<DowngradeResponse> = {}): Do
   };
 }
 
-export function decodeDowngradeResponse(bytes: Uint8Array, start = 0, end = bytes.length): DowngradeResponse {
+export function decodeDowngradeResponse(bytes: Encoded<"etcdserverpb.DowngradeResponse">, start = 0, end = bytes.length): DowngradeResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let version_: string = "";
@@ -6002,7 +6003,7 @@ export function writeDowngradeResponse(m: DowngradeResponse, target: Uint8Array,
   }
   return at;
 }
-export function encodeDowngradeResponse(m: DowngradeResponse): Uint8Array {
+export function encodeDowngradeResponse(m: DowngradeResponse): Encoded<"etcdserverpb.DowngradeResponse"> {
   const bytes = allocate(sizeDowngradeResponse(m));
   writeDowngradeResponse(m, bytes, 0);
   return bytes;
@@ -6018,7 +6019,7 @@ export function makeDowngradeVersionTestRequest(init: Partial<DowngradeVersionTe
   };
 }
 
-export function decodeDowngradeVersionTestRequest(bytes: Uint8Array, start = 0, end = bytes.length): DowngradeVersionTestRequest {
+export function decodeDowngradeVersionTestRequest(bytes: Encoded<"etcdserverpb.DowngradeVersionTestRequest">, start = 0, end = bytes.length): DowngradeVersionTestRequest {
   let at = start;
   let ver_: string = "";
   while (at < end) {
@@ -6056,7 +6057,7 @@ export function writeDowngradeVersionTestRequest(m: DowngradeVersionTestRequest,
   }
   return at;
 }
-export function encodeDowngradeVersionTestRequest(m: DowngradeVersionTestRequest): Uint8Array {
+export function encodeDowngradeVersionTestRequest(m: DowngradeVersionTestRequest): Encoded<"etcdserverpb.DowngradeVersionTestRequest"> {
   const bytes = allocate(sizeDowngradeVersionTestRequest(m));
   writeDowngradeVersionTestRequest(m, bytes, 0);
   return bytes;
@@ -6068,7 +6069,7 @@ export function makeStatusRequest(_init: Partial<StatusRequest> = {}): StatusReq
   return {};
 }
 
-export function decodeStatusRequest(bytes: Uint8Array, start = 0, end = bytes.length): StatusRequest {
+export function decodeStatusRequest(bytes: Encoded<"etcdserverpb.StatusRequest">, start = 0, end = bytes.length): StatusRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -6087,7 +6088,7 @@ export function sizeStatusRequest(_m: StatusRequest): number {
 export function writeStatusRequest(_m: StatusRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeStatusRequest(m: StatusRequest): Uint8Array {
+export function encodeStatusRequest(m: StatusRequest): Encoded<"etcdserverpb.StatusRequest"> {
   const bytes = allocate(sizeStatusRequest(m));
   writeStatusRequest(m, bytes, 0);
   return bytes;
@@ -6127,7 +6128,7 @@ export function makeStatusResponse(init: Partial<StatusResponse> = {}): StatusRe
   };
 }
 
-export function decodeStatusResponse(bytes: Uint8Array, start = 0, end = bytes.length): StatusResponse {
+export function decodeStatusResponse(bytes: Encoded<"etcdserverpb.StatusResponse">, start = 0, end = bytes.length): StatusResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let version_: string = "";
@@ -6308,7 +6309,7 @@ export function writeStatusResponse(m: StatusResponse, target: Uint8Array, start
   }
   return at;
 }
-export function encodeStatusResponse(m: StatusResponse): Uint8Array {
+export function encodeStatusResponse(m: StatusResponse): Encoded<"etcdserverpb.StatusResponse"> {
   const bytes = allocate(sizeStatusResponse(m));
   writeStatusResponse(m, bytes, 0);
   return bytes;
@@ -6326,7 +6327,7 @@ export function makeDowngradeInfo(init: Partial<DowngradeInfo> = {}): DowngradeI
   };
 }
 
-export function decodeDowngradeInfo(bytes: Uint8Array, start = 0, end = bytes.length): DowngradeInfo {
+export function decodeDowngradeInfo(bytes: Encoded<"etcdserverpb.DowngradeInfo">, start = 0, end = bytes.length): DowngradeInfo {
   return readDowngradeInfo(bytes, start, end, undefined);
 }
 
@@ -6388,7 +6389,7 @@ export function writeDowngradeInfo(m: DowngradeInfo, target: Uint8Array, start: 
   }
   return at;
 }
-export function encodeDowngradeInfo(m: DowngradeInfo): Uint8Array {
+export function encodeDowngradeInfo(m: DowngradeInfo): Encoded<"etcdserverpb.DowngradeInfo"> {
   const bytes = allocate(sizeDowngradeInfo(m));
   writeDowngradeInfo(m, bytes, 0);
   return bytes;
@@ -6400,7 +6401,7 @@ export function makeAuthEnableRequest(_init: Partial<AuthEnableRequest> = {}): A
   return {};
 }
 
-export function decodeAuthEnableRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthEnableRequest {
+export function decodeAuthEnableRequest(bytes: Encoded<"etcdserverpb.AuthEnableRequest">, start = 0, end = bytes.length): AuthEnableRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -6419,7 +6420,7 @@ export function sizeAuthEnableRequest(_m: AuthEnableRequest): number {
 export function writeAuthEnableRequest(_m: AuthEnableRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeAuthEnableRequest(m: AuthEnableRequest): Uint8Array {
+export function encodeAuthEnableRequest(m: AuthEnableRequest): Encoded<"etcdserverpb.AuthEnableRequest"> {
   const bytes = allocate(sizeAuthEnableRequest(m));
   writeAuthEnableRequest(m, bytes, 0);
   return bytes;
@@ -6431,7 +6432,7 @@ export function makeAuthDisableRequest(_init: Partial<AuthDisableRequest> = {}):
   return {};
 }
 
-export function decodeAuthDisableRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthDisableRequest {
+export function decodeAuthDisableRequest(bytes: Encoded<"etcdserverpb.AuthDisableRequest">, start = 0, end = bytes.length): AuthDisableRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -6450,7 +6451,7 @@ export function sizeAuthDisableRequest(_m: AuthDisableRequest): number {
 export function writeAuthDisableRequest(_m: AuthDisableRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeAuthDisableRequest(m: AuthDisableRequest): Uint8Array {
+export function encodeAuthDisableRequest(m: AuthDisableRequest): Encoded<"etcdserverpb.AuthDisableRequest"> {
   const bytes = allocate(sizeAuthDisableRequest(m));
   writeAuthDisableRequest(m, bytes, 0);
   return bytes;
@@ -6462,7 +6463,7 @@ export function makeAuthStatusRequest(_init: Partial<AuthStatusRequest> = {}): A
   return {};
 }
 
-export function decodeAuthStatusRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthStatusRequest {
+export function decodeAuthStatusRequest(bytes: Encoded<"etcdserverpb.AuthStatusRequest">, start = 0, end = bytes.length): AuthStatusRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -6481,7 +6482,7 @@ export function sizeAuthStatusRequest(_m: AuthStatusRequest): number {
 export function writeAuthStatusRequest(_m: AuthStatusRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeAuthStatusRequest(m: AuthStatusRequest): Uint8Array {
+export function encodeAuthStatusRequest(m: AuthStatusRequest): Encoded<"etcdserverpb.AuthStatusRequest"> {
   const bytes = allocate(sizeAuthStatusRequest(m));
   writeAuthStatusRequest(m, bytes, 0);
   return bytes;
@@ -6499,7 +6500,7 @@ export function makeAuthenticateRequest(init: Partial<AuthenticateRequest> = {})
   };
 }
 
-export function decodeAuthenticateRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthenticateRequest {
+export function decodeAuthenticateRequest(bytes: Encoded<"etcdserverpb.AuthenticateRequest">, start = 0, end = bytes.length): AuthenticateRequest {
   let at = start;
   let name_: string = "";
   let password_: string = "";
@@ -6550,7 +6551,7 @@ export function writeAuthenticateRequest(m: AuthenticateRequest, target: Uint8Ar
   }
   return at;
 }
-export function encodeAuthenticateRequest(m: AuthenticateRequest): Uint8Array {
+export function encodeAuthenticateRequest(m: AuthenticateRequest): Encoded<"etcdserverpb.AuthenticateRequest"> {
   const bytes = allocate(sizeAuthenticateRequest(m));
   writeAuthenticateRequest(m, bytes, 0);
   return bytes;
@@ -6572,7 +6573,7 @@ export function makeAuthUserAddRequest(init: Partial<AuthUserAddRequest> = {}): 
   };
 }
 
-export function decodeAuthUserAddRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserAddRequest {
+export function decodeAuthUserAddRequest(bytes: Encoded<"etcdserverpb.AuthUserAddRequest">, start = 0, end = bytes.length): AuthUserAddRequest {
   let at = start;
   let name_: string = "";
   let password_: string = "";
@@ -6651,7 +6652,7 @@ export function writeAuthUserAddRequest(m: AuthUserAddRequest, target: Uint8Arra
   }
   return at;
 }
-export function encodeAuthUserAddRequest(m: AuthUserAddRequest): Uint8Array {
+export function encodeAuthUserAddRequest(m: AuthUserAddRequest): Encoded<"etcdserverpb.AuthUserAddRequest"> {
   const bytes = allocate(sizeAuthUserAddRequest(m));
   writeAuthUserAddRequest(m, bytes, 0);
   return bytes;
@@ -6667,7 +6668,7 @@ export function makeAuthUserGetRequest(init: Partial<AuthUserGetRequest> = {}): 
   };
 }
 
-export function decodeAuthUserGetRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserGetRequest {
+export function decodeAuthUserGetRequest(bytes: Encoded<"etcdserverpb.AuthUserGetRequest">, start = 0, end = bytes.length): AuthUserGetRequest {
   let at = start;
   let name_: string = "";
   while (at < end) {
@@ -6705,7 +6706,7 @@ export function writeAuthUserGetRequest(m: AuthUserGetRequest, target: Uint8Arra
   }
   return at;
 }
-export function encodeAuthUserGetRequest(m: AuthUserGetRequest): Uint8Array {
+export function encodeAuthUserGetRequest(m: AuthUserGetRequest): Encoded<"etcdserverpb.AuthUserGetRequest"> {
   const bytes = allocate(sizeAuthUserGetRequest(m));
   writeAuthUserGetRequest(m, bytes, 0);
   return bytes;
@@ -6721,7 +6722,7 @@ export function makeAuthUserDeleteRequest(init: Partial<AuthUserDeleteRequest> =
   };
 }
 
-export function decodeAuthUserDeleteRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserDeleteRequest {
+export function decodeAuthUserDeleteRequest(bytes: Encoded<"etcdserverpb.AuthUserDeleteRequest">, start = 0, end = bytes.length): AuthUserDeleteRequest {
   let at = start;
   let name_: string = "";
   while (at < end) {
@@ -6759,7 +6760,7 @@ export function writeAuthUserDeleteRequest(m: AuthUserDeleteRequest, target: Uin
   }
   return at;
 }
-export function encodeAuthUserDeleteRequest(m: AuthUserDeleteRequest): Uint8Array {
+export function encodeAuthUserDeleteRequest(m: AuthUserDeleteRequest): Encoded<"etcdserverpb.AuthUserDeleteRequest"> {
   const bytes = allocate(sizeAuthUserDeleteRequest(m));
   writeAuthUserDeleteRequest(m, bytes, 0);
   return bytes;
@@ -6779,7 +6780,7 @@ export function makeAuthUserChangePasswordRequest(init: Partial<AuthUserChangePa
   };
 }
 
-export function decodeAuthUserChangePasswordRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserChangePasswordRequest {
+export function decodeAuthUserChangePasswordRequest(bytes: Encoded<"etcdserverpb.AuthUserChangePasswordRequest">, start = 0, end = bytes.length): AuthUserChangePasswordRequest {
   let at = start;
   let name_: string = "";
   let password_: string = "";
@@ -6843,7 +6844,7 @@ export function writeAuthUserChangePasswordRequest(m: AuthUserChangePasswordRequ
   }
   return at;
 }
-export function encodeAuthUserChangePasswordRequest(m: AuthUserChangePasswordRequest): Uint8Array {
+export function encodeAuthUserChangePasswordRequest(m: AuthUserChangePasswordRequest): Encoded<"etcdserverpb.AuthUserChangePasswordRequest"> {
   const bytes = allocate(sizeAuthUserChangePasswordRequest(m));
   writeAuthUserChangePasswordRequest(m, bytes, 0);
   return bytes;
@@ -6861,7 +6862,7 @@ export function makeAuthUserGrantRoleRequest(init: Partial<AuthUserGrantRoleRequ
   };
 }
 
-export function decodeAuthUserGrantRoleRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserGrantRoleRequest {
+export function decodeAuthUserGrantRoleRequest(bytes: Encoded<"etcdserverpb.AuthUserGrantRoleRequest">, start = 0, end = bytes.length): AuthUserGrantRoleRequest {
   let at = start;
   let user_: string = "";
   let role_: string = "";
@@ -6912,7 +6913,7 @@ export function writeAuthUserGrantRoleRequest(m: AuthUserGrantRoleRequest, targe
   }
   return at;
 }
-export function encodeAuthUserGrantRoleRequest(m: AuthUserGrantRoleRequest): Uint8Array {
+export function encodeAuthUserGrantRoleRequest(m: AuthUserGrantRoleRequest): Encoded<"etcdserverpb.AuthUserGrantRoleRequest"> {
   const bytes = allocate(sizeAuthUserGrantRoleRequest(m));
   writeAuthUserGrantRoleRequest(m, bytes, 0);
   return bytes;
@@ -6930,7 +6931,7 @@ export function makeAuthUserRevokeRoleRequest(init: Partial<AuthUserRevokeRoleRe
   };
 }
 
-export function decodeAuthUserRevokeRoleRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserRevokeRoleRequest {
+export function decodeAuthUserRevokeRoleRequest(bytes: Encoded<"etcdserverpb.AuthUserRevokeRoleRequest">, start = 0, end = bytes.length): AuthUserRevokeRoleRequest {
   let at = start;
   let name_: string = "";
   let role_: string = "";
@@ -6981,7 +6982,7 @@ export function writeAuthUserRevokeRoleRequest(m: AuthUserRevokeRoleRequest, tar
   }
   return at;
 }
-export function encodeAuthUserRevokeRoleRequest(m: AuthUserRevokeRoleRequest): Uint8Array {
+export function encodeAuthUserRevokeRoleRequest(m: AuthUserRevokeRoleRequest): Encoded<"etcdserverpb.AuthUserRevokeRoleRequest"> {
   const bytes = allocate(sizeAuthUserRevokeRoleRequest(m));
   writeAuthUserRevokeRoleRequest(m, bytes, 0);
   return bytes;
@@ -6997,7 +6998,7 @@ export function makeAuthRoleAddRequest(init: Partial<AuthRoleAddRequest> = {}): 
   };
 }
 
-export function decodeAuthRoleAddRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleAddRequest {
+export function decodeAuthRoleAddRequest(bytes: Encoded<"etcdserverpb.AuthRoleAddRequest">, start = 0, end = bytes.length): AuthRoleAddRequest {
   let at = start;
   let name_: string = "";
   while (at < end) {
@@ -7035,7 +7036,7 @@ export function writeAuthRoleAddRequest(m: AuthRoleAddRequest, target: Uint8Arra
   }
   return at;
 }
-export function encodeAuthRoleAddRequest(m: AuthRoleAddRequest): Uint8Array {
+export function encodeAuthRoleAddRequest(m: AuthRoleAddRequest): Encoded<"etcdserverpb.AuthRoleAddRequest"> {
   const bytes = allocate(sizeAuthRoleAddRequest(m));
   writeAuthRoleAddRequest(m, bytes, 0);
   return bytes;
@@ -7051,7 +7052,7 @@ export function makeAuthRoleGetRequest(init: Partial<AuthRoleGetRequest> = {}): 
   };
 }
 
-export function decodeAuthRoleGetRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleGetRequest {
+export function decodeAuthRoleGetRequest(bytes: Encoded<"etcdserverpb.AuthRoleGetRequest">, start = 0, end = bytes.length): AuthRoleGetRequest {
   let at = start;
   let role_: string = "";
   while (at < end) {
@@ -7089,7 +7090,7 @@ export function writeAuthRoleGetRequest(m: AuthRoleGetRequest, target: Uint8Arra
   }
   return at;
 }
-export function encodeAuthRoleGetRequest(m: AuthRoleGetRequest): Uint8Array {
+export function encodeAuthRoleGetRequest(m: AuthRoleGetRequest): Encoded<"etcdserverpb.AuthRoleGetRequest"> {
   const bytes = allocate(sizeAuthRoleGetRequest(m));
   writeAuthRoleGetRequest(m, bytes, 0);
   return bytes;
@@ -7101,7 +7102,7 @@ export function makeAuthUserListRequest(_init: Partial<AuthUserListRequest> = {}
   return {};
 }
 
-export function decodeAuthUserListRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserListRequest {
+export function decodeAuthUserListRequest(bytes: Encoded<"etcdserverpb.AuthUserListRequest">, start = 0, end = bytes.length): AuthUserListRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -7120,7 +7121,7 @@ export function sizeAuthUserListRequest(_m: AuthUserListRequest): number {
 export function writeAuthUserListRequest(_m: AuthUserListRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeAuthUserListRequest(m: AuthUserListRequest): Uint8Array {
+export function encodeAuthUserListRequest(m: AuthUserListRequest): Encoded<"etcdserverpb.AuthUserListRequest"> {
   const bytes = allocate(sizeAuthUserListRequest(m));
   writeAuthUserListRequest(m, bytes, 0);
   return bytes;
@@ -7132,7 +7133,7 @@ export function makeAuthRoleListRequest(_init: Partial<AuthRoleListRequest> = {}
   return {};
 }
 
-export function decodeAuthRoleListRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleListRequest {
+export function decodeAuthRoleListRequest(bytes: Encoded<"etcdserverpb.AuthRoleListRequest">, start = 0, end = bytes.length): AuthRoleListRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -7151,7 +7152,7 @@ export function sizeAuthRoleListRequest(_m: AuthRoleListRequest): number {
 export function writeAuthRoleListRequest(_m: AuthRoleListRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeAuthRoleListRequest(m: AuthRoleListRequest): Uint8Array {
+export function encodeAuthRoleListRequest(m: AuthRoleListRequest): Encoded<"etcdserverpb.AuthRoleListRequest"> {
   const bytes = allocate(sizeAuthRoleListRequest(m));
   writeAuthRoleListRequest(m, bytes, 0);
   return bytes;
@@ -7167,7 +7168,7 @@ export function makeAuthRoleDeleteRequest(init: Partial<AuthRoleDeleteRequest> =
   };
 }
 
-export function decodeAuthRoleDeleteRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleDeleteRequest {
+export function decodeAuthRoleDeleteRequest(bytes: Encoded<"etcdserverpb.AuthRoleDeleteRequest">, start = 0, end = bytes.length): AuthRoleDeleteRequest {
   let at = start;
   let role_: string = "";
   while (at < end) {
@@ -7205,7 +7206,7 @@ export function writeAuthRoleDeleteRequest(m: AuthRoleDeleteRequest, target: Uin
   }
   return at;
 }
-export function encodeAuthRoleDeleteRequest(m: AuthRoleDeleteRequest): Uint8Array {
+export function encodeAuthRoleDeleteRequest(m: AuthRoleDeleteRequest): Encoded<"etcdserverpb.AuthRoleDeleteRequest"> {
   const bytes = allocate(sizeAuthRoleDeleteRequest(m));
   writeAuthRoleDeleteRequest(m, bytes, 0);
   return bytes;
@@ -7223,7 +7224,7 @@ export function makeAuthRoleGrantPermissionRequest(init: Partial<AuthRoleGrantPe
   };
 }
 
-export function decodeAuthRoleGrantPermissionRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleGrantPermissionRequest {
+export function decodeAuthRoleGrantPermissionRequest(bytes: Encoded<"etcdserverpb.AuthRoleGrantPermissionRequest">, start = 0, end = bytes.length): AuthRoleGrantPermissionRequest {
   let at = start;
   let name_: string = "";
   let perm_: Permission | undefined;
@@ -7275,7 +7276,7 @@ export function writeAuthRoleGrantPermissionRequest(m: AuthRoleGrantPermissionRe
   }
   return at;
 }
-export function encodeAuthRoleGrantPermissionRequest(m: AuthRoleGrantPermissionRequest): Uint8Array {
+export function encodeAuthRoleGrantPermissionRequest(m: AuthRoleGrantPermissionRequest): Encoded<"etcdserverpb.AuthRoleGrantPermissionRequest"> {
   const bytes = allocate(sizeAuthRoleGrantPermissionRequest(m));
   writeAuthRoleGrantPermissionRequest(m, bytes, 0);
   return bytes;
@@ -7295,7 +7296,7 @@ export function makeAuthRoleRevokePermissionRequest(init: Partial<AuthRoleRevoke
   };
 }
 
-export function decodeAuthRoleRevokePermissionRequest(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleRevokePermissionRequest {
+export function decodeAuthRoleRevokePermissionRequest(bytes: Encoded<"etcdserverpb.AuthRoleRevokePermissionRequest">, start = 0, end = bytes.length): AuthRoleRevokePermissionRequest {
   let at = start;
   let role_: string = "";
   let key_ = emptyBytes;
@@ -7359,7 +7360,7 @@ export function writeAuthRoleRevokePermissionRequest(m: AuthRoleRevokePermission
   }
   return at;
 }
-export function encodeAuthRoleRevokePermissionRequest(m: AuthRoleRevokePermissionRequest): Uint8Array {
+export function encodeAuthRoleRevokePermissionRequest(m: AuthRoleRevokePermissionRequest): Encoded<"etcdserverpb.AuthRoleRevokePermissionRequest"> {
   const bytes = allocate(sizeAuthRoleRevokePermissionRequest(m));
   writeAuthRoleRevokePermissionRequest(m, bytes, 0);
   return bytes;
@@ -7375,7 +7376,7 @@ export function makeAuthEnableResponse(init: Partial<AuthEnableResponse> = {}): 
   };
 }
 
-export function decodeAuthEnableResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthEnableResponse {
+export function decodeAuthEnableResponse(bytes: Encoded<"etcdserverpb.AuthEnableResponse">, start = 0, end = bytes.length): AuthEnableResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -7415,7 +7416,7 @@ export function writeAuthEnableResponse(m: AuthEnableResponse, target: Uint8Arra
   }
   return at;
 }
-export function encodeAuthEnableResponse(m: AuthEnableResponse): Uint8Array {
+export function encodeAuthEnableResponse(m: AuthEnableResponse): Encoded<"etcdserverpb.AuthEnableResponse"> {
   const bytes = allocate(sizeAuthEnableResponse(m));
   writeAuthEnableResponse(m, bytes, 0);
   return bytes;
@@ -7431,7 +7432,7 @@ export function makeAuthDisableResponse(init: Partial<AuthDisableResponse> = {})
   };
 }
 
-export function decodeAuthDisableResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthDisableResponse {
+export function decodeAuthDisableResponse(bytes: Encoded<"etcdserverpb.AuthDisableResponse">, start = 0, end = bytes.length): AuthDisableResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -7471,7 +7472,7 @@ export function writeAuthDisableResponse(m: AuthDisableResponse, target: Uint8Ar
   }
   return at;
 }
-export function encodeAuthDisableResponse(m: AuthDisableResponse): Uint8Array {
+export function encodeAuthDisableResponse(m: AuthDisableResponse): Encoded<"etcdserverpb.AuthDisableResponse"> {
   const bytes = allocate(sizeAuthDisableResponse(m));
   writeAuthDisableResponse(m, bytes, 0);
   return bytes;
@@ -7491,7 +7492,7 @@ export function makeAuthStatusResponse(init: Partial<AuthStatusResponse> = {}): 
   };
 }
 
-export function decodeAuthStatusResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthStatusResponse {
+export function decodeAuthStatusResponse(bytes: Encoded<"etcdserverpb.AuthStatusResponse">, start = 0, end = bytes.length): AuthStatusResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let enabled_: boolean = false;
@@ -7553,7 +7554,7 @@ export function writeAuthStatusResponse(m: AuthStatusResponse, target: Uint8Arra
   }
   return at;
 }
-export function encodeAuthStatusResponse(m: AuthStatusResponse): Uint8Array {
+export function encodeAuthStatusResponse(m: AuthStatusResponse): Encoded<"etcdserverpb.AuthStatusResponse"> {
   const bytes = allocate(sizeAuthStatusResponse(m));
   writeAuthStatusResponse(m, bytes, 0);
   return bytes;
@@ -7571,7 +7572,7 @@ export function makeAuthenticateResponse(init: Partial<AuthenticateResponse> = {
   };
 }
 
-export function decodeAuthenticateResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthenticateResponse {
+export function decodeAuthenticateResponse(bytes: Encoded<"etcdserverpb.AuthenticateResponse">, start = 0, end = bytes.length): AuthenticateResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let token_: string = "";
@@ -7624,7 +7625,7 @@ export function writeAuthenticateResponse(m: AuthenticateResponse, target: Uint8
   }
   return at;
 }
-export function encodeAuthenticateResponse(m: AuthenticateResponse): Uint8Array {
+export function encodeAuthenticateResponse(m: AuthenticateResponse): Encoded<"etcdserverpb.AuthenticateResponse"> {
   const bytes = allocate(sizeAuthenticateResponse(m));
   writeAuthenticateResponse(m, bytes, 0);
   return bytes;
@@ -7640,7 +7641,7 @@ export function makeAuthUserAddResponse(init: Partial<AuthUserAddResponse> = {})
   };
 }
 
-export function decodeAuthUserAddResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserAddResponse {
+export function decodeAuthUserAddResponse(bytes: Encoded<"etcdserverpb.AuthUserAddResponse">, start = 0, end = bytes.length): AuthUserAddResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -7680,7 +7681,7 @@ export function writeAuthUserAddResponse(m: AuthUserAddResponse, target: Uint8Ar
   }
   return at;
 }
-export function encodeAuthUserAddResponse(m: AuthUserAddResponse): Uint8Array {
+export function encodeAuthUserAddResponse(m: AuthUserAddResponse): Encoded<"etcdserverpb.AuthUserAddResponse"> {
   const bytes = allocate(sizeAuthUserAddResponse(m));
   writeAuthUserAddResponse(m, bytes, 0);
   return bytes;
@@ -7698,7 +7699,7 @@ export function makeAuthUserGetResponse(init: Partial<AuthUserGetResponse> = {})
   };
 }
 
-export function decodeAuthUserGetResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserGetResponse {
+export function decodeAuthUserGetResponse(bytes: Encoded<"etcdserverpb.AuthUserGetResponse">, start = 0, end = bytes.length): AuthUserGetResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const roles_: string[] = [];
@@ -7751,7 +7752,7 @@ export function writeAuthUserGetResponse(m: AuthUserGetResponse, target: Uint8Ar
   }
   return at;
 }
-export function encodeAuthUserGetResponse(m: AuthUserGetResponse): Uint8Array {
+export function encodeAuthUserGetResponse(m: AuthUserGetResponse): Encoded<"etcdserverpb.AuthUserGetResponse"> {
   const bytes = allocate(sizeAuthUserGetResponse(m));
   writeAuthUserGetResponse(m, bytes, 0);
   return bytes;
@@ -7767,7 +7768,7 @@ export function makeAuthUserDeleteResponse(init: Partial<AuthUserDeleteResponse>
   };
 }
 
-export function decodeAuthUserDeleteResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserDeleteResponse {
+export function decodeAuthUserDeleteResponse(bytes: Encoded<"etcdserverpb.AuthUserDeleteResponse">, start = 0, end = bytes.length): AuthUserDeleteResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -7807,7 +7808,7 @@ export function writeAuthUserDeleteResponse(m: AuthUserDeleteResponse, target: U
   }
   return at;
 }
-export function encodeAuthUserDeleteResponse(m: AuthUserDeleteResponse): Uint8Array {
+export function encodeAuthUserDeleteResponse(m: AuthUserDeleteResponse): Encoded<"etcdserverpb.AuthUserDeleteResponse"> {
   const bytes = allocate(sizeAuthUserDeleteResponse(m));
   writeAuthUserDeleteResponse(m, bytes, 0);
   return bytes;
@@ -7823,7 +7824,7 @@ export function makeAuthUserChangePasswordResponse(init: Partial<AuthUserChangeP
   };
 }
 
-export function decodeAuthUserChangePasswordResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserChangePasswordResponse {
+export function decodeAuthUserChangePasswordResponse(bytes: Encoded<"etcdserverpb.AuthUserChangePasswordResponse">, start = 0, end = bytes.length): AuthUserChangePasswordResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -7863,7 +7864,7 @@ export function writeAuthUserChangePasswordResponse(m: AuthUserChangePasswordRes
   }
   return at;
 }
-export function encodeAuthUserChangePasswordResponse(m: AuthUserChangePasswordResponse): Uint8Array {
+export function encodeAuthUserChangePasswordResponse(m: AuthUserChangePasswordResponse): Encoded<"etcdserverpb.AuthUserChangePasswordResponse"> {
   const bytes = allocate(sizeAuthUserChangePasswordResponse(m));
   writeAuthUserChangePasswordResponse(m, bytes, 0);
   return bytes;
@@ -7879,7 +7880,7 @@ export function makeAuthUserGrantRoleResponse(init: Partial<AuthUserGrantRoleRes
   };
 }
 
-export function decodeAuthUserGrantRoleResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserGrantRoleResponse {
+export function decodeAuthUserGrantRoleResponse(bytes: Encoded<"etcdserverpb.AuthUserGrantRoleResponse">, start = 0, end = bytes.length): AuthUserGrantRoleResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -7919,7 +7920,7 @@ export function writeAuthUserGrantRoleResponse(m: AuthUserGrantRoleResponse, tar
   }
   return at;
 }
-export function encodeAuthUserGrantRoleResponse(m: AuthUserGrantRoleResponse): Uint8Array {
+export function encodeAuthUserGrantRoleResponse(m: AuthUserGrantRoleResponse): Encoded<"etcdserverpb.AuthUserGrantRoleResponse"> {
   const bytes = allocate(sizeAuthUserGrantRoleResponse(m));
   writeAuthUserGrantRoleResponse(m, bytes, 0);
   return bytes;
@@ -7935,7 +7936,7 @@ export function makeAuthUserRevokeRoleResponse(init: Partial<AuthUserRevokeRoleR
   };
 }
 
-export function decodeAuthUserRevokeRoleResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserRevokeRoleResponse {
+export function decodeAuthUserRevokeRoleResponse(bytes: Encoded<"etcdserverpb.AuthUserRevokeRoleResponse">, start = 0, end = bytes.length): AuthUserRevokeRoleResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -7975,7 +7976,7 @@ export function writeAuthUserRevokeRoleResponse(m: AuthUserRevokeRoleResponse, t
   }
   return at;
 }
-export function encodeAuthUserRevokeRoleResponse(m: AuthUserRevokeRoleResponse): Uint8Array {
+export function encodeAuthUserRevokeRoleResponse(m: AuthUserRevokeRoleResponse): Encoded<"etcdserverpb.AuthUserRevokeRoleResponse"> {
   const bytes = allocate(sizeAuthUserRevokeRoleResponse(m));
   writeAuthUserRevokeRoleResponse(m, bytes, 0);
   return bytes;
@@ -7991,7 +7992,7 @@ export function makeAuthRoleAddResponse(init: Partial<AuthRoleAddResponse> = {})
   };
 }
 
-export function decodeAuthRoleAddResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleAddResponse {
+export function decodeAuthRoleAddResponse(bytes: Encoded<"etcdserverpb.AuthRoleAddResponse">, start = 0, end = bytes.length): AuthRoleAddResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -8031,7 +8032,7 @@ export function writeAuthRoleAddResponse(m: AuthRoleAddResponse, target: Uint8Ar
   }
   return at;
 }
-export function encodeAuthRoleAddResponse(m: AuthRoleAddResponse): Uint8Array {
+export function encodeAuthRoleAddResponse(m: AuthRoleAddResponse): Encoded<"etcdserverpb.AuthRoleAddResponse"> {
   const bytes = allocate(sizeAuthRoleAddResponse(m));
   writeAuthRoleAddResponse(m, bytes, 0);
   return bytes;
@@ -8049,7 +8050,7 @@ export function makeAuthRoleGetResponse(init: Partial<AuthRoleGetResponse> = {})
   };
 }
 
-export function decodeAuthRoleGetResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleGetResponse {
+export function decodeAuthRoleGetResponse(bytes: Encoded<"etcdserverpb.AuthRoleGetResponse">, start = 0, end = bytes.length): AuthRoleGetResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const perm_: Permission[] = [];
@@ -8103,7 +8104,7 @@ export function writeAuthRoleGetResponse(m: AuthRoleGetResponse, target: Uint8Ar
   }
   return at;
 }
-export function encodeAuthRoleGetResponse(m: AuthRoleGetResponse): Uint8Array {
+export function encodeAuthRoleGetResponse(m: AuthRoleGetResponse): Encoded<"etcdserverpb.AuthRoleGetResponse"> {
   const bytes = allocate(sizeAuthRoleGetResponse(m));
   writeAuthRoleGetResponse(m, bytes, 0);
   return bytes;
@@ -8121,7 +8122,7 @@ export function makeAuthRoleListResponse(init: Partial<AuthRoleListResponse> = {
   };
 }
 
-export function decodeAuthRoleListResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleListResponse {
+export function decodeAuthRoleListResponse(bytes: Encoded<"etcdserverpb.AuthRoleListResponse">, start = 0, end = bytes.length): AuthRoleListResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const roles_: string[] = [];
@@ -8174,7 +8175,7 @@ export function writeAuthRoleListResponse(m: AuthRoleListResponse, target: Uint8
   }
   return at;
 }
-export function encodeAuthRoleListResponse(m: AuthRoleListResponse): Uint8Array {
+export function encodeAuthRoleListResponse(m: AuthRoleListResponse): Encoded<"etcdserverpb.AuthRoleListResponse"> {
   const bytes = allocate(sizeAuthRoleListResponse(m));
   writeAuthRoleListResponse(m, bytes, 0);
   return bytes;
@@ -8192,7 +8193,7 @@ export function makeAuthUserListResponse(init: Partial<AuthUserListResponse> = {
   };
 }
 
-export function decodeAuthUserListResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthUserListResponse {
+export function decodeAuthUserListResponse(bytes: Encoded<"etcdserverpb.AuthUserListResponse">, start = 0, end = bytes.length): AuthUserListResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const users_: string[] = [];
@@ -8245,7 +8246,7 @@ export function writeAuthUserListResponse(m: AuthUserListResponse, target: Uint8
   }
   return at;
 }
-export function encodeAuthUserListResponse(m: AuthUserListResponse): Uint8Array {
+export function encodeAuthUserListResponse(m: AuthUserListResponse): Encoded<"etcdserverpb.AuthUserListResponse"> {
   const bytes = allocate(sizeAuthUserListResponse(m));
   writeAuthUserListResponse(m, bytes, 0);
   return bytes;
@@ -8261,7 +8262,7 @@ export function makeAuthRoleDeleteResponse(init: Partial<AuthRoleDeleteResponse>
   };
 }
 
-export function decodeAuthRoleDeleteResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleDeleteResponse {
+export function decodeAuthRoleDeleteResponse(bytes: Encoded<"etcdserverpb.AuthRoleDeleteResponse">, start = 0, end = bytes.length): AuthRoleDeleteResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -8301,7 +8302,7 @@ export function writeAuthRoleDeleteResponse(m: AuthRoleDeleteResponse, target: U
   }
   return at;
 }
-export function encodeAuthRoleDeleteResponse(m: AuthRoleDeleteResponse): Uint8Array {
+export function encodeAuthRoleDeleteResponse(m: AuthRoleDeleteResponse): Encoded<"etcdserverpb.AuthRoleDeleteResponse"> {
   const bytes = allocate(sizeAuthRoleDeleteResponse(m));
   writeAuthRoleDeleteResponse(m, bytes, 0);
   return bytes;
@@ -8317,7 +8318,7 @@ export function makeAuthRoleGrantPermissionResponse(init: Partial<AuthRoleGrantP
   };
 }
 
-export function decodeAuthRoleGrantPermissionResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleGrantPermissionResponse {
+export function decodeAuthRoleGrantPermissionResponse(bytes: Encoded<"etcdserverpb.AuthRoleGrantPermissionResponse">, start = 0, end = bytes.length): AuthRoleGrantPermissionResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -8357,7 +8358,7 @@ export function writeAuthRoleGrantPermissionResponse(m: AuthRoleGrantPermissionR
   }
   return at;
 }
-export function encodeAuthRoleGrantPermissionResponse(m: AuthRoleGrantPermissionResponse): Uint8Array {
+export function encodeAuthRoleGrantPermissionResponse(m: AuthRoleGrantPermissionResponse): Encoded<"etcdserverpb.AuthRoleGrantPermissionResponse"> {
   const bytes = allocate(sizeAuthRoleGrantPermissionResponse(m));
   writeAuthRoleGrantPermissionResponse(m, bytes, 0);
   return bytes;
@@ -8373,7 +8374,7 @@ export function makeAuthRoleRevokePermissionResponse(init: Partial<AuthRoleRevok
   };
 }
 
-export function decodeAuthRoleRevokePermissionResponse(bytes: Uint8Array, start = 0, end = bytes.length): AuthRoleRevokePermissionResponse {
+export function decodeAuthRoleRevokePermissionResponse(bytes: Encoded<"etcdserverpb.AuthRoleRevokePermissionResponse">, start = 0, end = bytes.length): AuthRoleRevokePermissionResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -8413,7 +8414,7 @@ export function writeAuthRoleRevokePermissionResponse(m: AuthRoleRevokePermissio
   }
   return at;
 }
-export function encodeAuthRoleRevokePermissionResponse(m: AuthRoleRevokePermissionResponse): Uint8Array {
+export function encodeAuthRoleRevokePermissionResponse(m: AuthRoleRevokePermissionResponse): Encoded<"etcdserverpb.AuthRoleRevokePermissionResponse"> {
   const bytes = allocate(sizeAuthRoleRevokePermissionResponse(m));
   writeAuthRoleRevokePermissionResponse(m, bytes, 0);
   return bytes;
@@ -8429,7 +8430,7 @@ export function makeRangeStreamResponse(init: Partial<RangeStreamResponse> = {})
   };
 }
 
-export function decodeRangeStreamResponse(bytes: Uint8Array, start = 0, end = bytes.length): RangeStreamResponse {
+export function decodeRangeStreamResponse(bytes: Encoded<"etcdserverpb.RangeStreamResponse">, start = 0, end = bytes.length): RangeStreamResponse {
   let at = start;
   let rangeResponse_: RangeResponse | undefined;
   while (at < end) {
@@ -8468,7 +8469,7 @@ export function writeRangeStreamResponse(m: RangeStreamResponse, target: Uint8Ar
   }
   return at;
 }
-export function encodeRangeStreamResponse(m: RangeStreamResponse): Uint8Array {
+export function encodeRangeStreamResponse(m: RangeStreamResponse): Encoded<"etcdserverpb.RangeStreamResponse"> {
   const bytes = allocate(sizeRangeStreamResponse(m));
   writeRangeStreamResponse(m, bytes, 0);
   return bytes;
@@ -8484,7 +8485,7 @@ export function makeHealthCheckRequest(init: Partial<HealthCheckRequest> = {}): 
   };
 }
 
-export function decodeHealthCheckRequest(bytes: Uint8Array, start = 0, end = bytes.length): HealthCheckRequest {
+export function decodeHealthCheckRequest(bytes: Encoded<"grpc.health.v1.HealthCheckRequest">, start = 0, end = bytes.length): HealthCheckRequest {
   let at = start;
   let service_: string = "";
   while (at < end) {
@@ -8522,7 +8523,7 @@ export function writeHealthCheckRequest(m: HealthCheckRequest, target: Uint8Arra
   }
   return at;
 }
-export function encodeHealthCheckRequest(m: HealthCheckRequest): Uint8Array {
+export function encodeHealthCheckRequest(m: HealthCheckRequest): Encoded<"grpc.health.v1.HealthCheckRequest"> {
   const bytes = allocate(sizeHealthCheckRequest(m));
   writeHealthCheckRequest(m, bytes, 0);
   return bytes;
@@ -8538,7 +8539,7 @@ export function makeHealthCheckResponse(init: Partial<HealthCheckResponse> = {})
   };
 }
 
-export function decodeHealthCheckResponse(bytes: Uint8Array, start = 0, end = bytes.length): HealthCheckResponse {
+export function decodeHealthCheckResponse(bytes: Encoded<"grpc.health.v1.HealthCheckResponse">, start = 0, end = bytes.length): HealthCheckResponse {
   return readHealthCheckResponse(bytes, start, end, undefined);
 }
 
@@ -8586,7 +8587,7 @@ export function writeHealthCheckResponse(m: HealthCheckResponse, target: Uint8Ar
   }
   return at;
 }
-export function encodeHealthCheckResponse(m: HealthCheckResponse): Uint8Array {
+export function encodeHealthCheckResponse(m: HealthCheckResponse): Encoded<"grpc.health.v1.HealthCheckResponse"> {
   const bytes = allocate(sizeHealthCheckResponse(m));
   writeHealthCheckResponse(m, bytes, 0);
   return bytes;
@@ -8598,7 +8599,7 @@ export function makeHealthListRequest(_init: Partial<HealthListRequest> = {}): H
   return {};
 }
 
-export function decodeHealthListRequest(bytes: Uint8Array, start = 0, end = bytes.length): HealthListRequest {
+export function decodeHealthListRequest(bytes: Encoded<"grpc.health.v1.HealthListRequest">, start = 0, end = bytes.length): HealthListRequest {
   let at = start;
   while (at < end) {
     let tag = bytes[at++]!;
@@ -8617,7 +8618,7 @@ export function sizeHealthListRequest(_m: HealthListRequest): number {
 export function writeHealthListRequest(_m: HealthListRequest, _target: Uint8Array, at: number): number {
   return at;
 }
-export function encodeHealthListRequest(m: HealthListRequest): Uint8Array {
+export function encodeHealthListRequest(m: HealthListRequest): Encoded<"grpc.health.v1.HealthListRequest"> {
   const bytes = allocate(sizeHealthListRequest(m));
   writeHealthListRequest(m, bytes, 0);
   return bytes;
@@ -8633,7 +8634,7 @@ export function makeHealthListResponse(init: Partial<HealthListResponse> = {}): 
   };
 }
 
-export function decodeHealthListResponse(bytes: Uint8Array, start = 0, end = bytes.length): HealthListResponse {
+export function decodeHealthListResponse(bytes: Encoded<"grpc.health.v1.HealthListResponse">, start = 0, end = bytes.length): HealthListResponse {
   let at = start;
   const statuses_: HealthStatusesEntry[] = [];
   while (at < end) {
@@ -8645,7 +8646,7 @@ export function decodeHealthListResponse(bytes: Uint8Array, start = 0, end = byt
     switch (tag) {
       case 10: { // statuses
         const to = readLength(bytes, at, end);
-        statuses_.push(decodeHealthStatusesEntry(bytes, varintEnd(bytes, at), to));
+        statuses_.push(decodeHealthStatusesEntry(bytes as Uint8Array, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -8672,7 +8673,7 @@ export function writeHealthListResponse(m: HealthListResponse, target: Uint8Arra
   }
   return at;
 }
-export function encodeHealthListResponse(m: HealthListResponse): Uint8Array {
+export function encodeHealthListResponse(m: HealthListResponse): Encoded<"grpc.health.v1.HealthListResponse"> {
   const bytes = allocate(sizeHealthListResponse(m));
   writeHealthListResponse(m, bytes, 0);
   return bytes;
@@ -8690,7 +8691,7 @@ export function makeHealthStatusesEntry(init: Partial<HealthStatusesEntry> = {})
   };
 }
 
-export function decodeHealthStatusesEntry(bytes: Uint8Array, start = 0, end = bytes.length): HealthStatusesEntry {
+export function decodeHealthStatusesEntry(bytes: Encoded<"grpc.health.v1.HealthListResponse.StatusesEntry">, start = 0, end = bytes.length): HealthStatusesEntry {
   let at = start;
   let key_: string = "";
   let value_: HealthCheckResponse | undefined;
@@ -8743,7 +8744,7 @@ export function writeHealthStatusesEntry(m: HealthStatusesEntry, target: Uint8Ar
   }
   return at;
 }
-export function encodeHealthStatusesEntry(m: HealthStatusesEntry): Uint8Array {
+export function encodeHealthStatusesEntry(m: HealthStatusesEntry): Encoded<"grpc.health.v1.HealthListResponse.StatusesEntry"> {
   const bytes = allocate(sizeHealthStatusesEntry(m));
   writeHealthStatusesEntry(m, bytes, 0);
   return bytes;
@@ -8763,7 +8764,7 @@ export function makeLease(init: Partial<Lease> = {}): Lease {
   };
 }
 
-export function decodeLease(bytes: Uint8Array, start = 0, end = bytes.length): Lease {
+export function decodeLease(bytes: Encoded<"leasepb.Lease">, start = 0, end = bytes.length): Lease {
   let at = start;
   let ID_: bigint = 0n;
   let TTL_: number = 0;
@@ -8821,7 +8822,7 @@ export function writeLease(m: Lease, target: Uint8Array, start: number): number 
   }
   return at;
 }
-export function encodeLease(m: Lease): Uint8Array {
+export function encodeLease(m: Lease): Encoded<"leasepb.Lease"> {
   const bytes = allocate(sizeLease(m));
   writeLease(m, bytes, 0);
   return bytes;
@@ -8837,7 +8838,7 @@ export function makeLeaseInternalRequest(init: Partial<LeaseInternalRequest> = {
   };
 }
 
-export function decodeLeaseInternalRequest(bytes: Uint8Array, start = 0, end = bytes.length): LeaseInternalRequest {
+export function decodeLeaseInternalRequest(bytes: Encoded<"leasepb.LeaseInternalRequest">, start = 0, end = bytes.length): LeaseInternalRequest {
   let at = start;
   let leaseTimeToLiveRequest_: LeaseTimeToLiveRequest | undefined;
   while (at < end) {
@@ -8877,7 +8878,7 @@ export function writeLeaseInternalRequest(m: LeaseInternalRequest, target: Uint8
   }
   return at;
 }
-export function encodeLeaseInternalRequest(m: LeaseInternalRequest): Uint8Array {
+export function encodeLeaseInternalRequest(m: LeaseInternalRequest): Encoded<"leasepb.LeaseInternalRequest"> {
   const bytes = allocate(sizeLeaseInternalRequest(m));
   writeLeaseInternalRequest(m, bytes, 0);
   return bytes;
@@ -8893,7 +8894,7 @@ export function makeLeaseInternalResponse(init: Partial<LeaseInternalResponse> =
   };
 }
 
-export function decodeLeaseInternalResponse(bytes: Uint8Array, start = 0, end = bytes.length): LeaseInternalResponse {
+export function decodeLeaseInternalResponse(bytes: Encoded<"leasepb.LeaseInternalResponse">, start = 0, end = bytes.length): LeaseInternalResponse {
   let at = start;
   let leaseTimeToLiveResponse_: LeaseTimeToLiveResponse | undefined;
   while (at < end) {
@@ -8932,7 +8933,7 @@ export function writeLeaseInternalResponse(m: LeaseInternalResponse, target: Uin
   }
   return at;
 }
-export function encodeLeaseInternalResponse(m: LeaseInternalResponse): Uint8Array {
+export function encodeLeaseInternalResponse(m: LeaseInternalResponse): Encoded<"leasepb.LeaseInternalResponse"> {
   const bytes = allocate(sizeLeaseInternalResponse(m));
   writeLeaseInternalResponse(m, bytes, 0);
   return bytes;
@@ -8950,7 +8951,7 @@ export function makeRaftAttributes(init: Partial<RaftAttributes> = {}): RaftAttr
   };
 }
 
-export function decodeRaftAttributes(bytes: Uint8Array, start = 0, end = bytes.length): RaftAttributes {
+export function decodeRaftAttributes(bytes: Encoded<"membershippb.RaftAttributes">, start = 0, end = bytes.length): RaftAttributes {
   return readRaftAttributes(bytes, start, end, undefined);
 }
 
@@ -9012,7 +9013,7 @@ export function writeRaftAttributes(m: RaftAttributes, target: Uint8Array, start
   }
   return at;
 }
-export function encodeRaftAttributes(m: RaftAttributes): Uint8Array {
+export function encodeRaftAttributes(m: RaftAttributes): Encoded<"membershippb.RaftAttributes"> {
   const bytes = allocate(sizeRaftAttributes(m));
   writeRaftAttributes(m, bytes, 0);
   return bytes;
@@ -9030,7 +9031,7 @@ export function makeAttributes(init: Partial<Attributes> = {}): Attributes {
   };
 }
 
-export function decodeAttributes(bytes: Uint8Array, start = 0, end = bytes.length): Attributes {
+export function decodeAttributes(bytes: Encoded<"membershippb.Attributes">, start = 0, end = bytes.length): Attributes {
   return readAttributes(bytes, start, end, undefined);
 }
 
@@ -9094,7 +9095,7 @@ export function writeAttributes(m: Attributes, target: Uint8Array, start: number
   }
   return at;
 }
-export function encodeAttributes(m: Attributes): Uint8Array {
+export function encodeAttributes(m: Attributes): Encoded<"membershippb.Attributes"> {
   const bytes = allocate(sizeAttributes(m));
   writeAttributes(m, bytes, 0);
   return bytes;
@@ -9114,7 +9115,7 @@ export function makeMembershipMember(init: Partial<MembershipMember> = {}): Memb
   };
 }
 
-export function decodeMembershipMember(bytes: Uint8Array, start = 0, end = bytes.length): MembershipMember {
+export function decodeMembershipMember(bytes: Encoded<"membershippb.Member">, start = 0, end = bytes.length): MembershipMember {
   let at = start;
   let ID_: bigint = 0n;
   let raftAttributes_: RaftAttributes | undefined;
@@ -9178,7 +9179,7 @@ export function writeMembershipMember(m: MembershipMember, target: Uint8Array, s
   }
   return at;
 }
-export function encodeMembershipMember(m: MembershipMember): Uint8Array {
+export function encodeMembershipMember(m: MembershipMember): Encoded<"membershippb.Member"> {
   const bytes = allocate(sizeMembershipMember(m));
   writeMembershipMember(m, bytes, 0);
   return bytes;
@@ -9194,7 +9195,7 @@ export function makeClusterVersionSetRequest(init: Partial<ClusterVersionSetRequ
   };
 }
 
-export function decodeClusterVersionSetRequest(bytes: Uint8Array, start = 0, end = bytes.length): ClusterVersionSetRequest {
+export function decodeClusterVersionSetRequest(bytes: Encoded<"membershippb.ClusterVersionSetRequest">, start = 0, end = bytes.length): ClusterVersionSetRequest {
   let at = start;
   let ver_: string = "";
   while (at < end) {
@@ -9232,7 +9233,7 @@ export function writeClusterVersionSetRequest(m: ClusterVersionSetRequest, targe
   }
   return at;
 }
-export function encodeClusterVersionSetRequest(m: ClusterVersionSetRequest): Uint8Array {
+export function encodeClusterVersionSetRequest(m: ClusterVersionSetRequest): Encoded<"membershippb.ClusterVersionSetRequest"> {
   const bytes = allocate(sizeClusterVersionSetRequest(m));
   writeClusterVersionSetRequest(m, bytes, 0);
   return bytes;
@@ -9250,7 +9251,7 @@ export function makeClusterMemberAttrSetRequest(init: Partial<ClusterMemberAttrS
   };
 }
 
-export function decodeClusterMemberAttrSetRequest(bytes: Uint8Array, start = 0, end = bytes.length): ClusterMemberAttrSetRequest {
+export function decodeClusterMemberAttrSetRequest(bytes: Encoded<"membershippb.ClusterMemberAttrSetRequest">, start = 0, end = bytes.length): ClusterMemberAttrSetRequest {
   let at = start;
   let memberID_: bigint = 0n;
   let memberAttributes_: Attributes | undefined;
@@ -9300,7 +9301,7 @@ export function writeClusterMemberAttrSetRequest(m: ClusterMemberAttrSetRequest,
   }
   return at;
 }
-export function encodeClusterMemberAttrSetRequest(m: ClusterMemberAttrSetRequest): Uint8Array {
+export function encodeClusterMemberAttrSetRequest(m: ClusterMemberAttrSetRequest): Encoded<"membershippb.ClusterMemberAttrSetRequest"> {
   const bytes = allocate(sizeClusterMemberAttrSetRequest(m));
   writeClusterMemberAttrSetRequest(m, bytes, 0);
   return bytes;
@@ -9318,7 +9319,7 @@ export function makeDowngradeInfoSetRequest(init: Partial<DowngradeInfoSetReques
   };
 }
 
-export function decodeDowngradeInfoSetRequest(bytes: Uint8Array, start = 0, end = bytes.length): DowngradeInfoSetRequest {
+export function decodeDowngradeInfoSetRequest(bytes: Encoded<"membershippb.DowngradeInfoSetRequest">, start = 0, end = bytes.length): DowngradeInfoSetRequest {
   let at = start;
   let enabled_: boolean = false;
   let ver_: string = "";
@@ -9367,7 +9368,7 @@ export function writeDowngradeInfoSetRequest(m: DowngradeInfoSetRequest, target:
   }
   return at;
 }
-export function encodeDowngradeInfoSetRequest(m: DowngradeInfoSetRequest): Uint8Array {
+export function encodeDowngradeInfoSetRequest(m: DowngradeInfoSetRequest): Encoded<"membershippb.DowngradeInfoSetRequest"> {
   const bytes = allocate(sizeDowngradeInfoSetRequest(m));
   writeDowngradeInfoSetRequest(m, bytes, 0);
   return bytes;
@@ -9393,7 +9394,7 @@ export function makeKeyValue(init: Partial<KeyValue> = {}): KeyValue {
   };
 }
 
-export function decodeKeyValue(bytes: Uint8Array, start = 0, end = bytes.length): KeyValue {
+export function decodeKeyValue(bytes: Encoded<"mvccpb.KeyValue">, start = 0, end = bytes.length): KeyValue {
   let at = start;
   let key_ = emptyBytes;
   let createRevision_: number = 0;
@@ -9488,7 +9489,7 @@ export function writeKeyValue(m: KeyValue, target: Uint8Array, start: number): n
   }
   return at;
 }
-export function encodeKeyValue(m: KeyValue): Uint8Array {
+export function encodeKeyValue(m: KeyValue): Encoded<"mvccpb.KeyValue"> {
   const bytes = allocate(sizeKeyValue(m));
   writeKeyValue(m, bytes, 0);
   return bytes;
@@ -9508,7 +9509,7 @@ export function makeEvent(init: Partial<Event> = {}): Event {
   };
 }
 
-export function decodeEvent(bytes: Uint8Array, start = 0, end = bytes.length): Event {
+export function decodeEvent(bytes: Encoded<"mvccpb.Event">, start = 0, end = bytes.length): Event {
   let at = start;
   let type_: number = 0;
   let kv_: Uint8Array | undefined;
@@ -9578,7 +9579,7 @@ export function writeEvent(m: Event, target: Uint8Array, start: number): number 
   }
   return at;
 }
-export function encodeEvent(m: Event): Uint8Array {
+export function encodeEvent(m: Event): Encoded<"mvccpb.Event"> {
   const bytes = allocate(sizeEvent(m));
   writeEvent(m, bytes, 0);
   return bytes;
@@ -9602,7 +9603,7 @@ export function makeRevisionSpan(init: Partial<RevisionSpan> = {}): RevisionSpan
   };
 }
 
-export function decodeRevisionSpan(bytes: Uint8Array, start = 0, end = bytes.length): RevisionSpan {
+export function decodeRevisionSpan(bytes: Encoded<"quoratepb.RevisionSpan">, start = 0, end = bytes.length): RevisionSpan {
   let at = start;
   let firstRevision_: number = 0;
   let lastRevision_: number = 0;
@@ -9682,7 +9683,7 @@ export function writeRevisionSpan(m: RevisionSpan, target: Uint8Array, start: nu
   }
   return at;
 }
-export function encodeRevisionSpan(m: RevisionSpan): Uint8Array {
+export function encodeRevisionSpan(m: RevisionSpan): Encoded<"quoratepb.RevisionSpan"> {
   const bytes = allocate(sizeRevisionSpan(m));
   writeRevisionSpan(m, bytes, 0);
   return bytes;
@@ -9700,7 +9701,7 @@ export function makeRevisionTimesRequest(init: Partial<RevisionTimesRequest> = {
   };
 }
 
-export function decodeRevisionTimesRequest(bytes: Uint8Array, start = 0, end = bytes.length): RevisionTimesRequest {
+export function decodeRevisionTimesRequest(bytes: Encoded<"quoratepb.RevisionTimesRequest">, start = 0, end = bytes.length): RevisionTimesRequest {
   let at = start;
   let firstRevision_: number = 0;
   let lastRevision_: number = 0;
@@ -9747,7 +9748,7 @@ export function writeRevisionTimesRequest(m: RevisionTimesRequest, target: Uint8
   }
   return at;
 }
-export function encodeRevisionTimesRequest(m: RevisionTimesRequest): Uint8Array {
+export function encodeRevisionTimesRequest(m: RevisionTimesRequest): Encoded<"quoratepb.RevisionTimesRequest"> {
   const bytes = allocate(sizeRevisionTimesRequest(m));
   writeRevisionTimesRequest(m, bytes, 0);
   return bytes;
@@ -9767,7 +9768,7 @@ export function makeRevisionTimesResponse(init: Partial<RevisionTimesResponse> =
   };
 }
 
-export function decodeRevisionTimesResponse(bytes: Uint8Array, start = 0, end = bytes.length): RevisionTimesResponse {
+export function decodeRevisionTimesResponse(bytes: Encoded<"quoratepb.RevisionTimesResponse">, start = 0, end = bytes.length): RevisionTimesResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   const spans_: RevisionSpan[] = [];
@@ -9787,7 +9788,7 @@ export function decodeRevisionTimesResponse(bytes: Uint8Array, start = 0, end = 
       }
       case 18: { // spans
         const to = readLength(bytes, at, end);
-        spans_.push(decodeRevisionSpan(bytes, varintEnd(bytes, at), to));
+        spans_.push(decodeRevisionSpan(bytes as Uint8Array, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -9833,7 +9834,7 @@ export function writeRevisionTimesResponse(m: RevisionTimesResponse, target: Uin
   }
   return at;
 }
-export function encodeRevisionTimesResponse(m: RevisionTimesResponse): Uint8Array {
+export function encodeRevisionTimesResponse(m: RevisionTimesResponse): Encoded<"quoratepb.RevisionTimesResponse"> {
   const bytes = allocate(sizeRevisionTimesResponse(m));
   writeRevisionTimesResponse(m, bytes, 0);
   return bytes;
@@ -9849,7 +9850,7 @@ export function makeRevisionAtRequest(init: Partial<RevisionAtRequest> = {}): Re
   };
 }
 
-export function decodeRevisionAtRequest(bytes: Uint8Array, start = 0, end = bytes.length): RevisionAtRequest {
+export function decodeRevisionAtRequest(bytes: Encoded<"quoratepb.RevisionAtRequest">, start = 0, end = bytes.length): RevisionAtRequest {
   let at = start;
   let timeMs_: number = 0;
   while (at < end) {
@@ -9885,7 +9886,7 @@ export function writeRevisionAtRequest(m: RevisionAtRequest, target: Uint8Array,
   }
   return at;
 }
-export function encodeRevisionAtRequest(m: RevisionAtRequest): Uint8Array {
+export function encodeRevisionAtRequest(m: RevisionAtRequest): Encoded<"quoratepb.RevisionAtRequest"> {
   const bytes = allocate(sizeRevisionAtRequest(m));
   writeRevisionAtRequest(m, bytes, 0);
   return bytes;
@@ -9905,7 +9906,7 @@ export function makeRevisionAtResponse(init: Partial<RevisionAtResponse> = {}): 
   };
 }
 
-export function decodeRevisionAtResponse(bytes: Uint8Array, start = 0, end = bytes.length): RevisionAtResponse {
+export function decodeRevisionAtResponse(bytes: Encoded<"quoratepb.RevisionAtResponse">, start = 0, end = bytes.length): RevisionAtResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let revision_: number = 0;
@@ -9967,7 +9968,7 @@ export function writeRevisionAtResponse(m: RevisionAtResponse, target: Uint8Arra
   }
   return at;
 }
-export function encodeRevisionAtResponse(m: RevisionAtResponse): Uint8Array {
+export function encodeRevisionAtResponse(m: RevisionAtResponse): Encoded<"quoratepb.RevisionAtResponse"> {
   const bytes = allocate(sizeRevisionAtResponse(m));
   writeRevisionAtResponse(m, bytes, 0);
   return bytes;
@@ -9985,7 +9986,7 @@ export function makeTrafficRequest(init: Partial<TrafficRequest> = {}): TrafficR
   };
 }
 
-export function decodeTrafficRequest(bytes: Uint8Array, start = 0, end = bytes.length): TrafficRequest {
+export function decodeTrafficRequest(bytes: Encoded<"quoratepb.TrafficRequest">, start = 0, end = bytes.length): TrafficRequest {
   let at = start;
   const groupBy_: string[] = [];
   let limit_: number = 0;
@@ -10034,7 +10035,7 @@ export function writeTrafficRequest(m: TrafficRequest, target: Uint8Array, start
   }
   return at;
 }
-export function encodeTrafficRequest(m: TrafficRequest): Uint8Array {
+export function encodeTrafficRequest(m: TrafficRequest): Encoded<"quoratepb.TrafficRequest"> {
   const bytes = allocate(sizeTrafficRequest(m));
   writeTrafficRequest(m, bytes, 0);
   return bytes;
@@ -10076,7 +10077,7 @@ export function makeTrafficRow(init: Partial<TrafficRow> = {}): TrafficRow {
   };
 }
 
-export function decodeTrafficRow(bytes: Uint8Array, start = 0, end = bytes.length): TrafficRow {
+export function decodeTrafficRow(bytes: Encoded<"quoratepb.TrafficRow">, start = 0, end = bytes.length): TrafficRow {
   return readTrafficRow(bytes, start, end, undefined);
 }
 
@@ -10290,7 +10291,7 @@ export function writeTrafficRow(m: TrafficRow, target: Uint8Array, start: number
   }
   return at;
 }
-export function encodeTrafficRow(m: TrafficRow): Uint8Array {
+export function encodeTrafficRow(m: TrafficRow): Encoded<"quoratepb.TrafficRow"> {
   const bytes = allocate(sizeTrafficRow(m));
   writeTrafficRow(m, bytes, 0);
   return bytes;
@@ -10316,7 +10317,7 @@ export function makePrefixQuota(init: Partial<PrefixQuota> = {}): PrefixQuota {
   };
 }
 
-export function decodePrefixQuota(bytes: Uint8Array, start = 0, end = bytes.length): PrefixQuota {
+export function decodePrefixQuota(bytes: Encoded<"quoratepb.PrefixQuota">, start = 0, end = bytes.length): PrefixQuota {
   let at = start;
   let prefix_ = emptyBytes;
   let keys_: number = 0;
@@ -10409,7 +10410,7 @@ export function writePrefixQuota(m: PrefixQuota, target: Uint8Array, start: numb
   }
   return at;
 }
-export function encodePrefixQuota(m: PrefixQuota): Uint8Array {
+export function encodePrefixQuota(m: PrefixQuota): Encoded<"quoratepb.PrefixQuota"> {
   const bytes = allocate(sizePrefixQuota(m));
   writePrefixQuota(m, bytes, 0);
   return bytes;
@@ -10435,7 +10436,7 @@ export function makeTrafficResponse(init: Partial<TrafficResponse> = {}): Traffi
   };
 }
 
-export function decodeTrafficResponse(bytes: Uint8Array, start = 0, end = bytes.length): TrafficResponse {
+export function decodeTrafficResponse(bytes: Encoded<"quoratepb.TrafficResponse">, start = 0, end = bytes.length): TrafficResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let windowMs_: number = 0;
@@ -10478,7 +10479,7 @@ export function decodeTrafficResponse(bytes: Uint8Array, start = 0, end = bytes.
       }
       case 50: { // quotas
         const to = readLength(bytes, at, end);
-        quotas_.push(decodePrefixQuota(bytes, varintEnd(bytes, at), to));
+        quotas_.push(decodePrefixQuota(bytes as Uint8Array, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -10539,7 +10540,7 @@ export function writeTrafficResponse(m: TrafficResponse, target: Uint8Array, sta
   }
   return at;
 }
-export function encodeTrafficResponse(m: TrafficResponse): Uint8Array {
+export function encodeTrafficResponse(m: TrafficResponse): Encoded<"quoratepb.TrafficResponse"> {
   const bytes = allocate(sizeTrafficResponse(m));
   writeTrafficResponse(m, bytes, 0);
   return bytes;
@@ -10561,7 +10562,7 @@ export function makeEntry(init: Partial<Entry> = {}): Entry {
   };
 }
 
-export function decodeEntry(bytes: Uint8Array, start = 0, end = bytes.length): Entry {
+export function decodeEntry(bytes: Encoded<"raftpb.Entry">, start = 0, end = bytes.length): Entry {
   let at = start;
   let term_: number = 0;
   let index_: number = 0;
@@ -10632,7 +10633,7 @@ export function writeEntry(m: Entry, target: Uint8Array, start: number): number 
   }
   return at;
 }
-export function encodeEntry(m: Entry): Uint8Array {
+export function encodeEntry(m: Entry): Encoded<"raftpb.Entry"> {
   const bytes = allocate(sizeEntry(m));
   writeEntry(m, bytes, 0);
   return bytes;
@@ -10652,7 +10653,7 @@ export function makeSnapshotMetadata(init: Partial<SnapshotMetadata> = {}): Snap
   };
 }
 
-export function decodeSnapshotMetadata(bytes: Uint8Array, start = 0, end = bytes.length): SnapshotMetadata {
+export function decodeSnapshotMetadata(bytes: Encoded<"raftpb.SnapshotMetadata">, start = 0, end = bytes.length): SnapshotMetadata {
   return readSnapshotMetadata(bytes, start, end, undefined);
 }
 
@@ -10723,7 +10724,7 @@ export function writeSnapshotMetadata(m: SnapshotMetadata, target: Uint8Array, s
   at = writeUint64(m.term, target, at);
   return at;
 }
-export function encodeSnapshotMetadata(m: SnapshotMetadata): Uint8Array {
+export function encodeSnapshotMetadata(m: SnapshotMetadata): Encoded<"raftpb.SnapshotMetadata"> {
   const bytes = allocate(sizeSnapshotMetadata(m));
   writeSnapshotMetadata(m, bytes, 0);
   return bytes;
@@ -10741,7 +10742,7 @@ export function makeSnapshot(init: Partial<Snapshot> = {}): Snapshot {
   };
 }
 
-export function decodeSnapshot(bytes: Uint8Array, start = 0, end = bytes.length): Snapshot {
+export function decodeSnapshot(bytes: Encoded<"raftpb.Snapshot">, start = 0, end = bytes.length): Snapshot {
   return readSnapshot(bytes, start, end, undefined);
 }
 
@@ -10806,7 +10807,7 @@ export function writeSnapshot(m: Snapshot, target: Uint8Array, start: number): n
   }
   return at;
 }
-export function encodeSnapshot(m: Snapshot): Uint8Array {
+export function encodeSnapshot(m: Snapshot): Encoded<"raftpb.Snapshot"> {
   const bytes = allocate(sizeSnapshot(m));
   writeSnapshot(m, bytes, 0);
   return bytes;
@@ -10848,7 +10849,7 @@ export function makeMessage(init: Partial<Message> = {}): Message {
   };
 }
 
-export function decodeMessage(bytes: Uint8Array, start = 0, end = bytes.length): Message {
+export function decodeMessage(bytes: Encoded<"raftpb.Message">, start = 0, end = bytes.length): Message {
   return readMessage(bytes, start, end, undefined, 0);
 }
 
@@ -10907,7 +10908,7 @@ function readMessage(
         break;
       case 58: { // entries
         const to = readLength(bytes, at, end);
-        entries_.push(decodeEntry(bytes, varintEnd(bytes, at), to));
+        entries_.push(decodeEntry(bytes as Uint8Array, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -11048,7 +11049,7 @@ export function writeMessage(m: Message, target: Uint8Array, start: number): num
   }
   return at;
 }
-export function encodeMessage(m: Message): Uint8Array {
+export function encodeMessage(m: Message): Encoded<"raftpb.Message"> {
   const bytes = allocate(sizeMessage(m));
   writeMessage(m, bytes, 0);
   return bytes;
@@ -11068,7 +11069,7 @@ export function makeHardState(init: Partial<HardState> = {}): HardState {
   };
 }
 
-export function decodeHardState(bytes: Uint8Array, start = 0, end = bytes.length): HardState {
+export function decodeHardState(bytes: Encoded<"raftpb.HardState">, start = 0, end = bytes.length): HardState {
   let at = start;
   let term_: number = 0;
   let vote_: bigint = 0n;
@@ -11120,7 +11121,7 @@ export function writeHardState(m: HardState, target: Uint8Array, start: number):
   at = writeUint64(m.commit, target, at);
   return at;
 }
-export function encodeHardState(m: HardState): Uint8Array {
+export function encodeHardState(m: HardState): Encoded<"raftpb.HardState"> {
   const bytes = allocate(sizeHardState(m));
   writeHardState(m, bytes, 0);
   return bytes;
@@ -11144,7 +11145,7 @@ export function makeConfState(init: Partial<ConfState> = {}): ConfState {
   };
 }
 
-export function decodeConfState(bytes: Uint8Array, start = 0, end = bytes.length): ConfState {
+export function decodeConfState(bytes: Encoded<"raftpb.ConfState">, start = 0, end = bytes.length): ConfState {
   return readConfState(bytes, start, end, undefined);
 }
 
@@ -11274,7 +11275,7 @@ export function writeConfState(m: ConfState, target: Uint8Array, start: number):
   target[at++] = m.autoLeave ? 1 : 0;
   return at;
 }
-export function encodeConfState(m: ConfState): Uint8Array {
+export function encodeConfState(m: ConfState): Encoded<"raftpb.ConfState"> {
   const bytes = allocate(sizeConfState(m));
   writeConfState(m, bytes, 0);
   return bytes;
@@ -11296,7 +11297,7 @@ export function makeConfChange(init: Partial<ConfChange> = {}): ConfChange {
   };
 }
 
-export function decodeConfChange(bytes: Uint8Array, start = 0, end = bytes.length): ConfChange {
+export function decodeConfChange(bytes: Encoded<"raftpb.ConfChange">, start = 0, end = bytes.length): ConfChange {
   let at = start;
   let type_: number = 0;
   let nodeId_: bigint = 0n;
@@ -11363,7 +11364,7 @@ export function writeConfChange(m: ConfChange, target: Uint8Array, start: number
   }
   return at;
 }
-export function encodeConfChange(m: ConfChange): Uint8Array {
+export function encodeConfChange(m: ConfChange): Encoded<"raftpb.ConfChange"> {
   const bytes = allocate(sizeConfChange(m));
   writeConfChange(m, bytes, 0);
   return bytes;
@@ -11381,7 +11382,7 @@ export function makeConfChangeSingle(init: Partial<ConfChangeSingle> = {}): Conf
   };
 }
 
-export function decodeConfChangeSingle(bytes: Uint8Array, start = 0, end = bytes.length): ConfChangeSingle {
+export function decodeConfChangeSingle(bytes: Encoded<"raftpb.ConfChangeSingle">, start = 0, end = bytes.length): ConfChangeSingle {
   let at = start;
   let type_: number = 0;
   let nodeId_: bigint = 0n;
@@ -11424,7 +11425,7 @@ export function writeConfChangeSingle(m: ConfChangeSingle, target: Uint8Array, s
   at = writeId64(m.nodeId, target, at);
   return at;
 }
-export function encodeConfChangeSingle(m: ConfChangeSingle): Uint8Array {
+export function encodeConfChangeSingle(m: ConfChangeSingle): Encoded<"raftpb.ConfChangeSingle"> {
   const bytes = allocate(sizeConfChangeSingle(m));
   writeConfChangeSingle(m, bytes, 0);
   return bytes;
@@ -11444,7 +11445,7 @@ export function makeConfChangeV2(init: Partial<ConfChangeV2> = {}): ConfChangeV2
   };
 }
 
-export function decodeConfChangeV2(bytes: Uint8Array, start = 0, end = bytes.length): ConfChangeV2 {
+export function decodeConfChangeV2(bytes: Encoded<"raftpb.ConfChangeV2">, start = 0, end = bytes.length): ConfChangeV2 {
   let at = start;
   let transition_: number = 0;
   const changes_: ConfChangeSingle[] = [];
@@ -11462,7 +11463,7 @@ export function decodeConfChangeV2(bytes: Uint8Array, start = 0, end = bytes.len
         break;
       case 18: { // changes
         const to = readLength(bytes, at, end);
-        changes_.push(decodeConfChangeSingle(bytes, varintEnd(bytes, at), to));
+        changes_.push(decodeConfChangeSingle(bytes as Uint8Array, varintEnd(bytes, at), to));
         at = to;
         break;
       }
@@ -11508,7 +11509,7 @@ export function writeConfChangeV2(m: ConfChangeV2, target: Uint8Array, start: nu
   }
   return at;
 }
-export function encodeConfChangeV2(m: ConfChangeV2): Uint8Array {
+export function encodeConfChangeV2(m: ConfChangeV2): Encoded<"raftpb.ConfChangeV2"> {
   const bytes = allocate(sizeConfChangeV2(m));
   writeConfChangeV2(m, bytes, 0);
   return bytes;
@@ -11526,7 +11527,7 @@ export function makeSnapSnapshot(init: Partial<SnapSnapshot> = {}): SnapSnapshot
   };
 }
 
-export function decodeSnapSnapshot(bytes: Uint8Array, start = 0, end = bytes.length): SnapSnapshot {
+export function decodeSnapSnapshot(bytes: Encoded<"snappb.snapshot">, start = 0, end = bytes.length): SnapSnapshot {
   let at = start;
   let crc_: number = 0;
   let data_ = emptyBytes;
@@ -11573,7 +11574,7 @@ export function writeSnapSnapshot(m: SnapSnapshot, target: Uint8Array, start: nu
   }
   return at;
 }
-export function encodeSnapSnapshot(m: SnapSnapshot): Uint8Array {
+export function encodeSnapSnapshot(m: SnapSnapshot): Encoded<"snappb.snapshot"> {
   const bytes = allocate(sizeSnapSnapshot(m));
   writeSnapSnapshot(m, bytes, 0);
   return bytes;
@@ -11593,7 +11594,7 @@ export function makeCampaignRequest(init: Partial<CampaignRequest> = {}): Campai
   };
 }
 
-export function decodeCampaignRequest(bytes: Uint8Array, start = 0, end = bytes.length): CampaignRequest {
+export function decodeCampaignRequest(bytes: Encoded<"v3electionpb.CampaignRequest">, start = 0, end = bytes.length): CampaignRequest {
   let at = start;
   let name_ = emptyBytes;
   let lease_: bigint = 0n;
@@ -11655,7 +11656,7 @@ export function writeCampaignRequest(m: CampaignRequest, target: Uint8Array, sta
   }
   return at;
 }
-export function encodeCampaignRequest(m: CampaignRequest): Uint8Array {
+export function encodeCampaignRequest(m: CampaignRequest): Encoded<"v3electionpb.CampaignRequest"> {
   const bytes = allocate(sizeCampaignRequest(m));
   writeCampaignRequest(m, bytes, 0);
   return bytes;
@@ -11673,7 +11674,7 @@ export function makeCampaignResponse(init: Partial<CampaignResponse> = {}): Camp
   };
 }
 
-export function decodeCampaignResponse(bytes: Uint8Array, start = 0, end = bytes.length): CampaignResponse {
+export function decodeCampaignResponse(bytes: Encoded<"v3electionpb.CampaignResponse">, start = 0, end = bytes.length): CampaignResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let leader_: LeaderKey | undefined;
@@ -11727,7 +11728,7 @@ export function writeCampaignResponse(m: CampaignResponse, target: Uint8Array, s
   }
   return at;
 }
-export function encodeCampaignResponse(m: CampaignResponse): Uint8Array {
+export function encodeCampaignResponse(m: CampaignResponse): Encoded<"v3electionpb.CampaignResponse"> {
   const bytes = allocate(sizeCampaignResponse(m));
   writeCampaignResponse(m, bytes, 0);
   return bytes;
@@ -11749,7 +11750,7 @@ export function makeLeaderKey(init: Partial<LeaderKey> = {}): LeaderKey {
   };
 }
 
-export function decodeLeaderKey(bytes: Uint8Array, start = 0, end = bytes.length): LeaderKey {
+export function decodeLeaderKey(bytes: Encoded<"v3electionpb.LeaderKey">, start = 0, end = bytes.length): LeaderKey {
   return readLeaderKey(bytes, start, end, undefined);
 }
 
@@ -11837,7 +11838,7 @@ export function writeLeaderKey(m: LeaderKey, target: Uint8Array, start: number):
   }
   return at;
 }
-export function encodeLeaderKey(m: LeaderKey): Uint8Array {
+export function encodeLeaderKey(m: LeaderKey): Encoded<"v3electionpb.LeaderKey"> {
   const bytes = allocate(sizeLeaderKey(m));
   writeLeaderKey(m, bytes, 0);
   return bytes;
@@ -11853,7 +11854,7 @@ export function makeLeaderRequest(init: Partial<LeaderRequest> = {}): LeaderRequ
   };
 }
 
-export function decodeLeaderRequest(bytes: Uint8Array, start = 0, end = bytes.length): LeaderRequest {
+export function decodeLeaderRequest(bytes: Encoded<"v3electionpb.LeaderRequest">, start = 0, end = bytes.length): LeaderRequest {
   let at = start;
   let name_ = emptyBytes;
   while (at < end) {
@@ -11891,7 +11892,7 @@ export function writeLeaderRequest(m: LeaderRequest, target: Uint8Array, start: 
   }
   return at;
 }
-export function encodeLeaderRequest(m: LeaderRequest): Uint8Array {
+export function encodeLeaderRequest(m: LeaderRequest): Encoded<"v3electionpb.LeaderRequest"> {
   const bytes = allocate(sizeLeaderRequest(m));
   writeLeaderRequest(m, bytes, 0);
   return bytes;
@@ -11909,7 +11910,7 @@ export function makeLeaderResponse(init: Partial<LeaderResponse> = {}): LeaderRe
   };
 }
 
-export function decodeLeaderResponse(bytes: Uint8Array, start = 0, end = bytes.length): LeaderResponse {
+export function decodeLeaderResponse(bytes: Encoded<"v3electionpb.LeaderResponse">, start = 0, end = bytes.length): LeaderResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let kv_: Uint8Array | undefined;
@@ -11966,7 +11967,7 @@ export function writeLeaderResponse(m: LeaderResponse, target: Uint8Array, start
   }
   return at;
 }
-export function encodeLeaderResponse(m: LeaderResponse): Uint8Array {
+export function encodeLeaderResponse(m: LeaderResponse): Encoded<"v3electionpb.LeaderResponse"> {
   const bytes = allocate(sizeLeaderResponse(m));
   writeLeaderResponse(m, bytes, 0);
   return bytes;
@@ -11982,7 +11983,7 @@ export function makeResignRequest(init: Partial<ResignRequest> = {}): ResignRequ
   };
 }
 
-export function decodeResignRequest(bytes: Uint8Array, start = 0, end = bytes.length): ResignRequest {
+export function decodeResignRequest(bytes: Encoded<"v3electionpb.ResignRequest">, start = 0, end = bytes.length): ResignRequest {
   let at = start;
   let leader_: LeaderKey | undefined;
   while (at < end) {
@@ -12021,7 +12022,7 @@ export function writeResignRequest(m: ResignRequest, target: Uint8Array, start: 
   }
   return at;
 }
-export function encodeResignRequest(m: ResignRequest): Uint8Array {
+export function encodeResignRequest(m: ResignRequest): Encoded<"v3electionpb.ResignRequest"> {
   const bytes = allocate(sizeResignRequest(m));
   writeResignRequest(m, bytes, 0);
   return bytes;
@@ -12037,7 +12038,7 @@ export function makeResignResponse(init: Partial<ResignResponse> = {}): ResignRe
   };
 }
 
-export function decodeResignResponse(bytes: Uint8Array, start = 0, end = bytes.length): ResignResponse {
+export function decodeResignResponse(bytes: Encoded<"v3electionpb.ResignResponse">, start = 0, end = bytes.length): ResignResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -12077,7 +12078,7 @@ export function writeResignResponse(m: ResignResponse, target: Uint8Array, start
   }
   return at;
 }
-export function encodeResignResponse(m: ResignResponse): Uint8Array {
+export function encodeResignResponse(m: ResignResponse): Encoded<"v3electionpb.ResignResponse"> {
   const bytes = allocate(sizeResignResponse(m));
   writeResignResponse(m, bytes, 0);
   return bytes;
@@ -12095,7 +12096,7 @@ export function makeProclaimRequest(init: Partial<ProclaimRequest> = {}): Procla
   };
 }
 
-export function decodeProclaimRequest(bytes: Uint8Array, start = 0, end = bytes.length): ProclaimRequest {
+export function decodeProclaimRequest(bytes: Encoded<"v3electionpb.ProclaimRequest">, start = 0, end = bytes.length): ProclaimRequest {
   let at = start;
   let leader_: LeaderKey | undefined;
   let value_ = emptyBytes;
@@ -12147,7 +12148,7 @@ export function writeProclaimRequest(m: ProclaimRequest, target: Uint8Array, sta
   }
   return at;
 }
-export function encodeProclaimRequest(m: ProclaimRequest): Uint8Array {
+export function encodeProclaimRequest(m: ProclaimRequest): Encoded<"v3electionpb.ProclaimRequest"> {
   const bytes = allocate(sizeProclaimRequest(m));
   writeProclaimRequest(m, bytes, 0);
   return bytes;
@@ -12163,7 +12164,7 @@ export function makeProclaimResponse(init: Partial<ProclaimResponse> = {}): Proc
   };
 }
 
-export function decodeProclaimResponse(bytes: Uint8Array, start = 0, end = bytes.length): ProclaimResponse {
+export function decodeProclaimResponse(bytes: Encoded<"v3electionpb.ProclaimResponse">, start = 0, end = bytes.length): ProclaimResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -12203,7 +12204,7 @@ export function writeProclaimResponse(m: ProclaimResponse, target: Uint8Array, s
   }
   return at;
 }
-export function encodeProclaimResponse(m: ProclaimResponse): Uint8Array {
+export function encodeProclaimResponse(m: ProclaimResponse): Encoded<"v3electionpb.ProclaimResponse"> {
   const bytes = allocate(sizeProclaimResponse(m));
   writeProclaimResponse(m, bytes, 0);
   return bytes;
@@ -12221,7 +12222,7 @@ export function makeLockRequest(init: Partial<LockRequest> = {}): LockRequest {
   };
 }
 
-export function decodeLockRequest(bytes: Uint8Array, start = 0, end = bytes.length): LockRequest {
+export function decodeLockRequest(bytes: Encoded<"v3lockpb.LockRequest">, start = 0, end = bytes.length): LockRequest {
   let at = start;
   let name_ = emptyBytes;
   let lease_: bigint = 0n;
@@ -12270,7 +12271,7 @@ export function writeLockRequest(m: LockRequest, target: Uint8Array, start: numb
   }
   return at;
 }
-export function encodeLockRequest(m: LockRequest): Uint8Array {
+export function encodeLockRequest(m: LockRequest): Encoded<"v3lockpb.LockRequest"> {
   const bytes = allocate(sizeLockRequest(m));
   writeLockRequest(m, bytes, 0);
   return bytes;
@@ -12288,7 +12289,7 @@ export function makeLockResponse(init: Partial<LockResponse> = {}): LockResponse
   };
 }
 
-export function decodeLockResponse(bytes: Uint8Array, start = 0, end = bytes.length): LockResponse {
+export function decodeLockResponse(bytes: Encoded<"v3lockpb.LockResponse">, start = 0, end = bytes.length): LockResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   let key_ = emptyBytes;
@@ -12341,7 +12342,7 @@ export function writeLockResponse(m: LockResponse, target: Uint8Array, start: nu
   }
   return at;
 }
-export function encodeLockResponse(m: LockResponse): Uint8Array {
+export function encodeLockResponse(m: LockResponse): Encoded<"v3lockpb.LockResponse"> {
   const bytes = allocate(sizeLockResponse(m));
   writeLockResponse(m, bytes, 0);
   return bytes;
@@ -12357,7 +12358,7 @@ export function makeUnlockRequest(init: Partial<UnlockRequest> = {}): UnlockRequ
   };
 }
 
-export function decodeUnlockRequest(bytes: Uint8Array, start = 0, end = bytes.length): UnlockRequest {
+export function decodeUnlockRequest(bytes: Encoded<"v3lockpb.UnlockRequest">, start = 0, end = bytes.length): UnlockRequest {
   let at = start;
   let key_ = emptyBytes;
   while (at < end) {
@@ -12395,7 +12396,7 @@ export function writeUnlockRequest(m: UnlockRequest, target: Uint8Array, start: 
   }
   return at;
 }
-export function encodeUnlockRequest(m: UnlockRequest): Uint8Array {
+export function encodeUnlockRequest(m: UnlockRequest): Encoded<"v3lockpb.UnlockRequest"> {
   const bytes = allocate(sizeUnlockRequest(m));
   writeUnlockRequest(m, bytes, 0);
   return bytes;
@@ -12411,7 +12412,7 @@ export function makeUnlockResponse(init: Partial<UnlockResponse> = {}): UnlockRe
   };
 }
 
-export function decodeUnlockResponse(bytes: Uint8Array, start = 0, end = bytes.length): UnlockResponse {
+export function decodeUnlockResponse(bytes: Encoded<"v3lockpb.UnlockResponse">, start = 0, end = bytes.length): UnlockResponse {
   let at = start;
   let header_: ResponseHeader | undefined;
   while (at < end) {
@@ -12451,7 +12452,7 @@ export function writeUnlockResponse(m: UnlockResponse, target: Uint8Array, start
   }
   return at;
 }
-export function encodeUnlockResponse(m: UnlockResponse): Uint8Array {
+export function encodeUnlockResponse(m: UnlockResponse): Encoded<"v3lockpb.UnlockResponse"> {
   const bytes = allocate(sizeUnlockResponse(m));
   writeUnlockResponse(m, bytes, 0);
   return bytes;
@@ -12471,7 +12472,7 @@ export function makeWalRecord(init: Partial<WalRecord> = {}): WalRecord {
   };
 }
 
-export function decodeWalRecord(bytes: Uint8Array, start = 0, end = bytes.length): WalRecord {
+export function decodeWalRecord(bytes: Encoded<"walpb.Record">, start = 0, end = bytes.length): WalRecord {
   let at = start;
   let type_: number = 0;
   let crc_: number = 0;
@@ -12527,7 +12528,7 @@ export function writeWalRecord(m: WalRecord, target: Uint8Array, start: number):
   }
   return at;
 }
-export function encodeWalRecord(m: WalRecord): Uint8Array {
+export function encodeWalRecord(m: WalRecord): Encoded<"walpb.Record"> {
   const bytes = allocate(sizeWalRecord(m));
   writeWalRecord(m, bytes, 0);
   return bytes;
@@ -12547,7 +12548,7 @@ export function makeWalSnapshot(init: Partial<WalSnapshot> = {}): WalSnapshot {
   };
 }
 
-export function decodeWalSnapshot(bytes: Uint8Array, start = 0, end = bytes.length): WalSnapshot {
+export function decodeWalSnapshot(bytes: Encoded<"walpb.Snapshot">, start = 0, end = bytes.length): WalSnapshot {
   let at = start;
   let index_: number = 0;
   let term_: number = 0;
@@ -12604,7 +12605,7 @@ export function writeWalSnapshot(m: WalSnapshot, target: Uint8Array, start: numb
   }
   return at;
 }
-export function encodeWalSnapshot(m: WalSnapshot): Uint8Array {
+export function encodeWalSnapshot(m: WalSnapshot): Encoded<"walpb.Snapshot"> {
   const bytes = allocate(sizeWalSnapshot(m));
   writeWalSnapshot(m, bytes, 0);
   return bytes;

@@ -1,6 +1,11 @@
 // Every path of etcd's gateway and the method behind it, as the annotations of etcd's .proto files say.
 // RangeStream and the health service have none.
-import { ownServiceDescriptors, serviceDescriptors } from "../../core/proto/index.ts";
+import {
+  type MethodsOf,
+  ownServiceDescriptors,
+  serviceDescriptors,
+  type ServiceName,
+} from "../../core/proto/index.ts";
 
 const servicePaths: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   "etcdserverpb.KV": {
@@ -67,7 +72,7 @@ const servicePaths: Readonly<Record<string, Readonly<Record<string, readonly str
     RevisionTimes: ["quorate/revision/times"],
     RevisionAt: ["quorate/revision/at"],
   },
-};
+} satisfies { [Service in ServiceName]?: { [Name in keyof MethodsOf<Service>]?: string[] } };
 
 export interface Route {
   /** `/v3/kv/range`. */

@@ -4,14 +4,14 @@ import { decodeMemberListResponse, encodeMemberListRequest } from "../../core/pr
 import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
 import type { GrpcChannel } from "../../io/grpc-client/index.ts";
-import { callUnary, parseEndpoint } from "../../io/grpc-client/index.ts";
+import { parseEndpoint } from "../../io/grpc-client/index.ts";
 import type { ProxyFlags } from "./flags.ts";
 import { Ordering } from "./kv/ordering.ts";
 import { cached } from "./kv/range-cache.ts";
 import { Leasing } from "./leasing/leasing.ts";
 import type { ProxyMeters } from "./metrics.ts";
 import { namespaced } from "./namespace.ts";
-import type { Upstream } from "./upstream.ts";
+import { callMethod, type Upstream } from "./upstream.ts";
 
 const memberList = "/etcdserverpb.Cluster/MemberList";
 const syncTimeoutMs = 5_000;
@@ -20,8 +20,8 @@ const syncTimeoutMs = 5_000;
 export async function syncEndpoints(channel: GrpcChannel, log: Log): Promise<void> {
   const request = encodeMemberListRequest({ linearizable: true });
   try {
-    const call = { path: memberList, timeoutMs: syncTimeoutMs };
-    const { members } = decodeMemberListResponse(await callUnary(channel, call, request));
+    const call = { path: memberList, timeoutMs: syncTimeoutMs } as const;
+    const { members } = decodeMemberListResponse(await callMethod(channel, call, request));
     const found = members
       .filter(({ name, isLearner }) => name !== "" && !isLearner)
       .flatMap(({ clientURLs }) => clientURLs);

@@ -1,5 +1,6 @@
 // The proxy's sockets: gRPC and HTTP on one address, as a member has them.
 import { formatDuration } from "../../base/index.ts";
+import type { MethodPath } from "../../core/proto/index.ts";
 import { ByteAccount } from "../../io/byte-account/index.ts";
 import { GrpcServer, type MethodCounts, type ServerCall } from "../../io/grpc/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
@@ -48,7 +49,7 @@ export interface GrpcProxyOptions {
 
 /** grpc-go's own limit for a request. */
 const receiveBytesMax = 4 * 1024 * 1024;
-const memberList = "/etcdserverpb.Cluster/MemberList";
+const memberList: MethodPath = "/etcdserverpb.Cluster/MemberList";
 
 export class GrpcProxy {
   readonly #mux: Mux;

@@ -3,7 +3,7 @@
 import { compareBytes, concatBytes, isOpenEnd, prefixEnd } from "../../base/index.ts";
 import { errors } from "../../core/errors/index.ts";
 import * as proto from "../../core/proto/index.ts";
-import { type Rewrite, rewriting, type Upstream } from "./upstream.ts";
+import { rewriting, type Upstream } from "./upstream.ts";
 
 interface KeyRange {
   key: Uint8Array;
@@ -83,12 +83,12 @@ class Namespace {
 }
 
 const changing =
-  <Message>(
-    decode: (bytes: Uint8Array) => Message,
-    encode: (message: Message) => Uint8Array,
+  <Message, Name extends string>(
+    decode: (bytes: proto.Encoded<Name>) => Message,
+    encode: (message: Message) => proto.Encoded<Name>,
     change: (message: Message) => void,
   ) =>
-  (bytes: Uint8Array): Uint8Array => {
+  (bytes: proto.Encoded<Name>): proto.Encoded<Name> => {
     const message = decode(bytes);
     change(message);
     return encode(message);
@@ -99,12 +99,12 @@ export function namespaced(upstream: Upstream, prefix: Uint8Array): Upstream {
   const enter = (range: KeyRange): void => space.enterChecked(range);
   const leave = (response: object): void => space.leave(response);
   const range = changing(proto.decodeRangeRequest, proto.encodeRangeRequest, enter);
-  const rewrites: Record<string, Rewrite> = {
-    "KV/Range": {
+  return rewriting(upstream, {
+    "/etcdserverpb.KV/Range": {
       request: range,
       response: changing(proto.decodeRangeResponse, proto.encodeRangeResponse, leave),
     },
-    "KV/RangeStream": {
+    "/etcdserverpb.KV/RangeStream": {
       request: range,
       response: changing(
         proto.decodeRangeStreamResponse,
@@ -112,15 +112,15 @@ export function namespaced(upstream: Upstream, prefix: Uint8Array): Upstream {
         (chunk) => space.leave(chunk.rangeResponse ?? {}),
       ),
     },
-    "KV/Put": {
+    "/etcdserverpb.KV/Put": {
       request: changing(proto.decodePutRequest, proto.encodePutRequest, enter),
       response: changing(proto.decodePutResponse, proto.encodePutResponse, leave),
     },
-    "KV/DeleteRange": {
+    "/etcdserverpb.KV/DeleteRange": {
       request: changing(proto.decodeDeleteRangeRequest, proto.encodeDeleteRangeRequest, enter),
       response: changing(proto.decodeDeleteRangeResponse, proto.encodeDeleteRangeResponse, leave),
     },
-    "KV/Txn": {
+    "/etcdserverpb.KV/Txn": {
       request: changing(proto.decodeTxnRequest, proto.encodeTxnRequest, (txn) =>
         space.enterTxn(txn),
       ),
@@ -128,7 +128,7 @@ export function namespaced(upstream: Upstream, prefix: Uint8Array): Upstream {
         space.leaveTxn(txn),
       ),
     },
-    "Watch/Watch": {
+    "/etcdserverpb.Watch/Watch": {
       request: changing(proto.decodeWatchRequest, proto.encodeWatchRequest, ({ requestUnion }) => {
         if (requestUnion?.case === "createRequest") space.enter(requestUnion.value);
       }),
@@ -136,16 +136,12 @@ export function namespaced(upstream: Upstream, prefix: Uint8Array): Upstream {
         space.leaveWatch(one),
       ),
     },
-    "Lease/LeaseTimeToLive": {
+    "/etcdserverpb.Lease/LeaseTimeToLive": {
       response: changing(
         proto.decodeLeaseTimeToLiveResponse,
         proto.encodeLeaseTimeToLiveResponse,
         (one) => space.leaveLease(one),
       ),
     },
-  };
-  const byPath = Object.entries(rewrites).map(
-    ([name, one]) => [`/etcdserverpb.${name}`, one] as const,
-  );
-  return rewriting(upstream, new Map(byPath));
+  });
 }

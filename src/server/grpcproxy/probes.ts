@@ -8,7 +8,9 @@ import {
 } from "../../core/proto/index.ts";
 import { errors } from "../../core/errors/index.ts";
 import type { PeerDialer, RequestListener, ServerResponse } from "../../io/http/index.ts";
-import { callUnary, type GrpcChannel } from "../../io/grpc-client/index.ts";
+import type { GrpcChannel } from "../../io/grpc-client/index.ts";
+import { callMethod } from "./upstream.ts";
+import { watchPath } from "./watch/upstream-stream.ts";
 
 export interface ProbeDeps {
   readonly cluster: GrpcChannel;
@@ -49,8 +51,8 @@ export function probes(deps: ProbeDeps): RequestListener {
 async function readFault(channel: GrpcChannel): Promise<string> {
   const request = encodeRangeRequest(makeRangeRequest({ key: probeKey }));
   try {
-    const call = { path: "/etcdserverpb.KV/Range", timeoutMs: readTimeoutMs };
-    await callUnary(channel, call, request);
+    const call = { path: "/etcdserverpb.KV/Range", timeoutMs: readTimeoutMs } as const;
+    await callMethod(channel, call, request);
     return "";
   } catch (error) {
     const message = errorText(error);
@@ -67,7 +69,7 @@ async function selfFault(channel: GrpcChannel | undefined): Promise<string> {
 
 function canWatch(channel: GrpcChannel): Promise<boolean> {
   return new Promise((resolve) => {
-    const request = { path: "/etcdserverpb.Watch/Watch", timeoutMs: watchTimeoutMs };
+    const request = { path: watchPath, timeoutMs: watchTimeoutMs };
     const call = channel.open(request, {
       onMessage: () => {
         resolve(true);

@@ -3,11 +3,10 @@
 import { hostname } from "node:os";
 import { encodeUtf8, prefixEnd } from "../../base/index.ts";
 import * as proto from "../../core/proto/index.ts";
-import { callUnary } from "../../io/grpc-client/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
 import { sleep } from "./kv/unary.ts";
-import type { Upstream } from "./upstream.ts";
+import { callMethod, type Upstream } from "./upstream.ts";
 
 const retryMs = 1000;
 const timeoutMs = 5000;
@@ -18,8 +17,11 @@ export interface Registration {
   readonly ttlSeconds: number;
 }
 
-const ask = (upstream: Upstream, method: string, request: Uint8Array): Promise<Uint8Array> =>
-  callUnary(upstream, { path: `/etcdserverpb.${method}`, timeoutMs }, request);
+const ask = <Path extends proto.MethodPath>(
+  upstream: Upstream,
+  path: Path,
+  request: proto.RequestBytes<NoInfer<Path>>,
+): Promise<proto.ResponseBytes<Path>> => callMethod(upstream, { path, timeoutMs }, request);
 
 /** Keeps this proxy registered for as long as the process lives. */
 export async function keepRegistered(
@@ -34,8 +36,9 @@ export async function keepRegistered(
       log.info("registered session with lease", { addr: address, "lease-ttl": ttlSeconds });
       const renewal = proto.encodeLeaseKeepAliveRequest({ ID });
       const renew = async (): Promise<number> =>
-        proto.decodeLeaseKeepAliveResponse(await ask(upstream, "Lease/LeaseKeepAlive", renewal))
-          .TTL;
+        proto.decodeLeaseKeepAliveResponse(
+          await ask(upstream, "/etcdserverpb.Lease/LeaseKeepAlive", renewal),
+        ).TTL;
       do await sleep(clock, (1000 * ttlSeconds) / 3);
       while ((await renew()) > 0);
       log.warn("session expired; possible network partition or server restart");
@@ -51,13 +54,13 @@ async function register(
 ): Promise<bigint> {
   const grant = proto.encodeLeaseGrantRequest(proto.makeLeaseGrantRequest({ TTL: ttlSeconds }));
   const { ID: lease } = proto.decodeLeaseGrantResponse(
-    await ask(upstream, "Lease/LeaseGrant", grant),
+    await ask(upstream, "/etcdserverpb.Lease/LeaseGrant", grant),
   );
   const endpoint = { Op: 0, Addr: address, Metadata: JSON.stringify({ name: hostname() }) };
   const [key, value] = [encodeUtf8(`${prefix}/${address}`), encodeUtf8(JSON.stringify(endpoint))];
   await ask(
     upstream,
-    "KV/Put",
+    "/etcdserverpb.KV/Put",
     proto.encodePutRequest(proto.makePutRequest({ key, value, lease })),
   );
   return lease;
@@ -79,7 +82,7 @@ export const proxyMembers = (
     if (prefix === undefined) return reply([]);
     const key = encodeUtf8(`${prefix}/`);
     const range = proto.makeRangeRequest({ key, rangeEnd: prefixEnd(key), serializable: true });
-    ask(upstream, "KV/Range", proto.encodeRangeRequest(range))
+    ask(upstream, "/etcdserverpb.KV/Range", proto.encodeRangeRequest(range))
       .then((answer) => proto.decodeRangeResponse(answer).kvs.flatMap(memberOf))
       .then(reply, () => reply([]));
   },

@@ -21,7 +21,7 @@ import {
   type Upstream,
 } from "./upstream.ts";
 
-export const keepAlivePath = "/etcdserverpb.Lease/LeaseKeepAlive";
+export const keepAlivePath: proto.MethodPath = "/etcdserverpb.Lease/LeaseKeepAlive";
 /** A request for a shared lease waits for others for this long, or for an eighth of the TTL. */
 const gatherMsMax = 1000;
 /** With this many unanswered requests, a client's further requests wait. */

@@ -1,29 +1,42 @@
-import { MalformedError } from "../../core/proto/index.ts";
+import {
+  MalformedError,
+  type MethodPath,
+  type RequestBytes,
+  type ResponseBytes,
+} from "../../core/proto/index.ts";
 import { Code, errors, EtcdError } from "../../core/errors/index.ts";
-import type {
-  CallRequest,
-  CallStatus,
-  ClientCall,
-  GrpcChannel,
+import {
+  type CallRequest,
+  type CallStatus,
+  callUnary,
+  type ClientCall,
+  type GrpcChannel,
 } from "../../io/grpc-client/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 
 /** Where the proxy's calls go: the channel to the cluster, or a layer before it. */
 export type Upstream = Pick<GrpcChannel, "open">;
 
+/** Sends one request and resolves with one answer. The compiler checks both against the path. */
+export const callMethod: <Path extends MethodPath>(
+  upstream: Upstream,
+  request: CallRequest & { readonly path: Path },
+  message: RequestBytes<NoInfer<Path>>,
+) => Promise<ResponseBytes<Path>> = callUnary;
+
 /** Rewrites the messages of one method. A function may throw an EtcdError to end the call. */
-export interface Rewrite {
-  request?(bytes: Uint8Array): Uint8Array;
-  response?(bytes: Uint8Array): Uint8Array;
+interface Rewrite<Path extends MethodPath = MethodPath> {
+  request?(bytes: RequestBytes<Path>): RequestBytes<Path>;
+  response?(bytes: ResponseBytes<Path>): ResponseBytes<Path>;
 }
 
 /** Rewrites the calls of the methods in `rewrites`, and passes on the others unchanged. */
 export const rewriting = (
   upstream: Upstream,
-  rewrites: ReadonlyMap<string, Rewrite>,
+  rewrites: { readonly [Path in MethodPath]?: Rewrite<Path> },
 ): Upstream => ({
   open: (request, events) => {
-    const rewrite = rewrites.get(request.path);
+    const rewrite: Rewrite | undefined = rewrites[request.path as MethodPath];
     if (rewrite === undefined) return upstream.open(request, events);
     let failure: CallStatus | undefined;
     const rewritten = (direction: keyof Rewrite, bytes: Uint8Array): Uint8Array | undefined => {

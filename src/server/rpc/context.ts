@@ -1,4 +1,4 @@
-// What every service of a member needs, and how a unary handler answers.
+// What every service of a member needs, and how a call ends with an error.
 import { errorText, InvariantError } from "../../base/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import {
@@ -8,7 +8,7 @@ import {
   serviceDescriptors,
 } from "../../core/proto/index.ts";
 import { ByteAccount } from "../../io/byte-account/index.ts";
-import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
+import type { ServerCall } from "../../io/grpc/index.ts";
 import { LoginQueue, Scheduler } from "../load/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 
@@ -75,38 +75,3 @@ const isStreaming = (path: string): boolean =>
   Object.values(serviceDescriptors)
     .flat()
     .some((method) => method.path === path && (method.requestStream || method.responseStream));
-
-/** Makes a unary method that decodes the request, and turns exceptions into a status. */
-export const unary = <Request>(
-  context: RpcContext,
-  decode: (bytes: Uint8Array) => Request,
-  handle: (call: ServerCall, request: Request, bytes: Uint8Array) => void,
-): MethodHandler => ({
-  kind: "unary",
-  handle: (call, bytes) => {
-    try {
-      handle(call, decode(bytes), bytes);
-    } catch (error) {
-      fail(context, call, error);
-    }
-  },
-});
-
-/** Makes a server-streaming method. An exception during its start becomes a status. */
-export const serverStream = (
-  context: RpcContext,
-  begin: (call: ServerCall, bytes: Uint8Array) => void,
-): MethodHandler => ({
-  kind: "stream",
-  requests: "one",
-  open: (call) => ({
-    message: (bytes) => {
-      try {
-        begin(call, bytes);
-      } catch (error) {
-        fail(context, call, error);
-      }
-    },
-    halfClose: () => {},
-  }),
-});

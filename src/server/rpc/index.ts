@@ -5,28 +5,30 @@ import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { LoginQueue, Scheduler } from "../load/index.ts";
 import type { Digest, EtcdMember } from "../member/index.ts";
 import type { Timeline } from "../revision-times/index.ts";
-import { authMethods } from "./auth/auth.ts";
-import { backendMethods } from "./maintenance/backend-methods.ts";
+import { authHandlers } from "./auth/auth.ts";
+import { backendHandlers } from "./maintenance/backend-methods.ts";
 import { HealthService } from "./maintenance/health.ts";
-import { clusterMethods } from "./cluster/cluster.ts";
-import { electionMethods, lockMethods } from "./concurrency/index.ts";
+import { clusterHandlers } from "./cluster/cluster.ts";
+import { electionHandlers, lockHandlers } from "./concurrency/index.ts";
 import { contextOf, headerOf } from "./context.ts";
-import { historyMethods } from "./maintenance/history.ts";
+import { historyHandlers } from "./maintenance/history.ts";
 import { watchRefusal } from "./auth/identity.ts";
-import { kvMethods, type KvOptions } from "./kv/kv.ts";
+import { kvHandlers, type KvOptions } from "./kv/kv.ts";
 import { LateTokens } from "./auth/late-tokens.ts";
 import { LeaderStreams } from "./cluster/leader-streams.ts";
-import { leaseMethods } from "./lease/lease.ts";
+import { leaseHandlers } from "./lease/lease.ts";
 import { LearnerGate } from "./cluster/learner-gate.ts";
-import { maintenanceMethods } from "./maintenance/maintenance.ts";
+import { maintenanceHandlers } from "./maintenance/maintenance.ts";
 import { OpenCalls } from "./open-calls.ts";
-import { watchMethods } from "./watch/watch-call.ts";
+import { implement } from "./service.ts";
+import { watchHandlers } from "./watch/watch-call.ts";
 import type { WatchFailpoints, WatchServiceOptions } from "./watch/watch-options.ts";
 
 export { fail, headerOf } from "./context.ts";
 export { ownPeer, requireAdmin, tokenOf, userNameOf } from "./auth/identity.ts";
 export { monitorLeader } from "./cluster/leader-monitor.ts";
 export { requiresLeader } from "./cluster/leader-streams.ts";
+export { implement, type MethodCall } from "./service.ts";
 export type { WatchFailpoints } from "./watch/watch-options.ts";
 
 export interface Services {
@@ -65,7 +67,7 @@ export function services(member: EtcdMember, options: ServiceOptions): Services 
   const context = contextOf(member, options.account);
   const health = new HealthService(context);
   const leaderStreams = new LeaderStreams();
-  const watch = watchMethods({
+  const watch = watchHandlers({
     ...context,
     hub: member.hub,
     currentRevision: () => member.store.currentRevision,
@@ -80,24 +82,30 @@ export function services(member: EtcdMember, options: ServiceOptions): Services 
   const openCalls = new OpenCalls(member.clock);
   const late = new LateTokens(context);
   const guarded = [
-    ...kvMethods(context, options),
-    ...watch,
-    ...leaseMethods(context, leaderStreams),
-    ...clusterMethods(context),
-    ...authMethods(context),
-    ...maintenanceMethods(context),
-    ...(options.timeline === undefined ? [] : historyMethods(context, options.timeline)),
-    ...backendMethods(context, options.sha256, options.stopsOnDefrag ? health : undefined),
+    ...implement(context, "etcdserverpb.KV", kvHandlers(context, options)),
+    ...implement(context, "etcdserverpb.Watch", watch),
+    ...implement(context, "etcdserverpb.Lease", leaseHandlers(context, leaderStreams)),
+    ...implement(context, "etcdserverpb.Cluster", clusterHandlers(context)),
+    ...implement(context, "etcdserverpb.Auth", authHandlers(context)),
+    ...implement(context, "etcdserverpb.Maintenance", {
+      ...maintenanceHandlers(context),
+      ...backendHandlers(context, options.sha256, options.stopsOnDefrag ? health : undefined),
+    }),
+    ...(options.timeline === undefined
+      ? []
+      : implement(context, "quoratepb.History", historyHandlers(context, options.timeline))),
   ].map(([path, handler]): [string, MethodHandler] => [
     path,
     late.before(openCalls.track(handler)),
   ]);
   const methods = new Map<string, MethodHandler>(guarded);
-  for (const [path, handler] of health.methods()) methods.set(path, openCalls.track(handler));
-  const concurrency = { ...context, methods, leaderStreams, openCalls };
-  for (const method of [...lockMethods(concurrency), ...electionMethods(concurrency)]) {
-    methods.set(...method);
+  for (const [path, handler] of implement(context, "grpc.health.v1.Health", health.handlers())) {
+    methods.set(path, openCalls.track(handler));
   }
+  const concurrency = { ...context, methods, leaderStreams, openCalls };
+  const locks = implement(context, "v3lockpb.Lock", lockHandlers(concurrency));
+  const elections = implement(context, "v3electionpb.Election", electionHandlers(concurrency));
+  for (const method of [...locks, ...elections]) methods.set(...method);
   const gate = new LearnerGate(context);
   for (const [path, handler] of methods) {
     const gated = gate.before(path, handler);

@@ -4,11 +4,13 @@ import { emptyBytes } from "../../base/index.ts";
 import { encodeHead, encodeResponse, isPieced } from "../../core/apply/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import { PiecedWriter, type PinnedRange, ReadAttempts, type Store } from "../../core/mvcc/index.ts";
+import type { MethodPath, ResponseBytes } from "../../core/proto/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Job } from "../load/index.ts";
 import type { Settled } from "../member/index.ts";
 import { drained, loaded } from "./waits.ts";
 import { headerOf, type RpcContext } from "./context.ts";
+import type { MethodCall } from "./service.ts";
 
 export interface LargeAnswer {
   readonly body: PiecedWriter;
@@ -174,7 +176,11 @@ class HeldAnswer {
 }
 
 /** Sends an encoded message, in parts if it is long. */
-export function replyBytes(context: RpcContext, call: ServerCall, message: Uint8Array): void {
+export function replyBytes<Path extends MethodPath>(
+  context: RpcContext,
+  call: MethodCall<Path>,
+  message: ResponseBytes<NoInfer<Path>>,
+): void {
   const { length } = message;
   if (length <= wholeBytesMax) return call.reply(message);
   const body = new PiecedWriter();

@@ -2,7 +2,8 @@
 // the call is a child span.
 import { splitHostPort } from "../../base/index.ts";
 import { Code, codeName } from "../../core/errors/index.ts";
-import { type MethodHandler, type RequestSink, type ServerCall } from "../../io/grpc/index.ts";
+import type { MethodPath } from "../../core/proto/index.ts";
+import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import type { Clock, Log, Random } from "../../io/host/index.ts";
 import { describe } from "./request-attributes.ts";
 import { type Attributes, type Span, type SpanContext, SpanKind, traceParent } from "./span.ts";
@@ -28,7 +29,7 @@ interface TracingHost {
 const million = 1_000_000;
 /** A collector that is gone must not hold up the end of the process. */
 const closeTimeoutMs = 2000;
-const keepAlivePath = "/etcdserverpb.Lease/LeaseKeepAlive";
+const keepAlivePath: MethodPath = "/etcdserverpb.Lease/LeaseKeepAlive";
 
 /** The codes that count as server errors, by OpenTelemetry's rules for gRPC. */
 const serverFaults: ReadonlySet<number> = new Set([

@@ -9,11 +9,15 @@ import {
   decodePutRequest,
   decodeRangeRequest,
   decodeTxnRequest,
+  type Encoded,
+  type MethodPath,
+  type RequestBytes,
   type RequestOp,
 } from "../../core/proto/index.ts";
 import type { Attributes } from "./span.ts";
 
-type Describe = (request: Uint8Array) => Attributes;
+/** The name of a method's span, and the attributes that it takes from a request. */
+type Described<Bytes> = readonly [name: string, of: (request: Bytes) => Attributes];
 
 const decoder = new TextDecoder();
 const text = (bytes: Uint8Array): string => decoder.decode(bytes);
@@ -25,7 +29,7 @@ function id(value: bigint): number | string {
   return Number.isSafeInteger(near) ? near : String(signed);
 }
 
-function rangeAttributes(bytes: Uint8Array): Attributes {
+function rangeAttributes(bytes: Encoded<"etcdserverpb.RangeRequest">): Attributes {
   const { key, rangeEnd, revision, limit, countOnly } = decodeRangeRequest(bytes);
   return {
     range_begin: text(key),
@@ -36,7 +40,7 @@ function rangeAttributes(bytes: Uint8Array): Attributes {
   };
 }
 
-function txnAttributes(bytes: Uint8Array): Attributes {
+function txnAttributes(bytes: Encoded<"etcdserverpb.TxnRequest">): Attributes {
   const request = decodeTxnRequest(bytes);
   const { compare, success, failure } = request;
   const firstPut = success.find((op) => op.request?.case === "requestPut")?.request;
@@ -74,7 +78,7 @@ const typeNames: Readonly<Record<string, string>> = {
 const firstType = (ops: readonly RequestOp[]): string =>
   typeNames[ops.find(({ request }) => request !== undefined)?.request?.case ?? ""] ?? "";
 
-const described: Readonly<Record<string, readonly [name: string, of: Describe]>> = {
+const described: { readonly [Path in MethodPath]?: Described<RequestBytes<Path>> } = {
   "/etcdserverpb.KV/Range": [
     "range",
     (bytes) => ({ ...rangeAttributes(bytes), keys_only: decodeRangeRequest(bytes).keysOnly }),
@@ -118,7 +122,7 @@ export function describe(
   path: string,
   request: Uint8Array,
 ): { name: string; attributes: Attributes } | undefined {
-  const entry = described[path];
+  const entry: Described<Uint8Array> | undefined = described[path as MethodPath];
   if (entry === undefined) return undefined;
   const [name, attributesOf] = entry;
   try {

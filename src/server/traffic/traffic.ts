@@ -1,13 +1,20 @@
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import {
-  decodeTrafficRequest,
   encodeTrafficResponse,
+  type TrafficRequest,
   type TrafficRow,
 } from "../../core/proto/index.ts";
 import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import type { EtcdMember } from "../member/index.ts";
-import { fail, headerOf, requireAdmin, tokenOf, userNameOf } from "../rpc/index.ts";
+import {
+  headerOf,
+  implement,
+  type MethodCall,
+  requireAdmin,
+  tokenOf,
+  userNameOf,
+} from "../rpc/index.ts";
 import { costMsOf, type Flow } from "./flow.ts";
 import { FlowTable, type Method } from "./flow-table.ts";
 import type { Limits } from "./limits.ts";
@@ -104,10 +111,10 @@ export class Traffic {
       const isUnary = handler.kind === "unary";
       wrapped.set(path, isUnary ? this.#unary(method, handler) : this.#stream(method, handler));
     }
-    return wrapped.set("/quoratepb.Traffic/Traffic", {
-      kind: "unary",
-      handle: (call, request) => this.#report(call, request),
+    const own = implement(this.#deps, "quoratepb.Traffic", {
+      Traffic: (call, request) => this.#report(call, request),
     });
+    return new Map([...wrapped, ...own]);
   }
 
   /** The flow under which a watcher of this key counts. */
@@ -194,24 +201,19 @@ export class Traffic {
     return true;
   }
 
-  #report(call: ServerCall, bytes: Uint8Array): void {
-    try {
-      requireAdmin(this.#deps, call);
-      const request = decodeTrafficRequest(bytes);
-      const rows = this.rows(dimensionsOf(request.groupBy));
-      const limit = request.limit > 0 ? Math.min(request.limit, rowsMax) : rowsMax;
-      const response = encodeTrafficResponse({
-        header: headerOf(this.#deps),
-        windowMs: Math.ceil(this.windowMs),
-        rows: rows.slice(0, limit),
-        more: rows.length > limit,
-        culprit: this.isOverloaded ? this.#heaviest() : undefined,
-        quotas: this.quotas.report(),
-      });
-      call.reply(response);
-    } catch (error) {
-      fail(this.#deps, call, error);
-    }
+  #report(call: MethodCall<"/quoratepb.Traffic/Traffic">, request: TrafficRequest): void {
+    requireAdmin(this.#deps, call);
+    const rows = this.rows(dimensionsOf(request.groupBy));
+    const limit = request.limit > 0 ? Math.min(request.limit, rowsMax) : rowsMax;
+    const response = encodeTrafficResponse({
+      header: headerOf(this.#deps),
+      windowMs: Math.ceil(this.windowMs),
+      rows: rows.slice(0, limit),
+      more: rows.length > limit,
+      culprit: this.isOverloaded ? this.#heaviest() : undefined,
+      quotas: this.quotas.report(),
+    });
+    call.reply(response);
   }
 
   #heaviest(): TrafficRow | undefined {

@@ -13,6 +13,7 @@ import type { WatchUpdate } from "../cluster/watch.ts";
 import {
   headerFields,
   headerJson,
+  messageBytes,
   messageJson,
   messageView,
   type Page,
@@ -114,7 +115,7 @@ export const txnView: View<TxnResponse> = messageView("etcdserverpb.TxnResponse"
 
 const eventName = (type: number): string => (type === EventType.DELETE ? "DELETE" : "PUT");
 
-export const watchView: View<WatchUpdate> = messageView("etcdserverpb.WatchResponse", {
+export const watchView: View<WatchUpdate> = {
   simple: (page, { events }, style) => {
     for (const { type, prevKv, kv } of events.map((event) => decodeEvent(event))) {
       page.line(eventName(type));
@@ -141,4 +142,7 @@ export const watchView: View<WatchUpdate> = messageView("etcdserverpb.WatchRespo
     Created: created,
     CancelReason: cancelReason,
   }),
-});
+  // Go's client does not pass the watch id on.
+  protobuf: (update) =>
+    messageBytes("etcdserverpb.WatchResponse", { ...update, watchId: 0, fragment: false }),
+};

@@ -27,6 +27,7 @@ interface MemberAnswer<Answer> {
   readonly answer: Answer;
 }
 type Changed = MemberRemoveResponse | MemberUpdateResponse | MemberPromoteResponse;
+type ChangedName = `etcdserverpb.Member${"Remove" | "Update" | "Promote"}Response`;
 
 const padded = (id: bigint): string => id64Hex(id).padStart(16);
 const clusterOf = ({ header }: Pick<MemberListResponse, "header">): string =>
@@ -39,7 +40,7 @@ const hexMember = (member: Member): GoJson => ({
 });
 
 const membersJson =
-  (fullName: string) =>
+  (fullName: ChangedName | "etcdserverpb.MemberListResponse") =>
   (answer: Changed | MemberListResponse, { isHex }: Style): GoJson =>
     isHex
       ? { header: hexHeaderJson(answer), members: answer.members.map(hexMember) }
@@ -64,7 +65,7 @@ export const memberAddView: View<MemberAddResponse> = messageView(
   },
 );
 
-const changedView = (fullName: string, said: string): View<MemberAnswer<Changed>> => ({
+const changedView = (fullName: ChangedName, said: string): View<MemberAnswer<Changed>> => ({
   simple: (page, { id, answer }) =>
     page.line(`Member ${padded(id)} ${said} cluster ${clusterOf(answer)}`),
   json: ({ answer }, style) => membersJson(fullName)(answer, style),

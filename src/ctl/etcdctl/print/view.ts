@@ -1,6 +1,6 @@
 // How an answer looks in each format that `--write-out` knows.
 import { id64Hex, latin1FromBytes } from "../../../base/index.ts";
-import type { ResponseHeader } from "../../../core/proto/index.ts";
+import type { MessageName, MessageTypes, ResponseHeader } from "../../../core/proto/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
 import { type GoJson, goJson } from "./go-json.ts";
@@ -31,8 +31,8 @@ export interface View<Answer> {
 }
 
 /** The output formats that every API message has by default. */
-export const messageView = <Answer extends object>(
-  fullName: string,
+export const messageView = <Name extends MessageName, Answer extends MessageTypes[Name]>(
+  fullName: Name,
   rest: Pick<View<Answer>, "simple"> & Partial<View<Answer>>,
 ): View<Answer> => ({
   json: (answer) => messageJson(fullName, answer),
@@ -124,8 +124,12 @@ function loaded(): Tables {
   return tables;
 }
 
-export const messageJson = (fullName: string, message: object): { [name: string]: GoJson } =>
-  loaded().messageJson(fullName, message);
+export const messageJson = <Name extends MessageName>(
+  fullName: Name,
+  message: MessageTypes[NoInfer<Name>],
+): { [name: string]: GoJson } => loaded().messageJson(fullName, message);
 
-export const messageBytes = (fullName: string, message: object): Uint8Array =>
-  loaded().messageBytes(fullName, message);
+export const messageBytes = <Name extends MessageName>(
+  fullName: Name,
+  message: MessageTypes[NoInfer<Name>],
+): Uint8Array => loaded().messageBytes(fullName, message);

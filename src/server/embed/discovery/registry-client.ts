@@ -14,6 +14,9 @@ import {
   makePutRequest,
   makeRangeRequest,
   makeWatchCreateRequest,
+  type MethodPath,
+  type RequestBytes,
+  type ResponseBytes,
 } from "../../../core/proto/index.ts";
 import { type CallRequest, callUnary, type GrpcChannel } from "../../../io/grpc-client/index.ts";
 import type { Registration } from "./found-peers.ts";
@@ -46,20 +49,20 @@ export class EtcdRegistryClient implements RegistryClient {
 
   async get(key: string): Promise<string | undefined> {
     const request = encodeRangeRequest(makeRangeRequest({ key: encodeUtf8(key) }));
-    const answer = decodeRangeResponse(await this.#ask("KV/Range", request));
+    const answer = decodeRangeResponse(await this.#ask("/etcdserverpb.KV/Range", request));
     const [first] = answer.kvs;
     return first === undefined ? undefined : decodeUtf8(decodeKeyValue(first).value);
   }
 
   async list(prefix: string): Promise<{ found: Registration[]; revision: number }> {
     const request = encodeRangeRequest(makeRangeRequest(rangeOf(prefix)));
-    const answer = decodeRangeResponse(await this.#ask("KV/Range", request));
+    const answer = decodeRangeResponse(await this.#ask("/etcdserverpb.KV/Range", request));
     return { found: answer.kvs.map(registrationOf), revision: answer.header?.revision ?? 0 };
   }
 
   async put(key: string, value: string): Promise<void> {
     const pair = { key: encodeUtf8(key), value: encodeUtf8(value) };
-    await this.#ask("KV/Put", encodePutRequest(makePutRequest(pair)));
+    await this.#ask("/etcdserverpb.KV/Put", encodePutRequest(makePutRequest(pair)));
   }
 
   async watch(
@@ -67,7 +70,7 @@ export class EtcdRegistryClient implements RegistryClient {
     revision: number,
     onPut: (peer: Registration) => boolean,
   ): Promise<void> {
-    const request = await this.#request("Watch/Watch");
+    const request = await this.#request("/etcdserverpb.Watch/Watch");
     const create = makeWatchCreateRequest({ ...rangeOf(prefix), startRevision: revision });
     return new Promise((resolve, reject) => {
       const call = this.#options.channel.open(request, {
@@ -92,17 +95,20 @@ export class EtcdRegistryClient implements RegistryClient {
     this.#options.channel.close();
   }
 
-  async #ask(method: string, message: Uint8Array): Promise<Uint8Array> {
-    const request = await this.#request(method);
+  async #ask<Path extends MethodPath>(
+    path: Path,
+    message: RequestBytes<NoInfer<Path>>,
+  ): Promise<ResponseBytes<Path>> {
+    const request = await this.#request(path);
     const timeoutMs = this.#options.requestTimeoutMs;
     return callUnary(this.#options.channel, { ...request, timeoutMs }, message);
   }
 
-  async #request(method: string): Promise<CallRequest> {
+  async #request(path: MethodPath): Promise<CallRequest> {
     // Calls are few, and a token would expire during a long wait for the peers.
     const token = await this.#authenticate();
     const metadata = token === "" ? {} : { token };
-    return { path: `/etcdserverpb.${method}`, metadata };
+    return { path, metadata };
   }
 
   /** Logs in. Returns an empty token if no user is configured, or if the service has auth off. */
@@ -111,7 +117,7 @@ export class EtcdRegistryClient implements RegistryClient {
     if (name === "" || password === "") return "";
     const message = encodeAuthenticateRequest({ name, password });
     try {
-      const request = { path: "/etcdserverpb.Auth/Authenticate", timeoutMs };
+      const request = { path: "/etcdserverpb.Auth/Authenticate" satisfies MethodPath, timeoutMs };
       return decodeAuthenticateResponse(await callUnary(channel, request, message)).token;
     } catch (error) {
       if (error instanceof EtcdError && error.message === errors.authNotEnabled().message)

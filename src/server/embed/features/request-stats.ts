@@ -1,5 +1,10 @@
 import { formatDuration, readCount } from "../../../base/index.ts";
-import { decodeTxnRequest, sizeRequestOp } from "../../../core/proto/index.ts";
+import {
+  decodeTxnRequest,
+  type MethodPath,
+  type MethodTypes,
+  sizeRequestOp,
+} from "../../../core/proto/index.ts";
 import type { CallStats, SlowCalls } from "../../../io/grpc/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
 import { messageText } from "../../member/index.ts";
@@ -15,8 +20,8 @@ interface Counts {
 }
 
 /** What the log counts for a method, and the message type for printing its request. */
-interface Counted {
-  readonly type: string;
+interface Counted<Path extends MethodPath = MethodPath> {
+  readonly type: MethodTypes[Path]["request"];
   count(stats: CallStats): Counts;
 }
 
@@ -34,7 +39,7 @@ const methods: Readonly<Record<string, Counted>> = {
     count: (stats) => counts(stats, 0, secondField(stats)),
   },
   "/etcdserverpb.KV/Txn": { type: "etcdserverpb.TxnRequest", count: txnCounts },
-};
+} satisfies { [Path in MethodPath]?: Counted<Path> };
 
 /**
  * `request stats` of unary calls: a warning above --warning-unary-request-duration; at debug level

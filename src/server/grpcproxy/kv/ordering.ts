@@ -8,12 +8,13 @@ import type { ProxyMeters } from "../metrics.ts";
 import { rewriting, type Upstream } from "../upstream.ts";
 import { branchesOf } from "./key-ranges.ts";
 import {
+  type AnyHandler,
+  byPath,
   handling,
   kvPaths,
   revisionOf,
   sleep,
   type UnaryCall,
-  type UnaryHandler,
 } from "./unary.ts";
 
 /** A read fails after this many old answers for each endpoint. */
@@ -40,31 +41,34 @@ export class Ordering {
     this.#channel = channel;
     this.#clock = clock;
     this.#meters = meters;
-    const linearizable: UnaryHandler = (message, call) => this.#linearizable(message, call);
-    const handlers: Readonly<Record<string, UnaryHandler>> = {
+    const linearizable: AnyHandler = (message, call) => this.#linearizable(message, call);
+    const handlerOf = byPath({
       [kvPaths.range]: (message, call) => this.#range(message, call),
       [kvPaths.txn]: (message, call) => this.#txn(message, call),
       [kvPaths.put]: linearizable,
       [kvPaths.deleteRange]: linearizable,
-    };
+    });
     // A stream's header comes last, when it is too late to ask another member.
-    const streams = rewriting(
-      channel,
-      new Map([
-        [kvPaths.rangeStream, { request: linearizableRange, response: this.#noteChunk.bind(this) }],
-      ]),
-    );
-    this.upstream = handling(streams, (path) => handlers[path]);
+    const streams = rewriting(channel, {
+      [kvPaths.rangeStream]: { request: linearizableRange, response: this.#noteChunk.bind(this) },
+    });
+    this.upstream = handling(streams, handlerOf);
   }
 
   /** The first read is linearizable, because an earlier run of the proxy may have answered. */
-  async #range(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+  async #range(
+    message: proto.Encoded<"etcdserverpb.RangeRequest">,
+    call: UnaryCall,
+  ): Promise<proto.Encoded<"etcdserverpb.RangeResponse">> {
     if (this.revision === 0) return this.#linearizable(linearizableRange(message), call);
     const { serializable } = proto.decodeRangeRequest(message);
     return serializable ? this.#serializable(message, call) : this.#linearizable(message, call);
   }
 
-  async #txn(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+  async #txn(
+    message: proto.Encoded<"etcdserverpb.TxnRequest">,
+    call: UnaryCall,
+  ): Promise<proto.Encoded<"etcdserverpb.TxnResponse">> {
     const txn = proto.decodeTxnRequest(message);
     const ops = branchesOf(txn);
     const reads = ops.flatMap(({ request }) =>

@@ -8,7 +8,7 @@ import { Lru } from "../lru.ts";
 import type { ProxyMeters } from "../metrics.ts";
 import { credentialsOf, type Upstream } from "../upstream.ts";
 import { type Interval, intervalOf, type KeyRange, overlap, writesOf } from "./key-ranges.ts";
-import { handling, kvPaths, revisionOf, type UnaryCall, type UnaryHandler } from "./unary.ts";
+import { type AnyHandler, byPath, handling, kvPaths, revisionOf, type UnaryCall } from "./unary.ts";
 
 const cacheEntriesMax = 2048;
 const cacheBytesMax = 64 * 1024 * 1024;
@@ -47,8 +47,8 @@ interface Entry {
 export function cached(upstream: Upstream, deps: CacheDeps): Upstream {
   const cache = new RangeCache(deps);
   const writing =
-    (rangesOf: (message: Uint8Array) => readonly KeyRange[]): UnaryHandler =>
-    (message, call) => {
+    <Bytes extends Uint8Array>(rangesOf: (message: Bytes) => readonly KeyRange[]) =>
+    (message: Bytes, call: UnaryCall): Promise<Uint8Array | undefined> => {
       const ranges = rangesOf(message);
       const invalidate = (): void => cache.invalidate(ranges);
       // The write has been applied when its answer begins, and the client may take long to read that.
@@ -56,22 +56,22 @@ export function cached(upstream: Upstream, deps: CacheDeps): Upstream {
         .pass(message, (_part, total) => total === undefined || invalidate())
         .finally(invalidate);
     };
-  const handlers: Readonly<Record<string, UnaryHandler>> = {
+  const handlerOf = byPath({
     [kvPaths.range]: (message, call) => cache.read(message, call),
     [kvPaths.put]: writing((message) => [proto.decodePutRequest(message)]),
     [kvPaths.deleteRange]: writing((message) => [proto.decodeDeleteRangeRequest(message)]),
     [kvPaths.txn]: writing(touchedByTxn),
-  };
-  const clearing: UnaryHandler = (message, call) =>
+  });
+  const clearing: AnyHandler = (message, call) =>
     call.forward(message).finally(() => cache.clear());
   return handling(
     upstream,
-    (path) => handlers[path] ?? (clearingPaths.test(path) ? clearing : undefined),
+    (path) => handlerOf(path) ?? (clearingPaths.test(path) ? clearing : undefined),
   );
 }
 
 /** A failed comparison shows that the client's view was old. Its next read must not be. */
-function touchedByTxn(message: Uint8Array): KeyRange[] {
+function touchedByTxn(message: proto.Encoded<"etcdserverpb.TxnRequest">): KeyRange[] {
   const value = proto.decodeTxnRequest(message);
   return [...value.compare, ...writesOf({ case: "requestTxn", value })];
 }
@@ -90,7 +90,10 @@ class RangeCache {
     this.#deps = deps;
   }
 
-  async read(message: Uint8Array, call: UnaryCall): Promise<Uint8Array | undefined> {
+  async read(
+    message: proto.Encoded<"etcdserverpb.RangeRequest">,
+    call: UnaryCall,
+  ): Promise<proto.Encoded<"etcdserverpb.RangeResponse"> | undefined> {
     const { clock, meters } = this.#deps;
     const request = proto.decodeRangeRequest(message);
     const asked = latin1FromBytes(proto.encodeRangeRequest({ ...request, serializable: true }));

@@ -1,7 +1,13 @@
 // Lets a layer of the proxy answer unary calls with an async function.
 import { emptyBytes, ownBytes } from "../../../base/index.ts";
 import { Code, errors } from "../../../core/errors/index.ts";
-import { decodeCompactionResponse } from "../../../core/proto/index.ts";
+import {
+  decodeCompactionResponse,
+  type MethodPath,
+  type PathOfKind,
+  type RequestBytes,
+  type ResponseBytes,
+} from "../../../core/proto/index.ts";
 import {
   type CallEvents,
   type CallRequest,
@@ -10,7 +16,7 @@ import {
   type ClientCall,
 } from "../../../io/grpc-client/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
-import { statusOf, type Upstream } from "../upstream.ts";
+import { callMethod, statusOf, type Upstream } from "../upstream.ts";
 
 export const kvPaths = {
   range: "/etcdserverpb.KV/Range",
@@ -18,7 +24,7 @@ export const kvPaths = {
   put: "/etcdserverpb.KV/Put",
   deleteRange: "/etcdserverpb.KV/DeleteRange",
   txn: "/etcdserverpb.KV/Txn",
-} as const;
+} as const satisfies Record<string, MethodPath>;
 
 export const sleep = (clock: Clock, ms: number): Promise<void> =>
   new Promise((resolve) => clock.after(ms, resolve));
@@ -53,8 +59,16 @@ export class UnaryCall implements Upstream {
   }
 
   /** Calls the next layer with the client's metadata. Rejects with an EtcdError. */
-  forward(message: Uint8Array, path = this.request.path): Promise<Uint8Array> {
-    return callUnary(this, { ...this.request, path }, message);
+  forward(message: Uint8Array): Promise<Uint8Array> {
+    return callUnary(this, this.request, message);
+  }
+
+  /** Like `forward`, for a call of the proxy's own making. */
+  ask<Path extends MethodPath>(
+    path: Path,
+    message: RequestBytes<NoInfer<Path>>,
+  ): Promise<ResponseBytes<Path>> {
+    return callMethod(this, { ...this.request, path }, message);
   }
 
   /**
@@ -86,15 +100,26 @@ export class UnaryCall implements Upstream {
 }
 
 /** A handler owns `message`. It may throw an EtcdError or a MalformedError. See `pass` for undefined. */
-export type UnaryHandler = (
-  message: Uint8Array,
+type UnaryHandler<Path extends MethodPath> = (
+  message: RequestBytes<Path>,
   call: UnaryCall,
-) => Promise<Uint8Array | undefined>;
+) => Promise<ResponseBytes<Path> | undefined>;
+
+/** A handler that treats the messages of all methods alike. */
+export type AnyHandler = (message: Uint8Array, call: UnaryCall) => Promise<Uint8Array | undefined>;
+
+/** Returns a function that finds a handler by its path. */
+export function byPath(handlers: { readonly [Path in PathOfKind<"unary">]?: UnaryHandler<Path> }): (
+  path: string,
+) => AnyHandler | undefined {
+  const all = handlers as Readonly<Record<string, AnyHandler>>;
+  return (path) => all[path];
+}
 
 /** Routes each call to its handler, and forwards the calls that have none. */
 export const handling = (
   upstream: Upstream,
-  handlerOf: (path: string) => UnaryHandler | undefined,
+  handlerOf: (path: string) => AnyHandler | undefined,
 ): Upstream => ({
   open: (request, events) => {
     const handler = handlerOf(request.path);

@@ -44,7 +44,7 @@ export async function guardedWrite(
     let answer: proto.TxnResponse;
     for (const key of touched) key.writesUnderWay++;
     try {
-      answer = proto.decodeTxnResponse(await call.forward(txn, kvPaths.txn));
+      answer = proto.decodeTxnResponse(await call.ask(kvPaths.txn, txn));
     } catch (error) {
       // The write may still be applied later, but its guard fails against any new marker.
       for (const key of touched) keys.release(key);
@@ -117,7 +117,7 @@ async function revoke(
   call: UnaryCall,
   stream: UpstreamStream,
 ): Promise<boolean> {
-  const answer = proto.decodeTxnResponse(await call.forward(revokeTxn(marker), kvPaths.txn));
+  const answer = proto.decodeTxnResponse(await call.ask(kvPaths.txn, revokeTxn(marker)));
   if (!answer.succeeded) return true;
   const startRevision = (answer.header?.revision ?? 0) + 1;
   return new Promise((resolve) => {

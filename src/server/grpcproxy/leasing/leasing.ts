@@ -5,7 +5,7 @@ import { EtcdError } from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import { writesOf } from "../kv/key-ranges.ts";
-import { handling, kvPaths, type UnaryCall, type UnaryHandler } from "../kv/unary.ts";
+import { byPath, handling, kvPaths, type UnaryCall } from "../kv/unary.ts";
 import { credentialsOf, type Upstream } from "../upstream.ts";
 import { guardedWrite } from "./guarded-write.ts";
 import { answerOf, isPlainRead, readTxn } from "./local-read.ts";
@@ -29,7 +29,7 @@ export class Leasing {
     );
     this.#deps = { ...options, session };
     this.#keys = new OwnedKeys(this.#deps);
-    const handlers: Readonly<Record<string, UnaryHandler>> = {
+    const handlerOf = byPath({
       [kvPaths.range]: (message, call) => this.#range(message, call),
       [kvPaths.txn]: (message, call) => this.#txn(message, call),
       [kvPaths.put]: (message, call) =>
@@ -40,8 +40,8 @@ export class Leasing {
       },
       "/etcdserverpb.Auth/AuthEnable": (message, call) =>
         call.forward(message).finally(() => session.suspend()),
-    };
-    this.upstream = handling(options.upstream, (path) => handlers[path]);
+    });
+    this.upstream = handling(options.upstream, handlerOf);
     void session.run();
     void this.#keys.followMarkers();
   }
@@ -65,7 +65,10 @@ export class Leasing {
     return { ...state, header: { ...state.header, revision } };
   }
 
-  async #range(message: Uint8Array, call: UnaryCall): Promise<Uint8Array | undefined> {
+  async #range(
+    message: proto.Encoded<"etcdserverpb.RangeRequest">,
+    call: UnaryCall,
+  ): Promise<proto.Encoded<"etcdserverpb.RangeResponse"> | undefined> {
     const request = proto.decodeRangeRequest(message);
     if (!this.#mayAnswer(call) || !isPlainRead(request)) return call.pass(message);
     let state = this.#current(request.key);
@@ -98,7 +101,7 @@ export class Leasing {
     let answer: proto.TxnResponse;
     try {
       const txn = acquireTxn(key, owned.marker, session.lease);
-      answer = proto.decodeTxnResponse(await call.forward(txn, kvPaths.txn));
+      answer = proto.decodeTxnResponse(await call.ask(kvPaths.txn, txn));
     } catch (error) {
       // A plain read may still work, as when the database is full.
       this.#keys.release(owned);
@@ -119,7 +122,10 @@ export class Leasing {
     return state;
   }
 
-  async #txn(message: Uint8Array, call: UnaryCall): Promise<Uint8Array | undefined> {
+  async #txn(
+    message: proto.Encoded<"etcdserverpb.TxnRequest">,
+    call: UnaryCall,
+  ): Promise<proto.Encoded<"etcdserverpb.TxnResponse"> | undefined> {
     const value = proto.decodeTxnRequest(message);
     const request = { case: "requestTxn", value } as const;
     if (writesOf(request).length > 0) return this.#write(request, message, call);

@@ -47,7 +47,11 @@ export function rangeAt(txn: proto.TxnResponse, index: number): proto.RangeRespo
 }
 
 /** Reads a key, and takes it if nobody owns it. A key with a lease could expire unnoticed. */
-export function acquireTxn(key: Uint8Array, marker: Uint8Array, lease: bigint): Uint8Array {
+export function acquireTxn(
+  key: Uint8Array,
+  marker: Uint8Array,
+  lease: bigint,
+): proto.Encoded<"etcdserverpb.TxnRequest"> {
   const hasNoLease = proto.makeCompare({
     key,
     target: proto.CompareTarget.LEASE,
@@ -63,17 +67,20 @@ export function acquireTxn(key: Uint8Array, marker: Uint8Array, lease: bigint): 
 type Marker = Pick<proto.KeyValue, "key" | "createRevision">;
 
 /** Runs `op` only if the marker has not been replaced. */
-const whileExists = ({ key, createRevision }: Marker, op: proto.RequestOp): Uint8Array =>
+const whileExists = (
+  { key, createRevision }: Marker,
+  op: proto.RequestOp,
+): proto.Encoded<"etcdserverpb.TxnRequest"> =>
   proto.encodeTxnRequest({
     compare: [created({ key }, "EQUAL", createRevision)],
     success: [op],
     failure: [],
   });
 
-export const revokeTxn = (marker: Marker): Uint8Array =>
+export const revokeTxn = (marker: Marker): proto.Encoded<"etcdserverpb.TxnRequest"> =>
   whileExists(marker, putOp({ key: marker.key, value: revokeValue, ignoreLease: true }));
 
-export function releaseTxn(marker: Marker): Uint8Array {
+export function releaseTxn(marker: Marker): proto.Encoded<"etcdserverpb.TxnRequest"> {
   const value = proto.makeDeleteRangeRequest({ key: marker.key });
   return whileExists(marker, { request: { case: "requestDeleteRange", value } });
 }

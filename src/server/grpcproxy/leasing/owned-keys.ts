@@ -1,13 +1,12 @@
 import { latin1FromBytes, openEnd, ownBytes } from "../../../base/index.ts";
 import { Code, errors, EtcdError } from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
-import { callUnary } from "../../../io/grpc-client/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
 import { intervalOf, type KeyRange } from "../kv/key-ranges.ts";
 import { sleep } from "../kv/unary.ts";
 import { Lru } from "../lru.ts";
 import type { ProxyMeters } from "../metrics.ts";
-import type { Upstream } from "../upstream.ts";
+import { callMethod, type Upstream } from "../upstream.ts";
 import { UpstreamStream } from "../watch/upstream-stream.ts";
 import { isRevoked, markerEvents, markersOf, releaseTxn } from "./markers.ts";
 
@@ -131,7 +130,7 @@ export class OwnedKeys {
     const [request, lease] = [releaseTxn(marker), session.lease];
     while (session.lease === lease && !session.isClosed) {
       try {
-        await session.ask("KV/Txn", request);
+        await session.ask("/etcdserverpb.KV/Txn", request);
         break;
       } catch {
         await sleep(clock, retryMs);
@@ -185,7 +184,9 @@ export class OwnedKeys {
   /** Catches up with what happened to the markers while they were not watched. */
   async #readMarkers(all: KeyRange): Promise<void> {
     const request = proto.encodeRangeRequest(proto.makeRangeRequest(all));
-    const answer = proto.decodeRangeResponse(await this.#deps.session.ask("KV/Range", request));
+    const answer = proto.decodeRangeResponse(
+      await this.#deps.session.ask("/etcdserverpb.KV/Range", request),
+    );
     const markers = answer.kvs.map((record) => proto.decodeKeyValue(record));
     const existing = new Set(markers.map(({ createRevision }) => createRevision));
     for (const { marker, markerRevision } of this.#keys.values()) {
@@ -260,8 +261,11 @@ export class Session {
     return this.#isClosed;
   }
 
-  ask(method: string, request: Uint8Array): Promise<Uint8Array> {
-    return callUnary(this.#upstream, { path: `/etcdserverpb.${method}`, timeoutMs }, request);
+  ask<Path extends proto.MethodPath>(
+    path: Path,
+    request: proto.RequestBytes<NoInfer<Path>>,
+  ): Promise<proto.ResponseBytes<Path>> {
+    return callMethod(this.#upstream, { path, timeoutMs }, request);
   }
 
   /** Makes the session invalid until its next renewal. No key that was owned can be trusted again. */
@@ -295,7 +299,10 @@ export class Session {
     this.#isClosed = true;
     if (this.lease === 0n) return;
     try {
-      await this.ask("Lease/LeaseRevoke", proto.encodeLeaseRevokeRequest({ ID: this.lease }));
+      await this.ask(
+        "/etcdserverpb.Lease/LeaseRevoke",
+        proto.encodeLeaseRevokeRequest({ ID: this.lease }),
+      );
     } catch (error) {
       this.#log.warn("failed to revoke the leasing session", { error });
     }
@@ -306,13 +313,17 @@ export class Session {
     let ttl = 0;
     if (this.lease !== 0n) {
       const renewal = proto.encodeLeaseKeepAliveRequest({ ID: this.lease });
-      ttl = proto.decodeLeaseKeepAliveResponse(await this.ask("Lease/LeaseKeepAlive", renewal)).TTL;
+      ttl = proto.decodeLeaseKeepAliveResponse(
+        await this.ask("/etcdserverpb.Lease/LeaseKeepAlive", renewal),
+      ).TTL;
     }
     if (ttl <= 0) {
       this.suspend();
       this.lease = 0n;
       const grant = proto.encodeLeaseGrantRequest({ ID: 0n, TTL: sessionTtlSeconds });
-      const granted = proto.decodeLeaseGrantResponse(await this.ask("Lease/LeaseGrant", grant));
+      const granted = proto.decodeLeaseGrantResponse(
+        await this.ask("/etcdserverpb.Lease/LeaseGrant", grant),
+      );
       [this.lease, ttl] = [granted.ID, granted.TTL];
       this.#log.info("started a leasing session", { "lease-id": granted.ID.toString(16) });
     }

@@ -4,7 +4,7 @@ import type { CallStatus, ClientCall } from "../../../io/grpc-client/index.ts";
 import { type Metadata, statusOf, type Upstream } from "../upstream.ts";
 import { Batch } from "./batch.ts";
 
-export const watchPath = "/etcdserverpb.Watch/Watch";
+export const watchPath: proto.MethodPath = "/etcdserverpb.Watch/Watch";
 /** The fragments of one response are collected up to this size. */
 const batchBytesMax = 1024 * 1024 * 1024;
 

@@ -1,64 +1,30 @@
 // etcdserverpb.Auth: logging in, users and roles. All of it goes through the log, reads too.
 import { EtcdError } from "../../../core/errors/index.ts";
-import {
-  type AuthenticateRequest,
-  decodeAuthDisableRequest,
-  decodeAuthEnableRequest,
-  decodeAuthenticateRequest,
-  decodeAuthRoleAddRequest,
-  decodeAuthRoleDeleteRequest,
-  decodeAuthRoleGetRequest,
-  decodeAuthRoleGrantPermissionRequest,
-  decodeAuthRoleListRequest,
-  decodeAuthRoleRevokePermissionRequest,
-  decodeAuthStatusRequest,
-  decodeAuthUserAddRequest,
-  decodeAuthUserChangePasswordRequest,
-  decodeAuthUserDeleteRequest,
-  decodeAuthUserGetRequest,
-  decodeAuthUserGrantRoleRequest,
-  decodeAuthUserListRequest,
-  decodeAuthUserRevokeRoleRequest,
-  type InternalRaftRequestRequestCase,
+import type {
+  AuthenticateRequest,
+  Encoded,
+  InternalRaftRequestRequestCase,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Settled } from "../../member/index.ts";
 import { cancelledWith } from "../cancellation.ts";
-import { fail, type RpcContext, unary } from "../context.ts";
+import { fail, type RpcContext } from "../context.ts";
 import { awaited } from "../waits.ts";
+import type { Handlers } from "../service.ts";
 import { identify } from "./identity.ts";
 import { replying } from "../large-answer.ts";
 
-type Row = [
-  method: string,
-  kind: InternalRaftRequestRequestCase,
-  decode: (bytes: Uint8Array) => unknown,
-];
-
-/** Methods whose request bytes become the log entry. */
-const rows: readonly Row[] = [
-  ["AuthEnable", "authEnable", decodeAuthEnableRequest],
-  ["AuthDisable", "authDisable", decodeAuthDisableRequest],
-  ["AuthStatus", "authStatus", decodeAuthStatusRequest],
-  ["UserGet", "authUserGet", decodeAuthUserGetRequest],
-  ["UserList", "authUserList", decodeAuthUserListRequest],
-  ["UserDelete", "authUserDelete", decodeAuthUserDeleteRequest],
-  ["UserGrantRole", "authUserGrantRole", decodeAuthUserGrantRoleRequest],
-  ["UserRevokeRole", "authUserRevokeRole", decodeAuthUserRevokeRoleRequest],
-  ["RoleAdd", "authRoleAdd", decodeAuthRoleAddRequest],
-  ["RoleGet", "authRoleGet", decodeAuthRoleGetRequest],
-  ["RoleList", "authRoleList", decodeAuthRoleListRequest],
-  ["RoleDelete", "authRoleDelete", decodeAuthRoleDeleteRequest],
-  ["RoleGrantPermission", "authRoleGrantPermission", decodeAuthRoleGrantPermissionRequest],
-  ["RoleRevokePermission", "authRoleRevokePermission", decodeAuthRoleRevokePermissionRequest],
-];
-
-export function authMethods(context: RpcContext): [string, MethodHandler][] {
+export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth"> {
   const { loop, authenticator } = context.member;
-  const methods = rows.map(([method, kind, decode]): [string, MethodHandler] => [
-    `/etcdserverpb.Auth/${method}`,
-    unary(context, decode, (call, _request, bytes) => {
+  /** Handles a method whose request bytes become the log entry. The entry is named after the request. */
+  const proposing =
+    <Kind extends InternalRaftRequestRequestCase>(kind: Kind) =>
+    (
+      call: ServerCall,
+      _request: unknown,
+      bytes: Encoded<`etcdserverpb.${Capitalize<Kind>}Request`>,
+    ): void => {
       loop.propose(
         kind,
         bytes,
@@ -66,41 +32,44 @@ export function authMethods(context: RpcContext): [string, MethodHandler][] {
         identify(context, call),
         cancelledWith(context, call),
       );
-    }),
-  ]);
-  return [
-    ...methods,
-    [
-      "/etcdserverpb.Auth/Authenticate",
-      unary(context, decodeAuthenticateRequest, (call, request) => {
-        context.scheduler.start(call, loggingIn(context, call, request));
-      }),
-    ],
-    [
-      "/etcdserverpb.Auth/UserAdd",
-      unary(context, decodeAuthUserAddRequest, (call, request) => {
-        if (!request.options?.noPassword) authenticator.checkLength(request.password);
-        authenticator.addUser(
-          request,
-          identify(context, call),
-          settling(context, call),
-          cancelledWith(context, call),
-        );
-      }),
-    ],
-    [
-      "/etcdserverpb.Auth/UserChangePassword",
-      unary(context, decodeAuthUserChangePasswordRequest, (call, request) => {
-        authenticator.checkLength(request.password);
-        authenticator.changePassword(
-          request,
-          identify(context, call),
-          settling(context, call),
-          cancelledWith(context, call),
-        );
-      }),
-    ],
-  ];
+    };
+  return {
+    AuthEnable: proposing("authEnable"),
+    AuthDisable: proposing("authDisable"),
+    AuthStatus: proposing("authStatus"),
+    UserGet: proposing("authUserGet"),
+    UserList: proposing("authUserList"),
+    UserDelete: proposing("authUserDelete"),
+    UserGrantRole: proposing("authUserGrantRole"),
+    UserRevokeRole: proposing("authUserRevokeRole"),
+    RoleAdd: proposing("authRoleAdd"),
+    RoleGet: proposing("authRoleGet"),
+    RoleList: proposing("authRoleList"),
+    RoleDelete: proposing("authRoleDelete"),
+    RoleGrantPermission: proposing("authRoleGrantPermission"),
+    RoleRevokePermission: proposing("authRoleRevokePermission"),
+    Authenticate: (call, request) => {
+      context.scheduler.start(call, loggingIn(context, call, request));
+    },
+    UserAdd: (call, request) => {
+      if (!request.options?.noPassword) authenticator.checkLength(request.password);
+      authenticator.addUser(
+        request,
+        identify(context, call),
+        settling(context, call),
+        cancelledWith(context, call),
+      );
+    },
+    UserChangePassword: (call, request) => {
+      authenticator.checkLength(request.password);
+      authenticator.changePassword(
+        request,
+        identify(context, call),
+        settling(context, call),
+        cancelledWith(context, call),
+      );
+    },
+  };
 }
 
 function* loggingIn(context: RpcContext, call: ServerCall, request: AuthenticateRequest): Job {

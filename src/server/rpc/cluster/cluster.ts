@@ -1,25 +1,28 @@
 // etcdserverpb.Cluster: lists and changes the members.
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import {
-  decodeMemberAddRequest,
-  decodeMemberListRequest,
-  decodeMemberPromoteRequest,
-  decodeMemberRemoveRequest,
-  decodeMemberUpdateRequest,
   encodeMemberAddResponse,
   encodeMemberListResponse,
+  encodeMemberPromoteResponse,
+  encodeMemberRemoveResponse,
+  encodeMemberUpdateResponse,
+  type Encoded,
   makeMember,
   makeMemberAddResponse,
   type Member as MemberMessage,
+  type MethodPath,
+  type ResponseBytes,
   type ResponseHeader,
 } from "../../../core/proto/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
-import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import { peerUrls } from "../../../base/index.ts";
 import { cancelledWith } from "../cancellation.ts";
-import { fail, headerOf, type RpcContext, unary } from "../context.ts";
+import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireAdmin, requireUser, tokenOf } from "../auth/identity.ts";
 import { replyBytes } from "../large-answer.ts";
+import type { Handlers, MethodCall } from "../service.ts";
+
+type Cluster = Handlers<"etcdserverpb.Cluster">;
 
 const messageOf = (member: Member): MemberMessage =>
   makeMember({
@@ -36,9 +39,6 @@ interface MemberListing {
   readonly members: MemberMessage[];
 }
 
-/** The responses of MemberList, MemberRemove, MemberUpdate and MemberPromote have the same fields. */
-const encodeListing: (answer: MemberListing) => Uint8Array = encodeMemberListResponse;
-
 const listingOf = (context: RpcContext, members: readonly Member[]): MemberListing => ({
   header: headerOf(context, 0),
   members: members.map(messageOf),
@@ -46,27 +46,36 @@ const listingOf = (context: RpcContext, members: readonly Member[]): MemberListi
 
 /** Answers a call with the member list after a change, or with the error. */
 const changing =
-  (context: RpcContext, call: ServerCall, encode = encodeListing) =>
+  <Path extends MethodPath>(
+    context: RpcContext,
+    call: MethodCall<Path>,
+    encode: (listing: MemberListing) => ResponseBytes<NoInfer<Path>>,
+  ) =>
   (outcome: readonly Member[] | EtcdError): void => {
     if (call.ended) return;
     if (outcome instanceof EtcdError) return call.end(outcome);
     replyBytes(context, call, encode(listingOf(context, outcome)));
   };
 
-export const clusterMethods = (context: RpcContext): [string, MethodHandler][] => [
-  ["/etcdserverpb.Cluster/MemberList", list(context)],
-  ["/etcdserverpb.Cluster/MemberAdd", add(context)],
-  ["/etcdserverpb.Cluster/MemberRemove", remove(context)],
-  ["/etcdserverpb.Cluster/MemberUpdate", update(context)],
-  ["/etcdserverpb.Cluster/MemberPromote", promote(context)],
-];
+export const clusterHandlers = (context: RpcContext): Cluster => ({
+  MemberList: list(context),
+  MemberAdd: add(context),
+  MemberRemove: remove(context),
+  MemberUpdate: update(context),
+  MemberPromote: promote(context),
+});
 
-const list = (context: RpcContext): MethodHandler =>
-  unary(context, decodeMemberListRequest, (call, { linearizable }) => {
+const list =
+  (context: RpcContext): Cluster["MemberList"] =>
+  (call, { linearizable }) => {
     const { member } = context;
     const answer = (): void => {
       requireUser(context, call);
-      replyBytes(context, call, encodeListing(listingOf(context, member.cluster.members())));
+      replyBytes(
+        context,
+        call,
+        encodeMemberListResponse(listingOf(context, member.cluster.members())),
+      );
     };
     if (!linearizable) return answer();
     member.loop.readIndex((error) => {
@@ -77,10 +86,11 @@ const list = (context: RpcContext): MethodHandler =>
         fail(context, call, refusal);
       }
     });
-  });
+  };
 
-const add = (context: RpcContext): MethodHandler =>
-  unary(context, decodeMemberAddRequest, (call, { peerURLs, isLearner }) => {
+const add =
+  (context: RpcContext): Cluster["MemberAdd"] =>
+  (call, { peerURLs, isLearner }) => {
     // The URLs are checked before the caller, as in ClusterServer.MemberAdd.
     const urls = peerUrls(peerURLs);
     if (urls === undefined) throw errors.memberBadURLs();
@@ -90,27 +100,29 @@ const add = (context: RpcContext): MethodHandler =>
       urls,
       { isLearner },
       (outcome, added) => {
-        const encode = (answer: MemberListing): Uint8Array =>
+        const encode = (answer: MemberListing): Encoded<"etcdserverpb.MemberAddResponse"> =>
           encodeMemberAddResponse(makeMemberAddResponse({ ...answer, member: messageOf(added) }));
         changing(context, call, encode)(outcome);
       },
       cancelledWith(context, call),
     );
-  });
+  };
 
-const remove = (context: RpcContext): MethodHandler =>
-  unary(context, decodeMemberRemoveRequest, (call, { ID }) => {
+const remove =
+  (context: RpcContext): Cluster["MemberRemove"] =>
+  (call, { ID }) => {
     requireAdmin(context, call);
     context.member.duties.membership.vet({ kind: "remove", id: ID });
     context.member.duties.membership.remove(
       ID,
-      changing(context, call),
+      changing(context, call, encodeMemberRemoveResponse),
       cancelledWith(context, call),
     );
-  });
+  };
 
-const update = (context: RpcContext): MethodHandler =>
-  unary(context, decodeMemberUpdateRequest, (call, { ID, peerURLs }) => {
+const update =
+  (context: RpcContext): Cluster["MemberUpdate"] =>
+  (call, { ID, peerURLs }) => {
     requireAdmin(context, call);
     // etcd does not check the URLs, and all its members panic when they apply invalid ones.
     if (peerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
@@ -118,15 +130,20 @@ const update = (context: RpcContext): MethodHandler =>
     context.member.duties.membership.update(
       ID,
       peerURLs,
-      changing(context, call),
+      changing(context, call, encodeMemberUpdateResponse),
       cancelledWith(context, call),
     );
-  });
+  };
 
-const promote = (context: RpcContext): MethodHandler =>
-  unary(context, decodeMemberPromoteRequest, (call, { ID }) => {
+const promote =
+  (context: RpcContext): Cluster["MemberPromote"] =>
+  (call, { ID }) => {
     requireAdmin(context, call);
     const { membership } = context.member.duties;
     membership.vet({ kind: "promote", id: ID });
-    membership.promote(ID, { token: tokenOf(call) }, changing(context, call));
-  });
+    membership.promote(
+      ID,
+      { token: tokenOf(call) },
+      changing(context, call, encodeMemberPromoteResponse),
+    );
+  };

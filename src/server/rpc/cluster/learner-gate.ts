@@ -1,12 +1,15 @@
 // A learner serves only its status, serializable reads and snapshots (api/v3rpc/interceptor.go). Other
 // requests must go to a voter.
 import { errors } from "../../../core/errors/index.ts";
-import { decodeRangeRequest } from "../../../core/proto/index.ts";
+import { decodeRangeRequest, type MethodPath } from "../../../core/proto/index.ts";
 import type { MethodHandler } from "../../../io/grpc/index.ts";
 import { fail, type RpcContext } from "../context.ts";
 
-const always = new Set(["/etcdserverpb.Maintenance/Status", "/etcdserverpb.Maintenance/Snapshot"]);
-const rangePath = "/etcdserverpb.KV/Range";
+const always: ReadonlySet<string> = new Set<MethodPath>([
+  "/etcdserverpb.Maintenance/Status",
+  "/etcdserverpb.Maintenance/Snapshot",
+]);
+const rangePath: MethodPath = "/etcdserverpb.KV/Range";
 
 /** Whether this member is a learner, looked up again when the configuration has changed. */
 export class LearnerGate {

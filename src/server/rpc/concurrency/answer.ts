@@ -1,9 +1,10 @@
-import { ownBytes } from "../../../base/index.ts";
 import { Code, errorByMessage, errors, EtcdError } from "../../../core/errors/index.ts";
-import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
-import { fail, type RpcContext, unary } from "../context.ts";
+import type { MethodPath, RequestOf, ResponseBytes } from "../../../core/proto/index.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
+import { fail, type RpcContext } from "../context.ts";
 import type { LeaderStreams } from "../cluster/leader-streams.ts";
 import type { OpenCalls } from "../open-calls.ts";
+import type { RequestHandler } from "../service.ts";
 import type { Methods } from "./inner-call.ts";
 import { runScript, type Script } from "./script.ts";
 import type { Caller } from "./steps.ts";
@@ -33,21 +34,20 @@ export const outward = (error: unknown): unknown =>
     : error;
 
 /** Makes a unary method from a script that returns the response. */
-export const scripted = <Request>(
+export const scripted = <Path extends MethodPath>(
   context: ConcurrencyContext,
-  decode: (bytes: Uint8Array) => Request,
-  script: (caller: Caller, request: Request) => Script<Uint8Array>,
-): MethodHandler =>
-  unary(
-    context,
-    // The request outlives the frame it came in.
-    (bytes) => decode(ownBytes(bytes)),
-    (call, request) => {
-      context.openCalls.scriptBegan();
-      runScript(call, script(callerOf(context, call), request), (outcome) => {
-        context.openCalls.scriptEnded();
-        if ("error" in outcome) fail(context, call, outward(outcome.error));
-        else call.reply(outcome.result);
-      });
-    },
-  );
+  script: (
+    caller: Caller,
+    request: RequestOf<NoInfer<Path>>,
+  ) => Script<ResponseBytes<NoInfer<Path>>>,
+): RequestHandler<Path> => ({
+  keepsRequest: true,
+  handle: (call, request) => {
+    context.openCalls.scriptBegan();
+    runScript(call, script(callerOf(context, call), request), (outcome) => {
+      context.openCalls.scriptEnded();
+      if ("error" in outcome) fail(context, call, outward(outcome.error));
+      else call.reply(outcome.result);
+    });
+  },
+});

@@ -4,10 +4,7 @@ import { equalBytes, type Id64 } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import {
   type CampaignRequest,
-  decodeCampaignRequest,
-  decodeLeaderRequest,
-  decodeProclaimRequest,
-  decodeResignRequest,
+  type Encoded,
   encodeCampaignResponse,
   encodeLeaderResponse,
   encodeProclaimResponse,
@@ -19,7 +16,7 @@ import {
   type ResignRequest,
   type ResponseHeader,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler } from "../../../io/grpc/index.ts";
+import type { Handlers } from "../service.ts";
 import { type ConcurrencyContext, scripted } from "./answer.ts";
 import { observe } from "./observe.ts";
 import type { Script } from "./script.ts";
@@ -40,13 +37,15 @@ import {
   withdraw,
 } from "./steps.ts";
 
-export const electionMethods = (context: ConcurrencyContext): [string, MethodHandler][] => [
-  ["/v3electionpb.Election/Campaign", scripted(context, decodeCampaignRequest, campaign)],
-  ["/v3electionpb.Election/Proclaim", scripted(context, decodeProclaimRequest, proclaim)],
-  ["/v3electionpb.Election/Leader", scripted(context, decodeLeaderRequest, leader)],
-  ["/v3electionpb.Election/Observe", observe(context)],
-  ["/v3electionpb.Election/Resign", scripted(context, decodeResignRequest, resign)],
-];
+export const electionHandlers = (
+  context: ConcurrencyContext,
+): Handlers<"v3electionpb.Election"> => ({
+  Campaign: scripted(context, campaign),
+  Proclaim: scripted(context, proclaim),
+  Leader: scripted(context, leader),
+  Observe: observe(context),
+  Resign: scripted(context, resign),
+});
 
 interface Candidacy {
   readonly key: Uint8Array;
@@ -55,7 +54,10 @@ interface Candidacy {
   readonly isNew: boolean;
 }
 
-function* campaign(caller: Caller, request: CampaignRequest): Script<Uint8Array> {
+function* campaign(
+  caller: Caller,
+  request: CampaignRequest,
+): Script<Encoded<"v3electionpb.CampaignResponse">> {
   const { name, value } = request;
   const prefix = prefixOf(name);
   const lease = yield* sessionLease(caller, request.lease);
@@ -110,7 +112,10 @@ function* announce(
   return txn.header;
 }
 
-function* proclaim(caller: Caller, request: ProclaimRequest): Script<Uint8Array> {
+function* proclaim(
+  caller: Caller,
+  request: ProclaimRequest,
+): Script<Encoded<"v3electionpb.ProclaimResponse">> {
   const elected = request.leader;
   if (elected === undefined) throw errors.leaderFieldMissing();
   const lease = yield* sessionLease(caller, elected.lease);
@@ -119,13 +124,19 @@ function* proclaim(caller: Caller, request: ProclaimRequest): Script<Uint8Array>
   return encodeProclaimResponse({ header });
 }
 
-function* leader(caller: Caller, { name }: LeaderRequest): Script<Uint8Array> {
+function* leader(
+  caller: Caller,
+  { name }: LeaderRequest,
+): Script<Encoded<"v3electionpb.LeaderResponse">> {
   const { header, bytes } = yield* get(caller, oldest(prefixOf(name)));
   if (bytes === undefined) throw errors.electionNoLeader();
   return encodeLeaderResponse({ header, kv: bytes });
 }
 
-function* resign(caller: Caller, request: ResignRequest): Script<Uint8Array> {
+function* resign(
+  caller: Caller,
+  request: ResignRequest,
+): Script<Encoded<"v3electionpb.ResignResponse">> {
   if (request.leader === undefined) throw errors.leaderFieldMissing();
   const { key, rev } = request.leader;
   const { header } = yield* withdraw(caller, key, rev, { isCleanUp: false });

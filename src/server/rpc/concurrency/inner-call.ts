@@ -2,13 +2,14 @@
 // metadata, so the same permissions, quota and limits apply (as in etcd's v3client).
 import { Code, errors, EtcdError } from "../../../core/errors/index.ts";
 import { ownBytes } from "../../../base/index.ts";
+import type { MethodPath } from "../../../core/proto/index.ts";
 import { InProcessCall, type MethodHandler, type ServerCall } from "../../../io/grpc/index.ts";
 
 export type Methods = ReadonlyMap<string, MethodHandler>;
 
 /** Makes a call with the peer and the metadata of `outer`. The end of `outer` must cancel it. */
 export function innerCall(
-  path: string,
+  path: MethodPath,
   outer: ServerCall,
   onMessage: (message: Uint8Array) => boolean,
   onEnd: (error: EtcdError | undefined) => void,
@@ -39,7 +40,7 @@ export function innerCall(
 export function callUnary(
   methods: Methods,
   outer: ServerCall,
-  path: string,
+  path: MethodPath,
   request: Uint8Array,
   done: (answer: Uint8Array | EtcdError) => void,
 ): void {

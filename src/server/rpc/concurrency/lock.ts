@@ -3,15 +3,15 @@
 import { emptyBytes, type Id64 } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import {
-  decodeLockRequest,
-  decodeUnlockRequest,
+  type Encoded,
   encodeLockResponse,
   encodeUnlockResponse,
   type LockRequest,
   makeRangeRequest,
   type ResponseHeader,
+  type UnlockRequest,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler } from "../../../io/grpc/index.ts";
+import type { Handlers } from "../service.ts";
 import { type ConcurrencyContext, scripted } from "./answer.ts";
 import type { Script } from "./script.ts";
 import {
@@ -31,16 +31,10 @@ import {
   waitForOlder,
 } from "./steps.ts";
 
-export const lockMethods = (context: ConcurrencyContext): [string, MethodHandler][] => [
-  ["/v3lockpb.Lock/Lock", scripted(context, decodeLockRequest, lock)],
-  [
-    "/v3lockpb.Lock/Unlock",
-    scripted(context, decodeUnlockRequest, function* (caller, { key }): Script<Uint8Array> {
-      const header = yield* deleteKey(caller, key);
-      return encodeUnlockResponse({ header });
-    }),
-  ],
-];
+export const lockHandlers = (context: ConcurrencyContext): Handlers<"v3lockpb.Lock"> => ({
+  Lock: scripted(context, lock),
+  Unlock: scripted(context, unlock),
+});
 
 /** A session's entry in the queue of a lock. */
 interface QueueEntry {
@@ -53,13 +47,24 @@ interface QueueEntry {
   readonly headerIfHeld: ResponseHeader | undefined;
 }
 
-function* lock(caller: Caller, { name, lease }: LockRequest): Script<Uint8Array> {
+function* lock(
+  caller: Caller,
+  { name, lease }: LockRequest,
+): Script<Encoded<"v3lockpb.LockResponse">> {
   const prefix = prefixOf(name);
   const entry = yield* queue(caller, prefix, yield* sessionLease(caller, lease));
   const { key } = entry;
   const header = entry.headerIfHeld ?? (yield* waitForLock(caller, prefix, entry));
   if (entry.isNew) yield* orWithdraw(caller, entry, stillAsked());
   return encodeLockResponse({ header, key });
+}
+
+function* unlock(
+  caller: Caller,
+  { key }: UnlockRequest,
+): Script<Encoded<"v3lockpb.UnlockResponse">> {
+  const header = yield* deleteKey(caller, key);
+  return encodeUnlockResponse({ header });
 }
 
 function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<QueueEntry> {

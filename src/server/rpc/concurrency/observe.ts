@@ -5,30 +5,31 @@ import { errors, type EtcdError } from "../../../core/errors/index.ts";
 import {
   decodeEvent,
   decodeKeyValue,
-  decodeLeaderRequest,
   encodeLeaderResponse,
   EventType,
   type ResponseHeader,
   type WatchResponse,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler } from "../../../io/grpc/index.ts";
-import { fail, serverStream } from "../context.ts";
+import { fail } from "../context.ts";
+import type { Handlers } from "../service.ts";
 import { callerOf, type ConcurrencyContext, outward } from "./answer.ts";
 import { runScript, type Script, type Step } from "./script.ts";
 import { type Caller, get, oldest, openWatch, prefixOf, refusalOf } from "./steps.ts";
 
-export function observe(context: ConcurrencyContext): MethodHandler {
-  return serverStream(context, (call, bytes) => {
-    const { name } = decodeLeaderRequest(ownBytes(bytes));
-    const { leaderStreams } = context;
-    leaderStreams.add(call);
-    runScript(call, follow(callerOf(context, call), prefixOf(name)), (outcome) => {
-      leaderStreams.remove(call);
-      if ("error" in outcome) fail(context, call, outward(outcome.error));
-      // The watch was lost: etcd ends the stream without an error, and clients observe again.
-      else call.end({ code: 0, message: "" });
-    });
-  });
+export function observe(context: ConcurrencyContext): Handlers<"v3electionpb.Election">["Observe"] {
+  return {
+    keepsRequest: true,
+    handle: (call, { name }) => {
+      const { leaderStreams } = context;
+      leaderStreams.add(call);
+      runScript(call, follow(callerOf(context, call), prefixOf(name)), (outcome) => {
+        leaderStreams.remove(call);
+        if ("error" in outcome) fail(context, call, outward(outcome.error));
+        // The watch was lost: etcd ends the stream without an error, and clients observe again.
+        else call.end({ code: 0, message: "" });
+      });
+    },
+  };
 }
 
 interface Seen {

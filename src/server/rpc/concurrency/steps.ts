@@ -33,8 +33,11 @@ import {
   makeRangeRequest,
   makeTxnRequest,
   makeWatchCreateRequest,
+  type PathOfKind,
   type RangeRequest,
+  type RequestBytes,
   type RequestOp,
+  type ResponseBytes,
   type ResponseHeader,
   SortOrder,
   SortTarget,
@@ -43,7 +46,7 @@ import {
 } from "../../../core/proto/index.ts";
 import type { InProcessCall, ServerCall } from "../../../io/grpc/index.ts";
 import { callUnary, innerCall, type Methods } from "./inner-call.ts";
-import type { Script, Step } from "./script.ts";
+import type { Script } from "./script.ts";
 
 /** The client's call, and the services that its steps use. */
 export interface Caller {
@@ -59,18 +62,20 @@ export interface Found {
   readonly kv: KeyValue | undefined;
 }
 
-const unary = (
+function* unary<Path extends PathOfKind<"unary">>(
   { methods, call }: Caller,
-  path: string,
-  request: Uint8Array,
+  path: Path,
+  request: RequestBytes<NoInfer<Path>>,
   isCleanUp = false,
-): Step => ({
-  begin: (done) => {
-    callUnary(methods, call, path, request, done);
-    return undefined;
-  },
-  isCleanUp,
-});
+): Script<ResponseBytes<Path>> {
+  return yield {
+    begin: (done) => {
+      callUnary(methods, call, path, request, done);
+      return undefined;
+    },
+    isCleanUp,
+  };
+}
 
 /** The key of one session under a name: `name/` and the lease in hexadecimal, signed as Go prints it. */
 export const sessionKey = (prefix: Uint8Array, lease: Id64): Uint8Array =>
@@ -126,7 +131,7 @@ export function* txnIfCreatedAt(
 ): Script<TxnResponse> {
   const { success, failure = [], isCleanUp = false } = ops;
   const txn = makeTxnRequest({ compare: [createdAt(key, revision)], success, failure });
-  const answer = yield unary(caller, "/etcdserverpb.KV/Txn", encodeTxnRequest(txn), isCleanUp);
+  const answer = yield* unary(caller, "/etcdserverpb.KV/Txn", encodeTxnRequest(txn), isCleanUp);
   return decodeTxnResponse(answer);
 }
 
@@ -165,7 +170,7 @@ export function* stillAsked(): Script<void> {
 }
 
 export function* get(caller: Caller, request: RangeRequest): Script<Found> {
-  const answer = yield unary(caller, "/etcdserverpb.KV/Range", encodeRangeRequest(request));
+  const answer = yield* unary(caller, "/etcdserverpb.KV/Range", encodeRangeRequest(request));
   const { header, kvs } = decodeRangeResponse(answer);
   const bytes = kvs[0];
   return { header, bytes, kv: bytes === undefined ? undefined : decodeKeyValue(bytes) };
@@ -173,7 +178,7 @@ export function* get(caller: Caller, request: RangeRequest): Script<Found> {
 
 export function* deleteKey(caller: Caller, key: Uint8Array): Script<ResponseHeader | undefined> {
   const request = encodeDeleteRangeRequest(makeDeleteRangeRequest({ key }));
-  const answer = yield unary(caller, "/etcdserverpb.KV/DeleteRange", request);
+  const answer = yield* unary(caller, "/etcdserverpb.KV/DeleteRange", request);
   return decodeDeleteRangeResponse(answer).header;
 }
 
@@ -184,7 +189,7 @@ const sessionTtl = 60;
 export function* sessionLease(caller: Caller, lease: Id64): Script<Id64> {
   if (lease !== 0n) return lease;
   const request = encodeLeaseGrantRequest(makeLeaseGrantRequest({ TTL: sessionTtl }));
-  const answer = yield unary(caller, "/etcdserverpb.Lease/LeaseGrant", request);
+  const answer = yield* unary(caller, "/etcdserverpb.Lease/LeaseGrant", request);
   return decodeLeaseGrantResponse(answer).ID;
 }
 

@@ -12,26 +12,25 @@ import {
 } from "../../../core/apply/index.ts";
 import { errors, EtcdError } from "../../../core/errors/index.ts";
 import {
-  decodeCompactionRequest,
-  decodeDeleteRangeRequest,
-  decodePutRequest,
-  decodeRangeRequest,
   decodeTxnRequest,
   type RangeRequest,
   TooDeepError,
   type TxnRequest,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Settled } from "../../member/index.ts";
 import { cancelledWith } from "../cancellation.ts";
-import { fail, type RpcContext, serverStream, unary } from "../context.ts";
+import { fail, type RpcContext } from "../context.ts";
 import { identify, requireAdmin } from "../auth/identity.ts";
 import { replying } from "../large-answer.ts";
+import type { Handlers } from "../service.ts";
 import { propose } from "./proposals.ts";
 import { type Read, reading, streaming } from "./reads.ts";
 import { isDecodedByGo } from "./txn-depth.ts";
 import { deletions, puts, type Quotas, txns } from "./writes.ts";
+
+type Kv = Handlers<"etcdserverpb.KV">;
 
 export interface KvOptions {
   readonly maxTxnOps: number;
@@ -39,62 +38,65 @@ export interface KvOptions {
   readonly quotas?: Quotas;
 }
 
-export const kvMethods = (context: RpcContext, options: KvOptions): [string, MethodHandler][] => [
-  ["/etcdserverpb.KV/Range", range(context)],
-  ["/etcdserverpb.KV/RangeStream", rangeStream(context, options)],
-  ["/etcdserverpb.KV/Put", put(context, options)],
-  ["/etcdserverpb.KV/DeleteRange", deleteRange(context)],
-  ["/etcdserverpb.KV/Txn", txn(context, options)],
-  ["/etcdserverpb.KV/Compact", compact(context)],
-];
+export const kvHandlers = (context: RpcContext, options: KvOptions): Kv => ({
+  Range: range(context),
+  RangeStream: rangeStream(context, options),
+  Put: put(context, options),
+  DeleteRange: deleteRange(context),
+  Txn: txn(context, options),
+  Compact: compact(context),
+});
 
-const range = (context: RpcContext): MethodHandler =>
-  unary(context, decodeRangeRequest, (call, request) => {
+const range =
+  (context: RpcContext): Kv["Range"] =>
+  (call, request) => {
     checkRangeRequest(request);
     read(context, call, { case: "requestRange", value: ownRange(request) }, request.serializable);
-  });
+  };
 
-const rangeStream = (context: RpcContext, { maxRequestBytes }: KvOptions): MethodHandler =>
-  serverStream(context, (call, bytes) => {
-    const request = ownRange(decodeRangeRequest(bytes));
+const rangeStream =
+  (context: RpcContext, { maxRequestBytes }: KvOptions): Kv["RangeStream"] =>
+  (call, borrowed) => {
+    const request = ownRange(borrowed);
     checkRangeStreamRequest(request);
     whenReadable(context, call, request.serializable, () =>
       streaming(context, call, request, maxRequestBytes),
     );
-  });
+  };
 
-const put = (
-  context: RpcContext,
-  { quotas }: KvOptions,
-  kind = puts(context, quotas),
-): MethodHandler =>
-  unary(context, decodePutRequest, (call, request, bytes) => {
+const put =
+  (context: RpcContext, { quotas }: KvOptions, kind = puts(context, quotas)): Kv["Put"] =>
+  (call, request, bytes) => {
     checkPutRequest(request);
     propose(context, call, kind, { request, bytes, info: identify(context, call) });
-  });
+  };
 
-const deleteRange = (context: RpcContext): MethodHandler =>
-  unary(context, decodeDeleteRangeRequest, (call, request, bytes) => {
+const deleteRange =
+  (context: RpcContext): Kv["DeleteRange"] =>
+  (call, request, bytes) => {
     checkDeleteRangeRequest(request);
     propose(context, call, deletions, { request, bytes, info: identify(context, call) });
-  });
+  };
 
 const txn = (
   context: RpcContext,
   options: KvOptions,
   kind = txns(context, options.quotas),
-): MethodHandler =>
-  unary(context, decodeTxn, (call, request, bytes) => {
+): Kv["Txn"] => ({
+  decode: decodeTxn,
+  handle: (call, request, bytes) => {
     checkTxnRequest(request, options.maxTxnOps);
     if (!isReadOnlyTxn(request)) {
       return propose(context, call, kind, { request, bytes, info: identify(context, call) });
     }
     const value = decodeTxnRequest(ownBytes(bytes));
     read(context, call, { case: "requestTxn", value }, isSerializableTxn(request));
-  });
+  },
+});
 
-const compact = (context: RpcContext): MethodHandler =>
-  unary(context, decodeCompactionRequest, (call, { physical }, bytes) => {
+const compact =
+  (context: RpcContext): Kv["Compact"] =>
+  (call, { physical }, bytes) => {
     const info = requireAdmin(context, call);
     const reply = replying(context, call);
     const settle = (outcome: Settled): void => {
@@ -109,7 +111,7 @@ const compact = (context: RpcContext): MethodHandler =>
       });
     };
     context.member.loop.propose("compaction", bytes, settle, info, cancelledWith(context, call));
-  });
+  };
 
 function read(
   context: RpcContext,

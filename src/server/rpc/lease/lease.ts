@@ -7,9 +7,7 @@ import { EtcdError, errors } from "../../../core/errors/index.ts";
 import { PiecedWriter } from "../../../core/mvcc/index.ts";
 import {
   decodeLeaseGrantRequest,
-  decodeLeaseLeasesRequest,
   decodeLeaseRevokeRequest,
-  decodeLeaseTimeToLiveRequest,
   encodeLeaseGrantRequest,
   encodeLeaseLeasesResponse,
   encodeLeaseTimeToLiveResponse,
@@ -21,27 +19,27 @@ import {
   makeLeaseStatus,
   makeLeaseTimeToLiveResponse,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { LeaseTime, EtcdMember } from "../../member/index.ts";
 import { awaited, charge } from "../waits.ts";
-import { type RpcContext, unary } from "../context.ts";
+import type { RpcContext } from "../context.ts";
 import { requireUser } from "../auth/identity.ts";
 import type { LeaderStreams } from "../cluster/leader-streams.ts";
 import { replyLarge } from "../large-answer.ts";
 import { propose, type WriteKind } from "../kv/proposals.ts";
+import type { Handlers } from "../service.ts";
 import { KeepAliveStream } from "./keep-alive.ts";
 
-export const leaseMethods = (
-  context: RpcContext,
-  streams: LeaderStreams,
-): [string, MethodHandler][] => [
-  ["/etcdserverpb.Lease/LeaseGrant", grant(context)],
-  ["/etcdserverpb.Lease/LeaseRevoke", revoke(context)],
-  ["/etcdserverpb.Lease/LeaseKeepAlive", keepAlive(context, streams)],
-  ["/etcdserverpb.Lease/LeaseTimeToLive", timeToLive(context)],
-  ["/etcdserverpb.Lease/LeaseLeases", leases(context)],
-];
+type Lease = Handlers<"etcdserverpb.Lease">;
+
+export const leaseHandlers = (context: RpcContext, streams: LeaderStreams): Lease => ({
+  LeaseGrant: grant(context),
+  LeaseRevoke: revoke(context),
+  LeaseKeepAlive: keepAlive(context, streams),
+  LeaseTimeToLive: timeToLive(context),
+  LeaseLeases: leases(context),
+});
 
 /** A request without an id gets one: a request id without its sign bit (etcdserver.LeaseGrant). */
 function freshLeaseId(context: RpcContext): Id64 {
@@ -52,13 +50,13 @@ function freshLeaseId(context: RpcContext): Id64 {
   }
 }
 
-function grant(context: RpcContext): MethodHandler {
+function grant(context: RpcContext): Lease["LeaseGrant"] {
   const kind: WriteKind<LeaseGrantRequest> = {
     decode: decodeLeaseGrantRequest,
     name: "leaseGrant",
     submit: (write, proposal) => context.member.writes.grantLease(write, proposal),
   };
-  return unary(context, kind.decode, (call, request, given) => {
+  return (call, request, given) => {
     const info = requireUser(context, call);
     let bytes = given;
     if (request.ID === 0n) {
@@ -66,32 +64,31 @@ function grant(context: RpcContext): MethodHandler {
       bytes = encodeLeaseGrantRequest(request);
     }
     propose(context, call, kind, { request, bytes, info });
-  });
+  };
 }
 
-function revoke(context: RpcContext): MethodHandler {
+function revoke(context: RpcContext): Lease["LeaseRevoke"] {
   const kind: WriteKind<LeaseRevokeRequest> = {
     decode: decodeLeaseRevokeRequest,
     name: "leaseRevoke",
   };
-  return unary(context, kind.decode, (call, request, bytes) =>
-    propose(context, call, kind, { request, bytes, info: requireUser(context, call) }),
-  );
+  return (call, request, bytes) =>
+    propose(context, call, kind, { request, bytes, info: requireUser(context, call) });
 }
 
-const keepAlive = (context: RpcContext, streams: LeaderStreams): MethodHandler => ({
-  kind: "stream",
-  open: (call) => {
+const keepAlive =
+  (context: RpcContext, streams: LeaderStreams): Lease["LeaseKeepAlive"] =>
+  (call) => {
     call.onEnd(() => streams.remove(call));
     streams.add(call);
     return new KeepAliveStream(context, call, () => streams.remove(call));
-  },
-});
+  };
 
-const timeToLive = (context: RpcContext): MethodHandler =>
-  unary(context, decodeLeaseTimeToLiveRequest, (call, request) => {
+const timeToLive =
+  (context: RpcContext): Lease["LeaseTimeToLive"] =>
+  (call, request) => {
     context.scheduler.start(call, tellingTime(context, call, request));
-  });
+  };
 
 function* tellingTime(
   context: RpcContext,
@@ -165,10 +162,11 @@ function* timeFields(
   yield encode({ keys });
 }
 
-const leases = (context: RpcContext): MethodHandler =>
-  unary(context, decodeLeaseLeasesRequest, (call) => {
+const leases =
+  (context: RpcContext): Lease["LeaseLeases"] =>
+  (call) => {
     context.scheduler.start(call, listing(context, call));
-  });
+  };
 
 function* listing(context: RpcContext, call: ServerCall): Job {
   const { member } = context;

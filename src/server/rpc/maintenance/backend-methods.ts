@@ -2,14 +2,12 @@
 import { formatDuration, humanSize, sizeCount, writeCount } from "../../../base/index.ts";
 import { Code } from "../../../core/errors/index.ts";
 import {
-  decodeDefragmentRequest,
-  decodeSnapshotRequest,
   encodeDefragmentResponse,
   encodeSnapshotResponse,
   makeDefragmentResponse,
   makeSnapshotResponse,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import {
   type BackendCopy,
@@ -19,9 +17,12 @@ import {
   SnapshotPace,
 } from "../../member/index.ts";
 import { drained, fits, memory } from "../waits.ts";
-import { fail, type RpcContext, serverStream, unary } from "../context.ts";
+import { fail, type RpcContext } from "../context.ts";
 import { requireAdmin } from "../auth/identity.ts";
+import type { Handlers, MethodCall } from "../service.ts";
 import type { HealthService } from "./health.ts";
+
+type Maintenance = Pick<Handlers<"etcdserverpb.Maintenance">, "Defragment" | "Snapshot">;
 
 /** Four times etcd's blob size. Every gRPC client accepts it, and it needs fewer messages. */
 const blobBytes = 128 * 1024;
@@ -30,20 +31,21 @@ const jsonBlobBytes = 32 * 1024;
 /** The tag of SnapshotResponse.blob. */
 const blobTag = 0x1a;
 /** Time for health watchers to switch members before a defragmentation begins. */
-const leaveTakingMs = 50;
+const healthNoticeMs = 50;
 
-export const backendMethods = (
+export const backendHandlers = (
   context: RpcContext,
   sha256: () => Digest,
   /** Reports "not serving" while the database is defragmented (the gate StopGRPCServiceOnDefrag). */
   health: HealthService | undefined,
-): [string, MethodHandler][] => [
-  ["/etcdserverpb.Maintenance/Defragment", defragment(context, health)],
-  ["/etcdserverpb.Maintenance/Snapshot", snapshot(context, sha256)],
-];
+): Maintenance => ({
+  Defragment: defragment(context, health),
+  Snapshot: snapshot(context, sha256),
+});
 
-const defragment = (context: RpcContext, health: HealthService | undefined): MethodHandler =>
-  unary(context, decodeDefragmentRequest, (call) => {
+const defragment =
+  (context: RpcContext, health: HealthService | undefined): Maintenance["Defragment"] =>
+  (call) => {
     requireAdmin(context, call);
     const { durable } = context.member.backend;
     const answer = (error: Error | undefined): void => {
@@ -53,8 +55,8 @@ const defragment = (context: RpcContext, health: HealthService | undefined): Met
     };
     if (health === undefined) return runDefragment(context, durable, answer);
     health.setServing(false, "defrag is active");
-    context.member.clock.after(leaveTakingMs, () => runDefragment(context, durable, answer));
-  });
+    context.member.clock.after(healthNoticeMs, () => runDefragment(context, durable, answer));
+  };
 
 function runDefragment(
   { member }: RpcContext,
@@ -74,16 +76,16 @@ function runDefragment(
   });
 }
 
-const snapshot = (context: RpcContext, sha256: () => Digest): MethodHandler =>
-  serverStream(context, (call, bytes) => {
-    decodeSnapshotRequest(bytes);
+const snapshot =
+  (context: RpcContext, sha256: () => Digest): Maintenance["Snapshot"] =>
+  (call) => {
     requireAdmin(context, call);
     context.member.backend.durable.snapshot((copy) => {
       if (copy instanceof Error) return fail(context, call, copy);
       if (call.ended) return copy.close();
       context.scheduler.startNow(call, sendingSnapshot(context, call, copy, sha256()));
     });
-  });
+  };
 
 /** Streams one snapshot as fast as the client reads it, and closes the copy however the call ends. */
 function* sendingSnapshot(
@@ -131,7 +133,7 @@ function* sendingSnapshot(
 
 /** Sends the message in three parts, so that the blob is copied only once, into frames. */
 function sendBlob(
-  call: ServerCall,
+  call: MethodCall<"/etcdserverpb.Maintenance/Snapshot">,
   blob: Uint8Array,
   { remainingBytes, version }: { readonly remainingBytes: number; readonly version: string },
 ): boolean {

@@ -3,21 +3,21 @@
 import type { AuthInfo } from "../../../core/auth/index.ts";
 import { errors, EtcdError } from "../../../core/errors/index.ts";
 import {
-  decodeDowngradeRequest,
   DowngradeAction,
   encodeDowngradeInfoSetRequest,
   encodeDowngradeResponse,
   makeDowngradeInfoSetRequest,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
 import { isOneMinorBelow, minorOf, minorText } from "../../member/index.ts";
-import { fail, headerOf, type RpcContext, unary } from "../context.ts";
+import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireAdmin } from "../auth/identity.ts";
+import type { Handlers, MethodCall } from "../service.ts";
 
 type Done = (error: EtcdError | undefined) => void;
 
-export const downgrade = (context: RpcContext): MethodHandler =>
-  unary(context, decodeDowngradeRequest, (call, { action, version }) => {
+export const downgrade =
+  (context: RpcContext): Handlers<"etcdserverpb.Maintenance">["Downgrade"] =>
+  (call, { action, version }) => {
     const info = requireAdmin(context, call);
     const reply = answeringVersion(context, call);
     switch (action) {
@@ -30,11 +30,11 @@ export const downgrade = (context: RpcContext): MethodHandler =>
       default:
         throw errors.unknownMethod();
     }
-  });
+  };
 
 /** Every action is answered with the cluster's major and minor version. */
 const answeringVersion =
-  (context: RpcContext, call: ServerCall): Done =>
+  (context: RpcContext, call: MethodCall<"/etcdserverpb.Maintenance/Downgrade">): Done =>
   (error) => {
     if (call.ended) return;
     if (error !== undefined) return fail(context, call, error);

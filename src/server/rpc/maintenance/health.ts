@@ -1,13 +1,15 @@
 // grpc.health.v1.Health: the overall service only, by the empty name (grpc-go's health server).
 import { errors } from "../../../core/errors/index.ts";
 import {
-  decodeHealthCheckRequest,
-  decodeHealthListRequest,
   encodeHealthCheckResponse,
+  type ResponseBytes,
   ServingStatus,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
-import { type RpcContext, serverStream, unary } from "../context.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
+import type { RpcContext } from "../context.ts";
+import type { Handlers } from "../service.ts";
+
+type Health = Handlers<"grpc.health.v1.Health">;
 
 export class HealthService {
   readonly #context: RpcContext;
@@ -19,12 +21,8 @@ export class HealthService {
     context.member.log.info("grpc service status changed", { service: "", status: "SERVING" });
   }
 
-  methods(): [string, MethodHandler][] {
-    return [
-      ["/grpc.health.v1.Health/Check", this.#check()],
-      ["/grpc.health.v1.Health/Watch", this.#watch()],
-      ["/grpc.health.v1.Health/List", this.#list()],
-    ];
+  handlers(): Health {
+    return { Check: this.#check(), Watch: this.#watch(), List: this.#list() };
   }
 
   /** Sets the status. `reason` is logged when serving stops. */
@@ -48,34 +46,33 @@ export class HealthService {
     for (const call of this.#watching) call.send(this.#message(this.#status));
   }
 
-  #message(status: number): Uint8Array {
+  #message(status: number): ResponseBytes<"/grpc.health.v1.Health/Check"> {
     return encodeHealthCheckResponse({ status });
   }
 
-  #check(): MethodHandler {
-    return unary(this.#context, decodeHealthCheckRequest, (call, { service }) => {
+  #check(): Health["Check"] {
+    return (call, { service }) => {
       if (service !== "") throw errors.unknownService();
       call.reply(this.#message(this.#status));
-    });
+    };
   }
 
-  #list(): MethodHandler {
-    return unary(this.#context, decodeHealthListRequest, (call) => {
+  #list(): Health["List"] {
+    return (call) => {
       // One entry of `map<string, HealthCheckResponse> statuses = 1`: key "", then the status.
       const status = this.#message(this.#status);
       const entry = [0x0a, 0x00, 0x12, status.length, ...status];
       call.reply(Uint8Array.from([0x0a, entry.length, ...entry]));
-    });
+    };
   }
 
   /** Streams the status and its changes. The stream stays open even for an unknown service. */
-  #watch(): MethodHandler {
-    return serverStream(this.#context, (call, bytes) => {
-      const { service } = decodeHealthCheckRequest(bytes);
+  #watch(): Health["Watch"] {
+    return (call, { service }) => {
       const known = service === "";
       call.send(this.#message(known ? this.#status : ServingStatus.SERVICE_UNKNOWN));
       if (known) this.#watching.add(call);
       call.onEnd(() => this.#watching.delete(call));
-    });
+    };
   }
 }

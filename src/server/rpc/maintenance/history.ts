@@ -1,53 +1,46 @@
 // quoratepb.History: the times of revisions. It reveals no key, so any user may call it.
 import {
-  decodeRevisionAtRequest,
-  decodeRevisionTimesRequest,
   encodeRevisionAtResponse,
   encodeRevisionTimesResponse,
+  type MethodPath,
+  type RequestOf,
+  type ResponseBytes,
   type ResponseHeader,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler } from "../../../io/grpc/index.ts";
 import { isExact, type Timeline } from "../../revision-times/index.ts";
-import { fail, headerOf, type RpcContext, unary } from "../context.ts";
+import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireUser } from "../auth/identity.ts";
+import type { Handlers, RequestHandler } from "../service.ts";
 
 const spansPerAnswer = 4096;
 
-export const historyMethods = (
+export const historyHandlers = (
   context: RpcContext,
   timeline: Timeline,
-): [string, MethodHandler][] => [
-  [
-    "/quoratepb.History/RevisionTimes",
-    linearizable(context, decodeRevisionTimesRequest, ({ firstRevision, lastRevision }, header) => {
-      const last = Math.min(lastRevision || Infinity, header.revision);
-      const found = timeline.between(firstRevision, last, spansPerAnswer + 1);
-      const spans = found
-        .slice(0, spansPerAnswer)
-        .map((span) => ({ ...span, exact: isExact(span) }));
-      return encodeRevisionTimesResponse({ header, spans, more: found.length > spans.length });
-    }),
-  ],
-  [
-    "/quoratepb.History/RevisionAt",
-    linearizable(context, decodeRevisionAtRequest, ({ timeMs }, header) => {
-      const { revision, revisionMax } = timeline.revisionAt(timeMs);
-      return encodeRevisionAtResponse({
-        header,
-        revision: Math.min(revision, header.revision),
-        revisionMax: Math.min(revisionMax, header.revision),
-      });
-    }),
-  ],
-];
+): Handlers<"quoratepb.History"> => ({
+  RevisionTimes: linearizable(context, ({ firstRevision, lastRevision }, header) => {
+    const last = Math.min(lastRevision || Infinity, header.revision);
+    const found = timeline.between(firstRevision, last, spansPerAnswer + 1);
+    const spans = found.slice(0, spansPerAnswer).map((span) => ({ ...span, exact: isExact(span) }));
+    return encodeRevisionTimesResponse({ header, spans, more: found.length > spans.length });
+  }),
+  RevisionAt: linearizable(context, ({ timeMs }, header) => {
+    const { revision, revisionMax } = timeline.revisionAt(timeMs);
+    return encodeRevisionAtResponse({
+      header,
+      revision: Math.min(revision, header.revision),
+      revisionMax: Math.min(revisionMax, header.revision),
+    });
+  }),
+});
 
 /** A member that is behind would take its own last revision for the cluster's. */
-const linearizable = <Request>(
-  context: RpcContext,
-  decode: (bytes: Uint8Array) => Request,
-  answer: (request: Request, header: ResponseHeader) => Uint8Array,
-): MethodHandler =>
-  unary(context, decode, (call, request) => {
+const linearizable =
+  <Path extends MethodPath>(
+    context: RpcContext,
+    answer: (request: RequestOf<Path>, header: ResponseHeader) => ResponseBytes<Path>,
+  ): RequestHandler<Path> =>
+  (call, request) => {
     requireUser(context, call);
     const { loop, clock } = context.member;
     loop.readIndex((error) => {
@@ -55,4 +48,4 @@ const linearizable = <Request>(
       // The timeline learns of this turn's revisions when the turn ends.
       clock.later(() => call.reply(answer(request, headerOf(context))));
     });
-  });
+  };

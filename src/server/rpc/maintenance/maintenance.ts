@@ -3,11 +3,6 @@ import { errors } from "../../../core/errors/index.ts";
 import type { KeyValueHash } from "../../../core/mvcc/index.ts";
 import {
   AlarmAction,
-  decodeAlarmRequest,
-  decodeHashKVRequest,
-  decodeHashRequest,
-  decodeMoveLeaderRequest,
-  decodeStatusRequest,
   encodeHashKVResponse,
   encodeHashResponse,
   encodeMoveLeaderResponse,
@@ -15,27 +10,31 @@ import {
   makeDowngradeInfo,
   makeMoveLeaderResponse,
 } from "../../../core/proto/index.ts";
-import type { MethodHandler, ServerCall } from "../../../io/grpc/index.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
 import { type Job, stepMs } from "../../load/index.ts";
 import { hashAt, hashBackend } from "../../member/index.ts";
 import { awaited } from "../waits.ts";
 import { cancelledWith } from "../cancellation.ts";
-import { fail, headerOf, type RpcContext, unary } from "../context.ts";
+import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireAdmin, requireUser } from "../auth/identity.ts";
 import { replying } from "../large-answer.ts";
+import type { Handlers } from "../service.ts";
 import { downgrade } from "./downgrade.ts";
 
-export const maintenanceMethods = (context: RpcContext): [string, MethodHandler][] => [
-  ["/etcdserverpb.Maintenance/Status", status(context)],
-  ["/etcdserverpb.Maintenance/Alarm", alarm(context)],
-  ["/etcdserverpb.Maintenance/Hash", hash(context)],
-  ["/etcdserverpb.Maintenance/HashKV", hashKv(context)],
-  ["/etcdserverpb.Maintenance/MoveLeader", moveLeader(context)],
-  ["/etcdserverpb.Maintenance/Downgrade", downgrade(context)],
-];
+type Maintenance = Omit<Handlers<"etcdserverpb.Maintenance">, "Defragment" | "Snapshot">;
 
-const status = (context: RpcContext): MethodHandler =>
-  unary(context, decodeStatusRequest, (call) => {
+export const maintenanceHandlers = (context: RpcContext): Maintenance => ({
+  Status: status(context),
+  Alarm: alarm(context),
+  Hash: hash(context),
+  HashKV: hashKv(context),
+  MoveLeader: moveLeader(context),
+  Downgrade: downgrade(context),
+});
+
+const status =
+  (context: RpcContext): Maintenance["Status"] =>
+  (call) => {
     requireUser(context, call);
     const { member } = context;
     const { loop, options } = member;
@@ -56,10 +55,11 @@ const status = (context: RpcContext): MethodHandler =>
       downgradeInfo: makeDowngradeInfo(member.downgradeInfo()),
     };
     call.reply(encodeStatusResponse(response));
-  });
+  };
 
-const alarm = (context: RpcContext): MethodHandler =>
-  unary(context, decodeAlarmRequest, (call, { action }, bytes) => {
+const alarm =
+  (context: RpcContext): Maintenance["Alarm"] =>
+  (call, { action }, bytes) => {
     const required = action === AlarmAction.GET ? requireUser : requireAdmin;
     const info = required(context, call);
     context.member.loop.propose(
@@ -69,16 +69,17 @@ const alarm = (context: RpcContext): MethodHandler =>
       info,
       cancelledWith(context, call),
     );
-  });
+  };
 
-const moveLeader = (context: RpcContext): MethodHandler =>
-  unary(context, decodeMoveLeaderRequest, (call, { targetID }) => {
+const moveLeader =
+  (context: RpcContext): Maintenance["MoveLeader"] =>
+  (call, { targetID }) => {
     requireAdmin(context, call);
     context.member.duties.leadership.move(targetID, (error) => {
       if (error !== undefined) return fail(context, call, error);
       call.reply(encodeMoveLeaderResponse(makeMoveLeaderResponse()));
     });
-  });
+  };
 
 /** Runs a hash at its turn. */
 function* hashing<Hash>(
@@ -101,8 +102,9 @@ function* hashing<Hash>(
   }
 }
 
-const hash = (context: RpcContext): MethodHandler =>
-  unary(context, decodeHashRequest, (call) => {
+const hash =
+  (context: RpcContext): Maintenance["Hash"] =>
+  (call) => {
     requireAdmin(context, call);
     const { member } = context;
     const startMs = member.clock.nowMs();
@@ -113,10 +115,11 @@ const hash = (context: RpcContext): MethodHandler =>
     };
     const job = hashing(context, call, answer, (done, caller) => hashBackend(member, done, caller));
     context.scheduler.start(call, job);
-  });
+  };
 
-const hashKv = (context: RpcContext): MethodHandler =>
-  unary(context, decodeHashKVRequest, (call, { revision }) => {
+const hashKv =
+  (context: RpcContext): Maintenance["HashKV"] =>
+  (call, { revision }) => {
     requireAdmin(context, call);
     const { member } = context;
     const startMs = member.clock.nowMs();
@@ -135,4 +138,4 @@ const hashKv = (context: RpcContext): MethodHandler =>
       hashAt(member, revision, done, caller),
     );
     context.scheduler.start(call, job);
-  });
+  };

@@ -11,13 +11,13 @@ import {
 } from "../../../core/proto/index.ts";
 import {
   type CallUsage,
-  type MethodHandler,
   type ServerCall,
   type Status,
   whenCancelled,
 } from "../../../io/grpc/index.ts";
 import type { EventRun, WatchId, WatchSink, WatchStream } from "../../../core/mvcc/watch/index.ts";
 import { fits } from "../waits.ts";
+import type { Handlers } from "../service.ts";
 import { WatchOutbox } from "./watch-outbox.ts";
 import { plainResponse, RunResponses } from "./watch-response.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
@@ -36,9 +36,9 @@ const turnRequests = 128;
 
 const deadlineExceeded = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
 
-export const watchMethods = (options: WatchServiceOptions): [string, MethodHandler][] => [
-  ["/etcdserverpb.Watch/Watch", { kind: "stream", open: (call) => new WatchCall(options, call) }],
-];
+export const watchHandlers = (options: WatchServiceOptions): Handlers<"etcdserverpb.Watch"> => ({
+  Watch: (call) => new WatchCall(options, call),
+});
 
 /** One Watch stream of a client. */
 class WatchCall implements WatchSink {

@@ -17,7 +17,7 @@ import type { WatchHub } from "../../../core/mvcc/watch/index.ts";
 import { ManualClock } from "../../../../test/manual-clock.ts";
 import { ByteAccount, type Holder } from "../../../io/byte-account/index.ts";
 import { FakeCallEnd, openStream } from "../call.fixture.ts";
-import { watchMethods } from "./watch-call.ts";
+import { watchHandlers } from "./watch-call.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
 
 /** A client stream. While it does not read, what it is sent counts as buffered. */
@@ -117,7 +117,7 @@ export function serve(
 
 function connect(options: WatchServiceOptions, metadata: Map<string, string>): Client {
   const call = Object.assign(new FakeCall(options.account), { metadata });
-  const sink = openStream(watchMethods(options)[0]![1], call);
+  const sink = openStream({ kind: "stream", open: watchHandlers(options).Watch }, call);
   const message = (bytes: Uint8Array): void => sink.message(bytes);
   const text = new TextEncoder();
   return {
