@@ -64,7 +64,7 @@ function instantiate(): { run: WasmExports["run"]; memory: Uint8Array } | undefi
   }
 }
 
-let folder: ReturnType<typeof instantiate>;
+let instance: ReturnType<typeof instantiate>;
 let isInstantiated = false;
 
 /**
@@ -72,9 +72,9 @@ let isInstantiated = false;
  * valid until the next call. Returns undefined on a processor without vector instructions.
  */
 export function fold(register: number, message: Uint8Array): Uint8Array | undefined {
-  if (!isInstantiated) [folder, isInstantiated] = [instantiate(), true];
-  if (folder === undefined) return undefined;
-  const { run, memory } = folder;
+  if (!isInstantiated) [instance, isInstantiated] = [instantiate(), true];
+  if (instance === undefined) return undefined;
+  const { run, memory } = instance;
   const removed = (message.length - spanBytes) & -vectorBytes;
   const [restAt, restBytes] = [messageAt + removed, message.length - removed];
   memory.set(message, messageAt);

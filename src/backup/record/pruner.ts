@@ -1,4 +1,4 @@
-// Applies the retention for a writer. It is a task of its own, because a large store takes hours.
+// Removes the backups that have expired. It runs beside the writer, because a large store takes hours.
 import { abortable } from "../../client/wire/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import type { Snapshot } from "../archive/names.ts";
@@ -15,18 +15,18 @@ import { inspectTimelines, irreplaceable } from "../inspect.ts";
 import type { Context } from "./context.ts";
 
 /**
- * A writer rests this long for each object that it has listed. However large the store is, a task then lists
+ * A task pauses this long for each object that it has listed. However large the store is, a task then lists
  * 10,000 objects a minute on average, which are ten requests to S3.
  */
-export const restMsPerObject = 6;
+export const pauseMsPerObject = 6;
 
-/** The newest snapshots of the store, from which ages are counted. */
-const datingSnapshots = 100;
+/** How many of the store's newest snapshots `trustedNowMs` gets, from which ages are counted. */
+const newestSnapshotsMax = 100;
 
 export class Pruner {
   readonly #context: Context;
   readonly #retention: Retention;
-  #restsUntilMs = 0;
+  #pausedUntilMs = 0;
   #last: { newest: Snapshot | undefined; atMs: number } | undefined;
 
   constructor(context: Context, retention: Retention) {
@@ -38,11 +38,11 @@ export class Pruner {
   async pruneIfDue(timeline: Timeline | undefined): Promise<void> {
     const { archive, host, log, signal } = this.#context;
     const [atMs, newest] = [host.clock.nowMs(), timeline?.snapshots.at(-1)];
-    if (timeline === undefined || atMs < this.#restsUntilMs) return;
+    if (timeline === undefined || atMs < this.#pausedUntilMs) return;
     if (this.#last?.newest?.timeMs === newest?.timeMs && atMs < (this.#last?.atMs ?? 0) + activeMs)
       return;
     // A store that refuses removals is not listed again at once.
-    this.#restsUntilMs = atMs + activeMs;
+    this.#pausedUntilMs = atMs + activeMs;
     const rules = { ...this.#retention, nowMs: host.clock.wallMs() };
     const pruning = { timeline: timeline.id, rules, bases: basesInUse(timeline, rules.nowMs) };
     const { listed, removed } = keepsAll(rules)
@@ -53,8 +53,8 @@ export class Pruner {
     for (const id of await abortable(pruneTimelines(archive, timeline.id, rules), signal!))
       log.info("backup removed an expired timeline", { timeline: id });
     this.#last = { newest, atMs };
-    this.#restsUntilMs =
-      host.clock.nowMs() + (listed + archive.listed - listedBefore) * restMsPerObject;
+    this.#pausedUntilMs =
+      host.clock.nowMs() + (listed + archive.listed - listedBefore) * pauseMsPerObject;
   }
 }
 
@@ -68,22 +68,24 @@ export async function pruneTimelines(
   rules: Rules,
 ): Promise<string[]> {
   if (rules.timelineAgeMs === undefined) return [];
-  const lastStamps = new Map<string, number>();
+  const lastWrittenMs = new Map<string, number>();
   const snapshots: Snapshot[] = [];
-  async function* oneAtATime(): AsyncGenerator<Timeline, void> {
+  async function* readTimelines(): AsyncGenerator<Timeline, void> {
     for (const id of (await archive.store.call("listTimelines")).toReversed()) {
       const timeline = await archive.recent(id);
       if (timeline === undefined) continue;
-      lastStamps.set(id, Math.max(...timeline.objects.map(({ timeMs }) => timeMs)));
+      lastWrittenMs.set(id, Math.max(...timeline.objects.map(({ timeMs }) => timeMs)));
       snapshots.push(...timeline.snapshots);
-      snapshots.sort((a, b) => a.timeMs - b.timeMs).splice(0, snapshots.length - datingSnapshots);
+      snapshots
+        .sort((a, b) => a.timeMs - b.timeMs)
+        .splice(0, snapshots.length - newestSnapshotsMax);
       yield timeline;
     }
   }
-  const spared = irreplaceable(await inspectTimelines(archive, oneAtATime()));
+  const spared = irreplaceable(await inspectTimelines(archive, readTimelines()));
   const limitMs = trustedNowMs(snapshots, rules.nowMs) - Math.max(rules.timelineAgeMs, activeMs);
-  const expired = [...lastStamps.keys()].filter(
-    (id) => id !== current && !spared.has(id) && lastStamps.get(id)! < limitMs,
+  const expired = [...lastWrittenMs.keys()].filter(
+    (id) => id !== current && !spared.has(id) && lastWrittenMs.get(id)! < limitMs,
   );
   for (const id of expired) await archive.store.call("removeTimeline", id);
   return expired;

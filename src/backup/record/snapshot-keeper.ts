@@ -17,7 +17,7 @@ import type { Journal } from "./journal.ts";
 import { type Beginning, writeManifest } from "./lineage.ts";
 import { finishUpload, hasUnfinishedUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { reportGap } from "./status.ts";
-import { restMsPerObject } from "./pruner.ts";
+import { pauseMsPerObject } from "./pruner.ts";
 
 /** The timeline is listed this often, or more seldom if it is large. */
 const reviewMs = 60_000;
@@ -52,7 +52,7 @@ export class SnapshotKeeper {
   #reviewAtMs = 0;
   /** The timeline at the last review, and when a new snapshot may cause the next. */
   #reviewed: Timeline | undefined;
-  #restsUntilMs = 0;
+  #pausedUntilMs = 0;
   #lossesReadAtMs = -Infinity;
   /** The journal's stored bytes when the last snapshot was taken. */
   #baseBytes = 0;
@@ -113,7 +113,7 @@ export class SnapshotKeeper {
     this.#baseBytes = storedBytes;
     this.#bases.push(upload.snapshot);
     this.#isDue();
-    if (context.host.clock.nowMs() >= this.#restsUntilMs) await this.#review();
+    if (context.host.clock.nowMs() >= this.#pausedUntilMs) await this.#review();
   }
 
   /** Reads the base's mark, which is small. A store that was emptied or unmounted has lost it. */
@@ -181,10 +181,10 @@ export class SnapshotKeeper {
     this.#bases = bases;
     if (bases.length > 0) this.#isDue();
     await this.#renewManifest(timeline, holes);
-    const restMs = (archive.listed - listedBefore) * restMsPerObject;
+    const pauseMs = (archive.listed - listedBefore) * pauseMsPerObject;
     this.#reviewed = timeline;
-    this.#restsUntilMs = host.clock.nowMs() + restMs;
-    this.#reviewAtMs = host.clock.nowMs() + Math.max(reviewMs, restMs);
+    this.#pausedUntilMs = host.clock.nowMs() + pauseMs;
+    this.#reviewAtMs = host.clock.nowMs() + Math.max(reviewMs, pauseMs);
   }
 
   async #list() {

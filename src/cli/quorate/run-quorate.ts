@@ -1,11 +1,11 @@
-import { runProgram, type Surroundings } from "../../io/command-line/index.ts";
+import { runProgram, type ProcessIo } from "../../io/command-line/index.ts";
 import { standardOutput } from "../../ctl/printing/index.ts";
 import { program } from "./program.ts";
 
 /** Runs one command line, without the program's name, and returns the exit code. */
 export async function runQuorate(
   argv: readonly string[],
-  surroundings: Surroundings = standardOutput,
+  surroundings: ProcessIo = standardOutput,
 ): Promise<number> {
   const status = await runProgram(program, argv, surroundings);
   await standardOutput.written();

@@ -15,7 +15,7 @@ export const commandsFor = (
 ): Commands | undefined =>
   recipe && commandsOf(recipe, { ...access, user: user || access.login.username });
 
-/** A range as each tool writes it. `words` end etcdctl's line and include the arguments `before`. */
+/** Spells a range for etcdctl (`words`), JSON (`body`) and TypeScript (`code`). `before` precedes its keys. */
 export function rangeForms({ from, to }: KeyRange, ...before: string[]) {
   if (isOneKey({ from, to }))
     return { words: ["--", ...before, from], body: { key: from }, code: bytesLiteral(from) };
@@ -70,7 +70,7 @@ export interface Write {
   readonly key: Uint8Array;
   /** Undefined deletes the key. */
   readonly value: Uint8Array | undefined;
-  /** What the key must still have; 0 where it must not exist. */
+  /** The write applies only if the key still has this revision. 0 means that it must not exist. */
   readonly modRevision: number;
   readonly lease: bigint;
 }
@@ -92,7 +92,7 @@ function writeForms({ key, value, lease }: Write) {
   };
 }
 
-/** Linux refuses a longer argument once it is encoded. */
+/** With more bytes than this, the encoded argument would be too long for Linux. */
 const commandBytesMax = 64 * 1024;
 
 /** One transaction with the same guards that the console uses. */

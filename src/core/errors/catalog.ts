@@ -3,12 +3,12 @@
 import { Code } from "./code.ts";
 import { EtcdError, statusText } from "./etcd-error.ts";
 
-const shared: EtcdError[] = [];
+const defined: EtcdError[] = [];
 
 /** Defines one shared error. Creating it for each throw would capture a stack for nothing. */
 function row(code: Code, message: string): () => EtcdError {
   const error = Object.freeze(new EtcdError(code, message));
-  shared.push(error);
+  defined.push(error);
   return () => error;
 }
 
@@ -152,6 +152,7 @@ export const errors = {
   authKeyMismatch: row(Code.Unknown, "auth: public and private keys don't match"),
 } as const;
 
+/** The errors that Go's client does not recognise by their text. */
 const unmapped = new Set<EtcdError>([
   errors.invalidClientAPIVersion(),
   errors.watchCanceled(),
@@ -164,7 +165,7 @@ const unmapped = new Set<EtcdError>([
 ]);
 
 const byMessage = new Map<string, EtcdError>(
-  shared
+  defined
     .filter((error) => error.message.startsWith("etcdserver: ") && !unmapped.has(error))
     .map((error) => [error.message, error]),
 );

@@ -1,5 +1,5 @@
 // core/membership: the members of the cluster, with ids and URLs as in etcd's records. Only applied
-// entries change them. Quorums are raft's job.
+// entries change them. Counting votes is raft's job.
 export { Cluster, type MembershipChange } from "./cluster.ts";
 export {
   type ConfChangeContext,
@@ -10,4 +10,5 @@ export {
   parseConfChangeContext,
   parseMembers,
   parseWithIds,
+  quorumOf,
 } from "./member.ts";

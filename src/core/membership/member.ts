@@ -96,3 +96,6 @@ function contextFrom(parsed: Record<string, unknown>): ConfChangeContext | undef
 
 const stringsOf = (value: unknown): string[] =>
   Array.isArray(value) ? value.filter((item) => typeof item === "string") : [];
+
+/** The smallest majority of this many voters. */
+export const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;

@@ -2,6 +2,7 @@
 // checks the value and returns it. `varintEnd` then gives the next position, so that reading a message
 // allocates nothing but the message (docs/adr/0006).
 import { decodeUtf8, varintEnd } from "../../base/index.ts";
+import { highHalf, lowHalf, scratch32, scratch64 } from "./id-halves.ts";
 import { invalidText, malformed, tooDeep } from "./malformed.ts";
 
 // The two halves of the last varint, kept as int32: a larger number would be boxed for each store.
@@ -10,12 +11,6 @@ let low = 0;
 let high = 0;
 
 const two32 = 4_294_967_296;
-const scratch32 = new Uint32Array(2);
-const scratch64 = new BigUint64Array(scratch32.buffer);
-scratch64[0] = 1n;
-/** The index of the scratch's lower half, which depends on the machine's byte order. */
-const lowHalf = scratch32[0] === 1 ? 0 : 1;
-const highHalf = 1 - lowHalf;
 
 /** Reads one varint into `low` and `high`; at most 10 bytes, as Go does. Returns the position after it. */
 function readVarint(bytes: Uint8Array, start: number, end: number): number {

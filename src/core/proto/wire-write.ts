@@ -1,13 +1,9 @@
 // Writes the protobuf wire format. Each `size…` returns the exact length of what its `write…` writes. Each
 // `write…` returns the next position.
 import { sizeUtf8, writeUint32, writeUtf8 } from "../../base/index.ts";
+import { highHalf, lowHalf, scratch32, scratch64 } from "./id-halves.ts";
 
 const two32 = 4_294_967_296;
-const scratch32 = new Uint32Array(2);
-const scratch64 = new BigUint64Array(scratch32.buffer);
-scratch64[0] = 1n;
-const lowHalf = scratch32[0] === 1 ? 0 : 1;
-const highHalf = 1 - lowHalf;
 
 const sizeLow = (low: number): number =>
   low < 0x80 ? 1 : low < 0x4000 ? 2 : low < 0x20_0000 ? 3 : low < 0x1000_0000 ? 4 : 5;

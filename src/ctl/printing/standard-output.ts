@@ -1,9 +1,9 @@
 // The program's default input and output.
 import { terminalSafeJson } from "../../base/index.ts";
-import type { Call, Shield, Surroundings } from "../../io/command-line/index.ts";
+import type { Call, SignalTrap, ProcessIo } from "../../io/command-line/index.ts";
 
-/** After `shield`, a failed write must not change the exit code. */
-let isShielded = false;
+/** After `trapSignals`, a failed write must not change the exit code. */
+let areSignalsTrapped = false;
 const failed = new Set<NodeJS.WriteStream>();
 
 function onWriteError(stream: NodeJS.WriteStream, error: NodeJS.ErrnoException): void {
@@ -11,7 +11,7 @@ function onWriteError(stream: NodeJS.WriteStream, error: NodeJS.ErrnoException):
   failed.add(stream);
   const isClosedPipe = error.code === "EPIPE";
   if (!isClosedPipe) write("stderr", `Error: cannot write the output: ${error.message}\n`);
-  if (isShielded) return;
+  if (areSignalsTrapped) return;
   if (!isClosedPipe) process.exit(1);
   // A closed pipe ends the process by SIGPIPE, as is usual in Unix. Node ignores that signal, and
   // adding and removing a listener restores its default action.
@@ -37,8 +37,8 @@ function write(name: "stdout" | "stderr", data: string | Uint8Array): void {
 
 const signalNumbers = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 
-function shield(): Shield {
-  isShielded = true;
+function trapSignals(): SignalTrap {
+  areSignalsTrapped = true;
   const controller = new AbortController();
   const names = Object.keys(signalNumbers) as (keyof typeof signalNumbers)[];
   let exitCode: number | undefined;
@@ -56,7 +56,7 @@ export const standardOutput = {
   out: (data: string | Uint8Array): void => write("stdout", data),
   err: (text: string): void => write("stderr", text),
   environment: process.env,
-  shield,
+  trapSignals,
   input: (): AsyncIterable<Uint8Array> => {
     hasInput = true;
     return process.stdin;
@@ -67,7 +67,7 @@ export const standardOutput = {
     if (hasInput) process.stdin.destroy();
     await Promise.all([...used].map((stream) => new Promise((done) => stream.write("", done))));
   },
-} satisfies Surroundings & { readonly written: () => Promise<void> };
+} satisfies ProcessIo & { readonly written: () => Promise<void> };
 
 /** Whether one of `quorate`'s commands was asked for JSON, by `--json` or by etcdctl's `-w json`. */
 export const isJson = ({ flags }: Call): boolean =>

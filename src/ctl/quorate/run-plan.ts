@@ -71,12 +71,12 @@ export async function runPlan(
     return 0;
   }
   // Neither a closed pipe nor a signal may end the process before the report.
-  using shield = call.shield?.();
+  using trap = call.trapSignals?.();
   printNotes(call, plan);
   const { isQuiet = false, summary = ({ done }) => `${keyCount(done.length)} changed` } = options;
   const report = await applyPlan(etcd, plan, {
     onConflict: call.flags.bool("force") ? "overwrite" : options.onConflict,
-    signal: shield?.signal,
+    signal: trap?.signal,
     onProgress: isQuiet || isJson(call) ? undefined : (changes) => call.out(linesOf(call, changes)),
   });
   if (isJson(call)) call.out(jsonLine(planJson(plan, report)));
@@ -96,7 +96,7 @@ export async function runPlan(
         "--force to overwrite it"
       : "the same command does what remains";
   call.err([`Error: ${cause}`, ...more, `hint: ${hint}\n`].join("\n"));
-  return shield?.exitCode() ?? 1;
+  return trap?.exitCode() ?? 1;
 }
 
 function splitHint(plan: Plan): string {

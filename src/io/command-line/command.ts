@@ -14,8 +14,9 @@ export interface CommandSpec {
   /** The `id` of one of the parent's groups. */
   readonly group?: string;
   readonly groups?: readonly { readonly id: string; readonly title: string }[];
-  readonly hidesFlagsInUse?: boolean;
-  /** Its own commands, for a delegate. One that is typed without this name is suggested with it. */
+  /** Leaves "[flags]" out of the usage line. */
+  readonly omitsFlagsFromUsage?: boolean;
+  /** The subcommands of a delegate. A user who types one without this command's name is pointed here. */
   readonly delegatedCommands?: readonly string[];
   /** Other words that people type for this command. */
   readonly suggestFor?: readonly string[];
@@ -40,25 +41,25 @@ export interface CommandSpec {
 /** Each function gets the arguments after the command's name. */
 interface Delegate {
   readonly run: (argv: readonly string[]) => Promise<number | void>;
-  readonly help: (topics: readonly string[], io: Surroundings) => Promise<number | void>;
+  readonly help: (topics: readonly string[], io: ProcessIo) => Promise<number | void>;
   readonly complete: (
     words: readonly string[],
-    io: Surroundings & { readonly isPlain: boolean },
+    io: ProcessIo & { readonly isPlain: boolean },
   ) => Promise<number | void>;
 }
 
 /** Where a program reads and writes. */
-export interface Surroundings {
+export interface ProcessIo {
   readonly out: (data: string | Uint8Array) => void;
   readonly err: (text: string) => void;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Opens standard input. */
   readonly input?: () => AsyncIterable<Uint8Array>;
-  /** Keeps signals and failed output from ending the process, until the shield is disposed of. */
-  readonly shield?: () => Shield;
+  /** Keeps signals and failed output from ending the process, until the result is disposed of. */
+  readonly trapSignals?: () => SignalTrap;
 }
 
-export interface Shield extends Disposable {
+export interface SignalTrap extends Disposable {
   /** Aborts at the first SIGINT, SIGTERM or SIGHUP. A second one ends the process. */
   readonly signal: AbortSignal;
   /** 128 plus the number of that signal, if one came. */
@@ -66,7 +67,7 @@ export interface Shield extends Disposable {
 }
 
 /** What a command gets when it runs. */
-export interface Call extends Surroundings {
+export interface Call extends ProcessIo {
   readonly command: Command;
   readonly flags: FlagSet;
   readonly arguments: readonly string[];
@@ -83,7 +84,7 @@ export class Command {
   readonly commands: Command[];
   /** The `help` command that every program has. */
   helpCommand: Command | undefined;
-  readonly #own: Flag[];
+  readonly #unshared: Flag[];
   readonly #shared: Flag[];
 
   constructor(spec: CommandSpec, parent?: Command) {
@@ -91,7 +92,7 @@ export class Command {
     this.parent = parent;
     this.name = spec.use.split(" ", 1)[0]!;
     this.commands = (spec.commands ?? []).map((child) => new Command(child, this));
-    this.#own = (spec.flags ?? []).map((flag) => new Flag(flag));
+    this.#unshared = (spec.flags ?? []).map((flag) => new Flag(flag));
     this.#shared = (spec.sharedFlags ?? []).map((flag) => new Flag(flag));
   }
 
@@ -128,7 +129,7 @@ export class Command {
   addHelpFlag(): void {
     if (this.flags.get("help") !== undefined) return;
     const usage = `help for ${this.name}`;
-    this.#own.push(new Flag({ name: "help", kind: "bool", shorthand: "h", usage }));
+    this.#unshared.push(new Flag({ name: "help", kind: "bool", shorthand: "h", usage }));
   }
 
   /** All flags this command understands. */
@@ -137,7 +138,7 @@ export class Command {
   }
 
   get localFlags(): FlagSet {
-    return new FlagSet().add(this.#own).add(this.#shared);
+    return new FlagSet().add(this.#unshared).add(this.#shared);
   }
 
   get inheritedFlags(): FlagSet {
@@ -149,7 +150,7 @@ export class Command {
 
   /** True if a flag is set that no subcommand takes. Completion then offers no subcommands. */
   get hasOwnFlagChanged(): boolean {
-    return this.#own.some((flag) => flag.isChanged);
+    return this.#unshared.some((flag) => flag.isChanged);
   }
 
   #inherited(): Flag[] {

@@ -1,7 +1,7 @@
 // Shell completion by cobra's protocol, so scripts made for Go's tools also work. `__complete WORD…
 // LAST` prints one choice per line, with a tab and its description. The last line is `:` and a numeric
 // directive for the shell.
-import type { Command, Surroundings } from "./command.ts";
+import type { Command, ProcessIo } from "./command.ts";
 import { UsageError } from "./exit-error.ts";
 import { findCommand } from "./find-command.ts";
 import type { Flag } from "./flag.ts";
@@ -25,7 +25,7 @@ interface Completion {
 export function answerCompletion(
   root: Command,
   words: readonly string[],
-  { out, err, environment, ...asked }: Surroundings & { readonly isPlain: boolean },
+  { out, err, environment, ...asked }: ProcessIo & { readonly isPlain: boolean },
 ): number {
   if (words.length === 0) {
     err("Error: requires at least 1 arg(s), only received 0\n");

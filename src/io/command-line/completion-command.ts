@@ -44,7 +44,7 @@ PowerShell:
   PS> ${program} completion powershell > ${program}.ps1
   # and source this file from your PowerShell profile.
 `,
-  hidesFlagsInUse: true,
+  omitsFlagsFromUsage: true,
   argumentCompletions: shells,
   arguments: offered,
   run: async (call) => {

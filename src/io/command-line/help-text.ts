@@ -56,9 +56,9 @@ export function helpText(command: Command): string {
 }
 
 function useLine(command: Command): string {
-  const { use, hidesFlagsInUse } = command.spec;
+  const { use, omitsFlagsFromUsage } = command.spec;
   const line = command.parent === undefined ? use : `${command.parent.path} ${use}`;
-  const isComplete = hidesFlagsInUse === true || line.includes("[flags]");
+  const isComplete = omitsFlagsFromUsage === true || line.includes("[flags]");
   return isComplete || visible(command.flags).length === 0 ? line : `${line} [flags]`;
 }
 

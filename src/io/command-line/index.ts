@@ -2,7 +2,7 @@
 // program is a tree of commands with their flags. Parsing, help, errors, exit codes and suggestions
 // match cobra's. It generates completion scripts for four shells. It never exits the process.
 export { atLeast, between, exactly, noArguments, onlyArgument } from "./argument-rules.ts";
-export type { Call, CommandSpec, Shield, Surroundings } from "./command.ts";
+export type { Call, CommandSpec, SignalTrap, ProcessIo } from "./command.ts";
 export { completionCommand } from "./completion-command.ts";
 export { setFlagsFromEnvironment, variableOf } from "./environment.ts";
 export { ExitError, UsageError } from "./exit-error.ts";

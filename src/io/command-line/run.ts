@@ -1,6 +1,6 @@
 // One run of a program: find the command, read its flags, check its arguments, do its work.
 import { quoteText } from "../../base/index.ts";
-import { type Call, Command, type CommandSpec, type Surroundings } from "./command.ts";
+import { type Call, Command, type CommandSpec, type ProcessIo } from "./command.ts";
 import { ExitError, UsageError } from "./exit-error.ts";
 import { findCommand, argumentsAfter } from "./find-command.ts";
 import { parseArguments, type ParseOptions } from "./flag-set.ts";
@@ -23,7 +23,7 @@ const completionRequests: readonly string[] = ["__complete", "__completeNoDesc"]
 export async function runProgram(
   program: Program,
   given: readonly string[],
-  surroundings: Surroundings,
+  surroundings: ProcessIo,
 ): Promise<number> {
   const root = new Command(program);
   const explain = (command: Command): void => {
@@ -67,7 +67,7 @@ export async function runProgram(
   }
 }
 
-interface Context extends Surroundings {
+interface Context extends ProcessIo {
   readonly explain: (command: Command) => void;
 }
 

@@ -5,7 +5,7 @@ import { errors } from "../../core/errors/index.ts";
 import { encodeUtf8, latin1FromBytes } from "../../base/index.ts";
 import { BcryptPasswords } from "./index.ts";
 import { waitingPasswordsMax } from "./bcrypt-passwords.ts";
-import { nobodysHash } from "./password-task.ts";
+import { decoyHash } from "./password-task.ts";
 
 const opened = (cost = 4): BcryptPasswords & AsyncDisposable =>
   Object.assign(new BcryptPasswords({ cost, threadsMax: 1 }), {
@@ -74,7 +74,7 @@ test("no password matches an unknown user or an invalid hash", async () => {
 test("an unknown user's dummy hash is complete and has the configured cost", () => {
   for (const cost of [4, 10, 31]) {
     const digits = String(cost).padStart(2, "0");
-    assert.equal(nobodysHash(cost), `$2a$${digits}$${".".repeat(53)}`);
+    assert.equal(decoyHash(cost), `$2a$${digits}$${".".repeat(53)}`);
   }
 });
 

@@ -3,10 +3,10 @@
 import { randomFillSync } from "node:crypto";
 import { parentPort, workerData } from "node:worker_threads";
 import { bcrypt, bcryptVerify } from "hash-wasm";
-import { nobodysHash, type PasswordAnswer, type PasswordTask } from "./password-task.ts";
+import { decoyHash, type PasswordAnswer, type PasswordTask } from "./password-task.ts";
 
 const cost = workerData as number;
-const nobody = nobodysHash(cost);
+const decoy = decoyHash(cost);
 const bcryptShape = /^\$2[abxy]?\$\d\d\$[./A-Za-z0-9]{53}$/;
 /** What bcrypt reads of a password. */
 const passwordBytesMax = 72;
@@ -26,7 +26,7 @@ async function answerOf(task: PasswordTask): Promise<PasswordAnswer> {
     }
     const hash = task.hash === undefined ? "" : Buffer.from(task.hash).toString("latin1");
     const isReal = bcryptShape.test(hash);
-    const matches = await bcryptVerify({ password, hash: isReal ? hash : nobody });
+    const matches = await bcryptVerify({ password, hash: isReal ? hash : decoy });
     return { id: task.id, matches: matches && isReal };
   } catch (error) {
     return { id: task.id, failure: error instanceof Error ? error.message : String(error) };

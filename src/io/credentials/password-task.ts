@@ -19,5 +19,5 @@ export type PasswordAnswer =
  * A well-formed hash with a salt and checksum of zeros, which matches no known password. Comparing with
  * it takes as long as with a real hash.
  */
-export const nobodysHash = (cost: number): string =>
+export const decoyHash = (cost: number): string =>
   `$2a$${String(cost).padStart(2, "0")}$${".".repeat(53)}`;

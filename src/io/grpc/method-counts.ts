@@ -1,6 +1,8 @@
 import { Histogram } from "../../base/index.ts";
+import { Code } from "../../core/errors/index.ts";
 
-const codesMax = 17;
+/** gRPC's status codes run from 0 to 16. */
+const codeCount = 17;
 /** prometheus.DefBuckets: seconds. */
 const secondsBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
@@ -11,7 +13,7 @@ export class MethodCounts {
   received = 0;
   sent = 0;
   /** Calls that ended, by gRPC code. */
-  readonly handled: number[] = Array.from({ length: codesMax }, () => 0);
+  readonly handled: number[] = Array.from({ length: codeCount }, () => 0);
   /** Call durations, measured only if enabled. */
   readonly seconds: Histogram | undefined;
 
@@ -27,8 +29,8 @@ export class MethodCounts {
    * error counts as a sent message, and the end of a request stream as a received one.
    */
   end(code: number): void {
-    this.handled[code < codesMax ? code : 2]!++;
-    if (this.#kind === "unary" && code !== 0) this.sent++;
+    this.handled[code < codeCount ? code : Code.Unknown]!++;
+    if (this.#kind === "unary" && code !== Code.OK) this.sent++;
     else if (this.#kind === "bidi") this.received++;
   }
 }

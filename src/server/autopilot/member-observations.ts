@@ -8,18 +8,16 @@ export interface MemberObservation {
   readonly name: string;
   /**
    * - reports: one process answers under the member's id.
-   * - twice: several do, so a disk was copied.
+   * - duplicated: several do, so a disk was copied.
    * - withoutAutopilot: a server without the autopilot answers at its address.
    * - wiped: an empty process has its name or its address.
    * - silent: none of these.
    */
-  readonly presence: "reports" | "twice" | "withoutAutopilot" | "wiped" | "silent";
+  readonly presence: "reports" | "duplicated" | "withoutAutopilot" | "wiped" | "silent";
   readonly report?: Report;
-  /** For how long nothing has changed at a silent member's address. */
+  /** How long a silent member's addresses have given the same answer. */
   readonly silentMs: number;
 }
-
-export const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;
 
 export const isVoter = ({ member }: MemberObservation): boolean => !member.isLearner;
 
@@ -42,27 +40,27 @@ export function observeMembers(
   const reports = [self, ...reportsOf(answers)];
   const observe = (member: Member): MemberObservation => {
     const urls = member.peerUrls.map(bareUrl);
-    const own = reports.filter(
+    const claims = reports.filter(
       ({ id, cluster: theirs }) =>
         id === member.id && (theirs === undefined || theirs.clusterId === cluster.clusterId),
     );
-    const [report] = own;
+    const [report] = claims;
     const name = report?.name ?? (member.name || listedName(self, urls));
-    const seen = { member, name, silentMs: 0 };
+    const common = { member, name, silentMs: 0 };
     if (report !== undefined) {
-      return { ...seen, report, presence: own.length > 1 ? "twice" : "reports" };
+      return { ...common, report, presence: claims.length > 1 ? "duplicated" : "reports" };
     }
     const atAddress = urls.flatMap((url) => answers.get(url) ?? []);
     if (atAddress.some(({ kind }) => kind === "withoutAutopilot"))
-      return { ...seen, presence: "withoutAutopilot" };
-    const isSuccessor = (other: Report): boolean =>
+      return { ...common, presence: "withoutAutopilot" };
+    const isReplacement = (other: Report): boolean =>
       other.isEmpty &&
       !isAddedFor(member, other) &&
       !cluster.members.some(({ id }) => id === other.id) &&
       (other.name === name || other.peerUrls.some((url) => urls.includes(url)));
-    if (reports.some(isSuccessor)) return { ...seen, presence: "wiped" };
+    if (reports.some(isReplacement)) return { ...common, presence: "wiped" };
     const times = atAddress.map(({ askedMs, sinceMs }) => Math.max(0, askedMs - sinceMs));
-    return { ...seen, presence: "silent", silentMs: times.length === 0 ? 0 : Math.min(...times) };
+    return { ...common, presence: "silent", silentMs: times.length === 0 ? 0 : Math.min(...times) };
   };
   return cluster.members.map(observe).toSorted(byName);
 }

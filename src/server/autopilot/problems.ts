@@ -59,7 +59,7 @@ function absentees(self: Report, answers: Answers, members: readonly MemberObser
 function twins(members: readonly MemberObservation[]): Wait[] {
   return members.flatMap((one) => {
     const { name, presence, report } = one;
-    if (presence === "twice") {
+    if (presence === "duplicated") {
       const what = `two processes run on copies of the data of ${name}`;
       return wait("conflict", what, "stop one of them at once");
     }

@@ -1,5 +1,6 @@
 // Decides the next change of a running cluster's members. It is a pure function.
 import { formatDuration, type Id64 } from "../../base/index.ts";
+import { quorumOf } from "../../core/membership/index.ts";
 import { Lists, refusalOf } from "./lists.ts";
 import { findProblems } from "./problems.ts";
 import { type Rules, timeouts } from "./options.ts";
@@ -11,7 +12,6 @@ import {
   type MemberObservation,
   namesOf,
   observeMembers,
-  quorumOf,
 } from "./member-observations.ts";
 import { wait, type Wait } from "./waits.ts";
 

@@ -1,10 +1,9 @@
 // Decides whether a running member still belongs to the cluster that should serve. These are pure functions.
 import { zeroId } from "../../base/index.ts";
-import type { Member } from "../../core/membership/index.ts";
+import { type Member, quorumOf } from "../../core/membership/index.ts";
 import { hasEveryFork, supersedingFork } from "./forks.ts";
 import { type Fork, hasMember, isListed, type Report, type Side, type Split } from "./report.ts";
 import { type Answers, bareUrl, reportsOf } from "./survey.ts";
-import { quorumOf } from "./member-observations.ts";
 
 export type Standing =
   | { readonly kind: "member" }

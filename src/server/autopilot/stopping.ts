@@ -3,10 +3,11 @@
 // Kubernetes stops surplus pods before any remaining pod has the shorter list, and a pod is not told
 // whether it will come back. Only the first member is sure to, if any does. So the others keep a quorum
 // for it, until the list that it brings has removed them.
+import { quorumOf } from "../../core/membership/index.ts";
 import { isLeftOut } from "./lists.ts";
 import { hasMember, type Report } from "./report.ts";
 import type { Answers } from "./survey.ts";
-import { isVoter, observeMembers, quorumOf } from "./member-observations.ts";
+import { isVoter, observeMembers } from "./member-observations.ts";
 
 /** `names` are those of the member's list. `isOverdue` says that any shrink would have shown by now. */
 export function isDispensable(

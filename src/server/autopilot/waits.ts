@@ -1,9 +1,10 @@
 // What the autopilot waits for, in the words of the log and of the doctor.
 import { id64Hex } from "../../base/index.ts";
+import { quorumOf } from "../../core/membership/index.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import type { ClusterView, Report, Side } from "./report.ts";
 import { byName } from "./survey.ts";
-import { isVoter, type MemberObservation, namesOf, quorumOf } from "./member-observations.ts";
+import { isVoter, type MemberObservation, namesOf } from "./member-observations.ts";
 
 export interface Wait {
   readonly reason:

@@ -3,8 +3,8 @@ import { authVersionOf, type LocalMember } from "../../backup/index.ts";
 import { abortable } from "../../client/wire/index.ts";
 import { type EtcdMember, hashAt } from "../member/index.ts";
 
-/** The length of one step of a hash, in about µs. A put may wait for several steps. */
-const stepBudget = { idle: 2000, besideWrites: 400 };
+/** Roughly how long one step of a hash takes. A put may have to wait for several steps. */
+const stepUs = { idle: 2000, besideWrites: 400 };
 /** After this time a hash makes no more pauses, so that it ends before its revision is compacted. */
 const pausingMsMax = 30_000;
 
@@ -36,7 +36,7 @@ function pacedHash(
       },
       pace(step) {
         const ms = pauseMs();
-        const next = (): void => step(ms === 0 ? stepBudget.idle : stepBudget.besideWrites);
+        const next = (): void => step(ms === 0 ? stepUs.idle : stepUs.besideWrites);
         if (ms > 0 && clock.nowMs() < pausesUntilMs) clock.after(ms, next);
         else clock.later(next);
       },

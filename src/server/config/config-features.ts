@@ -1,4 +1,4 @@
-// The flags of auth, tracing, backups, the autopilot, the audit log and the console.
+// Reads the flags of auth, tracing, backups, the audit log and the console.
 import { memberFlagPrefix, backupMemberFlags } from "../../backup/flags/index.ts";
 import { type LoopbackAddress, parseLoopbackAddress } from "../../base/index.ts";
 import type { AuditOptions } from "../audit/index.ts";
@@ -45,7 +45,7 @@ export function readTracing(text: (name: string) => string): TracingOptions | un
   };
 }
 
-/** The values by their short names, or undefined if all are defaults. They are checked where backups load. */
+/** Returns the backup flags without their prefix, or undefined if all are defaults. The backup checks them. */
 export function readBackup(text: (name: string) => string): Record<string, string> | undefined {
   const values = Object.fromEntries(
     backupMemberFlags.map(({ name, initial }) => [name, text(memberFlagPrefix + name) || initial]),

@@ -16,7 +16,7 @@ export const joined = (pieces: readonly (Uint8Array | WirePart)[]): WirePart => 
 const sizeOf = (piece: Uint8Array | WirePart): number =>
   piece instanceof Uint8Array ? piece.length : piece.bytes;
 
-/** Copied between two pauses. */
+/** The bytes that `flatten` copies before it yields. */
 const copyStepBytes = 1024 * 1024;
 
 /**
@@ -51,7 +51,7 @@ export function* flatten(root: WirePart): Generator<void, Uint8Array> {
 /** Tags and lengths are nearly always of one octet: these are made once, and shared. */
 const singleOctets = Array.from({ length: 0x80 }, (_, octet) => Uint8Array.of(octet));
 
-/** A varint; negative numbers take ten octets, as their 64-bit two's complement. Not to be changed. */
+/** Encodes a varint. The result may be shared, so the caller must not change it. */
 export function varint(value: bigint): Uint8Array {
   if (value >= 0n && value < 0x80n) return singleOctets[Number(value)]!;
   return encodeVarint(value);

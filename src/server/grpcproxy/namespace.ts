@@ -1,8 +1,9 @@
 // --namespace: adds a prefix to the keys of requests, and takes it off those of answers
 // (client/v3/namespace). As in etcd, the lock and election services are not covered.
-import { compareBytes, concatBytes, isOpenEnd, prefixEnd } from "../../base/index.ts";
+import { compareBytes } from "../../base/index.ts";
 import { errors } from "../../core/errors/index.ts";
 import * as proto from "../../core/proto/index.ts";
+import { withPrefix } from "./kv/key-ranges.ts";
 import { rewriting, type Upstream } from "./upstream.ts";
 
 interface KeyRange {
@@ -19,11 +20,9 @@ class Namespace {
   }
 
   enter(range: KeyRange): void {
-    const prefix = this.#prefix;
-    const { key, rangeEnd } = range;
-    range.key = concatBytes([prefix, key]);
-    if (rangeEnd === undefined || rangeEnd.length === 0) return;
-    range.rangeEnd = isOpenEnd(rangeEnd) ? prefixEnd(prefix) : concatBytes([prefix, rangeEnd]);
+    const { key, rangeEnd } = withPrefix(this.#prefix, range);
+    range.key = key;
+    if (rangeEnd.length > 0) range.rangeEnd = rangeEnd;
   }
 
   /** With its prefix, an empty key would pass the member's check. */

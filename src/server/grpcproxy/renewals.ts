@@ -22,11 +22,11 @@ import {
 } from "./upstream.ts";
 
 export const keepAlivePath: proto.MethodPath = "/etcdserverpb.Lease/LeaseKeepAlive";
-/** A request for a shared lease waits for others for this long, or for an eighth of the TTL. */
+/** A request for a shared lease waits for others for this long, or an eighth of the TTL if that is less. */
 const gatherMsMax = 1000;
 /** With this many unanswered requests, a client's further requests wait. */
 const unansweredMax = 1000;
-/** The proxy forgets who renews the least recently renewed leases. */
+/** The proxy remembers who renews this many leases. It forgets the least recently renewed first. */
 const leasesMax = 65_536;
 const leasesBytesMax = 32 * 1024 * 1024;
 /** A stream ends when this many upstream streams in a row were lost without an answer. */
@@ -45,8 +45,9 @@ interface Lease {
   /** When the last answered renewal was sent. */
   renewedMs: number;
   lastRenewer: KeepAliveStream | undefined;
-  /** The last other stream that renewed it, and when it stopped being the last. */
-  other: { readonly stream: KeepAliveStream; readonly atMs: number } | undefined;
+  /** The stream that renewed it before `lastRenewer` took over, and when that was. */
+  previous: { readonly stream: KeepAliveStream; readonly atMs: number } | undefined;
+  /** The renewal that waits for further clients before it is sent. */
   gathering: Renewal | undefined;
 }
 
@@ -77,7 +78,8 @@ class KeepAliveStream implements RequestSink {
   readonly #sent = new Map<bigint, Renewal[]>();
   #unanswered = 0;
   #lostStreams = 0;
-  #isUnread = false;
+  /** True while the client reads its answers too slowly. */
+  #isBackedUp = false;
   #isHalfClosed = false;
 
   constructor(deps: RenewalDeps, leases: Lru<Lease>, call: ServerCall) {
@@ -86,9 +88,9 @@ class KeepAliveStream implements RequestSink {
     this.#call = call;
     this.#metadata = metadataOf(call);
     this.#credentials = credentialsOf(this.#metadata);
-    whenCancelled(call, () => this.#abandon());
+    whenCancelled(call, () => this.#closeUpstream());
     call.onDrain = () => {
-      this.#isUnread = false;
+      this.#isBackedUp = false;
       this.#pace();
     };
   }
@@ -114,8 +116,8 @@ class KeepAliveStream implements RequestSink {
     const key = `${id}${this.#credentials}`;
     const known = this.#leases.get(key);
     if (known !== undefined) return known;
-    const unused = { lastRenewer: undefined, other: undefined, gathering: undefined };
-    const lease = { id, ttlMs: 0, renewedMs: 0, ...unused };
+    const unrenewed = { lastRenewer: undefined, previous: undefined, gathering: undefined };
+    const lease = { id, ttlMs: 0, renewedMs: 0, ...unrenewed };
     this.#leases.set(key, lease);
     return lease;
   }
@@ -125,13 +127,14 @@ class KeepAliveStream implements RequestSink {
     const nowMs = clock.nowMs();
     const { lastRenewer, ttlMs } = lease;
     if (lastRenewer !== undefined && lastRenewer !== this) {
-      lease.other = { stream: lastRenewer, atMs: nowMs };
+      lease.previous = { stream: lastRenewer, atMs: nowMs };
     }
     lease.lastRenewer = this;
     if (lease.gathering !== undefined) return void lease.gathering.waiters.push(this);
     const renewal = { lease, waiters: [this], sentMs: 0 };
-    const { other } = lease;
-    const isShared = other !== undefined && !other.stream.#call.ended && nowMs < other.atMs + ttlMs;
+    const { previous } = lease;
+    const isShared =
+      previous !== undefined && !previous.stream.#call.ended && nowMs < previous.atMs + ttlMs;
     // The delay never lets more than half of the TTL pass.
     const waitMs = Math.min(gatherMsMax, ttlMs / 8, lease.renewedMs + ttlMs / 2 - nowMs);
     if (!isShared || waitMs <= 0) return this.#dispatch(renewal);
@@ -168,7 +171,7 @@ class KeepAliveStream implements RequestSink {
         },
         onEnd: (status) => {
           if (this.#upstream !== upstream) return;
-          if (isMemberLost(status) && ++this.#lostStreams < lostStreamsMax) this.#abandon();
+          if (isMemberLost(status) && ++this.#lostStreams < lostStreamsMax) this.#closeUpstream();
           else this.#end(status);
         },
       },
@@ -187,24 +190,24 @@ class KeepAliveStream implements RequestSink {
     this.#deps.meters.renewalsCoalescing += renewal.waiters.length - 1;
     for (const waiter of renewal.waiters) {
       waiter.#unanswered--;
-      waiter.#isUnread = !waiter.#call.send(bytes);
+      waiter.#isBackedUp = !waiter.#call.send(bytes);
       waiter.#pace();
     }
   }
 
   #pace(): void {
     if (this.#isHalfClosed && this.#unanswered === 0) this.#end({ code: Code.OK, message: "" });
-    else if (this.#isUnread || this.#unanswered >= unansweredMax) this.#call.pause();
+    else if (this.#isBackedUp || this.#unanswered >= unansweredMax) this.#call.pause();
     else this.#call.resume();
   }
 
   #end(status: CallStatus): void {
     this.#call.end(status);
-    this.#abandon();
+    this.#closeUpstream();
   }
 
   /** Closes the upstream stream, and sends its unanswered renewals again. */
-  #abandon(): void {
+  #closeUpstream(): void {
     const upstream = this.#upstream;
     this.#upstream = undefined;
     upstream?.cancel();

@@ -9,7 +9,7 @@ import {
   id64FromHex,
   id64Hex,
 } from "../../base/index.ts";
-import type { Member } from "../../core/membership/index.ts";
+import { type Member, quorumOf as majorityOf } from "../../core/membership/index.ts";
 import { existsOn, isDiskError, readWholeFile, writeWholeFile } from "../../io/host/index.ts";
 import type { DamagedPart } from "../member/index.ts";
 import type { HealingOptions } from "./ports.ts";
@@ -54,7 +54,7 @@ export const otherVoters = ({ id, members }: Roster): Member[] =>
   members.filter((member) => member.id !== id && !member.isLearner);
 
 export const quorumOf = ({ members }: Roster): number =>
-  Math.floor(members.filter(({ isLearner }) => !isLearner).length / 2) + 1;
+  majorityOf(members.filter(({ isLearner }) => !isLearner).length);
 
 /** Whether the other members can elect a leader without this one. */
 export const canBeRepaired = (roster: Roster): boolean =>

@@ -24,11 +24,11 @@ export const noPrefetcher: Prefetcher = { whenLoaded: (_next, go) => go() };
 
 /** The commits, copies and defragmentation of the database file. */
 export interface DurableBackend {
-  /** Whether so much waits for a commit that the member must take no more writes. */
+  /** Whether so many changes wait for a commit that the member must accept no more writes. */
   readonly isBacklogged: boolean;
-  /** Whether it soon will be. */
+  /** Whether the backlog is close to that limit. */
   readonly isNearBacklog?: boolean;
-  /** Call this once a turn; true when it has more to do at once. */
+  /** Call this once in each turn. Returns true if it has more work and should be called again at once. */
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;
   snapshot(done: (copy: BackendCopy | Error) => void): void;
@@ -60,7 +60,7 @@ export interface BackendHost {
   inUseBytes(): number;
   /** Whether the database's disk is full or nearly full. */
   isDiskFull?(): boolean;
-  /** States of the database that readers pin. */
+  /** Counts the versions of the database that open readers keep from being freed. */
   readonly openReaders?: () => number;
   readonly durable: DurableBackend;
   readonly checkpoints?: CheckpointFile | undefined;

@@ -6,11 +6,11 @@ import { errors } from "../../core/errors/index.ts";
 export type PasswordDone<Result> = (result: Result | Error) => void;
 
 export interface Passwords {
-  /** How many it works on at the same time. Default: 1. */
+  /** How many passwords it hashes or verifies at the same time. Default: 1. */
   readonly threads?: number;
   /** A bcrypt hash as Go writes it, `$2a$` and 57 characters more. */
   hash(password: string, done: PasswordDone<Uint8Array>): void;
-  /** Whether the password belongs to the hash; without one it takes as long and is always false. */
+  /** Checks a password against a hash. Without a hash it takes just as long, and gives false. */
   verify(password: string, hash: Uint8Array | undefined, done: PasswordDone<boolean>): void;
 }
 

@@ -5,7 +5,7 @@ import type { Cancel, Clock, Disk, Log } from "../../io/host/index.ts";
 import { type Anchor, confirmedAnchors, withAnchor } from "./anchors.ts";
 import { emptyRevision, Timeline } from "./timeline.ts";
 import { TimesFile } from "./times-file.ts";
-import { CommitSightings } from "./commit-sightings.ts";
+import { CommitObservations } from "./commit-observations.ts";
 
 interface Deps {
   readonly path: string;
@@ -35,7 +35,7 @@ export class RevisionTimes {
   readonly timeline: Timeline;
   readonly #deps: Deps;
   readonly #file: TimesFile;
-  readonly #sightings = new CommitSightings();
+  readonly #observations = new CommitObservations();
   // The store's revision at the end of the previous turn.
   #revision = 0;
   #appliedIndex = 0;
@@ -69,14 +69,14 @@ export class RevisionTimes {
     this.#heardTerm = term;
     this.#heardMs = wallMs;
     if (type === MessageType.MsgApp && clock.nowMs() >= this.#staleUntilMs) {
-      this.#sightings.saw(term, commit, wallMs);
+      this.#observations.observe(term, commit, wallMs);
     }
   }
 
   /** To be called at the end of each turn. */
   turned(revision: number, { term, isLeader, committedIndex, appliedIndex }: Progress): void {
     const wallMs = this.#deps.clock.wallMs();
-    const sightedMs = this.#sightings.lastTimeAt(term, this.#appliedIndex);
+    const sightedMs = this.#observations.lastTimeAt(term, this.#appliedIndex);
     if (revision !== this.#revision) {
       // Entries of earlier terms may have been committed long before this leader knew of it.
       const earliestMs = this.#appliedTerm === term ? sightedMs : 0;
@@ -87,7 +87,7 @@ export class RevisionTimes {
     }
     this.#appliedIndex = appliedIndex;
     if (this.#appliedTerm !== term) this.#appliedTerm = this.#deps.termAt(appliedIndex) ?? 0;
-    if (isLeader) this.#sightings.saw(term, committedIndex, wallMs);
+    if (isLeader) this.#observations.observe(term, committedIndex, wallMs);
   }
 
   /** Ties the times so far to the store's history. A stop calls it before the database is closed. */

@@ -4,8 +4,8 @@ import type { Opened, Proposal } from "../member/index.ts";
 import type { ServerContext } from "./context.ts";
 
 /**
- * A program may send its last write and exit, so a closed connection does not withdraw a write that a
- * healthy member proposes soon. But a client of JSON has no other way to give up.
+ * A program may send its last write and exit, so a closed connection does not withdraw a write while the
+ * member has a leader. Without one it does, because a JSON client can give up only by closing its connection.
  */
 export function cancelProposal(
   { member }: ServerContext,

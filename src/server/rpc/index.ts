@@ -24,7 +24,7 @@ import { implement } from "./service.ts";
 import { watchHandlers } from "./watch/watch-call.ts";
 import type { WatchFailpoints, WatchServiceOptions } from "./watch/watch-options.ts";
 
-export { fail, headerOf } from "./context.ts";
+export { headerOf } from "./context.ts";
 export { ownPeer, requireAdmin, tokenOf, userNameOf } from "./auth/identity.ts";
 export { monitorLeader } from "./cluster/leader-monitor.ts";
 export { requiresLeader } from "./cluster/leader-streams.ts";
@@ -46,10 +46,10 @@ export interface Services {
 }
 
 export interface ServiceOptions extends KvOptions {
-  /** The gate StopGRPCServiceOnDefrag. */
+  /** The feature gate StopGRPCServiceOnDefrag: health is NOT_SERVING during a defragmentation. */
   readonly stopsOnDefrag?: boolean;
   readonly sha256: () => Digest;
-  /** The account that the servers charge. */
+  /** Counts the memory that calls hold. The transports charge the same account. */
   readonly account?: ByteAccount;
   readonly watcherUsage?: WatchServiceOptions["usageOf"];
   readonly watchFailpoints?: WatchFailpoints | undefined;
@@ -80,8 +80,8 @@ export function services(member: EtcdMember, options: ServiceOptions): Services 
     countRanges: (count) => (member.store.counts.ranges += count),
   });
   const openCalls = new OpenCalls(member.clock);
-  const late = new LateTokens(context);
-  const guarded = [
+  const lateTokens = new LateTokens(context);
+  const authenticated = [
     ...implement(context, "etcdserverpb.KV", kvHandlers(context, options)),
     ...implement(context, "etcdserverpb.Watch", watch),
     ...implement(context, "etcdserverpb.Lease", leaseHandlers(context, leaderStreams)),
@@ -96,9 +96,9 @@ export function services(member: EtcdMember, options: ServiceOptions): Services 
       : implement(context, "quoratepb.History", historyHandlers(context, options.timeline))),
   ].map(([path, handler]): [string, MethodHandler] => [
     path,
-    late.before(openCalls.track(handler)),
+    lateTokens.before(openCalls.track(handler)),
   ]);
-  const methods = new Map<string, MethodHandler>(guarded);
+  const methods = new Map<string, MethodHandler>(authenticated);
   for (const [path, handler] of implement(context, "grpc.health.v1.Health", health.handlers())) {
     methods.set(path, openCalls.track(handler));
   }

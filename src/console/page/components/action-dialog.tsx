@@ -32,7 +32,10 @@ export function Action<Name extends ActionName>(
   props: ActionRequest & { action: Name; args: ActionArguments<Name> } & Pick<
       ButtonHTMLAttributes,
       "children" | "class" | "aria-label" | "aria-keyshortcuts"
-    > & { isStop?: boolean },
+    > & {
+      /** Whether the arrow keys, j and k move the focus to this button. */
+      isKeyboardStop?: boolean;
+    },
 ) {
   if (isReadOnly.value) return null;
   return (
@@ -40,7 +43,7 @@ export function Action<Name extends ActionName>(
       class={props.class ?? (props.isDangerous === true ? "danger" : undefined)}
       aria-label={props["aria-label"]}
       aria-keyshortcuts={props["aria-keyshortcuts"]}
-      data-stop={props.isStop}
+      data-stop={props.isKeyboardStop}
       onClick={() => (openAction.value = props)}
     >
       {props.children ?? props.title}

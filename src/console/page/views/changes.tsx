@@ -114,7 +114,7 @@ export function Changes() {
               action="undo"
               args={{ ...filter, revision }}
               title={`Undo revision ${revision}`}
-              isStop
+              isKeyboardStop
             >
               <Icon name="undo" />
               Undo
@@ -152,7 +152,7 @@ export function Deleted() {
               action="undelete"
               args={{ ...filter, revision }}
               title={`Restore what revision ${revision} deleted`}
-              isStop
+              isKeyboardStop
             >
               <Icon name="undo" />
               Restore

@@ -109,7 +109,7 @@ const Differences = ({ page, selection }: PageProps) => (
             action="revert"
             args={{ selection: { key: edit.key }, to: page.from }}
             title={`Revert ${edit.key} to revision ${page.from}`}
-            isStop
+            isKeyboardStop
           >
             Revert this key
           </Action>

@@ -80,7 +80,7 @@ const Lease = ({
       )}
     </ul>
     <div class="row foot">
-      <Action action="renewLease" args={{ id }} title={`Renew lease ${id}`} isStop>
+      <Action action="renewLease" args={{ id }} title={`Renew lease ${id}`} isKeyboardStop>
         Renew
       </Action>
       <Action action="revokeLease" args={{ id }} title={`Revoke lease ${id}`} isDangerous>

@@ -4,13 +4,13 @@ import { ByteWriter } from "./byte-writer.ts";
 
 /** Target size of a piece. Only a single large write makes one longer. */
 export const pieceBytes = 256 * 1024;
-/** The deferred pieces of a message that stay in memory at first, unless its sender drops them. */
+/** How many bytes of a message's deferred pieces are cached, unless its sender drops them. */
 const cachedBytesDefault = 32 * 1024 * 1024;
 /** `append` copies up to this many bytes. It takes over the pieces of a longer message. */
 const copiedBytesMax = 64 * 1024;
-/** Fewer bytes are kept, and not read again. */
+/** A shorter piece is copied and kept, because reading it again would not pay. */
 const deferredBytesMin = 4096;
-/** About the memory that says how to read one piece again. */
+/** The approximate size of a `PieceSource`, which a deferred piece holds instead of its bytes. */
 const deferredOverheadBytes = 512;
 
 /** How to read a piece again. Its records must be pinned. */
@@ -21,7 +21,7 @@ export interface PieceSource {
   want(wanted: WantedRecords): void;
 }
 
-/** A piece that need not stay in memory. */
+/** A piece that need not stay in memory, because it can be read again from the store. */
 interface DeferredPiece extends PieceSource {
   readonly length: number;
 }
@@ -29,7 +29,7 @@ interface DeferredPiece extends PieceSource {
 /** The deferred pieces of a message, and of its parts, that are in memory. */
 class PieceCache {
   bytes = 0;
-  /** While the message is made, pieces beyond this are not kept. */
+  /** While the message is being built, new pieces are not cached beyond this size. */
   bytesMax = cachedBytesDefault;
   readonly #writers = new Map<DeferredPiece, ByteWriter>();
 
@@ -47,7 +47,7 @@ class PieceCache {
     if (this.#writers.delete(piece)) this.bytes -= piece.length;
   }
 
-  /** Frees all pieces, and keeps no further ones that are made. */
+  /** Frees all pieces, and caches none that are added later. */
   drop(): void {
     this.bytesMax = 0;
     for (const piece of this.#writers.keys()) this.delete(piece);
@@ -77,7 +77,7 @@ export class PiecedWriter {
     return this.#bytesBefore + this.#last.length;
   }
 
-  /** The memory that it takes beside its cache, before anything is freed. */
+  /** The memory that the message takes outside its cache. Freeing pieces does not lower it. */
   get heldBytes(): number {
     return this.length - this.#savedBytes;
   }
@@ -92,7 +92,7 @@ export class PiecedWriter {
     return this.#pieces.at(-1)!;
   }
 
-  /** A view of a piece, until it is freed or the cache is dropped. A deferred one may be read now. */
+  /** Returns a view that is valid until the piece is freed or the cache is dropped. It may read the store. */
   piece(at: number): Uint8Array {
     const piece = this.#pieces[at]!;
     const writer = piece instanceof ByteWriter ? piece : this.#read(piece);
@@ -117,7 +117,7 @@ export class PiecedWriter {
       last.ensure(bytes);
       return last;
     }
-    // Only a few bytes stand between two deferred pieces.
+    // After a deferred piece a small buffer will do, because the next deferred piece usually follows soon.
     const writer = new ByteWriter(last instanceof ByteWriter ? Math.max(bytes, pieceBytes) : bytes);
     this.#add(writer);
     return writer;

@@ -1,5 +1,5 @@
 // Buffers standard input, so that several readers can share it: first a password, then a transaction.
-import { ExitError, type Surroundings } from "../../../io/command-line/index.ts";
+import { ExitError, type ProcessIo } from "../../../io/command-line/index.ts";
 import { exactText } from "./argument-bytes.ts";
 
 export interface InputLine {
@@ -13,7 +13,7 @@ export interface InputLine {
 const inputBytesMax = 1 << 30;
 const lineBytesMax = 1 << 26;
 
-type Source = NonNullable<Surroundings["input"]>;
+type Source = NonNullable<ProcessIo["input"]>;
 
 class StandardInput {
   readonly #source: Source;
@@ -71,7 +71,7 @@ const nothing: Source = async function* () {};
 const inputs = new WeakMap<Source, StandardInput>();
 
 /** Returns the same instance for the same source. */
-export function inputOf({ input = nothing }: Surroundings): StandardInput {
+export function inputOf({ input = nothing }: ProcessIo): StandardInput {
   const known = inputs.get(input) ?? new StandardInput(input);
   inputs.set(input, known);
   return known;

@@ -14,7 +14,7 @@ interface Question<Answer> {
   readonly what: string;
 }
 
-/** Returns the endpoints' answers, and the text of the last failure. */
+/** Prints the endpoints' answers, and returns the text of the last failure. */
 async function askAll<Answer>(
   call: Call,
   { ask, view, what }: Question<Answer>,

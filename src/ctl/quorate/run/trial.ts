@@ -31,7 +31,7 @@ export const trial = (call: Call): Promise<number | void> =>
     say(`The trial will:\n${plan.steps.map((step) => `- ${escapeForTerminal(step)}\n`).join("")}`);
     if (call.flags.bool("dry-run")) return checkTrial(etcd, plan, options);
     // The learner must leave, also when the terminal closes or Ctrl-C ends the reader of a pipe.
-    using _ = call.shield?.();
+    using _ = call.trapSignals?.();
     const signal = interruption(["SIGINT", "SIGTERM", "SIGHUP"]);
     const hooks = { signal, progress: (text: string) => call.err(`${text}\n`) };
     // A learner that never became ready cannot be stopped. This timer fires only in that case.

@@ -1,6 +1,6 @@
 import { headerBytes, type Page, pageFlag, writePageHeader } from "../format/page.ts";
 
-/** Consumed elements are dropped from the columns when there are this many. */
+/** Consumed elements are dropped from the arrays when there are this many. */
 const consumedMax = 1024;
 
 /**
@@ -148,19 +148,15 @@ export class Level {
       count,
       overflow,
     );
-    const end = isLeaf
-      ? this.#writeLeaf(count, bytes, words, start)
-      : this.#writeBranch(count, bytes, words, start);
+    if (isLeaf) this.#writeLeafHeaders(count, words, start);
+    else this.#writeBranchHeaders(count, words, start);
+    const end = this.#copyData(count, bytes, start + headerBytes * (count + 1));
     bytes.fill(0, end, start + page.length);
   }
 
-  #writeLeaf(count: number, bytes: Buffer, words: Uint32Array, start: number): number {
+  #writeLeafHeaders(count: number, words: Uint32Array, start: number): void {
     let word = (start >> 2) + 4;
     let position = headerBytes * count;
-    let target = start + headerBytes + position;
-    let runStart = 0;
-    let runEnd = 0;
-    let runSource: Buffer | undefined;
     for (let at = this.#head; at < this.#head + count; at++) {
       const keyLength = this.#keyLengths[at]!;
       const valueLength = this.#rests[at]!;
@@ -170,26 +166,12 @@ export class Level {
       words[word + 3] = valueLength;
       word += 4;
       position += keyLength + valueLength - headerBytes;
-      const source = this.#sources[at]!;
-      const from = this.#starts[at]!;
-      if (source !== runSource || from !== runEnd) {
-        if (runSource !== undefined) target += runSource.copy(bytes, target, runStart, runEnd);
-        runSource = source;
-        runStart = from;
-      }
-      runEnd = from + keyLength + valueLength;
     }
-    if (runSource !== undefined) target += runSource.copy(bytes, target, runStart, runEnd);
-    return target;
   }
 
-  #writeBranch(count: number, bytes: Buffer, words: Uint32Array, start: number): number {
+  #writeBranchHeaders(count: number, words: Uint32Array, start: number): void {
     let word = (start >> 2) + 4;
     let position = headerBytes * count;
-    let target = start + headerBytes + position;
-    let runStart = 0;
-    let runEnd = 0;
-    let runSource: Buffer | undefined;
     for (let at = this.#head; at < this.#head + count; at++) {
       const keyLength = this.#keyLengths[at]!;
       const child = this.#rests[at]!;
@@ -199,6 +181,17 @@ export class Level {
       words[word + 3] = child / 0x1_0000_0000;
       word += 4;
       position += keyLength - headerBytes;
+    }
+  }
+
+  /** Copies the keys, and a leaf's values, to `start`. Returns the position after them. */
+  #copyData(count: number, bytes: Buffer, start: number): number {
+    const isLeaf = this.height === 0;
+    let target = start;
+    let runStart = 0;
+    let runEnd = 0;
+    let runSource: Buffer | undefined;
+    for (let at = this.#head; at < this.#head + count; at++) {
       const source = this.#sources[at]!;
       const from = this.#starts[at]!;
       if (source !== runSource || from !== runEnd) {
@@ -206,7 +199,7 @@ export class Level {
         runSource = source;
         runStart = from;
       }
-      runEnd = from + keyLength;
+      runEnd = from + this.#keyLengths[at]! + (isLeaf ? this.#rests[at]! : 0);
     }
     if (runSource !== undefined) target += runSource.copy(bytes, target, runStart, runEnd);
     return target;

@@ -1,5 +1,11 @@
 // The keys that requests touch.
-import { emptyBytes, isOpenEnd, latin1FromBytes } from "../../../base/index.ts";
+import {
+  concatBytes,
+  emptyBytes,
+  isOpenEnd,
+  latin1FromBytes,
+  prefixEnd,
+} from "../../../base/index.ts";
 import type { RequestOp, RequestOpRequest, TxnRequest } from "../../../core/proto/index.ts";
 
 export interface KeyRange {
@@ -17,6 +23,15 @@ export function intervalOf({ key, rangeEnd = emptyBytes }: KeyRange): Interval {
   const start = latin1FromBytes(key);
   if (rangeEnd.length === 0) return { start, end: `${start}\0` };
   return { start, end: isOpenEnd(rangeEnd) ? "\uffff" : latin1FromBytes(rangeEnd) };
+}
+
+/** Returns the same range below a prefix. An open end becomes the end of the prefix. */
+export function withPrefix(prefix: Uint8Array, range: KeyRange): Required<KeyRange> {
+  const { key, rangeEnd = emptyBytes } = range;
+  const start = concatBytes([prefix, key]);
+  if (rangeEnd.length === 0) return { key: start, rangeEnd };
+  const end = isOpenEnd(rangeEnd) ? prefixEnd(prefix) : concatBytes([prefix, rangeEnd]);
+  return { key: start, rangeEnd: end };
 }
 
 export const overlap = (a: Interval, b: Interval): boolean => a.start < b.end && b.start < a.end;

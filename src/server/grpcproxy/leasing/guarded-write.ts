@@ -1,10 +1,10 @@
 // A write under leasing. It is applied only if no other proxy owns one of its keys.
 import { bytesFromLatin1, latin1FromBytes, openEnd } from "../../../base/index.ts";
 import * as proto from "../../../core/proto/index.ts";
-import { intervalOf, type KeyRange, overlap, writesOf } from "../kv/key-ranges.ts";
+import { intervalOf, type KeyRange, overlap, writesOf, withPrefix } from "../kv/key-ranges.ts";
 import { kvPaths, sleep, type UnaryCall } from "../kv/unary.ts";
 import { UpstreamStream } from "../watch/upstream-stream.ts";
-import { created, markerEvents, markersOf, rangeAt, rangeOp, revokeTxn } from "./markers.ts";
+import { compareCreated, markerEvents, rangeAt, rangeOp, revokeTxn } from "./markers.ts";
 import type { LeasingDeps, OwnedKeys } from "./owned-keys.ts";
 
 /** etcd's default for --max-txn-ops. The guards of a transaction count towards it. */
@@ -23,8 +23,8 @@ export async function guardedWrite(
   const writes = writesOf(request);
   const isExact = writes.length + 1 + widthOf(request) <= txnOpsMax;
   const ranges = isExact ? writes : [covering(writes)];
-  const guarded = ranges.map((one) => markersOf(deps.prefix, one));
-  const needed = writes.map((one) => intervalOf(markersOf(deps.prefix, one)));
+  const guarded = ranges.map((one) => withPrefix(deps.prefix, one));
+  const needed = writes.map((one) => intervalOf(withPrefix(deps.prefix, one)));
   // No marker up to this revision belongs to another proxy.
   let checkedRevision = 0;
   for (;;) {
@@ -32,7 +32,11 @@ export async function guardedWrite(
     // A key's marker is the only one under its name, so its revision may serve as the bound.
     const compare = guarded.map((markers, index) => {
       const own = markers.rangeEnd.length === 0 ? owned[index]![0] : undefined;
-      return created(markers, "LESS", Math.max(checkedRevision, own?.markerRevision ?? 0) + 1);
+      return compareCreated(
+        markers,
+        "LESS",
+        Math.max(checkedRevision, own?.markerRevision ?? 0) + 1,
+      );
     });
     const touched = [...new Set(owned.flat())];
     const reread = isExact && touched.length <= writes.length ? touched : [];

@@ -1,13 +1,6 @@
 // Markers: the keys under the leasing prefix that say who owns a key (client/v3/leasing). The marker of
 // `k` is `<prefix>k`, attached to its owner's lease. A writer sets it to "REVOKE", and the owner deletes it.
-import {
-  concatBytes,
-  emptyBytes,
-  encodeUtf8,
-  equalBytes,
-  isOpenEnd,
-  prefixEnd,
-} from "../../../base/index.ts";
+import { emptyBytes, encodeUtf8, equalBytes } from "../../../base/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { KeyRange } from "../kv/key-ranges.ts";
 
@@ -15,15 +8,11 @@ const revokeValue = encodeUtf8("REVOKE");
 
 export const isRevoked = (marker: proto.KeyValue): boolean => equalBytes(marker.value, revokeValue);
 
-export function markersOf(prefix: Uint8Array, range: KeyRange): Required<KeyRange> {
-  const { key, rangeEnd = emptyBytes } = range;
-  const start = concatBytes([prefix, key]);
-  if (rangeEnd.length === 0) return { key: start, rangeEnd };
-  const end = isOpenEnd(rangeEnd) ? prefixEnd(prefix) : concatBytes([prefix, rangeEnd]);
-  return { key: start, rangeEnd: end };
-}
-
-export const created = (range: KeyRange, result: "EQUAL" | "LESS", value: number): proto.Compare =>
+export const compareCreated = (
+  range: KeyRange,
+  result: "EQUAL" | "LESS",
+  value: number,
+): proto.Compare =>
   proto.makeCompare({
     ...range,
     target: proto.CompareTarget.CREATE,
@@ -58,7 +47,7 @@ export function acquireTxn(
     targetUnion: { case: "lease", value: 0n },
   });
   return proto.encodeTxnRequest({
-    compare: [created({ key: marker }, "EQUAL", 0), hasNoLease],
+    compare: [compareCreated({ key: marker }, "EQUAL", 0), hasNoLease],
     success: [rangeOp({ key }), putOp({ key: marker, lease })],
     failure: [rangeOp({ key }), rangeOp({ key: marker })],
   });
@@ -72,7 +61,7 @@ const whileExists = (
   op: proto.RequestOp,
 ): proto.Encoded<"etcdserverpb.TxnRequest"> =>
   proto.encodeTxnRequest({
-    compare: [created({ key }, "EQUAL", createRevision)],
+    compare: [compareCreated({ key }, "EQUAL", createRevision)],
     success: [op],
     failure: [],
   });

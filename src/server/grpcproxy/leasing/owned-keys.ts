@@ -2,13 +2,13 @@ import { latin1FromBytes, openEnd, ownBytes } from "../../../base/index.ts";
 import { Code, errors, EtcdError } from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
-import { intervalOf, type KeyRange } from "../kv/key-ranges.ts";
+import { intervalOf, type KeyRange, withPrefix } from "../kv/key-ranges.ts";
 import { sleep } from "../kv/unary.ts";
 import { Lru } from "../lru.ts";
 import type { ProxyMeters } from "../metrics.ts";
 import { callMethod, type Upstream } from "../upstream.ts";
 import { UpstreamStream } from "../watch/upstream-stream.ts";
-import { isRevoked, markerEvents, markersOf, releaseTxn } from "./markers.ts";
+import { isRevoked, markerEvents, releaseTxn } from "./markers.ts";
 
 /** The most owned keys. Beyond it, the least recently read are given up. */
 const ownedKeysMax = 10_000;
@@ -86,7 +86,7 @@ export class OwnedKeys {
     if (this.#releasing.size >= releasesMax || name.startsWith(latin1FromBytes(prefix))) {
       return undefined;
     }
-    const marker = markersOf(prefix, { key }).key;
+    const marker = withPrefix(prefix, { key }).key;
     const unknown = { markerRevision: 0, state: undefined, lastWriteRevision: 0 };
     const owned = { name, marker, writesUnderWay: 0, ...unknown };
     this.#keys.set(name, owned, marker.length);
@@ -159,7 +159,7 @@ export class OwnedKeys {
   }
 
   #watchMarkers(): Promise<void> {
-    const all = markersOf(this.#deps.prefix, { key: new Uint8Array(0), rangeEnd: openEnd });
+    const all = withPrefix(this.#deps.prefix, { key: new Uint8Array(0), rangeEnd: openEnd });
     return new Promise((resolve) => {
       const watcher = this.#stream.watch(proto.makeWatchCreateRequest(all), {
         onCreated: () => {

@@ -5,6 +5,7 @@ import {
   type Cluster,
   encodeConfChangeContext,
   type Member,
+  quorumOf,
 } from "../../../core/membership/index.ts";
 import { type ConfChange, makeConfChange } from "../../../core/proto/index.ts";
 import { ConfChangeType, type RawNode } from "../../../core/raft/index.ts";
@@ -189,7 +190,7 @@ export class MembershipChanges {
     const isDown = peers?.transport.activeSinceMs(id) === undefined;
     if (id !== loop.settings.id && isDown) return undefined;
     const active = this.#connected(voters);
-    if (active - 1 >= 1 + Math.trunc((voters.length - 1) / 2)) return undefined;
+    if (active - 1 >= quorumOf(voters.length - 1)) return undefined;
     const words =
       "rejecting member remove request; local member has not been connected to all peers, " +
       "reconfigure breaks active quorum";
@@ -234,8 +235,6 @@ export class MembershipChanges {
 const countOne = (counts: Map<string, number>, key: string): void => {
   counts.set(key, (counts.get(key) ?? 0) + 1);
 };
-
-const quorumOf = (size: number): number => Math.trunc(size / 2) + 1;
 
 /** A member counts as started once it has published its name. */
 const isStarted = ({ name }: Member): boolean => name !== "";

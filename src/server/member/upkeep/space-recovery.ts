@@ -14,9 +14,10 @@ const intervalMs = 500;
 const goalShare = 0.7;
 /** Under NOSPACE, a file with this share of free pages is defragmented. */
 const freeShareMin = 0.05;
+/** Without an alarm, a file is defragmented when its free pages exceed both this and its data. */
 const routineFreeBytesMin = 64 * 1024 * 1024;
 /** Without an alarm, each member waits this much longer than the one before it. */
-const turnMs = 60_000;
+const staggerMs = 60_000;
 const retryMs = 60_000;
 
 /** The newest `keepRevisions` revisions are never compacted. */
@@ -31,7 +32,7 @@ class SpaceRecovery {
   #isBusy = false;
   /** The last compaction that `inUseBytes` is known to reflect. */
   #measuredRevision: number | undefined;
-  /** After a defragmentation without gain, the next waits until `untilMs` or for `freeBytes`. */
+  /** After a defragmentation that gained nothing, the next waits until `untilMs` or until `freeBytes` are free. */
   #pause = { untilMs: 0, freeBytes: 0 };
   #wastefulSinceMs: number | undefined;
   #hasWarned = false;
@@ -51,7 +52,7 @@ class SpaceRecovery {
     else this.#defragmentIfWasteful();
   }
 
-  /** The size in use reflects a compaction after its commit. */
+  /** Commits, because the size in use reflects a compaction only after a commit. */
   #measure(): void {
     const { backend, store } = this.#member;
     const { durable } = backend;
@@ -68,8 +69,8 @@ class SpaceRecovery {
       return;
     }
     this.#wastefulSinceMs ??= clock.nowMs();
-    const turn = cluster.members().filter(({ id }) => id <= memberId).length;
-    if (clock.nowMs() - this.#wastefulSinceMs >= turn * turnMs) this.#defragment();
+    const rank = cluster.members().filter(({ id }) => id <= memberId).length;
+    if (clock.nowMs() - this.#wastefulSinceMs >= rank * staggerMs) this.#defragment();
   }
 
   #endNoSpace(): void {
