@@ -111,6 +111,33 @@ test("a member that is stopped is not missed by the others", async () => {
   assert.equal(await get(back, "a"), "2");
 });
 
+test("each member can be killed in turn, and comes back with every write", async () => {
+  await using cluster = await startTestCluster(3);
+  const first = await cluster.newLeader();
+  for (const member of [first, (first + 1) % 3, (first + 2) % 3]) {
+    await using own = new Wire({ endpoints: [cluster.endpoints[member]!] });
+    await put(own, `before/${member}`, "1");
+    cluster.kill(member);
+    await assert.rejects(fetch(`${cluster.endpoints[member]}/version`));
+    await using other = new Wire({ endpoints: [cluster.endpoints[await cluster.newLeader()]!] });
+    await put(other, `after/${member}`, "2");
+    await cluster.start(member);
+    assert.equal(await get(own, `before/${member}`), "1");
+    assert.equal(await get(own, `after/${member}`), "2");
+  }
+  assert.throws(() => cluster.kill(3), RangeError);
+});
+
+test("a cluster whose members are all killed at once recovers from their logs", async () => {
+  await using cluster = await startTestCluster(3);
+  await using wire = new Wire({ endpoints: cluster.endpoints });
+  await put(wire, "a", "1");
+  for (const member of [0, 1, 2]) cluster.kill(member);
+  assert.equal(cluster.leader, undefined);
+  await Promise.all([0, 1, 2].map((member) => cluster.start(member)));
+  assert.equal(await get(wire, "a"), "1");
+});
+
 test("a server at a unix socket has no port, and a reset starts it again", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   t.after(() => rmSync(folder, { recursive: true }));

@@ -117,6 +117,14 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
+   * Ends a member as a crash would: it finishes no call, writes nothing more, and hands no leadership over.
+   * @throws {RangeError} If there is no such member.
+   */
+  kill(member: number): void {
+    this.#at(member).kill();
+  }
+
+  /**
    * Starts a member, and resolves when it serves clients. That takes a majority of running members.
    * @throws {RangeError} If there is no such member.
    */

@@ -4,7 +4,12 @@ import type { PeerDialer } from "../io/http/index.ts";
 import { type Disk, silentLog } from "../io/host/index.ts";
 import { nodeRandom } from "../io/host/node/index.ts";
 import { MemoryDisk } from "../io/memory-disk/index.ts";
-import { embeddedConfig, loadStart, type RunningMember } from "../server/embed/index.ts";
+import {
+  embeddedConfig,
+  loadStart,
+  type RunningMember,
+  type Supervisor,
+} from "../server/embed/index.ts";
 import { PlannedFailures } from "./failures.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
@@ -26,7 +31,7 @@ export class TestMember {
   readonly options: MemberOptions;
   readonly failures = new PlannedFailures();
   readonly #disk = new TestDisk();
-  #running: RunningMember | undefined;
+  #running: Supervisor | undefined;
   #failure: Error | undefined;
 
   constructor(options: MemberOptions) {
@@ -76,6 +81,11 @@ export class TestMember {
     const failure = this.#failure;
     this.#failure = undefined;
     throw failure;
+  }
+
+  kill(): void {
+    this.#running?.kill();
+    this.#running = undefined;
   }
 
   get server(): RunningMember["member"] {

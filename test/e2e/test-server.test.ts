@@ -42,6 +42,18 @@ test("a cluster loses a member and goes on", () => {
   assert.equal(code, 0);
 });
 
+test("a cluster goes on while each member is killed in turn, and ends by itself", () => {
+  const script = `for member in 0 1 2; do
+      curl -s -X POST "$QUORATE_TEST_URL/kill?member=$member"
+      etcdctl put $member 1
+      curl -s -X POST "$QUORATE_TEST_URL/start?member=$member"
+    done
+    curl -s -X POST "$QUORATE_TEST_URL/kill?member=0"`;
+  const { code, stdout, stderr } = testServer("--members", "3", "--", "sh", "-c", script);
+  assert.equal(stdout, `${"ok\nOK\nok\n".repeat(3)}ok\n`, stderr);
+  assert.equal(code, 0);
+});
+
 test("a failed start reports its cause", () => {
   assert.deepEqual(testServer("--members", "none"), {
     code: 2,

@@ -64,7 +64,7 @@ COMMAND finds the server in its environment:
 
   curl -X POST "$QUORATE_TEST_URL/advance?seconds=11"      leases end
   …/reset  …/compact  …/restart  …/fill  …/make-room  …/fail?next=Put&message=leader%20changed
-  …/stop?member=0  …/start?member=0  …/partition?groups=0|1,2  …/heal`,
+  …/stop?member=0  …/kill?member=0  …/start?member=0  …/partition?groups=0|1,2  …/heal`,
   flags: [flags.string("members", "start a cluster of `N` members", { default: "1" })],
   inheritsFlags: false,
   usageExitCode: 2,

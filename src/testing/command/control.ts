@@ -54,6 +54,7 @@ const actions: Readonly<Record<string, Action>> = {
     "partition" in target ? target.stop(memberOf(query)) : target.stop(),
   "/start": (target, query) =>
     "partition" in target ? target.start(memberOf(query)) : target.start(),
+  "/kill": (target, query) => clusterOf(target).kill(memberOf(query)),
   "/partition": (target, query) => clusterOf(target).partition(...groupsOf(query)),
   "/heal": (target) => clusterOf(target).heal(),
 };

@@ -69,7 +69,7 @@ export async function startServer(
   config: Config,
   log: Log,
   options: StartOptions,
-): Promise<RunningServer> {
+): Promise<Supervisor> {
   const { fail, signal, host = nodeHost } = options;
   logStarting(config, log, host.disk);
   const failpoints = await loadFailpoints(process.env, host.clock);
@@ -77,7 +77,7 @@ export async function startServer(
     startRun(run, { config, log, ...options, ...failpoints }),
   );
   signal?.throwIfAborted();
-  const abort = (): void => supervisor.abortStart();
+  const abort = (): void => supervisor.kill();
   signal?.addEventListener("abort", abort);
   await supervisor.start().finally(() => signal?.removeEventListener("abort", abort));
   signal?.throwIfAborted();

@@ -54,8 +54,11 @@ export class Supervisor implements RunningServer {
     run.ended.then(({ repair }) => this.start(repair)).catch(this.#deps.fail);
   }
 
-  /** Ends a start that is under way as a kill would. `start` then resolves without a member. */
-  abortStart(): void {
+  /**
+   * Ends the member as SIGKILL would: it writes nothing more, and tells nobody. A `start` that is under
+   * way resolves without a member.
+   */
+  kill(): void {
     this.#isStopped = true;
     this.#run?.restart();
   }
