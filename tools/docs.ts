@@ -1,5 +1,5 @@
 // Checks that the links, files and `file.ts: name` references in the docs exist, that the names
-// on the maintainers' pages are in the code, and that the index lists every page.
+// on the maintainers' pages are in the code, and that the index lists every page. A decision needs a date and a status.
 // Prints each fault, and exits with 1 if there are any.
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -12,6 +12,8 @@ const found: string[] = [];
 /** File paths in the docs are relative to one of these folders. */
 const roots = ["", "src", "test", "docs", "src/io", "src/io/bbolt", "src/core/raft"];
 const reference = /`((?:[\w.-]+\/)+[\w.-]+\.(?:ts|mjs|json|txt|sh|proto|wat))(?:: (#?\w+))?`/g;
+
+const decisionHead = /^# .*\n\n\*\*Date:\*\* \d{4}-\d\d-\d\d\. \*\*Status:\*\* (accepted|superseded)/;
 
 const anchors = new Map<string, Set<string>>();
 
@@ -81,6 +83,13 @@ for (const page of pages.map((path) => path.replaceAll("\\", "/"))) {
   if (!page.startsWith("docs/") || page === indexPage || /^docs\/adr\/\d/.test(page)) continue;
   if (!listed.has(page))
     found.push(`${indexPage}: add a row for ${page}; the site's sidebar is made from it`);
+}
+
+const decisions = readFileSync("docs/adr/README.md", "utf8");
+for (const page of globSync("0*.md", { cwd: "docs/adr" })) {
+  if (!decisions.includes(`](${page})`)) found.push(`docs/adr/README.md: add a row for ${page}`);
+  if (!decisionHead.test(readFileSync(join("docs/adr", page), "utf8")))
+    found.push(`docs/adr/${page}:3: write "**Date:** 2026-01-31. **Status:** accepted."`);
 }
 
 console.log(found.join("\n") || `docs name what is there: ${pages.length} pages`);

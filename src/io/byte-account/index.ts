@@ -1,4 +1,4 @@
-// io/byte-account: bounds the memory that clients make a server hold (docs/adr/0034-load.md). Each call is
+// io/byte-account: bounds the memory that clients make a server hold (docs/internals/scheduling.md). Each call is
 // charged for bytes that have arrived or have been made. A call that keeps up never waits for one that has
 // stalled: the stalled one gives way.
 export {

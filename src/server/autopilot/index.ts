@@ -1,6 +1,6 @@
 // server/autopilot: keeps a cluster's members equal to --initial-cluster. It promises that no cluster is
 // founded while a listed member may have data, that an id never outlives its disk, and that no change
-// costs the quorum. docs/adr/0033-autopilot.md has the argument. It opens no socket and takes no clock.
+// costs the quorum. docs/internals/autopilot.md has the rules. It opens no socket and takes no clock.
 export { type Admission, bootstrapOptionsOf } from "./admission.ts";
 export { Autopilot, type AutopilotStatus } from "./autopilot.ts";
 export type { AutopilotSettings } from "./options.ts";

@@ -1,7 +1,7 @@
 // server/healing: a member with damaged files gets its data again from its peers, under its own id and by
 // Raft messages alone. It promises that no file is moved before a quorum has proved to work without this
 // member, and that the member neither votes nor serves until it has all that it may have forgotten.
-// docs/adr/0026-healing.md has the argument. It opens no socket and takes no clock.
+// docs/internals/healing.md has the argument. It opens no socket and takes no clock.
 export { askMembersByHttp } from "./ask-members.ts";
 export { Healer } from "./healer.ts";
 export { RemovedError } from "./preparation.ts";
