@@ -13,7 +13,8 @@ const found: string[] = [];
 const roots = ["", "src", "test", "docs", "src/io", "src/io/bbolt", "src/core/raft"];
 const reference = /`((?:[\w.-]+\/)+[\w.-]+\.(?:ts|mjs|json|txt|sh|proto|wat))(?:: (#?\w+))?`/g;
 
-const decisionHead = /^# .*\n\n\*\*Date:\*\* \d{4}-\d\d-\d\d\. \*\*Status:\*\* (accepted|superseded)/;
+const decisionHead =
+  /^# .*\n\n\*\*Date:\*\* \d{4}-\d\d-\d\d\. \*\*Status:\*\* (accepted|superseded)/;
 
 const anchors = new Map<string, Set<string>>();
 

@@ -13,9 +13,9 @@ import { readGauges } from "./gauges.ts";
 import { type Reading, trendsOf } from "./growth.ts";
 import { browses } from "./habits.ts";
 import { askDoctor, expectNothingLeft, inspect } from "./inspection.ts";
+import { lastRelease, releasedServer } from "../released-build.ts";
 import { Judge } from "./judge.ts";
 import { clusterTasks, dailyTasks, type Operator, rollOut, shuffled } from "./operator.ts";
-import { releasedServer } from "./released-build.ts";
 import { coreWaitOf, Site } from "./site.ts";
 
 export interface LifeOptions {
@@ -40,7 +40,7 @@ const consoleClientsMax = 32;
 const gaugedMsMin = 30 * 60_000;
 
 export async function runLife(options: LifeOptions): Promise<Verdict> {
-  const released = await releasedServer();
+  const released = await releasedServer(lastRelease);
   await using site = new Site();
   await site.start(released);
   return await new Life(site, released, options).run();

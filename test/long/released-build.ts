@@ -1,14 +1,18 @@
-// Builds the last release from git's history, once, into .cache.
+// Builds an earlier release from git's history, once, into .cache.
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../e2e/command.ts";
-import { projectRoot } from "../../project-root.ts";
+import { run } from "../e2e/command.ts";
+import { projectRoot } from "../project-root.ts";
 
-const commit = "141207b599260fa5b370ce0d28af6879c47d1f74";
+export const releases = {
+  "0.2.0": "141207b599260fa5b370ce0d28af6879c47d1f74",
+  "0.3.0": "c63661a3d23e2ed04ed5706d689c6c62939513dc",
+};
+export const lastRelease = releases["0.3.0"];
 
 /** Returns the path of its `etcd`. A shallow clone lacks the commit: `git fetch --unshallow`. */
-export async function releasedServer(): Promise<string> {
+export async function releasedServer(commit: string): Promise<string> {
   const folder = join(projectRoot, ".cache/released", commit.slice(0, 8));
   const server = join(folder, "bin/etcd");
   if (existsSync(join(folder, "dist/package.json"))) return server;

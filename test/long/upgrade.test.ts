@@ -1,0 +1,151 @@
+// Upgrades three members of an earlier release one at a time, and rolls them back, beside writers.
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import packageJson from "../../package.json" with { type: "json" };
+import { connect, type Etcd, op } from "../../src/client/index.ts";
+import type { ServerProcess } from "../e2e/server-process.ts";
+import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
+import { untilTrue } from "../until.ts";
+import { waitMsMax } from "../wait-limit.ts";
+import { releasedServer, releases } from "./released-build.ts";
+
+/** From 20,000 keys on a member writes `member/db.index`, which each version must use or rebuild. */
+const oldKeyCount = 21_000;
+const writerCount = 4;
+
+interface Stored {
+  readonly value: string;
+  readonly revision: number;
+}
+
+/** Each write has a key of its own, and is sent once. */
+class Writers {
+  readonly acknowledged = new Map<string, Stored>();
+  /** A write that has failed may be stored or not. */
+  readonly failed = new Set<string>();
+  readonly #running: Promise<void>[];
+  #isStopping = false;
+  #goal = 0;
+
+  constructor(etcd: Etcd) {
+    this.#running = Array.from({ length: writerCount }, (_, writer) => this.#write(etcd, writer));
+  }
+
+  async #write(etcd: Etcd, writer: number): Promise<void> {
+    for (let count = 0; !this.#isStopping; count++) {
+      const [key, value] = [
+        `new/${writer}/${count}`,
+        `${writer}:${count};`.repeat(1 + (count % 50)),
+      ];
+      await etcd.put(key, value).then(
+        ({ revision }) => this.acknowledged.set(key, { value, revision }),
+        () => this.failed.add(key),
+      );
+      // At full speed, a member that starts slowly would need one snapshot after another.
+      await pause(this.acknowledged.size < this.#goal ? 1 : 100);
+    }
+  }
+
+  async more(count: number): Promise<void> {
+    this.#goal = this.acknowledged.size + count;
+    await untilTrue(`${count} more writes`, () => this.acknowledged.size >= this.#goal);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#isStopping = true;
+    await Promise.all(this.#running);
+  }
+}
+
+async function fill(etcd: Etcd, acknowledged: Map<string, Stored>): Promise<void> {
+  for (let first = 0; first < oldKeyCount; first += 100) {
+    const keys = Array.from({ length: 100 }, (_, at) => `old/${first + at}`);
+    const { revision } = await etcd
+      .txn()
+      .then(...keys.map((key) => op.put(key, key)))
+      .commit();
+    for (const key of keys) acknowledged.set(key, { value: key, revision });
+  }
+}
+
+async function versionOf({ endpoint }: ServerProcess): Promise<string> {
+  const metrics = await (await fetch(`http://${endpoint}/metrics`)).text();
+  // 0.2.0 lacks the metric.
+  return /^quorate_build_info.*version="(.*?)"/m.exec(metrics)?.[1] ?? "0.2.0";
+}
+
+async function contentsOf({ endpoint }: ServerProcess): Promise<Map<string, Stored>> {
+  await using etcd = connect({ endpoints: endpoint, timeoutMs: waitMsMax });
+  const entries = await etcd.list({ prefix: "" }).all();
+  return new Map(
+    entries.map(({ key, text, modRevision }) => [key, { value: text, revision: modRevision }]),
+  );
+}
+
+/** Every member has each write that was acknowledged before this call, and all have the same history. */
+async function compare(cluster: TestCluster, { acknowledged }: Writers): Promise<void> {
+  const expected = [...acknowledged];
+  for (const member of cluster.members) {
+    const contents = await contentsOf(member);
+    for (const [key, stored] of expected) {
+      assert.deepEqual(contents.get(key), stored, `${key} at ${member.name}`);
+    }
+  }
+  await cluster.sameHash();
+}
+
+for (const [version, commit] of Object.entries(releases)) {
+  test(`a rolling upgrade from ${version}, and back, loses no write`, async (t) => {
+    const released = await releasedServer(commit);
+    await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], {
+      process: { program: released },
+      // A member that returns is then also sent a snapshot by the other version.
+      flags: ["--snapshot-count=100", "--snapshot-catchup-entries=300", steadyLeader],
+    });
+    await using etcd = connect({ endpoints: cluster.endpoints.split(","), timeoutMs: waitMsMax });
+    await using writers = new Writers(etcd);
+    await fill(etcd, writers.acknowledged);
+
+    const stages = [
+      { program: undefined, version: packageJson.version },
+      { program: released, version },
+      { program: undefined, version: packageJson.version },
+    ];
+    for (const stage of stages) {
+      for (const [at, member] of cluster.members.entries()) {
+        // The first leaves as the leader. The second stays away long enough to need a snapshot.
+        if (at === 0) await cluster.moveLeader(member);
+        await member.end("SIGTERM");
+        assert.ok(existsSync(join(member.dataDirectory, "member/db.index")));
+        if (at === 1) await writers.more(600);
+        member.program = stage.program;
+        await member.restart();
+        assert.equal(await versionOf(member), stage.version);
+        // It leads the mixed cluster for a while.
+        await cluster.moveLeader(member);
+        await writers.more(100);
+        await compare(cluster, writers);
+      }
+    }
+    await writers[Symbol.asyncDispose]();
+    await compare(cluster, writers);
+
+    const { acknowledged, failed } = writers;
+    const [first, ...others] = await Promise.all(cluster.members.map(contentsOf));
+    for (const other of others) assert.deepEqual(other, first);
+    const unexplained = [...first!.keys()].filter(
+      (key) => !acknowledged.has(key) && !failed.has(key),
+    );
+    assert.deepEqual(unexplained, []);
+    // Each write took one revision, so none was applied twice.
+    const revisions = new Set([...first!.values()].map(({ revision }) => revision));
+    assert.equal(await cluster.sameHash(), 1 + revisions.size);
+    const snapshots = cluster.members[1]!.log.match(/"msg":"applied snapshot"/g) ?? [];
+    assert.ok(snapshots.length >= stages.length, `${snapshots.length} snapshots were sent`);
+    for (const { log } of cluster.members) assert.doesNotMatch(log, /repaired this member/);
+    t.diagnostic(`${acknowledged.size - oldKeyCount} puts acknowledged, ${failed.size} failed`);
+  });
+}
