@@ -178,7 +178,7 @@ flags:
   quorate-console:
     The loopback address of the [console](../console.md). `etcd` serves it only with this flag.
     `quorate serve` offers it unless the value is `off`.
-  quorate-page-cache-bytes: How much of the database is cached in the member's own memory. Other pages are read from the file.
+  quorate-page-cache-bytes: The most of the database that is cached in the member's own memory. Other pages, and those that were not used for some seconds, are read from the file.
   quorate-request-memory-bytes:
     The [memory budget](../overload.md#the-memory-budget) for clients' calls. 0
     means a quarter of the memory limit, from 64 to 320 MiB.

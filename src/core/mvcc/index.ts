@@ -12,7 +12,7 @@ export {
 } from "./backend.ts";
 export { ReadAttempts, type RecordLoader, WantedRecords, whenLoaded } from "./cold-reads.ts";
 export { BackendHash, memberHashIgnores } from "./hash/backend-hash.ts";
-export { ByteWriter, headroomBytes } from "./record/byte-writer.ts";
+export { ByteWriter, dropSpareBuffers, headroomBytes } from "./record/byte-writer.ts";
 export { pieceBytes, PiecedWriter } from "./record/pieced-writer.ts";
 export {
   finishedCompaction,

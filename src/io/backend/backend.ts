@@ -10,7 +10,6 @@ import {
   Batch,
   CorruptFileError,
   Database,
-  deleted,
   type Prefetch,
   type FileImage,
 } from "../bbolt/index.ts";
@@ -20,7 +19,7 @@ import { CommitPace } from "./commit-pace.ts";
 import { CommitSchedule } from "./commit-schedule.ts";
 import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
-import { BufferCursor, type ReadBuffer } from "./read-buffer.ts";
+import { BufferCursor, type ReadBuffer, valueOf } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
 import { FileRecordLoader, RecordPrefetcher } from "./record-loader.ts";
 import { fillOf, packedFillOf } from "./size-fields.ts";
@@ -184,15 +183,7 @@ export class FileBackend implements Backend {
   }
 
   get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined {
-    const { active, committing, view } = this.#buffer;
-    for (const batch of [active, committing]) {
-      const operations = batch?.find(bucket)?.operations;
-      const at = operations?.find(key) ?? -1;
-      if (operations === undefined || at < 0) continue;
-      return operations.valueLength(at) === deleted ? undefined : operations.value(at);
-    }
-    const found = view.bucket(bucket);
-    return found === undefined ? undefined : view.get(found, key);
+    return valueOf(this.#buffer, bucket, key);
   }
 
   visit(
@@ -311,6 +302,12 @@ export class FileBackend implements Backend {
     this.commit((error) => {
       done(error ?? this.#database.beginRead().image());
     });
+  }
+
+  /** Frees cached pages that were not used since the last call, and spare memory. */
+  trimCaches(): void {
+    this.#database.trimCache();
+    this.#spareChunks.length = 0;
   }
 
   /** Creates a prefetcher. Each long scan of the records needs its own. */

@@ -201,3 +201,20 @@ function comesBefore(
   const start = leaf.leafKeyStart(last);
   return compareKeyAt(leaf.bytes, start, leaf.leafKeyLength(last), operations.key(at)) >= 0;
 }
+
+/** The newest value of a key: from the open batch, the running commit or the file. */
+export function valueOf(
+  buffer: ReadBuffer,
+  bucket: string,
+  key: Uint8Array,
+): Uint8Array | undefined {
+  const { active, committing, view } = buffer;
+  for (const batch of [active, committing]) {
+    const operations = batch?.find(bucket)?.operations;
+    const at = operations?.find(key) ?? -1;
+    if (operations === undefined || at < 0) continue;
+    return operations.valueLength(at) === deleted ? undefined : operations.value(at);
+  }
+  const found = view.bucket(bucket);
+  return found === undefined ? undefined : view.get(found, key);
+}

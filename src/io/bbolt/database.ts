@@ -1,5 +1,5 @@
 import { assert } from "../../base/index.ts";
-import { type Disk, DiskError, type DiskFile, type DiskLock, type Synced } from "../host/index.ts";
+import { DiskError, type DiskFile, type DiskLock, type Synced } from "../host/index.ts";
 import type { Batch } from "./batch.ts";
 import { checkFile } from "./check.ts";
 import { Commit, type CommitOptions } from "./commit.ts";
@@ -7,7 +7,7 @@ import type { DatabaseOptions } from "./database-options.ts";
 import { CorruptFileError } from "./errors.ts";
 import { type Meta, noFreelist } from "./format/meta.ts";
 import { addUnreachablePages, freelistFromFile } from "./free-pages.ts";
-import { createDatabaseFile, readMeta, readStamp } from "./open.ts";
+import { createDatabaseFile, readMeta, readStamp, takeLock } from "./open.ts";
 import { Freelist } from "./pages/freelist.ts";
 import { PageLoader, type PageRequest } from "./pages/page-loader.ts";
 import { PageSums } from "./pages/page-sums.ts";
@@ -197,6 +197,11 @@ export class Database {
   withoutWaiting(read: () => void): ((done: () => void) => void) | undefined {
     const missed = this.#pager.withoutWaiting(read);
     return missed && ((done) => (this.prefetches ? this.#file.prefetch!([missed], done) : done()));
+  }
+
+  /** See `PageCache.trim`. */
+  trimCache(): void {
+    this.#pager.trimCache();
   }
 
   /** Pins the last committed state until it is closed. */
@@ -489,11 +494,4 @@ export class Database {
     this.#previousHighWater = this.meta.highWater;
     this.#view = new View(this.#pager, commit.meta);
   }
-}
-
-/** bbolt takes a lock on the file itself, shared by readers (bbolt/bolt_unix.go). */
-function takeLock(disk: Disk, path: string, readOnly: boolean): DiskLock {
-  const lock = disk.tryLock(path, readOnly ? "shared" : "exclusive");
-  if (lock === undefined) throw new DiskError("flock", path, "EWOULDBLOCK");
-  return lock;
 }

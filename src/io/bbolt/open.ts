@@ -1,5 +1,11 @@
-// Finds the current meta page, and creates new database files.
-import { type Disk, type DiskFile, parentDirectory } from "../host/index.ts";
+// Creates and locks a database file, and finds its current meta page.
+import {
+  type Disk,
+  DiskError,
+  type DiskFile,
+  type DiskLock,
+  parentDirectory,
+} from "../host/index.ts";
 import { InvalidDatabaseError, type MetaProblem } from "./errors.ts";
 import {
   decodeMeta,
@@ -79,4 +85,11 @@ function freshPages(pageBytes: number): Buffer {
   writePageHeader(words, 2 * pageBytes, 2, pageFlag.freelist, 0, 0);
   writePageHeader(words, 3 * pageBytes, 3, pageFlag.leaf, 0, 0);
   return pages;
+}
+
+/** bbolt takes a lock on the file itself, shared by readers (bbolt/bolt_unix.go). */
+export function takeLock(disk: Disk, path: string, readOnly: boolean): DiskLock {
+  const lock = disk.tryLock(path, readOnly ? "shared" : "exclusive");
+  if (lock === undefined) throw new DiskError("flock", path, "EWOULDBLOCK");
+  return lock;
 }

@@ -32,6 +32,8 @@ export interface DurableBackend {
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;
   snapshot(done: (copy: BackendCopy | Error) => void): void;
+  /** Frees cached pages that were not used since the last call. */
+  trimCaches?(): void;
   prefetcher(): Prefetcher;
   defragment(done: BackendDone): void;
   stop(done: BackendDone): void;

@@ -1,4 +1,5 @@
 // A member's background work for its cluster: leadership, membership, versions and consistency checks.
+import { dropSpareBuffers } from "../../core/mvcc/index.ts";
 import type { Member as ClusterMember } from "../../core/membership/index.ts";
 import { Checkpoints } from "./snapshot/checkpoints.ts";
 import { CorruptionDuty } from "./upkeep/corruption-duty.ts";
@@ -18,6 +19,11 @@ import { VersionMonitor } from "./cluster/version-monitor.ts";
 const versionIntervalMs = 4000;
 const downgradeIntervalMs = 5000;
 const checkpointIntervalMs = 5000;
+/**
+ * A cached page goes when it was not used for one or two of these intervals. After a burst, that is before the
+ * collection that V8 runs in an idle process.
+ */
+const trimIntervalMs = 5000;
 
 export class ClusterDuties {
   readonly leadership: Leadership;
@@ -80,7 +86,13 @@ export class ClusterDuties {
       loop.ticker.every(downgradeIntervalMs, () => this.versions.cancelDowngradeWhenDone()),
       loop.ticker.every(checkpointIntervalMs, () => this.checkpoints.consider()),
       loop.ticker.every(options.electionMs / 2, () => this.#hungDisk.check()),
+      loop.ticker.every(trimIntervalMs, () => this.#trimCaches()),
     ];
+  }
+
+  #trimCaches(): void {
+    this.#state.backend.durable.trimCaches?.();
+    dropSpareBuffers();
   }
 
   stop(): void {

@@ -32,6 +32,12 @@ function takeSpare(at: number): Uint8Array {
   return spare;
 }
 
+/** Leaves the released buffers to the garbage collector. */
+export function dropSpareBuffers(): void {
+  spares.length = 0;
+  sparesBytes = 0;
+}
+
 function giveBack(buffer: Uint8Array): void {
   const { length } = buffer;
   if (length <= poolBytes || length > spareBytesMax) return;

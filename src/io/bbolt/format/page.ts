@@ -33,7 +33,7 @@ export class Page {
   id = -1;
   /** While above zero the memory may not be given to another page. */
   pins = 0;
-  /** Set by every use, cleared by the cache's clock hand. */
+  /** Set by every use, cleared by the cache's clock hand and by its trimming. */
   used = false;
 
   constructor(bytes: Buffer, words: Uint32Array, start: number, length: number, isShared = false) {

@@ -21,7 +21,7 @@ export class PageCache {
   /** Frames from here on have never been used. */
   #fresh = 0;
   /** Frames of invalidated pages. Reusing them keeps each commit's rewrites from growing the cache. */
-  readonly #forgotten: number[] = [];
+  #forgotten: number[] = [];
   #hand = 0;
   readonly #large = new Map<number, Page>();
   readonly #largeBytesMax: number;
@@ -61,6 +61,7 @@ export class PageCache {
     if (this.#newest?.id === id) return this.#newest;
     const page = this.#large.get(id);
     if (page === undefined) return undefined;
+    page.used = true;
     this.#newest = page;
     this.#large.delete(id);
     this.#large.set(id, page);
@@ -114,6 +115,7 @@ export class PageCache {
     this.forget(page.id);
     if (page.length > this.#largeBytesMax) return;
     this.#large.set(page.id, page);
+    page.used = true;
     this.#newest = page;
     this.#largeBytes += page.length;
     for (const [id, oldest] of this.#large) {
@@ -135,6 +137,33 @@ export class PageCache {
     }
     const large = this.#large.get(id);
     if (large !== undefined) this.#dropLarge(id, large);
+  }
+
+  /** Drops the pages that were not used since the last call, and frees memory that is then spare. */
+  trim(): void {
+    for (const [id, page] of this.#large) {
+      if (!page.used) this.#dropLarge(id, page);
+      page.used = false;
+    }
+    this.#newest = undefined;
+    this.#spares.clear();
+    this.#spareBytes = 0;
+    for (const page of this.#frames) {
+      if (page.id >= 0 && !page.used && page.pins === 0) this.forget(page.id);
+      page.used = false;
+    }
+    const heldCount = this.#fresh - this.#forgotten.length;
+    const pinnedEnd = this.#frames.findLastIndex(({ pins }) => pins > 0) + 1;
+    this.#shrink(Math.ceil(Math.max(2 * heldCount, pinnedEnd) / framesPerSlab) * framesPerSlab);
+  }
+
+  #shrink(frameCount: number): void {
+    if (frameCount >= this.#frames.length) return;
+    for (const { id } of this.#frames.slice(frameCount)) if (id >= 0) this.forget(id);
+    this.#frames.length = frameCount;
+    this.#forgotten = this.#forgotten.filter((at) => at < frameCount);
+    this.#fresh = Math.min(this.#fresh, frameCount);
+    this.#hand = 0;
   }
 
   /** Memory comes in slabs, so that a small database takes little. */

@@ -80,6 +80,10 @@ export class Pager {
     return this.#cache.has(id);
   }
 
+  trimCache(): void {
+    this.#cache.trim();
+  }
+
   /** Whether pages are worth loading off this thread. */
   get prefetches(): boolean {
     return this.file.readCached !== undefined && this.#fileBytes >= prefetchedFileBytesMin;
