@@ -1,10 +1,12 @@
 import { setProcessTitle } from "../../io/host/node/index.ts";
 import { runServer } from "../../server/embed/index.ts";
 import { ignoreSignals } from "./ignored-signals.ts";
+import { tuneMemory } from "./memory-tuner.ts";
 
 /** The server under etcd's own name, flags and exit codes. Resolves once it has started. */
 export async function runEtcd(argv: readonly string[]): Promise<void> {
   ignoreSignals();
+  tuneMemory();
   const [command, ...rest] = argv;
   if (command === "gateway" || command === "grpc-proxy") setProcessTitle(argv);
   if (command === "gateway") {

@@ -1,7 +1,7 @@
 import { realpathSync } from "node:fs";
 import { setV8Flags } from "../../io/node-internals/index.ts";
 import { runServer, type TerminalOutput } from "../../server/embed/index.ts";
-import { ignoreSignals } from "../etcd/index.ts";
+import { ignoreSignals, tuneMemory } from "../etcd/index.ts";
 import { TerminalLog } from "./terminal-log.ts";
 import { clientCommand, greeting } from "./greeting.ts";
 
@@ -9,6 +9,7 @@ import { clientCommand, greeting } from "./greeting.ts";
 export async function serve(argv: readonly string[]): Promise<void> {
   setV8Flags();
   ignoreSignals();
+  tuneMemory();
   await runServer(argv, {
     terminal: process.stderr.isTTY ? terminalOutput() : undefined,
     offersConsole: true,

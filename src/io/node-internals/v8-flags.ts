@@ -25,11 +25,26 @@ export function setV8Flags(): void {
   // Where V8 guesses that a request's objects will live long, dead requests keep their successors alive.
   // Without that guess a request of the JSON gateway takes 40 % less processor time.
   setFlagsFromString("--no-allocation-site-pretenuring");
+  // At 100 writes a second, V8 would take many minutes to optimize a write's path. A third of its threshold
+  // saves 12 % meanwhile. Node 20 lacks this flag.
+  if (!process.versions.node.startsWith("20.")) {
+    setFlagsFromString("--invocation-count-for-turbofan=1000");
+  }
   // By default, every few dozen megabytes of new buffers cause a full collection, which takes 40 % of the
   // time under puts of 1 MB. V8 complains about flags that it does not know.
   if (process.versions.node.startsWith("26.")) {
     setFlagsFromString("--external-memory-accounted-in-global-limit");
   }
+}
+
+/**
+ * While limited, the young generation keeps its size, and a full collection comes when the heap has grown by
+ * 30 %. Otherwise V8 lets it grow up to fourfold. The collector reads both flags anew each time.
+ */
+export function limitHeapGrowth(isLimited: boolean): void {
+  if (!usesNodeInternals()) return;
+  setFlagsFromString(`--heap-growing-percent=${isLimited ? 30 : 0}`);
+  setFlagsFromString(`--semi-space-growth-factor=${isLimited ? 1 : 2}`);
 }
 
 /**

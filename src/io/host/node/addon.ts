@@ -18,6 +18,7 @@ export interface Addon {
     position: number,
   ): number;
   willNeed(descriptor: number, position: number, length: number): number;
+  trimMalloc(): number;
   // Only on Windows.
   createMutex(name: Buffer): number;
   closeHandle(handle: number): number;
@@ -48,3 +49,6 @@ function open(): Addon | Error {
 /** Turns an addon function's result into an errno name such as "EAGAIN". Success is undefined. */
 export const errorCodeOf = (result: number): string | undefined =>
   result >= 0 ? undefined : getSystemErrorName(result);
+
+/** Gives memory that malloc holds free back to the system. It does something only with glibc. */
+export const trimMalloc = (): void => void linuxAddon()?.trimMalloc();

@@ -109,6 +109,8 @@ long sendto(int, const void *, size_t, int, const void *, unsigned);
 int close(int);
 long syscall(long, ...);
 int posix_fadvise(int, long, long, int);
+// Only glibc has it. musl gives free memory back by itself.
+__attribute__((weak)) int malloc_trim(size_t);
 int napi_get_value_int64(napi_env, napi_value, long *);
 
 static int error_of(long status) { return status < 0 ? *__errno_location() : 0; }
@@ -172,11 +174,18 @@ static napi_value will_need(napi_env env, napi_callback_info call) {
   return result(env, posix_fadvise(long_of(env, values[0]), position, length, POSIX_FADV_WILLNEED));
 }
 
+// trimMalloc() gives the pages that malloc holds free back to the system.
+static napi_value trim_malloc(napi_env env, napi_callback_info call) {
+  if (malloc_trim) malloc_trim(0);
+  return result(env, 0);
+}
+
 napi_value napi_register_module_v1(napi_env env, napi_value exports) {
   define(env, exports, "lockFile", lock_file);
   define(env, exports, "lockRecords", lock_records);
   define(env, exports, "readCached", read_cached);
   define(env, exports, "willNeed", will_need);
+  define(env, exports, "trimMalloc", trim_malloc);
   define(env, exports, "sendDatagram", send_datagram);
   return exports;
 }
