@@ -9,7 +9,7 @@ export type DuplexStream = Duplex;
 
 const tickMs = 1_000;
 /** Longer than most requests take, and far shorter than a client's ping timeout. */
-const soonMs = 10;
+const soonMs = 50;
 
 /** Counters since the server was made. */
 export interface Http2Stats {

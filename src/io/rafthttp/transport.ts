@@ -19,8 +19,6 @@ export class Transport {
   readonly #peers = new Map<Id64, Peer>();
   readonly #probes = new Map<Id64, readonly Probe[]>();
   readonly #remotes = new Map<Id64, Remote>();
-  /** Peers that were given messages since the last flush. */
-  readonly #touched = new Set<Peer>();
   #isStopped = false;
 
   constructor(options: TransportOptions) {
@@ -54,13 +52,9 @@ export class Transport {
       if (message.to === zeroId) continue;
       const peer = this.#peers.get(message.to);
       if (peer === undefined) this.#sendToRemote(message);
-      else {
-        peer.send(message);
-        this.#touched.add(peer);
-      }
+      else peer.send(message);
     }
-    for (const peer of this.#touched) peer.flush();
-    this.#touched.clear();
+    for (const peer of this.#peers.values()) peer.flush();
   }
 
   /** The channel that a message of this type would take to the member now. */
@@ -109,7 +103,6 @@ export class Transport {
     }
     peer.stop();
     this.#peers.delete(id);
-    this.#touched.delete(peer);
     this.#stopProbes(id);
     log.info("removed remote peer", fields);
   }
