@@ -19,9 +19,9 @@ interface ChartSpec extends Omit<Chart, "rows"> {
 
 /** The charts, by file name. A name begins with the bench that has the figure. */
 const specs: Readonly<Record<string, ChartSpec>> = {
-  "everyday-cpu": {
-    figure: "CPU ms/s",
-    title: "Processor time of three members with TLS, in ms a second",
+  "cost-cpu": {
+    figure: "CPU ms/s, warm",
+    title: "Processor time of warm members with TLS, in ms a second",
     better: "less",
     isScaledByRow: true,
   },

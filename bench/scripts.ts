@@ -11,7 +11,10 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   "control-plane": ["kubernetes/control-plane.ts", "one member under Kubernetes' own programs"],
   cost: ["cost/main.ts", "processor time and memory at a fixed rate, both sides at the same time"],
   distance: ["distance/main.ts", "far clients and far members, through a relay with delay"],
-  everyday: ["everyday/main.ts", "three members with mutual TLS, from idle to saturation"],
+  everyday: [
+    "everyday/main.ts",
+    "waits and rates of three members with mutual TLS, each side alone",
+  ],
   floods: ["floods/main.ts", "a quiet client beside floods of calls"],
   "follower-reads": ["cluster/main.ts --only follower-reads", "how soon followers know a write"],
   growth: ["growth/main.ts", "memory and start time when the data grows tenfold"],

@@ -1,10 +1,11 @@
 // Processor time and memory at a fixed rate. Both sides run at the same time, so they share the machine's noise
 // (duet benchmarking). That works while they leave the cores partly idle.
 //
-//   npm run bench -- cost [--only=idle,small,pods] [--sides=etcd,quorate] [--runs=3] [--seconds=240]
+//   npm run bench -- cost [--only=idle,small,pods] [--sides=etcd,quorate] [--runs=3] [--seconds=240] [--charts]
 //
 // A side is etcd, quorate, node-20, or the bin/etcd of another build. --sides=quorate,quorate shows the error.
 import { parseArgs } from "node:util";
+import { writeCharts } from "../charts.ts";
 import { machineText, minuteNow, writeResults } from "../results.ts";
 import { chosen, type Figures } from "../side-by-side.ts";
 import { type Load, measurePair, sideNamed } from "./pair.ts";
@@ -16,6 +17,7 @@ const { values: options } = parseArgs({
     sides: { type: "string", default: "etcd,quorate" },
     runs: { type: "string", default: "3" },
     seconds: { type: "string", default: "240" },
+    charts: { type: "boolean", default: false },
   },
 });
 
@@ -39,6 +41,8 @@ const [runs, seconds] = [Number(options.runs), Number(options.seconds)];
 const names = options.sides.split(",");
 if (names.length !== 2) throw new Error("--sides takes two names, separated by a comma");
 if (!(runs >= 1 && seconds >= 4)) throw new Error("--runs is at least 1, and --seconds at least 4");
+if (options.charts && options.sides !== "etcd,quorate")
+  throw new Error("--charts draws only etcd,quorate");
 const [first, second] = [sideNamed(names[0]!), sideNamed(names[1]!)];
 
 const date = minuteNow();
@@ -61,6 +65,16 @@ for (const load of chosen(loads, options.only)) {
     pairs.push(await measurePair([first, second], load, 1000 * seconds));
   }
   say(...lines(load.title, pairs));
-  results.push({ row: load.name, sides: names, pairs });
+  results.push({ row: load.name, title: load.title, sides: names, pairs });
 }
 writeResults(`${date}-cost`, text.join("\n"), { date, results });
+if (options.charts) {
+  writeCharts(
+    results.map(({ row, title, pairs }) => ({
+      row,
+      title,
+      etcd: pairs.map((pair) => pair[0]),
+      quorate: pairs.map((pair) => pair[1]),
+    })),
+  );
+}

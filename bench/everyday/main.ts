@@ -1,23 +1,21 @@
-// What an ordinary cluster costs: three members with mutual TLS for clients and peers, under the writes
-// of a modelled Kubernetes cluster (docs/performance.md).
+// Waits in an ordinary cluster: three members with mutual TLS for clients and peers, under the writes
+// of a modelled Kubernetes cluster (docs/performance.md). Each server runs alone. The bench `cost` compares their
+// processor time and memory.
 //
-//   npm run bench -- everyday [--only=LOAD,…] [--runs=5] [--seconds=30] [--short] [--charts]
-//                             [--baseline=ETCD] [--percent=3]
+//   npm run bench -- everyday [--only=LOAD,…] [--runs=5] [--seconds=30] [--short] [--baseline=ETCD] [--percent=3]
 //
-// The loads are idle, small, large, full and starved. The last gives each member --percent of the time.
-// --short makes three runs of 8 s of the first three.
+// The loads are small, large, full and starved. The last gives each member --percent of the time.
+// --short makes three runs of 8 s of the first two.
 // --baseline names the bin/etcd of another build of ours.
 import { join } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { executable, type Kind } from "../../test/e2e/server-process.ts";
 import { nodeFolder, nodeVersions } from "../../test/package/nodes.ts";
 import { projectRoot } from "../../test/project-root.ts";
-import { writeCharts } from "../charts.ts";
 import { failuresOf, startMembers, worstP99Of } from "../kubernetes/run.ts";
+import { startSecondClient } from "../load/second-client.ts";
 import { machineText, minuteNow, type RowResult, writeResults } from "../results.ts";
 import { chosen, type Figures } from "../side-by-side.ts";
-import { Meter } from "./meter.ts";
 import { measureStarved } from "./starved.ts";
 import { head, lines, type Runs } from "./table.ts";
 
@@ -29,7 +27,6 @@ const { values: options } = parseArgs({
     percent: { type: "string" },
     short: { type: "boolean", default: false },
     baseline: { type: "string" },
-    charts: { type: "boolean", default: false },
   },
 });
 
@@ -59,7 +56,6 @@ interface Load {
 }
 
 const loads: readonly Load[] = [
-  { name: "idle", title: "no clients", measure: (server) => measure(server) },
   {
     name: "small",
     title: "100 writes a second",
@@ -82,7 +78,7 @@ const loads: readonly Load[] = [
   },
 ];
 
-const asked = chosen(loads, options.only ?? (options.short ? "idle,small,large" : undefined));
+const asked = chosen(loads, options.only ?? (options.short ? "small,large" : undefined));
 const [oldestNode] = nodeVersions;
 const servers: Server[] = [
   { name: "etcd", kind: "etcd", program: executable("etcd"), wrapper: [] },
@@ -98,31 +94,17 @@ const servers: Server[] = [
 if (options.baseline !== undefined)
   servers.push({ name: "baseline", kind: "quorate", program: options.baseline, wrapper: [] });
 
-/** `rate` is a flag of kubeload. Without it no client connects. */
-async function measure({ kind, wrapper }: Server, rate?: string): Promise<Figures> {
+/** `rate` is a flag of kubeload. */
+async function measure({ kind, wrapper }: Server, rate: string): Promise<Figures> {
   await using started = await startMembers(kind, { count: 3, hasPeerTls: true, wrapper });
-  const { members } = started.cluster;
-  using meter = new Meter(members.map(({ pid }) => pid));
+  using _second = await startSecondClient(started.cluster.members[0]!.endpoint);
   const times = [`-warm-up=${warmUpMs}ms`, `-length=${measuredMs}ms`];
-  const report = await (rate === undefined
-    ? pause(warmUpMs + measuredMs, undefined)
-    : started.load([rate, ...times, "-pods=2000", "-compact=0"]));
-  // kubeload first creates the objects, so its phases are counted back from its end.
-  const endMs = performance.now() - (report?.watchLagMilliseconds ?? 0);
-  const warm = meter.perSecond(endMs - measuredMs, endMs);
-  const first = meter.perSecond(endMs - measuredMs - warmUpMs, endMs - measuredMs);
+  const report = await started.load([rate, ...times, "-pods=2000", "-compact=0"]);
   return {
-    "CPU ms/s": warm.cpuMs,
-    "CPU ms/s, warming up": first.cpuMs,
-    "wake-ups/s": warm.wakeUps,
-    "MiB a member": Math.max(...members.map((one) => one.usage().residentBytes)) / 2 ** 20,
-    "disk kB/s": warm.writtenBytes / 1000,
-    ...(report && {
-      "completed writes/s": report.writesPerSecond,
-      "p50, ms": report.p50Milliseconds,
-      "slowest kind's p99, ms": worstP99Of(report),
-      "failed calls": failuresOf(report),
-    }),
+    "completed writes/s": report.writesPerSecond,
+    "p50, ms": report.p50Milliseconds,
+    "slowest kind's p99, ms": worstP99Of(report),
+    "failed calls": failuresOf(report),
   };
 }
 
@@ -155,8 +137,7 @@ say(
   `# Bench everyday, ${date}\n\n${machineText()}`,
   `Medians of ${runCount} alternated runs, with their range in brackets.`,
   `Each measures ${measuredMs / 1000} s after a warm-up of ${warmUpMs / 1000} s.`,
-  "Starved members have no warm-up and no TLS.",
-  "Memory is the largest member's. The other figures are sums over the three members.\n",
+  "Starved members have no warm-up and no TLS.\n",
   ...head(servers.map(({ name }) => name)),
 );
 const results: (RowResult & Record<"oldestNode" | "baseline", readonly Figures[]>)[] = [];
@@ -167,4 +148,3 @@ for (const load of asked) {
   results.push({ row: load.name, title: load.title, etcd, quorate, oldestNode: oldest, baseline });
 }
 writeResults(`${date}-everyday`, text.join("\n"), { date, results });
-if (options.charts) writeCharts(results);

@@ -7,6 +7,7 @@ import { TestCluster } from "../../test/e2e/test-cluster.ts";
 import { CertificateFolder, type Issued } from "../../test/integration/tls/certificates.ts";
 import { peer } from "../../test/peers/peers.ts";
 import { tlsListenFlags } from "../load/operator-rows.ts";
+import { startSecondClient } from "../load/second-client.ts";
 import { workFolder } from "../results.ts";
 
 /** What kubeload prints. */
@@ -123,8 +124,9 @@ export async function runLoad(
   flags: readonly string[],
 ): Promise<Outcome> {
   await using started = await startMembers(kind, { count, hasPeerTls: false });
-  const report = await started.load(flags);
   const { members } = started.cluster;
+  using _second = await startSecondClient(members[0]!.endpoint);
+  const report = await started.load(flags);
   const sizes = members.map((one) => statSync(join(one.dataDirectory, "member/snap/db")).size);
   return {
     ...report,

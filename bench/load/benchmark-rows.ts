@@ -4,6 +4,7 @@ import type { ServerProcess } from "../../test/e2e/server-process.ts";
 import { peer } from "../../test/peers/peers.ts";
 import { load, type LoadReport } from "./benchmark.ts";
 import { costOf, type Goal, type Sample } from "./sample.ts";
+import { startSecondClient } from "./second-client.ts";
 
 /** The servers' extra flags, and how the load tool connects. It is created for each run. */
 export interface Setting {
@@ -159,6 +160,7 @@ export async function measure(
   options: { scale: number; wrapper: readonly string[]; setting: Setting | undefined },
 ): Promise<Sample> {
   await row.prepare?.(server, options.scale);
+  using _second = await startSecondClient(server.endpoint);
   const requests = Math.max(10, Math.ceil(row.requests * options.scale));
   const warmUp = Math.max(2, Math.ceil(row.warmUp * options.scale));
   const { setting, wrapper } = options;

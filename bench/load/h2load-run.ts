@@ -15,6 +15,7 @@ import { type H2loadRow, usualValueBytes } from "./h2load-rows.ts";
 import { grpcArgs, grpcFrame, h2load, succeededCalls } from "./h2load.ts";
 import { enableAuth, withTls } from "./operator-rows.ts";
 import { alternated, costOf, type Plan, type Sample, type Samples } from "./sample.ts";
+import { startSecondClient } from "./second-client.ts";
 
 const usesTls = ({ by }: H2loadRow): boolean => by?.startsWith("TLS") === true;
 /** Handshakes would take most of a short run over TLS. */
@@ -149,6 +150,7 @@ export async function compareByH2load(row: H2loadRow, plan: Plan): Promise<Sampl
   await using owner = new AsyncDisposableStack();
   const warmed = async (kind: Kind): Promise<[Target, requests: number]> => {
     const target = await prepare(row, await start(row, kind, owner));
+    owner.use(await startSecondClient(target.loaded.endpoint));
     return [target, await warmUp(target, runSeconds(row) * plan.scale)];
   };
   const [theirs, ours] = [await warmed("etcd"), await warmed(plan.subject)];

@@ -42,8 +42,8 @@ export function parseH2load(text: string): H2loadReport {
   };
 }
 
-/** Successful calls of the KV service on a page of metrics. h2load cannot see a gRPC status. */
+/** Successful puts and ranges on a page of metrics. h2load cannot see a gRPC status. */
 export function succeededCalls(metrics: string): number {
-  const lines = /^grpc_server_handled_total\{grpc_code="OK".*"etcdserverpb\.KV".* (\S+)$/gm;
+  const lines = /^grpc_server_handled_total\{grpc_code="OK",grpc_method="(?:Put|Range)".* (\S+)$/gm;
   return [...metrics.matchAll(lines)].reduce((sum, [, count]) => sum + Number(count), 0);
 }

@@ -67,7 +67,7 @@ traffic: 9KB (9216) total, 1KB (1024) headers (space savings 90%), 4KB (4096) da
 
 test("calls that ended with a gRPC error do not count", () => {
   const line = (code: string, count: string): string =>
-    `grpc_server_handled_total{grpc_code="${code}",grpc_service="etcdserverpb.KV"} ${count}\n`;
+    `grpc_server_handled_total{grpc_code="${code}",grpc_method="Put",grpc_service="etcdserverpb.KV"} ${count}\n`;
   const metrics = line("OK", "1.2e+06") + line("ResourceExhausted", "7");
   assert.equal(succeededCalls(metrics), 1_200_000);
 });
