@@ -169,7 +169,7 @@ test("previous values of puts, deletions and watch events count as ranges, as in
   assert.deepEqual([await counted("quorate"), await counted("etcd")], [7, 7]);
 });
 
-test("a read that starts over in steps, or fails, counts as many ranges as in etcd", async () => {
+test("a read that starts over in steps, or fails, counts as many ranges and transactions as in etcd", async () => {
   const base64 = (text: string): string => Buffer.from(text).toString("base64");
   const all = { key: base64("long/"), range_end: base64("long0") };
   const exists = { ...all, target: "VERSION", result: "GREATER", version: 0 };
@@ -184,25 +184,28 @@ test("a read that starts over in steps, or fails, counts as many ranges as in et
     "long txn": ["txn", { compare: [exists], success: twice }],
     "future txn": ["txn", { compare: [exists], success: [{ request_range: future }] }],
     "writing txn": ["txn", { compare: [exists], success: [put] }],
+    "txn with two comparisons": ["txn", { compare: [exists, exists], success: [put] }],
     "long writing txn": ["txn", { compare: [exists], success: [put, ...twice] }],
   };
-  const counted = async (kind: Kind): Promise<Record<string, number>> => {
+  const counted = async (kind: Kind): Promise<Record<string, number[]>> => {
     const post = (path: string, body: object): Promise<string> =>
       get(kind, `/v3/kv/${path}`, { method: "POST", body: JSON.stringify(body) });
-    const ranges = async (): Promise<number> =>
-      read(await get(kind, "/metrics")).samples.get("etcd_mvcc_range_total")!;
+    const totals = async (): Promise<number[]> => {
+      const { samples } = read(await get(kind, "/metrics"));
+      return ["etcd_mvcc_range_total", "etcd_mvcc_txn_total"].map((name) => samples.get(name)!);
+    };
     const value = base64("v".repeat(600_000));
     for (let at = 0; at < 4; at++) await post("put", { key: base64(`long/${at}`), value });
-    const counts: Record<string, number> = {};
+    const counts: Record<string, number[]> = {};
     for (const [name, request] of Object.entries(requests)) {
-      const before = await ranges();
+      const before = await totals();
       await post(...request);
-      counts[name] = (await ranges()) - before;
+      counts[name] = (await totals()).map((total, at) => total - before[at]!);
     }
     return counts;
   };
   const theirs = await counted("etcd");
-  assert.equal(theirs["long txn"], 3);
+  assert.deepEqual(theirs["long txn"], [3, 1]);
   assert.deepEqual(await counted("quorate"), theirs);
 });
 

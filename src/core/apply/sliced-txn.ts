@@ -10,7 +10,7 @@ import {
 } from "../mvcc/index.ts";
 import type { TxnRequest } from "../proto/index.ts";
 import { txnRanges } from "./txn-range.ts";
-import { appendRange, rangeHeadBytes, rangesOf, writeSucceeded } from "./txn.ts";
+import { countReads, appendRange, rangeHeadBytes, rangesOf, writeSucceeded } from "./txn.ts";
 
 /** Bytes read in one step of 1 to 2 ms. */
 const stepBytesMax = 1024 * 1024;
@@ -72,9 +72,8 @@ export class SlicedTxn {
   }
 
   #choose({ branches, comparisons }: TxnPath, plans: Plans | EtcdError): void {
-    this.#store.counts.ranges += comparisons;
+    countReads(this.#store, comparisons + (plans instanceof EtcdError ? 0 : plans.length));
     if (plans instanceof EtcdError) throw plans;
-    this.#store.counts.ranges += plans.length;
     this.#plans = plans;
     writeSucceeded(this.body.writerFor(rangeHeadBytes), branches[0]!);
   }

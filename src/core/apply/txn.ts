@@ -57,7 +57,7 @@ export function applyTxn(
   answered = true,
 ): KvOutcome {
   const { branches, comparisons } = choosePath(store, request);
-  store.counts.ranges += comparisons;
+  countReads(store, comparisons);
   const steps = new PathReader(branches);
   checkTxn(store, request, leases, steps);
   steps.rewind();
@@ -112,7 +112,7 @@ export function largeTxn(
     range: writtenRange(request),
     run,
     finish: (revision) => {
-      store.counts.ranges += chosen!.comparisons;
+      countReads(store, chosen!.comparisons);
       if (failure !== undefined) return failure;
       return { revision, body, rest: answer.rest(), ranges: [...txnRanges(request, revision)] };
     },
@@ -265,7 +265,7 @@ export function readShortTxn(
     ranges = rangesOf(store, request, succeeded);
   } catch (error) {
     // The error is the answer, and the comparisons were made.
-    store.counts.ranges += path.comparisons;
+    countReads(store, path.comparisons);
     throw error;
   }
   if (ranges.length > scansMax && ranges.filter(isScan).length > scansMax) return undefined;
@@ -281,8 +281,14 @@ export function readShortTxn(
       return undefined;
     }
   }
-  store.counts.ranges += path.comparisons + ranges.length;
+  countReads(store, path.comparisons + ranges.length);
   return { revision: store.readRevision, body };
+}
+
+/** Counts what a transaction reads before it writes. For etcd's metrics, two or more reads are a transaction. */
+export function countReads({ counts }: Store, reads: number): void {
+  counts.ranges += reads;
+  if (reads > 1) counts.txns++;
 }
 
 /** Begins the response of a transaction. */
