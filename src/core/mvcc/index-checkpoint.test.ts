@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { testBackend } from "../../../test/test-backend.ts";
 import { bytesFromLatin1, type Id64, type RandomSource, seededRandom } from "../../base/index.ts";
 import { CheckpointJob, type IndexCheckpoint, Store } from "./index.ts";
+import { imageBlockBytes } from "./tree/index-image.ts";
 import { KeyState } from "./tree/index.ts";
 import { seedOr } from "../../../test/seed.ts";
 
@@ -177,4 +178,21 @@ test("a checkpoint made before a compaction's first step holds wherever that is 
     while (!restored.compactStep(1000));
     assert.deepEqual(dumpOf(restored), dumpOf(new Store(backend)));
   }
+});
+
+test("a checkpoint keeps the revisions of a key that lie on both sides of a block's end", () => {
+  const backend = testBackend();
+  const store = new Store(backend);
+  const put = (key: string): void => {
+    const tx = store.write();
+    tx.put(bytesFromLatin1(key), new Uint8Array(1), 0n as Id64);
+    tx.end();
+  };
+  // Long keys fill all but 4 KB of the first block, and a revision takes 32 bytes.
+  for (let key = 10; key < 42; key++) put(`${key}`.padEnd(imageBlockBytes / 32 - 160));
+  for (let revision = 0; revision < 300; revision++) put("last");
+  const checkpoint = checkpointOf(store, () => {});
+  const restored = new Store(backend, checkpoint);
+  assert.deepEqual([checkpoint.blocks.length, restored.checkpointRevision], [2, 333]);
+  assert.deepEqual(dumpOf(restored), dumpOf(store));
 });

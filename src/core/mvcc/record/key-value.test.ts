@@ -86,6 +86,14 @@ test("a stored record is the KeyValue message, byte for byte", () => {
   }
 });
 
+test("a record's unknown fields are skipped", () => {
+  // The key "k", field 7 with a number, field 8 with two bytes, and the value "v".
+  const bytes = bytesFromHex("0a016b" + "389601" + "42021005" + "2a0176");
+  const view = new KeyValueView();
+  view.read(bytes, 0, bytes.length);
+  assert.deepEqual([hexOf(view.key), view.createRevision, hexOf(view.value)], ["6b", 0, "76"]);
+});
+
 test("damaged records are refused or read within their bytes", () => {
   const random = seededRandom(29);
   let records = 0;
