@@ -154,3 +154,14 @@ test("time in which the member stood still brings no lease nearer to its end", (
   assert.deepEqual(lessor.renew(1n, 64_999), { ttl: 5 });
   assert.deepEqual(lessor.expired(69_999, 10, 500), [1n]);
 });
+
+test("leases are listed soonest first, then by id, in steps of a bounded size", () => {
+  const lessor = primary();
+  const ttlOf = (id: bigint): number => 10 + Number((id * 7919n) % 100n);
+  const ids = Array.from({ length: 5000 }, (_, at) => BigInt(5000 - at));
+  for (const id of ids) lessor.grant(id, ttlOf(id), 0);
+  const expected = ids.toSorted((a, b) => ttlOf(a) - ttlOf(b) || Number(a - b));
+  assert.deepEqual(lessor.ids(), expected);
+  const lengths = Array.from(lessor.idsInSteps(), ({ length }) => length);
+  assert.deepEqual(lengths, [0, 0, 2048, 2048, 904]);
+});

@@ -140,6 +140,16 @@ test("a refusal is logged once and tried again at the next tick, not before", ()
   assert.equal(member.proposed.length, 400);
 });
 
+test("after a refusal, the other expired leases wait for the next tick too", () => {
+  const { clock, member } = host(600);
+  clock.advance(2000);
+  for (const { settle } of member.proposed.splice(0)) settle(errors.requestTooManyRequests());
+  clock.settle();
+  assert.equal(member.proposed.length, 0);
+  clock.advance(500);
+  assert.equal(member.proposed.length, 100);
+});
+
 test("a leader asks its followers nothing while no lease is due", () => {
   const { clock, member } = host(1);
   member.reads = [];
@@ -247,6 +257,15 @@ test("a renewal that waits is sent to the next leader when this one is deposed",
   assert.deepEqual(outcomes, [errors.notPrimaryLessor()]);
 });
 
+test("a renewal that waits is answered when the member stops", () => {
+  const { clock, leaseClock } = host(1);
+  clock.advance(2000);
+  const outcomes: (number | EtcdError)[] = [];
+  leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isWanted);
+  leaseClock.stop();
+  assert.deepEqual(outcomes, [errors.stopped()]);
+});
+
 test("an unknown lease is waited for while entries are not applied, for a second", () => {
   const { clock, lessor, member, leaseClock } = host(0);
   const outcomes: (number | EtcdError)[] = [];
@@ -330,6 +349,16 @@ test("the least time of a lease is of whole heartbeats, rounded up to seconds", 
     const lessor = lessorFor({ heartbeatMs, electionMs });
     assert.equal(lessor.grant(7n, 1, 0).ttl, seconds, `${heartbeatMs} ${electionMs}`);
   }
+});
+
+test("leases are checkpointed only if the feature gate is on", () => {
+  const checkpoints = [true, false].map((leaseCheckpoint) => {
+    const lessor = lessorFor({ heartbeatMs: 100, electionMs: 1000, leaseCheckpoint });
+    lessor.promote(0, 0);
+    lessor.grant(1n, 1000, 0);
+    return lessor.checkpointsDue(300_000, 10);
+  });
+  assert.deepEqual(checkpoints, [[{ id: 1n, remainingTtl: 700 }], []]);
 });
 
 test("a renewal waits for a silent quorum, and its lease does not expire meanwhile", () => {
