@@ -94,6 +94,32 @@ test("one client's prefixes share its time, whatever the connections of each", (
   assert.equal(rig.count("leases", 220), 100);
 });
 
+test("a job that may outlive its call waits for its turn, and runs although its client has left", () => {
+  const [rig, usage] = [new Rig(), anonymousUsage()];
+  for (const name of "abcde") rig.work(name, usage, 1);
+  const call = rig.start(usage, function* () {});
+  const job = function* (): Job {
+    rig.ran.push("f");
+    yield;
+    rig.ran.push("g");
+  };
+  rig.scheduler.startDetached(call, job());
+  call.cancel();
+  assert.equal(rig.ran.join(""), "abcd");
+  rig.clock.settle();
+  assert.equal(rig.ran.join(""), "abcdefg");
+});
+
+test("a round takes watch events up to a limit, and the next round takes them again", () => {
+  const { scheduler, clock } = new Rig();
+  scheduler.countEvents(20 * MiB);
+  assert.ok(scheduler.hasEventBudget);
+  scheduler.countEvents(5 * MiB);
+  assert.ok(!scheduler.hasEventBudget);
+  clock.settle();
+  assert.ok(scheduler.hasEventBudget);
+});
+
 test("a short read does not wait for the long read that its own connection began before", () => {
   const [rig, usage] = [new Rig(), anonymousUsage()];
   rig.work("list", usage, 1, 100);
