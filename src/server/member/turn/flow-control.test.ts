@@ -158,6 +158,14 @@ test("a follower forwards 16 MiB at a time, also to a new leader", () => {
   assert.deepEqual([forwarded(3).length, answers], [16, []]);
 });
 
+test("a follower forwards the rest as its writes are applied", () => {
+  const { server, clock, commit, forwarded, answers, settle } = follower();
+  for (let count = 0; count < 18; count++) server.loop.propose("put", put(MiB), settle);
+  clock.settle();
+  commit(2, forwarded(2)[0]);
+  assert.deepEqual([forwarded(2).length, answers], [17, ["ok"]]);
+});
+
 test("a write that the old leader dropped goes to the new one, before newer writes", () => {
   const { server, clock, receive, commit, forwarded, answers, settle } = follower();
   for (const bytes of [1, 2]) server.loop.propose("put", put(bytes), settle);
@@ -211,4 +219,10 @@ test("clients are told of a missing leader in an election, but not in a transfer
   assert.deepEqual([server.loop.lead, server.loop.lacksLeader], [0n, false]);
   clock.advance(600);
   assert.equal(server.loop.lacksLeader, true);
+});
+
+test("clients of the member that takes over are not told of a missing leader", () => {
+  const { server, receive } = follower();
+  receive(MessageType.MsgTimeoutNow);
+  assert.deepEqual([server.loop.lead, server.loop.lacksLeader], [0n, false]);
 });
