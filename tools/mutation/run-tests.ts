@@ -1,10 +1,12 @@
 // node run-tests.ts JOB: runs test files in this process, and exits at the first failure. It writes
 // the failed test's name to descriptor 3, or a profile of each file as JSON.
+import assert from "node:assert/strict";
 import { readFileSync, writeSync } from "node:fs";
 import { Session } from "node:inspector/promises";
 import { enableCompileCache, registerHooks } from "node:module";
 import { afterEach, test } from "node:test";
 import { pathToFileURL } from "node:url";
+import { isDeepStrictEqual } from "node:util";
 import { Worker } from "node:worker_threads";
 import type { Mutant } from "./mutants.ts";
 
@@ -113,6 +115,9 @@ afterEach((context) => {
 if ("mutant" in job) {
   // Not for a profile, because V8 counts no blocks in cached code.
   enableCompileCache(".cache/compile");
+  // Node would spend longer on the diff of two long answers than a test may take.
+  assert.deepEqual = (actual, expected) =>
+    assert.ok(isDeepStrictEqual(actual, expected), "unequal");
   plant(job.mutant);
   killAt(job.limit);
   for (const file of job.tests) await load(file);
