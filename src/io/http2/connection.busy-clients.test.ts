@@ -111,3 +111,49 @@ test("acknowledgements of our SETTINGS are no flood", () => {
   }
   assert.equal(peer.connection.failure, undefined);
 });
+
+test("a client may give window back for each kibibyte that its program reads", () => {
+  const [peer, client] = connect();
+  const update = (id: number): Buffer => frame(frameType.windowUpdate, 0, id, uint32(1024));
+  const readPiece = Buffer.concat(Array.from({ length: 16 }, () => [update(0), update(1)]).flat());
+  peer.receive(client.headers(1, true));
+  for (let piece = 0; piece < 300; piece++) {
+    peer.streams[0]!.sendBody(none, new Uint8Array(16 * 1024), false);
+    peer.written();
+    peer.receive(readPiece);
+  }
+  assert.equal(peer.connection.failure?.message, undefined);
+  for (let piece = 0; piece < 100; piece++) peer.receive(readPiece);
+  assert.equal(peer.connection.failure?.message, "too many control frames", "without data");
+});
+
+test("a client may cancel calls whose headers it never sent, and keeps its other calls", () => {
+  const [peer, client] = connect();
+  peer.receive(client.headers(1, false), windowUpdate(3));
+  for (const id of ids(5000).slice(1)) peer.receive(reset(id));
+  peer.receive(client.headers(10_001, true));
+  assert.equal(peer.connection.failure?.message, undefined);
+  assert.equal(peer.connection.openStreams, 2);
+  for (let sent = 0; sent < unconfirmedResetsMax; sent++) peer.receive(reset(10_003));
+  assert.equal(peer.connection.failure?.message, "too many resets", "without an answered ping");
+});
+
+// grpc-go widens its windows by the bytes that arrive between its ping and the acknowledgement.
+test("a delayed ping ack precedes all further data, and leaves as soon as window comes", () => {
+  const [peer, client] = [new TestConnection(), new TestClient()];
+  const update = (id: number): Buffer => frame(frameType.windowUpdate, 0, id, uint32(16_384));
+  peer.receive(client.preface, settingsAck, client.headers(1, true));
+  peer.streams[0]!.sendBody(none, new Uint8Array(1e6), false);
+  peer.written();
+  for (const frames of [
+    [update(0), ping, update(1)],
+    [update(1), ping, update(0)],
+  ]) {
+    peer.receive(frames[0]!, frames[1]!);
+    const { wakes } = peer;
+    peer.receive(frames[2]!);
+    assert.equal(peer.wakes, wakes + 1);
+    const types = peer.written().map(({ type }) => type);
+    assert.deepEqual([types[0], ...new Set(types.slice(1))], [frameType.ping, frameType.data]);
+  }
+});

@@ -207,6 +207,17 @@ test("SETTINGS may make a window negative, and it must be filled before more is 
   assert.equal(one!.payload.length, 1);
 });
 
+test("an empty end of a body is sent whole while its window is negative", () => {
+  const { peer, client } = opened();
+  peer.receive(client.headers(1, true));
+  peer.streams[0]!.sendBody(none, Buffer.alloc(1000), false);
+  peer.receive(settingsFrame([setting.initialWindowSize, 10]));
+  peer.written();
+  peer.streams[0]!.sendBody(none, none, true);
+  assert.deepEqual(peer.written(), readFrames(client.data(1, none, true)));
+  assert.equal(peer.connection.openStreams, 0);
+});
+
 test("a drain sends two GOAWAYs, and ends with the last stream", () => {
   const { peer, client } = opened();
   peer.receive(client.headers(1, true));

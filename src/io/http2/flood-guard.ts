@@ -25,6 +25,11 @@ export const defaultFloodLimits: FloodLimits = {
  * may add a PING, to estimate the bandwidth-delay product.
  */
 const creditPerFrame = 4;
+/**
+ * Each so many bytes that we send pay for one more. Go's net/http gives window back as its program reads,
+ * with two frames for each 4 KiB.
+ */
+const bytesPerCredit = 512;
 /** Enough for one message to each stream of a full connection. */
 const creditMax = 262_144;
 /** After this many early resets the peer is pinged, to see whether it reads what we send. */
@@ -68,9 +73,10 @@ export class FloodGuard {
     this.#controls = new TokenBucket(limits.controlBurst, limits.controlsPerSecond);
   }
 
-  /** Adds the credit for a request, or for a DATA frame that we sent. */
-  onTraffic(): void {
-    if (this.#credit < creditMax) this.#credit += creditPerFrame;
+  /** Adds the credit for a request, or for DATA frames that we sent. */
+  onTraffic(frames = 1, bytes = 0): void {
+    const credit = frames * creditPerFrame + Math.floor(bytes / bytesPerCredit);
+    if (this.#credit < creditMax) this.#credit += credit;
   }
 
   /** Counts a reset that we sent for a protocol error. */

@@ -11,7 +11,14 @@ import { checkTrailers } from "./request-head.ts";
 import { isWindowOverflow } from "./sender.ts";
 import { readSettings } from "./settings.ts";
 import type { Http2Stream } from "./stream.ts";
-import { phaseOf, type ReceivedFrame, streamEvent, streamState, verdicts } from "./stream-state.ts";
+import {
+  phaseOf,
+  type ReceivedFrame,
+  streamEvent,
+  type StreamPhase,
+  streamState,
+  verdicts,
+} from "./stream-state.ts";
 
 // Resetting an older stream, or one that we have begun to answer, is an ordinary cancellation.
 const youngStreamMs = 250;
@@ -180,6 +187,7 @@ export class Receiver implements FrameSink {
     if (end - start !== 4) throw failure(frameSizeError, "RST_STREAM of a wrong length");
     const stream = this.#streamFor("rstStream", id);
     const { nowMs } = this.#connection;
+    if (id > this.lastStreamId) return this.#onEarlyReset();
     // Netty and hyper answer each frame of a stream that they have forgotten with a reset.
     if (stream === undefined) return this.#guard.onFlowFrame(nowMs);
     const isYoung = !stream.headSent && nowMs - stream.openedMs < youngStreamMs;
@@ -302,8 +310,9 @@ export class Receiver implements FrameSink {
     }
   }
 
-  #phaseOfId(id: number): "idle" | "ended" | "ended long ago" | "reset by us" {
-    if ((id & 1) === 0 || id > this.lastStreamId) return "idle";
+  #phaseOfId(id: number): StreamPhase {
+    if ((id & 1) === 0 || this.lastStreamId === 0) return "idle";
+    if (id > this.lastStreamId) return "idle beside others";
     const ended = this.#connection.streams.endedLately(id);
     if (ended === "no") return "ended long ago";
     return ended === "yes" ? "ended" : "reset by us";

@@ -122,10 +122,7 @@ export class Sender {
     at = writeFrameHeader(chunk, at, tailBlock.length, frameType.headers, endFlags, id);
     output.at = copyFew(tailBlock, chunk, at);
     stream.headSent = true;
-    stream.sendWindow -= size;
-    this.window -= size;
-    this.#guard.onTraffic();
-    this.#pings.forgiven = true;
+    this.#spend(stream, size, 1);
     this.#events.wake();
     this.#events.onLocalEnd(stream);
   }
@@ -290,12 +287,12 @@ export class Sender {
   #spend(stream: Http2Stream, bytes: number, frames: number): void {
     stream.sendWindow -= bytes;
     this.window -= bytes;
-    for (let frame = 0; frame < frames; frame++) this.#guard.onTraffic();
+    this.#guard.onTraffic(frames, bytes);
     this.#pings.forgiven = true;
   }
 
   #turn(stream: Http2Stream): void {
-    let budget = Math.min(turnBytes, stream.sendWindow, this.window);
+    let budget = Math.max(0, Math.min(turnBytes, stream.sendWindow, this.window));
     const before = stream.queuedBytes;
     let block = stream.firstBlock;
     while (block !== undefined && (budget > 0 || block.left === 0)) {

@@ -43,8 +43,9 @@ const failClosed: Verdict = { act: "fail", code: errorCode.streamClosed };
 const failProtocol: Verdict = { act: "fail", code: errorCode.protocolError };
 
 /** The states in which a frame can find a stream, including the ways it may have closed. */
-type StreamPhase =
+export type StreamPhase =
   | "idle"
+  | "idle beside others"
   | "open"
   | "halfClosedRemote"
   | "halfClosedLocal"
@@ -63,6 +64,14 @@ export const verdicts: Readonly<Record<StreamPhase, Readonly<Record<ReceivedFram
     headers: accept,
     rstStream: failProtocol,
     windowUpdate: failProtocol,
+  },
+  // gRPC's C core may reset a cancelled call whose HEADERS it never sent. Like grpc-go, we keep the
+  // connection's other calls. Before its first stream a GOAWAY loses none, so there the RFC holds.
+  "idle beside others": {
+    data: failProtocol,
+    headers: accept,
+    rstStream: ignore,
+    windowUpdate: ignore,
   },
   open: { data: accept, headers: accept, rstStream: accept, windowUpdate: accept },
   halfClosedLocal: { data: accept, headers: accept, rstStream: accept, windowUpdate: accept },
