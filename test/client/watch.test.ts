@@ -81,6 +81,27 @@ onEach("a slow reader loses nothing, and buffers little", async (fixture) => {
   );
 });
 
+onEach("a reader that a compaction overtakes gets what was buffered, then why", async (fixture) => {
+  const client = fixture.connect();
+  const etcd = client.namespace("overtaken/");
+  await using slow = etcd.watch({ prefix: "" });
+  await using quick = etcd.watch({ prefix: "" });
+  await Promise.all([slow.ready, quick.ready]);
+  const events = quick[Symbol.asyncIterator]();
+  let revision = 0;
+  for (let at = 0; at < 14; at++) {
+    ({ revision } = await etcd.put(String(at), "x".repeat(500_000)));
+    await events.next();
+  }
+  await client.compact(revision);
+  const keys: number[] = [];
+  await assert.rejects(async () => {
+    for await (const { key } of slow) if (keys.push(Number(key)) === 14) break;
+  }, isCompacted);
+  assert.ok(keys.length > 0);
+  assert.deepEqual(keys, [...keys.keys()]);
+});
+
 onEach("many watches share a stream, and each hears its own", async (fixture) => {
   const etcd = fixture.connect().namespace("many/");
   const watches = Array.from({ length: 50 }, (_, at) => etcd.watch(String(at)));

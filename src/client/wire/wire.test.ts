@@ -101,6 +101,17 @@ test("a read is made again while no member can answer it, a write is not", async
   });
 });
 
+test("a write that the server has canceled is not made again, but a read is", async (t) => {
+  const canceled = { code: Code.Canceled, message: "context canceled" };
+  const endpoint = await serve(t, {
+    [methods.range.path]: failing(canceled),
+    [methods.put.path]: failing(canceled),
+  });
+  const { wire } = wireTo(t, [endpoint]);
+  assert.equal((await wire.call(methods.range, { key })).count, 1);
+  await assert.rejects(wire.call(methods.put, { key }), canceled);
+});
+
 test("a write waits for a connection, and goes out once there is one", async (t) => {
   let puts = 0;
   const endpoint = await serve(t, {

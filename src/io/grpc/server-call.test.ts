@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Code } from "../../core/errors/index.ts";
 import { defaultConnectionOptions, Http2Connection } from "../http2/index.ts";
 import {
   frame,
   goodRequest,
   settingsAck,
+  settingsFrame,
   sharedBy,
   TestClient,
   uint32,
@@ -17,6 +19,7 @@ import type { MethodHandler, ServerCall } from "./method.ts";
 import { GrpcCall, sendBufferBytesHigh } from "./server-call.ts";
 
 const windowUpdate = 8;
+const initialWindowSize = 4;
 
 /** One open stream call on a connection without a socket, whose client reads when told to. */
 class Conversation {
@@ -138,4 +141,69 @@ test("a call whose short deadline passes before its turn is not begun", () => {
     assert.equal(begun, isBegun ? 1 : 0, `${timeout} after ${nowMs} ms`);
     assert.equal(connection.openStreams, isBegun ? 1 : 0);
   }
+});
+
+/** A connection to a unary method that never answers. */
+function unaryConnection() {
+  const shared = sharedBy();
+  const handled: number[] = [];
+  const ended: [id: number, code: number][] = [];
+  const host = {
+    ...hostOf({ kind: "unary", handle: (_call, request) => void handled.push(request.length) }),
+    maxReceiveBytes: 1e6,
+    deadlines: new DeadlineWheel(shared.clock),
+  };
+  const openStream = (...args: [Http2Connection, number, never, boolean]): GrpcCall => {
+    const call = new GrpcCall(host, ...args);
+    call.onEnd(({ code }) => void ended.push([call.id, code]));
+    return call;
+  };
+  const sockets = { ...shared, openStream, wake: () => {}, wakeSoon: () => {} };
+  const connection = new Http2Connection(sockets, defaultConnectionOptions, 0);
+  connection.owner = {};
+  const client = new TestClient();
+  const receive = (...parts: Uint8Array[]): void => {
+    for (const bytes of parts) connection.receive(bytes, 0, bytes.length, 0);
+  };
+  receive(client.preface, settingsAck);
+  /** Sends a request of this length, or its first 1,000 bytes. */
+  const request = (id: number, length: number, fields = goodRequest): void => {
+    const body = Buffer.concat([Uint8Array.of(0), uint32(length), Buffer.alloc(length)]);
+    receive(client.headers(id, false, fields), client.data(id, body.subarray(0, 1000), false));
+  };
+  return { ...shared, handled, ended, receive, request };
+}
+
+test("a deadline ends a call with a status, although its client does not cancel it", () => {
+  const { clock, ended, request } = unaryConnection();
+  request(1, 1, [...goodRequest, ["grpc-timeout", "100m"]]);
+  clock.advance(99);
+  assert.deepEqual(ended, []);
+  clock.advance(20);
+  assert.deepEqual(ended, [[1, Code.DeadlineExceeded]]);
+});
+
+test("beyond twice the budget a long upload is refused, and shorter ones are not", () => {
+  const { account, handled, ended, request } = unaryConnection();
+  const others = account.open({ progress: undefined, evict: () => {} });
+  others.setReceived(account.budgetBytes);
+  request(1, 100_000);
+  others.setReceived(2 * account.budgetBytes);
+  request(3, 100_000);
+  request(5, 60_000);
+  request(7, 10);
+  assert.deepEqual([ended, handled], [[[3, Code.ResourceExhausted]], [10]]);
+});
+
+test("while the budget is used up, a request waits only if its client gives no window", () => {
+  const { account, clock, handled, receive, request } = unaryConnection();
+  const others = account.open({ progress: undefined, evict: () => {} });
+  others.setReceived(account.budgetBytes);
+  request(1, 1);
+  receive(settingsFrame([initialWindowSize, 0]));
+  request(3, 3);
+  assert.deepEqual(handled, [1]);
+  others.close();
+  clock.advance(10);
+  assert.deepEqual(handled, [1, 3]);
 });

@@ -192,6 +192,21 @@ test("a database is received as fast as the disk writes it, and raft is notified
   assert.equal(response.status, 204);
 });
 
+test("a transfer that moves every 29 seconds is given up by neither side", () => {
+  const { fake, call } = sending();
+  call.isWritable = false;
+  const receiver = receiving();
+  for (let piece = 0; piece < 3; piece++) {
+    for (const { clock } of [fake, receiver.fake]) clock.advance(29_000);
+    call.events.onDrain();
+    receiver.request.body!.onBytes(new Uint8Array(10));
+    receiver.disk.wrote();
+  }
+  assert.deepEqual([call.isEnded, call.isAborted], [false, false]);
+  receiver.request.body!.onEnd();
+  assert.equal(receiver.response.status, 204);
+});
+
 test("the rest of the chunk with the message is the beginning of the database", () => {
   const disk = new SlowReceiver();
   const receiveDatabase = (): never => disk as unknown as never;
