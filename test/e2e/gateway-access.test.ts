@@ -130,6 +130,20 @@ const upgrade = ["Connection: Upgrade", "Upgrade: websocket"];
 const version = "Sec-WebSocket-Version: 13";
 const key = "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==";
 
+// Only a POST on a connection that stays open takes the path beside Node's server.
+test("a short POST meets the same checks of host and origin", async () => {
+  for (const name of ["good.example.com", "evil"]) {
+    for (const origin of ["http://good.example.com:2379", "https://a.example.com:443", "null"]) {
+      const fields = [`Host: ${name}`, `Origin: ${origin}`, "Content-Length: 2"];
+      const request = ["POST /v3/kv/range HTTP/1.1", ...fields, "", "{}"].join("\r\n");
+      const [theirs, ours] = await Promise.all(kinds.map((kind) => ask(kind, request)));
+      // Like Node, we name the default of HTTP/1.1.
+      const named = ours!.fields.filter((field) => field !== "connection: keep-alive");
+      assert.deepEqual({ ...ours, fields: named }, theirs, request);
+    }
+  }
+});
+
 test("WebSocket handshakes are accepted and refused as by etcd", async () => {
   const good = await same(["GET /v3/watch HTTP/1.1", host, ...upgrade, version, key]);
   assert.match(good.status, /^HTTP\/1.1 101 /);
