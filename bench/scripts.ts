@@ -15,6 +15,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
     "everyday/main.ts",
     "waits and rates of three members with mutual TLS, each side alone",
   ],
+  fleet: ["fleet/main.ts", "thousands of clients with leases: starts, restarts, logins and cost"],
   floods: ["floods/main.ts", "a quiet client beside floods of calls"],
   "follower-reads": ["cluster/main.ts --only follower-reads", "how soon followers know a write"],
   growth: ["growth/main.ts", "memory and start time when the data grows tenfold"],

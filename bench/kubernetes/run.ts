@@ -33,6 +33,11 @@ const quotaBytes = 32 * 2 ** 30;
 /** New members that demand client certificates. */
 export interface Members extends AsyncDisposable {
   readonly cluster: TestCluster;
+  /** Their URLs with TLS, and the authority that they trust. */
+  readonly endpoints: readonly string[];
+  readonly ca: Issued;
+  /** Where one of them serves JSON, without TLS. */
+  readonly jsonUrl: string;
   /** The flags with which a kube-apiserver reaches them. */
   readonly apiServerFlags: readonly string[];
   /** Runs kubeload with these flags. Throws if kubeload fails. */
@@ -71,7 +76,7 @@ export async function startMembers(
     ca,
   );
   const ports = await freePorts(2 * count);
-  const endpoints: string[] = [];
+  const tlsUrls = new Map<string, { tlsUrl: string; httpUrls: string }>();
   const cluster = await TestCluster.start(
     Array.from({ length: count }, () => kind),
     {
@@ -84,16 +89,19 @@ export async function startMembers(
       ],
       advertise: (_name, url) => Promise.resolve(hasPeerTls ? url.replace("http", "https") : url),
       flagsAt: (plainUrl) => {
-        const [tlsUrl, httpUrl] = [
-          `https://127.0.0.1:${ports.pop()}`,
-          `http://127.0.0.1:${ports.pop()}`,
-        ];
-        endpoints.push(tlsUrl);
-        return tlsListenFlags({ plainUrl, tlsUrl, httpUrls: httpUrl });
+        // A member that restarts keeps its ports.
+        const urls = tlsUrls.get(plainUrl) ?? {
+          tlsUrl: `https://127.0.0.1:${ports.pop()}`,
+          httpUrls: `http://127.0.0.1:${ports.pop()}`,
+        };
+        tlsUrls.set(plainUrl, urls);
+        return tlsListenFlags({ plainUrl, ...urls });
       },
     },
   );
   owned.use(cluster);
+  const endpoints = [...tlsUrls.values()].map(({ tlsUrl }) => tlsUrl);
+  const jsonUrl = [...tlsUrls.values()][0]!.httpUrls;
   const load = async (flags: readonly string[]): Promise<Report> => {
     const args = [
       `-endpoints=${endpoints.join(",")}`,
@@ -114,7 +122,8 @@ export async function startMembers(
     `--etcd-keyfile=${client.keyFile}`,
   ];
   const kept = owned.move();
-  return { cluster, apiServerFlags, load, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  const dispose = (): Promise<void> => kept.disposeAsync();
+  return { cluster, endpoints, jsonUrl, ca, apiServerFlags, load, [Symbol.asyncDispose]: dispose };
 }
 
 /** Starts the members, runs kubeload with these flags, and removes them. Throws if kubeload fails. */
