@@ -78,7 +78,11 @@ test("a leader that is cut off confirms renewals for one election timeout at mos
     grant(cluster, 5);
     const { index, server } = cluster.leader!;
     cluster.network.reject(index);
-    const tookMs = cluster.passUntil(() => server!.leases.renewals.renewAtOnce(lease) === 0);
+    const tookMs = cluster.passUntil(() => {
+      let isConfirmed = false;
+      server!.leases.renewals.renewBatch([lease], (ttls) => (isConfirmed = Array.isArray(ttls)));
+      return !isConfirmed;
+    });
     assert.ok(tookMs >= 890 && tookMs <= 1005, `seed ${seed}: ${tookMs} ms`);
   }
 });

@@ -102,7 +102,7 @@ test("a batch renews the living leases, and only at the primary lessor", () => {
   assert.deepEqual(ttls(), [60, 0]);
   assert.equal(test.server.lessor.view(7n, test.clock.nowMs())?.remainingSeconds, 60);
   test.server.lessor.demote();
-  assert.deepEqual(ttls(), [0, 0]);
+  assert.equal(post(test, "/leases/batch", batch).status, 400);
 });
 
 test("the primary lessor tells how long a lease has to live", () => {

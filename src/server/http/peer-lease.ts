@@ -68,10 +68,10 @@ const renew =
 const renewBatch =
   ({ leases }: EtcdMember): Answering =>
   (response, body) =>
-    replyProto(
-      response,
-      answerRenewalBatch(body, (id) => leases.renewals.renewAtOnce(id)),
-    );
+    answerRenewalBatch(body, leases.renewals, (answer) => {
+      if (answer instanceof EtcdError) replyFailure(response, answer);
+      else replyProto(response, answer);
+    });
 
 const timeToLive =
   ({ leases }: EtcdMember): Answering =>

@@ -321,6 +321,40 @@ test("a member that stood still renews nothing before it knows that it leads", (
   assert.equal(outcomes[2], 60);
 });
 
+for (const trouble of ["has stood still", "has not heard from a quorum"]) {
+  test(`a leader that ${trouble} confirms its lead once for a whole batch of renewals`, () => {
+    const { clock, lessor, member, leaseClock } = host(0);
+    const ids = Array.from({ length: 1000 }, (_, at) => BigInt(at + 1));
+    for (const id of ids) lessor.grant(id, 10, 0);
+    clock.advance(1000);
+    member.reads = [];
+    if (trouble === "has stood still") clock.pause(400);
+    else member.hasRecentQuorum = false;
+    const outcomes: unknown[] = [];
+    const renew = (): void =>
+      leaseClock.renewals.renewBatch([...ids, 5000n], (outcome) => outcomes.push(outcome));
+    renew();
+    renew();
+    assert.deepEqual([outcomes, member.reads.length], [[], 2]);
+    member.reads.pop()!(errors.timeout());
+    member.hasRecentQuorum = true;
+    member.reads.pop()!(undefined);
+    assert.deepEqual(outcomes, [errors.notPrimaryLessor(), [...ids.map(() => 10), 0]]);
+  });
+}
+
+test("a member that does not lead refuses a batch whole, so that the follower asks again", () => {
+  const { clock, lessor, member, leaseClock } = host(1);
+  member.reads = [];
+  clock.pause(400);
+  const outcomes: unknown[] = [];
+  leaseClock.renewals.renewBatch([1n], (outcome) => outcomes.push(outcome));
+  lessor.demote();
+  member.reads.pop()!(undefined);
+  leaseClock.renewals.renewBatch([1n], (outcome) => outcomes.push(outcome));
+  assert.deepEqual(outcomes, [errors.notPrimaryLessor(), errors.notPrimaryLessor()]);
+});
+
 test("a leader that a failpoint holds up sends a renewal elsewhere at once", () => {
   const { clock, lessor } = host(0);
   const loop = new FakeMember(clock) as unknown as RaftLoop;

@@ -71,19 +71,40 @@ export class LeaseRenewals {
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
     this.#poll();
     if (!this.#isDoubtful) return this.#renewHere(id, done, isOver);
+    this.#confirmLead((error) => (error ? done(error) : this.#renewHere(id, done, isOver)));
+  }
+
+  /**
+   * Renews a follower's batch. `done` gets the new TTLs, with 0 for a lease that must be renewed singly. What
+   * concerns all of them is settled once: single requests for a whole batch would swamp a leader that is already slow.
+   */
+  renewBatch(ids: readonly Id64[], done: (outcome: readonly number[] | EtcdError) => void): void {
+    if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
+    this.#poll();
+    const ttls = (): number[] => ids.map((id) => this.#extend(id));
+    if (!this.#isDoubtful) {
+      // Even without a quorum, so that the leases do not expire while the answer waits.
+      const extended = ttls();
+      if (this.#loop.hasRecentQuorum) return done(extended);
+    }
+    this.#confirmLead((error) => {
+      const leads = error === undefined && this.#lessor.isPrimary && this.#loop.hasRecentQuorum;
+      done(leads ? ttls() : errors.notPrimaryLessor());
+    });
+  }
+
+  #confirmLead(done: (error?: EtcdError) => void): void {
     // Behind a failpoint, etcd's raft still learns of a new leader. Ours hears nothing, so it must not wait.
     if (this.#hold?.isHeld === true) return done(errors.notPrimaryLessor());
     this.#loop.readIndex((error) => {
       if (error !== undefined) return done(errors.notPrimaryLessor());
       this.#isDoubtful = false;
-      this.#renewHere(id, done, isOver);
+      done();
     });
   }
 
-  /** Renews a lease if that needs no waiting. Returns its new TTL, or 0. */
-  renewAtOnce(id: Id64): number {
-    this.#poll();
-    if (!this.#lessor.isPrimary || this.#isDoubtful || !this.#loop.hasRecentQuorum) return 0;
+  /** Returns the new TTL, or 0 if the lease cannot be renewed without waiting. */
+  #extend(id: Id64): number {
     const nowMs = this.#clock.nowMs();
     if (this.#lessor.status(id, nowMs) !== "alive") return 0;
     return this.#lessor.renew(id, nowMs)?.ttl ?? 0;

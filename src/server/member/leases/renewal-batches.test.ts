@@ -18,7 +18,13 @@ function follower(batchStatus: number): (term: number) => { batches: number; out
     if (path === renewalBatchPath) {
       batches++;
       answer.status = batchStatus;
-      answer.body = answerRenewalBatch(body!, (id) => (id === 7n ? 0 : 10 * Number(id)));
+      answerRenewalBatch(
+        body!,
+        {
+          renewBatch: (ids, renewed) => renewed(ids.map((id) => (id === 7n ? 0 : 10 * Number(id)))),
+        },
+        (bytes) => (answer.body = bytes as typeof single),
+      );
     }
     answers.push(() => done(read(answer) ?? errors.timeout()));
   };

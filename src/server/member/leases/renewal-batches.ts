@@ -1,5 +1,5 @@
 // etcd forwards each renewal to the leader in its own HTTP request. A busy follower of ours sends many in
-// one (docs/adr/0030-short-paths.md). Those that the leader does not renew at once are forwarded singly.
+// one (docs/adr/0030-short-paths.md). Those that need more than a new deadline are forwarded singly.
 import type { Id64 } from "../../../base/index.ts";
 import { EtcdError } from "../../../core/errors/index.ts";
 import {
@@ -11,7 +11,7 @@ import {
 import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
 import { ForwardedRenewals } from "./forwarded-renewals.ts";
 import { askAboutLease } from "./lease-question.ts";
-import type { Renewed } from "./lease-renewals.ts";
+import type { LeaseRenewals, Renewed } from "./lease-renewals.ts";
 
 export const renewalBatchPath = "/leases/batch";
 /** Batching begins when this many single renewals are in flight. */
@@ -21,8 +21,10 @@ const batchLeasesMax = 2048;
 /** Request and answer list leases with their TTLs, as a checkpoint does. A TTL of 0 means "not renewed". */
 type Batch = ReadonlyMap<Id64, number>;
 
-function encodeBatch(ids: Iterable<Id64>, ttlOf: (id: Id64) => number): Uint8Array {
-  const checkpoints = Array.from(ids, (ID) => makeLeaseCheckpoint({ ID, remainingTTL: ttlOf(ID) }));
+function encodeBatch(ids: Iterable<Id64>, ttls: readonly number[] = []): Uint8Array {
+  const checkpoints = Array.from(ids, (ID, at) =>
+    makeLeaseCheckpoint({ ID, remainingTTL: ttls[at] ?? 0 }),
+  );
   return encodeLeaseCheckpointRequest(makeLeaseCheckpointRequest({ checkpoints }));
 }
 
@@ -30,8 +32,16 @@ const decodeBatch = (bytes: Uint8Array): Batch =>
   new Map(decodeLeaseCheckpointRequest(bytes).checkpoints.map((one) => [one.ID, one.remainingTTL]));
 
 /** The leader's side. @throws MalformedError */
-export const answerRenewalBatch = (request: Uint8Array, renew: (id: Id64) => number): Uint8Array =>
-  encodeBatch(decodeBatch(request).keys(), renew);
+export function answerRenewalBatch(
+  request: Uint8Array,
+  renewals: Pick<LeaseRenewals, "renewBatch">,
+  done: (answer: Uint8Array | EtcdError) => void,
+): void {
+  const ids = [...decodeBatch(request).keys()];
+  renewals.renewBatch(ids, (ttls) =>
+    done(ttls instanceof EtcdError ? ttls : encodeBatch(ids, ttls)),
+  );
+}
 
 const unsupported: Batch = new Map();
 
@@ -62,7 +72,7 @@ export class RenewalBatches {
     const asked = this.#waiting.splice(0, batchLeasesMax);
     this.#isAsking = asked.length > 0;
     if (!this.#isAsking) return;
-    const body = encodeBatch(new Set(asked.map(({ id }) => id)), () => 0);
+    const body = encodeBatch(new Set(asked.map(({ id }) => id)));
     const question = { path: renewalBatchPath, body, decode: decodeBatch, notFound: unsupported };
     askAboutLease(this.#forwarding, question, (answer) => {
       if (answer === unsupported) this.#unsupportedTerm = this.#forwarding.term;
