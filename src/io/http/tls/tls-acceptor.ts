@@ -8,6 +8,7 @@ import { remoteAddressOf } from "../remote-address.ts";
 import { setCommonName } from "./common-name.ts";
 import { type HandshakePace, HandshakeQueue } from "./handshake-queue.ts";
 import type { ServerTls, Verdict } from "./server-tls.ts";
+import { WaitingSocket } from "./waiting-socket.ts";
 
 /** The fields that etcd logs for a rejected connection. */
 export interface Rejection {
@@ -44,15 +45,31 @@ export interface TlsAcceptorOptions {
   readonly onRejected: (rejection: Rejection) => void;
 }
 
-/** Interval at which queued handshakes are started. */
+/** Interval at which queued handshakes are started while the rate or the room allows none. */
 const turnMs = 20;
+/** Handshakes that begin in one round of the event loop. Connected clients and peers are served between rounds. */
+export const handshakesPerRound = 8;
+/**
+ * Handshakes in which we have answered the ClientHello. Their certificates can all arrive in one round, and each takes
+ * a millisecond. Beyond this many, one more begins in each turn, so slow clients cannot keep others out.
+ */
+export const answeredHandshakesMax = 128;
+/**
+ * Node accepts one connection in each round, so handshakes slow accepting down. A crowd would then wait in the
+ * kernel's queue until each client had given up, and get its handshake afterwards. So while connections keep
+ * arriving, handshakes begin only this often.
+ */
+const acceptingMs = 100;
 
 export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
   /** Sockets whose handshakes are under way and when they began, the oldest first. */
   readonly #pending = new Map<Socket, number>();
-  readonly #queue: HandshakeQueue<Socket>;
+  readonly #queue: HandshakeQueue<WaitingSocket>;
   #isServing = false;
+  #hasArrival = false;
+  /** Since when connections have been accepted without a pause for handshakes. */
+  #acceptingSinceMs: number | undefined;
 
   constructor(options: TlsAcceptorOptions) {
     this.#options = options;
@@ -61,35 +78,54 @@ export class TlsAcceptor {
 
   /** Begins a handshake, or lets it wait for its turn. */
   take(socket: Socket): void {
+    const waiting = new WaitingSocket(socket);
     const { isImmediate, dropped } = this.#queue.offer(
-      socket,
+      waiting,
       socket.remoteAddress ?? "",
       performance.now(),
-      { mustWait: !this.#hasRoom() },
+      { mustWait: this.#isServing || !this.#hasRoom() },
     );
-    if (isImmediate) return this.#begin(socket);
-    if (dropped !== undefined) this.#crowdOut(dropped);
-    if (!this.#isServing) this.#serveLater();
-  }
-
-  #serveLater(): void {
+    if (isImmediate) this.#begin(socket);
+    else waiting.watch();
+    if (dropped !== undefined) this.#crowdOut(dropped.socket);
+    this.#hasArrival = true;
+    if (!this.#isServing) setImmediate(this.#onRound);
     this.#isServing = true;
-    setTimeout(this.#serveWaiting, turnMs).unref();
   }
 
-  readonly #serveWaiting = (): void => {
-    this.#isServing = false;
+  readonly #onRound = (): void => {
     const nowMs = performance.now();
-    const { handshakeTimeoutMs } = this.#options;
-    while (this.#hasRoom()) {
+    const isAccepting =
+      this.#hasArrival && nowMs - (this.#acceptingSinceMs ??= nowMs) < acceptingMs;
+    this.#hasArrival = false;
+    if (isAccepting) return void setImmediate(this.#onRound);
+    this.#acceptingSinceMs = undefined;
+    if (this.#queue.waiting > 0 && this.#beginWaiting(nowMs) === handshakesPerRound)
+      setImmediate(this.#onRound);
+    else if (this.#queue.waiting > 0) setTimeout(this.#onRound, turnMs).unref();
+    else this.#isServing = false;
+  };
+
+  /** Returns how many began. Connections that are closed instead do not count against the rate. */
+  #beginWaiting(nowMs: number): number {
+    let begun = 0;
+    const answered = [...this.#pending.keys()].filter((raw) => raw.bytesWritten > 0).length;
+    const most = Math.max(1, Math.min(handshakesPerRound, answeredHandshakesMax - answered));
+    while (begun < most && this.#hasRoom()) {
       const next = this.#queue.next(nowMs);
       if (next === undefined) break;
-      if (next.item.destroyed) this.#queue.giveBack();
-      else if (nowMs - next.sinceMs > handshakeTimeoutMs) this.#crowdOut(next.item);
-      else this.#begin(next.item);
+      const { socket } = next.item;
+      if (!socket.destroyed && nowMs - next.sinceMs > this.#options.handshakeTimeoutMs)
+        this.#crowdOut(socket);
+      if (socket.destroyed) {
+        this.#queue.giveBack();
+      } else {
+        this.#begin(next.item.release());
+        begun++;
+      }
     }
-    if (this.#queue.waiting > 0) this.#serveLater();
-  };
+    return begun;
+  }
 
   #begin(raw: Socket): void {
     const { tls, counts, handshakeTimeoutMs, chooseProtocol, onSecure, onRejected } = this.#options;
