@@ -173,6 +173,7 @@ export class Http2Connection {
       }
       this.#drainTick(nowMs);
       this.windows.tick();
+      this.sender.tick();
     }
     return true;
   }

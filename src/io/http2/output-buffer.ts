@@ -7,6 +7,8 @@ import { frameHeaderBytes, framePayloadBytesMax } from "./frame.ts";
 const chunkBytes = 2 * (framePayloadBytesMax + frameHeaderBytes);
 const pooledChunksMax = 256;
 const pool: Buffer[] = [];
+/** A write up to this size is short, such as a renewal's answer or a small event. */
+const shortBytes = 512;
 
 // Below this a copy into the chunk is cheaper than a segment of its own.
 const copyBytesMax = 2048;
@@ -26,6 +28,8 @@ export class OutputBuffer {
   #segments: Uint8Array[] = [];
   #chunks: Buffer[] = [];
   #closedBytes = 0;
+  /** Whether the last write was short. */
+  wasShort = true;
 
   get bytes(): number {
     return this.#closedBytes + this.at - this.#from;
@@ -35,8 +39,13 @@ export class OutputBuffer {
   reserve(bytes: number): void {
     if (this.at + bytes <= this.chunk.length) return;
     this.#cut();
-    this.chunk = takeChunk();
-    this.#chunks.push(this.chunk);
+    // One event goes to thousands of connections at once. A whole chunk for each would be far more than the pool.
+    if (this.wasShort && this.bytes + bytes <= shortBytes && pool.length === 0) {
+      this.chunk = Buffer.allocUnsafe(shortBytes);
+    } else {
+      this.chunk = takeChunk();
+      this.#chunks.push(this.chunk);
+    }
     this.at = 0;
     this.#from = 0;
   }
@@ -62,6 +71,7 @@ export class OutputBuffer {
   take(): Outgoing {
     this.#cut();
     const outgoing = { segments: this.#segments, chunks: this.#chunks, bytes: this.#closedBytes };
+    this.wasShort = outgoing.bytes <= shortBytes;
     this.#segments = [];
     this.#chunks = [];
     this.#closedBytes = 0;

@@ -10,6 +10,11 @@ export type DuplexStream = Duplex;
 const tickMs = 1_000;
 /** Longer than most requests take, and far shorter than a client's ping timeout. */
 const soonMs = 50;
+/**
+ * The most connections that one flush writes to. An event or a GOAWAY for thousands takes several rounds of the event
+ * loop, between which the member serves its peers.
+ */
+export const writesPerFlush = 128;
 
 /** Counters since the server was made. */
 export interface Http2Stats {
@@ -34,7 +39,11 @@ export class Http2Server {
   #cancelTick: Cancel | undefined;
   #whenEmpty: (() => void)[] = [];
   #closedSent = 0;
-  readonly #flushAll = (): void => this.flush();
+  #isFlushDue = false;
+  readonly #onFlushDue = (): void => {
+    this.#isFlushDue = false;
+    this.flush();
+  };
   readonly #flushSoon = (): void => {
     const sockets = this.#dirtySoon;
     this.#dirtySoon = [];
@@ -56,7 +65,8 @@ export class Http2Server {
       options,
       nowMs: () => clock.nowMs(),
       enqueue: (socket) => {
-        if (this.#dirty.push(socket) === 1) clock.later(this.#flushAll);
+        this.#dirty.push(socket);
+        this.#flushLater();
       },
       enqueueSoon: (socket) => {
         if (this.#dirtySoon.push(socket) === 1) clock.after(soonMs, this.#flushSoon);
@@ -80,7 +90,8 @@ export class Http2Server {
   /** Writes pending output now, instead of at the end of this event loop iteration. */
   flush(): void {
     const dirty = this.#dirty;
-    this.#dirty = [];
+    this.#dirty = dirty.length > writesPerFlush ? dirty.splice(writesPerFlush) : [];
+    if (this.#dirty.length > 0) this.#flushLater();
     for (const socket of dirty) socket.flush();
   }
 
@@ -131,6 +142,12 @@ export class Http2Server {
       stats.bytesQueued += connection.sender.queuedBytes + connection.sender.output.bytes;
     }
     return stats;
+  }
+
+  #flushLater(): void {
+    if (this.#isFlushDue) return;
+    this.#isFlushDue = true;
+    this.#clock.later(this.#onFlushDue);
   }
 
   #tick(): void {
