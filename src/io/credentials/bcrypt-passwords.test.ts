@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { stat } from "node:fs/promises";
 import { test } from "node:test";
+import { Worker } from "node:worker_threads";
 import { errors } from "../../core/errors/index.ts";
 import { encodeUtf8, latin1FromBytes } from "../../base/index.ts";
 import { BcryptPasswords } from "./index.ts";
 import { waitingPasswordsMax } from "./bcrypt-passwords.ts";
 import { decoyHash } from "./password-task.ts";
+import { rememberedMsMax } from "./recent-matches.ts";
 
 const opened = (cost = 4): BcryptPasswords & AsyncDisposable =>
   Object.assign(new BcryptPasswords({ cost, threadsMax: 1 }), {
@@ -89,6 +91,43 @@ test("passwords beyond the queue's limit are refused at once, and the rest are a
   assert.equal(refused, 19, "one runs, 64 wait");
 });
 
+test("a crowd with one password costs one hash, and each wrong guess still costs its own", async (context) => {
+  await using passwords = opened();
+  const made = await hash(passwords, "secret");
+  const hashes = context.mock.method(Worker.prototype, "postMessage").mock;
+  const crowd = (password: string): Promise<unknown[]> =>
+    Promise.all(Array.from({ length: 20 }, () => verify(passwords, password, made)));
+  assert.deepEqual(new Set(await crowd("secret")), new Set([true]));
+  assert.equal(hashes.callCount(), 1);
+  assert.deepEqual(new Set(await crowd("wrong")), new Set([false]));
+  assert.equal(hashes.callCount(), 21);
+});
+
+test("a remembered password waits behind guesses, so a quick answer gives no guess away", async () => {
+  await using passwords = opened();
+  const made = await hash(passwords, "secret");
+  await verify(passwords, "secret", made);
+  const answered: string[] = [];
+  const guesses = ["a", "b", "secret"];
+  await Promise.all(
+    guesses.map((one) => verify(passwords, one, made).then(() => answered.push(one))),
+  );
+  assert.deepEqual(answered, guesses);
+});
+
+test("a remembered password opens no other hash, and is forgotten after a minute", async (context) => {
+  context.mock.timers.enable({ apis: ["setTimeout"] });
+  await using passwords = opened();
+  const made = await hash(passwords, "secret");
+  assert.equal(await verify(passwords, "secret", made), true);
+  assert.equal(await verify(passwords, "secret", await hash(passwords, "changed")), false);
+  assert.equal(await verify(passwords, "secret", undefined), false);
+  context.mock.timers.tick(rememberedMsMax);
+  const hashes = context.mock.method(Worker.prototype, "postMessage").mock;
+  assert.equal(await verify(passwords, "secret", made), true);
+  assert.equal(hashes.callCount(), 1);
+});
+
 test("closing fails the queued passwords", async () => {
   const passwords = opened(11);
   const asked = [verify(passwords, "a", undefined), verify(passwords, "b", undefined)];
@@ -101,7 +140,7 @@ test("passwords are compared neither on the main thread nor on those that files 
   const made = await hash(passwords, "secret");
   let compared = 0;
   const all = Array.from({ length: 24 }, async () => {
-    assert.equal(await verify(passwords, "secret", made), true);
+    assert.equal(await verify(passwords, "wrong", made), false);
     compared++;
   });
   for (let turn = 0; turn < 50; turn++) await new Promise((resolve) => setImmediate(resolve));

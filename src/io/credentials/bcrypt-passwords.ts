@@ -4,10 +4,11 @@ import { Worker } from "node:worker_threads";
 import { errors } from "../../core/errors/index.ts";
 import { after, type Cancel } from "../timer/index.ts";
 import type { PasswordAnswer, PasswordTask } from "./password-task.ts";
+import { RecentMatches } from "./recent-matches.ts";
 
 type Done<Result> = (result: Result | Error) => void;
 
-/** Concurrent hashes. Each thread takes about 10 MiB, and one core is left to the member. */
+/** Concurrent hashes. There is a thread for each core, and each takes about 10 MiB. */
 const threadsMax = 32;
 /** A thread without work for this long ends. */
 const idleMsMax = 60_000;
@@ -33,13 +34,13 @@ export class BcryptPasswords {
   readonly threads: number;
   readonly #cost: number;
   readonly #pool: Thread[] = [];
+  readonly #matches = new RecentMatches();
   #waiting: Waiting[] = [];
   #nextId = 0;
 
   constructor(options: { readonly cost: number; readonly threadsMax?: number }) {
     this.#cost = options.cost;
-    const spare = Math.max(1, availableParallelism() - 1);
-    this.threads = options.threadsMax ?? Math.min(threadsMax, spare);
+    this.threads = options.threadsMax ?? Math.min(threadsMax, availableParallelism());
   }
 
   hash(password: string, done: Done<Uint8Array>): void {
@@ -73,10 +74,23 @@ export class BcryptPasswords {
       const thread = this.#pool.find(({ current }) => current === undefined) ?? this.#open();
       if (thread === undefined) return;
       const next = this.#waiting.shift()!;
+      if (this.#answerFromMemory(next)) continue;
       thread.cancelIdle();
       thread.current = next;
       thread.worker.postMessage(next.task);
     }
+  }
+
+  /**
+   * Call this only when a thread is free for the task. Any other password then takes that thread for a whole hash,
+   * so a caller who does not wait for the refusal still cannot guess faster.
+   */
+  #answerFromMemory({ task, done }: Waiting): boolean {
+    if (task.kind !== "verify" || task.hash === undefined) return false;
+    if (!this.#matches.has(task.password, task.hash)) return false;
+    // An answer lets the next login in, so a crowd would otherwise hold up the event loop.
+    setImmediate(done, { id: task.id, matches: true });
+    return true;
   }
 
   #open(): Thread | undefined {
@@ -91,8 +105,12 @@ export class BcryptPasswords {
       this.#lose(thread, errors.stopped());
       void worker.terminate();
     };
+    thread.cancelIdle = after(idleMsMax, end, { ref: false });
     worker.on("message", (answer: PasswordAnswer) => {
       thread.cancelIdle = after(idleMsMax, end, { ref: false });
+      const task = thread.current?.task;
+      const isMatch = "matches" in answer && answer.matches;
+      if (isMatch && task?.kind === "verify") this.#matches.add(task.password, task.hash!);
       this.#settle(thread, answer);
     });
     worker.on("error", (error) => this.#lose(thread, asError(error)));

@@ -23,7 +23,7 @@ class Member {
   /** `done` gets nothing if the login succeeded, and else the reason. */
   logIn(
     done: (failure?: unknown) => void,
-    { patienceMs = Infinity, usage = anonymousUsage() } = {},
+    { patienceMs = Infinity, usage = anonymousUsage(), isLoggedIn = false } = {},
   ): void {
     const call = { usage, ended: false };
     const end = (failure?: unknown): void => {
@@ -38,13 +38,13 @@ class Member {
       endStep: () => {},
       fail: (_call: unknown, error: unknown) => end(error),
     };
-    const task = new Task(host, call as ServerCall, this.#check(call, end));
+    const task = new Task(host, call as ServerCall, this.#check(call, isLoggedIn, end));
     task.run();
     if (patienceMs < Infinity) this.clock.after(patienceMs, () => end("gave up"));
   }
 
-  *#check(call: Pick<ServerCall, "usage">, done: () => void): Job {
-    const permit = yield* this.queue.acquire(call);
+  *#check(call: Pick<ServerCall, "usage">, isLoggedIn: boolean, done: () => void): Job {
+    const permit = yield* this.queue.acquire(call, { isLoggedIn });
     this.checks++;
     this.#idleAtMs = Math.max(this.#idleAtMs, this.clock.nowMs()) + checkMs;
     this.clock.after(this.#idleAtMs - this.clock.nowMs(), () => {
@@ -103,6 +103,28 @@ test("a patient client that a lasting crowd overtakes times out", () => {
   member.logIn((failure) => outcomes.push(failure));
   member.clock.advance(7200);
   assert.deepEqual(outcomes, [errors.timeout()]);
+});
+
+test("a client that is logged in goes before a crowd, to open its stream of renewals", () => {
+  const member = new Member();
+  for (let at = 0; at < 500; at++) {
+    member.clock.after(at * 10, () => member.logIn(() => {}, { patienceMs: 500 }));
+  }
+  member.clock.advance(2001);
+  const outcomes: unknown[] = [];
+  member.logIn((failure) => outcomes.push(failure), { isLoggedIn: true });
+  member.clock.advance(3 * checkMs);
+  assert.deepEqual(outcomes, [undefined]);
+});
+
+test("a logged-in client with a thousand logins delays a new client by a few checks", () => {
+  const member = new Member();
+  const usage = anonymousUsage();
+  for (let at = 0; at < 1000; at++) member.logIn(() => {}, { usage, isLoggedIn: true });
+  const outcomes: unknown[] = [];
+  member.logIn((failure) => outcomes.push(failure));
+  member.clock.advance(4 * checkMs);
+  assert.deepEqual(outcomes, [undefined]);
 });
 
 test("leaving early saves no check that has begun, and frees no place", () => {

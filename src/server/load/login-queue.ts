@@ -16,6 +16,7 @@ export interface LoginQueueDeps {
 interface Login {
   readonly connection: object;
   readonly sinceMs: number;
+  readonly isLoggedIn: boolean;
   readonly task: Pick<Step, "run">;
   outcome: "admitted" | "timed out" | undefined;
 }
@@ -23,6 +24,9 @@ interface Login {
 /**
  * The oldest login goes first. But while clients give up waiting, the oldest is about to give up too, and its check
  * would be wasted. The newest then goes first (adaptive LIFO). A connection that has just had a turn yields to others.
+ *
+ * A client that is logged in already goes before a new one. clientv3 logs in again before it opens a stream, so its
+ * lease is not renewed while it waits here.
  */
 export class LoginQueue {
   readonly #deps: LoginQueueDeps;
@@ -45,18 +49,18 @@ export class LoginQueue {
   }
 
   /** @throws timeout, once a login that came a request timeout later has overtaken this one */
-  *acquire({ usage }: Step["call"]): Job<Permit> {
-    if (this.#used >= this.#deps.limit) yield* this.#wait(usage?.client ?? this);
+  *acquire({ usage }: Step["call"], { isLoggedIn = false } = {}): Job<Permit> {
+    if (this.#used >= this.#deps.limit) yield* this.#wait(usage?.client ?? this, isLoggedIn);
     this.#used++;
     return new Permit(1, this.#giveBack);
   }
 
-  *#wait(connection: object): Job {
+  *#wait(connection: object, isLoggedIn: boolean): Job {
     const sinceMs = this.#deps.nowMs();
     let login: Login | undefined;
     try {
       yield (task) => {
-        login = { connection, sinceMs, task, outcome: undefined };
+        login = { connection, sinceMs, isLoggedIn, task, outcome: undefined };
         this.#waiting.add(login);
       };
     } finally {
@@ -79,10 +83,11 @@ export class LoginQueue {
   #admitNext(): void {
     const nowMs = this.#deps.nowMs();
     const order = [...this.#waiting];
+    const loggedIn = order.filter(({ isLoggedIn }) => isLoggedIn);
     if (nowMs - this.#abandonedMs < recentMs) order.reverse();
-    const hadTurn = ({ connection }: Login): boolean =>
-      nowMs - (this.#admittedMs.get(connection) ?? -Infinity) < recentMs;
-    const next = order.find((login) => !hadTurn(login)) ?? order[0]!;
+    const isDue = ({ connection }: Login): boolean =>
+      nowMs - (this.#admittedMs.get(connection) ?? -Infinity) >= recentMs;
+    const next = loggedIn.find(isDue) ?? order.find(isDue) ?? order[0]!;
     this.#admittedMs.set(next.connection, nowMs);
     this.#finish(next, "admitted");
     for (const login of this.#waiting) {

@@ -49,6 +49,7 @@ import {
   type TxnRequest,
 } from "../../../core/proto/index.ts";
 import { ByteAccount } from "../../../io/byte-account/index.ts";
+import { LoginQueue } from "../../load/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
 import type { Services } from "../index.ts";
 import { testServices } from "../services.fixture.ts";
@@ -214,6 +215,15 @@ test("a login fails if the password changes during the comparison", () => {
   passwords.asked.shift()!();
   test_.clock.settle();
   assert.match(call.status!.message, /authentication failed/);
+});
+
+test("a login goes first only with a valid token of the same user", (context) => {
+  const asked = context.mock.method(LoginQueue.prototype, "acquire").mock;
+  const request = encodeAuthenticateRequest({ name: "alice", password: "alice" });
+  for (const who of [nobody, root(), { token: "forged.1" }, alice()])
+    ask("/etcdserverpb.Auth/Authenticate", request, who, "alice");
+  const firsts = asked.calls.map((call) => call.arguments[1]?.isLoggedIn);
+  assert.deepEqual(firsts, [false, false, false, true]);
 });
 
 test("no password is in any log entry or line", () => {

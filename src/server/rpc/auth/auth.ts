@@ -12,7 +12,7 @@ import { cancelledWith } from "../cancellation.ts";
 import { fail, type RpcContext } from "../context.ts";
 import { awaited } from "../waits.ts";
 import type { Handlers } from "../service.ts";
-import { identify } from "./identity.ts";
+import { identify, tokenOf, userNameOf } from "./identity.ts";
 import { replying } from "../large-answer.ts";
 
 export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth"> {
@@ -77,7 +77,8 @@ function* loggingIn(context: RpcContext, call: ServerCall, request: Authenticate
   // The read comes before the queue, so that without a quorum all logins fail together.
   const error = yield* awaited<Error | undefined>((done) => loop.readIndex(done));
   if (error !== undefined) throw error;
-  const permit = yield* context.logins.acquire(call);
+  const isLoggedIn = tokenOf(call) !== undefined && userNameOf(context, call) === request.name;
+  const permit = yield* context.logins.acquire(call, { isLoggedIn });
   // bcrypt goes on even if the client leaves.
   authenticator.logIn(request, settling(context, call), () => permit.release());
 }
