@@ -22,7 +22,7 @@ interface SealedBatch {
   readonly next: SegmentName | undefined;
 }
 
-/** A segment that bears its temporary name until its first records are durable. */
+/** A segment that bears its temporary name until its head is durable. */
 interface UnnamedSegment {
   readonly temporaryPath: string;
   readonly path: string;
@@ -118,11 +118,17 @@ export class LogWriter {
     if (!this.#busy) this.flush();
   }
 
-  /** Ends the segment with the encoder's records. The caller then encodes the head of `next`. */
-  endSegment(next: SegmentName, done: Synced): void {
+  /**
+   * Ends the segment with the encoder's records, and begins `next` with those of `encodeHead`. Nothing else
+   * is written under the temporary name, because etcd reuses such a file without clearing it.
+   */
+  cut(next: SegmentName, encodeHead: (encoder: RecordEncoder) => void, done: Synced): void {
     this.#waiting.push(done);
     this.#sealed.push(this.#seal(next));
     this.encoder.beginFile();
+    encodeHead(this.encoder);
+    this.#sealed.push(this.#seal(undefined));
+    this.flush();
   }
 
   #seal(next: SegmentName | undefined): SealedBatch {
@@ -161,13 +167,13 @@ export class LogWriter {
   flush(): void {
     if (this.#busy || this.#failure !== undefined) return;
     let sealed = this.#sealed.shift();
-    if (sealed === undefined && !this.#mustSync && this.#unnamed === undefined) {
+    if (sealed === undefined && !this.#mustSync) {
       const waiting = this.#waiting;
       if (waiting.length > 0) this.#waiting = [];
       this.answer(waiting, undefined);
       return;
     }
-    const mayWait = sealed === undefined && this.#unnamed === undefined && !this.#closing;
+    const mayWait = sealed === undefined && !this.#closing;
     if (mayWait && this.#group.isDelaying) return;
     this.#group.syncStarted();
     this.#busy = true;
@@ -313,7 +319,7 @@ export class LogWriter {
     else this.#name(this.#unnamed, waiting, sealed);
   }
 
-  /** Renames a new segment, whose first records are now durable, and syncs its directory. */
+  /** Renames a new segment, whose head is now durable, and syncs its directory. */
   #name(unnamed: UnnamedSegment, waiting: Synced[], sealed: SealedBatch | undefined): void {
     const { disk, directory, unsafeNoFsync } = this.#options;
     const named: Synced = (error) => {

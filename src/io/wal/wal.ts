@@ -9,6 +9,7 @@ import {
 import type { DiskFile, DiskLock, Synced } from "../host/index.ts";
 import { LogWriter } from "./log-writer.ts";
 import { isEmptyHardState, RecordType, segmentBytesDefault } from "./record.ts";
+import type { RecordEncoder } from "./record-encoder.ts";
 import { segmentName, type SegmentName } from "./segment-name.ts";
 import { WalError } from "./wal-error.ts";
 import type { WalOptions } from "./wal-options.ts";
@@ -176,11 +177,12 @@ export class Wal {
     const last = this.#segments.at(-1)!;
     const next = segmentName(last.sequence + 1, this.#lastIndex + 1);
     this.#segments.push(next);
-    this.#writer.endSegment(next, done);
-    const encoder = this.#writer.encoder;
+    this.#writer.cut(next, (encoder) => this.#encodeHead(encoder), done);
+  }
+
+  #encodeHead(encoder: RecordEncoder): void {
     encoder.appendCrc();
     encoder.appendPayload(RecordType.metadata, this.#metadata);
     if (!isEmptyHardState(this.#hardState)) encoder.appendHardState(this.#hardState);
-    this.#writer.flush();
   }
 }

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -107,6 +108,28 @@ function sameAsGo(directory: string, verb: "read" | "open", from = start): GoCon
   );
   return go;
 }
+
+test(
+  "Go reuses the unnamed segment that a kill during a cut has left, and reads its own log again",
+  inFolder(async (directory) => {
+    const killed = `${directory}-killed`;
+    let syncs = 0;
+    const failpoint = (name: string): undefined => {
+      // The second sync is the new segment's, just before its rename.
+      if (name === "walAfterSync" && ++syncs === 2) cpSync(directory, killed, { recursive: true });
+    };
+    const options = { ...optionsFor(directory), syncing: "background", failpoint } as const;
+    const wal = createWal(options, Uint8Array.of(1));
+    for (const entry of [madeEntry(1, 64 * 1024), madeEntry(2, 100), madeEntry(3, 100)]) {
+      wal.save({ term: 2, vote, commit: 0 }, [entry], assert.ifError);
+    }
+    assert.ifError(await new Promise((closed) => wal.close(closed)));
+    assert.ok(readFileSync(join(killed, "0.tmp")).some((byte) => byte !== 0));
+    // This entry fills Go's segment.
+    assert.equal(waldump("append", killed, 0, 0, 1, 64_000_000), "");
+    assert.equal(waldump("append", killed, 0, 0, 0, 0), "");
+  }),
+);
 
 test(
   "Go reads, checks and appends to what we write, over cuts and overwrites, and we read it again",
