@@ -244,9 +244,10 @@ export class FileBackend implements Backend {
     if (database.stage !== "idle") return database.step(this.#pace.nextStepPages(), prefetch);
     if (this.#buffer.committing !== undefined) return this.#retry();
     if (this.isHeld) return false;
-    if (this.#isTime()) return this.#begin();
-    if (this.#defragmentation === undefined || !database.hasListedFreePages) return false;
-    return this.#defragment(this.#defragmentation, prefetch);
+    const moving = database.hasListedFreePages ? this.#defragmentation : undefined;
+    const mayWait = moving?.isOwedStep === true && this.#buffer.active.bytes <= backlogBytesMax;
+    if (!mayWait && this.#isTime()) return this.#begin();
+    return moving !== undefined && this.#defragment(moving, prefetch);
   }
 
   /**
@@ -280,7 +281,7 @@ export class FileBackend implements Backend {
     } catch (error) {
       if (!(error instanceof CorruptFileError || error instanceof DiskError)) throw error;
       this.#damage = error;
-      this.#endDefragmentation(error);
+      this.#defragmentation?.fail(error);
       this.#committingFor.push(...this.#waiting.splice(0));
       this.#notify(error);
       this.#options.onFailure(error);
@@ -337,6 +338,7 @@ export class FileBackend implements Backend {
     const ended = (error: Error | undefined): void => {
       const callbacks = this.#defragmentingFor;
       this.#defragmentingFor = [];
+      this.#defragmentation = undefined;
       meter?.defragmented((meter.nowMs() - startedMs) / 1000);
       for (const one of callbacks) one(error);
     };
@@ -463,17 +465,12 @@ export class FileBackend implements Backend {
     if (isFull && this.#database.stage === "idle") {
       this.#fullError = error;
       this.#retryAtMs = this.#nowMs + retryMs;
-      this.#endDefragmentation(error);
+      this.#defragmentation?.fail(error);
       return;
     }
-    this.#endDefragmentation(error);
+    this.#defragmentation?.fail(error);
     this.#notify(error);
     this.#options.onFailure(error);
-  }
-
-  #endDefragmentation(error: Error): void {
-    this.#defragmentation?.fail(error);
-    this.#defragmentation = undefined;
   }
 
   #notify(error: Error | undefined): void {
@@ -486,7 +483,6 @@ export class FileBackend implements Backend {
     const wanted = defragmentation.step(this.#stepPages, prefetch);
     if (wanted === "over") this.#options.failpoint?.("defragBeforeRename");
     if (wanted === "commit") return this.#begin(true);
-    if (wanted === "over") this.#defragmentation = undefined;
-    return wanted === "again";
+    return wanted === "again" || (wanted === "over" && this.#isTime());
   }
 }

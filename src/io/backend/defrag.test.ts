@@ -193,3 +193,47 @@ test("a second call frees what was compacted after the first had passed it", (t)
   assert.deepEqual(recordsOf(backend), kept.slice(0, 100));
   assert.ok(backend.sizeBytes() <= 60 * 4096, `${backend.sizeBytes()} bytes`);
 });
+
+test("a defragmentation ends although the next commit is always due, as on a slow disk", () => {
+  const disk = new ManualDisk();
+  const { backend, kept } = aged(disk, 0.3);
+  const before = backend.sizeBytes();
+  let isDone = false;
+  backend.defragment(() => (isDone = true));
+  for (let main = 20_000; !isDone; main++) {
+    assert.ok(main < 25_000, "the defragmentation gets no turn");
+    backend.records.append(main, 0, false, value(main), 0, 1);
+    backend.records.remove(main, 0, false);
+    backend.maybeCommit(main * 100);
+    disk.settle();
+  }
+  assert.ok(backend.sizeBytes() < before / 2, `${before} to ${backend.sizeBytes()}`);
+  assert.deepEqual(recordsOf(backend), kept);
+  assert.deepEqual(backend.check(), []);
+});
+
+test("a commit that is asked for during a defragmentation waits only a few steps", () => {
+  const disk = new ManualDisk();
+  const { backend } = aged(disk, 1);
+  backend.defragment(() => {});
+  for (let round = 0; round < 3; round++) {
+    backend.put("meta", Buffer.from("round"), Buffer.of(round));
+    backend.commit(assert.ifError);
+    for (let turns = 0; backend.pendingOperations > 0; turns++) {
+      assert.ok(turns <= 16);
+      backend.maybeCommit(0);
+    }
+    const { commits } = backend;
+    work(disk, backend, () => backend.commits > commits);
+  }
+  assert.ok(backend.isDefragmenting);
+});
+
+test("a call right after a defragmentation has ended is answered too", () => {
+  const disk = new ManualDisk();
+  const { backend } = aged(disk, 0.02);
+  let isDone = false;
+  backend.defragment(() => backend.defragment(() => (isDone = true)));
+  work(disk, backend, () => !backend.isDefragmenting);
+  assert.ok(isDone);
+});

@@ -20,6 +20,8 @@ const passesMax = 4;
 const settlingCommits = 3;
 /** The most bytes truncated per step. Truncating 16 MiB at once took 7 ms on ext4. */
 const truncatedBytesMax = 2 * 1024 * 1024;
+/** Steps before the next commit. On a slow or busy disk one is always due, and would leave no time for any. */
+const stepsPerCommit = 16;
 
 type Step = "commit" | "again" | "wait" | "over";
 
@@ -46,6 +48,7 @@ export class Defragmentation {
   #erasedTo = 0;
   #hasDeletions = false;
   #runsAgain = false;
+  #stepsOwed = 0;
 
   /** With `wake`, truncation runs off the main thread. `wake` is called when a `wait` is over. */
   constructor(database: Database, done: Defragmented, wake?: () => void) {
@@ -59,12 +62,18 @@ export class Defragmentation {
     return this.#plan?.touch;
   }
 
+  /** Whether a commit that is due should wait for another step. */
+  get isOwedStep(): boolean {
+    return this.#stepsOwed > 0;
+  }
+
   /**
    * Does about `pages` pages of work; no commit may be running. The result asks for a commit, another
    * call, a call after `wake`, or nothing.
    */
   step(pages: number, prefetch?: Prefetch): Step {
     this.#work.prefetch = prefetch;
+    this.#stepsOwed--;
     try {
       return this.#step(pages);
     } catch (error) {
@@ -93,6 +102,7 @@ export class Defragmentation {
 
   /** A commit has ended, and moved what was planned. */
   committed(): void {
+    this.#stepsOwed = stepsPerCommit;
     if (this.#phase === "settling") this.#settled++;
     if (this.#plan === undefined) return;
     this.#position = this.#plan.next;
