@@ -5,7 +5,7 @@ import { seededRandom } from "../../base/index.ts";
 import type { RecordCursor } from "../../core/mvcc/index.ts";
 import { FileBackend } from "./backend.ts";
 
-test("records of several pages stay intact while the cache and the batches reuse their memory", () => {
+test("records of several pages stay intact while the cache and the batches reuse or free their memory", () => {
   const [disk, random] = [new ManualDisk(), seededRandom(1)];
   const options = { disk, path: "db", sumsPath: "sums", cacheBytesMax: 1 << 20, stepPages: 8 };
   const backend = FileBackend.open({ ...options, onFailure: assert.ifError });
@@ -31,6 +31,8 @@ test("records of several pages stay intact while the cache and the batches reuse
         more = other.next();
       }
     }
+    // Two calls drop all that is not pinned, also in the middle of a commit.
+    if (main % 7 < 2) for (let calls = 0; calls <= main % 7; calls++) backend.trimCaches();
     assertAt(held);
     backend.maybeCommit(2 * main);
     disk.settle();

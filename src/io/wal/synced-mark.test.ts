@@ -140,3 +140,27 @@ test("a sync of the mark that fails ends the log, unless the disk is full", () =
     assert.equal(answers[2] !== undefined, isOver, code);
   }
 });
+
+test("what a start reads after a failed sync is on the disk before anything is appended", () => {
+  let isBroken = false;
+  const host = diskHost({
+    fault: (operation) =>
+      isBroken && operation === "sync" ? { code: "EIO", losesPages: true } : undefined,
+  });
+  host.disk.mkdir("/member");
+  host.disk.settleEverything();
+  const options = { ...host, directory, keepsMark: true, segmentBytes: 8192, zeroAheadBytes: 0 };
+  const wal = createWal(options, Uint8Array.of(1));
+  for (const index of [1, 2]) {
+    isBroken = index === 2;
+    const entry = { term: 1, index, type: 0, data: new Uint8Array(2000).fill(index) };
+    wal.save(undefined, [entry], (error) => assert.equal(error !== undefined, isBroken));
+    host.settle();
+  }
+  wal.close(() => {});
+  host.settle();
+  isBroken = false;
+  assert.equal(openOrRepairWal(options, start).content.lastIndex, 2);
+  const disk = host.disk.crash(seededRandom(1));
+  assert.equal(readWal({ disk, directory }, start).lastIndex, 2);
+});

@@ -175,3 +175,34 @@ test("a snapshot is made when the log has grown by 128 MiB, however few its entr
   snapshots.applied(4);
   assert.equal(commits.length, 1);
 });
+
+test("a snapshot that a received one overtakes at any step is never the log's last", () => {
+  for (let steps = 0; steps <= 6; steps++) {
+    const { disk, snapshots, commits, failures, walRecords } = host();
+    snapshots.applied(12);
+    if (steps > 0) commits[0]!(undefined);
+    for (let left = steps; left > 1; left--) disk.step();
+    const metadata = { confState: makeConfState({ voters: [1n] }), index: 40, term: 3 };
+    snapshots.saveReceived({ data: new Uint8Array(0), metadata }, assert.ifError);
+    disk.settle();
+    snapshots.installed(40);
+    if (steps === 0) commits[0]!(undefined);
+    disk.settle();
+    assert.deepEqual([walRecords().at(-1), failures], [40, []]);
+    snapshots.applied(51);
+    assert.equal(commits.length, 2);
+  }
+});
+
+test("a file that cannot be purged stops nothing, and is tried again", (t) => {
+  const { disk, snapshots, failures, wal } = host();
+  const timers: (() => void)[] = [];
+  disk.clock.after = (_ms, fn) => {
+    timers.push(fn);
+    return () => {};
+  };
+  const purge = t.mock.method(wal, "purge", () => assert.fail("permission denied"));
+  snapshots.start();
+  timers.pop()!();
+  assert.deepEqual([purge.mock.callCount(), failures], [2, []]);
+});
