@@ -1,9 +1,8 @@
 // npm run mutate -- [WORD…] [--count N] [--seed N] [--survivors]: plants a sample of Stryker's mutants, one at
 // a time, and lists those that the quick tests of their area do not notice. Words choose areas.
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { seededRandom } from "../../src/base/index.ts";
-import { filesMatching } from "../test/test-files.ts";
 import { judge, type Outcome, testsReaching } from "./judge.ts";
 import { type Mutant, mutantsOf, relocated } from "./mutants.ts";
 
@@ -28,6 +27,9 @@ interface Sample {
   readonly count: number;
   readonly trials: readonly Trial[];
 }
+
+// Not the one of tools/test: that module handles signals, and this process never returns to its event loop.
+const filesMatching = (pattern: string): string[] => globSync(pattern).toSorted();
 
 function refuse(reason: string): never {
   console.error(reason);
