@@ -48,6 +48,8 @@ test("a follower waits for the commits it knew of, but not for a disk that hangs
     return seen.splice(0).join();
   };
   assert.equal(turn("a", 6, 5), "");
+  reads.settle();
+  assert.equal(seen.length, 0, "a turn that applies nothing ends no wait");
   assert.equal(turn("b", 7, 6), "a", "later commits do not hold a read back");
   for (const fire of timers) fire();
   assert.deepEqual(seen.splice(0), ["b"]);

@@ -19,7 +19,7 @@ import {
 } from "../../../core/proto/index.ts";
 import type { RpcContext } from "../context.ts";
 import { rangeBytes, txnAnswerBytes } from "./answer-size.ts";
-import { deletions } from "./writes.ts";
+import { deletions, txns } from "./writes.ts";
 
 const valueBytes = 10_000;
 const store = new Store(testBackend());
@@ -101,4 +101,16 @@ test("an update's read is not counted while its comparison holds", () => {
     [update(2, EQUAL), update(1, EQUAL), update(2, NOT_EQUAL), update(2, EQUAL, put(true))],
     [0, 1, 1, 1],
   );
+});
+
+test("an update counts its own value only if that is long, and is not slow", () => {
+  const targetUnion = { case: "modRevision", value: 2 } as const;
+  const compare = [makeCompare({ key: one.key, target: CompareTarget.MOD, targetUnion })];
+  const update = (values: number): TxnRequest => {
+    const value = makePutRequest({ key: one.key, value: new Uint8Array(values * valueBytes) });
+    const success = [{ request: { case: "requestPut", value } } as const];
+    return makeTxnRequest({ compare, success, failure: [get(one)] });
+  };
+  assert.deepEqual([estimate(update(1)), estimate(update(30))], [0, 30]);
+  assert.equal(txns({} as RpcContext, undefined).reads!.isSlow!(store, update(1)), false);
 });
