@@ -70,23 +70,27 @@ export class LeaderForwarding {
         else if (!isOver()) done(outcome);
       });
       // Retry only when the leader has changed. A slow leader is not asked twice.
+      const nextUrlMs = at + 1 === urls.length ? Infinity : clock.nowMs() + attemptMs;
       const poll = (): void => {
         const isSame = loop.lead === lead && !loop.isStopped;
-        if (isSame && at + 1 === urls.length && !isOver()) {
-          cancelPoll = clock.after(attemptMs, poll);
+        if (isSame && clock.nowMs() < nextUrlMs && !isOver()) {
+          cancelPoll = clock.after(pollMs, poll);
           return;
         }
         cancelAsking();
         if (isSame) next(urls, at + 1);
         else round();
       };
-      let cancelPoll = clock.after(attemptMs, poll);
+      let cancelPoll = clock.after(pollMs, poll);
     };
     round();
   }
 }
 
+/** How long one of the leader's URLs is tried before the next. */
 const attemptMs = 2000;
+/** How soon a request leaves a former leader, which may be stopping or gone. A follower's renewals all wait for it. */
+const pollMs = 200;
 
 /** Returns undefined for a member that cannot reach others. */
 export const forwardingOf = (
