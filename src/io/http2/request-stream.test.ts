@@ -5,7 +5,8 @@ import { test } from "node:test";
 import { defaultConnectionOptions, Http2Connection } from "./connection.ts";
 import { errorCode } from "./error-code.ts";
 import { frameType } from "./frame.ts";
-import { requestStreams } from "./request-stream.ts";
+import { HpackDecoder } from "./hpack/decoder.ts";
+import { type RequestListener, requestStreams } from "./request-stream.ts";
 import {
   type Frame,
   readFrames,
@@ -22,10 +23,10 @@ interface Exchange {
 }
 
 /** A connection whose requests wait in `exchanges` for the test to answer them. */
-function serve() {
+function serve(listener?: RequestListener) {
   const exchanges: Exchange[] = [];
   const openStream = requestStreams(
-    (request, response) => void exchanges.push({ request, response }),
+    listener ?? ((request, response) => void exchanges.push({ request, response })),
     new Duplex(),
   );
   const host = { ...sharedBy(), openStream, wake: () => {}, wakeSoon: () => {} };
@@ -149,4 +150,25 @@ test("the window of a body grows with what its handler has read", async () => {
   const window = 65_535 + windowGranted(1, written()) - 100 * piece.length;
   assert.ok(window >= 500_000 && window <= 1024 * 1024, `${window} bytes`);
   assert.deepEqual([connection.windows.held, connection.isFailed], [0, false]);
+});
+
+test("a client that holds its body back is told to continue, unless it has its answer", () => {
+  const { receive, written, open, connection } = serve((request, response) => {
+    if (request.headers["refuse"] !== undefined) response.writeHead(403).end("no");
+  });
+  const expect = ["expect", "100-Continue"] as const;
+  receive(open(1, false, expect), open(3, false, expect, ["refuse", "1"]));
+  receive(open(5, true, expect), open(7, false));
+  const decoder = new HpackDecoder(4096);
+  const statuses = written()
+    .filter(({ type }) => type === frameType.headers)
+    .map(({ streamId, payload }) => [
+      streamId,
+      decoder.decode(payload, 0, payload.length)[0]!.value,
+    ]);
+  assert.deepEqual(statuses, [
+    [1, "100"],
+    [3, "403"],
+  ]);
+  assert.equal(connection.streams.get(1)!.headSent, false, "a reset still counts as early");
 });

@@ -110,6 +110,10 @@ class RequestStream extends Http2Stream {
     if (isEnd) this.#request.addEnd();
     const request = this.#request as unknown as IncomingMessage;
     this.#listener(request, this.#response as unknown as ServerResponse);
+    if (isEnd || this.headSent || !/\b100-continue\b/i.test(request.headers.expect ?? "")) return;
+    // The client holds its body back until then (RFC 9110 §10.1.1). The response is still to come.
+    this.sendHead([{ name: ":status", value: "100", repeats: true }], false);
+    this.headSent = false;
   }
 
   onBody(bytes: Uint8Array, start: number, end: number, isEnd: boolean): void {
