@@ -33,7 +33,9 @@ const timeoutMsMin = 0.001;
 interface CallFields {
   contentType: string | undefined;
   encoding: string;
-  timeout: string | undefined;
+  timeoutMs: number | undefined;
+  /** The error of the last malformed field, which is the one that grpc-go keeps. */
+  fault: string | undefined;
   authorities: string[];
   hosts: string[];
 }
@@ -45,16 +47,15 @@ export function readCallHead(
 ): CallHead {
   const seen = readFields(head);
   const contentType = replyContentType(seen.contentType);
-  const timeout = seen.timeout === undefined ? undefined : parseTimeout(seen.timeout);
   const method = methods.get(head.path);
   return {
     metadata: new FieldMetadata(head.fields),
     method,
     counts: counts?.get(head.path),
     refusal:
-      refusalOf(head, seen, timeout) ??
+      refusalOf(head, seen) ??
       (method === undefined ? unknownMethod(head.path, methods) : undefined),
-    timeoutMs: typeof timeout === "number" ? timeout : undefined,
+    timeoutMs: seen.timeoutMs,
     encoding: seen.encoding === "identity" ? "" : seen.encoding,
     contentType,
     replyHead: headOf(contentType),
@@ -65,7 +66,8 @@ function readFields(head: RequestHead): CallFields {
   const seen: CallFields = {
     contentType: undefined,
     encoding: "",
-    timeout: undefined,
+    timeoutMs: undefined,
+    fault: undefined,
     authorities: [],
     hosts: [],
   };
@@ -77,15 +79,20 @@ function readFields(head: RequestHead): CallFields {
       case "grpc-encoding":
         seen.encoding = value;
         break;
-      case "grpc-timeout":
-        seen.timeout = value;
+      case "grpc-timeout": {
+        const timeout = parseTimeout(value);
+        if (typeof timeout === "number") seen.timeoutMs = timeout;
+        else seen.fault = `malformed grpc-timeout: ${timeout.error}`;
         break;
+      }
       case ":authority":
         seen.authorities.push(value);
         break;
       case "host":
         seen.hosts.push(value);
         break;
+      default:
+        seen.fault = binaryFault(name, value) ?? seen.fault;
     }
   }
   return seen;
@@ -108,8 +115,7 @@ function replyContentType(contentType: string | undefined): string {
 
 function refusalOf(
   head: RequestHead,
-  { contentType, authorities, hosts }: CallFields,
-  timeout: ReturnType<typeof parseTimeout> | undefined,
+  { contentType, authorities, hosts, fault, timeoutMs }: CallFields,
 ): Refusal | undefined {
   const internal = (httpStatus: number, message: string): Refusal => ({
     httpStatus,
@@ -124,10 +130,7 @@ function refusalOf(
     const message = `invalid gRPC request content-type ${quoted(contentType ?? "")}`;
     return { httpStatus: 415, code: Code.InvalidArgument, message };
   }
-  // grpc-go keeps the error of the header field that comes last.
-  const binary = binaryFault(head.fields);
-  if (binary !== undefined) return internal(400, binary);
-  if (typeof timeout === "object") return internal(400, `malformed grpc-timeout: ${timeout.error}`);
+  if (fault !== undefined) return internal(400, fault);
   if (authorities.length + hosts.length === 0) {
     return internal(400, "no host or :authority header present");
   }
@@ -136,7 +139,7 @@ function refusalOf(
     return internal(405, `${what} which should be POST`);
   }
   // A timeout this short has expired before the call can start. grpc-go gives the same answer.
-  if (typeof timeout === "number" && timeout < timeoutMsMin) {
+  if (timeoutMs !== undefined && timeoutMs < timeoutMsMin) {
     return { httpStatus: 200, code: Code.DeadlineExceeded, message: "context deadline exceeded" };
   }
   return undefined;

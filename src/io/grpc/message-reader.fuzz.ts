@@ -94,7 +94,7 @@ export function binaryInput(seed: number): string {
 
 export const isTimeoutAccepted = (text: string): boolean => typeof parseTimeout(text) === "number";
 export const isBinaryAccepted = (value: string): boolean =>
-  binaryFault([{ name: "x-bin", value, size: 0 } as never]) === undefined;
+  binaryFault("x-bin", value) === undefined;
 
 /** How the head of one call ended; throws only when a promise was broken. */
 export function fuzzCallHead(seed: number): string {

@@ -49,16 +49,12 @@ export class FieldMetadata implements Metadata {
   }
 }
 
-/** Returns grpc-go's error for the first `-bin` field that is not base64. */
-export function binaryFault(fields: readonly HeaderField[]): string | undefined {
-  for (const { name, value } of fields) {
-    if (!name.endsWith("-bin") || isHidden(name)) continue;
-    const at = decodeBase64(value);
-    if (typeof at !== "number") continue;
-    const what = `malformed binary metadata ${quoted(value)} in header ${quoted(name)}`;
-    return `${what}: illegal base64 data at input byte ${at}`;
-  }
-  return undefined;
+/** Returns grpc-go's error for a `-bin` field that is not base64. */
+export function binaryFault(name: string, value: string): string | undefined {
+  const at = name.endsWith("-bin") ? decodeBase64(value) : undefined;
+  if (typeof at !== "number") return undefined;
+  const what = `malformed binary metadata ${quoted(value)} in header ${quoted(name)}`;
+  return `${what}: illegal base64 data at input byte ${at}`;
 }
 
 /** Decodes base64, with or without padding. For malformed input, returns the position of the error. */
@@ -66,7 +62,7 @@ function decodeBase64(value: string): Uint8Array | number {
   const body = value.length % 4 === 0 ? value.replace(/={1,2}$/, "") : value;
   const bad = body.search(/[^A-Za-z0-9+/]/);
   if (bad >= 0) return bad;
-  if (body.length % 4 === 1) return body.length;
+  if (body.length % 4 === 1) return body.length - 1;
   return Buffer.from(body, "base64");
 }
 

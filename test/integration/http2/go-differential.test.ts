@@ -62,6 +62,11 @@ const cases: Readonly<Record<string, Wrong>> = {
     fields: requestTo("/etcdserverpb.Watch/Watch", ["grpc-timeout", "1n"]),
   },
   "bad binary metadata": { fields: requestTo(path, ["x-bin", "A!BC"]) },
+  "binary metadata with one letter too many": { fields: requestTo(path, ["x-bin", "AAAAA"]) },
+  "two malformed fields": { fields: requestTo(path, ["x-bin", "!"], ["grpc-timeout", "5"]) },
+  "a bad timeout before a good one": {
+    fields: requestTo(path, ["grpc-timeout", "5"], ["grpc-timeout", "5S"]),
+  },
   "an unknown encoding": { fields: requestTo(path, ["grpc-encoding", "zippy"]) },
   "a plain message where gzip is allowed": { fields: requestTo(path, ["grpc-encoding", "gzip"]) },
   "a gzip message": {
