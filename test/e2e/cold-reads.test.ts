@@ -13,6 +13,7 @@ import type { DiskFile, OpenOptions } from "../../src/io/host/index.ts";
 import { configFrom, parseFlags } from "../../src/server/config/index.ts";
 import { startServer } from "../../src/server/embed/start/start.ts";
 import { freePorts } from "../free-ports.ts";
+import { output } from "../proxy/proxy-process.ts";
 import { SystemCache } from "../system-cache.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
@@ -125,6 +126,12 @@ test("a cold key holds up nobody, and loads little more than itself", async () =
     );
     assert.ok(cache.prefetchedPages < 60, `${cache.prefetchedPages} pages`);
   }
+});
+
+test("Go's etcdctl gets a cold key", async () => {
+  const key = keyOf(60);
+  const printed = await whileOthersGoOn(() => output(url!, ["get", key]));
+  assert.equal(printed, `${key}\n${valueOf(key)}\n`);
 });
 
 /** Calls a method over HTTP/2, and returns the keys in its answer. `onAnswer` runs when that begins. */

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { once } from "node:events";
 import { test, type TestContext } from "node:test";
-import { follow, output, watchersOn } from "../proxy/proxy-process.ts";
+import { follow, output, slowWatchersOn, watchersOn } from "../proxy/proxy-process.ts";
 import { untilTrue } from "../until.ts";
 import { FramedClient, socketTo, transports } from "./framed-client.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
@@ -147,6 +147,21 @@ test("messages beyond the cache of an answer and the buffers of a stream", async
     using reader = new FramedClient(endpoint, "short", "/v3/kv/range", rangeOf("k"));
     assert.equal(valuesIn(await firstMessage(reader)), count);
   });
+  await t.test("clientv3 gets a stream whose chunk has 15 MiB, or would have 29", async () => {
+    const stream = (...args: string[]): Promise<string> =>
+      output(endpoint, ["get", ...args, "--stream", "-w", "json"]);
+    assert.equal(valuesIn(await stream("k/", "k0", "--limit=10")), 10);
+    // After a first chunk of ten short records, the second is to have twenty.
+    for (let at = 0; at < 10; at++) await post(endpoint, "put", { key: btoa(`j/${at}`) });
+    const json = await stream("j/", "k0");
+    const keysOf = (prefix: string, length: number): string[] =>
+      Array.from({ length }, (_, at) => `${prefix}/${at}`).toSorted();
+    assert.deepEqual(
+      (JSON.parse(json) as { kvs: { key: string }[] }).kvs.map(({ key }) => atob(key)),
+      [...keysOf("j", 10), ...keysOf("k", count)],
+    );
+    assert.equal(valuesIn(json), count);
+  });
   await t.test("HTTP/1.0 gets no chunks", async () => {
     const body = JSON.stringify({ key: btoa("k/0") });
     const socket = socketTo(endpoint);
@@ -167,5 +182,50 @@ test("messages beyond the cache of an answer and the buffers of a stream", async
     assert.equal(valuesIn(await firstMessage(watcher)), count);
     assert.equal(valuesIn(await firstMessage(watcher)), 1);
     assert.equal(watcher.pongs, 1);
+  });
+});
+
+test("clientv3 gets each event once and in order, however responses are cut and held", async (t) => {
+  await using server = await start("quorate");
+  const { endpoint } = server;
+  type Watcher = ReturnType<typeof follow>;
+  const watch = (prefix: string, ...flags: string[]): Watcher =>
+    follow(t, endpoint, ["watch", "--prefix", prefix, "-w", "json", ...flags]);
+  /** Returns each key with its value. */
+  const fill = async (prefix: string, count: number, size: number): Promise<string[]> => {
+    const value = valueOf(size);
+    const keys = Array.from({ length: count }, (_, at) => btoa(`${prefix}${at}`));
+    for (const key of keys) await post(endpoint, "put", { key, value });
+    return keys.map((key) => `${key} ${hash("sha1", value)}`);
+  };
+  /** Checks the events, and returns how many each response had. */
+  const expectEvents = async (watcher: Watcher, written: string[]): Promise<number[]> => {
+    const last = `"key":"${written.at(-1)!.split(" ")[0]}"`;
+    const isWhole = (): boolean => watcher.printed.endsWith("\n") && watcher.printed.includes(last);
+    await untilTrue("clientv3 has the last event", isWhole);
+    const responses = watcher.printed
+      .trimEnd()
+      .split("\n")
+      .map((line) => (JSON.parse(line) as { Events: { kv: Record<string, string> }[] }).Events);
+    const seen = responses.flat().map(({ kv }) => `${kv["key"]} ${hash("sha1", kv["value"]!)}`);
+    assert.deepEqual(seen, written);
+    return responses.map(({ length }) => length);
+  };
+
+  await t.test("a stopped program has 7 MiB unread, and another 12", async () => {
+    const [below, above] = [watch("u/a"), watch("u/")];
+    await untilTrue("both watch", async () => (await watchersOn(endpoint)) === 2);
+    for (const { child } of [below, above]) child.kill("SIGSTOP");
+    const first = await fill("u/a", 36, 200 * KiB);
+    await untilTrue("neither is behind", async () => (await slowWatchersOn(endpoint)) === 0);
+    const second = await fill("u/b", 25, 200 * KiB);
+    await untilTrue("one is behind", async () => (await slowWatchersOn(endpoint)) === 1);
+    for (const { child } of [below, above]) child.kill("SIGCONT");
+    await expectEvents(below, first);
+    await expectEvents(above, [...first, ...second]);
+  });
+  await t.test("three revisions of 20 KiB share a response, and a fourth does not", async () => {
+    const written = await fill("e/", 4, 20 * KiB);
+    assert.deepEqual(await expectEvents(watch("e/", "--rev=1"), written), [3, 1]);
   });
 });

@@ -43,7 +43,7 @@ export async function output(endpoint: string, args: string[], input = ""): Prom
 /** Runs Go's etcdctl until it is stopped or the test ends. */
 export function follow(t: TestContext, endpoint: string, args: string[]) {
   const child = spawn(tool("etcdctl"), [`--endpoints=${endpoint}`, ...longTimeouts, ...args]);
-  const running = { printed: "", stop: () => void child.kill("SIGKILL") };
+  const running = { child, printed: "", stop: () => void child.kill("SIGKILL") };
   t.after(running.stop);
   child.stdout.on("data", (text) => (running.printed += String(text)));
   return running;
@@ -61,6 +61,9 @@ export const proxyMetric = ({ address }: ProxyProcess, name: string): Promise<nu
 
 export const watchersOn = (endpoint: string): Promise<number> =>
   sample(`http://${endpoint}/metrics`, "etcd_debugging_mvcc_watcher_total ");
+
+export const slowWatchersOn = (endpoint: string): Promise<number> =>
+  sample(`http://${endpoint}/metrics`, "etcd_debugging_mvcc_slow_watcher_total ");
 
 export const renewalsOn = (endpoint: string): Promise<number> =>
   sample(`http://${endpoint}/metrics`, "etcd_debugging_lease_renewed_total ");

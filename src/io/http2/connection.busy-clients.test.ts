@@ -1,12 +1,14 @@
-// The frames that gRPC libraries send at full load. No time passes here, so no token bucket refills.
+// The frames that gRPC libraries send at full load. Unless a test moves the time, no token bucket refills.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ConnectionOptions } from "./connection.ts";
+import { errorCode } from "./error-code.ts";
 import { FieldList } from "./field-list.ts";
 import { unconfirmedResetsMax } from "./flood-guard.ts";
 import { frameFlag, frameType, setting } from "./frame.ts";
 import {
   frame,
+  goodRequest,
   settingsAck,
   settingsFrame,
   TestClient,
@@ -156,4 +158,26 @@ test("a delayed ping ack precedes all further data, and leaves as soon as window
     const types = peer.written().map(({ type }) => type);
     assert.deepEqual([types[0], ...new Set(types.slice(1))], [frameType.ping, frameType.data]);
   }
+});
+
+test("without any traffic, a client may send 50 pings and 50 SETTINGS a second", () => {
+  const [peer] = connect();
+  peer.connection.disablePingPolicy();
+  for (; peer.nowMs < 60_000; peer.nowMs += 20) {
+    peer.receive(ping, settingsFrame([setting.initialWindowSize, peer.nowMs]));
+    peer.written();
+  }
+  assert.equal(peer.connection.failure?.message, undefined);
+});
+
+test("a client may repeat a malformed call 100 times a second, and keeps its other calls", () => {
+  const [peer, client] = connect();
+  peer.receive(client.headers(1, false));
+  for (const id of ids(6000).slice(1)) {
+    peer.nowMs += 10;
+    peer.receive(client.headers(id, false, [...goodRequest, ["keep-alive", "1"]]));
+    peer.receive(client.data(id, message, true));
+    assert.deepEqual(peer.written().at(0)?.payload, uint32(errorCode.protocolError));
+  }
+  assert.deepEqual([peer.connection.failure?.message, peer.connection.openStreams], [undefined, 1]);
 });
