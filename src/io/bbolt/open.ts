@@ -57,7 +57,7 @@ export function readStamp(
 
 /**
  * Creates a database atomically and durably, by renaming a temporary file. The temporary name
- * matches `db.tmp…`, which etcd removes at startup.
+ * matches `db.tmp…`, which etcd 3.6 removes at startup.
  */
 export function createDatabaseFile(disk: Disk, path: string, pageBytes: number): void {
   const temporary = `${path}.tmp.new`;

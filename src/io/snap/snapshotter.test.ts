@@ -299,3 +299,14 @@ test("what broken-off receptions left is removed", () => {
   snapshotter.removeTemporary();
   assert.deepEqual(host.disk.readdir(directory), ["db", "other"]);
 });
+
+test("an operator's folder whose name begins with tmp is kept, as etcd keeps it", () => {
+  const { host, snapshotter } = makeSnapshotter();
+  host.disk.mkdir(`${directory}/tmp-copy`);
+  for (const name of ["tmp-copy/db", "tmp123"]) {
+    writeWholeFile(host.disk, `${directory}/${name}`, new Uint8Array(1));
+  }
+  snapshotter.removeTemporary();
+  assert.deepEqual(host.disk.readdir(directory), ["tmp-copy"]);
+  assert.deepEqual(host.disk.readdir(`${directory}/tmp-copy`), ["db"]);
+});

@@ -157,7 +157,8 @@ export class Snapshotter {
   /** Removes the files of interrupted transfers. Call it at a member's start. */
   removeTemporary(): void {
     for (const name of this.#disk.readdir(this.#directory)) {
-      if (name.startsWith("tmp")) this.#disk.rmtree(this.#pathOf(name));
+      if (!name.startsWith("tmp")) continue;
+      this.#removeOrTell(this.#pathOf(name), "failed to remove temp file(s) in snapshot directory");
     }
   }
 
