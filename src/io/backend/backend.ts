@@ -166,13 +166,17 @@ export class FileBackend implements Backend {
   }
   /** True while writers must wait, because the open batch is too large. `wake` signals the end. */
   get isBacklogged(): boolean {
-    return this.#buffer.committing !== undefined && this.#buffer.active.bytes > backlogBytesMax;
+    return this.#waitingBytes > backlogBytesMax;
   }
 
   /** Whether three quarters of that backlog are used. */
   get isNearBacklog(): boolean {
+    return this.#waitingBytes > 0.75 * backlogBytesMax;
+  }
+  /** The open batch's size, if a commit or a defragmentation may keep it waiting. */
+  get #waitingBytes(): number {
     const { committing, active } = this.#buffer;
-    return committing !== undefined && active.bytes > 0.75 * backlogBytesMax;
+    return committing !== undefined || this.isDefragmenting ? active.bytes : 0;
   }
   /** The out-of-space error of the last commit. A successful commit clears it. */
   get fullError(): Error | undefined {
@@ -245,8 +249,7 @@ export class FileBackend implements Backend {
     if (this.#buffer.committing !== undefined) return this.#retry();
     if (this.isHeld) return false;
     const moving = database.hasListedFreePages ? this.#defragmentation : undefined;
-    const mayWait = moving?.isOwedStep === true && this.#buffer.active.bytes <= backlogBytesMax;
-    if (!mayWait && this.#isTime()) return this.#begin();
+    if (moving?.isOwedStep !== true && this.#isTime()) return this.#begin();
     return moving !== undefined && this.#defragment(moving, prefetch);
   }
 
@@ -447,14 +450,15 @@ export class FileBackend implements Backend {
     const { meter } = this.#options;
     meter?.committed((meter.nowMs() - this.#commitStartedMs) / 1000);
     this.#fullError = undefined;
-    const chunks = this.#buffer.committing!.find("key")?.operations.chunks ?? [];
+    const batch = this.#buffer.committing!;
+    const chunks = batch.find("key")?.operations.chunks ?? [];
     this.#spareChunks.splice(0, Infinity, ...chunks.slice(0, spareChunksMax));
     this.#buffer.committing = undefined;
     this.#buffer.view = this.#database.view;
     this.#buffer.epoch++;
     failpoint?.("afterWritebackBuf");
     failpoint?.("afterCommit");
-    this.#defragmentation?.committed();
+    this.#defragmentation?.committed(batch.bytes);
     this.#notify(undefined);
     if (this.#isTime() || this.#defragmentation !== undefined) this.#options.wake?.();
   }

@@ -6,6 +6,7 @@ import { Database } from "../bbolt/index.ts";
 import { FileBackend } from "./backend.ts";
 
 const path = "db";
+const MiB = 1024 * 1024;
 
 function open(disk: ManualDisk): FileBackend {
   const onFailure = (error: Error): void => {
@@ -237,3 +238,53 @@ test("a call right after a defragmentation has ended is answered too", () => {
   work(disk, backend, () => !backend.isDefragmenting);
   assert.ok(isDone);
 });
+
+/**
+ * Writes `bytesPerCommit` during every commit, in place of the last commit's records if `isCompacted`.
+ * Returns the first record that must still be there, and the next revision.
+ */
+function defragmentInFlood(
+  disk: ManualDisk,
+  backend: FileBackend,
+  { bytesPerCommit, isCompacted }: { bytesPerCommit: number; isCompacted: boolean },
+): [first: number, next: number] {
+  const record = Buffer.alloc(bytesPerCommit / 32, 1);
+  let isDone = false;
+  backend.defragment((error) => {
+    assert.ifError(error);
+    isDone = true;
+  });
+  let [first, next] = [20_000, 20_000];
+  for (let turn = 1; !isDone; turn++) {
+    if (backend.pendingOperations === 0) {
+      assert.ok(next < 20_000 + 32 * 30, "the defragmentation does not end");
+      while (isCompacted && first < next) backend.records.remove(first++, 0, false);
+      for (let at = 0; at < 32; at++) {
+        backend.records.append(next++, 0, false, record, 0, record.length);
+      }
+    }
+    // Writers must wait during the defragmentation's steps too, or the batch would have no limit.
+    assert.equal(backend.isBacklogged, bytesPerCommit > 32 * MiB);
+    backend.maybeCommit(turn * 100);
+    disk.settle();
+  }
+  return [first, next];
+}
+
+for (const flood of [
+  { bytesPerCommit: MiB, isCompacted: false },
+  { bytesPerCommit: 33 * MiB, isCompacted: true },
+]) {
+  test(`a defragmentation ends beside ${flood.bytesPerCommit / MiB} MiB of writes a commit`, () => {
+    const disk = new ManualDisk();
+    const { backend, kept } = aged(disk, 0.3);
+    const [first, next] = defragmentInFlood(disk, backend, flood);
+    commit(disk, backend);
+    assert.equal(backend.isBacklogged, false);
+    const cursor = backend.records.cursor();
+    const found: number[] = [];
+    for (let more = cursor.seekFrom(0, 0); more; more = cursor.next()) found.push(cursor.main);
+    assert.deepEqual(found, [...kept, ...Array.from({ length: next - first }, (_, at) => first + at)]);
+    assert.deepEqual(backend.check(), []);
+  });
+}

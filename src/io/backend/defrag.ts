@@ -10,7 +10,7 @@ import {
 } from "../bbolt/index.ts";
 import { DiskError } from "../host/index.ts";
 
-/** Bounds on the pages moved per commit. Building 4 MiB takes a few milliseconds. */
+/** Bounds on the pages moved per commit, unless writers force more. Building 4 MiB takes a few milliseconds. */
 const movedPagesMin = 128;
 const movedPagesMax = 1024;
 /** Limits the pages read per plan, so that its read transaction stays short. */
@@ -22,6 +22,11 @@ const settlingCommits = 3;
 const truncatedBytesMax = 2 * 1024 * 1024;
 /** Steps before the next commit. On a slow or busy disk one is always due, and would leave no time for any. */
 const stepsPerCommit = 16;
+/**
+ * A pass ends at the newest record, so it must outrun the writers. It covers one page for this many
+ * written bytes. They fill half a page at most.
+ */
+const writtenBytesPerPage = 1024;
 
 type Step = "commit" | "again" | "wait" | "over";
 
@@ -49,6 +54,10 @@ export class Defragmentation {
   #hasDeletions = false;
   #runsAgain = false;
   #stepsOwed = 0;
+  /** Pages that the steps before the next commit must cover, because of the last commit's writes. */
+  #pagesOwed = 0;
+  /** The same for the next plan, because of all writes since the last plan began. */
+  #plannedPagesMin = 0;
 
   /** With `wake`, truncation runs off the main thread. `wake` is called when a `wait` is over. */
   constructor(database: Database, done: Defragmented, wake?: () => void) {
@@ -64,7 +73,7 @@ export class Defragmentation {
 
   /** Whether a commit that is due should wait for another step. */
   get isOwedStep(): boolean {
-    return this.#stepsOwed > 0;
+    return this.#stepsOwed > 0 || this.#pagesOwed > 0;
   }
 
   /**
@@ -74,6 +83,7 @@ export class Defragmentation {
   step(pages: number, prefetch?: Prefetch): Step {
     this.#work.prefetch = prefetch;
     this.#stepsOwed--;
+    this.#pagesOwed -= pages;
     try {
       return this.#step(pages);
     } catch (error) {
@@ -100,9 +110,13 @@ export class Defragmentation {
     this.#done(error);
   }
 
-  /** A commit has ended, and moved what was planned. */
-  committed(): void {
+  /** A commit has ended. It has moved what was planned, and added `writtenBytes` of keys and values. */
+  committed(writtenBytes = 0): void {
+    const pages = Math.floor(writtenBytes / writtenBytesPerPage);
     this.#stepsOwed = stepsPerCommit;
+    // Twice as many, so that a plan is mostly ready before the next commit.
+    this.#pagesOwed = 2 * pages;
+    if (this.#phase === "moving") this.#plannedPagesMin += pages;
     if (this.#phase === "settling") this.#settled++;
     if (this.#plan === undefined) return;
     this.#position = this.#plan.next;
@@ -165,12 +179,14 @@ export class Defragmentation {
     }
     const moved = Math.max(movedPagesMin, Math.min(movedPagesMax, database.freePages));
     const { meta } = database;
+    const pagesMin = this.#plannedPagesMin;
+    this.#plannedPagesMin = 0;
     const options = {
       cutoff: this.#cutoff,
       from: this.#position,
       // Move a small file in small batches, because pages being moved take space twice.
-      movedPagesMax: Math.min(moved, Math.ceil(meta.highWater / 8)),
-      readPagesMax,
+      movedPagesMax: Math.max(pagesMin, Math.min(moved, Math.ceil(meta.highWater / 8))),
+      readPagesMax: Math.max(pagesMin, readPagesMax),
     };
     return database.planMoves(options, this.#work);
   }
