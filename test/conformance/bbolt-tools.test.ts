@@ -175,3 +175,24 @@ test("a directory of Go's etcd is read, rewritten by us, and served by Go's etcd
   assert.deepEqual(again.check(), []);
   again.close();
 });
+
+test("Go's etcd compacts a file of which we deleted all of the last branch but one leaf", async (context) => {
+  const data = join(folderOf(context), "data");
+  await withEtcd(data, () => {});
+  const database = Database.open({ disk: nodeDisk, path: join(data, "member/snap/db") });
+  // A leaf holds 3 of these records, and a branch 123 leaves.
+  const lastBranch = 2 + 2 * 3 * 123;
+  const newest = lastBranch + 30;
+  const [puts, deletes] = [new Batch(), new Batch()];
+  for (let main = 2; main <= newest; main++) {
+    const name = main < lastBranch ? `k${main}` : "hot";
+    puts.put("key", revisionKey(main), keyValue(name, Buffer.alloc(1200), main));
+    if (main >= lastBranch && main < newest - 1) deletes.delete("key", revisionKey(main));
+  }
+  for (const batch of [puts, deletes]) database.commitNow(batch, { fillOf: () => 1 });
+  database.close();
+  await withEtcd(data, (endpoint) => {
+    run("etcdctl", "--endpoints", endpoint, "compact", `${newest}`, "--physical");
+    assert.equal(run("etcdctl", "--endpoints", endpoint, "get", "hot", "--keys-only"), "hot\n\n");
+  });
+});

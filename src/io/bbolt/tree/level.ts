@@ -11,8 +11,6 @@ const consumedMax = 1024;
 export class Level {
   /** 0 for leaves. */
   readonly height: number;
-  /** Whether this row has produced a page yet. */
-  hasEmitted = false;
   /** Bytes of a page that would hold the whole row. */
   size = headerBytes;
   /** Whether any element of the row is a bucket. */
@@ -36,6 +34,23 @@ export class Level {
 
   get count(): number {
     return this.#tail - this.#head;
+  }
+
+  /** Whether the row would make a branch with one child. */
+  get isSingleChild(): boolean {
+    return this.height > 0 && this.count === 1;
+  }
+
+  /** Removes the last element of a branch row, and returns its child. */
+  popChild(): number {
+    this.size -= this.elementSize(this.count - 1);
+    this.#sources.pop();
+    const child = this.#rests[--this.#tail]!;
+    this.#pinnedUntil = this.#pinnedUntil.map((until) =>
+      Math.min(until, this.#consumed + this.count),
+    );
+    this.#unpin();
+    return child;
   }
 
   push(source: Buffer, start: number, keyLength: number, rest: number, flags: number): void {

@@ -103,7 +103,8 @@ class MovePlanner {
   /** Returns false when enough was planned. */
   visit(page: Page): boolean {
     if (!page.isLeaf) {
-      if (page.id >= this.#options.cutoff) this.#branchIsWanted = true;
+      // Older releases wrote branches with one child, which bbolt cannot rebalance.
+      if (page.id >= this.#options.cutoff || page.count === 1) this.#branchIsWanted = true;
       return true;
     }
     if (page.count === 0) return true;

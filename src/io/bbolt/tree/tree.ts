@@ -53,7 +53,7 @@ function childrenFor(branch: Page, operations: Operations, from: number, to: num
  * new pages are built bottom-up (bbolt's `rebalance` and `spill`). A page under a quarter full absorbs
  * its right neighbour. `touch` holds keys whose pages must be rewritten even without a change. A long
  * element has its own leaf, which new neighbours do not disturb. Old pages are only read, so their
- * readers are unaffected.
+ * readers are unaffected. No new branch has a single child, because bbolt panics when it rebalances one.
  */
 export class TreeUpdate {
   readonly #pager: Pager;
@@ -262,7 +262,11 @@ export class TreeUpdate {
 
   #keepOne(parent: Page, at: number, height: number): void {
     const below = height - 1;
-    for (let lower = 0; lower < below; lower++) this.#close(lower);
+    for (let lower = 0; lower < below; lower++) {
+      // Absorbing descends the neighbour's left edge, and so reaches that row.
+      if (this.#level(lower).isSingleChild) return this.#absorb(parent.child(at), below);
+      this.#close(lower);
+    }
     const row = this.#level(below);
     if (row.count > 0 && this.#isUnderfull(row) && !this.#isLoneLeaf(parent.child(at), below)) {
       this.#absorb(parent.child(at), below);
@@ -365,7 +369,6 @@ export class TreeUpdate {
     const element = { source, start, keyLength, valueLength };
     yield* writeLone(this.#pager, element, { id, pages }, this.#work);
     row.consume(1, row.size);
-    row.hasEmitted = true;
   }
 
   #writePage(row: Level, count: number): number {
@@ -378,7 +381,6 @@ export class TreeUpdate {
     row.write(count, writer, start, { id, length: pages * pageBytes }, pages - 1);
     this.#pager.publish(id, start, pages);
     row.consume(count, size);
-    row.hasEmitted = true;
     this.#work.left -= pages;
     return id;
   }
@@ -388,8 +390,8 @@ export class TreeUpdate {
     this.#atRightEdge = true;
     for (let height = 0; ; height++) {
       const row = this.#level(height);
-      const isHighest = this.#levels.every((one) => one.height <= height || one.count === 0);
-      if (isHighest && !row.hasEmitted) {
+      if (row.isSingleChild) this.#absorbLeft(row);
+      if (this.#levels.every((one) => one.height <= height || one.count === 0)) {
         const root = this.#rootFrom(row);
         if (root !== undefined) return root;
       }
@@ -398,12 +400,31 @@ export class TreeUpdate {
     }
   }
 
+  /** Puts the elements of a row's left neighbour before its single child, if there is a neighbour. */
+  #absorbLeft(row: Level): void {
+    const above = this.#levels.find((one) => one.height > row.height && one.count > 0);
+    if (above === undefined) return;
+    const [keyLength, child] = [row.firstKeyLength, row.firstChild];
+    const keyStart = this.#keys.allocate(keyLength);
+    const { chunk } = this.#keys;
+    row.firstSource.copy(chunk, keyStart, row.firstStart, row.firstStart + keyLength);
+    row.consume(1, row.size);
+    // This commit may have made the neighbour.
+    this.#pager.writer.flush();
+    for (let height = above.height - 1; height >= row.height; height--) {
+      const page = this.#pageAt(this.#level(height + 1).popChild(), height);
+      this.#source.free(page);
+      this.#level(height).take(page, 0, page.count);
+    }
+    row.push(chunk, keyStart, keyLength, child, 0);
+  }
+
   /** Returns the root if the topmost row fits into one page. */
   #rootFrom(row: Level): NewRoot | undefined {
     const { pageBytes } = this.#pager;
     assert(row.height === 0 || row.count > 0, "only a tree without any element is empty");
     // A branch with a single child is no use: the child is the root.
-    if (row.height > 0 && row.count === 1) {
+    if (row.isSingleChild) {
       const page = row.firstChild;
       row.abandon();
       return { page };
