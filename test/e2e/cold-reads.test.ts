@@ -227,7 +227,7 @@ test("a cold previous value of a put holds up nobody", async () => {
   assertWhole([previous], [key]);
 });
 
-test("a write whose record is dropped before it is applied waits off the main thread", async () => {
+test("a write whose record is dropped before it is applied waits off the main thread, unseen", async () => {
   // The member's own cache is too small for it.
   const value = "v".repeat(400_000);
   await etcd.put("long", value);
@@ -237,12 +237,17 @@ test("a write whose record is dropped before it is applied waits off the main th
     cache.drop();
   };
   const loads: (() => void)[] = (held = []);
-  const put = etcd.put("long", "", { previous: true });
+  const put = etcd
+    .txn()
+    .then(op.put("half", "1"), op.put("long", "", { previous: true }))
+    .commit();
   await untilTrue("the entry waits for the disk", () => loads.length > 0);
   assert.equal(await etcd.count("long", { serializable: true }), 1);
+  assert.equal(await etcd.count("half", { serializable: true }), 0);
   held = undefined;
   for (const load of loads) load();
-  assert.equal((await put).previous?.text, value);
+  assert.equal(((await put).results[1] as Pair).text, value);
+  assert.equal((await etcd.get("half"))?.version, 1);
   assert.ok(cache.waitedPages <= 2, `the main thread waited for ${cache.waitedPages} pages`);
 });
 

@@ -284,7 +284,10 @@ for (const flood of [
     const cursor = backend.records.cursor();
     const found: number[] = [];
     for (let more = cursor.seekFrom(0, 0); more; more = cursor.next()) found.push(cursor.main);
-    assert.deepEqual(found, [...kept, ...Array.from({ length: next - first }, (_, at) => first + at)]);
+    assert.deepEqual(found, [
+      ...kept,
+      ...Array.from({ length: next - first }, (_, at) => first + at),
+    ]);
     assert.deepEqual(backend.check(), []);
   });
 }

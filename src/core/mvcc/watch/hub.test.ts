@@ -126,6 +126,25 @@ test("revisions share a response up to 64 KiB, and a revision is never split", (
   ]);
 });
 
+test("many middling revisions, live or from history, make no response above gRPC's 4 MiB", () => {
+  const world = new World();
+  const [live, late] = [world.open(), world.open()];
+  live.stream.create(specOf("a"));
+  const value = "x".repeat(50_000);
+  for (let round = 0; round < 100; round++) world.publish(`a=${value}`);
+  world.hub.flush();
+  late.stream.create(specOf("a", { startRevision: 2 }));
+  world.catchUp();
+  for (const { sink } of [live, late]) {
+    const counts = sink.take().map((seen) => (seen.kind === "events" ? seen.events.length : 0));
+    assert.equal(
+      counts.reduce((sum, count) => sum + count),
+      100,
+    );
+    assert.ok(Math.max(...counts) * value.length < 2 * 1024 * 1024, counts.join());
+  }
+});
+
 test("a watcher with a future start gets nothing before it, neither events nor progress", () => {
   const world = new World(1000);
   const { sink, stream } = world.open();
