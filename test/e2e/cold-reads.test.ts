@@ -128,6 +128,16 @@ test("a cold key holds up nobody, and loads little more than itself", async () =
   }
 });
 
+test("the first commit after an idle time does not wait for the pages of the last one", async () => {
+  await etcd.put("small", "1");
+  await committed();
+  for (let round = 0; round < 3; round++) running.member.backend.durable.trimCaches!();
+  cache.drop();
+  await etcd.put("small", "2");
+  await committed();
+  assert.equal(cache.waitedPages, 0);
+});
+
 test("Go's etcdctl gets a cold key", async () => {
   const key = keyOf(60);
   const printed = await whileOthersGoOn(() => output(url!, ["get", key]));

@@ -29,7 +29,7 @@ const admitLarge = (cache: PageCache, id: number): void => {
 
 test("trimming frees what a burst has cached, and keeps the pages that are still read", () => {
   const cache = new PageCache(pageBytes, 64 * 1024 * 1024);
-  for (let id = 0; id < 10_000; id++) cache.admit(id);
+  for (let id = 2; id < 10_000; id++) cache.admit(id);
   for (let id = 10_000; id < 11_000; id++) admitLarge(cache, id);
   const full = cache.bytes;
   cache.trim();
@@ -46,6 +46,21 @@ test("trimming frees what a burst has cached, and keeps the pages that are still
   assert.equal(cache.bytes, 3 * pageBytes);
   cache.trim();
   assert.equal(cache.bytes, 0);
+});
+
+test("the pages that were written last outlast any idle time, in the few frames that stay", () => {
+  const cache = new PageCache(pageBytes, 64 * 1024 * 1024);
+  for (let id = 2; id < 5000; id++) {
+    const { bytes, start } = cache.admitWritten(id);
+    bytes.writeUInt32LE(id, start);
+  }
+  for (let round = 0; round < 10; round++) cache.trim();
+  assert.equal(cache.bytes, 128 * pageBytes);
+  assert.equal(cache.has(4935), false);
+  for (let id = 4936; id < 5000; id++) {
+    const { bytes, start } = cache.find(id)!;
+    assert.equal(bytes.readUInt32LE(start), id);
+  }
 });
 
 test("under any order of reads, pins and trims, a cached page has its own bytes", () => {

@@ -6,6 +6,8 @@ const framesMin = 64;
 /** Leaves with overflow, up to this size, reuse the memory of evicted ones. */
 const reusedBytesMax = 64 * 1024;
 const spareBytesMax = 2 * 1024 * 1024;
+/** A commit ends with the roots and the small buckets. The next reads them on the main thread, so they stay. */
+const keptWrittenPages = 64;
 
 /**
  * An off-heap page cache limited to `bytesMax`. Single pages live in frames, evicted by the clock
@@ -23,6 +25,9 @@ export class PageCache {
   /** Frames of invalidated pages. Reusing them keeps each commit's rewrites from growing the cache. */
   #forgotten: number[] = [];
   #hand = 0;
+  /** A ring with the ids of the pages that were written last. */
+  readonly #written = new Uint32Array(keptWrittenPages);
+  #writtenAt = 0;
   readonly #large = new Map<number, Page>();
   readonly #largeBytesMax: number;
   #largeBytes = 0;
@@ -78,6 +83,13 @@ export class PageCache {
     if (id >= this.#frameOf.length) this.#growTable(id);
     this.#frameOf[id] = at + 1;
     return page;
+  }
+
+  /** Like `admit`, for a page that a commit has built. */
+  admitWritten(id: number): Page {
+    this.#written[this.#writtenAt] = id;
+    this.#writtenAt = (this.#writtenAt + 1) % keptWrittenPages;
+    return this.admit(id);
   }
 
   /** Returns uninitialized memory for a page with overflow. The caller fills it and calls `admitLarge`. */
@@ -141,6 +153,7 @@ export class PageCache {
 
   /** Drops the pages that were not used since the last call, and frees memory that is then spare. */
   trim(): void {
+    for (const id of this.#written) this.find(id);
     for (const [id, page] of this.#large) {
       if (!page.used) this.#dropLarge(id, page);
       page.used = false;
@@ -157,13 +170,20 @@ export class PageCache {
     this.#shrink(Math.ceil(Math.max(2 * heldCount, pinnedEnd) / framesPerSlab) * framesPerSlab);
   }
 
+  /** Moves the pages of the frames that go into free ones. */
   #shrink(frameCount: number): void {
     if (frameCount >= this.#frames.length) return;
-    for (const { id } of this.#frames.slice(frameCount)) if (id >= 0) this.forget(id);
-    this.#frames.length = frameCount;
+    const moved = this.#frames.splice(frameCount).filter(({ id }) => id >= 0);
     this.#forgotten = this.#forgotten.filter((at) => at < frameCount);
     this.#fresh = Math.min(this.#fresh, frameCount);
     this.#hand = 0;
+    for (const from of moved) {
+      this.#frameOf[from.id] = 0;
+      const to = this.admit(from.id);
+      from.bytes.copy(to.bytes, to.start, from.start, from.start + this.#pageBytes);
+      to.used = false;
+      from.id = -1;
+    }
   }
 
   /** Memory comes in slabs, so that a small database takes little. */

@@ -244,7 +244,7 @@ export class Pager {
       this.#cache.forget(id);
       return;
     }
-    const frame = this.#cache.admit(id);
+    const frame = this.#cache.admitWritten(id);
     this.writer.bytes.copy(frame.bytes, frame.start, start, start + this.pageBytes);
   }
 
