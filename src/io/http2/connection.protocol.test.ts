@@ -7,13 +7,10 @@ import { defaultFloodLimits, FloodGuard, unconfirmedResetsMax } from "./flood-gu
 import { frameFlag, frameType, setting } from "./frame.ts";
 import { blockBytesMax, continuationsMax } from "./header-reader.ts";
 import { longHeadBytesMax } from "./header-reader.ts";
-import { estimatePing } from "./link-estimate.ts";
 import { defaultKeepalive } from "./pings.ts";
-import { heldAckTicksMax } from "./sender.ts";
 import {
   frame,
   goodRequest,
-  readFrames,
   settingsAck,
   sharedBy,
   settingsFrame,
@@ -339,55 +336,6 @@ test("the ack of a ping after traffic may be delayed, but not that of an idle or
     wakesOf(() => peer.receive(ping)),
     [1, 0],
   );
-});
-
-/** A stream that has sent a message, after which grpc-go has pinged. */
-function pingedAfter(messageBytes: number): { peer: TestConnection; send: () => void } {
-  const { peer, client } = opened();
-  peer.receive(client.headers(1, false));
-  peer.streams[0]!.sendHead(new FieldList([[":status", "200"]]), false);
-  const send = (): void =>
-    peer.connection.sender.sendBody(
-      peer.streams[0]!,
-      Buffer.alloc(5),
-      Buffer.alloc(messageBytes),
-      false,
-    );
-  send();
-  peer.written();
-  peer.receive(frame(frameType.ping, 0, 0, estimatePing));
-  return { peer, send };
-}
-const estimateAck = readFrames(frame(frameType.ping, frameFlag.ack, 0, estimatePing));
-
-test("after a short answer, the ack of grpc-go's estimate ping follows the next answer", () => {
-  const { peer, send } = pingedAfter(30);
-  assert.deepEqual(peer.written(), []);
-  send();
-  const [answer, ...rest] = peer.written();
-  assert.equal(answer!.type, frameType.data);
-  assert.deepEqual(rest, estimateAck);
-  for (let tick = 0; tick < heldAckTicksMax; tick++) peer.connection.tick(1000 * tick);
-  assert.deepEqual(peer.written(), []);
-});
-
-test("a held ack goes out alone if no answer follows", () => {
-  const { peer } = pingedAfter(30);
-  const { wakes } = peer;
-  for (let tick = 1; tick < heldAckTicksMax; tick++) peer.connection.tick(1000 * tick);
-  assert.equal(peer.wakes, wakes);
-  peer.connection.tick(1000 * heldAckTicksMax);
-  assert.equal(peer.wakes, wakes + 1);
-  assert.deepEqual(peer.written(), estimateAck);
-});
-
-test("no ack is held after a long answer, or for a second ping", () => {
-  assert.deepEqual(pingedAfter(2000).peer.written(), estimateAck);
-  for (const second of [ping, frame(frameType.ping, 0, 0, estimatePing)]) {
-    const { peer } = pingedAfter(30);
-    peer.receive(second);
-    assert.equal(peer.written().length, 2);
-  }
 });
 
 test("a header block has a limit in bytes and in frames", () => {

@@ -173,7 +173,6 @@ export class Http2Connection {
       }
       this.#drainTick(nowMs);
       this.windows.tick();
-      this.sender.tick();
     }
     return true;
   }

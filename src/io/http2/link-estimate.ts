@@ -10,12 +10,6 @@ const headroom = 4;
 
 export const estimatePing: Uint8Array = Uint8Array.of(2, 4, 16, 16, 9, 14, 7, 7);
 
-/** Whether a PING has this payload, which is grpc-go's too. */
-export function isEstimatePing(data: Uint8Array, start: number): boolean {
-  for (let at = 0; at < 8; at++) if (data[start + at] !== estimatePing[at]) return false;
-  return true;
-}
-
 /** The least power of two that holds this much, within the limit. */
 export const windowFor = (bytes: number): number =>
   Math.min(linkWindowBytesMax, 2 ** Math.ceil(Math.log2(Math.max(1, bytes))));
@@ -47,7 +41,8 @@ export class LinkEstimate {
 
   /** Takes the payload of a PING acknowledgement. Returns whether it ends a measurement. */
   onPingAck(data: Uint8Array, start: number, nowMs: number): boolean {
-    if (this.#sentMs === undefined || !isEstimatePing(data, start)) return false;
+    if (this.#sentMs === undefined) return false;
+    if (estimatePing.some((byte, at) => data[start + at] !== byte)) return false;
     const tookMs = nowMs - this.#sentMs;
     this.#sentMs = undefined;
     this.onRoundTrip(tookMs);

@@ -29,7 +29,7 @@ export class OutputBuffer {
   #chunks: Buffer[] = [];
   #closedBytes = 0;
   /** Whether the last write was short. */
-  wasShort = true;
+  #wasShort = true;
 
   get bytes(): number {
     return this.#closedBytes + this.at - this.#from;
@@ -40,7 +40,7 @@ export class OutputBuffer {
     if (this.at + bytes <= this.chunk.length) return;
     this.#cut();
     // One event goes to thousands of connections at once. A whole chunk for each would be far more than the pool.
-    if (this.wasShort && this.bytes + bytes <= shortBytes && pool.length === 0) {
+    if (this.#wasShort && this.bytes + bytes <= shortBytes && pool.length === 0) {
       this.chunk = Buffer.allocUnsafe(shortBytes);
     } else {
       this.chunk = takeChunk();
@@ -71,7 +71,7 @@ export class OutputBuffer {
   take(): Outgoing {
     this.#cut();
     const outgoing = { segments: this.#segments, chunks: this.#chunks, bytes: this.#closedBytes };
-    this.wasShort = outgoing.bytes <= shortBytes;
+    this.#wasShort = outgoing.bytes <= shortBytes;
     this.#segments = [];
     this.#chunks = [];
     this.#closedBytes = 0;

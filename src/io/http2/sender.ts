@@ -14,7 +14,6 @@ import {
   writeFrameHeader,
 } from "./frame.ts";
 import { type FieldToSend, HpackEncoder } from "./hpack/encoder.ts";
-import { estimatePing, isEstimatePing } from "./link-estimate.ts";
 import { OutputBuffer } from "./output-buffer.ts";
 import type { Pings } from "./pings.ts";
 import { SendBlock } from "./send-block.ts";
@@ -29,8 +28,6 @@ const blockedBytesHigh = 16 * 1024 * 1024;
 const scarceRoomBytes = 32 * 1024;
 /** The bytes that one stream may send before the next one's turn. */
 const turnBytes = 2 * framePayloadBytesMax;
-/** The most ticks, of a second each, for which the ack of an estimate ping waits for other output. */
-export const heldAckTicksMax = 5;
 
 type Fields = FieldList | readonly FieldToSend[];
 
@@ -65,8 +62,6 @@ export class Sender {
   readonly #kept: ({ generation: number; block: Uint8Array } | undefined)[] = [];
   #ready: Http2Stream[] = [];
   #readyAt = 0;
-  /** The ticks that a held ack may still wait, or 0 if there is none. */
-  #heldAckTicks = 0;
 
   constructor(events: SenderEvents, pings: Pings, guard: FloodGuard) {
     this.#events = events;
@@ -198,14 +193,6 @@ export class Sender {
       this.#ready.length = 0;
       this.#readyAt = 0;
     }
-    if (this.#heldAckTicks > 0 && this.output.bytes > 0) this.#addHeldAck();
-  }
-
-  /** Called once a second. */
-  tick(): void {
-    if (this.#heldAckTicks === 0 || --this.#heldAckTicks > 0) return;
-    this.#addHeldAck();
-    this.#events.wake();
   }
 
   /** Drops the queued data of a stream that is closed, or about to be. */
@@ -236,30 +223,12 @@ export class Sender {
   /**
    * grpc-go pings after nearly every response, to estimate the bandwidth-delay product. Sent alone, the
    * acks were two in five of all writes. So one ack at a time may wait briefly for the next response.
-   *
-   * After a short write there is no bandwidth to measure, and nothing waits for the ack. It is then held, and
-   * follows the next response. That response causes no ping, because one is still unacknowledged.
    */
   writePingAck(data: Uint8Array, start: number): void {
     const isAlone = this.output.bytes === 0;
-    const isQuiet = isAlone && this.output.wasShort && this.queuedBytes === 0;
-    if (
-      isQuiet &&
-      this.#pings.forgiven &&
-      this.#heldAckTicks === 0 &&
-      isEstimatePing(data, start)
-    ) {
-      this.#heldAckTicks = heldAckTicksMax;
-      return;
-    }
     this.#addPing(frameFlag.ack, data, start);
     if (isAlone && this.#pings.forgiven) this.#events.wakeSoon();
     else this.#events.wake();
-  }
-
-  #addHeldAck(): void {
-    this.#heldAckTicks = 0;
-    this.#addPing(frameFlag.ack, estimatePing, 0);
   }
 
   #addPing(flags: number, data: Uint8Array, start: number): void {
