@@ -21,6 +21,7 @@ import {
   isAmbiguous,
   isRefusedWithoutLeader,
   isInterrupted,
+  isOverQuota,
   isStaleToken,
   isMemberUnavailable,
   mayRepeat,
@@ -300,6 +301,7 @@ export abstract class Attempts implements Movable {
       path: this.kind.path,
       endpoint: this.health?.connection.endpoint.text,
       isRetryable: this.#mayRepeat(status) || isStaleToken(status.message),
+      isOutcomeUnknown: this.kind.isWrite && isOverQuota(status),
     });
   }
 

@@ -41,6 +41,10 @@ export const isInterrupted = ({ code, message }: CallStatus): boolean =>
 export const isAmbiguous = (status: CallStatus): boolean =>
   status.wasNotSent !== true && (isInterrupted(status) || status.code === Code.Internal);
 
+/** True if the database is full. The write that crosses the quota is applied, and still gets this error. */
+export const isOverQuota = ({ message }: CallStatus): boolean =>
+  message === errors.noSpace().message;
+
 /** True if the member refused the call for lack of a leader, before it proposed anything. */
 export const isRefusedWithoutLeader = ({ message }: CallStatus): boolean =>
   message === errors.noLeader().message || message === "raft proposal dropped";
