@@ -13,7 +13,12 @@ import type {
   PeerRequest,
   PeerResponse,
 } from "../http/index.ts";
-import type { RaftPort, Settled, TransportLimits } from "./ports.ts";
+import {
+  defaultTransportLimits,
+  type RaftPort,
+  type Settled,
+  type TransportLimits,
+} from "./ports.ts";
 import { Transport } from "./transport.ts";
 
 /** An outgoing request, which the test answers. */
@@ -24,10 +29,25 @@ export class FakeCall implements PeerCall {
   isWritable = true;
   isEnded = false;
   isAborted = false;
+  #isAnswered = false;
 
   constructor(request: PeerCallRequest, events: PeerCallEvents) {
     this.request = request;
-    this.events = events;
+    this.events = {
+      ...events,
+      onEnd: () => {
+        this.#isAnswered = true;
+        events.onEnd();
+      },
+      onError: (error) => {
+        this.#isAnswered = true;
+        events.onError(error);
+      },
+    };
+  }
+
+  get isOpen(): boolean {
+    return !this.isAborted && !this.#isAnswered;
   }
 
   write(bytes: Uint8Array): boolean {
@@ -143,6 +163,10 @@ export class FakeResponse implements PeerResponse {
     this.events = events;
   }
 
+  get isOpen(): boolean {
+    return !this.isEnded && !this.isAborted;
+  }
+
   get bytes(): Uint8Array {
     return concatBytes(this.written);
   }
@@ -152,7 +176,7 @@ export class FakeResponse implements PeerResponse {
 class RecordingRaft implements RaftPort {
   readonly notes: string[] = [];
   readonly messages: Message[] = [];
-  readonly waiting: Settled[] = [];
+  readonly #waiting: Settled[] = [];
   /** Leaves messages unsettled, as a member that is busy. */
   isBusy = false;
   refusal: Error | undefined;
@@ -160,8 +184,12 @@ class RecordingRaft implements RaftPort {
 
   process(message: Message, settled: Settled): void {
     this.messages.push(message);
-    if (this.isBusy) this.waiting.push(settled);
-    else settled(this.refusal);
+    if (!this.isBusy) return settled(this.refusal);
+    this.#waiting.push(settled);
+  }
+  /** Settles the messages that wait. */
+  settle(error?: Error): void {
+    for (const settled of this.#waiting.splice(0)) settled(error);
   }
   isIdRemoved(id: bigint): boolean {
     return id === this.removed;
@@ -185,6 +213,14 @@ export interface FakeTransport {
   readonly clock: ManualClock;
   readonly dialer: FakeDialer;
   readonly raft: RecordingRaft;
+  readonly limits: TransportLimits;
+  /** The requests that the transport has been given. */
+  readonly asked: Asked[];
+}
+
+export interface Asked {
+  readonly request: FakeRequest;
+  readonly response: FakeResponse;
 }
 
 export const localId = 0xaan;
@@ -199,7 +235,8 @@ export const peerHeaders: HeaderFields = {
   "X-Raft-To": "aa",
 };
 
-export function fakeTransport(
+/** Tests use `fakeTransport` of transport.fixture.ts, which checks this one at their end. */
+export function uncheckedTransport(
   more: {
     readonly limits?: Partial<TransportLimits>;
     readonly log?: Log;
@@ -229,18 +266,20 @@ export function fakeTransport(
     serverVersion: "3.7.5",
     limits: more.limits ?? {},
   });
-  return { transport, clock, dialer, raft };
+  const limits = { ...defaultTransportLimits, ...more.limits };
+  return { transport, clock, dialer, raft, limits, asked: [] };
 }
 
 /** Sends the transport a request as a peer would, and returns the response. */
 export function ask(
-  { transport }: FakeTransport,
+  { transport, asked }: FakeTransport,
   method: string,
   path: string,
   headers: HeaderFields = peerHeaders,
-): { readonly request: FakeRequest; readonly response: FakeResponse } {
+): Asked {
   const request = new FakeRequest(method, path, headers);
   const response = new FakeResponse();
+  asked.push({ request, response });
   transport.handle(request, response);
   return { request, response };
 }

@@ -7,11 +7,11 @@ import {
   ask,
   type FakeCall,
   type FakeTransport,
-  fakeTransport,
   localId,
   peerHeaders,
   peerId,
 } from "./rafthttp.fixture.ts";
+import { fakeTransport } from "./transport.fixture.ts";
 import { UrlPicker } from "./url-picker.ts";
 import { TransportCounters } from "./counters.ts";
 
@@ -111,7 +111,7 @@ test("a message that is posted is answered when raft has taken it", () => {
   request.body!.onEnd();
   assert.equal(fake.raft.messages[0]!.index, 7);
   assert.equal(response.status, 0);
-  fake.raft.waiting[0]!(undefined);
+  fake.raft.settle();
   assert.deepEqual([response.status, response.headers["X-Etcd-Cluster-ID"]], [204, "cc"]);
 });
 

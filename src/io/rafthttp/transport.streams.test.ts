@@ -1,18 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { concatBytes, hexOf } from "../../base/index.ts";
+import { hexOf } from "../../base/index.ts";
 import { type Message, MessageType, newMessage } from "../../core/raft/index.ts";
-import { appendMessage } from "./codec/message-codec.ts";
-import { FrameBuffer } from "./codec/frame-buffer.ts";
 import {
   ask,
   type FakeCall,
   type FakeResponse,
   type FakeTransport,
-  fakeTransport,
   localId,
   peerId,
 } from "./rafthttp.fixture.ts";
+import { fakeTransport, framesOf } from "./transport.fixture.ts";
 
 const urls = ["http://10.0.0.2:2380", "http://10.0.0.3:2380"];
 const messagePath = "/raft/stream/message/aa";
@@ -30,12 +28,6 @@ function toPeer(type: MessageType, index = 0): Message {
   message.term = 3;
   message.index = index;
   return message;
-}
-
-function framesOf(...messages: readonly Message[]): Uint8Array {
-  const frames = new FrameBuffer();
-  for (const message of messages) appendMessage(message, frames);
-  return concatBytes(frames.take());
 }
 
 /** The member bb asks for its streams. */
@@ -288,7 +280,7 @@ test("a member that is busy is given 4096 messages and as many proposals of one 
   for (let at = 0; at < 4_100; at++) call.events.onBytes(framesOf(proposal));
   assert.equal(fake.raft.messages.length, 2 * 4_096);
   assert.equal(fake.transport.counters.of("bb").receivedFailures, 8);
-  for (const settled of fake.raft.waiting.splice(0)) settled(undefined);
+  fake.raft.settle();
   call.events.onBytes(framesOf(message));
   assert.equal(fake.raft.messages.length, 2 * 4_096 + 1);
 });

@@ -5,14 +5,8 @@ import { type Message, MessageType, newMessage } from "../../../core/raft/index.
 import type { DatabaseReceiver } from "../../snap/index.ts";
 import { FrameBuffer } from "../codec/frame-buffer.ts";
 import { appendMessage } from "../codec/message-codec.ts";
-import {
-  ask,
-  type FakeCall,
-  type FakeTransport,
-  fakeTransport,
-  localId,
-  peerId,
-} from "../rafthttp.fixture.ts";
+import { ask, type FakeCall, type FakeTransport, localId, peerId } from "../rafthttp.fixture.ts";
+import { fakeTransport } from "../transport.fixture.ts";
 import type { SnapshotSource } from "./snapshot-sender.ts";
 
 const size = 1_000_000;
