@@ -20,6 +20,18 @@ export interface HuntResult {
 const main = join(import.meta.dirname, "../main.ts");
 const timeoutMs = 900_000;
 
+/** A seed that fails with no bug planted, and so says nothing about the mutant. */
+export class UnmutatedFailure extends Error {
+  constructor(seed: number, violation: string, huntArgs: readonly string[]) {
+    const options = huntArgs.slice(huntArgs.indexOf("--brief") + 1);
+    const command = ["npm run sim -- --seed", seed, ...options].join(" ");
+    super(
+      `the unmutated code is at fault, not the planted bug: seed ${seed} fails without it.\n` +
+        `Repeat it with \`${command}\`. It breaks: ${violation}`,
+    );
+  }
+}
+
 /** Runs seeds from 1 with this bug planted, until one fails. */
 export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
   const args =
@@ -55,7 +67,7 @@ export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
         : mutant.net === "neighbours"
           ? runNeighbourSeed(seeds)
           : runPlan(planFrom({ seed: seeds, members: mutant.members, transport, damage }));
-    if (own !== undefined) throw new Error(`seed ${seeds} fails without a mutant: ${own.message}`);
+    if (own !== undefined) throw new UnmutatedFailure(seeds, own.message, args);
   }
   return { mutant, seeds, invariant: violation[1]!, members };
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
-import { hunt } from "../../sim/mutants/hunt.ts";
+import { hunt, type HuntResult, UnmutatedFailure } from "../../sim/mutants/hunt.ts";
 import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
 import type { Plan } from "../../sim/plan.ts";
 import { runPlan } from "../../sim/run.ts";
@@ -14,9 +14,10 @@ const plans = join(import.meta.dirname, "plans");
 for (const file of readdirSync(plans)) {
   const name = basename(file, ".json");
   const path = join(plans, file);
-  test(`the plan that found ${name} holds`, () => {
+  test(`the unmutated code passes the plan that found ${name}`, () => {
     const { violation } = runPlan(JSON.parse(readFileSync(path, "utf8")) as Plan);
-    assert.equal(violation, undefined);
+    const how = `the unmutated code is at fault. Repeat it with \`npm run sim -- --plan ${path}\``;
+    assert.ok(violation === undefined, `${how}. It breaks: ${violation?.message}`);
   });
   test(`the plan that found ${name} breaks with the bug planted again`, async () => {
     const { code, text } = await simulate("--mutant", name, "--plan", path, "--brief");
@@ -33,8 +34,18 @@ for (const [name, seedsMax] of [
   ["lost-stream-not-reported", 10],
   ["split-frame-loses-the-rest", 10],
 ] as const) {
-  test(`the planted bug ${name} is caught within ${seedsMax} seeds`, () => {
-    const { seeds, invariant } = hunt(mutantNamed(name), seedsMax);
+  test(`the planted bug ${name} is caught within ${seedsMax} seeds`, async (t) => {
+    let result: HuntResult;
+    try {
+      result = hunt(mutantNamed(name), seedsMax);
+    } catch (error) {
+      if (!(error instanceof UnmutatedFailure)) throw error;
+      // The runner prints a failed test's title at once, and that of a subtest before its parent's.
+      return await t.test("the unmutated code is at fault, not the planted bug", () => {
+        throw error;
+      });
+    }
+    const { seeds, invariant } = result;
     assert.ok(seeds !== undefined, `${name} lives`);
     console.log(`${name}: seed ${seeds} breaks "${invariant}"`);
   });
