@@ -105,7 +105,7 @@ class FakeDialer implements PeerDialer {
   }
 }
 
-export class FakeRequest implements PeerRequest {
+class FakeRequest implements PeerRequest {
   readonly method: string;
   readonly path: string;
   readonly remoteAddress = "10.0.0.9:4711";

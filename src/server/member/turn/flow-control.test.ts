@@ -226,3 +226,31 @@ test("clients of the member that takes over are not told of a missing leader", (
   receive(MessageType.MsgTimeoutNow);
   assert.deepEqual([server.loop.lead, server.loop.lacksLeader], [0n, false]);
 });
+
+// The transport counts a message until it is settled, and drops all others of a peer at 4,096.
+test("each message of another member is settled once, whether it is taken, held or dropped", () => {
+  const entries = [newEntry(EntryType.EntryNormal, new Uint8Array(MiB))];
+  const messages = [
+    { ...newMessage(MessageType.MsgApp, testMemberId), term: 1 },
+    { ...newMessage(MessageType.MsgHeartbeatResp, testMemberId), term: 1 },
+    { ...newMessage(MessageType.MsgReadIndex, testMemberId), entries },
+    // More than can be held.
+    ...Array.from({ length: 70 }, () => ({
+      ...newMessage(MessageType.MsgProp, testMemberId),
+      entries,
+    })),
+  ];
+  for (const state of ["following", "behind", "without a leader", "with a late leader"]) {
+    const { server, clock, durable, receive } = follower();
+    durable.isBacklogged = state === "behind";
+    if (state.startsWith("with")) receive(MessageType.MsgTimeoutNow);
+    const settled = messages.map(() => 0);
+    for (const [at, message] of messages.entries())
+      server.loop.receive({ ...message, from: 2n }, () => settled[at]!++);
+    clock.settle();
+    assert.equal(settled.includes(0), state.startsWith("with"), `${state}: some wait`);
+    if (state === "with a late leader") receive(MessageType.MsgHeartbeat, { from: 3n, term: 3 });
+    clock.advance(10_000);
+    assert.deepEqual(new Set(settled), new Set([1]), state);
+  }
+});
