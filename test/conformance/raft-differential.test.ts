@@ -5,7 +5,9 @@ import { test } from "node:test";
 import { peer } from "../peers/peers.ts";
 import { checksumOf } from "../raft/differential/diff-cluster.ts";
 import { GoSide } from "../raft/differential/go-side.ts";
+import { recordedEpisodes, recordedLine, recordedPath } from "../raft/differential/recorded.ts";
 import { type Episode, makeEpisode } from "../raft/differential/schedule.ts";
+import { checkRecording } from "../recorded-lines.ts";
 import { scaled } from "../scale.ts";
 import { seedOf } from "../seed.ts";
 
@@ -37,6 +39,21 @@ test("random steps lead our nodes and Go's through the same states", async (t) =
   t.diagnostic(`${stopped} episodes ended where both sides refuse to go on`);
 });
 
+test("Go's raft passes through the states that are recorded for the tests without Go", async (t) => {
+  const program = peer("raftdiff");
+  const go = new GoSide(program, { isTracing: true });
+  t.after(() => go.close());
+  const lines: string[] = [];
+  for (const episode of recordedEpisodes()) {
+    go.write(episode.commands);
+    const answers = await go.read(episode.commands.length);
+    const at = answers.findIndex((answer, step) => answer !== episode.results[step]);
+    if (at >= 0) assert.fail(await describeDifference(program, episode, at));
+    lines.push(recordedLine(episode.seed, answers));
+  }
+  checkRecording(recordedPath, lines);
+});
+
 function begin(go: GoSide, seed: number): Episode {
   const episode = makeEpisode(seed, episodeSteps);
   go.write(episode.commands);
@@ -55,7 +72,7 @@ async function describeDifference(
   go.close();
   const before = commands.slice(Math.max(0, at - 20), at);
   return [
-    `QUORATE_SEED=${seed}: step ${at} differs: ${commands[at]}`,
+    `seed ${seed}: step ${at} differs: ${commands[at]}`,
     `ours: ${results[at]}`,
     `Go's: ${answers[at]}`,
     `before it: ${before.join("; ")}`,

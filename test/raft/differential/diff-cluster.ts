@@ -9,6 +9,8 @@ export class DiffCluster {
   readonly nodes = new Map<bigint, DiffNode>();
   /** In flight, by number, oldest first. */
   readonly messages = new Map<number, Message>();
+  /** The kinds of events that the nodes reported, each with its outcome or reason. */
+  readonly events = new Set<string>();
   readonly #storages = new Map<bigint, MemoryStorage>();
   #next = 0;
   #random = sharedRandom(0);
@@ -58,7 +60,12 @@ export class DiffCluster {
     if (storage === undefined) this.#storages.set(id, (storage = new MemoryStorage()));
     const index = Number(options.get("index") ?? 0);
     if (index > 0) fillStorage(storage, index, options);
-    const node = new DiffNode({ ...configOf(id, options), random: this.#random }, storage);
+    const observer: Config["observer"] = (event) => {
+      const detail = "outcome" in event ? event.outcome : "reason" in event ? event.reason : "";
+      this.events.add(detail === "" ? event.kind : `${event.kind}: ${detail}`);
+    };
+    const config = { ...configOf(id, options), random: this.#random, observer };
+    const node = new DiffNode(config, storage);
     this.nodes.set(id, node);
     return statusText(node.raw, storage);
   }

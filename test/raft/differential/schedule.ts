@@ -16,15 +16,20 @@ import type { DiffNode } from "./diff-node.ts";
 const memberIds = [1n, 2n, 3n, 0x8e9e05c52164694dn, 0xfffffffffffffff1n, 6n];
 const inFlightMax = 120;
 
+/** Events that are otherwise rare, and that an episode has often. */
+export type Focus = "snapshots" | "changes" | "elections" | "reads";
+
 export interface Episode {
   readonly seed: number;
   readonly commands: string[];
   /** What each command led to, as text. */
   readonly results: string[];
+  /** The kinds of events that the nodes reported. */
+  readonly events: ReadonlySet<string>;
 }
 
-export function makeEpisode(seed: number, stepCount: number): Episode {
-  return new Schedule(seed).run(stepCount);
+export function makeEpisode(seed: number, stepCount: number, focus?: Focus): Episode {
+  return new Schedule(seed, focus).run(stepCount);
 }
 
 class Schedule {
@@ -35,12 +40,14 @@ class Schedule {
   readonly #results: string[] = [];
   /** The settings of each member; a restart uses them again. */
   readonly #options = new Map<bigint, string>();
+  readonly #focus: Focus | undefined;
   readonly #isLossy: boolean;
   readonly #isBusy: boolean;
   #cutOff = new Set<bigint>();
 
-  constructor(seed: number) {
+  constructor(seed: number, focus: Focus | undefined) {
     this.#seed = seed;
+    this.#focus = focus;
     this.#random = seededRandom(seed);
     this.#isLossy = this.#chance(0.6);
     this.#isBusy = this.#chance(0.5);
@@ -50,7 +57,8 @@ class Schedule {
     this.#do(`reset ${this.#random.bits32()}`);
     this.#startMembers();
     while (this.#commands.length < stepCount && this.#results.at(-1) !== "panic") this.#step();
-    return { seed: this.#seed, commands: this.#commands, results: this.#results };
+    const { events } = this.#cluster;
+    return { seed: this.#seed, commands: this.#commands, results: this.#results, events };
   }
 
   #do(line: string): void {
@@ -61,7 +69,8 @@ class Schedule {
   #startMembers(): void {
     const shared = this.#clusterOptions();
     for (const id of memberIds) this.#options.set(id, `${shared} async=${this.#bit(0.4)}`);
-    const voters = memberIds.slice(0, 1 + this.#random.below(5));
+    const count = this.#focus === undefined ? 1 + this.#random.below(5) : this.#pick([2, 3, 3, 4]);
+    const voters = memberIds.slice(0, count);
     if (this.#chance(0.3)) {
       for (const id of voters) {
         this.#do(`node ${id} ${this.#options.get(id)!}`);
@@ -96,13 +105,42 @@ class Schedule {
     if (this.#chance(0.002)) this.#cut();
     const roll = this.#random.below(1000);
     const [id, node] = this.#pick([...this.#cluster.nodes]);
-    if (roll < 330) this.#moveMessage();
+    if (this.#focus !== undefined && this.#chance(0.5)) this.#focusedStep(this.#focus, id, node);
+    else if (roll < 330) this.#moveMessage();
     else if (roll < 600) this.#hostWork(id, node);
     else if (roll < 790) this.#do(`tick ${id}`);
     else if (roll < 940) this.#hostWork(...this.#pick(this.#busyNodes(id, node)));
     else if (roll < 975 || this.#isBusy) this.#propose(id);
     else this.#rarely(id, node);
     if (this.#isBusy && this.#chance(0.03)) this.#rarely(id, node);
+  }
+
+  /** Mostly moves messages and does host work, so that leaders last and the logs grow. */
+  #focusedStep(focus: Focus, id: bigint, node: DiffNode): void {
+    if (this.#chance(0.45)) return this.#moveMessage();
+    if (this.#chance(0.75)) return this.#hostWork(id, node);
+    const peer = this.#pick([...this.#cluster.nodes.keys()]);
+    switch (focus) {
+      case "snapshots": {
+        if (node.appendWork.length === 0) this.#do(`snapshot ${id}`);
+        const index = Math.min(node.raw.applied, snapshotIndex(node.storage.snapshot()));
+        if (index >= node.storage.firstIndex()) this.#do(`compact ${id} ${index}`);
+        // A follower whose answers are lost gets a snapshot of entries that it already has.
+        for (const [key, { from, type }] of this.#cluster.messages) {
+          if (from === memberIds[1] && type === MessageType.MsgAppResp) this.#do(`drop ${key}`);
+        }
+        // The leader then goes back to the follower's last answer, which may be compacted.
+        if (this.#chance(0.5)) return this.#do(`unreachable ${id} ${peer}`);
+        return this.#do(`snapshotted ${id} ${peer} ${1 + this.#random.below(2)}`);
+      }
+      case "changes":
+        return this.#chance(0.4) ? this.#change(id, node) : this.#rarely(id, node);
+      case "elections":
+        if (this.#chance(0.7)) return this.#propose(id);
+        return this.#do(this.#pick([`campaign ${id}`, `transfer ${id} ${peer}`, `forget ${id}`]));
+      case "reads":
+        return this.#chance(0.7) ? this.#do(`read ${id} ${this.#data(8)}`) : this.#rarely(id, node);
+    }
   }
 
   /** Nodes that have a Ready come first. */
