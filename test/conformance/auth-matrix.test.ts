@@ -5,6 +5,8 @@ import { run } from "../e2e/command.ts";
 import { ServerProcess, targetKind } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { peer } from "../peers/peers.ts";
+import { permissionMatrix, recordedPath } from "../permissions/matrix.ts";
+import { checkRecording } from "../recorded-lines.ts";
 import { scaled } from "../scale.ts";
 import { seedOf } from "../seed.ts";
 
@@ -21,4 +23,12 @@ test("exactly the callers that etcd permits are permitted, with the same errors"
   });
   t.diagnostic(done.stdout.trim().replaceAll("\n", "; ").slice(0, 4000));
   assert.equal(done.code, 0, done.stdout + done.stderr);
+});
+
+test("etcd gives the answers that are recorded for the tests without Go", async () => {
+  await using etcd = await ServerProcess.start({
+    kind: "etcd",
+    flags: [...flags, "--auth-token-ttl=36000"],
+  });
+  checkRecording(recordedPath, await permissionMatrix(`http://${etcd.endpoint}`));
 });

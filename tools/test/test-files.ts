@@ -11,7 +11,16 @@ export const filesMatching = (pattern: string): string[] =>
     .toSorted();
 
 /** The folders of test/ that belong to `npm test`, the slowest first. They need only Node. */
-const basicFolders = ["sim", "fuzz", "playground", "bbolt", "raft", "released", "cluster"];
+const basicFolders = [
+  "sim",
+  "fuzz",
+  "playground",
+  "bbolt",
+  "raft",
+  "permissions",
+  "released",
+  "cluster",
+];
 
 export const unitTests = (): string[] => filesMatching("{src,sim,tools,bench}/**/*.test.ts");
 export const basicTests = (): string[] => [
