@@ -1,4 +1,4 @@
-// A heap of times at which to check a lease. A renewal does not move its entry; the check finds the new
+// A heap of times at which to check a lease. A renewal that extends it leaves its entry; the check finds the new
 // time.
 import { MinHeap } from "../../base/index.ts";
 

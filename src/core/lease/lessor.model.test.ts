@@ -20,8 +20,6 @@ const retryMs = 3000;
 /** What only a leader knows of a lease. It ends with the leadership. */
 interface Timing {
   expiryMs: number;
-  /** Its first expiry. If a renewal makes the expiry earlier, the revocation may wait until then. */
-  firstExpiryMs: number;
   /** When its revocation was last proposed. */
   proposedMs?: number;
   checkpointsMs: number[];
@@ -107,9 +105,8 @@ class History {
     const expired = this.#lessor.expired(this.#nowMs, Infinity, retryMs);
     const expected: bigint[] = [];
     for (const [id, timing] of this.#timings ?? []) {
-      const { expiryMs, firstExpiryMs, proposedMs } = timing;
+      const { expiryMs, proposedMs } = timing;
       if (this.#nowMs < (proposedMs === undefined ? expiryMs : proposedMs + retryMs)) continue;
-      if (this.#nowMs < firstExpiryMs && !expired.includes(id)) continue;
       expected.push(id);
       timing.proposedMs = this.#nowMs;
     }
@@ -150,7 +147,6 @@ class History {
     this.#lessor.stoodStill(ms);
     for (const timing of this.#timings?.values() ?? []) {
       timing.expiryMs += ms;
-      timing.firstExpiryMs += ms;
       if (timing.proposedMs !== undefined) timing.proposedMs += ms;
       timing.checkpointsMs = timing.checkpointsMs.map((atMs) => atMs + ms);
     }
@@ -194,7 +190,7 @@ class History {
 
   #begin(record: LeaseRecord, startMs: number): void {
     const expiryMs = startMs + (record.remainingTtl || record.ttl) * 1000;
-    this.#timings?.set(record.id, { expiryMs, firstExpiryMs: expiryMs, checkpointsMs: [] });
+    this.#timings?.set(record.id, { expiryMs, checkpointsMs: [] });
     this.#planCheckpoint(record, startMs);
   }
 

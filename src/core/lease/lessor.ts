@@ -28,6 +28,8 @@ interface Lease {
   remainingTtl: number;
   /** On the primary; elsewhere Infinity. Milliseconds on the host's monotonic clock. */
   expiryMs: number;
+  /** The time of its entry in the heap of expiries. An entry with another time is outdated. */
+  dueMs: number;
   /** Keys as latin1 text; made with the first one, for most leases of a large table have none. */
   keys: Set<string> | undefined;
 }
@@ -142,7 +144,7 @@ export class Lessor {
   }
 
   #add(record: LeaseRecord): Lease {
-    const lease: Lease = { ...record, expiryMs: Infinity, keys: undefined };
+    const lease: Lease = { ...record, expiryMs: Infinity, dueMs: Infinity, keys: undefined };
     this.#leases.set(record.id, lease);
     return lease;
   }
@@ -247,6 +249,8 @@ export class Lessor {
     // A lease that the promotion has not reached yet gets its deadline and checkpoint now.
     if (lease.expiryMs === Infinity) this.#begin(lease, now, lease.ttl * 1000);
     else lease.expiryMs = now + lease.ttl * 1000;
+    // A promotion may have given it more than its TTL.
+    if (lease.expiryMs < lease.dueMs) this.#scheduleExpiry(lease, lease.expiryMs);
     this.counts.renewed++;
     return { ttl: lease.ttl };
   }
@@ -387,15 +391,15 @@ export class Lessor {
       if (first === undefined || first.atMs > now) break;
       this.#expiries.pop();
       const { subject: lease } = first;
-      if (this.#leases.get(lease.id) !== lease) continue;
+      if (this.#leases.get(lease.id) !== lease || first.atMs !== lease.dueMs) continue;
       if (!this.#isExpired(lease, now)) {
-        this.#expiries.add(lease, lease.expiryMs);
+        this.#scheduleExpiry(lease, lease.expiryMs);
         continue;
       }
       due.push(lease.id);
       this.#revoking.add(lease);
       // The lease stays due until its revocation is applied: a lost proposal is made again.
-      this.#expiries.add(lease, now + retryMs);
+      this.#scheduleExpiry(lease, now + retryMs);
     }
     return due;
   }
@@ -411,8 +415,13 @@ export class Lessor {
 
   #begin(lease: Lease, now: number, lifeMs: number): void {
     lease.expiryMs = now + lifeMs;
-    this.#expiries.add(lease, lease.expiryMs);
+    this.#scheduleExpiry(lease, lease.expiryMs);
     this.#scheduleCheckpoint(lease, now);
+  }
+
+  #scheduleExpiry(lease: Lease, atMs: number): void {
+    lease.dueMs = atMs;
+    this.#expiries.add(lease, atMs);
   }
 
   #scheduleCheckpoint(lease: Lease, now: number): void {
