@@ -10,3 +10,7 @@ for (let seed = 1; seed <= scaled(8, 160); seed++) {
     assert.equal(violation?.message, undefined, JSON.stringify(plan));
   });
 }
+
+test("sixteen slow uploads that overdraw do not outgrow the budget together", () => {
+  assert.equal(runNeighbourSeed(145).violation?.message, undefined);
+});

@@ -239,7 +239,8 @@ export class ByteAccount {
     }
     const shortest = this.#shortestWaiter();
     if (shortest === undefined) return;
-    const waiter = this.#overdrafts.grant(this.#waiters, { isFull: this.isFull, shortest });
+    const freeBytes = this.budgetBytes - this.bytes;
+    const waiter = this.#overdrafts.grant(this.#waiters, { freeBytes, shortest });
     if (waiter === undefined) return;
     this.#waiters.delete(waiter);
     waiter.resume();

@@ -2,8 +2,8 @@
 // other for ever, and a message that is too long would never pass. The rules:
 //
 // 1. One call overdraws at a time. The longest wait, the newest call and the shortest message take turns.
-// 2. A call whose client is slow does not count as that one. Once the budget is used up, only one whose
-//    client has stopped does not.
+// 2. A call whose client is slow does not count as that one. Once the budget is used up, or will be by what
+//    the slow clients still send, only one whose client has stopped does not.
 // 3. Beside 16 slow ones, only a call that is newer than all of them overdraws. Beside 32, none does.
 import type { Holder } from "./holder.ts";
 
@@ -13,6 +13,8 @@ const slowCallsMax = 16;
 const stoppedChecks = 2;
 
 interface Overdraft {
+  /** What its call holds when the whole message is there. */
+  readonly wholeBytes: number;
   /** Its call has given back all that it held. That may be only the moment between request and answer. */
   isSpent: boolean;
   /** A check has found it waiting for its client. */
@@ -35,11 +37,12 @@ export class Overdrafts {
   }
 
   /** Gives an overdraft to one of the waiters, which come oldest first, if the rules allow it. */
-  grant<Waiter extends { readonly holder: Holder }>(
+  grant<Waiter extends { readonly holder: Holder; readonly bytes: number }>(
     waiters: ReadonlySet<Waiter>,
-    { isFull, shortest }: { readonly isFull: boolean; readonly shortest: Waiter },
+    { freeBytes, shortest }: { readonly freeBytes: number; readonly shortest: Waiter },
   ): Waiter | undefined {
     const open = this.#open;
+    const isFull = this.#comingBytes() >= freeBytes;
     for (const [holder, { isSpent, isSlow }] of open) {
       if (isSpent && holder.bytes === 0) open.delete(holder);
       else if (!isSlow || (isFull && holder.idleChecks < stoppedChecks)) return undefined;
@@ -52,8 +55,22 @@ export class Overdrafts {
     if (isCrowded && [...open.keys()].some(({ serial }) => serial >= next.holder.serial))
       return undefined;
     this.#grants++;
-    open.set(next.holder, { isSpent: false, isSlow: false });
+    open.set(next.holder, {
+      wholeBytes: next.holder.bytes + next.bytes,
+      isSpent: false,
+      isSlow: false,
+    });
     return next;
+  }
+
+  /** What the clients that have not stopped will still send. */
+  #comingBytes(): number {
+    let bytes = 0;
+    for (const [holder, { wholeBytes, isSpent }] of this.#open) {
+      if (!isSpent && holder.idleChecks < stoppedChecks)
+        bytes += Math.max(0, wholeBytes - holder.bytes);
+    }
+    return bytes;
   }
 
   /** Follows each check of the holders. */
