@@ -25,3 +25,6 @@ for (const seed of seedsFrom(1, { count: 1 })) {
       runRestore(restoreSeed));
   }
 }
+
+test("further streams of renewals reach every member, whatever other calls take turns with them", () =>
+  runSlowCluster(487_094_252, { delayMs: 8000, ttlSeconds: 30 }));

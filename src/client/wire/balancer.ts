@@ -24,6 +24,8 @@ export class Balancer {
   #waiting = new Set<() => void>();
   #subchannels: Subchannel[];
   #next: number;
+  /** Streams of renewals have a turn of their own. Other calls could otherwise make them all miss one member. */
+  #nextUnrefused: number;
   #isChangeQueued = false;
   #isClosed = false;
 
@@ -34,6 +36,7 @@ export class Balancer {
     this.#subchannels = endpoints.map((endpoint) => new Subchannel(endpoint, this.#deps));
     // Clients that start together should not all begin with the same member.
     this.#next = Math.floor(host.random() * endpoints.length);
+    this.#nextUnrefused = this.#next;
   }
 
   get size(): number {
@@ -81,7 +84,8 @@ export class Balancer {
   pick(requirement: Requirement, timeoutMs?: number): Health | undefined {
     let fallback: Health | undefined;
     for (let tries = this.size; tries > 0; tries--) {
-      const subchannel = this.#subchannels[this.#next++ % this.size]!;
+      const turn = requirement === "unrefused" ? this.#nextUnrefused++ : this.#next++;
+      const subchannel = this.#subchannels[turn % this.size]!;
       const { health } = subchannel;
       if (health?.state === "ready") {
         if (requirement !== "proven" || health.isProven) return health;
