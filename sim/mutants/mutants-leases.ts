@@ -131,8 +131,8 @@ const lessorMutants = bugs("core/lease/lessor.ts", [
   [
     "renewal-gives-no-time",
     "a renewal is answered and the lease ends when it would have",
-    "    else lease.expiryMs = now + lease.ttl * 1000;\n    this.counts.renewed++;",
-    "    this.counts.renewed++;",
+    "    else lease.expiryMs = now + lease.ttl * 1000;\n",
+    "",
   ],
   [
     "checkpoint-of-half",
