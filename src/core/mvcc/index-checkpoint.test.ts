@@ -140,14 +140,18 @@ for (const keys of [1, 40, 700, 4000]) {
   });
 }
 
-test("a checkpoint is ignored after a later compaction, or without its newest record", () => {
-  const backend = testBackend();
-  const store = new Store(backend);
-  const put = (key: string): void => {
+const putterOf =
+  (store: Store) =>
+  (key: string): void => {
     const tx = store.write();
     tx.put(bytesFromLatin1(key), new Uint8Array(1), 0n as Id64);
     tx.end();
   };
+
+test("a checkpoint is ignored after a later compaction, or without its newest record", () => {
+  const backend = testBackend();
+  const store = new Store(backend);
+  const put = putterOf(store);
   for (let key = 0; key < 10; key++) put(`${key % 3}`);
   const checkpoint = checkpointOf(store, () => {});
   assert.equal(new Store(backend, checkpoint).checkpointRevision, 11);
@@ -183,11 +187,7 @@ test("a checkpoint made before a compaction's first step holds wherever that is 
 test("a checkpoint keeps the revisions of a key that lie on both sides of a block's end", () => {
   const backend = testBackend();
   const store = new Store(backend);
-  const put = (key: string): void => {
-    const tx = store.write();
-    tx.put(bytesFromLatin1(key), new Uint8Array(1), 0n as Id64);
-    tx.end();
-  };
+  const put = putterOf(store);
   // Long keys fill all but 4 KB of the first block, and a revision takes 32 bytes.
   for (let key = 10; key < 42; key++) put(`${key}`.padEnd(imageBlockBytes / 32 - 160));
   for (let revision = 0; revision < 300; revision++) put("last");

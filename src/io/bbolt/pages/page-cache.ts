@@ -111,15 +111,17 @@ export class PageCache {
     this.#largeBytes -= page.length;
     if (this.#newest === page) this.#newest = undefined;
     if (!page.isShared || page.pins > 0) return;
-    if (this.#spareBytes + page.length > spareBytesMax) {
-      // The sizes in use have changed, or many pages were rewritten.
-      this.#spares.clear();
-      this.#spareBytes = 0;
-    }
+    // The sizes in use have changed, or many pages were rewritten.
+    if (this.#spareBytes + page.length > spareBytesMax) this.#dropSpares();
     const spares = this.#spares.get(page.length);
     if (spares === undefined) this.#spares.set(page.length, [page]);
     else spares.push(page);
     this.#spareBytes += page.length;
+  }
+
+  #dropSpares(): void {
+    this.#spares.clear();
+    this.#spareBytes = 0;
   }
 
   /** Caches a page with overflow, unless it exceeds the budget for such pages. */
@@ -153,14 +155,14 @@ export class PageCache {
 
   /** Drops the pages that were not used since the last call, and frees memory that is then spare. */
   trim(): void {
+    // Finding a page marks it as used.
     for (const id of this.#written) this.find(id);
     for (const [id, page] of this.#large) {
       if (!page.used) this.#dropLarge(id, page);
       page.used = false;
     }
     this.#newest = undefined;
-    this.#spares.clear();
-    this.#spareBytes = 0;
+    this.#dropSpares();
     for (const page of this.#frames) {
       if (page.id >= 0 && !page.used && page.pins === 0) this.forget(page.id);
       page.used = false;
