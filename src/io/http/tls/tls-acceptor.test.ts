@@ -82,12 +82,12 @@ test("a crowd is accepted first, and then gets a few handshakes in each round", 
   });
 });
 
-test("handshakes go on while connections keep arriving", async (context) => {
+test("handshakes get half of the time while connections keep arriving", async (context) => {
   const { mux, time, crowd, begun } = await listen(context);
   crowd(100);
   await roundsUntil(() => {
-    time.nowMs += 20;
-    return begun() > 1;
+    time.nowMs += 5;
+    return begun() > 4 * handshakesPerRound;
   });
   assert.ok(mux.connections < 100, `${mux.connections} were accepted`);
 });
@@ -126,6 +126,16 @@ test("slow clients hold only so many answered handshakes, and keep nobody out", 
   }
   context.mock.timers.tick(20);
   await served;
+});
+
+test("clients that have fallen silent in their handshakes slow nobody down", async (context) => {
+  const { time, crowd, begun } = await listen(context, { tlsHandshakeStalledMs: 2000 });
+  crowd(answeredHandshakesMax);
+  await roundsUntil(() => begun() === answeredHandshakesMax);
+  await rounds(5);
+  time.nowMs += 2000;
+  crowd(50);
+  await roundsUntil(() => begun() === answeredHandshakesMax + 50);
 });
 
 test("connections that are opened ahead of need slow nobody down", async (context) => {

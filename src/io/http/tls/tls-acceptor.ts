@@ -51,13 +51,13 @@ const turnMs = 20;
 export const handshakesPerRound = 8;
 /**
  * Handshakes in which we have answered the ClientHello. Their certificates can all arrive in one round, and each takes
- * a millisecond. Beyond this many, one more begins in each turn, so slow clients cannot keep others out.
+ * a millisecond. Beyond this many, one more begins in each turn. Those that have stalled do not count.
  */
 export const answeredHandshakesMax = 128;
 /**
  * Node accepts one connection in each round, so handshakes slow accepting down. A crowd would then wait in the
  * kernel's queue until each client had given up, and get its handshake afterwards. So while connections keep
- * arriving, handshakes begin only this often.
+ * arriving, handshakes pause for this long, and then go on for as long.
  */
 const acceptingMs = 100;
 
@@ -68,7 +68,7 @@ export class TlsAcceptor {
   readonly #queue: HandshakeQueue<WaitingSocket>;
   #isServing = false;
   #hasArrival = false;
-  /** Since when connections have been accepted without a pause for handshakes. */
+  /** Since when each round has accepted a connection. */
   #acceptingSinceMs: number | undefined;
 
   constructor(options: TlsAcceptorOptions) {
@@ -95,21 +95,28 @@ export class TlsAcceptor {
 
   readonly #onRound = (): void => {
     const nowMs = performance.now();
-    const isAccepting =
-      this.#hasArrival && nowMs - (this.#acceptingSinceMs ??= nowMs) < acceptingMs;
+    this.#acceptingSinceMs = this.#hasArrival ? (this.#acceptingSinceMs ?? nowMs) : undefined;
     this.#hasArrival = false;
-    if (isAccepting) return void setImmediate(this.#onRound);
-    this.#acceptingSinceMs = undefined;
+    const sinceMs = this.#acceptingSinceMs;
+    if (sinceMs !== undefined && (nowMs - sinceMs) % (2 * acceptingMs) < acceptingMs)
+      return void setImmediate(this.#onRound);
     if (this.#queue.waiting > 0 && this.#beginWaiting(nowMs) === handshakesPerRound)
       setImmediate(this.#onRound);
     else if (this.#queue.waiting > 0) setTimeout(this.#onRound, turnMs).unref();
-    else this.#isServing = false;
+    else this.#rest();
   };
+
+  #rest(): void {
+    this.#isServing = false;
+    this.#acceptingSinceMs = undefined;
+  }
 
   /** Returns how many began. Connections that are closed instead do not count against the rate. */
   #beginWaiting(nowMs: number): number {
     let begun = 0;
-    const answered = [...this.#pending.keys()].filter((raw) => raw.bytesWritten > 0).length;
+    let answered = 0;
+    for (const [raw, sinceMs] of this.#pending)
+      if (nowMs - sinceMs < this.#options.stalledMs && raw.bytesWritten > 0) answered++;
     const most = Math.max(1, Math.min(handshakesPerRound, answeredHandshakesMax - answered));
     while (begun < most && this.#hasRoom()) {
       const next = this.#queue.next(nowMs);
