@@ -117,6 +117,20 @@ test("a client that is logged in goes before a crowd, to open its stream of rene
   assert.deepEqual(outcomes, [undefined]);
 });
 
+test("a logged-in fleet that shares one user gets half of the checks beside a crowd", () => {
+  const member = new Member();
+  for (let at = 0; at < 500; at++) {
+    member.clock.after(at * 10, () => member.logIn(() => {}, { patienceMs: 500 }));
+  }
+  member.clock.advance(1001);
+  const usage = anonymousUsage();
+  const outcomes: unknown[] = [];
+  for (let at = 0; at < 20; at++)
+    member.logIn((failure) => outcomes.push(failure), { usage, isLoggedIn: true });
+  member.clock.advance(43 * checkMs);
+  assert.deepEqual(outcomes, Array<undefined>(20).fill(undefined));
+});
+
 test("a logged-in client with a thousand logins delays a new client by a few checks", () => {
   const member = new Member();
   const usage = anonymousUsage();

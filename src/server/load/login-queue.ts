@@ -3,7 +3,7 @@ import { errors } from "../../core/errors/index.ts";
 import { Permit, type Step } from "./gate.ts";
 import type { Job } from "./task.ts";
 
-/** How long one client's giving up, or one connection's turn, affects the order. */
+/** How long one client's giving up, or its turn, affects the order. */
 const recentMs = 1000;
 
 export interface LoginQueueDeps {
@@ -14,7 +14,8 @@ export interface LoginQueueDeps {
 }
 
 interface Login {
-  readonly connection: object;
+  /** The user of a valid token, or else the host. */
+  readonly client: object;
   readonly sinceMs: number;
   readonly isLoggedIn: boolean;
   readonly task: Pick<Step, "run">;
@@ -23,10 +24,10 @@ interface Login {
 
 /**
  * The oldest login goes first. But while clients give up waiting, the oldest is about to give up too, and its check
- * would be wasted. The newest then goes first (adaptive LIFO). A connection that has just had a turn yields to others.
+ * would be wasted. The newest then goes first (adaptive LIFO). A client that has just had a turn yields to others.
  *
  * A client that is logged in already goes before a new one. clientv3 logs in again before it opens a stream, so its
- * lease is not renewed while it waits here.
+ * lease is not renewed while it waits here. A whole fleet may share that user, so it still gets every second turn.
  */
 export class LoginQueue {
   readonly #deps: LoginQueueDeps;
@@ -34,6 +35,7 @@ export class LoginQueue {
   readonly #waiting = new Set<Login>();
   readonly #admittedMs = new WeakMap<object, number>();
   #abandonedMs = -Infinity;
+  #wasLoggedIn = false;
   #used = 0;
   #isAdmitting = false;
 
@@ -55,12 +57,12 @@ export class LoginQueue {
     return new Permit(1, this.#giveBack);
   }
 
-  *#wait(connection: object, isLoggedIn: boolean): Job {
+  *#wait(client: object, isLoggedIn: boolean): Job {
     const sinceMs = this.#deps.nowMs();
     let login: Login | undefined;
     try {
       yield (task) => {
-        login = { connection, sinceMs, isLoggedIn, task, outcome: undefined };
+        login = { client, sinceMs, isLoggedIn, task, outcome: undefined };
         this.#waiting.add(login);
       };
     } finally {
@@ -85,10 +87,15 @@ export class LoginQueue {
     const order = [...this.#waiting];
     const loggedIn = order.filter(({ isLoggedIn }) => isLoggedIn);
     if (nowMs - this.#abandonedMs < recentMs) order.reverse();
-    const isDue = ({ connection }: Login): boolean =>
-      nowMs - (this.#admittedMs.get(connection) ?? -Infinity) >= recentMs;
-    const next = loggedIn.find(isDue) ?? order.find(isDue) ?? order[0]!;
-    this.#admittedMs.set(next.connection, nowMs);
+    const isDue = ({ client }: Login): boolean =>
+      nowMs - (this.#admittedMs.get(client) ?? -Infinity) >= recentMs;
+    const next =
+      loggedIn.find(isDue) ??
+      (this.#wasLoggedIn ? undefined : loggedIn[0]) ??
+      order.find(isDue) ??
+      order[0]!;
+    this.#wasLoggedIn = next.isLoggedIn;
+    this.#admittedMs.set(next.client, nowMs);
     this.#finish(next, "admitted");
     for (const login of this.#waiting) {
       if (next.sinceMs - login.sinceMs < this.#deps.requestTimeoutMs) break;
