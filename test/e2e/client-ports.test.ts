@@ -1,10 +1,12 @@
-// When a member that returns to its cluster opens its client ports.
+// When a member that returns to its cluster opens its client ports, and how many calls they take.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { statSync, watch } from "node:fs";
 import { createServer } from "node:net";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
+import { etcdctl } from "./command.ts";
+import { bothKinds, ServerProcess } from "./server-process.ts";
 import { TestCluster } from "./test-cluster.ts";
 
 test("a returning member", async (t) => {
@@ -47,4 +49,12 @@ test("a returning member", async (t) => {
     await once(other, "listening");
     await assert.rejects(member.restart(), /ended with 1;.*bind: address already in use/s);
   });
+});
+
+test("--max-concurrent-streams=0 means the default", async () => {
+  for (const kind of bothKinds) {
+    await using member = await ServerProcess.start({ kind, flags: ["--max-concurrent-streams=0"] });
+    const put = await etcdctl(member.endpoint, ["put", "k", "v"]);
+    assert.equal(put.stdout, "OK\n", `${kind}: ${put.stderr}`);
+  }
 });

@@ -27,7 +27,7 @@ export interface GrpcServerOptions {
   /** The largest request message; etcd: --max-request-bytes and 512 KiB more. */
   readonly maxReceiveBytes: number;
   readonly clock: Clock;
-  /** The most concurrent streams of one client. It is capped at `concurrentStreamsMax`. */
+  /** The most concurrent streams of one client. `concurrentStreamsMax` is its cap, and what 0 means. */
   readonly maxConcurrentStreams?: number;
   /** Timeouts, keepalive and protocol limits, where they differ from the defaults. */
   readonly connection?: Partial<ConnectionOptions>;
@@ -60,7 +60,7 @@ export class GrpcServer {
 
   constructor(options: GrpcServerOptions) {
     const host = this.#makeHost(options);
-    const streams = options.maxConcurrentStreams ?? concurrentStreamsMax;
+    const streams = options.maxConcurrentStreams || concurrentStreamsMax;
     const connection = {
       ...defaultConnectionOptions,
       ...options.connection,
