@@ -186,3 +186,19 @@ test("the peer port accepts forwarded tokens, with or without Bearer", async () 
     ["404", "404", "500", "500", "500"],
   );
 });
+
+test("a name that no database can hold is refused, and the longest one is stored", async () => {
+  await using member = await ServerProcess.start({ kind: "quorate", flags: [cheap] });
+  const ctl = as("", member);
+  const longest = "ä".repeat(16_384);
+  for (const add of [
+    ["role", "add"],
+    ["user", "add", "--no-password"],
+  ]) {
+    assert.match(await ctl(...add, `${longest}x`), /user or role has at most 32768 bytes$/);
+    assert.match(await ctl(...add, longest), /created$/);
+  }
+  await member.end("SIGTERM");
+  await member.handOver("etcd");
+  assert.deepEqual([await ctl("role", "list"), await ctl("user", "list")], [longest, longest]);
+});

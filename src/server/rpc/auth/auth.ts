@@ -1,10 +1,12 @@
 // etcdserverpb.Auth: logging in, users and roles. All of it goes through the log, reads too.
-import { EtcdError } from "../../../core/errors/index.ts";
+import { encodeUtf8 } from "../../../base/index.ts";
+import { Code, EtcdError } from "../../../core/errors/index.ts";
 import type {
   AuthenticateRequest,
   Encoded,
   InternalRaftRequestRequestCase,
 } from "../../../core/proto/index.ts";
+import { keyBytesMax } from "../../../io/bbolt/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Settled } from "../../member/index.ts";
@@ -33,6 +35,7 @@ export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth">
         cancelledWith(context, call),
       );
     };
+  const addRole = proposing("authRoleAdd");
   return {
     AuthEnable: proposing("authEnable"),
     AuthDisable: proposing("authDisable"),
@@ -42,7 +45,10 @@ export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth">
     UserDelete: proposing("authUserDelete"),
     UserGrantRole: proposing("authUserGrantRole"),
     UserRevokeRole: proposing("authUserRevokeRole"),
-    RoleAdd: proposing("authRoleAdd"),
+    RoleAdd: (call, request, bytes) => {
+      checkName(request.name);
+      addRole(call, request, bytes);
+    },
     RoleGet: proposing("authRoleGet"),
     RoleList: proposing("authRoleList"),
     RoleDelete: proposing("authRoleDelete"),
@@ -52,6 +58,7 @@ export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth">
       context.scheduler.start(call, loggingIn(context, call, request));
     },
     UserAdd: (call, request) => {
+      checkName(request.name);
       if (!request.options?.noPassword) authenticator.checkLength(request.password);
       authenticator.addUser(
         request,
@@ -70,6 +77,13 @@ export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth">
       );
     },
   };
+}
+
+/** A name is a key of the database. An entry with a longer one would end every member that applies it, also Go's. */
+function checkName(name: string): void {
+  if (encodeUtf8(name).length <= keyBytesMax) return;
+  const text = `quorate: the name of a user or role has at most ${keyBytesMax} bytes`;
+  throw new EtcdError(Code.InvalidArgument, text);
 }
 
 function* loggingIn(context: RpcContext, call: ServerCall, request: AuthenticateRequest): Job {
