@@ -92,6 +92,11 @@ export class GrpcServer {
     if (openOther !== undefined) connection.disablePingPolicy();
   }
 
+  /** Takes no new calls from so many more connections. */
+  drainSome(count: number): void {
+    this.#http2.drainSome(count);
+  }
+
   /** Lets calls under way end and takes no new ones; after `graceMs` the rest is cut off. */
   drain(graceMs: number): Promise<void> {
     return this.#http2.drain(graceMs);

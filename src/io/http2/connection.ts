@@ -182,10 +182,14 @@ export class Http2Connection {
    * the peer has seen it, a second one names the last stream to be served.
    */
   drain(): void {
-    if (this.isFailed || this.#draining !== "no") return;
+    if (this.isDraining) return;
     this.#draining = { announcedMs: this.nowMs };
     this.sender.writeGoAway(everyStream, errorCode.noError, "graceful_stop");
     this.sender.writePing(drainPing);
+  }
+
+  get isDraining(): boolean {
+    return this.isFailed || this.#draining !== "no";
   }
 
   /** Sends the second GOAWAY of a drain now, if the peer has not yet confirmed the first. */

@@ -32,6 +32,20 @@ test("output for many connections is written in order, and others have their tur
   server.close();
 });
 
+test("connections can be drained a few at a time, the oldest first", () => {
+  const clock = new ManualClock();
+  const server = new Http2Server(() => assert.fail("no request"), defaultConnectionOptions, clock);
+  const all = [0, 1, 2].map(() => server.accept(new Duplex({ read() {}, write() {} }), undefined));
+  const afterDraining = (count: number): boolean[] => {
+    server.drainSome(count);
+    return all.map(({ isDraining }) => isDraining);
+  };
+  assert.deepEqual(afterDraining(1), [true, false, false]);
+  assert.deepEqual(afterDraining(1), [true, true, false]);
+  assert.deepEqual(afterDraining(5), [true, true, true]);
+  server.close();
+});
+
 /** A client that asks for a long answer with wide windows, and then sends nothing. Its socket is always full. */
 function download() {
   const [clock, client] = [new ManualClock(), new TestClient()];

@@ -95,6 +95,13 @@ export class Http2Server {
     for (const socket of dirty) socket.flush();
   }
 
+  /** Sends GOAWAY on only so many connections, the oldest that have had none. */
+  drainSome(count: number): void {
+    const connections = [...this.#sockets].map(({ connection }) => connection);
+    for (const each of connections.filter(({ isDraining }) => !isDraining).slice(0, count))
+      each.drain();
+  }
+
   /** Refuses new streams and lets open ones finish. After `graceMs` it closes the connections. */
   drain(graceMs: number): Promise<void> {
     this.#isDraining = true;

@@ -61,3 +61,39 @@ test("a stop waits for a transfer while that moves, up to the request timeout", 
   assert.deepEqual([await stopMs("grpc", 3000), await stopMs("json", 2000)], [3000, 4000]);
   assert.deepEqual([await stopMs("grpc", 1e6), await stopMs("json", 1e6)], [timeoutMs, timeoutMs]);
 });
+
+test("a crowd gets its GOAWAYs in steps while its streams go on, unless the member is alone", async (t) => {
+  const stop = async (connections: number, members: number) => {
+    const host = leadingServer();
+    const { clock, server } = host;
+    const known = Array.from({ length: members }, () => server.cluster.members()[0]!);
+    t.mock.method(server.cluster, "members", () => known);
+    const served = testServices(host);
+    const startMs = clock.nowMs();
+    const seen = { steps: 0, early: 0, streamsEndMs: -1 };
+    t.mock.method(served.openCalls, "drain", () => (seen.streamsEndMs = clock.nowMs() - startMs));
+    const crowd = {
+      stats: { openConnections: connections },
+      drainSome: (count: number) => {
+        seen.steps++;
+        seen.early += count;
+      },
+      drain: () => Promise.resolve(),
+      isTransferring: () => false,
+    };
+    const drained = new ClientDrain({
+      member: server,
+      served,
+      grpc: crowd as unknown as GrpcServer,
+      clients: crowd as unknown as Listeners,
+      account: { progress: 0 },
+    }).begin("stopping");
+    clock.advance(6000);
+    await drained;
+    return seen;
+  };
+  assert.deepEqual(await stop(500, 3), { steps: 0, early: 0, streamsEndMs: 0 });
+  assert.deepEqual(await stop(1500, 3), { steps: 20, early: 1000, streamsEndMs: 2000 });
+  assert.deepEqual(await stop(30_500, 3), { steps: 60, early: 30_000, streamsEndMs: 6000 });
+  assert.deepEqual(await stop(30_500, 1), { steps: 0, early: 0, streamsEndMs: 0 });
+});

@@ -13,6 +13,14 @@ const writeGraceMs = 1000;
 const pollMs = 250;
 /** A transfer of HTTP/1 that has not moved for this long is given up. */
 const gapMs = 2000;
+/**
+ * A client that gets a GOAWAY dials again and again. If thousands did so in step, they would all meet the restarted
+ * member at once. So the connections beyond this many get theirs first, in steps. Their streams go on meanwhile.
+ */
+const atOnceMax = 500;
+const stepMs = 100;
+const stepConnections = 50;
+const stepsMax = 60;
 
 interface Parts {
   readonly member: EtcdMember;
@@ -39,13 +47,31 @@ export class ClientDrain {
       const { member, served, grpc, clients } = this.#parts;
       member.unreadyReason = reason;
       served.health.shutdown();
-      served.openCalls.drain();
-      this.#afterGrace(() => {
-        member.clock.after(member.loop.pendingProposals > 0 ? writeGraceMs : 0, resolve);
+      const closed = clients.drain();
+      this.#drainCrowd(() => {
+        served.openCalls.drain();
+        this.#afterGrace(() => {
+          member.clock.after(member.loop.pendingProposals > 0 ? writeGraceMs : 0, resolve);
+        });
+        const left = Promise.all([closed, grpc.drain(Infinity)]);
+        void left.then(() => served.openCalls.afterScripts(resolve));
       });
-      const closed = Promise.all([clients.drain(), grpc.drain(Infinity)]);
-      void closed.then(() => served.openCalls.afterScripts(resolve));
     }));
+  }
+
+  #drainCrowd(done: () => void): void {
+    const { member, grpc } = this.#parts;
+    // The clients of the only member have nowhere to go, so it should be back soon.
+    const isAlone = member.cluster.members().length <= 1;
+    let crowd = isAlone ? 0 : grpc.stats.openConnections - atOnceMax;
+    const count = Math.max(stepConnections, Math.ceil(crowd / stepsMax));
+    const step = (): void => {
+      if (crowd <= 0) return done();
+      crowd -= count;
+      grpc.drainSome(count);
+      member.clock.after(stepMs, step);
+    };
+    step();
   }
 
   #afterGrace(done: () => void): void {
