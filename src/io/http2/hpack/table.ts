@@ -35,14 +35,13 @@ export const defaultTableBytes = 4096;
 
 // The most fields that fit, at 32 bytes each.
 const slots = defaultTableBytes >>> 5;
-const emptyRing: readonly undefined[] = Array.from({ length: slots }, () => undefined);
 
 export class HeaderTable {
   /** The current capacity. It never exceeds the size in SETTINGS. */
   #capacity = defaultTableBytes;
   #size = 0;
-  // A ring: the newest field is at #newest, older ones behind it.
-  readonly #ring: (HeaderField | undefined)[] = [...emptyRing];
+  // A ring: the newest field is at #newest, older ones behind it. It grows during its first turn.
+  readonly #ring: (HeaderField | undefined)[] = [];
   #newest = -1;
   #count = 0;
   /** Counts changes. A cached block is valid while this stays the same. */
