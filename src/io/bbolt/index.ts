@@ -10,7 +10,7 @@ export { CorruptFileError, InvalidDatabaseError } from "./errors.ts";
 export type { Bucket } from "./format/bucket.ts";
 export { wordSum } from "./pages/page-sum.ts";
 export { compareKeyAt } from "./format/inode.ts";
-export { keyBytesMax, type Page } from "./format/page.ts";
+export type { Page } from "./format/page.ts";
 export type { PageRequest } from "./pages/page-loader.ts";
 export type { FileImage } from "./image.ts";
 export { type ReadTransaction, View } from "./view.ts";

@@ -6,7 +6,6 @@ import type {
   Encoded,
   InternalRaftRequestRequestCase,
 } from "../../../core/proto/index.ts";
-import { keyBytesMax } from "../../../io/bbolt/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Settled } from "../../member/index.ts";
@@ -16,6 +15,9 @@ import { awaited } from "../waits.ts";
 import type { Handlers } from "../service.ts";
 import { identify, tokenOf, userNameOf } from "./identity.ts";
 import { replying } from "../large-answer.ts";
+
+/** A name is a key of bbolt. An entry with a longer one would end every member that applies it, also Go's. */
+const nameBytesMax = 32_768;
 
 export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth"> {
   const { loop, authenticator } = context.member;
@@ -79,10 +81,9 @@ export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth">
   };
 }
 
-/** A name is a key of the database. An entry with a longer one would end every member that applies it, also Go's. */
 function checkName(name: string): void {
-  if (encodeUtf8(name).length <= keyBytesMax) return;
-  const text = `quorate: the name of a user or role has at most ${keyBytesMax} bytes`;
+  if (encodeUtf8(name).length <= nameBytesMax) return;
+  const text = `quorate: the name of a user or role has at most ${nameBytesMax} bytes`;
   throw new EtcdError(Code.InvalidArgument, text);
 }
 
