@@ -194,7 +194,7 @@ export class RecordDecoder {
     const there = reader.need(this.#offset, frameHeaderBytes + length + frameHeaderBytes);
     const end = this.#offset - reader.start + there;
     const cut = Math.max(0, behind - zerosMin - reader.start);
-    return isZero(reader.bytes, cut, end);
+    return isZero(reader.bytes, cut, end - cut);
   }
 
   #cutShort(reader: SegmentReader, what: string): WalError {

@@ -109,6 +109,23 @@ test("a record the disk refused midway, behind the mark, is cut off and the log 
   }
 });
 
+test("so is a long record that lacks only its last bytes, wherever in the reader's window it ends", () => {
+  for (const length of [300_000, 600_000, 1_200_000]) {
+    const { host, options } = written(seededRandom(4));
+    let kept = new Uint8Array(0);
+    change(host, "synced.mark.tmp", (bytes) => (kept = bytes.slice()));
+    const long = { ...options, segmentBytes: 4 * 1024 * 1024 };
+    const { wal } = openOrRepairWal(long, start);
+    const data = new Uint8Array(length).fill(7);
+    wal.save(undefined, [{ term: 1, index: entriesSaved + 1, type: 0, data }], () => {});
+    wal.close(() => {});
+    host.settle();
+    change(host, "synced.mark.tmp", (bytes) => bytes.set(kept));
+    change(host, segment, (bytes) => bytes.fill(0, bytes.lastIndexOf(7) - 20));
+    assert.equal(openOrRepairWal(long, start).content.lastIndex, entriesSaved, `${length}`);
+  }
+});
+
 test("a torn or missing mark only protects less: the log opens", () => {
   const random = seededRandom(5);
   const { host, options } = written(random);
