@@ -44,7 +44,7 @@ export class IndexRestore {
     return !this.#more;
   }
 
-  /** Yields every key that ever had a lease, with its current lease or 0. Call it after the last step. */
+  /** Yields every key that exists and has had a lease, with its current lease or 0. Call it after the last step. */
   *leasedKeys(): Generator<[key: Uint8Array, lease: Id64], void> {
     const state = new KeyState();
     for (const [text, lease] of this.#leases) {
@@ -60,7 +60,10 @@ export class IndexRestore {
     const change = this.#change;
     view.read(cursor.buffer, cursor.start, cursor.end);
     this.newest = cursor.main;
-    if (cursor.tombstone) return index.restoreTombstone(view.key, cursor.main, cursor.sub);
+    if (cursor.tombstone) {
+      if (this.#leases.size > 0) this.#leases.delete(latin1FromBytes(view.key));
+      return index.restoreTombstone(view.key, cursor.main, cursor.sub);
+    }
     change.main = cursor.main;
     change.sub = cursor.sub;
     change.leased = view.lease !== zeroId;

@@ -15,6 +15,8 @@ export interface KeyValueHash {
 const bucketName = bytesFromLatin1("key");
 const bytesPerUnit = 1024;
 const sumsPerUnit = 4;
+/** A Set holds at most 2^24 entries, and a large store can skip more records. */
+const skippedSets = 16;
 
 /**
  * Computes HashKV in slices: CRC-32C over all records up to a revision (storage/mvcc/hash.go).
@@ -29,7 +31,7 @@ export class RevisionHash {
   readonly #revision: number;
   /** If the compaction keeps no revision, etcd's hash skips only tombstones. */
   readonly #keepsNothing: boolean;
-  readonly #skipped = new Set<number | string>();
+  readonly #skipped = Array.from({ length: skippedSets }, () => new Set<number | string>());
   #collected = 0;
   #collecting = true;
   #crc = crc32c(0, bucketName);
@@ -91,8 +93,8 @@ export class RevisionHash {
     let at = Math.max(0, this.#collected - superseded.droppedCount);
     while (needed && left > 0 && at < superseded.size && superseded.mainAt(at) <= upTo) {
       const node = superseded.refAt(at++);
-      const main = keys.main(node);
-      if (main <= this.#compactRevision) this.#skipped.add(revisionKeyOf(main, keys.sub(node)));
+      const [main, sub] = [keys.main(node), keys.sub(node)];
+      if (main <= this.#compactRevision) this.#skippedOf(main, sub).add(revisionKeyOf(main, sub));
       left--;
     }
     this.#collected = superseded.droppedCount + at;
@@ -149,7 +151,11 @@ export class RevisionHash {
   #isSkipped(main: number, sub: number, tombstone: boolean): boolean {
     if (main > this.#revision) return true;
     if (main > this.#compactRevision) return false;
-    return tombstone || this.#skipped.has(revisionKeyOf(main, sub));
+    return tombstone || this.#skippedOf(main, sub).has(revisionKeyOf(main, sub));
+  }
+
+  #skippedOf(main: number, sub: number): Set<number | string> {
+    return this.#skipped[(main + sub) % skippedSets]!;
   }
 }
 

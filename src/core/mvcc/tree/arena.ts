@@ -8,6 +8,16 @@ const chunkShift = 17;
 export const chunkUnits = 1 << chunkShift;
 export const chunkMask = chunkUnits - 1;
 const smallUnitsMax = 512;
+/** Blocks that a checkpoint brings have their exact size. Those are well below this one. */
+const exactUnitsMax = 16_384;
+
+/** A free block serves only its own size, so very large ones come in eight sizes for each power of two. */
+function unitsOf(byteLength: number): number {
+  const units = (byteLength + 7) >>> 3;
+  if (units <= exactUnitsMax) return units;
+  const step = 1 << (28 - Math.clz32(units));
+  return Math.ceil(units / step) * step;
+}
 
 /**
  * Off-heap memory for the index, so that the garbage collector sees only a few typed arrays. Blocks
@@ -48,7 +58,7 @@ export class Arena {
 
   /** A block of at least `byteLength` bytes, its content undefined. */
   allocate(byteLength: number): Ref {
-    const units = (byteLength + 7) >>> 3;
+    const units = unitsOf(byteLength);
     this.#usedBytes += units * 8;
     if (units > smallUnitsMax) return this.#allocateLarge(units);
     const free = this.#free[units]!;
@@ -65,7 +75,7 @@ export class Arena {
   /** Gives a block back; `byteLength` is what it was allocated with. */
   free(ref: Ref, byteLength: number): void {
     assert(ref !== 0, "a freed block exists");
-    const units = (byteLength + 7) >>> 3;
+    const units = unitsOf(byteLength);
     this.#usedBytes -= units * 8;
     if (units <= smallUnitsMax) {
       this.words[ref >>> chunkShift]![(ref & chunkMask) << 1] = this.#free[units]!;
@@ -81,6 +91,8 @@ export class Arena {
     const others = this.#freeLarge.get(units);
     const free = others?.pop();
     if (free !== undefined) return free;
+    // A block with a chunk of its own must not get the first one, where ref 0 is null.
+    if (this.bytes.length === 0) this.#openChunk();
     if (units >= chunkUnits / 4) return (this.#addChunk(units) << chunkShift) >>> 0;
     if (this.#next + units > chunkUnits) this.#openChunk();
     const ref = ((this.#open << chunkShift) | this.#next) >>> 0;
@@ -103,7 +115,6 @@ export class Arena {
 
   #addChunk(units: number): number {
     const buffer = new ArrayBuffer((units === chunkUnits ? units : units + 1) * 8);
-    if (this.bytes.length === 0 && units !== chunkUnits) this.#openChunk();
     const chunk = this.bytes.length;
     assert(chunk < 1 << 15, "the index fits into 32 GiB");
     this.bytes.push(new Uint8Array(buffer));
