@@ -16,6 +16,7 @@ import {
   PermissionType,
   type Role,
 } from "../proto/index.ts";
+import { withSorted } from "./permission-order.ts";
 import { isValidPermissionRange } from "./range-permissions.ts";
 import { type AuthState, rootRole } from "./state.ts";
 
@@ -96,7 +97,7 @@ function withPermission(held: readonly Permission[], granted: Permission): Permi
     equalBytes(found.key, granted.key) &&
     equalBytes(found.rangeEnd, granted.rangeEnd);
   if (isSame) return held.with(at, granted);
-  return [...held, granted].toSorted((a, b) => compareBytes(a.key, b.key));
+  return withSorted(held, granted);
 }
 
 /** @throws roleNotFound, permissionNotGranted */
