@@ -127,3 +127,17 @@ test("a key written twice in one branch is refused, as far as etcd sees it", () 
   // It takes "to the end of all keys" as an end like any other.
   fine({ success: [remove("a", "\x00"), put("b")] });
 });
+
+test("nested transactions may hold more deletions than a call takes arguments, and as many puts", () => {
+  let made = 0;
+  const tree = (leaf: () => RequestOp, [width, ...below]: number[]): RequestOp[] =>
+    Array.from({ length: width! }, () =>
+      below.length === 0 ? leaf() : nested({ success: tree(leaf, below) }),
+    );
+  const widths = [1, 12, 12, 12, 80];
+  const deletes = tree(() => remove(`d${made++}`), widths);
+  const check = (puts: RequestOp[]) => () =>
+    checkTxnRequest(makeTxnRequest({ success: [...deletes, ...puts] }), 128);
+  assert.doesNotThrow(check(tree(() => put(`p${made++}`), widths)));
+  refused(check([put("d130000")]), errors.duplicateKey());
+});

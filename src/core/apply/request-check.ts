@@ -1,6 +1,6 @@
 // Validates a request before it is proposed (etcdserver/api/v3rpc/key.go). The checks never read the
 // store.
-import { compareBytes, latin1FromBytes } from "../../base/index.ts";
+import { latin1FromBytes } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import { hasRevisionFilters, isDefaultOrdering } from "../mvcc/index.ts";
 import {
@@ -12,6 +12,7 @@ import {
   SortTarget,
   type TxnRequest,
 } from "../proto/index.ts";
+import { DeletedKeys } from "./deleted-keys.ts";
 
 /** @throws emptyKey, invalidSortOption */
 export function checkRangeRequest(request: RangeRequest): void {
@@ -75,16 +76,11 @@ function checkOperation({ request }: RequestOp, operationsMax: number): void {
   }
 }
 
-interface Interval {
-  readonly key: Uint8Array;
-  /** Empty for the one key. etcd takes one zero byte literally here, so such a range is empty. */
-  readonly end: Uint8Array;
-}
-
 /** The keys that a branch and its nested branches write. */
 interface Footprint {
-  readonly puts: Map<string, Uint8Array>;
-  readonly deletes: Interval[];
+  /** In latin1. */
+  readonly puts: Set<string>;
+  readonly deletes: DeletedKeys;
 }
 
 /**
@@ -92,43 +88,27 @@ interface Footprint {
  * only with the deletes of its own level and of earlier nested transactions.
  */
 function checkIntervals(operations: readonly RequestOp[]): Footprint {
-  const deletes: Interval[] = [];
-  const puts = new Map<string, Uint8Array>();
+  const deletes = new DeletedKeys();
+  const puts = new Set<string>();
   for (const { request } of operations) {
-    if (request?.case !== "requestDeleteRange") continue;
-    deletes.push({ key: request.value.key, end: request.value.rangeEnd });
+    if (request?.case === "requestDeleteRange") deletes.add(request.value);
   }
   for (const { request } of operations) {
     if (request?.case !== "requestTxn") continue;
     const success = checkIntervals(request.value.success);
     const failure = checkIntervals(request.value.failure);
-    for (const [text, key] of success.puts) {
-      if (puts.has(text) || isDeleted(key, deletes)) throw errors.duplicateKey();
-    }
-    for (const [text, key] of failure.puts) {
-      // Only one of the two branches runs, so both may write the same key.
-      if (puts.has(text) && !success.puts.has(text)) throw errors.duplicateKey();
-      if (isDeleted(key, deletes)) throw errors.duplicateKey();
-    }
-    for (const [text, key] of success.puts) puts.set(text, key);
-    for (const [text, key] of failure.puts) puts.set(text, key);
-    deletes.push(...success.deletes, ...failure.deletes);
+    // Only one of the two branches runs, so both may write the same key.
+    const written = [...success.puts, ...failure.puts];
+    if (written.some((key) => puts.has(key) || deletes.has(key))) throw errors.duplicateKey();
+    for (const key of written) puts.add(key);
+    deletes.addAll(success.deletes);
+    deletes.addAll(failure.deletes);
   }
   for (const { request } of operations) {
     if (request?.case !== "requestPut") continue;
-    const { key } = request.value;
-    const text = latin1FromBytes(key);
-    if (puts.has(text) || isDeleted(key, deletes)) throw errors.duplicateKey();
-    puts.set(text, key);
+    const key = latin1FromBytes(request.value.key);
+    if (puts.has(key) || deletes.has(key)) throw errors.duplicateKey();
+    puts.add(key);
   }
   return { puts, deletes };
-}
-
-function isDeleted(key: Uint8Array, deletes: readonly Interval[]): boolean {
-  for (const interval of deletes) {
-    const order = compareBytes(key, interval.key);
-    if (order === 0 && interval.end.length === 0) return true;
-    if (order >= 0 && interval.end.length > 0 && compareBytes(key, interval.end) < 0) return true;
-  }
-  return false;
 }

@@ -25,3 +25,4 @@ export { WatchHub } from "./hub.ts";
 export type { WatchSink, WatchSource } from "./source.ts";
 export type { WatchId } from "./watch-id.ts";
 export type { WatchStream } from "./stream.ts";
+export { IntervalTree } from "./interval-tree.ts";
