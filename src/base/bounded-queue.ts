@@ -15,6 +15,11 @@ export class BoundedQueue<Item> {
     return this.#items.length - this.#head;
   }
 
+  /** The item that `take` would return. */
+  get first(): Item | undefined {
+    return this.#items[this.#head];
+  }
+
   /** Adds the item, or returns false if the queue is full. */
   offer(item: Item): boolean {
     if (this.size >= this.limit) return false;

@@ -1,7 +1,7 @@
 // The responses of one watch stream, in order. Most go straight to the transport. The events of a long
 // revision are sent in parts as the client reads, from memory that all its watchers share, and later
 // responses queue behind them.
-import { ownBytes } from "../../../base/index.ts";
+import { BoundedQueue, ownBytes } from "../../../base/index.ts";
 import type { EventRun } from "../../../core/mvcc/watch/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Scheduler } from "../../load/index.ts";
@@ -19,7 +19,8 @@ export class WatchOutbox {
   readonly #call: ServerCall;
   readonly #scheduler: Pick<Scheduler, "later">;
   readonly #onEmpty: () => void;
-  readonly #queue: Queued[] = [];
+  /** Its stream stops sending at a limit of bytes, which can be a hundred thousand responses. */
+  readonly #queue = new BoundedQueue<Queued>(Infinity);
   #queuedBytes = 0;
   /** The part of `#queuedBytes` that is this stream's own copy. */
   #copiedBytes = 0;
@@ -44,7 +45,7 @@ export class WatchOutbox {
 
   /** The bytes that wait, without the long revision that is being sent, because that can be of any size. */
   get bytes(): number {
-    const [first] = this.#queue;
+    const { first } = this.#queue;
     const sending = first === undefined || first instanceof Uint8Array ? 0 : first.run.byteLength;
     return this.#call.bufferedBytes + this.#queuedBytes - sending;
   }
@@ -52,17 +53,17 @@ export class WatchOutbox {
   /** `message` is borrowed. */
   send(message: Uint8Array): void {
     if (this.#state === "closed") return;
-    if (this.#queue.length === 0 && this.#state !== "held") {
+    if (this.#queue.size === 0 && this.#state !== "held") {
       if (!this.#call.send(message) && this.#state === "open") this.#state = "draining";
       return;
     }
-    this.#queue.push(ownBytes(message));
+    this.#queue.offer(ownBytes(message));
     this.#countCopied(message.length);
   }
 
   sendLong(run: EventRun, pieces: Iterator<ResponsePiece, void>): void {
     if (this.#state === "closed") return;
-    this.#queue.push({ run, pieces });
+    this.#queue.offer({ run, pieces });
     this.#queuedBytes += run.byteLength;
     this.#call.holder?.retain(run, run.byteLength);
     if (this.#state === "open") this.#goOn();
@@ -80,11 +81,11 @@ export class WatchOutbox {
   close(): void {
     this.#state = "closed";
     this.#piece = undefined;
-    while (this.#queue.length > 0) this.#shift();
+    while (this.#queue.size > 0) this.#shift();
   }
 
   #goOn(): void {
-    if (this.#queue.length === 0) {
+    if (this.#queue.size === 0) {
       this.#state = "open";
       return this.#onEmpty();
     }
@@ -95,7 +96,7 @@ export class WatchOutbox {
   #step(): void {
     const call = this.#call;
     for (let left = stepBytes; left > 0 && this.#state === "scheduled";) {
-      const [first] = this.#queue;
+      const { first } = this.#queue;
       if (first === undefined) break;
       let takesMore: boolean;
       if (first instanceof Uint8Array) {
@@ -125,7 +126,7 @@ export class WatchOutbox {
   }
 
   #shift(): void {
-    const first = this.#queue.shift()!;
+    const first = this.#queue.take()!;
     if (first instanceof Uint8Array) return this.#countCopied(-first.length);
     this.#queuedBytes -= first.run.byteLength;
     this.#call.holder?.release(first.run);
