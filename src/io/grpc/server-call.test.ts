@@ -109,6 +109,18 @@ test("a call under backpressure gets its drain event, whatever it sends meanwhil
   assert.equal(talk.drains, 1);
 });
 
+test("a message of 2 GiB is refused before its first byte, as in etcd", () => {
+  const { call } = new Conversation();
+  const statuses: unknown[] = [];
+  call.onEnd((status) => statuses.push(status));
+  call.sendPart!(new Uint8Array(10), 2 ** 31);
+  const message = "trying to send message larger than max (2147483648 vs. 2147483647)";
+  assert.deepEqual(
+    [statuses, call.bufferedBytes],
+    [[{ code: Code.ResourceExhausted, message }], 0],
+  );
+});
+
 test("a call whose short deadline passes before its turn is not begun", () => {
   for (const [timeout, nowMs, isBegun] of [
     ["5m", 4, true],

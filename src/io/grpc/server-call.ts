@@ -23,6 +23,8 @@ const shortTimeoutMs = 20;
 
 // The prefix of the message being sent; copied before the call that uses it returns.
 const prefix = new Uint8Array(prefixBytes);
+/** etcd's limit. Twice as much would not fit the prefix. */
+const sendBytesMax = 2 ** 31 - 1;
 
 export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   readonly path: string = this.head.path;
@@ -79,6 +81,10 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   }
 
   sendPart(part: Uint8Array, total?: number): boolean {
+    if (total !== undefined && total > sendBytesMax) {
+      const message = `trying to send message larger than max (${total} vs. ${sendBytesMax})`;
+      this.end({ code: Code.ResourceExhausted, message });
+    }
     if (this.ended) return true;
     this.#countSent(part.length, total);
     this.#record?.addPart(part, total);
