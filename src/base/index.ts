@@ -28,6 +28,7 @@ export {
   id64Signed,
   zeroId,
 } from "./id64.ts";
+export { parseInteger } from "./go-integer.ts";
 export { escapeHtml, goList, goString, quoteBytes, quoteCharacter, quoteText } from "./go-quote.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
 export { isLoopbackHost, type LoopbackAddress, parseLoopbackAddress } from "./loopback.ts";

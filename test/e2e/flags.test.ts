@@ -14,8 +14,8 @@ const etcdVerdict = etcdVerdicts("flags");
 
 const values: Readonly<Record<FlagKind, readonly string[]>> = {
   bool: ["", "true", "F", "maybe"],
-  uint: ["", "0", "7", "-1", "x", "18446744073709551616"],
-  int: ["", "7", "-1", "1.5"],
+  uint: ["", "0", "7", "-1", "x", "0x10", "18446744073709551616"],
+  int: ["", "7", "-1", "1.5", "1_0"],
   duration: ["", "0", "90s", "5", "-1s"],
   string: ["", "x"],
   strings: ["", "x", "b,a"],
@@ -85,7 +85,6 @@ const combinations: readonly (readonly string[])[] = [
 const early = "refused at once; etcd finds out while it starts, and ends with the same words";
 const noPanic = "the same words and exit code 1, where etcd panics";
 const intendedDifferences: Readonly<Record<string, string>> = {
-  "--auto-compaction-retention=": early,
   "--auto-compaction-retention=-1": early,
   "--auto-compaction-retention=1.5": early,
   "--auto-compaction-retention=x": early,

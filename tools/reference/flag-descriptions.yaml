@@ -54,8 +54,8 @@ flags:
   socket-reuse-port: Sets `SO_REUSEPORT` on the listeners, so that a new process can bind a port that is still in use.
   socket-reuse-address: In etcd this sets `SO_REUSEADDR` on the listeners. Node sets it anyway, except on Windows.
   enable-grpc-gateway: Serves the gRPC API as JSON over HTTP, below `/v3/`.
-  raft-read-timeout: How long a connection between members may be silent before it is closed.
-  raft-write-timeout: How long a write to another member may block before the connection is closed.
+  raft-read-timeout: How long a connection between members may be silent before it is closed. Less than 5s counts as 5s.
+  raft-write-timeout: How long a write to another member may block before the connection is closed. Less than 5s counts as 5s.
   feature-gates: Turns [feature gates](#feature-gates) on or off, as in `InitialCorruptCheck=true,LeaseCheckpoint=true`.
   initial-advertise-peer-urls:
     The URLs at which other members reach this one. They must equal its entry in

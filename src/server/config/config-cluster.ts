@@ -8,7 +8,7 @@ export function readFounding(values: FlagValues, peerUrls: readonly ListenUrl[])
   const text = (name: string): string => values.text.get(name) ?? "";
   const discovery = readDiscovery(text, values);
   const dns = { domain: text("discovery-srv"), serviceName: text("discovery-srv-name") };
-  const isFoundOut = discovers(discovery) || isByDns(dns);
+  const isFoundOut = discovers(discovery) || isByDns(dns, values);
   return {
     discovery,
     dns,
@@ -18,9 +18,15 @@ export function readFounding(values: FlagValues, peerUrls: readonly ListenUrl[])
   };
 }
 
-/** Either flag clears the default of --initial-cluster (etcdmain.configFromCmdLine). */
-const isByDns = ({ domain, serviceName }: DnsConfig): boolean =>
-  domain !== "" || serviceName !== "";
+/** Either flag clears the default of --initial-cluster (etcdmain.configFromCmdLine), but only one key of a file. */
+const isByDns = ({ domain, serviceName }: DnsConfig, { isFile }: FlagValues): boolean =>
+  domain !== "" || (serviceName !== "" && !isFile);
+
+const defaultCluster = "default=http://localhost:2380";
+
+/** Whether --initial-cluster was given, and is not its default spelled out, as in etcd's sample files. */
+export const namesFounders = (given: FlagValues["given"], text: FlagValues["text"]): boolean =>
+  given.has("initial-cluster") && text.get("initial-cluster") !== defaultCluster;
 
 /** Without --initial-cluster: this member alone (embed.Config.InitialClusterFromName). */
 function initialCluster(
@@ -28,9 +34,11 @@ function initialCluster(
   peerUrls: readonly ListenUrl[],
   isFoundOut: boolean,
 ): string {
-  if (values.given.has("initial-cluster")) return values.text.get("initial-cluster") ?? "";
-  if (isFoundOut) return "";
-  const name = values.text.get("name") || "default";
-  if (name === "default" && values.text.get("name") !== "") return "default=http://localhost:2380";
+  const { given, text, isFile } = values;
+  if (namesFounders(given, text)) return text.get("initial-cluster") ?? "";
+  // On a command line, even the default conflicts with discovery.
+  if (isFoundOut) return given.has("initial-cluster") && !isFile ? defaultCluster : "";
+  const name = text.get("name") || "default";
+  if (name === "default" && text.get("name") !== "") return defaultCluster;
   return peerUrls.map((url) => `${name}=${url.text}`).join(",");
 }

@@ -25,12 +25,16 @@ export interface DnsConfig {
   readonly serviceName: string;
 }
 
+/** grpc-go's time for a connection and for a ping's answer, where none is set. */
+const grpcTimeoutMs = 20_000;
+
 /** Reads flag values by name; a configuration file's order is kept. */
 export function readDiscovery(
   text: (name: string) => string,
   { isFile, given }: Pick<FlagValues, "isFile" | "given">,
 ): DiscoveryConfig {
   const ms = (name: string): number => parseDuration(text(name)) ?? 0;
+  const timeoutMs = (name: string): number => (ms(name) > 0 ? ms(name) : grpcTimeoutMs);
   // An explicit flag always has at least one element, even if that is the empty string.
   const isGiven = !isFile && given.has("discovery-endpoints");
   const list = text("discovery-endpoints");
@@ -38,10 +42,10 @@ export function readDiscovery(
   return {
     token: text("discovery-token"),
     endpoints: isFile ? listed : [...new Set(listed)].toSorted(),
-    dialTimeoutMs: ms("discovery-dial-timeout"),
+    dialTimeoutMs: timeoutMs("discovery-dial-timeout"),
     requestTimeoutMs: ms("discovery-request-timeout"),
     keepaliveTimeMs: ms("discovery-keepalive-time"),
-    keepaliveTimeoutMs: ms("discovery-keepalive-timeout"),
+    keepaliveTimeoutMs: timeoutMs("discovery-keepalive-timeout"),
     insecureTransport: text("discovery-insecure-transport") === "true",
     insecureSkipVerify: text("discovery-insecure-skip-tls-verify") === "true",
     certFile: text("discovery-cert"),

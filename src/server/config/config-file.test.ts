@@ -215,7 +215,6 @@ test("a retention in revision mode is a number, or a duration's nanoseconds", ()
   for (const [text, why] of [
     ["-1", 'missing unit in duration "-1"'],
     ["99999999999999999999", 'invalid duration "99999999999999999999"'],
-    ["", 'invalid duration ""'],
   ]) {
     assert.throws(() => of("revision", text!), {
       message: `error parsing CompactionRetention: time: ${why}`,

@@ -90,6 +90,7 @@ export function fileKeyOf(flag: string): string | undefined {
   return unsaid.has(flag) ? undefined : flag;
 }
 
+/** etcd reads these apart from the others. An empty text leaves their default. */
 const configJsonKeys = new Set([
   "listen-peer-urls",
   "listen-client-urls",
@@ -209,7 +210,7 @@ class FileValues {
       const goType = flag === "v2-deprecation" ? v2DeprecationType : (typeNames[type] ?? type);
       throw unmarshalError(`${what} into Go struct field ${field} of type ${goType}`);
     }
-    this.#text.set(flag, text);
+    if (text !== "" || !configJsonKeys.has(flag)) this.#text.set(flag, text);
   }
 }
 

@@ -1,7 +1,7 @@
 // Parses the command line and the environment by the rules of Go's package flag and etcd's pkg/flags. A
 // flag has one dash or two, and its value follows `=` or is the next argument. ETCD_NAME stands for
 // --name, and giving both is fatal.
-import { editDistance, parseDuration } from "../../base/index.ts";
+import { editDistance, parseDuration, parseInteger } from "../../base/index.ts";
 import { type FlagSpec, flagTable } from "./flag-table.ts";
 
 /** A usage error, printed verbatim. The exit code is 2 for parse errors and 1 for later ones. */
@@ -148,11 +148,8 @@ function checked(spec: FlagSpec, value: string, fail: (why: string) => UsageErro
       if (/^(0|f|F|FALSE|false|False)$/.test(value)) return "false";
       throw fail("parse error");
     case "uint":
-      if (/^\d+$/.test(value)) return inRange(spec, value, fail);
-      throw fail(is32Bit(spec) ? `${parsing(value)}: invalid syntax` : "parse error");
     case "int":
-      if (/^[-+]?\d+$/.test(value)) return inRange(spec, value, fail);
-      throw fail("parse error");
+      return integerOf(spec, value, fail);
     case "duration":
       if (parseDuration(value) === undefined) throw fail("parse error");
       return value;
@@ -171,17 +168,16 @@ function checked(spec: FlagSpec, value: string, fail: (why: string) => UsageErro
   }
 }
 
-/** The one flag with a type of etcd's own, which reports strconv's error as it is. */
-const is32Bit = (spec: FlagSpec): boolean => spec.name === "max-concurrent-streams";
-const parsing = (value: string): string => `strconv.ParseUint: parsing "${value}"`;
-
-function inRange(spec: FlagSpec, value: string, fail: (why: string) => UsageError): string {
-  const limit = is32Bit(spec) ? 2n ** 32n - 1n : 2n ** 63n - 1n;
-  const number = BigInt(value.replace(/^\+/, ""));
-  if (number > limit || number < -(2n ** 63n)) {
-    throw fail(is32Bit(spec) ? `${parsing(value)}: value out of range` : "value out of range");
-  }
-  return String(number);
+function integerOf(spec: FlagSpec, text: string, fail: (why: string) => UsageError): string {
+  // The one flag with a type of etcd's own, which reports strconv's error as it is.
+  const is32Bit = spec.name === "max-concurrent-streams";
+  const { value, error } = parseInteger(
+    text,
+    is32Bit ? "uint32" : spec.kind === "int" ? "int64" : "uint64",
+  );
+  if (error === undefined) return String(value);
+  if (is32Bit) throw fail(error);
+  throw fail(error.endsWith("out of range") ? "value out of range" : "parse error");
 }
 
 /** Returns the flag with the smallest edit distance, if it is close enough to be a typo. */

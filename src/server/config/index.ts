@@ -2,6 +2,7 @@
 // value is read as etcd reads it, or refused with etcd's text. The only I/O is reading that file.
 export type { Config } from "./config.ts";
 export { configFrom } from "./read-config.ts";
+export { namesFounders } from "./config-cluster.ts";
 export { discovers, type DiscoveryConfig } from "./config-discovery.ts";
 export { configFileReader, readConfigFile, readConfigText } from "./config-file.ts";
 export { type FeatureGates, type GateName, gateStage } from "./feature-gates.ts";

@@ -7,6 +7,7 @@ import type { Config } from "./config.ts";
 import { readLog } from "./config-log.ts";
 import { readSecurity } from "./config-security.ts";
 import { type FeatureGates, gatesText, parseFeatureGates } from "./feature-gates.ts";
+import { flagTable } from "./flag-table.ts";
 import { type FlagValues, refused, UsageError } from "./flags.ts";
 import { type ListenUrl, parseUrls } from "./urls.ts";
 import { refuseProxy, validate } from "./validate.ts";
@@ -14,6 +15,8 @@ import { retention } from "./config-compaction.ts";
 
 const quotaDefaultBytes = 2 * 1024 ** 3;
 const progressNotifyMsMin = 100;
+/** Peers send their link's heartbeats in time for this. */
+const raftTimeoutMsMin = 5000;
 
 /** Reads and checks; throws UsageError with exit code 1 and etcd's text. */
 export function configFrom(values: FlagValues): Config {
@@ -49,7 +52,8 @@ function readersOf(values: FlagValues) {
     number: (name: string): number => Number(text(name)),
     duration: (name: string, zeroMs = 0): number => parseDuration(text(name)) || zeroMs,
     bool: (name: string): boolean => text(name) === "true",
-    urls: (name: string): ListenUrl[] => urlsOf(name, text(name), values),
+    urls: (name: string): ListenUrl[] =>
+      urlsOf(name, text(name) || flagTable.get(name)!.initial, values),
   };
 }
 
@@ -75,8 +79,8 @@ function readMember(values: FlagValues) {
     ...readFounding(values, advertisePeerUrls),
     initialElectionTickAdvance: bool("initial-election-tick-advance"),
     forceNewCluster: bool("force-new-cluster"),
-    raftReadTimeoutMs: duration("raft-read-timeout", 5000),
-    raftWriteTimeoutMs: duration("raft-write-timeout", 5000),
+    raftReadTimeoutMs: Math.max(duration("raft-read-timeout"), raftTimeoutMsMin),
+    raftWriteTimeoutMs: Math.max(duration("raft-write-timeout"), raftTimeoutMsMin),
     heartbeatMs: number("heartbeat-interval"),
     electionMs: number("election-timeout"),
     preVote: bool("pre-vote"),
@@ -98,13 +102,13 @@ function readMember(values: FlagValues) {
     socketReusePort: bool("socket-reuse-port"),
     socketReuseAddress: bool("socket-reuse-address"),
     autoCompactionMode: mode,
-    autoCompactionRetention: retention(mode, text("auto-compaction-retention")),
+    autoCompactionRetention: retention(mode, text("auto-compaction-retention") || "0"),
   };
 }
 
 function read(values: FlagValues, gates: FeatureGates): Config {
   const { text, number, duration, bool } = readersOf(values);
-  const progressMs = duration("watch-progress-notify-interval", 600_000);
+  const progressMs = Math.max(0, duration("watch-progress-notify-interval")) || 600_000;
   const recoversSpace = bool("quorate-recover-space");
   const keepRevisions = number("quorate-recover-space-keep");
   return {
@@ -112,7 +116,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     checksInitially: gates.InitialCorruptCheck,
     corruptCheckMs: duration("corrupt-check-time"),
     compactHashCheckMs: gates.CompactHashCheck ? duration("compact-hash-check-time") : 0,
-    compactionBatchLimit: number("compaction-batch-limit") || 1000,
+    compactionBatchLimit: Math.max(0, number("compaction-batch-limit")) || 1000,
     compactionSleepMs: duration("compaction-sleep-interval", 10),
     watchProgressNotifyMs: Math.max(progressMs, progressNotifyMsMin),
     warningApplyMs: duration("warning-apply-duration", 100),

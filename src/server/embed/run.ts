@@ -97,11 +97,11 @@ export async function runServer(
   }
 }
 
-/** Runs DNS discovery, if the member has no log yet or is joining (embed.StartEtcd). */
+/** Runs DNS discovery, if the member has no log yet (embed.StartEtcd). */
 export async function withMembersByDns(config: Config, log: Log): Promise<Config> {
   if (config.dns.domain === "") return config;
   const { isInitialized } = await import("./start/cluster.ts");
-  if (isInitialized(config, nodeDisk) && config.initialClusterState !== "existing") return config;
+  if (isInitialized(config, nodeDisk)) return config;
   const { membersByDns } = await import("./discovery/index.ts");
   const initialCluster = await membersByDns(config, log);
   const { peerTls } = config;

@@ -24,8 +24,11 @@ export const runGateway = (argv: readonly string[]): Promise<void> =>
     start,
   });
 
+/** What etcd makes of --retry-delay=0. */
+const zeroRetryMs = 5 * 60_000;
+
 async function start(given: FlagSet, log: Log): Promise<void> {
-  const retryMs = given.durationMs("retry-delay");
+  const retryMs = given.durationMs("retry-delay") || zeroRetryMs;
   if (retryMs < 1) throw new Error("--retry-delay must be at least 1ms");
   const listen = endpointOf(given.string("listen-addr"), "failed to validate listen address:");
   const discovery = discoveryOf(given, "trusted-ca-file");

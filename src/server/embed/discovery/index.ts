@@ -17,12 +17,13 @@ export function discover(
   ownUrls: string,
   log: Log,
 ): Promise<string> {
+  const { keepaliveTimeMs: timeMs, keepaliveTimeoutMs: timeoutMs } = config;
   const channel = new GrpcChannel({
     endpoints: config.endpoints.map(parseEndpoint),
     tls: tlsOf(config, log),
     loadDefaultTls: () => Promise.resolve(defaultTls),
     dialTimeoutMs: config.dialTimeoutMs,
-    keepalive: { timeMs: config.keepaliveTimeMs, timeoutMs: config.keepaliveTimeoutMs },
+    keepalive: timeMs > 0 ? { timeMs, timeoutMs } : undefined,
     receiveBytesMax,
   });
   const { requestTimeoutMs, user, password, token } = config;

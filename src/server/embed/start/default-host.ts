@@ -8,6 +8,7 @@ import {
   discovers,
   flagTable,
   type ListenUrl,
+  namesFounders,
   parseUrls,
 } from "../../config/index.ts";
 
@@ -52,7 +53,7 @@ export function withDefaultHost(config: Config, log: Log, find = ownHost): Confi
   if (!isPeerOpen) return { ...config, ...clients };
   const urls = at(listenPeerUrls);
   const isAlone =
-    !config.given.has("initial-cluster") &&
+    !namesFounders(config.given, config.settings) &&
     !discovers(config.discovery) &&
     config.dns.domain === "";
   const alone = `${config.name || "default"}=${urls[0]!.text}`;
