@@ -7,9 +7,18 @@ const hostCharacters = /^[A-Za-z0-9\-_.~!$&'()*+,;=:[\]<>"\u0080-\uffff]*$/;
  * or a URL is invalid.
  */
 export function peerUrls(texts: readonly string[]): string[] | undefined {
-  const urls = texts.map((text) => text.trim());
+  const urls = texts.map(trimSpace);
   if (urls.length === 0 || urls.some((url) => urlProblem(url) !== undefined)) return undefined;
   return urls.map(printedUrl).toSorted();
+}
+
+/** Go's strings.TrimSpace. JavaScript's `trim` also takes U+FEFF, and leaves U+0085. */
+function trimSpace(text: string): string {
+  const isSpace = (at: number): boolean => /\p{White_Space}/u.test(text.charAt(at));
+  let [start, end] = [0, text.length];
+  while (start < end && isSpace(start)) start++;
+  while (start < end && isSpace(end - 1)) end--;
+  return text.slice(start, end);
 }
 
 /** Formats like Go's URL.String: the scheme in lower case, and non-ASCII characters escaped. */
@@ -39,6 +48,8 @@ export function urlProblem(text: string): string | undefined {
   const host = authority.slice(authority.lastIndexOf("@") + 1);
   const problem = hostProblem(scheme, host) ?? userProblem(authority) ?? escapeProblem(path, false);
   if (!isOpaque && problem !== undefined) return wrong(problem);
+  const fragmentProblem = escapeProblem(text.slice(whole.length), false);
+  if (fragmentProblem !== undefined) return wrong(fragmentProblem);
   if (scheme === "unix" || scheme === "unixs") return undefined;
   if (scheme !== "http" && scheme !== "https") {
     return `URL scheme must be http, https, unix, or unixs: ${text}`;

@@ -73,7 +73,7 @@ export class Transport {
   addPeer(id: Id64, urls: readonly string[]): void {
     assert(!this.#isStopped, "transport stopped");
     if (this.#peers.has(id)) return;
-    const checked = checkedUrls(urls);
+    const checked = dialedUrls(urls);
     // Free the remote's slot.
     this.#remotes.get(id)?.stop();
     this.#remotes.delete(id);
@@ -87,7 +87,7 @@ export class Transport {
 
   /** Adds a member that is not in our membership yet. It gets messages by POST until `addPeer`. */
   addRemote(id: Id64, urls: readonly string[]): void {
-    this.#addRemote(id, checkedUrls(urls));
+    this.#addRemote(id, dialedUrls(urls));
   }
 
   removePeer(id: Id64): void {
@@ -114,7 +114,7 @@ export class Transport {
   updatePeer(id: Id64, urls: readonly string[]): void {
     const peer = this.#peers.get(id);
     if (peer === undefined) return;
-    const checked = checkedUrls(urls);
+    const checked = dialedUrls(urls);
     peer.update(checked);
     this.#stopProbes(id);
     this.#probe(id, checked);
@@ -214,11 +214,9 @@ export class Transport {
   }
 }
 
-function checkedUrls(urls: readonly string[]): string[] {
-  const checked = peerUrls(urls);
-  assert(checked !== undefined, "peer URLs were checked before");
-  return checked.map(withoutQuery);
-}
+/** A member of Go's etcd may have stored a URL that we would refuse. Dialing it fails, and is logged. */
+const dialedUrls = (urls: readonly string[]): string[] =>
+  (peerUrls(urls) ?? urls).map(withoutQuery);
 
 /** The most URLs that an unknown member may claim. */
 const urlsMax = 32;

@@ -178,9 +178,11 @@ export class MembershipChanges {
 
   #mayRemove(id: Id64): EtcdError | undefined {
     const { strictReconfigCheck, cluster, peers, loop } = this.#deps;
-    if (!strictReconfigCheck || cluster.member(id)?.isLearner === true) return undefined;
+    if (cluster.member(id)?.isLearner === true) return undefined;
     const voters = this.#voters();
     const left = voters.filter((voter) => voter.id !== id);
+    // Raft cannot apply the removal of the last voter, so that is refused even without the check.
+    if (!strictReconfigCheck && left.length > 0) return undefined;
     const fields = { "requested-member-remove-id": id64Hex(id) };
     if (left.filter(isStarted).length < quorumOf(left.length)) {
       const words = "rejecting member remove request; not enough healthy members";

@@ -240,3 +240,10 @@ test("streams that require a leader end after three checks without one, and not 
   leader.clock.advance(5000);
   assert.equal(ends, 1);
 });
+
+test("the last voter is not removed, even without the strict check", () => {
+  const member = leadingServer({ serverVersion: "3.7.0", strictReconfigCheck: false }, { sha1 });
+  const request = encodeMemberRemoveRequest(makeMemberRemoveRequest({ ID: testMemberId }));
+  const { status } = call(member, "Cluster/MemberRemove", request);
+  assert.deepEqual(status, statusOf(errors.memberNotEnoughStarted()));
+});
