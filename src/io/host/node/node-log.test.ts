@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
+import { pathToFileURL } from "node:url";
 
 interface Line {
   readonly msg: string;
@@ -79,4 +83,19 @@ test("the process goes on when the log's reader has closed the pipe", async () =
   child.stderr.destroy();
   const [code] = (await once(child, "exit")) as [number];
   assert.equal(code, 0);
+});
+
+test("a line has the wall clock's time in the local zone, in a file that others may read", (context) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-log-"));
+  context.after(() => rmSync(folder, { recursive: true }));
+  const file = pathToFileURL(join(folder, "etcd.log"));
+  const program = `
+    import { nodeLog } from ${JSON.stringify(new URL("node-log.ts", import.meta.url).href)};
+    process.umask(0o022);
+    Date.now = () => Date.UTC(2031, 0, 2);
+    nodeLog({ level: "info", format: "json", outputs: [${JSON.stringify(file.href)}] }).info("x");`;
+  const env = { ...process.env, TZ: "Asia/Kolkata" };
+  execFileSync(process.execPath, ["--input-type=module", "-e", program], { env });
+  assert.match(readFileSync(file, "utf8"), /"ts":"2031-01-02T05:30:00\.000000\+0530"/);
+  assert.equal(statSync(file).mode & 0o044, 0o044);
 });

@@ -89,11 +89,22 @@ class Sampler {
   }
 }
 
-/** 2006-01-02T15:04:05.000000Z */
+/** 2006-01-02T15:04:05.000000Z, or with the local zone in place of the Z, such as +0100. */
 function microsecondTime(): string {
-  const now = performance.timeOrigin + performance.now();
+  // Only the monotonic clock has microseconds, but it does not follow when the wall clock is set.
+  const [wallMs, monotonicMs] = [Date.now(), performance.timeOrigin + performance.now()];
+  const now = Math.abs(monotonicMs - wallMs) < 2 ? monotonicMs : wallMs;
   const micros = String(Math.floor((now % 1) * 1000)).padStart(3, "0");
-  return `${new Date(now).toISOString().slice(0, -1)}${micros}Z`;
+  const eastMinutes = -new Date(now).getTimezoneOffset();
+  const local = new Date(Math.floor(now) + eastMinutes * 60_000).toISOString().slice(0, -1);
+  return `${local}${micros}${zoneText(eastMinutes)}`;
+}
+
+function zoneText(eastMinutes: number): string {
+  if (eastMinutes === 0) return "Z";
+  const minutes = Math.abs(eastMinutes);
+  const digits = String(Math.trunc(minutes / 60) * 100 + (minutes % 60)).padStart(4, "0");
+  return (eastMinutes > 0 ? "+" : "-") + digits;
 }
 
 /** Errors are their messages; a uint64 is text, with all its digits. */
@@ -110,6 +121,7 @@ type OnDropped = (lines: number) => void;
 /** Synchronous writes: a line that was logged is not lost by the exit that follows it. */
 function destination(options: LogOptions, onDropped: OnDropped): (text: string) => void {
   const outputs = new Set(options.outputs.map((name) => (name === "default" ? "stderr" : name)));
+  if (outputs.has("/dev/null")) return () => {};
   const sinks = [...outputs].map((output) => sinkOf(output, options, onDropped));
   return (text) => {
     const line = options.format === "console" ? consoleLine(text) : text;
@@ -124,7 +136,7 @@ function sinkOf(output: string, { rotation }: LogOptions, onDropped: OnDropped):
   }
   if (output === "systemd/journal") return journalSink(onDropped);
   if (rotation === undefined) {
-    const file = openSync(output, "a", 0o600);
+    const file = openSync(output.startsWith("file://") ? new URL(output) : output, "a");
     process.on("exit", () => closeSync(file));
     return (line) => void writeSync(file, line);
   }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
@@ -54,4 +54,19 @@ test("rotated files are compressed", async (context) => {
   const [first = "", ...others] = readdirSync(folder).toSorted();
   assert.ok([first, ...others].filter((file) => file.endsWith(".log.gz")).length === 6);
   assert.equal(String(gunzipSync(readFileSync(join(folder, first)))), "line 0 is here\n");
+});
+
+test("a new file takes the place of one that was deleted, with that one's mode", (context) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-rotate-"));
+  context.after(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, "etcd.log");
+  const file = new RotatingFile(path, keepAll, () => 0);
+  file.write("line 0 is here\n");
+  chmodSync(path, 0o644);
+  const { mode } = statSync(path);
+  rmSync(path);
+  file.write("line 1 is here\n");
+  file.close();
+  assert.deepEqual(readdirSync(folder), ["etcd.log"]);
+  assert.deepEqual([readFileSync(path, "utf8"), statSync(path).mode], ["line 1 is here\n", mode]);
 });

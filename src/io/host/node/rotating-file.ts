@@ -5,11 +5,14 @@ import {
   createReadStream,
   createWriteStream,
   existsSync,
+  fchmodSync,
+  fchownSync,
   fstatSync,
   mkdirSync,
   openSync,
   readdirSync,
   renameSync,
+  statSync,
   unlinkSync,
   writeSync,
 } from "node:fs";
@@ -63,13 +66,18 @@ export class RotatingFile {
     return this.#compressing;
   }
 
+  /** The old file is closed only once it is replaced, because its number may then be given to another file. */
   #turnOver(): void {
-    closeSync(this.#file);
-    const backup = this.#backupPath();
-    renameSync(this.#path, backup);
+    const old = this.#file;
+    // Somebody may have deleted or moved the file.
+    const backup = existsSync(this.#path) ? this.#backupPath() : undefined;
+    if (backup !== undefined) renameSync(this.#path, backup);
     this.#file = openSync(this.#path, "a", 0o600);
     this.#bytes = 0;
-    if (this.#options.compress) this.#compressing = this.#compressing.then(() => compress(backup));
+    copyAccess(old, this.#file);
+    closeSync(old);
+    if (backup !== undefined && this.#options.compress)
+      this.#compressing = this.#compressing.then(() => compress(backup));
     this.#removeOld();
   }
 
@@ -99,6 +107,17 @@ export class RotatingFile {
   }
 }
 
+/** Whoever could read the old file, such as a log shipper, can read the new one. */
+function copyAccess(from: number, to: number): void {
+  const { mode, uid, gid } = fstatSync(from);
+  try {
+    fchmodSync(to, mode & 0o777);
+    fchownSync(to, uid, gid);
+  } catch {
+    // Only root may give a file away, and some file systems have no modes.
+  }
+}
+
 function partsOf(path: string): { folder: string; stem: string; extension: string } {
   const extension = extname(path);
   return { folder: dirname(path), stem: basename(path, extension), extension };
@@ -120,7 +139,7 @@ function timeText(ms: number, isLocal: boolean): string {
 /** Compresses off the main thread. A failure leaves the file as it is. */
 async function compress(path: string): Promise<void> {
   try {
-    const target = createWriteStream(`${path}.gz`, { mode: 0o600 });
+    const target = createWriteStream(`${path}.gz`, { mode: statSync(path).mode & 0o777 });
     await pipeline(createReadStream(path), createGzip(), target);
     unlinkSync(path);
   } catch {
