@@ -1,6 +1,7 @@
 // Parses the keys of --auth-token, as auth/options.go does. All methods but HS use PEM.
 import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { errors } from "../../core/errors/index.ts";
+import { withKeyLabels } from "../x509/index.ts";
 import type { JwtFamily, JwtKey, JwtMethod } from "./jwt.ts";
 
 /** The contents of the key files. A file that was not configured is empty. */
@@ -34,7 +35,7 @@ export function jwtKeys(method: JwtMethod, files: JwtKeyFiles): JwtKeys {
   }
   const hasPrivateKey = files.privateKey.length > 0;
   const hasPublicKey = files.publicKey.length > 0;
-  const signingKey = hasPrivateKey ? createPrivateKey(Buffer.from(files.privateKey)) : undefined;
+  const signingKey = hasPrivateKey ? createPrivateKey(withKeyLabels(files.privateKey)) : undefined;
   const publicKey = hasPublicKey ? publicKeyOf(files.publicKey) : undefined;
   const derived = signingKey === undefined ? publicKey : createPublicKey(signingKey);
   if (derived === undefined) throw errors.missingAuthKey();
@@ -48,7 +49,7 @@ export function jwtKeys(method: JwtMethod, files: JwtKeyFiles): JwtKeys {
  * a public file.
  */
 function publicKeyOf(pem: Uint8Array): KeyObject {
-  const text = Buffer.from(pem);
+  const text = withKeyLabels(pem);
   if (text.includes("PRIVATE KEY-----")) throw new Error("key is not a valid public key");
   return createPublicKey(text);
 }

@@ -4,6 +4,7 @@ export { nameOnlyPem, peerCertificates } from "./certificate.ts";
 export { connectTls, type TlsDialOptions, verifyingServer } from "./connect.ts";
 export { dialError, handshakeError } from "./handshake-error.ts";
 export { canonicalIp, type CertificateNames, namesOf, whyNotValidFor } from "./host-names.ts";
+export { withKeyLabels } from "./key-labels.ts";
 export { CertificatePool } from "./pool.ts";
 export { revokedSerials } from "./revocation-list.ts";
 export { CertificateError, verifyChain } from "./verify.ts";

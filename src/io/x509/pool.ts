@@ -1,7 +1,8 @@
 // The trusted certificates. As in Go, each is a trust anchor, even an intermediate CA or a leaf.
 import { Certificate } from "./certificate.ts";
 
-const pemBlock = /-----BEGIN ((?:X509 |TRUSTED )?CERTIFICATE)-----[^-]*-----END \1-----/g;
+const pemBlock =
+  /(?<!#[ \t]*)-----BEGIN ((?:X509 |TRUSTED )?CERTIFICATE)-----[^-]*-----END \1-----/g;
 
 /** Skips the blocks that cannot be parsed, as Go's AppendCertsFromPEM does. */
 function certificatesIn(pem: string): Certificate[] {

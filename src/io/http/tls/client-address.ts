@@ -6,13 +6,16 @@ import { canonicalIp, type CertificateNames, whyNotValidFor } from "../../x509/i
 
 /** The DNS lookups that the check needs. */
 export interface Resolver {
+  /** Quick, but it may give only one of the address's names. */
   reverse(address: string): Promise<string[]>;
+  reverseAll(address: string): Promise<string[]>;
   lookup(name: string): Promise<string[]>;
 }
 
 export const systemResolver: Resolver = {
   // getnameinfo looks into /etc/hosts first, as Go's resolver does.
   reverse: async (address) => [(await dns.lookupService(address, 0)).hostname],
+  reverseAll: (address) => dns.reverse(address),
   lookup: async (name) => (await dns.lookup(name, { all: true })).map(({ address }) => address),
 };
 
@@ -54,13 +57,17 @@ async function whyNotInDns(
       return [];
     }
   };
-  for (const name of await ask(resolver.reverse(host))) {
+  const matches = (name: string): boolean => {
     const bare = name.replace(/\.$/, "");
-    if (names.includes(bare) || suffixes.some((suffix) => bare.endsWith(suffix))) return undefined;
-  }
+    return names.includes(bare) || suffixes.some((suffix) => bare.endsWith(suffix));
+  };
+  if ((await ask(resolver.reverse(host))).some(matches)) return undefined;
   for (const name of names) {
     const found = await ask(resolver.lookup(name));
     if (found.some((address) => canonicalIp(address) === host)) return undefined;
   }
+  // A wildcard has no forward lookup, and a pod behind two services has two names.
+  if (suffixes.length > 0 && (await resolver.reverseAll(host).catch(() => [])).some(matches))
+    return undefined;
   return failure;
 }

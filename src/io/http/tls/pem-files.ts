@@ -3,6 +3,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { errnoTexts } from "../../../base/index.ts";
+import { withKeyLabels } from "../../x509/index.ts";
 
 /** A certificate and its key, as PEM. */
 export interface KeyPair {
@@ -10,7 +11,8 @@ export interface KeyPair {
   readonly key: Buffer;
 }
 
-const block = /-----BEGIN ([^-\n]+)-----\r?\n[\s\S]*?\r?\n?-----END \1-----/g;
+/** As in Go, a block does not count if its first line is commented out. It may follow another without a line break. */
+const block = /(?<=^[ \t]*|-----)-----BEGIN ([^-\n]+)-----\r?\n[\s\S]*?\r?\n?-----END \1-----/gm;
 
 /** Reads a file without what editors and terminals add: byte order marks, CRs, spaces at line ends. */
 export function readPem(file: string): Buffer {
@@ -21,9 +23,11 @@ export function readPem(file: string): Buffer {
   return Buffer.from(lines.map((line) => line.trimEnd()).join("\n"), "latin1");
 }
 
+export const readKey = (file: string): Buffer => withKeyLabels(readPem(file));
+
 /** Throws Go's errors if a file is missing or invalid, or if the key does not match. */
 export function readKeyPair(certFile: string, keyFile: string): KeyPair {
-  const pair = { cert: readPem(certFile), key: readPem(keyFile) };
+  const pair = { cert: readPem(certFile), key: readKey(keyFile) };
   checkKeyPair(pair);
   return pair;
 }

@@ -9,6 +9,7 @@ import {
   checkKeyPair,
   type KeyPair,
   readFile,
+  readKey,
   readKeyPair,
   readPem,
   readPool,
@@ -85,7 +86,7 @@ export class WatchedFiles {
   #refreshPair(): boolean {
     if (this.#pair === undefined) return false;
     try {
-      const pair = { cert: readPem(this.#certFile), key: readPem(this.#keyFile) };
+      const pair = { cert: readPem(this.#certFile), key: readKey(this.#keyFile) };
       if (pair.cert.equals(this.#pair.cert) && pair.key.equals(this.#pair.key)) return false;
       checkKeyPair(pair);
       // This throws if the chain behind a good certificate is damaged, or only half written.

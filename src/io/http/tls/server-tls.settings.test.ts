@@ -137,6 +137,7 @@ test("a client's address must match its certificate", async () => {
       address === "10.0.0.1"
         ? Promise.resolve(["m1.example.com."])
         : Promise.reject(new Error("NX")),
+    reverseAll: (address) => Promise.resolve(address === "10.0.0.1" ? ["m1.second.net"] : []),
     lookup: (name) => Promise.resolve(name === "m2" ? ["10.0.0.2"] : []),
   };
   const from = (san: string, address: string) => whyNotFrom(named(san), address, resolver);
@@ -145,6 +146,7 @@ test("a client's address must match its certificate", async () => {
     ["IP Address:10.0.0.9", "10.0.0.9"],
     ["DNS:m1.example.com", "10.0.0.1"],
     ["DNS:*.example.com", "10.0.0.1"],
+    ["DNS:*.second.net", "10.0.0.1"],
     ["DNS:m2", "10.0.0.2"],
     ["IP Address:10.0.0.9, DNS:m2", "10.0.0.2"],
   ] as const) {
@@ -267,6 +269,12 @@ test("files that cannot serve are refused in Go's words", async (context) => {
   }
   assert.deepEqual(readPool(empty), []);
   assert.equal(readPool(certFile).length, 1);
+  const pem = readFileSync(certFile, "utf8");
+  for (const old of [pem.replaceAll(/^(?=.)/gm, "# "), `#${pem}`]) {
+    writeFileSync(broken, old + pem);
+    assert.equal(readPool(broken).length, 1, "a certificate that is commented out is not trusted");
+    readKeyPair(broken, keyFile);
+  }
   const load = (part: object): ServerTls =>
     ServerTls.load({ ...noTls, certFile, keyFile, ...part }, { log: silentLog });
   assert.throws(() => load({ keyFile: "" }), {
