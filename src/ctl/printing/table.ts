@@ -7,7 +7,7 @@ export function tableText(
   rows: readonly (readonly string[])[],
 ): string {
   const widths = columns.map((name, at) =>
-    Math.max(widthOf(name), ...rows.map((row) => widthOf(row[at] ?? ""))),
+    rows.reduce((width, row) => Math.max(width, widthOf(row[at] ?? "")), widthOf(name)),
   );
   const line = ([left, cross, right]: string): string =>
     `${left}${widths.map((width) => "─".repeat(width + 2)).join(cross)}${right}`;

@@ -13,14 +13,36 @@ export type GoJson =
   | readonly GoJson[]
   | { readonly [name: string]: GoJson };
 
-/** Omits undefined fields. Logs pass `quoted`, to write strings as JSON.stringify does. */
-export function goJson(value: GoJson, quoted: (text: string) => string = goString): string {
-  if (typeof value === "string") return quoted(value);
-  if (typeof value !== "object" || value === null) return String(value);
+type Quote = (text: string) => string;
+
+/** Omits undefined fields. It writes in pieces, because the whole may be longer than a string can be. */
+export function writeGoJson(
+  value: GoJson,
+  write: (text: string) => void,
+  quoted: Quote = goString,
+): void {
+  if (typeof value === "string") return write(quoted(value));
+  if (typeof value !== "object" || value === null) return write(String(value));
   if (value instanceof Uint8Array) {
-    return `"${Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64")}"`;
+    return write(
+      `"${Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64")}"`,
+    );
   }
-  if (Array.isArray(value)) return `[${value.map((item) => goJson(item, quoted)).join(",")}]`;
-  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
-  return `{${fields.map(([name, field]) => `${quoted(name)}:${goJson(field, quoted)}`).join(",")}}`;
+  const isList = Array.isArray(value);
+  let separator = "";
+  write(isList ? "[" : "{");
+  for (const [name, item] of isList ? (value as GoJson[]).entries() : Object.entries(value)) {
+    if (!isList && item === undefined) continue;
+    write(typeof name === "string" ? `${separator}${quoted(name)}:` : separator);
+    writeGoJson(item, write, quoted);
+    separator = ",";
+  }
+  write(isList ? "]" : "}");
+}
+
+/** Logs pass `quoted`, to write strings as JSON.stringify does. */
+export function goJson(value: GoJson, quoted: Quote = goString): string {
+  let whole = "";
+  writeGoJson(value, (text) => (whole += text), quoted);
+  return whole;
 }

@@ -3,7 +3,7 @@ import { id64Hex, latin1FromBytes } from "../../../base/index.ts";
 import type { MessageName, MessageTypes, ResponseHeader } from "../../../core/proto/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
-import { type GoJson, goJson } from "./go-json.ts";
+import { type GoJson, writeGoJson } from "./go-json.ts";
 import type * as messageTables from "./message-json.ts";
 
 export const formats = ["simple", "fields", "json", "protobuf", "table"] as const;
@@ -45,8 +45,10 @@ export function render<Answer>(view: View<Answer>, answer: Answer, style: Style)
   const page = new Page();
   const { format } = style;
   if (format === "simple") view.simple(page, answer, style);
-  else if (format === "json") page.line(goJson(view.json(answer, style)));
-  else if (format === "fields" && view.fields !== undefined) view.fields(page, answer, style);
+  else if (format === "json") {
+    writeGoJson(view.json(answer, style), (text) => page.text(text));
+    page.line();
+  } else if (format === "fields" && view.fields !== undefined) view.fields(page, answer, style);
   else if (format === "protobuf" && view.protobuf !== undefined) return view.protobuf(answer);
   else if (format === "table" && view.table !== undefined) {
     const { columns, rows } = view.table(answer);
@@ -59,10 +61,12 @@ export function render<Answer>(view: View<Answer>, answer: Answer, style: Style)
 export class Page {
   /** Holds one character for each byte. Joining strings is far cheaper than joining many small buffers. */
   #latin1 = "";
+  /** What came before `#latin1`. A string ends at 512 MiB. */
+  readonly #earlier: Buffer[] = [];
 
   /** Appends text as UTF-8. */
   text(text: string): void {
-    this.#latin1 += isAscii.test(text) ? text : Buffer.from(text).toString("latin1");
+    this.#append(isAscii.test(text) ? text : Buffer.from(text).toString("latin1"));
   }
 
   line(text = ""): void {
@@ -72,14 +76,22 @@ export class Page {
 
   /** Appends raw bytes. */
   rawBytes(bytes: Uint8Array): void {
-    this.#latin1 += latin1FromBytes(bytes);
+    this.#append(latin1FromBytes(bytes));
   }
 
   get bytes(): Uint8Array {
-    return Buffer.from(this.#latin1, "latin1");
+    return Buffer.concat([...this.#earlier, Buffer.from(this.#latin1, "latin1")]);
+  }
+
+  #append(latin1: string): void {
+    this.#latin1 += latin1;
+    if (this.#latin1.length < stringLengthMax) return;
+    this.#earlier.push(Buffer.from(this.#latin1, "latin1"));
+    this.#latin1 = "";
   }
 }
 
+const stringLengthMax = 16 * 1024 * 1024;
 const isAscii = /^\p{ASCII}*$/u;
 
 export interface Headed {
