@@ -24,7 +24,6 @@ import { targetKind } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { scaled } from "../scale.ts";
 
-/** `QUORATE_DELETED=100000` makes a shorter run. */
 const keyCount = scaled(1_000_000);
 const opsMax = 1000;
 const waitMsMax = 120_000;

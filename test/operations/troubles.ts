@@ -319,7 +319,10 @@ const troubles: readonly Trouble[] = [
       );
       const { checks } = await doctor(cluster.endpoints);
       assert.equal(checks.find(({ name }) => name === "clocks")!.result, "unchecked");
-      const skipped = await doctor(cluster.endpoints, "--skip=clocks,disks,flags,repairs,backup");
+      const skipped = await doctor(
+        cluster.endpoints,
+        "--skip=clocks,disks,flags,repairs,backup,restart",
+      );
       assert.doesNotMatch(skipped.text, /unknown/);
       assert.equal(skipped.checks.find(({ name }) => name === "clocks")!.result, "skipped");
     },

@@ -47,7 +47,7 @@ async function readAllMetrics(
     else {
       const what = `does not show /metrics, so its clock, disk, repairs and backup are unknown: ${page}`;
       const advice =
-        "check them yourself; --skip clocks,disks,flags,repairs,backup leaves them out";
+        "check them yourself; --skip clocks,disks,flags,repairs,backup,restart leaves them out";
       missing.push({ ...unchecked(what, advice), member: name });
     }
   }
