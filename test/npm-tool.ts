@@ -1,5 +1,5 @@
-// Large tools that few tests need. They are kept below .cache, because an install from git would
-// download every devDependency.
+// Large tools that few tests need. They are installed below .cache on demand. As devDependencies,
+// every install from git would download them.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

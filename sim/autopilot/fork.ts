@@ -7,8 +7,8 @@ import { type Mishaps, namesOf } from "./mishaps.ts";
 const meetingMs = 25_000;
 
 /**
- * Forks the cluster, and lets the sides meet. If a person is asked, it keeps one side at random. The judge
- * is left with the writes that the cluster must then have. Returns whether a person was asked.
+ * Forks the cluster, and reconnects both sides. If an operator must choose, one side is kept at random. The judge
+ * is told which writes must survive. Returns whether an operator had to choose.
  */
 export function forkAndMeet(fleet: Fleet, mishaps: Mishaps, list: string): boolean {
   const { judge, random } = fleet;

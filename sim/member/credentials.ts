@@ -10,16 +10,16 @@ export const hashedPassword = (password: string): Uint8Array =>
 
 const hashMsMax = 60;
 
-/** `keeping` wraps a callback so that its proposals are attributed to the current caller. */
+/** `withCaller` wraps a callback so that its proposals are attributed to the current caller. */
 export function simCredentials(parts: {
   readonly clock: Clock;
   readonly random: RandomSource;
   readonly tokenTtlMs: number;
-  readonly keeping: (run: () => void) => () => void;
+  readonly withCaller: (run: () => void) => () => void;
 }): Credentials {
-  const { clock, random, tokenTtlMs: ttlMs, keeping } = parts;
+  const { clock, random, tokenTtlMs: ttlMs, withCaller } = parts;
   const later = (run: () => void): void => {
-    clock.after(1 + random.below(hashMsMax), keeping(run));
+    clock.after(1 + random.below(hashMsMax), withCaller(run));
   };
   return {
     tokens: new SimpleTokens({ ttlMs, nowMs: () => clock.nowMs() }),

@@ -393,7 +393,7 @@ export class SimMember implements Endpoint {
       clock,
       random: seededRandom(seedFor(seed, `passwords ${this.name} ${this.lives}`)),
       tokenTtlMs: cluster.tokenTtlMs ?? 300_000,
-      keeping: (run) => {
+      withCaller: (run) => {
         const { asking } = this;
         return () => {
           this.asking = asking;

@@ -63,7 +63,7 @@ const successors = [
 ];
 
 for (const { restoredAt, writes, isLoss } of successors)
-  test(`a cluster that began at revision ${restoredAt ?? 1} and took ${writes} writes has lost data: ${isLoss}`, async () => {
+  test(`a cluster that began at revision ${restoredAt ?? 1} and took ${writes} writes has ${isLoss ? "lost" : "not lost"} data`, async () => {
     await using site = new Site();
     const flags = [...quick, `--quorate-backup-dir=${site.folder}`];
     await using first = await ServerProcess.start({ kind: "quorate", flags });

@@ -107,7 +107,7 @@ test("each flag has its variable, which may not be set beside it", async () => {
     if (apart.has(name) || name.startsWith("test.")) return;
     const variable = `ETCD_${name.toUpperCase().replaceAll("-", "_")}`;
     const variables = { [variable]: wrong[kind] };
-    const good = { ...right, [name]: right[name] ?? right[kind] }[name]!;
+    const good = right[name] ?? right[kind]!;
     for (const args of [[], [`--${name}=${good}`]]) {
       const all = name === "listen-peer-urls" ? args : [unbindablePeerFlag, ...args];
       const theirs = await etcdVerdict({ args: all, variables });

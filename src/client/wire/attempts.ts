@@ -156,7 +156,7 @@ export abstract class Attempts implements Movable {
     this.#finish(error);
   }
 
-  /** Above 0 while an answer arrives: when it would count as stopped. Such a call is not moved. */
+  /** Milliseconds until a partly received answer counts as stalled. While above 0, the call is not moved. */
   protected get arrivingMs(): number {
     return Math.ceil((this.health?.quietMsMax ?? 0) - (this.call?.quietMs ?? Infinity));
   }

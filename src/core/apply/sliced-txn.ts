@@ -78,7 +78,7 @@ export class SlicedTxn {
     writeSucceeded(this.body.writerFor(rangeHeadBytes), branches[0]!);
   }
 
-  /** Keys written, range by range. */
+  /** The number of keys in the answer, range by range. */
   get counts(): readonly number[] {
     return this.#ranges.flatMap(({ counts }) => counts);
   }

@@ -1,4 +1,4 @@
-// Builds the freelist when a file is opened.
+// Builds a freelist: from the stored page, or in steps by walking the tree.
 import { type Meta, noFreelist } from "./format/meta.ts";
 import { Freelist } from "./pages/freelist.ts";
 import type { Pager } from "./pages/pager.ts";

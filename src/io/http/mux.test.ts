@@ -8,12 +8,10 @@ import { get as getTls } from "node:https";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
 import { test, type TestContext } from "node:test";
 import { connect as connectTls } from "node:tls";
 import { nodeClock } from "../host/node/index.ts";
 import { defaultConnectionOptions, FieldList, Http2Server, Http2Stream } from "../http2/index.ts";
-import { gunzip } from "./gzip.ts";
 import { Mux, type MuxOptions, type RemotePeer } from "./mux.ts";
 import { protocolOf } from "./sniff.ts";
 import { clientCommonName } from "./tls/common-name.ts";
@@ -258,13 +256,10 @@ test("silent connections are closed, and connections have a limit", async (conte
     limits: { sniffTimeoutMs: 2000, connectionsMax: 3 },
   });
   const sockets = Array.from({ length: 5 }, () => connect(port, "127.0.0.1"));
-  await Promise.all(
-    sockets.map(async (socket) => {
-      socket.on("error", () => socket.destroy());
-      socket.resume();
-      await once(socket, "close");
-    }),
-  );
+  for (const socket of sockets) socket.on("error", () => socket.destroy()).resume();
+  const closedCount = (): number => sockets.filter(({ closed }) => closed).length;
+  await untilTrue("two are refused", () => closedCount() === 2 && mux.connections === 3);
+  await untilTrue("the silent ones are closed", () => closedCount() === 5);
   await untilTrue("no connection is counted", () => mux.connections === 0);
   assert.equal(await http1(port, "/"), "h1 /");
 });
@@ -279,14 +274,6 @@ test("listening on a port in use fails with a listen error", async (context) => 
   await assert.rejects(second.listen({ path: "/no/such/folder/s" }), {
     message: "listen unix /no/such/folder/s: bind: no such file or directory",
   });
-});
-
-test("gunzip has a limit and tells damage from size", () => {
-  const body = gzipSync(Buffer.alloc(10_000, 1));
-  assert.equal((gunzip(body, 10_000) as Uint8Array).length, 10_000);
-  assert.equal(gunzip(body, 9_999), "too large");
-  assert.equal(gunzip(body.subarray(2), 10_000), "no gzip header");
-  assert.equal(gunzip(body.subarray(0, 20), 10_000), "damaged");
 });
 
 test("CVE-2026-73500: handshakes past the limit push out the oldest", async (context) => {

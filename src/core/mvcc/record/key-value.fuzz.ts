@@ -15,7 +15,10 @@ export function fuzzKeyValue(bytes: Uint8Array): boolean {
   }
   assert(view.keyEnd <= bytes.length && view.keyStart <= view.keyEnd, "a key lies in its record");
   assert(view.valueField <= view.valueStart, "a value's field begins before it");
-  assert(view.valueEnd <= bytes.length && view.valueStart <= view.valueEnd, "so does a value");
+  assert(
+    view.valueEnd <= bytes.length && view.valueStart <= view.valueEnd,
+    "a value lies in its record",
+  );
   assert(view.lease >= 0n && view.lease < 1n << 64n, "a lease has 64 bits");
   return true;
 }

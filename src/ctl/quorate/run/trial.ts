@@ -34,7 +34,7 @@ export const trial = (call: Call): Promise<number | void> =>
     using _ = call.trapSignals?.();
     const signal = interruption(["SIGINT", "SIGTERM", "SIGHUP"]);
     const hooks = { signal, progress: (text: string) => call.err(`${text}\n`) };
-    // A learner that never became ready cannot be stopped. This timer fires only in that case.
+    // A learner that never became ready cannot be stopped. The timer is unreferenced, so it fires only then.
     const report = await runTrial(etcd, plan, options, hooks).finally(() =>
       nodeClock.after(2000, () => process.exit(process.exitCode ?? 1)),
     );
@@ -54,7 +54,10 @@ function optionsOf({ flags }: Call): Omit<TrialOptions, "access"> {
     flags.durationMs("join-timeout"),
   ];
   if (durationMs < 0 || joinTimeoutMs <= 0)
-    throw new ExitError(128, "--duration and --join-timeout must be positive");
+    throw new ExitError(
+      128,
+      "--duration must not be negative, and --join-timeout must be positive",
+    );
   const peerFlags = Object.fromEntries(peerFlagNames.map((name) => [name, flags.string(name)]));
   const hasCa = flags.string("peer-trusted-ca-file") !== "";
   return {

@@ -1,5 +1,6 @@
-// Decides when the client ports open. An open port draws the clients of other members, and makes them wait
-// until this one is ready. A closed port makes a client that knows no other member back off for seconds.
+// Decides when the client ports open. If a port opens early, clients that could use another member connect here,
+// and wait until this one is ready. A closed port makes a client that knows no other member back off
+// for seconds.
 import { type Cancel, every } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";

@@ -209,7 +209,7 @@ test("after a standstill clients have as much time to renew as they had before i
   clock.pause(60_000);
   clock.advance(400);
   let renewed: number | EtcdError = -1;
-  leaseClock.renewals.renew(1n, (outcome) => (renewed = outcome), isWanted);
+  leaseClock.renewals.renew(1n, (outcome) => (renewed = outcome), isOver);
   assert.equal(renewed, 2);
   clock.advance(1900);
   assert.deepEqual(member.revoked, []);
@@ -233,13 +233,13 @@ test("long leases are checkpointed a thousand to an entry", () => {
   assert.equal(member.proposed[0]?.kind, "leaseCheckpoint");
 });
 
-const isWanted = (): boolean => false;
+const isOver = (): boolean => false;
 
 test("a renewal of an expired lease waits until it is revoked, and says then that there is none", () => {
   const { clock, lessor, leaseClock } = host(1);
   clock.advance(2000);
   const outcomes: (number | EtcdError)[] = [];
-  leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isWanted);
+  leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isOver);
   clock.advance(1000);
   assert.deepEqual(outcomes, []);
   lessor.drop(1n);
@@ -251,7 +251,7 @@ test("a renewal that waits is sent to the next leader when this one is deposed",
   const { clock, lessor, leaseClock } = host(1);
   clock.advance(2000);
   const outcomes: (number | EtcdError)[] = [];
-  leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isWanted);
+  leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isOver);
   lessor.demote();
   clock.advance(100);
   assert.deepEqual(outcomes, [errors.notPrimaryLessor()]);
@@ -261,7 +261,7 @@ test("a renewal that waits is answered when the member stops", () => {
   const { clock, leaseClock } = host(1);
   clock.advance(2000);
   const outcomes: (number | EtcdError)[] = [];
-  leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isWanted);
+  leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isOver);
   leaseClock.stop();
   assert.deepEqual(outcomes, [errors.stopped()]);
 });
@@ -270,7 +270,7 @@ test("an unknown lease is waited for while entries are not applied, for a second
   const { clock, lessor, member, leaseClock } = host(0);
   const outcomes: (number | EtcdError)[] = [];
   const renew = (id: bigint): void =>
-    leaseClock.renewals.renew(id, (outcome) => outcomes.push(outcome), isWanted);
+    leaseClock.renewals.renew(id, (outcome) => outcomes.push(outcome), isOver);
   renew(1n);
   assert.deepEqual(outcomes, [0]);
   member.committedIndex = 11;
@@ -291,7 +291,7 @@ test("a checkpoint is cleared through the log before its lease is renewed", () =
   lessor.grant(1n, 1000, 0);
   lessor.checkpoint(1n, 400, 0);
   const outcomes: (number | EtcdError)[] = [];
-  leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isWanted);
+  leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isOver);
   assert.deepEqual(outcomes, []);
   const { kind, request, settle } = member.proposed[0]!;
   const { checkpoints } = decodeLeaseCheckpointRequest(request);
@@ -308,7 +308,7 @@ test("a member that stood still renews nothing before it knows that it leads", (
   clock.pause(5000);
   const outcomes: (number | EtcdError)[] = [];
   const renew = (): void =>
-    leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isWanted);
+    leaseClock.renewals.renew(1n, (outcome) => outcomes.push(outcome), isOver);
   renew();
   clock.advance(100);
   renew();
@@ -363,7 +363,7 @@ test("a leader that a failpoint holds up sends a renewal elsewhere at once", () 
   lessor.grant(1n, 60, 0);
   leaseClock.start();
   const outcomes: (number | EtcdError)[] = [];
-  const renew = (): void => leaseClock.renewals.renew(1n, (one) => outcomes.push(one), isWanted);
+  const renew = (): void => leaseClock.renewals.renew(1n, (one) => outcomes.push(one), isOver);
   // As in etcd, it still renews during the first three heartbeats.
   clock.pause(300);
   renew();
