@@ -123,7 +123,9 @@ const autopilotRoutes =
         response.writeHead(412).end();
       } else {
         autopilot.expectRemoval();
-        void drain.begin("the member is being removed").then(() => response.writeHead(204).end());
+        void drain
+          .begin("the member is being removed", { isRemoval: true })
+          .then(() => response.writeHead(204).end());
       }
       return true;
     }

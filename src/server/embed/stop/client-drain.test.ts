@@ -62,8 +62,8 @@ test("a stop waits for a transfer while that moves, up to the request timeout", 
   assert.deepEqual([await stopMs("grpc", 1e6), await stopMs("json", 1e6)], [timeoutMs, timeoutMs]);
 });
 
-test("a crowd gets its GOAWAYs in steps while its streams go on, unless the member is alone", async (t) => {
-  const stop = async (connections: number, members: number) => {
+test("a crowd gets its GOAWAYs in steps while its streams go on, unless the member is alone or removed", async (t) => {
+  const stop = async (connections: number, members: number, isRemoval = false) => {
     const host = leadingServer();
     const { clock, server } = host;
     const known = Array.from({ length: members }, () => server.cluster.members()[0]!);
@@ -87,7 +87,7 @@ test("a crowd gets its GOAWAYs in steps while its streams go on, unless the memb
       grpc: crowd as unknown as GrpcServer,
       clients: crowd as unknown as Listeners,
       account: { progress: 0 },
-    }).begin("stopping");
+    }).begin("stopping", { isRemoval });
     clock.advance(6000);
     await drained;
     return seen;
@@ -95,5 +95,6 @@ test("a crowd gets its GOAWAYs in steps while its streams go on, unless the memb
   assert.deepEqual(await stop(500, 3), { steps: 0, early: 0, streamsEndMs: 0 });
   assert.deepEqual(await stop(1500, 3), { steps: 20, early: 1000, streamsEndMs: 2000 });
   assert.deepEqual(await stop(30_500, 3), { steps: 60, early: 30_000, streamsEndMs: 6000 });
+  assert.deepEqual(await stop(30_500, 3, true), { steps: 0, early: 0, streamsEndMs: 0 });
   assert.deepEqual(await stop(30_500, 1), { steps: 0, early: 0, streamsEndMs: 0 });
 });

@@ -42,13 +42,15 @@ export class ClientDrain {
    * Turns the member unready, and tells clients to go elsewhere. Resolves when their calls and the clean-up
    * of those have ended, or after the grace period and any transfer that moves. Calls that are left go on until `close`.
    */
-  begin(reason: string): Promise<void> {
+  begin(reason: string, { isRemoval = false } = {}): Promise<void> {
     return (this.#drained ??= new Promise((resolve) => {
       const { member, served, grpc, clients } = this.#parts;
       member.unreadyReason = reason;
       served.health.shutdown();
       const closed = clients.drain();
-      this.#drainCrowd(() => {
+      // A removed member does not return. The clients of the only member have nowhere to go, so it should be quick.
+      const isQuick = isRemoval || member.cluster.members().length <= 1;
+      this.#drainCrowd(isQuick ? 0 : grpc.stats.openConnections - atOnceMax, () => {
         served.openCalls.drain();
         this.#afterGrace(() => {
           member.clock.after(member.loop.pendingProposals > 0 ? writeGraceMs : 0, resolve);
@@ -59,15 +61,13 @@ export class ClientDrain {
     }));
   }
 
-  #drainCrowd(done: () => void): void {
+  #drainCrowd(crowd: number, done: () => void): void {
     const { member, grpc } = this.#parts;
-    // The clients of the only member have nowhere to go, so it should be back soon.
-    const isAlone = member.cluster.members().length <= 1;
-    let crowd = isAlone ? 0 : grpc.stats.openConnections - atOnceMax;
+    let left = crowd;
     const count = Math.max(stepConnections, Math.ceil(crowd / stepsMax));
     const step = (): void => {
-      if (crowd <= 0) return done();
-      crowd -= count;
+      if (left <= 0) return done();
+      left -= count;
       grpc.drainSome(count);
       member.clock.after(stepMs, step);
     };
