@@ -19,7 +19,10 @@ test("the autopilot is off by default, and refuses flags with which it cannot wo
   });
   assert.throws(() => settingsOf("--quorate-autopilot"), /needs --initial-cluster/);
   assert.throws(() => settingsOf(on[0]!, on[1]!), /needs --initial-advertise-peer-urls/);
-  assert.ok(settingsOf(on[0]!, "--initial-cluster=default=http://localhost:2380"));
+  assert.throws(() => settingsOf(...on, "--initial-advertise-peer-urls="), /at every start/);
+  const alone = [on[0]!, "--initial-cluster=default=http://localhost:2380"];
+  assert.ok(settingsOf(...alone));
+  assert.throws(() => settingsOf(...alone, "--name=x"), /needs --initial-cluster/);
   assert.throws(() => settingsOf(...on, "--max-learners=0"), /--max-learners must be at least 1/);
   assert.throws(() => settingsOf(...on, "--quorate-autopilot-dead-after=0s"), /must be >0/);
   assert.throws(() => settingsOf(on[0]!, `${on[1]},b=http://a:2380`), /has duplicate url/);

@@ -2,13 +2,17 @@
 import { parseDuration } from "../../base/index.ts";
 import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
 import type { AutopilotSettings } from "../autopilot/index.ts";
+import { namesFounders } from "./config-cluster.ts";
+import { flagTable } from "./flag-table.ts";
 import type { FlagValues } from "./flags.ts";
 
 /** Undefined without --quorate-autopilot. Throws for flags with which it cannot work. */
 export function readAutopilot({ text, given }: FlagValues): AutopilotSettings | undefined {
   if (text.get("quorate-autopilot") !== "true") return undefined;
   // The default list names this member alone, which would remove all others.
-  const list = given.has("initial-cluster") ? (text.get("initial-cluster") ?? "") : "";
+  const isListed =
+    namesFounders(given, text) || (given.has("initial-cluster") && text.get("name") === "default");
+  const list = isListed ? (text.get("initial-cluster") ?? "") : "";
   const members = parseInitialCluster(list);
   const urls = [...members.values()].flat();
   if (urls.length === 0) {
@@ -20,7 +24,11 @@ export function readAutopilot({ text, given }: FlagValues): AutopilotSettings | 
     throw new Error(`initial cluster ${list} has duplicate url`);
   // The cluster would take the default, localhost, for this member's new address.
   const advertise = "initial-advertise-peer-urls";
-  if (!given.has(advertise) && String(members.get(text.get("name")!)) !== text.get(advertise)) {
+  const isAdvertised = given.has(advertise) && text.get(advertise) !== "";
+  if (
+    !isAdvertised &&
+    String(members.get(text.get("name")!)) !== flagTable.get(advertise)!.initial
+  ) {
     throw new Error(`--quorate-autopilot needs --${advertise} at every start`);
   }
   if (Number(text.get("max-learners")) < 1) {

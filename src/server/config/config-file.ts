@@ -210,7 +210,8 @@ class FileValues {
       const goType = flag === "v2-deprecation" ? v2DeprecationType : (typeNames[type] ?? type);
       throw unmarshalError(`${what} into Go struct field ${field} of type ${goType}`);
     }
-    if (text !== "" || !configJsonKeys.has(flag)) this.#text.set(flag, text);
+    if (text === "" && configJsonKeys.has(flag)) this.#given.delete(flag);
+    else this.#text.set(flag, text);
   }
 }
 
