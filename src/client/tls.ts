@@ -1,6 +1,11 @@
 // TLS towards the cluster, as etcdctl's flags describe it.
 import { readFileSync } from "node:fs";
-import { CertificatePool, type TlsDialOptions, verifyingServer } from "../io/x509/index.ts";
+import {
+  CertificatePool,
+  type TlsDialOptions,
+  verifyingServer,
+  withKeyLabels,
+} from "../io/x509/index.ts";
 import { checkOptions, is, rule } from "./options.ts";
 
 type Pem = string | Uint8Array;
@@ -66,7 +71,7 @@ export function connectionTls(tls: TlsOptions): () => TlsDialOptions {
     return {
       ...(ca !== undefined && { ca }),
       ...(cert !== undefined && { cert: roots?.withChain(cert.toString()) ?? cert }),
-      ...(key !== undefined && { key }),
+      ...(key !== undefined && { key: withKeyLabels(key) }),
       // Go accepts RSA keys of 1,024 bits, and OpenSSL's default level does not.
       ...(isNode && {
         ciphers: `${process.getBuiltinModule("node:tls").DEFAULT_CIPHERS}:@SECLEVEL=1`,

@@ -64,7 +64,7 @@ async function servedCertificateFindings(url: string, timeoutMs: number): Promis
 function fileCertificateFindings(path: string, kind: "chain" | "authorities"): Finding[] {
   if (path === "") return [];
   const blocks = readFileSync(path, "utf8").match(
-    /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
+    /(?<!#[ \t]*)-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
   );
   if (blocks === null) return [unchecked(`${path} holds no PEM certificate`, "check the file")];
   const ends = blocks.map((block) => Date.parse(new X509Certificate(block).validTo));
