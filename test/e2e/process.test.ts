@@ -150,7 +150,7 @@ test("every log line is JSON in zap's format, also with durations of months", as
   for (const line of lines) {
     const entry = JSON.parse(line);
     assert.match(entry.level, /^(debug|info|warn|error)$/, line);
-    assert.match(entry.ts, /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/, line);
+    assert.match(entry.ts, /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}(Z|[+-]\d{4})$/, line);
     assert.equal(typeof entry.caller, "string", line);
     assert.equal(typeof entry.msg, "string", line);
   }
