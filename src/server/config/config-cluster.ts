@@ -8,7 +8,7 @@ export function readFounding(values: FlagValues, peerUrls: readonly ListenUrl[])
   const text = (name: string): string => values.text.get(name) ?? "";
   const discovery = readDiscovery(text, values);
   const dns = { domain: text("discovery-srv"), serviceName: text("discovery-srv-name") };
-  const isFoundOut = discovers(discovery) || isByDns(dns, values);
+  const isFoundOut = discovers(discovery) || isByDns(dns);
   return {
     discovery,
     dns,
@@ -18,9 +18,9 @@ export function readFounding(values: FlagValues, peerUrls: readonly ListenUrl[])
   };
 }
 
-/** Either flag clears the default of --initial-cluster (etcdmain.configFromCmdLine), but only one key of a file. */
-const isByDns = ({ domain, serviceName }: DnsConfig, { isFile }: FlagValues): boolean =>
-  domain !== "" || (serviceName !== "" && !isFile);
+/** Either flag clears the default of --initial-cluster (etcdmain.configFromCmdLine). */
+const isByDns = ({ domain, serviceName }: DnsConfig): boolean =>
+  domain !== "" || serviceName !== "";
 
 const defaultCluster = "default=http://localhost:2380";
 

@@ -34,7 +34,6 @@ test("the default of --initial-cluster follows the name, also if it is spelled o
   assert.equal(ofFlags("--name=x", `--initial-cluster=${spelled}`).initialCluster, own);
   assert.equal((await ofFile(`name: x\ninitial-cluster: ${spelled}`)).initialCluster, own);
   assert.equal((await ofFile(`discovery-srv: a\ninitial-cluster: ${spelled}`)).initialCluster, "");
-  assert.equal((await ofFile("discovery-srv-name: a")).initialCluster, spelled);
   assert.throws(() => ofFlags("--discovery-srv=a", `--initial-cluster=${spelled}`), /multiple/);
 });
 
