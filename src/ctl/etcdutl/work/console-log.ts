@@ -1,13 +1,13 @@
 // Logs to standard error like zap's console encoder: time, level, caller, message and fields, separated by
 // tabs.
-import { logCaller } from "../../../io/host/node/index.ts";
+import { localTime, logCaller } from "../../../io/host/node/index.ts";
 import type { Log, LogFields, LogLevel } from "../../../io/host/index.ts";
 
 export function consoleLog(write: (text: string) => void): Log {
   const at =
     (level: LogLevel) =>
     (message: string, fields: LogFields = {}): void => {
-      const head = [localTime(new Date()), level, logCaller(), message];
+      const head = [timeText(Date.now()), level, logCaller(), message];
       const rest = Object.entries(fields).map(
         ([name, value]) => `${jsonOf(name)}: ${jsonOf(value)}`,
       );
@@ -32,11 +32,7 @@ function jsonOf(value: unknown): string {
 }
 
 /** RFC 3339 to the second, in the time zone of the machine. */
-function localTime(date: Date): string {
-  const minutes = -date.getTimezoneOffset();
-  const local = new Date(date.getTime() + minutes * 60_000).toISOString().slice(0, 19);
-  if (minutes === 0) return `${local}Z`;
-  const two = (number: number): string => String(Math.trunc(number)).padStart(2, "0");
-  const size = Math.abs(minutes);
-  return `${local}${minutes < 0 ? "-" : "+"}${two(size / 60)}:${two(size % 60)}`;
+function timeText(ms: number): string {
+  const { time, zone } = localTime(ms);
+  return time.slice(0, 19) + zone;
 }

@@ -1,6 +1,7 @@
 // The Log port, printing zap's keys in zap's order: level, ts, logger, caller, msg, fields.
 import { closeSync, openSync, statSync, writeSync } from "node:fs";
 import type { Log, LogFields, LogLevel } from "../log.ts";
+import { localTime } from "./local-time.ts";
 import { logPipe } from "./log-pipe.ts";
 import { RotatingFile, type RotationOptions } from "./rotating-file.ts";
 import { logCaller } from "./log-caller.ts";
@@ -95,16 +96,8 @@ function microsecondTime(): string {
   const [wallMs, monotonicMs] = [Date.now(), performance.timeOrigin + performance.now()];
   const now = Math.abs(monotonicMs - wallMs) < 2 ? monotonicMs : wallMs;
   const micros = String(Math.floor((now % 1) * 1000)).padStart(3, "0");
-  const eastMinutes = -new Date(now).getTimezoneOffset();
-  const local = new Date(Math.floor(now) + eastMinutes * 60_000).toISOString().slice(0, -1);
-  return `${local}${micros}${zoneText(eastMinutes)}`;
-}
-
-function zoneText(eastMinutes: number): string {
-  if (eastMinutes === 0) return "Z";
-  const minutes = Math.abs(eastMinutes);
-  const digits = String(Math.trunc(minutes / 60) * 100 + (minutes % 60)).padStart(4, "0");
-  return (eastMinutes > 0 ? "+" : "-") + digits;
+  const { time, zone } = localTime(now);
+  return `${time}${micros}${zone.replace(":", "")}`;
 }
 
 /** Errors are their messages; a uint64 is text, with all its digits. */

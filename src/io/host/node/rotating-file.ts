@@ -19,6 +19,7 @@ import {
 import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
+import { localTime } from "./local-time.ts";
 
 export interface RotationOptions {
   readonly fileBytesMax: number;
@@ -91,10 +92,10 @@ export class RotatingFile {
   }
 
   #removeOld(): void {
-    const { ageDaysMax, backupsMax, localTime } = this.#options;
+    const { ageDaysMax, backupsMax, localTime: isLocal } = this.#options;
     if (ageDaysMax === 0 && backupsMax === 0) return;
     const { folder, stem, extension } = partsOf(this.#path);
-    const oldest = timeText(this.#nowMs() - ageDaysMax * dayMs, localTime);
+    const oldest = timeText(this.#nowMs() - ageDaysMax * dayMs, isLocal);
     const backups = readdirSync(folder)
       .map((file) => ({ file, time: backupTime(file, stem, extension) }))
       .filter(({ time }) => time !== undefined)
@@ -132,8 +133,8 @@ function backupTime(file: string, stem: string, extension: string): string | und
 }
 
 function timeText(ms: number, isLocal: boolean): string {
-  const offsetMs = isLocal ? new Date(ms).getTimezoneOffset() * 60_000 : 0;
-  return new Date(ms - offsetMs).toISOString().slice(0, -1).replaceAll(":", "-");
+  const time = isLocal ? localTime(ms).time : new Date(ms).toISOString().slice(0, -1);
+  return time.replaceAll(":", "-");
 }
 
 /** Compresses off the main thread. A failure leaves the file as it is. */
