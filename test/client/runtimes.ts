@@ -1,5 +1,6 @@
 // node tools/run.mjs test/client/runtimes.ts prints the table of runtimes in docs/reference/client.md.
-// It fetches Bun and Deno for Linux on x64 from npm, and runs runtime-checks.mjs against Go's etcd if it is built, else Quorate.
+// It fetches Bun and Deno for Linux on x64 from npm, and runs runtime-checks.mjs against Go's etcd
+// if it is built, else Quorate.
 import { chmodSync, cpSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../e2e/command.ts";

@@ -30,7 +30,8 @@ export interface UndoPlan extends Plan {
 /**
  * Plans to make the keys that one revision changed what they were just before it. A deleted
  * Kubernetes object comes back as with `planUndelete`. If the revision only deleted, a key that was
- * put again and then moved is left out. An interrupted undo can then resume without restoring jobs that workers have since finished.
+ * put again and then moved is left out. An interrupted undo can then resume without restoring
+ * jobs that workers have since finished.
  *
  * @throws OperationError if the revision does not exist yet, or the state before it is compacted.
  * @throws EtcdError if the revision itself is compacted.
