@@ -1,17 +1,12 @@
-import { lstatSync, unlinkSync } from "node:fs";
 import type { IncomingMessage as Message, Server as Http1Server } from "node:http";
 import type { RequestListener, ServerResponse } from "node:http";
-import { type AddressInfo, createServer, type Server, Socket } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { setImmediate as nextRound } from "node:timers/promises";
 import { defaultListenerLimits, type ListenerLimits } from "./limits.ts";
+import { Listener, type ListenerOptions } from "./listener.ts";
 import { PlainConnection, type PlainListener } from "./plain-connection.ts";
-import {
-  type ListenAddress,
-  listenError,
-  localAddressOf,
-  remoteAddressOf,
-} from "./remote-address.ts";
+import { type ListenAddress, localAddressOf, remoteAddressOf } from "./remote-address.ts";
 import { withNormalizedRequests, normalizeRequest } from "./normalize-request.ts";
 import { type Protocol, sniff, sniffTls } from "./sniff.ts";
 import { createServer as createHttp1Server } from "./node-http.ts";
@@ -28,7 +23,7 @@ export interface RemotePeer {
   readonly commonName: string | undefined;
 }
 
-export interface MuxOptions {
+export interface MuxOptions extends Pick<ListenerOptions, "duplicate"> {
   /** Takes an HTTP/2 connection; `first` are the bytes already read. Without it those are closed. */
   readonly onHttp2?: (stream: Duplex, peer: RemotePeer, first: Uint8Array) => void;
   /** Answers HTTP/1 requests. Without it such connections are closed. */
@@ -50,20 +45,6 @@ export interface MuxOptions {
   readonly limits?: Partial<ListenerLimits>;
 }
 
-/** The listen backlog. The kernel caps it at `net.core.somaxconn`, which is what Go uses. */
-const backlogMax = 65_535;
-
-// The TCP keep-alive interval. A watch may be idle for hours, and NATs drop idle connections after
-// minutes, so etcd probes every 30 s (client/pkg/transport/keepalive_listener.go) and gives up after nine
-// probes. Node before 26.4 would probe every second and give up after ten, so there we keep the kernel's
-// default of two hours.
-const probeMs = 30_000;
-const probesMax = 9;
-interface ProbedSocket {
-  setKeepAlive(isOn: boolean, firstMs: number, betweenMs: number, count: number): void;
-}
-const countsProbes = Socket.prototype.setKeepAlive.length >= 4;
-
 /** In a drain, an HTTP/1 connection is closed when it has been idle for this long. */
 const drainIdleMs = 200;
 
@@ -71,7 +52,7 @@ const drainIdleMs = 200;
 export class Mux {
   readonly #options: MuxOptions;
   readonly #limits: ListenerLimits;
-  readonly #server: Server;
+  readonly #listener: Listener;
   readonly #http1: Http1Server | undefined;
   /** For a request whose lines end in a bare LF, as shell scripts write them. Go takes those. */
   #lenientHttp1: Http1Server | undefined;
@@ -88,43 +69,16 @@ export class Mux {
     this.#limits = { ...defaultListenerLimits, ...options.limits };
     this.#http1 = this.#makeHttp1();
     this.#tls = options.tls === undefined ? undefined : this.#makeTls(options.tls);
-    this.#server = createServer(
-      { pauseOnConnect: true, noDelay: true, keepAlive: true },
-      (socket) => this.#onSocket(socket),
-    );
-    // A failed accept must not end the process.
-    this.#server.on("error", () => {});
-    if (Number.isFinite(this.#limits.connectionsMax)) {
-      this.#server.maxConnections = this.#limits.connectionsMax;
-    }
-  }
-
-  /**
-   * Starts accepting, or rejects with Go's text. As in Go, a listener on all IPv4 addresses also
-   * accepts IPv6 where available.
-   */
-  async listen(address: ListenAddress): Promise<AddressInfo | string> {
-    if ("path" in address) removeStaleSocket(address.path);
-    const isEverywhere = "host" in address && address.host === "0.0.0.0";
-    try {
-      if (!isEverywhere) return await this.#bind(address);
-      return await this.#bind({ ...address, host: "::" }).catch((error: unknown) => {
-        if (hasNoIpv6(error)) return this.#bind(address);
-        throw error;
-      });
-    } catch (error) {
-      throw listenError(address, error as NodeJS.ErrnoException);
-    }
-  }
-
-  #bind(address: ListenAddress): Promise<AddressInfo | string> {
-    return new Promise((resolve, reject) => {
-      this.#server.once("error", reject);
-      this.#server.listen({ ...address, backlog: backlogMax }, () => {
-        this.#server.off("error", reject);
-        resolve(this.#server.address()!);
-      });
+    this.#listener = new Listener({
+      onSocket: (socket) => this.#onSocket(socket),
+      connectionsMax: this.#limits.connectionsMax,
+      duplicate: options.duplicate,
     });
+  }
+
+  /** Starts accepting, or rejects with Go's text. */
+  listen(address: ListenAddress): Promise<AddressInfo | string> {
+    return this.#listener.listen(address);
   }
 
   /** The number of open connections, including those whose protocol is not known yet. */
@@ -153,7 +107,7 @@ export class Mux {
         timer.refresh();
       });
     }, drainIdleMs);
-    await new Promise((resolve) => this.#server.close(resolve));
+    await this.#listener.close();
     clearTimeout(timer);
   }
 
@@ -178,9 +132,7 @@ export class Mux {
    * HTTP/2 server has closed its connections too.
    */
   close(): Promise<void> {
-    const closed = new Promise<void>((resolve) => {
-      this.#server.close(() => resolve());
-    });
+    const closed = this.#listener.close();
     for (const stream of this.#open) stream.destroy();
     this.#http1?.close();
     this.#lenientHttp1?.close();
@@ -254,7 +206,6 @@ export class Mux {
 
   #onSocket(socket: Socket): void {
     this.#accepted++;
-    if (countsProbes) (socket as ProbedSocket).setKeepAlive(true, probeMs, probeMs, probesMax);
     const tls = this.#tls;
     if (tls === undefined) return this.#onStream(socket);
     this.#own(socket);
@@ -339,18 +290,6 @@ export class Mux {
     this.#http1Connections.set(socket, plain);
     plain.start(first);
   }
-}
-
-/** Whether the error means that the machine has no IPv6, or has it switched off. */
-const hasNoIpv6 = (error: unknown): boolean =>
-  ["EAFNOSUPPORT", "EADDRNOTAVAIL", "EINVAL"].includes(
-    String((error as NodeJS.ErrnoException).code),
-  );
-
-/** Removes any existing socket file, as etcd's unix listener does. */
-function removeStaleSocket(path: string): void {
-  const stat = lstatSync(path, { throwIfNoEntry: false });
-  if (stat?.isSocket() === true) unlinkSync(path);
 }
 
 /**

@@ -1,6 +1,7 @@
 // io/node-internals: every use of Node's private fields and of V8's flags (docs/adr/0038-node-internals.md).
 // Each function has a way through Node's public interfaces too, which it takes while the internals are off.
 export { prepareAlert } from "./bad-certificate.ts";
+export { descriptorOf } from "./descriptor.ts";
 export { RefusalAlert } from "./refusal-alert.ts";
 export { sendProgressOf } from "./send-progress.ts";
 export { adoptSocket, beginReading, copiesOnWrite, decryptIntoShared } from "./socket-reader.ts";

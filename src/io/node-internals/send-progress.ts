@@ -4,7 +4,7 @@
 import { fstatSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import type { Duplex } from "node:stream";
-import { usesNodeInternals } from "./switch.ts";
+import { descriptorOf } from "./descriptor.ts";
 
 /** The lists are read only when somebody asks, and with this pause between two reads. */
 const readPauseMs = 250;
@@ -22,8 +22,8 @@ let nextReadMs = 0;
  * earlier calls, so ask repeatedly. Without Linux or Node's internals it is always 0.
  */
 export function sendProgressOf(socket: Duplex): number {
-  if (process.platform !== "linux" || !usesNodeInternals()) return 0;
-  const descriptor = (socket as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
+  if (process.platform !== "linux") return 0;
+  const descriptor = descriptorOf(socket);
   if (descriptor < 0) return 0;
   if (performance.now() >= nextReadMs) void readQueues();
   return queues.get(fstatSync(descriptor).ino)?.shrinks ?? 0;

@@ -4,6 +4,7 @@ import type { MethodPath } from "../../core/proto/index.ts";
 import { ByteAccount } from "../../io/byte-account/index.ts";
 import { GrpcServer, type MethodCounts, type ServerCall } from "../../io/grpc/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
+import { duplicateDescriptor } from "../../io/host/node/index.ts";
 import {
   withNormalizedRequests,
   gunzip,
@@ -98,6 +99,7 @@ export class GrpcProxy {
       ...(options.tls && { tls: options.tls }),
       onHttp2: (stream, peer, first) => this.#grpc.accept(stream, peer, first, others),
       onHttp1: options.http,
+      duplicate: duplicateDescriptor,
     });
   }
 

@@ -18,6 +18,7 @@ export interface Addon {
     position: number,
   ): number;
   willNeed(descriptor: number, position: number, length: number): number;
+  duplicate(descriptor: number): number;
   trimMalloc(): number;
   // Only on Windows.
   createMutex(name: Buffer): number;
@@ -52,3 +53,7 @@ export const errorCodeOf = (result: number): string | undefined =>
 
 /** Gives memory that malloc holds free back to the system. It does something only with glibc. */
 export const trimMalloc = (): void => void linuxAddon()?.trimMalloc();
+
+/** Returns another descriptor of the same file, or a negative number. It works only on Linux. */
+export const duplicateDescriptor = (descriptor: number): number =>
+  linuxAddon()?.duplicate(descriptor) ?? -1;

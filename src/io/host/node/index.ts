@@ -1,5 +1,5 @@
 // io/host/node: the ports of io/host on Node. Only the composition root, tests and tools import it.
-export { trimMalloc } from "./addon.ts";
+export { duplicateDescriptor, trimMalloc } from "./addon.ts";
 export { localTime } from "./local-time.ts";
 export { logCaller } from "./log-caller.ts";
 export { nodeLog } from "./node-log.ts";

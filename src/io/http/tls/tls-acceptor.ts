@@ -55,7 +55,7 @@ export const handshakesPerRound = 8;
  */
 export const answeredHandshakesMax = 128;
 /**
- * Node accepts one connection in each round, so handshakes slow accepting down. A crowd would then wait in the
+ * A listener accepts few connections in each round, so handshakes slow accepting down. A crowd would then wait in the
  * kernel's queue until each client had given up, and get its handshake afterwards. So while connections keep
  * arriving, handshakes pause for this long, and then go on for as long.
  */

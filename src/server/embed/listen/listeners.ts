@@ -2,7 +2,7 @@
 // and metrics on its metrics addresses.
 import { joinHostPort } from "../../../base/index.ts";
 import type { Log } from "../../../io/host/index.ts";
-import { nodeClock } from "../../../io/host/node/index.ts";
+import { duplicateDescriptor, nodeClock } from "../../../io/host/node/index.ts";
 import {
   type HandshakeCounts,
   isEmptyTls,
@@ -161,6 +161,7 @@ export function prepareClientListeners(
         ...(traffic === "grpc+http" && serves.both),
         ...(tls && { tls, alsoInClear: insecure }),
         limits: { connectionsMax: connectionsMax(log) },
+        duplicate: duplicateDescriptor,
         handshakes: handshakes.client,
         onRejected: (rejection) => logRejected(log, "client", rejection),
       });

@@ -89,7 +89,7 @@ __declspec(dllexport) napi_value napi_register_module_v1(napi_env env, napi_valu
 
 #else
 
-enum { LOCK_SH = 1, LOCK_EX = 2, LOCK_NB = 4, F_RDLCK = 0, F_OFD_SETLK = 37 };
+enum { LOCK_SH = 1, LOCK_EX = 2, LOCK_NB = 4, F_RDLCK = 0, F_OFD_SETLK = 37, F_DUPFD_CLOEXEC = 1030 };
 enum { AF_UNIX = 1, SOCK_DGRAM = 2, SOCK_CLOEXEC = 02000000, MSG_DONTWAIT = 0x40 };
 enum { RWF_NOWAIT = 8, POSIX_FADV_WILLNEED = 3, EINVAL = 22 };
 // Older C libraries have no wrapper for preadv2.
@@ -174,6 +174,15 @@ static napi_value will_need(napi_env env, napi_callback_info call) {
   return result(env, posix_fadvise(long_of(env, values[0]), position, length, POSIX_FADV_WILLNEED));
 }
 
+// duplicate(descriptor) returns another descriptor of the same file.
+static napi_value duplicate(napi_env env, napi_callback_info call) {
+  napi_value value = 0;
+  int copy = fcntl(int_argument(env, call, 0), F_DUPFD_CLOEXEC, 0);
+  if (copy < 0) return result(env, error_of(copy));
+  napi_create_int32(env, copy, &value);
+  return value;
+}
+
 // trimMalloc() gives the pages that malloc holds free back to the system.
 static napi_value trim_malloc(napi_env env, napi_callback_info call) {
   if (malloc_trim) malloc_trim(0);
@@ -185,6 +194,7 @@ napi_value napi_register_module_v1(napi_env env, napi_value exports) {
   define(env, exports, "lockRecords", lock_records);
   define(env, exports, "readCached", read_cached);
   define(env, exports, "willNeed", will_need);
+  define(env, exports, "duplicate", duplicate);
   define(env, exports, "trimMalloc", trim_malloc);
   define(env, exports, "sendDatagram", send_datagram);
   return exports;
