@@ -42,9 +42,6 @@ export async function checkData(
   };
 }
 
-/** Beyond this many keys, only their number is compared. */
-const listedKeysMax = 10_000;
-
 /** HashKV reads the records, but clients are served through the key index. */
 async function servedFindings(
   etcd: Etcd,
@@ -81,7 +78,7 @@ async function describeKeys(
   await using member = connectWith({ ...access, endpoints: [endpoint] });
   const [all, options] = [{ prefix: "" }, { revision, serializable: true }];
   const hash = createHash("sha256");
-  for await (const pair of member.list(all, { ...options, keysOnly: true, limit: listedKeysMax })) {
+  for await (const pair of member.list(all, { ...options, keysOnly: true })) {
     hash.update(pair.keyBytes).update(` ${pair.modRevision} `);
   }
   return `${await member.count(all, options)} keys (digest ${hash.digest("hex").slice(0, 8)})`;
