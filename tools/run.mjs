@@ -1,5 +1,6 @@
 // node tools/run.mjs FILE [ARGS…]: runs a TypeScript file of this project on the pinned Node.
 import { spawn, spawnSync } from "node:child_process";
+import { constants } from "node:os";
 import { isInstalled, root, runtime, spareRuntime } from "./runtime.mjs";
 
 // A pull may have changed the dependencies.
@@ -16,4 +17,4 @@ if (node === undefined) {
 }
 const child = spawn(node, process.argv.slice(2), { stdio: "inherit" });
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
-child.on("exit", (code, signal) => process.exit(code ?? (signal === null ? 1 : 128)));
+child.on("exit", (code, signal) => process.exit(code ?? 128 + constants.signals[signal]));

@@ -7,9 +7,19 @@ import { join, resolve } from "node:path";
 import { npmCommand, root } from "../runtime.mjs";
 
 const [file = join(root, "dist/sbom.cdx.json")] = process.argv.slice(2);
-const { components } = JSON.parse(readFileSync(resolve(process.env.INIT_CWD ?? ".", file), "utf8"));
-const libraries = components.filter(({ purl }) => purl?.startsWith("pkg:npm/"));
-if (libraries.length === 0) throw new Error(`${file} lists no library from npm`);
+const libraries = librariesOf(resolve(process.env.INIT_CWD ?? ".", file));
+
+function librariesOf(path) {
+  try {
+    const { components = [] } = JSON.parse(readFileSync(path, "utf8"));
+    const found = components.filter(({ purl }) => purl?.startsWith("pkg:npm/"));
+    if (found.length === 0) throw new Error("it lists no library from npm");
+    return found;
+  } catch (error) {
+    console.error(`cannot audit ${file}: ${error.message}`);
+    return process.exit(1);
+  }
+}
 
 // A second version of a library needs an alias.
 const aliasOf = ({ name }, at) =>
