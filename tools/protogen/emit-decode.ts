@@ -164,7 +164,7 @@ function emitLiteral(message: MessageModel): string[] {
   for (const member of message.members) {
     if (isOneof(member) || member.kind !== "raw" || member.repeated) continue;
     const name = local(member.property);
-    lines.push(`  if (${name}More !== undefined) ${name} = concatBytes(${name}More);`);
+    lines.push(`  if (${name}More !== undefined) ${name} = mergeEncoded(${name}More);`);
   }
   if (message.members.length === 0) return ["  return {};"];
   lines.push("  return {");

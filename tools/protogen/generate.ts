@@ -8,6 +8,7 @@ import { readSchema } from "./schema.ts";
 const readers = [
   "deeper",
   "longTag",
+  "mergeEncoded",
   "readBool",
   "readId64",
   "readInt32",
@@ -73,7 +74,7 @@ export function generate(protoFolder: string): Readonly<Record<GeneratedName, st
   ].join("\n");
   const head = [
     ...note,
-    importOf(["concatBytes", "emptyBytes", "varintEnd"], "../../base/index.ts", body).trimEnd(),
+    importOf(["emptyBytes", "varintEnd"], "../../base/index.ts", body).trimEnd(),
     importOf(["allocate"], "./allocate.ts", body).trimEnd(),
     importOf(["joinInternalRaftRequestRequest"], "./dispatch-order.ts", body).trimEnd(),
     'import type { Encoded } from "./encoded.ts";',

@@ -37,6 +37,7 @@ const refused: [what: string, message: string, hex: string][] = [
   ["an unknown value cut short", put, "7a0401"],
   ["a sub-message that reaches past its parent", txn, "12030a0a0161"],
   ["a sub-message that is malformed", txn, "12021202"],
+  ["a sub-message that its next occurrence would complete", "mvccpb.Event", "12020a0212020a00"],
   ["a packed varint cut short", "etcdserverpb.WatchCreateRequest", "2a0180"],
   ["text that is not UTF-8", status, "1201ff"],
   ["text with an overlong slash", status, "1202c0af"],
@@ -59,6 +60,7 @@ const accepted: [what: string, message: string, hex: string][] = [
   ["a known field with another wire type", put, "0805"],
   ["a known field as a group", put, "0b0c"],
   ["an enum past 32 bits", "etcdserverpb.RangeRequest", "28ffffffffff01"],
+  ["a sub-message twice", "mvccpb.Event", "12030a016112021001"],
   ["empty text", status, "1200"],
   ["text with every length of character", status, "120a41c3a9e282acf09f9880"],
 ];

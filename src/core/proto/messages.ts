@@ -1,7 +1,6 @@
 // Made by tools/protogen from proto/. Do not edit; run `npm run protogen`.
 /* oxlint-disable */
 import {
-  concatBytes,
   emptyBytes,
   varintEnd,
 } from "../../base/index.ts";
@@ -18,6 +17,7 @@ import {
 import {
   deeper,
   longTag,
+  mergeEncoded,
   readBool,
   readId64,
   readInt32,
@@ -1809,7 +1809,7 @@ function readPutResponse(
         at = skipField(bytes, at, end, tag);
     }
   }
-  if (prevKv_More !== undefined) prevKv_ = concatBytes(prevKv_More);
+  if (prevKv_More !== undefined) prevKv_ = mergeEncoded(prevKv_More);
   return {
     header: header_,
     prevKv: prevKv_,
@@ -9547,8 +9547,8 @@ export function decodeEvent(bytes: Encoded<"mvccpb.Event">, start = 0, end = byt
         at = skipField(bytes, at, end, tag);
     }
   }
-  if (kv_More !== undefined) kv_ = concatBytes(kv_More);
-  if (prevKv_More !== undefined) prevKv_ = concatBytes(prevKv_More);
+  if (kv_More !== undefined) kv_ = mergeEncoded(kv_More);
+  if (prevKv_More !== undefined) prevKv_ = mergeEncoded(prevKv_More);
   return {
     type: type_,
     kv: kv_,
@@ -11940,7 +11940,7 @@ export function decodeLeaderResponse(bytes: Encoded<"v3electionpb.LeaderResponse
         at = skipField(bytes, at, end, tag);
     }
   }
-  if (kv_More !== undefined) kv_ = concatBytes(kv_More);
+  if (kv_More !== undefined) kv_ = mergeEncoded(kv_More);
   return {
     header: header_,
     kv: kv_,

@@ -1,7 +1,7 @@
 // Reading the protobuf wire format: varints, lengths, and unknown fields. A reader takes (bytes, at, end),
 // checks the value and returns it. `varintEnd` then gives the next position, so that reading a message
 // allocates nothing but the message (docs/adr/0006).
-import { decodeUtf8, varintEnd } from "../../base/index.ts";
+import { concatBytes, decodeUtf8, varintEnd } from "../../base/index.ts";
 import { highHalf, lowHalf, scratch32, scratch64 } from "./id-halves.ts";
 import { invalidText, malformed, tooDeep } from "./malformed.ts";
 
@@ -175,6 +175,17 @@ function skipGroup(bytes: Uint8Array, start: number, end: number, number: number
     }
   }
   return at;
+}
+
+/** Merges the occurrences of one sub-message. Each must be whole, or the next would complete its last field. */
+export function mergeEncoded(parts: readonly Uint8Array[]): Uint8Array {
+  for (const part of parts) {
+    for (let at = 0; at < part.length;) {
+      const tag = longTag(part, at, part.length);
+      at = skipField(part, varintEnd(part, at), part.length, tag);
+    }
+  }
+  return concatBytes(parts);
 }
 
 /** The nesting limit for recursive messages. Go allows 10,000 (docs/adr/0006). */
