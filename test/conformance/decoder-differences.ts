@@ -22,8 +22,9 @@ const known: Readonly<Record<string, Judge>> = {
   // while the table is empty.
   hpack: (_text, ours, theirs) => isStricter(ours, theirs),
   // Our parser is more lenient about line ends and anchor names, and stricter about the indentation of
-  // lists.
-  yaml: (text, ours) => ours === "+" || /\[[^\]]*\n[^\]]*\]/.test(text),
+  // lists. go-yaml ignores the rest of a file from the first line that is indented less than its first one.
+  yaml: (text, ours) =>
+    ours === "+" || /\[[^\]]*\n[^\]]*\]/.test(text) || /^ +\w[^]*\n\w/.test(text),
   // Go converts a token's negative revision to an unsigned number.
   jwt: (text, ours, theirs) =>
     isStricter(ours, theirs) &&
