@@ -14,6 +14,9 @@ async function alone(kind: Kind): Promise<object> {
   await using api = await ApiServer.start(program, server.endpoint);
   const { seen, createsPerSecond } = await scenario(api);
   console.log(`${kind}: ${createsPerSecond.toFixed(0)} objects created a second`);
+  const metrics = await (await fetch(`http://${server.endpoint}/metrics`)).text();
+  const streamed = /^grpc_server_handled_total\{grpc_code="OK",grpc_method="RangeStream".* [1-9]/m;
+  assert.match(metrics, streamed, "kube-apiserver lists by RangeStream");
   return seen;
 }
 
