@@ -13,6 +13,12 @@ for (const seed of seedsFrom(3, { count: 3 })) {
   });
 }
 
+test("a snapshot arrives over a link on which one piece takes longer than the stall timeout", () => {
+  const plan = planFrom({ seed: 881_372_875, seconds: 100, transport: "rafthttp" });
+  assert.deepEqual([plan.bytes?.windowBytes, plan.bytes?.snapshotStallMs], [2048, 2000]);
+  assert.ifError(runPlan(plan).violation);
+});
+
 test("over byte streams a seed gives the same run, also from its plan as JSON", () => {
   const plan = planFrom({ seed: 3, members: 3, seconds: scaled(4, 12), transport: "rafthttp" });
   const first = runPlan(plan);

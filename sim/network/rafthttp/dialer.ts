@@ -124,6 +124,10 @@ class ClientConnection {
     return this.#end.write(bytes);
   }
 
+  get acknowledgedBytes(): number {
+    return this.#end.acknowledgedBytes;
+  }
+
   /** Closes the connection without notifying the caller, which is gone. */
   abandon(): void {
     this.#call = undefined;
@@ -198,6 +202,10 @@ class SimPeerCall implements PeerCall {
 
   end(): void {
     this.isWhole = true;
+  }
+
+  sendProgress(): number {
+    return this.#connection.acknowledgedBytes;
   }
 
   abort(): void {

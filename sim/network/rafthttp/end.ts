@@ -56,6 +56,7 @@ export class ByteEnd {
   #peer: ByteEnd | undefined;
   /** This end no longer reads or writes. */
   isClosed = false;
+  acknowledgedBytes = 0;
   /** Called only on the end that dialled. */
   onConnected: () => void = () => {};
   // Sending state.
@@ -336,6 +337,7 @@ export class ByteEnd {
         return;
       }
       peer.#outstanding -= read;
+      peer.acknowledgedBytes += read;
       peer.#pump();
     };
     loop.at(this.#network.arrivalUs(link, 0), undefined, "acknowledgement", notify);

@@ -1,6 +1,6 @@
 // Makes requests to other members with Node's HTTP client.
 import type { AgentOptions, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
-import { adoptSocket, decryptIntoShared } from "../node-internals/index.ts";
+import { adoptSocket, decryptIntoShared, sendProgressOf } from "../node-internals/index.ts";
 import { dialError } from "../x509/index.ts";
 import { ChunkReader } from "./chunk-reader.ts";
 import type { Caller, Dials } from "./dials.ts";
@@ -114,6 +114,11 @@ class NodePeerCall implements PeerCall {
 
   end(): void {
     if (!this.#isOver) this.#request?.end();
+  }
+
+  sendProgress(): number {
+    const socket = this.#request?.socket ?? null;
+    return socket === null ? 0 : sendProgressOf(socket);
   }
 
   abort(): void {

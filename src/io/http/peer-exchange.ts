@@ -45,6 +45,8 @@ export interface PeerCall {
   end(): void;
   /** Destroys the connection. No event follows. */
   abort(): void;
+  /** As that of `PeerResponse`. */
+  sendProgress?(): number;
 }
 
 export interface PeerDialer {

@@ -78,6 +78,7 @@ export function exchange(
   return {
     write: (bytes) => call.write(bytes),
     end: () => call.end(),
+    sendProgress: () => call.sendProgress?.() ?? 0,
     abort: () => {
       cancelTimer?.();
       call.abort();

@@ -85,6 +85,19 @@ test("no more is read than the connection takes", () => {
   assert.deepEqual(fake.raft.notes, ["down 187", "unreachable 187", "snapshot to 187 failed"]);
 });
 
+test("a transfer goes on while its peer takes bytes, although the connection never drains", () => {
+  const { fake, call } = sending();
+  const untilMs = fake.clock.nowMs() + 100_000;
+  const sendProgress = (): number => Math.min(fake.clock.nowMs(), untilMs);
+  Object.assign(call, { isWritable: false, sendProgress });
+  fake.clock.advance(3_000);
+  fake.dialer.to("/raft/stream")[0]!.accept();
+  fake.clock.advance(126_000);
+  assert.equal(call.isAborted, false);
+  fake.clock.advance(2_000);
+  assert.equal(call.isAborted, true);
+});
+
 test("a failed or stopped transfer closes its database exactly once", () => {
   const first = sending();
   first.call.fail("ECONNRESET");

@@ -17,6 +17,7 @@ import {
   postHeaders,
   snapshotPath,
 } from "../requests.ts";
+import { stallTimer } from "../stall-timer.ts";
 import type { UrlPicker } from "../url-picker.ts";
 
 /** A database as it was at one moment, held open by a read transaction or a copy. */
@@ -140,7 +141,7 @@ class Sending {
   #progressMs = 0;
   #isOver = false;
   #awaitsDrain = false;
-  /** When the connection last drained, or was given the last chunk. */
+  /** When the connection last made progress, or was given the last chunk. */
   #movedMs = 0;
   #isWhole = false;
   #cancelStallTimer: Cancel | undefined;
@@ -273,10 +274,14 @@ class Sending {
     });
   }
 
-  #stallAfter(ms: number): void {
-    this.#cancelStall = this.#context.options.clock.after(ms, () =>
-      this.fail(new Error("i/o timeout")),
-    );
+  #stallAfter(timeoutMs: number): void {
+    const { clock } = this.#context.options;
+    this.#cancelStall = stallTimer(clock, {
+      timeoutMs,
+      connection: this.#call!,
+      onProgress: () => (this.#movedMs = clock.nowMs()),
+      onStall: () => this.fail(new Error("i/o timeout")),
+    });
   }
 
   #end(error: Error | undefined): void {

@@ -9,12 +9,12 @@ import { linkHeartbeat, type StreamEncoder } from "../codec/stream-codec.ts";
 import type { PeerCounters } from "../counters.ts";
 import type { PeerStatus } from "../peer-status.ts";
 import type { TransportContext } from "../ports.ts";
+import { stallTimer } from "../stall-timer.ts";
 import { newEncoder, streamName, type StreamType } from "./stream-type.ts";
 
 const streamQueueMax = 4_096;
 /** Frames are flushed to the connection at this size. */
 const batchBytes = 256 * 1024;
-const progressPollMs = 500;
 
 /** The state of one connection. */
 interface Attached {
@@ -105,20 +105,10 @@ export class StreamWriter {
     }
     if (isWritable) return;
     this.#isBlocked = true;
-    const canTell = this.#attached!.response.sendProgress !== undefined;
-    // Most writes drain at once, so the first look comes later.
-    this.#awaitDrain(this.#context.limits.writeTimeoutMs, canTell ? 0 : undefined);
-  }
-
-  /** Gives the connection up once it has moved nothing for the whole write timeout. */
-  #awaitDrain(leftMs: number, progress: number | undefined): void {
-    const { options, limits } = this.#context;
-    const waitMs = progress === undefined ? leftMs : Math.min(leftMs, progressPollMs);
-    this.#cancelDeadline = options.clock.after(waitMs, () => {
-      const now = this.#attached!.response.sendProgress?.();
-      if (now !== progress) this.#awaitDrain(limits.writeTimeoutMs, now);
-      else if (leftMs > waitMs) this.#awaitDrain(leftMs - waitMs, now);
-      else this.#lost("write", "i/o timeout");
+    this.#cancelDeadline = stallTimer(this.#context.options.clock, {
+      timeoutMs: this.#context.limits.writeTimeoutMs,
+      connection: this.#attached!.response,
+      onStall: () => this.#lost("write", "i/o timeout"),
     });
   }
 
