@@ -54,6 +54,8 @@ export const goSuites: readonly Suite[] = [
     version: "v1.15.0",
     tags: "etcd",
   }),
+  // TestIntegration closes its watcher as soon as a delete is answered, and expects that event.
+  // On a busy machine it fails a few runs in a hundred, on Go's etcd too.
   packageSuite({
     name: "Go kit registry",
     module: "github.com/go-kit/kit",
