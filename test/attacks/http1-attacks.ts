@@ -40,6 +40,9 @@ function post(path: string, body: string, ...fields: string[]): string {
   return [`POST ${path} HTTP/1.1`, "host: x", length, ...fields, "", body].join("\r\n");
 }
 
+const withFields = (count: number): string =>
+  `GET /version HTTP/1.1\r\n${"a: b\r\n".repeat(count - 2)}host: x\r\na: b\r\n\r\n`;
+
 const client = (id: string, answer: RegExp, text: string | Uint8Array): Attack =>
   send(id, answer, text, "clientPort");
 const peer = (id: string, answer: RegExp, text: string | Uint8Array): Attack =>
@@ -52,11 +55,9 @@ const heads: readonly Attack[] = [
     `GET /health HTTP/1.1\r\nhost: x\r\na: ${"a".repeat(2_000_000)}\r\n\r\n`,
   ),
   client("a path of 64 KB", /^404/, `GET /${"a".repeat(65_536)} HTTP/1.1\r\nhost: x\r\n\r\n`),
-  client(
-    "10,000 header fields",
-    /^431/,
-    `GET / HTTP/1.1\r\nhost: x\r\n${"a: b\r\n".repeat(10_000)}\r\n`,
-  ),
+  client("1,000 header fields", /^200/, withFields(1_000)),
+  client("1,001 header fields", /^431/, withFields(1_001)),
+  client("10,000 header fields", /^431/, withFields(10_000)),
   client("no host", /^(400|404|200)/, "GET /health HTTP/1.1\r\n\r\n"),
   client("a method nobody knows", /^(400|404|405|501)/, "EVIL /health HTTP/1.1\r\nhost: x\r\n\r\n"),
   client("a version nobody knows", /^(400|505)/, "GET / HTTP/9.9\r\nhost: x\r\n\r\n"),

@@ -7,7 +7,7 @@ import { e2eStage, e2eTests, onNode, selected } from "./test-files.ts";
 
 /** TLS, crypto and sockets differ most between versions of Node, so these also run on the oldest. */
 const runtimeSubjects =
-  /tls|cert|auth|access|socket|http2|http-surface|gateway|wildcard|node-internals/;
+  /tls|cert|auth|access|attacks|socket|http2|http-surface|gateway|wildcard|node-internals/;
 
 const files = e2eTests();
 const startServers = dependentsOf(["test/e2e/server-process.ts"], projectImports());

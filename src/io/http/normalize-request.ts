@@ -7,19 +7,24 @@ const slash = 0x2f;
 const noHostOctet = /[^A-Za-z0-9!$%&()*+,\-.:;=[\]'_~]/;
 /** The absolute form, which a server must take (RFC 9112 §3.2.2): `http://host/path`. */
 const wholeUrl = /^[a-z][a-z0-9+.-]*:\/\/([^/?#]*)(.*)$/i;
+/** Node's limit in HTTP/1. Above it, a newer Node answers 431, but Node 20 silently drops fields. */
+const fieldsMax = 1000;
+const badRequest = "400 Bad Request";
 
 /**
  * Normalises a request: a path without needless escapes, and the target host in `Host`. Returns
- * undefined if it is valid, or else the text after `Bad Request` in Go's answer.
+ * undefined if it is valid, or else the status and reason of its refusal.
  */
 export function normalizeRequest(request: IncomingMessage): string | undefined {
   const { headers, httpVersion, rawHeaders } = request;
+  if (rawHeaders.length > 2 * fieldsMax && httpVersion.startsWith("1."))
+    return "431 Request Header Fields Too Large";
   const { host } = headers;
   if (host === undefined) {
-    if (httpVersion === "1.1") return ": missing required Host header";
+    if (httpVersion === "1.1") return `${badRequest}: missing required Host header`;
   } else {
-    if (hasTwoHosts(rawHeaders)) return "";
-    if (noHostOctet.test(host)) return ": malformed Host header";
+    if (hasTwoHosts(rawHeaders)) return badRequest;
+    if (noHostOctet.test(host)) return `${badRequest}: malformed Host header`;
   }
   const { url = "/" } = request;
   if (url.charCodeAt(0) === slash && !url.includes("%")) return undefined;
@@ -45,7 +50,7 @@ function takeTarget(request: IncomingMessage, url: string): string | undefined {
     target = rest.startsWith("/") ? rest : `/${rest}`;
   }
   const [path = ""] = target.split("?", 1);
-  if (/%(?![0-9a-f]{2})/i.test(path)) return "";
+  if (/%(?![0-9a-f]{2})/i.test(path)) return badRequest;
   request.url = unescaped(path) + target.slice(path.length);
   return undefined;
 }
@@ -57,12 +62,12 @@ const unescaped = (path: string): string =>
   );
 
 /** Refuses a request as Go does, with the reason in the status line too. */
-function refuse(response: ServerResponse, reason: string): void {
-  response.statusCode = 400;
-  response.statusMessage = `Bad Request${reason}`;
+function refuse(response: ServerResponse, status: string): void {
+  response.statusCode = Number(status.slice(0, 3));
+  response.statusMessage = status.slice(4);
   response.setHeader("Content-Type", "text/plain; charset=utf-8");
   response.setHeader("Connection", "close");
-  response.end(`400 Bad Request${reason}`);
+  response.end(status);
 }
 
 /** Wraps a listener so that it gets only normalised requests. */
