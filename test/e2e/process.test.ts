@@ -73,10 +73,19 @@ test("started by nohup it outlives its terminal, and SIGINT still stops it", asy
   assert.ok(exit.code === 0 || exit.signal === "SIGINT", JSON.stringify(exit));
 });
 
-test("without nohup SIGHUP ends it, as it ends any program", async () => {
-  await using server = await ServerProcess.start({ kind: targetKind() });
-  assert.equal((await server.end("SIGHUP")).signal, "SIGHUP");
-});
+// QUORATE_NODE starts the server as the npm package does. docs/reference/platforms.md lists the difference.
+if (targetKind() === "quorate" && process.env["QUORATE_NODE"]) {
+  test("from the npm package and without a terminal, it ignores SIGHUP", async () => {
+    await using server = await ServerProcess.start({ kind: "quorate" });
+    process.kill(server.pid, "SIGHUP");
+    assert.equal((await etcdctl(server.endpoint, ["put", "a", "kept"])).code, 0);
+  });
+} else {
+  test("without nohup SIGHUP ends it, as it ends any program", async () => {
+    await using server = await ServerProcess.start({ kind: targetKind() });
+    assert.equal((await server.end("SIGHUP")).signal, "SIGHUP");
+  });
+}
 
 test("SIGTERM and SIGINT stop it cleanly, and what was written is there again", async () => {
   await using server = await ServerProcess.start({ kind: targetKind() });
