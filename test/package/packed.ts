@@ -18,7 +18,8 @@ export function run(
   const done: SpawnSyncReturns<string> = spawnSync(command, args, {
     cwd,
     encoding: "utf8",
-    env: { ...process.env, PATH, NODE_OPTIONS: "" },
+    // QUORATE_NODE would take the place of the Node in `path`.
+    env: { ...process.env, PATH, NODE_OPTIONS: "", ...(path && { QUORATE_NODE: "" }) },
     ...(uid !== undefined && { uid, gid: uid }),
   });
   if (done.status === 0) return done.stdout;
