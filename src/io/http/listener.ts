@@ -1,6 +1,6 @@
 // A listening socket, which behaves as Go's does.
 import cluster from "node:cluster";
-import { lstatSync, unlinkSync } from "node:fs";
+import { lstatSync, readdirSync, rmdirSync, unlinkSync } from "node:fs";
 import { type AddressInfo, createServer, type ListenOptions, type Server, Socket } from "node:net";
 import { descriptorOf } from "../node-internals/index.ts";
 import { type ListenAddress, listenError } from "./remote-address.ts";
@@ -48,7 +48,7 @@ export class Listener {
    * accepts IPv6 where available.
    */
   async listen(address: ListenAddress): Promise<AddressInfo | string> {
-    if ("path" in address) removeStaleSocket(address.path);
+    if ("path" in address) prepareSocketPath(address.path);
     try {
       await this.#bind(address);
     } catch (error) {
@@ -123,8 +123,17 @@ const hasNoIpv6 = (error: unknown): boolean =>
     String((error as NodeJS.ErrnoException).code),
   );
 
-/** Removes any existing socket file, as etcd's unix listener does. */
-function removeStaleSocket(path: string): void {
+/** The size of `sun_path`. Node 20 and 22 would cut a longer path, and bind the socket in another place. */
+export const socketPathBytesMax = process.platform === "linux" ? 108 : 104;
+
+/** Removes what is at the path, as etcd's unix listener does, unless it holds data. */
+function prepareSocketPath(path: string): void {
+  if (Buffer.byteLength(path) > socketPathBytesMax) {
+    const error = new Error(`a socket's path has at most ${socketPathBytesMax} bytes`);
+    throw listenError({ path }, Object.assign(error, { code: "EINVAL" }));
+  }
   const stat = lstatSync(path, { throwIfNoEntry: false });
-  if (stat?.isSocket() === true) unlinkSync(path);
+  if (stat === undefined) return;
+  if (stat.isSocket() || (stat.isFile() && stat.size === 0)) unlinkSync(path);
+  else if (stat.isDirectory() && readdirSync(path).length === 0) rmdirSync(path);
 }

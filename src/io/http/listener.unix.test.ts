@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import * as fs from "node:fs";
+import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test, type TestContext } from "node:test";
+import { Listener, socketPathBytesMax } from "./listener.ts";
+
+function newFolder(context: TestContext): string {
+  const folder = fs.mkdtempSync(join(tmpdir(), "quorate-"));
+  context.after(() => fs.rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+async function serveOneClient(path: string): Promise<void> {
+  const listener = new Listener({ onSocket: (socket) => socket.destroy(), connectionsMax: 1 });
+  try {
+    await listener.listen({ path });
+    assert.ok(fs.lstatSync(path).isSocket());
+    await once(connect(path).resume(), "close");
+  } finally {
+    await listener.close();
+  }
+}
+
+test("the longest path of a socket serves, and a longer one is refused, not cut", async (context) => {
+  const folder = newFolder(context);
+  const longest = join(folder, "s".repeat(socketPathBytesMax - Buffer.byteLength(folder) - 1));
+  await serveOneClient(longest);
+  for (const path of [`${longest}s`, `${longest.slice(0, -1)}é`, longest + "s".repeat(300)]) {
+    await assert.rejects(serveOneClient(path), {
+      message: `listen unix ${path}: bind: invalid argument`,
+    });
+    assert.deepEqual(fs.readdirSync(folder), []);
+  }
+});
+
+test("a socket replaces an empty file or folder, and nothing that holds data", async (context) => {
+  const folder = newFolder(context);
+  const [file, directory] = [join(folder, "file"), join(folder, "directory")];
+  fs.writeFileSync(file, "");
+  fs.mkdirSync(directory);
+  for (const path of [file, directory]) await serveOneClient(path);
+
+  fs.mkdirSync(directory);
+  const kept = [file, join(directory, "file")];
+  for (const path of kept) fs.writeFileSync(path, "data");
+  for (const path of [file, directory])
+    await assert.rejects(serveOneClient(path), { code: "EADDRINUSE" });
+  for (const path of kept) assert.equal(fs.readFileSync(path, "utf8"), "data");
+});
