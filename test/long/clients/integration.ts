@@ -117,6 +117,7 @@ async function run(kind: Kind, folder: string, path: string): Promise<Outcomes> 
     });
     const [, word = "no end"] =
       new RegExp(`^--- (PASS|FAIL|SKIP): ${test} `, "m").exec(stdout) ?? [];
+    if (word !== "PASS" && word !== "SKIP" && !chosen.has(test)) console.log(stdout.slice(-3000));
     found.set(test, word === "PASS" ? "pass" : word.toLowerCase());
   }
   return found;

@@ -336,7 +336,10 @@ func leaderOf(members []*Member) int {
 		}
 		leader = lead
 	}
-	return slices.IndexFunc(members, func(m *Member) bool { return uint64(m.id) == leader })
+	// For a moment, the others still follow a leader that was killed.
+	return slices.IndexFunc(members, func(m *Member) bool {
+		return uint64(m.id) == leader && !m.Server.isEnded()
+	})
 }
 
 // WaitNoLeader returns when nobody follows a leader.
