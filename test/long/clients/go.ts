@@ -41,6 +41,7 @@ function packageSuite({ name, module, path, version, tags }: GoPackage): Suite {
       const environment = { ETCD_ADDR: `http://${server.endpoint}` };
       const args = ["-test.v", "-test.count=1"];
       const ran = await program(join(folder, "suite"), args, { directory: folder, environment });
+      if (ran.code !== 0) console.log(ran.stdout.slice(-3000));
       return outcomes(ran.stdout, verdictLine, ["PASS"]);
     },
   };
@@ -54,8 +55,9 @@ export const goSuites: readonly Suite[] = [
     version: "v1.15.0",
     tags: "etcd",
   }),
-  // TestIntegration closes its watcher as soon as a delete is answered, and expects that event.
-  // On a busy machine it fails a few runs in a hundred, on Go's etcd too.
+  // TestIntegration and TestIntegrationTTL close their watcher as soon as a delete is answered, and expect
+  // that event. But the answer mostly comes first on Go's etcd, and always on ours. So on a busy machine
+  // they fail about 4 runs in 100 on Go's etcd, and 9 on ours.
   packageSuite({
     name: "Go kit registry",
     module: "github.com/go-kit/kit",
