@@ -2,7 +2,15 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Kind } from "../../e2e/server-process.ts";
-import { done, memberAtFixedPort, type Outcomes, outcomes, program, type Suite } from "./suite.ts";
+import {
+  done,
+  memberAtFixedPort,
+  type Outcomes,
+  outcomes,
+  program,
+  type Suite,
+  tailOf,
+} from "./suite.ts";
 
 const verdictLine = /^ *--- (?<word>PASS|FAIL|SKIP): (?<name>\S+)/gm;
 
@@ -41,7 +49,7 @@ function packageSuite({ name, module, path, version, tags }: GoPackage): Suite {
       const environment = { ETCD_ADDR: `http://${server.endpoint}` };
       const args = ["-test.v", "-test.count=1"];
       const ran = await program(join(folder, "suite"), args, { directory: folder, environment });
-      if (ran.code !== 0) console.log(ran.stdout.slice(-3000));
+      if (ran.code !== 0) console.log(tailOf(ran.stdout));
       return outcomes(ran.stdout, verdictLine, ["PASS"]);
     },
   };

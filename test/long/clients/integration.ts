@@ -5,7 +5,7 @@ import { chmodSync, cpSync, globSync, readFileSync, rmSync, writeFileSync } from
 import { join } from "node:path";
 import { instrumentedEtcd } from "../etcd-suites/instrumented-etcd.ts";
 import { executable, type Kind } from "../../e2e/server-process.ts";
-import { done, type Outcomes, program, type Suite } from "./suite.ts";
+import { done, type Outcomes, program, type Suite, tailOf } from "./suite.ts";
 
 const version = "v3.7.4";
 const testsModule = "go.etcd.io/etcd/tests/v3";
@@ -117,7 +117,7 @@ async function run(kind: Kind, folder: string, path: string): Promise<Outcomes> 
     });
     const [, word = "no end"] =
       new RegExp(`^--- (PASS|FAIL|SKIP): ${test} `, "m").exec(stdout) ?? [];
-    if (word !== "PASS" && word !== "SKIP" && !chosen.has(test)) console.log(stdout.slice(-3000));
+    if (word !== "PASS" && word !== "SKIP" && !chosen.has(test)) console.log(tailOf(stdout));
     found.set(test, word === "PASS" ? "pass" : word.toLowerCase());
   }
   return found;

@@ -50,6 +50,9 @@ export function program(
   });
 }
 
+/** The end of a program's output, for a report of its failure. */
+export const tailOf = (output: string): string => output.slice(-3000);
+
 /** As `program`, for one that must succeed. */
 export async function done(
   file: string,
@@ -58,7 +61,7 @@ export async function done(
 ): Promise<string> {
   const { code, stdout, stderr } = await program(file, args, options);
   if (code === 0) return stdout;
-  const end = `${stdout}${stderr}`.slice(-3000);
+  const end = tailOf(stdout + stderr);
   throw new Error(`${file} ${args.join(" ")} ended with ${code}:\n${end}`);
 }
 
@@ -83,6 +86,6 @@ export function outcomes(text: string, pattern: RegExp, passes: readonly string[
     const { name = "", word = "" } = groups ?? {};
     found.set(name.trim(), passes.includes(word) ? "pass" : word.toLowerCase());
   }
-  if (found.size === 0) throw new Error(`no test has an outcome:\n${text.slice(-3000)}`);
+  if (found.size === 0) throw new Error(`no test has an outcome:\n${tailOf(text)}`);
   return found;
 }
