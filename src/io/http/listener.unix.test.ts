@@ -4,14 +4,8 @@ import * as fs from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test, type TestContext } from "node:test";
+import { test } from "node:test";
 import { Listener, socketPathBytesMax } from "./listener.ts";
-
-function newFolder(context: TestContext): string {
-  const folder = fs.mkdtempSync(join(tmpdir(), "quorate-"));
-  context.after(() => fs.rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
 
 async function serveOneClient(path: string): Promise<void> {
   const listener = new Listener({ onSocket: (socket) => socket.destroy(), connectionsMax: 1 });
@@ -24,8 +18,9 @@ async function serveOneClient(path: string): Promise<void> {
   }
 }
 
-test("the longest path of a socket serves, and a longer one is refused, not cut", async (context) => {
-  const folder = newFolder(context);
+test("the longest path of a socket serves, and a longer one is refused, not cut", async () => {
+  using temporary = fs.mkdtempDisposableSync(join(tmpdir(), "quorate-"));
+  const folder = temporary.path;
   const longest = join(folder, "s".repeat(socketPathBytesMax - Buffer.byteLength(folder) - 1));
   await serveOneClient(longest);
   for (const path of [`${longest}s`, `${longest.slice(0, -1)}é`, longest + "s".repeat(300)]) {
@@ -36,8 +31,9 @@ test("the longest path of a socket serves, and a longer one is refused, not cut"
   }
 });
 
-test("a socket replaces an empty file or folder, and nothing that holds data", async (context) => {
-  const folder = newFolder(context);
+test("a socket replaces an empty file or folder, and nothing that holds data", async () => {
+  using temporary = fs.mkdtempDisposableSync(join(tmpdir(), "quorate-"));
+  const folder = temporary.path;
   const [file, directory] = [join(folder, "file"), join(folder, "directory")];
   fs.writeFileSync(file, "");
   fs.mkdirSync(directory);
