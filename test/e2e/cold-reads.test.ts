@@ -23,6 +23,7 @@ const pods = 3600;
 let held: (() => void)[] | undefined;
 /** Called when the member writes its log, or another file beside its database. */
 let onOtherWrite: (() => void) | undefined;
+let timesWrites = 0;
 const cache = new SystemCache((load) =>
   held === undefined ? setImmediate(load) : held.push(load),
 );
@@ -31,6 +32,13 @@ class ColdDisk extends MemoryDisk {
   override open(path: string, options?: OpenOptions): DiskFile {
     const file = super.open(path, options);
     if (path.endsWith("/db")) return cache.attach(file);
+    if (path.endsWith("/db.times")) {
+      const writeInBackground = file.writeInBackground.bind(file);
+      file.writeInBackground = (bytes, position, done) => {
+        timesWrites++;
+        writeInBackground(bytes, position, done);
+      };
+    }
     const write = file.write.bind(file);
     file.write = (bytes, position) => {
       onOtherWrite?.();
@@ -136,6 +144,19 @@ test("the first commit after an idle time does not wait for the pages of the las
   await etcd.put("small", "2");
   await committed();
   assert.equal(cache.waitedPages, 0);
+});
+
+test("saving the times of revisions does not wait for the newest record", async () => {
+  // The first round ends with a save, so the next is a second away. Only that one is sure to be cold.
+  for (let round = 0; round < 2; round++) {
+    const before = timesWrites;
+    // The member's own cache is too small for it.
+    await etcd.put("long", "v".repeat(400_000));
+    await committed();
+    cache.drop();
+    await untilTrue("the times are saved", () => timesWrites > before);
+    assert.equal(cache.waitedPages, 0);
+  }
 });
 
 test("Go's etcdctl gets a cold key", async () => {

@@ -29,6 +29,7 @@ test("the times of revisions keep their size, with a write every minute", async 
     electionMs: 1000,
     termAt: () => 1,
     recordSum: (revision) => revision,
+    backend: () => ({}),
     clock,
     disk,
     log: silentLog,

@@ -40,7 +40,7 @@ export interface RecordLoader {
   whenLoaded(go: () => void): void;
 }
 
-interface RecordSource {
+export interface RecordSource {
   /** Undefined if no read waits for a disk. */
   readonly loader?: RecordLoader | undefined;
 }

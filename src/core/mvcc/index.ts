@@ -10,7 +10,13 @@ export {
   RecordRun,
   type ScanPosition,
 } from "./backend.ts";
-export { ReadAttempts, type RecordLoader, WantedRecords, whenLoaded } from "./cold-reads.ts";
+export {
+  ReadAttempts,
+  type RecordLoader,
+  type RecordSource,
+  WantedRecords,
+  whenLoaded,
+} from "./cold-reads.ts";
 export { BackendHash, memberHashIgnores } from "./hash/backend-hash.ts";
 export { ByteWriter, dropSpareBuffers, headroomBytes } from "./record/byte-writer.ts";
 export { pieceBytes, PiecedWriter } from "./record/pieced-writer.ts";

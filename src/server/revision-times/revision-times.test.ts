@@ -30,6 +30,7 @@ function open(
   return new RevisionTimes({
     ...parts,
     recordSum,
+    backend: () => ({}),
     disk: nodeHost.disk,
     termAt: (at) => (at < 100_000 ? 1 : 2),
   });

@@ -1,5 +1,11 @@
 // Follows a member from turn to turn and records the times of its new revisions.
 import { type Id64, id64Low } from "../../base/index.ts";
+import {
+  ReadAttempts,
+  type RecordSource,
+  type WantedRecords,
+  whenLoaded,
+} from "../../core/mvcc/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { Cancel, Clock, Disk, Log } from "../../io/host/index.ts";
 import { type Anchor, confirmedAnchors, withAnchor } from "./anchors.ts";
@@ -15,6 +21,8 @@ interface Deps {
   readonly termAt: (index: number) => number | undefined;
   /** See `recordSum`. */
   readonly recordSum: (revision: number) => number | undefined;
+  /** What `recordSum` reads from. A received snapshot replaces it. */
+  readonly backend: () => RecordSource;
   readonly clock: Clock;
   readonly disk: Disk;
   readonly log: Log;
@@ -92,14 +100,8 @@ export class RevisionTimes {
 
   /** Ties the times so far to the store's history. A stop calls it before the database is closed. */
   anchor(): void {
-    const revision = this.#revision;
-    if (revision === this.#anchoredRevision) return;
-    this.#anchoredRevision = revision;
     try {
-      const sum = this.#deps.recordSum(revision);
-      if (sum === undefined) return;
-      this.#anchors = withAnchor(this.#anchors, { revision, sum });
-      this.#unsavedFrom = Math.min(this.#unsavedFrom, this.timeline.spans.length);
+      this.#addAnchor();
     } catch (error) {
       this.#warn(error);
     }
@@ -127,6 +129,30 @@ export class RevisionTimes {
     }
   }
 
+  #addAnchor(): void {
+    const revision = this.#revision;
+    if (revision === this.#anchoredRevision) return;
+    const sum = this.#deps.recordSum(revision);
+    this.#anchoredRevision = revision;
+    if (sum === undefined) return;
+    this.#anchors = withAnchor(this.#anchors, { revision, sum });
+    this.#unsavedFrom = Math.min(this.#unsavedFrom, this.timeline.spans.length);
+  }
+
+  /** Like `anchor`, but waits for a cold record off the main thread. */
+  async #anchorWhenLoaded(): Promise<void> {
+    const { backend } = this.#deps;
+    const attempts = new ReadAttempts();
+    const want = ({ add }: WantedRecords): void => void add(this.#revision, 0);
+    try {
+      while (!attempts.run(backend(), () => this.#addAnchor(), want)) {
+        await new Promise<void>((go) => whenLoaded(backend(), go));
+      }
+    } catch (error) {
+      this.#warn(error);
+    }
+  }
+
   #saveSoon(): void {
     this.#cancelSave ??= this.#deps.clock.after(saveAfterMs, () => {
       const revision = this.#revision;
@@ -138,7 +164,7 @@ export class RevisionTimes {
   }
 
   async #save(): Promise<void> {
-    this.anchor();
+    await this.#anchorWhenLoaded();
     for (;;) {
       const from = Math.min(this.#unsavedFrom, this.timeline.takeChangedFrom());
       if (from === Infinity) return;

@@ -212,6 +212,7 @@ const openRevisionTimes = ({
     clusterId: booted.clusterId,
     electionMs: config.electionMs,
     recordSum: (revision) => recordSum(backend.host.backend, revision),
+    backend: () => backend.host.backend,
     termAt: (index) => booted.storage.term(index),
     clock: host.clock,
     disk: host.disk,
