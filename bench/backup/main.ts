@@ -29,7 +29,9 @@ const { values: options } = parseArgs({
 const valueBytes = 1024;
 /** Three such values fit into a page. */
 const keysPerMegabyte = 3 * 256;
-const warmUpSeconds = 4;
+const freshSeconds = 4;
+/** Until then V8 compiles the path of a put. On two cores that raises the p99 more than a backup does. */
+const warmUpSeconds = 45;
 /** Kubernetes' writes and the uploads both run this much faster, so a batch has its real size. */
 const speedUp = 20;
 const defaultIntervalMs = 500;
@@ -67,8 +69,9 @@ async function puts(server: ServerProcess, seconds: number) {
 async function phases(server: ServerProcess, flags: readonly string[]) {
   await server.end("SIGTERM");
   await server.restart(...flags);
-  const fresh = await puts(server, warmUpSeconds);
+  const fresh = await puts(server, freshSeconds);
   if (flags.length > 0) await untilTrue("the snapshot is stored", () => hasSnapshot(server));
+  await puts(server, warmUpSeconds);
   return { fresh, warm: await puts(server, Number(options.seconds)) };
 }
 
@@ -103,10 +106,12 @@ async function measurePuts(build: Build): Promise<void> {
   note("share of a core beside a backup of changes", beside.warm.percent, inUnit(" %"));
   note("p99 right after a start, without a backup", without.fresh.p99, inUnit(" ms"));
   note("p99 right after a start, beside a snapshot", beside.fresh.p99, inUnit(" ms"));
-  await preload(server, Number(options.changes), 256);
+  const written = (warmUpSeconds + Number(options.seconds)) * Number(options.rate);
+  const changes = Math.max(Number(options.changes), written);
+  await preload(server, changes - written, 256);
   note("longest time until a write is stored", await longestLagMs(server), inUnit(" ms"));
   await server.dispose();
-  await noteRestore(build, `${options.megabytes} MiB and ${options.changes} small changes`);
+  await noteRestore(build, `${options.megabytes} MiB and ${changes} small changes`);
 }
 
 async function measureKubernetes(build: Build, writes: readonly Write[]): Promise<void> {
