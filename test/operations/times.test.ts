@@ -48,7 +48,6 @@ test("commands take a time, and no time is claimed for what Go's etcd did in bet
   );
   assert.match(await refusalOf(etcd, "show", "a", "--at", "soon"), /takes a revision or a time/);
   assert.match(await refusalOf(etcd, "show", "a", "--at", "2999-01-01"), /in the future/);
-  const recorded = await etcd.times.spans();
 
   await server.end("SIGTERM");
   await server.handOver("etcd");
@@ -57,7 +56,6 @@ test("commands take a time, and no time is claimed for what Go's etcd did in bet
   assert.match(await refusalOf(go, "show", "a", "--at", "10m ago"), /Go's etcd does not/);
   assert.match((await quorate(go, "history", "a")).err, /Go's etcd does not/);
   const meanwhile = await nextSecond();
-  await pause(Math.max(0, recorded.at(-1)!.latestMs + 2100 - Date.now()));
 
   await server.end("SIGTERM");
   await server.handOver("quorate");

@@ -10,14 +10,15 @@ export const noTimes = "this server does not record when revisions were made (Go
 
 export async function revisionAt(etcd: Etcd, timeMs: number): Promise<number> {
   const answers = await askEach(etcd, (at) => etcd.times.revisionAt(timeMs, at));
-  const [best] = answers.toSorted(
-    (a, b) => a.revisionMax - a.revision - (b.revisionMax - b.revision),
-  );
-  if (best === undefined) throw new OperationError(`${noTimes}: give a revision`);
-  if (best.revision === best.revisionMax) return best.revision;
+  if (answers.length === 0) throw new OperationError(`${noTimes}: give a revision`);
+  // What any member had applied was made. One that denies it got its messages late.
+  const revision = Math.max(...answers.map((answer) => answer.revision));
+  const limits = answers.map((answer) => answer.revisionMax).filter((max) => max >= revision);
+  const revisionMax = Math.min(...limits);
+  if (revision === revisionMax) return revision;
   throw new OperationError(
-    `the revision at ${timeText(timeMs)} is not known: it is one from ${best.revision} to ` +
-      `${best.revisionMax}. Give a revision, or name more members in --endpoints`,
+    `the revision at ${timeText(timeMs)} is not known: it is one from ${revision} to ` +
+      `${revisionMax}. Give a revision, or name more members in --endpoints`,
   );
 }
 
@@ -39,7 +40,7 @@ export async function timesFrom(
     const spans = answers.flatMap((all) => all[firstIndex(all, isReached)] ?? []);
     if (spans.length === 0) return undefined;
     const latestMs = Math.min(...spans.map((span) => span.latestMs));
-    return { latestMs, isExact: spans.some(({ isExact }) => isExact) };
+    return { latestMs, isExact: spans.some((span) => span.isExact && span.earliestMs <= latestMs) };
   };
 }
 

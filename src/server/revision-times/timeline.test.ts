@@ -18,15 +18,18 @@ test("changes of one second share a span, and a whole second names one revision"
 });
 
 test("the true revision of any second lies within the answer", () => {
-  const change = fc.record({ afterMs: fc.nat(3000), isSeenLive: fc.boolean() });
+  const change = fc.record({
+    afterMs: fc.nat(3000),
+    replayedAfterMs: fc.option(fc.nat(5000), { freq: 2 }),
+  });
   const holds = fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
     const timeline = new Timeline();
     const madeMs: number[] = [];
     let nowMs = startMs;
-    for (const { afterMs, isSeenLive } of changes) {
+    for (const { afterMs, replayedAfterMs } of changes) {
       madeMs.push((nowMs += afterMs));
-      if (isSeenLive) timeline.add(madeMs.length + 1, nowMs - 2, nowMs);
-      else timeline.add(madeMs.length + 1, 0, (nowMs += 5000));
+      if (replayedAfterMs === null) timeline.add(madeMs.length + 1, nowMs - 2, nowMs);
+      else timeline.add(madeMs.length + 1, 0, (nowMs += replayedAfterMs));
     }
     for (let timeMs = startMs; timeMs < nowMs + 2000; timeMs += 1000) {
       const truth = 1 + madeMs.filter((ms) => ms < timeMs).length;
@@ -35,6 +38,38 @@ test("the true revision of any second lies within the answer", () => {
     }
   });
   fc.assert(holds);
+});
+
+test("a change that is learnt late gets no time, and those around it keep theirs", () => {
+  for (const sightedMs of [0, startMs + 1250]) {
+    const timeline = new Timeline();
+    timeline.add(2, startMs + 1200, startMs + 1201);
+    timeline.add(3, sightedMs, startMs + 2300);
+    timeline.add(4, startMs + 3400, startMs + 3401);
+    assert.deepEqual(timeline.spans.map(isExact), [true, false, true]);
+    assert.deepEqual(
+      [1, 2, 3].map((second) => Object.values(timeline.revisionAt(startMs + second * 1000))),
+      [
+        [1, 1],
+        [2, 3],
+        [3, 3],
+      ],
+    );
+  }
+});
+
+test("a change keeps its time after a slow commit, or if one before it was in the same second", () => {
+  const timeline = new Timeline();
+  timeline.add(2, startMs + 200, startMs + 1200);
+  timeline.add(3, 0, startMs + 1900);
+  assert.deepEqual(timeline.spans.map(isExact), [true]);
+  assert.deepEqual(timeline.revisionAt(startMs + 1000), { revision: 1, revisionMax: 1 });
+});
+
+test("late changes of one second share a span too", () => {
+  const timeline = new Timeline();
+  for (let at = 0; at < 1000; at++) timeline.add(2 + at, startMs + at - 1500, startMs + at);
+  assert.deepEqual(timeline.spans.map(isExact), [false]);
 });
 
 test("a full timeline keeps recent seconds and widens old ones", () => {

@@ -13,8 +13,10 @@ export interface Span {
 /** Revision 1 is the empty store: no change made it. */
 export const emptyRevision = 1;
 const secondMs = 1000;
+/** A change whose bounds are further apart was not seen when it was made. */
+const commitMsMax = 1000;
 /** One second of changes, and the time that the first of them took to commit. */
-const exactWidthMs = 2000;
+const exactWidthMs = secondMs + commitMsMax;
 export const spansMax = 65_536;
 
 export const isExact = ({ earliestMs, latestMs }: Span): boolean =>
@@ -60,18 +62,23 @@ export class Timeline {
     this.#followClockBack(nowMs);
     const last = this.#spans.at(-1);
     const latestMs = Math.max(nowMs, last?.latestMs ?? 0);
+    const sightedMs = earliestMs > latestMs ? 0 : earliestMs;
     const span = {
       firstRevision: this.lastRevision + 1,
       lastRevision,
-      earliestMs: Math.max(earliestMs > latestMs ? 0 : earliestMs, last?.earliestMs ?? 0),
+      earliestMs: Math.max(sightedMs, last?.earliestMs ?? 0),
       latestMs,
     };
+    const isSeen = latestMs - sightedMs <= commitMsMax;
     const joins =
       last !== undefined &&
       sharePeriod(last, span, secondMs) &&
-      (isExact(joined(last, span)) || !(isExact(last) || isExact(span)));
+      (isExact(joined(last, span)) || !(isExact(last) || isSeen));
     if (joins) this.#replaceFrom(this.#spans.length - 1, joined(last, span));
-    else this.#replaceFrom(this.#spans.length, span);
+    else {
+      this.#replaceFrom(this.#spans.length, span);
+      if (!isSeen) this.#lowerBoundsTo(Math.max(0, latestMs - exactWidthMs - 1));
+    }
     if (this.#spans.length > spansMax) this.#thin();
   }
 
@@ -91,13 +98,26 @@ export class Timeline {
     return this.#spans.slice(start, Math.min(end, start + limit));
   }
 
-  /** The revisions the store may have been at. An exact span counts once it has ended. */
+  /** The revisions the store may have been at. An exact span, and all after it, count once it has ended. */
   revisionAt(timeMs: number): { readonly revision: number; readonly revisionMax: number } {
     const ended = firstIndex(this.#spans, (span) => span.latestMs >= timeMs);
     const begun = firstIndex(this.#spans, (span) => span.earliestMs >= timeMs);
     const revision = this.#spans[ended - 1]?.lastRevision ?? emptyRevision;
-    const doubtful = this.#spans.slice(ended, begun).findLast((span) => !isExact(span));
-    return { revision, revisionMax: doubtful?.lastRevision ?? revision };
+    let end = ended;
+    while (end < begun && !isExact(this.#spans[end]!)) end++;
+    return { revision, revisionMax: this.#spans[end - 1]?.lastRevision ?? emptyRevision };
+  }
+
+  /**
+   * Widens the last span until it is not exact, which the file has no other way to say. The spans before it
+   * follow to keep the order. They end earlier, so they stay exact.
+   */
+  #lowerBoundsTo(earliestMs: number): void {
+    const from = firstIndex(this.#spans, (span) => span.earliestMs > earliestMs);
+    for (let at = from; at < this.#spans.length; at++) {
+      this.#spans[at] = { ...this.#spans[at]!, earliestMs };
+      this.#changedFrom = Math.min(this.#changedFrom, at);
+    }
   }
 
   /** After the clock was set back, times that now lie in the future become "before now". */
