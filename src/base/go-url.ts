@@ -27,6 +27,17 @@ export const printedUrl = (url: string): string =>
     .replace(/^[^:]*/, (scheme) => scheme.toLowerCase())
     .replaceAll(/[^\0-\u007F]+/g, (characters) => encodeURIComponent(characters.toWellFormed()));
 
+/** The socket's path in a `unix` or `unixs` URL, without escapes, query and fragment. */
+export function socketPathOf(url: string): string | undefined {
+  const path = /^unixs?:(?:\/\/)?([^?#]*)/i.exec(url)?.[1];
+  try {
+    return path && decodeURIComponent(path);
+  } catch {
+    // Node cannot name a socket whose path is not UTF-8.
+    return path;
+  }
+}
+
 /**
  * Returns why etcd would refuse the URL, or undefined. It accepts unix, unixs, and http or https with a
  * port and no path.

@@ -41,7 +41,14 @@ export { escapeForTerminal, terminalSafeJson } from "./escape-for-terminal.ts";
 export { editDistance } from "./edit-distance.ts";
 export { enumName } from "./enum-name.ts";
 export { errnoTexts, errorText } from "./error-text.ts";
-export { joinHostPort, peerUrls, printedUrl, splitHostPort, urlProblem } from "./go-url.ts";
+export {
+  joinHostPort,
+  peerUrls,
+  printedUrl,
+  socketPathOf,
+  splitHostPort,
+  urlProblem,
+} from "./go-url.ts";
 export {
   encodeVarint,
   readCount,

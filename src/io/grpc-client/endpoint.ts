@@ -1,4 +1,5 @@
 // Parses an endpoint as etcd's client does (client/v3/internal/endpoint): a URL, or a bare host and port.
+import { socketPathOf } from "../../base/index.ts";
 
 export interface Endpoint {
   readonly text: string;
@@ -15,10 +16,12 @@ export interface Endpoint {
 
 /** Throws on an invalid endpoint. */
 export function parseEndpoint(text: string): Endpoint {
-  const [, scheme, path] = /^(unixs?):(?:\/\/)?(.+)$/i.exec(text) ?? [];
-  if (path !== undefined) {
+  const [, scheme, rest] = /^(unixs?):(?:\/\/)?([^?#]+)/i.exec(text) ?? [];
+  if (rest !== undefined) {
     const security = scheme?.toLowerCase() === "unixs" ? "required" : "optional";
-    return { text, address: { path }, security, authority: path.slice(path.lastIndexOf("/") + 1) };
+    const authority = rest.slice(rest.lastIndexOf("/") + 1);
+    // With an empty path, Node would dial localhost by TCP.
+    return { text, address: { path: socketPathOf(text) || rest }, security, authority };
   }
   const [, prefix, bracketed, plain, portText] =
     /^(https?:\/\/)?(?:\[([^\]]+)\]|([^:/[\]]+))(?::(\d+))?\/?$/i.exec(text) ?? [];

@@ -196,6 +196,9 @@ test("endpoints are read as etcd's client reads them", () => {
   assert.equal(parseEndpoint("unix:///tmp/s").security, "optional");
   assert.equal(parseEndpoint("HTTPS://a:1").security, "required");
   assert.deepEqual(parseEndpoint("unixs:///tmp/s").address, { path: "/tmp/s" });
+  for (const [rest, path] of Object.entries({ "/%C3%A9?a": "/é", "/100%": "/100%", "": "//" })) {
+    assert.deepEqual(parseEndpoint(`unix://${rest}`).address, { path });
+  }
   assert.deepEqual(parseEndpoint("https://a").address, { host: "a", port: 443 });
   for (const text of ["", "a", "a:b", "ftp://a:1", "a:70000", "http://a:1/path"]) {
     assert.throws(() => parseEndpoint(text), /invalid endpoint/, text);

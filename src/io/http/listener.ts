@@ -64,6 +64,10 @@ export class Listener {
   }
 
   async #bind(address: ListenAddress): Promise<void> {
+    // Node takes a number for a port.
+    if ("path" in address && Number(address.path) >= 0 && address.path !== "") {
+      return listen(this.#first, { path: `./${address.path}` });
+    }
     const isEverywhere = "host" in address && address.host === "0.0.0.0";
     try {
       await listen(this.#first, isEverywhere ? { ...address, host: "::" } : address);
@@ -123,8 +127,11 @@ const hasNoIpv6 = (error: unknown): boolean =>
     String((error as NodeJS.ErrnoException).code),
   );
 
-/** The size of `sun_path`. Node 20 and 22 would cut a longer path, and bind the socket in another place. */
-export const socketPathBytesMax = process.platform === "linux" ? 108 : 104;
+/**
+ * The size of `sun_path`, less the zero byte that Go's clients need. Node 20 and 22 would cut a longer path,
+ * and bind the socket in another place.
+ */
+export const socketPathBytesMax = process.platform === "linux" ? 107 : 103;
 
 /** Removes what is at the path, as etcd's unix listener does, unless it holds data. */
 function prepareSocketPath(path: string): void {
@@ -134,6 +141,7 @@ function prepareSocketPath(path: string): void {
   }
   const stat = lstatSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return;
-  if (stat.isSocket() || (stat.isFile() && stat.size === 0)) unlinkSync(path);
+  const isEmptyFile = stat.isFile() && stat.size === 0;
+  if (stat.isSocket() || stat.isSymbolicLink() || isEmptyFile) unlinkSync(path);
   else if (stat.isDirectory() && readdirSync(path).length === 0) rmdirSync(path);
 }

@@ -12,7 +12,7 @@ async function serveOneClient(path: string): Promise<void> {
   try {
     await listener.listen({ path });
     assert.ok(fs.lstatSync(path).isSocket());
-    await once(connect(path).resume(), "close");
+    await once(connect({ path }).resume(), "close");
   } finally {
     await listener.close();
   }
@@ -28,6 +28,17 @@ test("the longest path of a socket serves, and a longer one is refused, not cut"
       message: `listen unix ${path}: bind: invalid argument`,
     });
     assert.deepEqual(fs.readdirSync(folder), []);
+  }
+});
+
+test("a relative path may be a number", async () => {
+  using temporary = fs.mkdtempDisposableSync(join(tmpdir(), "quorate-"));
+  const before = process.cwd();
+  process.chdir(temporary.path);
+  try {
+    await serveOneClient("70000");
+  } finally {
+    process.chdir(before);
   }
 });
 

@@ -26,4 +26,5 @@ test("host and port are used unchanged, also where WHATWG's parser refuses them"
     isTls: true,
     options: { socketPath: "socket:1", path: "/raft", host: "localhost" },
   });
+  assert.equal(targetOf("unix://%C3%A9:1/raft").options.socketPath, "é:1");
 });

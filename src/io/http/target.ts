@@ -2,7 +2,7 @@
 // membership can contain them and they must do no harm.
 import type { RequestOptions } from "node:http";
 import { domainToASCII } from "node:url";
-import { splitHostPort } from "../../base/index.ts";
+import { socketPathOf, splitHostPort } from "../../base/index.ts";
 
 /** Never throws. An unusable URL fails when it is dialled. */
 export function targetOf(url: string): { isTls: boolean; options: RequestOptions } {
@@ -12,7 +12,8 @@ export function targetOf(url: string): { isTls: boolean; options: RequestOptions
   const below = path.startsWith("/") ? path : `/${path}`;
   // The host of a unix URL is the path of the socket, as in etcd (client/pkg/transport).
   if (/^unix/i.test(scheme)) {
-    return { isTls, options: { socketPath: authority || nowhere, path: below, host: "localhost" } };
+    const socketPath = socketPathOf(`unix://${authority}`) || nowhere;
+    return { isTls, options: { socketPath, path: below, host: "localhost" } };
   }
   const { host: name, port } = splitHostPort(authority);
   const host = unescaped(name);

@@ -1,7 +1,7 @@
 // Fetches /metrics or another plain page of a member.
 import { get as getPlain, type IncomingMessage } from "node:http";
 import { Agent, get as getSecure } from "node:https";
-import { BytePieces } from "../../base/index.ts";
+import { BytePieces, socketPathOf } from "../../base/index.ts";
 import { silentLog } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import { clientTls, defaultTls, noTls } from "../../io/http/index.ts";
@@ -81,7 +81,7 @@ export function fetchPage(
       });
     };
     const isSecure = /^(?:https|unixs):/.test(url);
-    const socketPath = /^unixs?:(?:\/\/)?(.*)/.exec(url)?.[1];
+    const socketPath = socketPathOf(url);
     const base = socketPath === undefined ? url : `${isSecure ? "https" : "http"}://localhost`;
     const options = { socketPath, agent: isSecure && agentFor(tls ?? defaultTls()) };
     const request = (isSecure ? getSecure : getPlain)(

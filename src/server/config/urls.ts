@@ -1,6 +1,6 @@
 // URL lists as etcd's client/pkg/types and pkg/flags read them.
 import { isIP } from "node:net";
-import { printedUrl, splitHostPort, urlProblem } from "../../base/index.ts";
+import { printedUrl, socketPathOf, splitHostPort, urlProblem } from "../../base/index.ts";
 
 export interface ListenUrl {
   /** Trimmed and as Go's url.String() prints it. */
@@ -28,7 +28,8 @@ export function parseUrl(given: string): ListenUrl {
   const text = printedUrl(given);
   const [, named = "", rest = ""] = /^([^:]*):(?:\/\/)?(.*)$/.exec(text) ?? [];
   const scheme = named as ListenUrl["scheme"];
-  if (scheme === "unix" || scheme === "unixs") return { text, scheme, host: rest, port: 0 };
+  const path = socketPathOf(text);
+  if (path !== undefined) return { text, scheme, host: path, port: 0 };
   const { host, port } = splitHostPort(rest.replace(/[?#].*$/, ""));
   return { text, scheme, host, port: Number(port) };
 }
