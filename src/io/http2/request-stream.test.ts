@@ -172,3 +172,27 @@ test("a client that holds its body back is told to continue, unless it has its a
   ]);
   assert.equal(connection.streams.get(1)!.headSent, false, "a reset still counts as early");
 });
+
+test("a handler that pauses after each chunk gets window for all that it has read", async () => {
+  const { exchanges, connection, receive, written, open, client } = serve();
+  receive(open(1, false));
+  const { request } = exchanges[0]!;
+  let [window, sent, read] = [65_535, 0, 0];
+  request.on("data", (chunk: Buffer) => {
+    read += chunk.length;
+    request.pause();
+  });
+  // The window grows, so that the chunks pass the high-water mark, where Node delivers them in another way.
+  while (sent < 2 * 1024 * 1024) {
+    assert.ok(window >= piece.length, `no window after ${sent} bytes`);
+    for (; window >= piece.length; window -= piece.length, sent += piece.length) {
+      receive(client.data(1, piece, false));
+    }
+    for (let rounds = 0; rounds < 2; rounds++) {
+      request.resume();
+      await settled();
+    }
+    assert.deepEqual([read, connection.windows.held], [sent, 0]);
+    window += windowGranted(1, written());
+  }
+});

@@ -31,13 +31,15 @@ class StreamRequest extends Readable {
   readonly headers: Record<string, string>;
   readonly rawHeaders: readonly string[];
   complete = false;
-  readonly #taken: (unread: number) => void;
+  /** Called wherever the handler may have taken bytes. */
+  readonly #onRead: () => void;
   /** What has arrived behind an unread chunk. Node would keep an object for each frame. */
   readonly #waiting = new BytePieces();
 
-  constructor(head: RequestHead, socket: Duplex, taken: (unread: number) => void) {
-    super({ read: () => {} });
-    this.#taken = taken;
+  constructor(head: RequestHead, socket: Duplex, onRead: () => void) {
+    // Newer Nodes deliver a buffered chunk without calling `read`, but they call this hook.
+    super({ read: onRead });
+    this.#onRead = onRead;
     this.method = head.method;
     this.url = head.path;
     this.socket = socket;
@@ -64,11 +66,11 @@ class StreamRequest extends Readable {
     if (this.#waiting.length > 0) this.push(this.#waiting.take());
   }
 
-  /** All buffered bytes pass through here, also those for `data` listeners. */
   override read(size?: number): unknown {
     if (size !== 0) this.#pushWaiting();
     const chunk: unknown = super.read(size);
-    if (chunk !== null) this.#taken(this.unreadBytes);
+    // Even without a chunk: `push` may have given the waiting bytes straight to a listener.
+    this.#onRead();
     return chunk;
   }
 }
@@ -100,7 +102,10 @@ class RequestStream extends Http2Stream {
   ) {
     super(connection, id, head, isEnd);
     this.#listener = listener;
-    this.#request = new StreamRequest(head, socket, (unread) => this.#taken(unread));
+    this.#request = new StreamRequest(head, socket, () => {
+      const { unreadBytes } = this.#request;
+      if (unreadBytes < this.retained) this.#taken(unreadBytes);
+    });
     this.#response = new StreamResponse(this, socket);
     // The rest of the body is not needed once the response is complete.
     this.#response.once("close", () => this.#request.destroy());
