@@ -8,8 +8,9 @@ import { projectRoot } from "../project-root.ts";
 export const releases = {
   "0.2.0": "141207b599260fa5b370ce0d28af6879c47d1f74",
   "0.3.0": "c63661a3d23e2ed04ed5706d689c6c62939513dc",
+  "0.4.0": "6a72aba465d4aa487b98aeb12cd3d0d438929741",
 };
-export const lastRelease = releases["0.3.0"];
+export const lastRelease = releases["0.4.0"];
 
 /** Returns the path of its `etcd`. A shallow clone lacks the commit: `git fetch --unshallow`. */
 export async function releasedServer(commit: string): Promise<string> {

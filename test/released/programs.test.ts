@@ -18,6 +18,9 @@ const pages = [
   "141207b5/from-etcd3",
   "c63661a3/client",
   "c63661a3/from-etcd3",
+  "6a72aba4/client",
+  "6a72aba4/reference-client",
+  "6a72aba4/from-etcd3",
 ].map((name) => ({ name, text: String(read(`${name}.examples.txt`)) }));
 
 for (const { name, text } of pages)

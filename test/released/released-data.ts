@@ -29,7 +29,9 @@ export class Release {
 /** The first release with revision times, backups and exports. */
 export const withFirstBackups = new Release("f5d0398");
 /** The releases with the autopilot, limits and backups of format 2. Their folders have the same files. */
-export const withAutopilot = [new Release("141207b5"), new Release("c63661a3")];
+export const withAutopilot = ["141207b5", "c63661a3", "6a72aba4"].map(
+  (commit) => new Release(commit),
+);
 
 /** Unpacks the contents of an archive's one folder, or of the folder `only`. */
 export async function unpack(archive: string, folder: string, only?: string): Promise<void> {

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { dependentsOf, projectImports } from "./import-graph.ts";
 import { conclude, root, runStages } from "./stages.ts";
-import { basicTests, e2eTests, longTests, testStage, unitTests } from "./test-files.ts";
+import { basicTests, e2eTests, longTests, patternOf, testStage, unitTests } from "./test-files.ts";
 
 const usage = `npm run test:changed -- [FILE…] [FLAGS]
 Runs the unit tests that import these files. The default is the files that differ from the last commit.
@@ -64,8 +64,7 @@ async function run(changed: () => readonly string[]): Promise<void> {
     process.exitCode = flags.name ? 2 : 0;
     return;
   }
-  const pattern = flags.name?.replaceAll(/[$()*+./?[\\\]^{|}]/g, String.raw`\$&`);
-  const filter = pattern === undefined ? [] : [`--test-name-pattern=${pattern}`];
+  const filter = flags.name === undefined ? [] : [`--test-name-pattern=${patternOf(flags.name)}`];
   const stages = files.map((file) => testStage(file, [file], filter));
   const bails = flags.bail === true;
   console.log(`test files to run: ${files.length}`);

@@ -12,5 +12,8 @@ const runtimeSubjects =
 const files = e2eTests();
 const startServers = dependentsOf(["test/e2e/server-process.ts"], projectImports());
 const repeated = files.filter((file) => runtimeSubjects.test(file) && startServers.has(file));
-const stages = [...files.map(e2eStage), ...repeated.map((file) => onNode(nodeVersions[0], file))];
+const stages = [
+  ...files.map((file) => e2eStage(file)),
+  ...repeated.map((file) => onNode(nodeVersions[0], file)),
+];
 conclude(await runStages(selected(stages, process.argv.slice(2))));

@@ -61,7 +61,11 @@ const again = (label: string, file: string, environment: Record<string, string>)
 
 const all: Stage[] = [
   ...longTests().map((file) => testStage(file)),
-  ...comparisons.map((file) => ({ name: file, command: [process.execPath, file], isLive: true })),
+  ...[...comparisons, "tools/test/released.ts"].map((file) => ({
+    name: file,
+    command: [process.execPath, file],
+    isLive: true,
+  })),
   ...files
     .filter((file) => searches.has(file))
     .map((file) =>

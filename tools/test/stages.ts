@@ -9,6 +9,8 @@ export const root = join(import.meta.dirname, "../..");
 export interface Stage {
   readonly name: string;
   readonly command: readonly string[];
+  /** Default: the repository's root. */
+  readonly directory?: string;
   readonly environment?: Readonly<Record<string, string>>;
   /** Prints each line of output as it comes. Otherwise output is printed only after a failure. */
   readonly isLive?: boolean;
@@ -63,7 +65,7 @@ export async function runStage(stage: Stage): Promise<Outcome> {
   const [program = "", ...args] = stage.command;
   const startedMs = performance.now();
   const child = spawn(program, args, {
-    cwd: root,
+    cwd: stage.directory ?? root,
     // Colours would hide the reporter's marks.
     env: { ...process.env, FORCE_COLOR: undefined, NODE_TEST_CONTEXT: undefined, ...environment },
     stdio: ["ignore", "pipe", "pipe"],

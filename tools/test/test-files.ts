@@ -50,6 +50,10 @@ export function selected<Item extends string | Stage>(
   return words.length === 0 ? items : items.filter((item) => words.some((word) => has(item, word)));
 }
 
+/** A regular expression that matches this text, for the flags that choose tests by name. */
+export const patternOf = (text: string): string =>
+  text.replaceAll(/[$()*+./?[\\\]^{|}]/g, String.raw`\$&`);
+
 /** Without this cache, each of some hundred processes strips the types of the same sources again. */
 const compileCache = { NODE_COMPILE_CACHE: join(root, ".cache/compile") };
 
@@ -107,8 +111,8 @@ export const basicStages = (
   }));
 
 /** A file has one core, on which more threads and collections only cost Go's programs time. */
-export const e2eStage = (file: string): Stage => ({
-  ...withEnvironment(testStage(file), { ...offline, GOMAXPROCS: "1", GOGC: "400" }),
+export const e2eStage = (file: string, flags: readonly string[] = []): Stage => ({
+  ...withEnvironment(testStage(file, [file], flags), { ...offline, GOMAXPROCS: "1", GOGC: "400" }),
   // One cluster goes through all losses in turn, and waits for real alerts.
   ...(file.startsWith("test/drills/") && { minutesMax: 45 }),
 });
