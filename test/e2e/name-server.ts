@@ -1,4 +1,4 @@
-// A name server on port 53 of a network namespace. It knows one service, at one host on the loopback.
+// A name server on port 53 of a network namespace. It knows one service, and hosts on the loopback.
 import { createSocket } from "node:dgram";
 
 export const member = "etcd-0.example.com";
@@ -14,13 +14,20 @@ function answerTo(name: string, type: number, service: string, port: number): Bu
   if (type === types.srv && name === service) {
     return Buffer.concat([Buffer.of(0, 0, 0, 0, port >> 8, port & 0xff), labels(member)]);
   }
-  if (name !== member) return undefined;
+  if (!/^etcd-\d\.example\.com$/.test(name)) return undefined;
   if (type === types.a) return Buffer.of(127, 0, 0, 1);
   return type === types.aaaa ? Buffer.concat([Buffer.alloc(15), Buffer.of(1)]) : undefined;
 }
 
-/** Resolves with the list of services asked for, which grows. The server does not keep the process alive. */
-export async function serveNames(service: string, port: number): Promise<string[]> {
+/**
+ * Resolves with the list of services asked for, which grows. Queries that begin with a name in `silent` get no
+ * answer. The server does not keep the process alive.
+ */
+export async function serveNames(
+  service: string,
+  port: number,
+  silent: ReadonlySet<string> = new Set(),
+): Promise<string[]> {
   const asked: string[] = [];
   const server = createSocket("udp4");
   server.on("message", (query, from) => {
@@ -33,6 +40,7 @@ export async function serveNames(service: string, port: number): Promise<string[
     const question = query.subarray(12, at + 5);
     const type = query.readUInt16BE(at + 1);
     const name = parts.join(".").toLowerCase();
+    if (silent.has(parts[0]!)) return;
     if (type === types.srv && !asked.includes(name)) asked.push(name);
     const data = answerTo(name, type, service, port);
     const head = Buffer.alloc(12);

@@ -3,6 +3,7 @@ import * as http from "node:http";
 import * as https from "node:https";
 import type { ConnectionOptions } from "node:tls";
 import { BytePieces, errorText, formatDuration } from "../../base/index.ts";
+import { lookup } from "../../io/dns/index.ts";
 import { TransientError } from "./object-store.ts";
 
 export interface HttpRequest {
@@ -30,7 +31,7 @@ export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnsw
   const length = body.reduce((sum, piece) => sum + piece.length, 0);
   const headers = { ...options.headers, "content-length": String(length) };
   return new Promise((resolve, reject) => {
-    const plain = { method, headers, timeout, agent };
+    const plain = { method, headers, timeout, agent, lookup };
     const isSecure = new URL(url).protocol === "https:";
     const request = isSecure
       ? https.request(url, { ...plain, ...options.tls() })

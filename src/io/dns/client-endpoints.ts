@@ -1,6 +1,6 @@
 // Discovers client endpoints from a domain's SRV records (client/pkg/srv).
-import { getServers } from "node:dns";
 import { isIPv4, isIPv6 } from "node:net";
+import { nodeDns } from "./node-dns.ts";
 import { nodeResolver, type Resolver } from "./node-resolver.ts";
 
 interface Asked {
@@ -56,7 +56,7 @@ function lookupError(reason: unknown, service: string, domain: string): string {
 }
 
 function nameServer(): string {
-  const [server = ""] = getServers();
+  const [server = ""] = nodeDns().getServers();
   if (isIPv6(server)) return `[${server}]:53`;
   return isIPv4(server) ? `${server}:53` : server;
 }

@@ -1,8 +1,8 @@
 // DNS lookups that behave like Go's resolver.
-import { readFileSync } from "node:fs";
-import { lookup, resolveSrv } from "node:dns/promises";
-import { hostname } from "node:os";
-import { hostsAddress, namesToTry, searchRules } from "./resolv-conf.ts";
+import { lookupOne } from "./lookup.ts";
+import { nodeDns } from "./node-dns.ts";
+import { hostsAddress } from "./resolv-conf.ts";
+import { searchedNames, systemFile } from "./system-files.ts";
 
 export interface ServiceRecord {
   readonly name: string;
@@ -23,9 +23,9 @@ export interface Resolver {
 export const nodeResolver: Resolver = {
   services: async (name) => {
     let failure: unknown;
-    for (const whole of namesToTry(name, searchRules(textOf("/etc/resolv.conf"), hostname()))) {
+    for (const whole of searchedNames(name)) {
       try {
-        return sorted(await resolveSrv(whole));
+        return sorted(await nodeDns().promises.resolveSrv(whole));
       } catch (error) {
         failure = error;
       }
@@ -34,20 +34,11 @@ export const nodeResolver: Resolver = {
   },
   address: async (host) => {
     // For a name with a final dot, the system asks only DNS. Go's resolver also reads the hosts file.
-    const known = host.endsWith(".") ? hostsAddress(textOf("/etc/hosts"), host) : undefined;
-    return known ?? (await lookup(host, { order: "ipv4first" })).address;
+    const known = host.endsWith(".") ? hostsAddress(systemFile("/etc/hosts"), host) : undefined;
+    return known ?? lookupOne(host, { order: "ipv4first" });
   },
 };
 
 type Prioritized = ServiceRecord & { readonly priority: number };
 const sorted = (records: readonly Prioritized[]): readonly ServiceRecord[] =>
   records.toSorted((a, b) => a.priority - b.priority);
-
-/** Reads a file. Returns "" if it is missing. */
-function textOf(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
-}

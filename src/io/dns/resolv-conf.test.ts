@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { hostsAddress, namesToTry, searchRules } from "./resolv-conf.ts";
+import {
+  hasOtherSources,
+  hostsAddress,
+  isInHosts,
+  namesToTry,
+  searchRules,
+} from "./resolv-conf.ts";
 
 test("a short name goes through the search list first, as in Kubernetes", () => {
   const rules = searchRules(
@@ -39,4 +45,31 @@ test("a whole name is found among the machine's hosts, by IPv4 first", () => {
   assert.equal(hostsAddress(hosts, "m1.x.io."), "10.0.0.1");
   assert.equal(hostsAddress(hosts, "m2.x.io."), "fd00::2");
   assert.equal(hostsAddress(hosts, "old."), undefined);
+});
+
+test("the system's variables override the search list and the number of dots", () => {
+  const variables = { LOCALDOMAIN: "a.io b.io", RES_OPTIONS: "ndots:3" };
+  assert.deepEqual(searchRules("search c.io\noptions ndots:2\n", "m1", variables), {
+    search: ["a.io", "b.io"],
+    dotsMin: 3,
+  });
+});
+
+test("the hosts file has whole names and addresses, in any case, outside its comments", () => {
+  const hosts = "10.0.0.1\tM1.x.io m1 # m2\r\n";
+  const listed = ["m1.X.io", "m1", "10.0.0.1", "m2", "x.io", "m1.x.io."];
+  assert.deepEqual(
+    listed.filter((word) => isInHosts(hosts, word)),
+    listed.slice(0, 3),
+  );
+});
+
+test("only sources beside the hosts file and DNS count as others", () => {
+  assert.equal(hasOtherSources(""), false);
+  assert.equal(
+    hasOtherSources("passwd: sss\nhosts: files [NOTFOUND=continue] dns # mdns\n"),
+    false,
+  );
+  assert.equal(hasOtherSources("hosts: files mdns4_minimal [NOTFOUND=return] dns\n"), true);
+  assert.equal(hasOtherSources("hosts:      files dns myhostname\n"), true);
 });

@@ -10,11 +10,19 @@ interface SearchRules {
 
 const dotsMinMax = 15;
 
-/** Parses resolv.conf. Without a search list, the machine's own domain is searched. */
-export function searchRules(text: string, hostname: string): SearchRules {
+/**
+ * Parses resolv.conf. Without a search list, the machine's own domain is searched. The system's resolver lets
+ * two variables override the file; Go's ignores them.
+ */
+export function searchRules(
+  text: string,
+  hostname: string,
+  { LOCALDOMAIN, RES_OPTIONS = "" }: Readonly<Record<string, string | undefined>> = {},
+): SearchRules {
   let search: string[] = [];
   let dotsMin = 1;
-  for (const line of text.split(/\r?\n/)) {
+  const overrides = [LOCALDOMAIN ? `search ${LOCALDOMAIN}` : "", `options ${RES_OPTIONS}`];
+  for (const line of [...text.split(/\r?\n/), ...overrides]) {
     const [key = "", ...values] = line.split(/[ \t]+/);
     // The last line of either kind counts.
     if (key === "search") search = values;
@@ -38,13 +46,28 @@ export function namesToTry(name: string, { search, dotsMin }: SearchRules): stri
   return isFirst ? [absolute, ...searched] : [...searched, absolute];
 }
 
+/** The lines of a hosts file that have `word` as their address or as one of their names. */
+function hostsLines(text: string, word: string): string[][] {
+  const wanted = word.toLowerCase();
+  return text
+    .toLowerCase()
+    .split(/\r?\n/)
+    .filter((line) => line.includes(wanted))
+    .map((line) => line.replace(/#.*$/, "").trim().split(/\s+/))
+    .filter((words) => words.includes(wanted));
+}
+
+export const isInHosts = (text: string, nameOrAddress: string): boolean =>
+  hostsLines(text, nameOrAddress).length > 0;
+
 /** The address of a host in /etc/hosts, an IPv4 one if there is any. */
 export function hostsAddress(text: string, host: string): string | undefined {
-  const wanted = host.replace(/\.$/, "").toLowerCase();
-  const found = text
-    .split(/\r?\n/)
-    .map((line) => line.replace(/#.*$/, "").trim().split(/\s+/))
-    .filter(([, ...names]) => names.some((name) => name.toLowerCase() === wanted))
-    .map(([address = ""]) => address);
+  const found = hostsLines(text, host.replace(/\.$/, "")).map(([address = ""]) => address);
   return found.find((address) => !address.includes(":")) ?? found[0];
+}
+
+/** Whether nsswitch.conf names a source of hosts other than the hosts file and DNS. */
+export function hasOtherSources(text: string): boolean {
+  const [, sources = ""] = /^\s*hosts\s*:([^#\n]*)/m.exec(text) ?? [];
+  return sources.replaceAll(/\[.*?\]|\b(files|dns)\b/g, "").trim() !== "";
 }

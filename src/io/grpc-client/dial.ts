@@ -1,5 +1,6 @@
 // Opens sockets to endpoints.
 import { connect, isIP, type LookupFunction, type Socket } from "node:net";
+import { lookupFrom } from "../dns/index.ts";
 import type { ClientTls } from "../http/index.ts";
 import { connectTls } from "../x509/index.ts";
 import type { Endpoint } from "./endpoint.ts";
@@ -21,7 +22,7 @@ export interface DialOptions {
   readonly firstAddress?: number | undefined;
 }
 
-type Target = Endpoint["address"] & { readonly lookup?: LookupFunction };
+type Target = Endpoint["address"] & { readonly lookup: LookupFunction };
 
 /** Opens a connection that is ready for HTTP/2; `timeoutMs` includes the TLS handshake. */
 export function dial(
@@ -33,7 +34,7 @@ export function dial(
     const isTls =
       endpoint.security === "required" || (endpoint.security === "optional" && tls !== undefined);
     signal?.throwIfAborted();
-    const target = { ...endpoint.address, ...(firstAddress > 0 && rotatedLookup(firstAddress)) };
+    const target = { ...endpoint.address, lookup: lookupFrom(firstAddress) };
     const socket = isTls ? dialTls(target, tls, onBytes) : dialPlain(target, onBytes);
     signal?.addEventListener("abort", () => socket.destroy(new Error("the dial was canceled")));
     socket.setNoDelay(true);
@@ -50,18 +51,6 @@ export function dial(
       resolve(socket);
     });
   });
-}
-
-function rotatedLookup(first: number): { lookup: LookupFunction } {
-  const dns = process.getBuiltinModule("node:dns");
-  const lookup: LookupFunction = (host, options, done) =>
-    dns.lookup(host, { ...options, all: true }, (error, found) => {
-      if (error !== null) return done(error, []);
-      const rotated = found.map((_, at) => found[(first + at) % found.length]!);
-      if (options.all === true) done(null, rotated);
-      else done(null, rotated[0]!.address, rotated[0]!.family);
-    });
-  return { lookup };
 }
 
 function dialPlain(address: Target, onBytes: OnBytes): Socket {

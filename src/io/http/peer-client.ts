@@ -1,5 +1,6 @@
 // Makes requests to other members with Node's HTTP client.
 import type { AgentOptions, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
+import { lookup } from "../dns/index.ts";
 import { adoptSocket, decryptIntoShared, sendProgressOf } from "../node-internals/index.ts";
 import { dialError } from "../x509/index.ts";
 import { ChunkReader } from "./chunk-reader.ts";
@@ -57,6 +58,7 @@ export class PeerClient implements PeerDialer {
       method: request.method,
       headers: headersOf(request),
       ...target.options,
+      lookup,
       ...(this.#options.localAddress !== undefined && { localAddress: this.#options.localAddress }),
       agent: agents.agent(target.isTls),
     };

@@ -2,6 +2,7 @@
 import { get as getPlain, type IncomingMessage } from "node:http";
 import { Agent, get as getSecure } from "node:https";
 import { BytePieces, socketPathOf } from "../../base/index.ts";
+import { lookup } from "../../io/dns/index.ts";
 import { silentLog } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import { clientTls, defaultTls, noTls } from "../../io/http/index.ts";
@@ -83,7 +84,7 @@ export function fetchPage(
     const isSecure = /^(?:https|unixs):/.test(url);
     const socketPath = socketPathOf(url);
     const base = socketPath === undefined ? url : `${isSecure ? "https" : "http"}://localhost`;
-    const options = { socketPath, agent: isSecure && agentFor(tls ?? defaultTls()) };
+    const options = { socketPath, lookup, agent: isSecure && agentFor(tls ?? defaultTls()) };
     const request = (isSecure ? getSecure : getPlain)(
       base.replace(/\/$/, "") + path,
       options,

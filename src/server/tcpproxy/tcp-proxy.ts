@@ -1,5 +1,6 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { joinHostPort } from "../../base/index.ts";
+import { lookup } from "../../io/dns/index.ts";
 import { type Cancel, type Clock, every, type Log } from "../../io/host/index.ts";
 
 export interface Endpoint {
@@ -91,7 +92,7 @@ export class TcpProxy {
       return;
     }
     const { host, port } = remote;
-    const socket = connect({ host, port, allowHalfOpen: true });
+    const socket = connect({ host, port, lookup, allowHalfOpen: true });
     const failed = (error: Error): void => {
       this.#deactivate(remote, error);
       this.#reach(client, triesLeft - 1);
@@ -149,7 +150,7 @@ export class TcpProxy {
     const { log, retryMs } = this.#options;
     for (const remote of this.#remotes.filter(({ isActive }) => !isActive)) {
       const { host, port, address } = remote;
-      const socket = connect({ host, port });
+      const socket = connect({ host, port, lookup });
       socket.once("connect", () => {
         remote.isActive = true;
         socket.destroy();

@@ -1,5 +1,6 @@
 // Reads the connection flags and ETCDCTL_* variables in etcdctl's order, so the first error is the
 // same.
+import { discoverEndpoints } from "../../../io/dns/index.ts";
 import type { ClientTls } from "../../../io/http/index.ts";
 import {
   type Call,
@@ -95,7 +96,6 @@ async function endpointsOf({ flags, err }: Call): Promise<readonly string[]> {
   const given = flags.strings("endpoints").map((endpoint) => endpoint.trim());
   const domain = flags.string("discovery-srv");
   if (domain === "") return given;
-  const { discoverEndpoints } = await import("../../../io/dns/index.ts");
   const serviceName = flags.string("discovery-srv-name");
   const found = await discoverEndpoints({ domain, serviceName }).catch((error: Error) => {
     throw new ExitError(1, error.message);

@@ -2,6 +2,7 @@
 // (client/pkg/transport/listener_tls.go, checkCertSAN).
 import { promises as dns } from "node:dns";
 import { errorText } from "../../../base/index.ts";
+import { lookupAll, lookupName } from "../../dns/index.ts";
 import { canonicalIp, type CertificateNames, whyNotValidFor } from "../../x509/index.ts";
 
 /** The DNS lookups that the check needs. */
@@ -13,10 +14,9 @@ export interface Resolver {
 }
 
 export const systemResolver: Resolver = {
-  // getnameinfo looks into /etc/hosts first, as Go's resolver does.
-  reverse: async (address) => [(await dns.lookupService(address, 0)).hostname],
+  reverse: async (address) => [await lookupName(address)],
   reverseAll: (address) => dns.reverse(address),
-  lookup: async (name) => (await dns.lookup(name, { all: true })).map(({ address }) => address),
+  lookup: async (name) => (await lookupAll(name)).map(({ address }) => address),
 };
 
 /** Returns etcd's error text if the certificate does not match `address`, or undefined. */
@@ -40,7 +40,10 @@ export async function whyNotFrom(
   return `tls: ${JSON.stringify(host)} does not match any of DNSNames [${list}]${reason}`;
 }
 
-/** Returns undefined if the host has one of the names. Otherwise the last lookup error, or "". */
+/**
+ * Returns undefined if the host has one of the names. Otherwise the last lookup error, or "". All questions
+ * are asked at once: members often share a certificate, and the name of a lost one may get no answer.
+ */
 async function whyNotInDns(
   host: string,
   dnsNames: readonly string[],
@@ -48,26 +51,26 @@ async function whyNotInDns(
 ): Promise<string | undefined> {
   const names = dnsNames.filter((name) => !name.startsWith("*."));
   const suffixes = dnsNames.filter((name) => name.startsWith("*.")).map((name) => name.slice(1));
-  let failure = "";
-  const ask = async (question: Promise<string[]>): Promise<string[]> => {
-    try {
-      return await question;
-    } catch (error) {
-      failure = errorText(error);
-      return [];
-    }
-  };
-  const matches = (name: string): boolean => {
+  const isListed = (name: string): boolean => {
     const bare = name.replace(/\.$/, "");
     return names.includes(bare) || suffixes.some((suffix) => bare.endsWith(suffix));
   };
-  if ((await ask(resolver.reverse(host))).some(matches)) return undefined;
-  for (const name of names) {
-    const found = await ask(resolver.lookup(name));
-    if (found.some((address) => canonicalIp(address) === host)) return undefined;
-  }
+  const isHost = (address: string): boolean => canonicalIp(address) === host;
+  /** Rejects unless an answer matches. */
+  const expect = async (answers: Promise<string[]>, matches: typeof isHost): Promise<void> => {
+    if (!(await answers).some(matches)) throw new Error("");
+  };
   // A wildcard has no forward lookup, and a pod behind two services has two names.
-  if (suffixes.length > 0 && (await resolver.reverseAll(host).catch(() => [])).some(matches))
-    return undefined;
-  return failure;
+  const allNames = suffixes.length > 0 ? resolver.reverseAll(host) : Promise.resolve([]);
+  return Promise.any([
+    expect(resolver.reverse(host), isListed),
+    ...names.map((name) => expect(resolver.lookup(name), isHost)),
+    expect(
+      allNames.catch(() => []),
+      isListed,
+    ),
+  ]).then(
+    () => undefined,
+    ({ errors }: AggregateError) => errors.map(errorText).findLast((text) => text !== "") ?? "",
+  );
 }

@@ -138,7 +138,10 @@ test("a client's address must match its certificate", async () => {
         ? Promise.resolve(["m1.example.com."])
         : Promise.reject(new Error("NX")),
     reverseAll: (address) => Promise.resolve(address === "10.0.0.1" ? ["m1.second.net"] : []),
-    lookup: (name) => Promise.resolve(name === "m2" ? ["10.0.0.2"] : []),
+    lookup: (name) =>
+      name === "silent"
+        ? new Promise(() => {})
+        : Promise.resolve(name === "m2" ? ["10.0.0.2"] : []),
   };
   const from = (san: string, address: string) => whyNotFrom(named(san), address, resolver);
   for (const [san, address] of [
@@ -148,6 +151,7 @@ test("a client's address must match its certificate", async () => {
     ["DNS:*.example.com", "10.0.0.1"],
     ["DNS:*.second.net", "10.0.0.1"],
     ["DNS:m2", "10.0.0.2"],
+    ["DNS:silent, DNS:m2", "10.0.0.2"],
     ["IP Address:10.0.0.9, DNS:m2", "10.0.0.2"],
   ] as const) {
     assert.equal(await from(san, address), undefined, `${san} from ${address}`);

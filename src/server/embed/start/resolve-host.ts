@@ -1,7 +1,7 @@
 // Resolves peers' host names. DNS may list a member only some time after its start, as in Kubernetes, so a
 // lookup is retried every second for 30 seconds (pkg/netutil's resolveURL).
-import { lookup } from "node:dns/promises";
 import { setTimeout as pause } from "node:timers/promises";
+import { lookupOne } from "../../../io/dns/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import { nodeClock } from "../../../io/host/node/index.ts";
 import type { ResolveHost } from "../../member/index.ts";
@@ -14,7 +14,7 @@ export function hostResolver(log: Log): ResolveHost {
   return async (host, url) => {
     for (;;) {
       try {
-        const { address } = await lookup(host);
+        const address = await lookupOne(host);
         log.info("resolved URL Host", { url, host, "resolved-addr": address });
         return address;
       } catch (error) {

@@ -1,0 +1,36 @@
+// A lost site takes its name server with it, so queries for its member's name get no answer at all.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { run } from "./command.ts";
+import { bothKinds, executable } from "./server-process.ts";
+
+/** With these options the system's resolver holds a thread for longer than any wait of the test. */
+const files = {
+  "resolv.conf": "nameserver 127.0.0.1\nsearch example.com\noptions timeout:30 attempts:5\n",
+  hosts: "127.0.0.1 localhost in-hosts\n",
+  "nsswitch.conf": "hosts: files dns\n",
+};
+const mounts = Object.keys(files).map((name) => `mount --bind "$1/${name}" /etc/${name}`);
+const setUp = ["ip link set lo up", ...mounts, "shift", 'exec "$@"'].join(" && ");
+const namespaces = ["--mount-proc", "--net", "--pid", "--fork", "--kill-child"];
+const alone = [...namespaces, "sh", "-c", setUp, "sh"];
+
+for (const kind of bothKinds) {
+  test(`a name that DNS never answers delays neither the living members nor a client (${kind})`, async (t) => {
+    executable(kind);
+    using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-dns-"));
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder.path, name), text);
+    const tried = spawnSync("unshare", [...alone, folder.path, "true"], { encoding: "utf8" });
+    if (tried.status !== 0) {
+      t.skip(`a network namespace needs root and iproute2: ${tried.stderr}`);
+      return;
+    }
+    const script = join(import.meta.dirname, "silent-name-cluster.ts");
+    const done = await run("unshare", [...alone, folder.path, process.execPath, script, kind]);
+    assert.deepEqual([done.code, done.stdout], [0, "served\n"], done.stderr);
+  });
+}
