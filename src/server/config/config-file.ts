@@ -121,13 +121,13 @@ export const readConfigFile = async (path: string): Promise<FlagValues> =>
 
 /** Returns a function that reads the file as it is then. */
 export async function configFileReader(path: string): Promise<() => FlagValues> {
-  const parse = await loadParser();
+  const parse = await loadYamlParser();
   return () => valuesOf(parse(read(path)));
 }
 
 /** Reads a configuration from a file's text. */
 export const readConfigText = async (text: string): Promise<FlagValues> =>
-  valuesOf((await loadParser())(text));
+  valuesOf((await loadYamlParser())(text));
 
 function valuesOf(root: unknown): FlagValues {
   if (typeof root !== "object" || root === null || Array.isArray(root)) {
@@ -287,7 +287,7 @@ function read(path: string): string {
 }
 
 /** Loads the YAML parser only when a file is given. */
-async function loadParser(): Promise<(text: string) => unknown> {
+export async function loadYamlParser(): Promise<(text: string) => unknown> {
   const { yamlValue } = await import("./yaml-document.ts");
   return (text) => converted(() => yamlValue(text));
 }

@@ -1,0 +1,115 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import {
+  configOf,
+  flagValuesOf,
+  readEnvironmentFile,
+  readMemberSettings,
+  settingsOfFlags,
+} from "./index.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-settings-"));
+after(() => rmSync(folder, { recursive: true }));
+let files = 0;
+
+function fileOf(content: string | Uint8Array): string {
+  const path = join(folder, `file-${files++}`);
+  writeFileSync(path, content);
+  return path;
+}
+
+test("an environment file is read by systemd's rules", () => {
+  const lines = [
+    "; a comment",
+    "  # ETCD_NAME=old",
+    "ETCD_NAME = m1  ",
+    'export ETCD_DATA_DIR="/var/lib/my \\"etcd\\""',
+    "ETCD_INITIAL_CLUSTER=m1=http://a:2380,\\",
+    "m2=http://b:2380",
+    "ETCD_ROOT_PASSWORD='a$B\\#'",
+    "ETCD_WAL_DIR=",
+    'ETCD_LOG_ROTATION_CONFIG_JSON={"maxsize": 1}',
+  ];
+  const environment = {
+    ETCD_NAME: "m1",
+    ETCD_DATA_DIR: '/var/lib/my "etcd"',
+    ETCD_INITIAL_CLUSTER: "m1=http://a:2380,m2=http://b:2380",
+    ETCD_ROOT_PASSWORD: "a$B\\#",
+    ETCD_WAL_DIR: "",
+    ETCD_LOG_ROTATION_CONFIG_JSON: '{"maxsize": 1}',
+  };
+  const windows = `\uFEFF${lines.join("\r\n")}\r\n`;
+  for (const content of [lines.join("\n"), windows, Buffer.from(windows, "utf16le")])
+    assert.deepEqual(readEnvironmentFile(fileOf(content)), { environment, unknown: [] });
+});
+
+test("a value that a shell would read otherwise than systemd is reported", () => {
+  const { unknown } = readEnvironmentFile(fileOf("ETCD_NAME=a # one\nETCD_DATA_DIR=${HOME}/d\n"));
+  assert.match(unknown[0]!, /:1: systemd keeps the comment after ETCD_NAME/);
+  assert.match(unknown[1]!, /:2: ETCD_DATA_DIR names a variable/);
+});
+
+test("a unit gives its last command, with the variables of its environment files", async () => {
+  const variables = fileOf("ETCD_DATA_DIR=/data\nDAEMON_ARGS='--max-wals 7'\nHOST=10.0.0.1\n");
+  const settings = await readMemberSettings(
+    fileOf(`[Service]
+Environment=ETCD_DATA_DIR=/var/lib/etcd "ETCD_NAME=%H"
+EnvironmentFile=-${variables}
+ExecStart=/usr/bin/etcd --max-wals 1
+[Service]
+ExecStart=
+ExecStart=/usr/local/bin/etcd $DAEMON_ARGS \\
+  # --force-new-cluster \\
+  --listen-peer-urls="http://\${HOST}:2380"
+`),
+  );
+  assert.deepEqual(settings.argv, ["--max-wals", "7", "--listen-peer-urls=http://10.0.0.1:2380"]);
+  assert.match(settings.unknown.join("\n"), /^[^\n]*the specifier in ETCD_NAME=%H[^\n]*$/);
+  assert.equal((await configOf(settings)).dataDirectory, "/data");
+});
+
+test("a static pod's directories are those of the machine", async () => {
+  const settings = await readMemberSettings(
+    fileOf(`kind: Pod
+spec:
+  containers:
+  - name: etcd
+    command: [etcd, --data-dir=/var/lib/etcd, --wal-dir=/var/lib/etcd/wal/1, --name=$(NODE)]
+    env:
+    - {name: NODE, value: cp1}
+    - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+    volumeMounts:
+    - {name: data, mountPath: /var/lib/etcd}
+    - {name: wal, mountPath: /var/lib/etcd/wal}
+  volumes:
+  - {name: data, hostPath: {path: /srv/etcd}}
+  - {name: wal, hostPath: {path: /fast}}
+`),
+  );
+  const { name, dataDirectory, walDirectory } = await configOf(settings);
+  assert.deepEqual([name, dataDirectory, walDirectory], ["cp1", "/srv/etcd", "/fast/1"]);
+  assert.match(settings.unknown[0]!, /Kubernetes sets the variable POD_IP/);
+});
+
+test("a configuration file is read directly, or through the variable that names it", async () => {
+  const path = fileOf("name: m2\ndata-dir: /data\n");
+  for (const file of [path, fileOf(`ETCD_NAME=ignored\nETCD_CONFIG_FILE=${path}\n`)])
+    assert.equal((await configOf(await readMemberSettings(file))).name, "m2");
+  const { given } = await flagValuesOf(settingsOfFlags(["--wal-dir=/wal", "--config-file", path]));
+  assert.deepEqual([...given], ["data-dir", "name"]);
+});
+
+test("a file that does not say how etcd starts is refused with the reason", async () => {
+  for (const [content, reason] of [
+    ["", /has no setting of etcd/],
+    ["kind: StatefulSet\n", /has no setting of etcd/],
+    ["name: app\nservices: {etcd: {}}\n", /is a Compose file/],
+    ['ETCD_NAME=a\nETCD_DATA_DIR="/open\n', /:2: expected NAME=value/],
+    ["[Service]\nExecStart=/bin/sh -c etcd\n", /starts \/bin\/sh, not etcd itself/],
+    [Buffer.from([0xc3, 0x28]), /is not UTF-8 text/],
+  ] as const)
+    await assert.rejects(readMemberSettings(fileOf(content)), reason);
+});

@@ -1,0 +1,34 @@
+// Tells the kinds of settings file apart by their content, because their names say little: etcd.conf
+// is an environment file on one system and YAML on the next.
+import { errorText } from "../../base/index.ts";
+import { flagTable, loadYamlParser } from "../../server/config/index.ts";
+import { type MemberSettings, settingsOfFlags } from "./settings.ts";
+import { fieldsOf, podSettings } from "./static-pod.ts";
+import { unitSettings, variablesOf } from "./systemd.ts";
+import { readText, refuse } from "./text-file.ts";
+
+const kinds = "an environment file, a systemd unit, etcd's configuration file or a static pod";
+
+/** @throws OperationError when the file cannot be read, or holds no settings of etcd. */
+export async function readMemberSettings(path: string): Promise<MemberSettings> {
+  const text = readText(path);
+  if (/^[ \t]*\[Service\]/m.test(text)) return unitSettings(text, path);
+  if (/^[ \t]*(?:export[ \t]+)?ETCD_\w+[ \t]*=/m.test(text))
+    return { ...settingsOfFlags([]), kind: "environment file", ...variablesOf(text, path) };
+  const parse = await loadYamlParser();
+  let root: unknown;
+  try {
+    root = parse(text);
+  } catch (error) {
+    refuse(path, `is not ${kinds}: ${errorText(error)}`);
+  }
+  const fields = fieldsOf(root);
+  if (fields["kind"] === "Pod") return podSettings(fields, path);
+  if (fields["services"] !== undefined)
+    refuse(path, "is a Compose file; copy the service's variables into an environment file");
+  // etcd ignores unknown keys, so any YAML would pass for a configuration of all defaults.
+  const isSetting = (key: string): boolean => flagTable.has(key.toLowerCase()) && key !== "version";
+  if (!Object.keys(fields).some(isSetting))
+    refuse(path, `has no setting of etcd; expected ${kinds}`);
+  return { ...settingsOfFlags([`--config-file=${path}`]), kind: "configuration file" };
+}

@@ -1,0 +1,63 @@
+// What a member's process is given at its start, and the configuration that it makes of that.
+import { posix } from "node:path";
+import {
+  type Config,
+  configFrom,
+  type FlagValues,
+  parseFlags,
+  readConfigFile,
+} from "../../server/config/index.ts";
+
+export interface MemberSettings {
+  readonly kind:
+    | "flags"
+    | "environment file"
+    | "systemd unit"
+    | "configuration file"
+    | "static pod";
+  /** The command line, without the program. */
+  readonly argv: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** A pod's hostPath volumes: the path in the container, and the path on the machine. */
+  readonly mounts: ReadonlyMap<string, string>;
+  /** What the file leaves open, such as a variable that comes from a Secret. Each is a sentence. */
+  readonly unknown: readonly string[];
+}
+
+export const settingsOfFlags = (argv: readonly string[]): MemberSettings => ({
+  kind: "flags",
+  argv,
+  environment: {},
+  mounts: new Map(),
+  unknown: [],
+});
+
+/** @throws UsageError with the message that the member would exit with. */
+export async function flagValuesOf(settings: MemberSettings): Promise<FlagValues> {
+  const values = parseFlags(settings.argv, settings.environment);
+  const path = values.text.get("config-file")!;
+  return path === "" ? values : await readConfigFile(hostPathOf(settings, path));
+}
+
+/**
+ * The member's configuration. The data and WAL directories are paths of the machine, also for a pod.
+ * @throws UsageError with the message that the member would exit with.
+ */
+export async function configOf(settings: MemberSettings): Promise<Config> {
+  const config = configFrom(await flagValuesOf(settings));
+  return {
+    ...config,
+    dataDirectory: hostPathOf(settings, config.dataDirectory),
+    walDirectory: hostPathOf(settings, config.walDirectory),
+  };
+}
+
+/** The innermost mount decides. A path outside of all mounts stays as it is. */
+function hostPathOf({ mounts }: MemberSettings, path: string): string {
+  if (!posix.isAbsolute(path)) return path;
+  for (const [inside, outside] of [...mounts].toSorted(([a], [b]) => b.length - a.length)) {
+    const rest = posix.relative(inside, path);
+    if (rest.split("/")[0] !== "..") return posix.join(outside, rest);
+  }
+  return path;
+}

@@ -1,0 +1,90 @@
+// Environment files and units, read as systemd reads them (systemd.exec(5), systemd.service(5)).
+import { existsSync } from "node:fs";
+import { type MemberSettings, settingsOfFlags } from "./settings.ts";
+import { readText, refuse } from "./text-file.ts";
+
+type Variables = Pick<MemberSettings, "environment" | "unknown">;
+
+/** @throws OperationError that names the line which is no assignment. */
+export const readEnvironmentFile = (path: string): Variables => variablesOf(readText(path), path);
+
+/** Matches a blank line, a comment, or an assignment. Only quotes that begin a value are special. */
+const statement =
+  /[ \t]*(?:[#;].*|(?:export[ \t]+)?(\w+)[ \t]*=[ \t]*(?:"((?:[^"\\]|\\[^])*)"|'([^']*)'|(?!["']))((?:[^\\\n]|\\[^])*))?(?:\n|$)/y;
+
+export function variablesOf(text: string, path: string): Variables {
+  const values = new Map<string, string>();
+  const doubts = new Map<string, string>();
+  for (let at = 0; at < text.length; at = statement.lastIndex) {
+    const where = (): string => `${path}:${text.slice(0, at).split("\n").length}`;
+    statement.lastIndex = at;
+    const [, name, double, single, rest = ""] =
+      statement.exec(text) ?? refuse(where(), 'expected NAME=value or NAME="value"');
+    if (name === undefined) continue;
+    const quoted = double?.replaceAll(/\\\n|\\(["\\`$])/g, "$1") ?? single;
+    const plain = rest.replaceAll(/\\\n|\\(.)/g, "$1").trim();
+    values.set(name, (quoted ?? "") + plain);
+    doubts.delete(name);
+    if (!name.startsWith("ETCD_")) continue;
+    if (/[ \t]#/.test(rest))
+      doubts.set(name, `${where()}: systemd keeps the comment after ${name} as part of its value`);
+    else if (single === undefined && /\$[{(A-Z_]/.test(values.get(name)!))
+      doubts.set(name, `${where()}: ${name} names a variable, which was not replaced`);
+  }
+  return { environment: Object.fromEntries(values), unknown: [...doubts.values()] };
+}
+
+/** Reads a unit, or what `systemctl cat` prints: the unit and its drop-ins. */
+export function unitSettings(text: string, path: string): MemberSettings {
+  const joined = text.replaceAll(/^[ \t]*[#;].*\n/gm, "").replaceAll("\\\n", " ");
+  /** An empty assignment drops the earlier ones. */
+  const listOf = (key: string): string[] => {
+    const lines = joined.matchAll(new RegExp(`^[ \\t]*${key}[ \\t]*=(.*)$`, "gm"));
+    const all = [...lines].map(([, value]) => value!.trim());
+    return all.slice(all.lastIndexOf("") + 1);
+  };
+  const environment: Record<string, string> = {};
+  const unknown: string[] = [];
+  for (const word of listOf("Environment").flatMap(wordsOf)) {
+    const [name = ""] = word.split("=", 1);
+    environment[name] = word.slice(name.length + 1);
+  }
+  const inUnit = { ...environment };
+  for (const entry of listOf("EnvironmentFile")) {
+    const file = entry.replace(/^-/, "");
+    if (!existsSync(file)) {
+      unknown.push(`${path} names the environment file ${file}, which was not found`);
+      continue;
+    }
+    const read = readEnvironmentFile(file);
+    Object.assign(environment, read.environment);
+    unknown.push(...read.unknown);
+  }
+  const [program = "", ...words] = wordsOf(listOf("ExecStart").at(-1) ?? "");
+  const argv = argumentsOf([program, ...words.flatMap((word) => expand(word, environment))], path);
+  const written = Object.entries(inUnit).filter(([name, value]) => environment[name] === value);
+  for (const word of [...words, ...written.map((pair) => pair.join("="))])
+    if (/%[a-z]/i.test(word)) unknown.push(`${path}: the specifier in ${word} was not replaced`);
+  return { ...settingsOfFlags(argv), kind: "systemd unit", environment, unknown };
+}
+
+/** Returns what follows the program. A shell or a wrapper script could add anything, so it is refused. */
+export function argumentsOf([program = "", ...rest]: readonly string[], path: string): string[] {
+  if (/(?:^|\/)etcd$/.test(program)) return rest;
+  if (/(?:^|\/)quorate$/.test(program) && rest[0] === "serve") return rest.slice(1);
+  const starts = program === "" ? "has no command" : `starts ${program}, not etcd itself`;
+  return refuse(path, `${starts}; give etcd's flags or its environment file instead`);
+}
+
+const wordsOf = (line: string): string[] =>
+  (line.match(/(?:"(?:[^"\\]|\\.)*"|'[^']*'|\S)+/g) ?? []).map((word) =>
+    word.replaceAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'/g, (_, double?: string, single?: string) =>
+      double === undefined ? single! : double.replaceAll(/\\(.)/g, "$1"),
+    ),
+  );
+
+/** `$NAME` alone becomes any number of words, and `${NAME}` stays within its word. */
+const expand = (word: string, environment: Variables["environment"]): string[] =>
+  /^\$\w+$/.test(word)
+    ? wordsOf(environment[word.slice(1)] ?? "")
+    : [word.replaceAll(/\$\{(\w+)\}/g, (_, name: string) => environment[name] ?? "")];
