@@ -1,7 +1,8 @@
 // Browser steps for the editor. They run in order on one server.
 import assert from "node:assert/strict";
+import { op } from "../../src/client/index.ts";
 import type { StepContext } from "./keys.steps.ts";
-import { button, confirm, dialog, field, press, sees } from "./test-console.ts";
+import { button, confirm, dialog, field, press, retype, sees } from "./test-console.ts";
 
 async function openEditor(
   { page, etcd, go }: StepContext,
@@ -75,7 +76,53 @@ async function timeToLive({ page, etcd, go }: StepContext): Promise<void> {
   await confirm(page, "Revoke");
 }
 
+async function merge(context: StepContext): Promise<void> {
+  const { page, etcd, inspect } = context;
+  const yaml = (pool: number, password: string): string =>
+    `pool: ${pool}\nhost: db\npassword: ${password}`;
+  await openEditor(context, "/billing/db.yaml", yaml(1, "old"));
+  await retype(page, yaml(2, "old"));
+  await sees(dialog(page).locator(".added"), "pool: 2");
+  const question = page.waitForEvent("dialog");
+  await page.evaluate("void setTimeout(() => location.reload())");
+  assert.equal((await question).type(), "beforeunload");
+  await (await question).dismiss();
+  await etcd.put("/billing/db.yaml", yaml(1, "new"));
+  await press(button(page, "Save"));
+  assert.deepEqual(await theirAdditions(page), ["password: new"]);
+  await inspect("console-merge");
+  await press(button(page, "Merge both changes"));
+  await sees(field(page, "Value"), "password: new");
+  await confirm(page, "Save");
+  assert.equal((await etcd.get("/billing/db.yaml"))!.text, yaml(2, "new"));
+}
+
+async function theirAdditions(page: StepContext["page"]): Promise<string[]> {
+  const added = page.getByRole("region", { name: "Their change" }).locator(".added");
+  await added.waitFor();
+  return added.allInnerTexts();
+}
+
+async function wholePreview({ page, etcd, go }: StepContext): Promise<void> {
+  const long = Array.from({ length: 30 }, (_, at) => `line ${at}`).join("\n");
+  const puts = Array.from({ length: 25 }, (_, at) =>
+    op.put(`/drafts/${10 + at}`, at === 24 ? long : "v"),
+  );
+  await etcd
+    .txn()
+    .then(...puts)
+    .commit();
+  await go("keys", { prefix: "/drafts/" });
+  await press(button(page, "Delete all"));
+  await press(button(dialog(page), "Show more: 5 keys left"));
+  await press(button(dialog(page), "Show the whole difference"));
+  await sees(dialog(page), "line 29");
+  await confirm(page, "Delete");
+}
+
 export const editorSteps = {
+  "a reload asks before it drops a draft, and a conflict is merged": merge,
+  "a preview opens to its last key and its last line": wholePreview,
   "JSON is formatted, checked and made compact again, and only the edit changes": json,
   "line endings, control characters and bytes stay as they were": untouchedBytes,
   "a new key gets a time to live, and its lease is found by the key": timeToLive,

@@ -1,11 +1,12 @@
 // The frame around the views.
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { Scope } from "../server/index.ts";
 import { type Answer, isReadOnly, login, scope, showsAuthors } from "./api.ts";
 import { type Loaded, useCall } from "./loading.ts";
 import { ActionDialog } from "./components/action-dialog.tsx";
 import { counted, Icon, Pending } from "./components/basics.tsx";
 import { Toast } from "./components/toast.tsx";
+import { rights } from "./rights.ts";
 import { viewName } from "./route.ts";
 import { Access } from "./views/access.tsx";
 import { Changes, Deleted } from "./views/changes.tsx";
@@ -39,13 +40,27 @@ export const App = () => (
   </>
 );
 
+/** Follows a change of the user's roles. An outage keeps the last answer, so the view stays. */
+function useIdentity(isAnswering: boolean): Loaded<Answer<"identity">> {
+  const loaded = useCall(
+    "identity",
+    {},
+    { version: isAnswering, everyMs: 10_000, pollsWhile: ({ user }) => user !== "" },
+  );
+  const last = useRef(loaded.data);
+  if (loaded.data?.areRolesUnknown !== true) last.current = loaded.data ?? last.current;
+  else last.current ??= loaded.data;
+  return { ...loaded, data: last.current };
+}
+
 function Frame() {
   const { name, title, View } = views.find((view) => view.name === viewName.value) ?? views[0];
   const cluster = useCall("cluster", {}, { everyMs: 3000 });
-  const identity = useCall("identity", {}, { version: cluster.error === undefined });
-  const [chosenScope, chooseScope] = useState(0);
+  const identity = useIdentity(cluster.error === undefined);
+  const [chosenScope, chooseScope] = useState("");
   const { user = "", scopes = [] } = identity.data ?? {};
-  scope.value = scopes[chosenScope];
+  scope.value = scopes.find(({ label }) => label === chosenScope) ?? scopes[0];
+  rights.value = identity.data?.rights;
   isReadOnly.value = identity.data?.isReadOnly ?? false;
   showsAuthors.value = identity.data?.showsAuthors ?? false;
   useEffect(() => void (document.title = `${title} · Quorate console`), [title]);
@@ -72,7 +87,7 @@ function Frame() {
         {identity.data === undefined ? (
           <Pending {...identity} />
         ) : (
-          <View key={chosenScope} cluster={cluster} />
+          <View key={scope.peek()?.label} cluster={cluster} />
         )}
       </main>
     </div>
@@ -124,13 +139,16 @@ const ScopeChoice = ({
   onChoice,
 }: {
   scopes: readonly Scope[];
-  onChoice: (at: number) => void;
+  onChoice: (label: string) => void;
 }) => (
   <label class="notice accent row">
     Your roles let you read
-    <select onChange={({ currentTarget }) => onChoice(currentTarget.selectedIndex)}>
+    <select
+      value={scope.value?.label}
+      onChange={({ currentTarget }) => onChoice(currentTarget.value)}
+    >
       {scopes.map(({ label }) => (
-        <option>{label}</option>
+        <option value={label}>{label}</option>
       ))}
     </select>
   </label>

@@ -1,5 +1,5 @@
 // Everything the page can ask. The page takes its types from this table.
-import { preview, run } from "./actions/index.ts";
+import { preview, previewMore, run } from "./actions/index.ts";
 import type { Context } from "./context.ts";
 import { accounts, identity, signIn, whoMay } from "./reads/access.ts";
 import { changes, oldestVersion, watch } from "./reads/changes.ts";
@@ -30,6 +30,7 @@ const calls = {
   moment,
   oldestVersion,
   preview,
+  previewMore,
   run,
   search,
   signIn,

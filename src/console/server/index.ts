@@ -7,6 +7,7 @@ export type { Failure } from "./failure.ts";
 export type { ChangeFilter } from "./change-filter.ts";
 export { startConsole } from "./console-server.ts";
 export type { ConsoleOptions, Scope, Selection } from "./context.ts";
+export type { Rights } from "./reads/access.ts";
 export type { ChangeSet } from "./reads/changes.ts";
 export type { Edit } from "./reads/edit.ts";
 export type { Sample } from "./reads/metrics.ts";

@@ -19,7 +19,18 @@ const extents = {
   brief: { linesMax: 8, context: 0, partCharactersMax: 120 },
   terminal: { linesMax: 20, context: 0, partCharactersMax: 1000 },
   full: { linesMax: 2000, context: 3, partCharactersMax: 2000 },
+  whole: { linesMax: Infinity, context: 3, partCharactersMax: Infinity },
 } satisfies Record<string, Extent>;
+
+export type DiffSize = keyof typeof extents;
+
+/** Whether lines of this size leave out something that the size `whole` shows. */
+export const isCut = (lines: readonly DiffLine[], size: DiffSize): boolean =>
+  lines.some(({ kind, parts }) =>
+    kind === "gap"
+      ? parts[0].includes("more")
+      : parts.some((part) => part.length > extents[size].partCharactersMax),
+  );
 
 /** With more differing lines than this, the whole value counts as replaced. */
 const editLinesMax = 500;
@@ -27,7 +38,7 @@ const editLinesMax = 500;
 type Side = Uint8Array | undefined;
 
 /** An undefined side is a key that does not exist. Equal values have no lines. */
-export function difference(before: Side, after: Side, size: keyof typeof extents): DiffLine[] {
+export function difference(before: Side, after: Side, size: DiffSize): DiffLine[] {
   const extent = extents[size];
   const [older, newer] = comparableLines(before, after);
   const runs = diffArrays(older, newer, { maxEditLength: editLinesMax }) ?? [

@@ -48,7 +48,7 @@ export function furtherDifferences(
   if (!hidesDifference(before, after) && !hidesDifference(after, before)) return "";
   // The summary of a Kubernetes object names or counts all fields that differ.
   if (decodeKubernetes(before) !== undefined && decodeKubernetes(after) !== undefined) return "";
-  return difference(before, after, isFull ? "full" : "terminal")
+  return difference(before, after, isFull ? "whole" : "terminal")
     .map(({ kind, parts }) => `    ${signs[kind]} ${escapeForTerminal(parts.join(""))}\n`)
     .join("");
 }

@@ -1,11 +1,13 @@
 // Every change goes through this dialog: it shows what will happen, then does it.
 import { signal } from "@preact/signals";
 import type { ButtonHTMLAttributes } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { ActionArguments, ActionName } from "../../server/index.ts";
-import { type Answer, download, isReadOnly, stream } from "../api.ts";
+import { type Answer, download, stream } from "../api.ts";
+import { hasDraft, mayDiscardDraft } from "../draft.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
+import { isOffered } from "../rights.ts";
 import { counted, Dialog, Pending } from "./basics.tsx";
 import { type Field, Fields, type Values } from "./fields.tsx";
 import { announce } from "./toast.tsx";
@@ -27,7 +29,7 @@ interface ActionRequest {
 const openAction = signal<ActionRequest | undefined>();
 const close = (): void => void (openAction.value = undefined);
 
-/** A button that opens the dialog. A read-only console has none. */
+/** A button that opens the dialog. It is missing where the user may not do the action. */
 export function Action<Name extends ActionName>(
   props: ActionRequest & { action: Name; args: ActionArguments<Name> } & Pick<
       ButtonHTMLAttributes,
@@ -35,9 +37,11 @@ export function Action<Name extends ActionName>(
     > & {
       /** Whether the arrow keys, j and k move the focus to this button. */
       isKeyboardStop?: boolean;
+      /** Keys that the action is known to write. */
+      writes?: readonly string[];
     },
 ) {
-  if (isReadOnly.value) return null;
+  if (!isOffered(props.action, props.args, props.writes)) return null;
   return (
     <button
       class={props.class ?? (props.isDangerous === true ? "danger" : undefined)}
@@ -122,9 +126,13 @@ function OpenDialog(props: ActionRequest) {
   const isSeen = !needsPreview || (plan !== undefined && isCurrent);
   const isBlocked = plan?.isRefused === true || plan?.conflict !== undefined;
   const canRun = stage === "ready" && isSeen && plan?.count !== 0 && !isBlocked;
+  const isEdited = values["text"] !== (props.args as Values)["text"];
+  useLayoutEffect(() => {
+    hasDraft.value = isEdited;
+    return () => void (hasDraft.value = false);
+  }, [isEdited]);
   const cancel = (): void => {
-    const hasDraft = values["text"] !== (props.args as Values)["text"];
-    if (stage !== "running" && (!hasDraft || confirm("Discard what you typed?"))) close();
+    if (stage !== "running" && mayDiscardDraft()) close();
   };
   return (
     <Dialog title={title} onCancel={cancel} onSubmit={() => run({ ...values, at: plan?.at })}>
@@ -135,7 +143,13 @@ function OpenDialog(props: ActionRequest) {
       )}
       {plan === undefined && preview.isLoading && <Pending />}
       {plan && (stage === "ready" || results.length === 0) && (
-        <PlanView plan={plan} values={values} onChange={change} />
+        <PlanView
+          plan={plan}
+          request={{ action, args: { ...settled, at: plan.at } }}
+          isCurrent={isCurrent}
+          values={values}
+          onChange={change}
+        />
       )}
       {results.length > 0 && (
         <ol class="steps done" aria-live="polite">

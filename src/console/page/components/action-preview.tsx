@@ -1,28 +1,104 @@
 // The preview of an action.
-import type { Answer } from "../api.ts";
-import { CopyCommand, counted } from "./basics.tsx";
-import { Edits } from "./edits.tsx";
+import { useState } from "preact/hooks";
+import type { Edit } from "../../server/index.ts";
+import type { Answer, Arguments } from "../api.ts";
+import { useCall } from "../loading.ts";
+import { CopyCommand, counted, More, Pending } from "./basics.tsx";
+import { DiffLines, EditTitle } from "./edits.tsx";
 import type { Values } from "./fields.tsx";
+
+type Request = Arguments<"preview">;
 
 interface PlanProps {
   readonly plan: Answer<"preview">;
+  /** Gives the same plan again. */
+  readonly request: Request;
+  /** False while the plan is that of an earlier input. */
+  readonly isCurrent: boolean;
   readonly values: Values;
   readonly onChange: (changed: object) => void;
 }
 
-export function PlanView({ plan, values, onChange }: PlanProps) {
-  const { conflict, prompt, warnings = [], options = [], count, edits, steps, commands } = plan;
+interface Position {
+  readonly request: Request;
+  /** The place in the plan's list of keys. */
+  readonly start: number;
+}
+
+function PlannedEdit({ edit, request, start }: Position & { edit: Edit }) {
+  const [isOpen, setOpen] = useState(false);
+  const isEnabled = isOpen && edit.isCut;
+  const whole = useCall("previewMore", { ...request, start, isWhole: true }, { isEnabled });
+  const opened = whole.data?.find(({ key }) => key === edit.key);
+  return (
+    <>
+      <EditTitle edit={edit} isPlanned />
+      <DiffLines lines={(opened ?? edit).lines} />
+      {isEnabled && <Pending {...whole} />}
+      {edit.isCut && !isOpen && (
+        <button type="button" class="quiet whole" onClick={() => setOpen(true)}>
+          Show the whole difference
+        </button>
+      )}
+    </>
+  );
+}
+
+function PlannedEdits(props: Position & { edits: readonly Edit[]; count: number }) {
+  const { edits, request, start, count } = props;
+  const next = start + edits.length;
+  return (
+    <>
+      {edits.map((edit, at) => (
+        <PlannedEdit key={edit.key} edit={edit} request={request} start={start + at} />
+      ))}
+      {next < count && (
+        <More label={`Show more: ${counted(count - next, "key")} left`}>
+          <LaterEdits request={request} start={next} count={count} />
+        </More>
+      )}
+    </>
+  );
+}
+
+function LaterEdits(props: Position & { count: number }) {
+  const later = useCall("previewMore", { ...props.request, start: props.start, isWhole: false });
+  return later.data ? <PlannedEdits {...props} edits={later.data} /> : <Pending {...later} />;
+}
+
+function ConflictView({ plan: { conflict }, isCurrent, onChange }: PlanProps) {
+  if (conflict === undefined) return null;
+  const { message, theirs, merge, override } = conflict;
+  return (
+    <>
+      <p class="notice warn row" role="alert">
+        <span class="grow">{message}</span>
+        {merge && (
+          // The merge of an earlier draft would drop what was typed since.
+          <button type="button" disabled={!isCurrent} onClick={() => onChange(merge)}>
+            Merge both changes
+          </button>
+        )}
+        <button type="button" onClick={() => onChange(override)}>
+          Keep my version
+        </button>
+      </p>
+      <section class="edits theirs" aria-label="Their change">
+        <h3>Their change {theirs.note && <small class="note">{theirs.note}</small>}</h3>
+        <DiffLines lines={theirs.lines} />
+      </section>
+      <h3>What “Keep my version” would do</h3>
+    </>
+  );
+}
+
+export function PlanView(props: PlanProps) {
+  const { plan, request, values, onChange } = props;
+  const { prompt, warnings = [], options = [], count, edits, steps, commands } = plan;
   return (
     <>
       {prompt && <p class="muted">{prompt}</p>}
-      {conflict && (
-        <p class="notice warn row" role="alert">
-          <span class="grow">{conflict.message}</span>
-          <button type="button" onClick={() => onChange(conflict.override)}>
-            Keep my version
-          </button>
-        </p>
-      )}
+      <ConflictView {...props} />
       {options.map(({ name, label, warning }) => (
         <div key={name} class={warning === undefined ? "notice accent" : "notice warn"}>
           {warning && <p>{warning}</p>}
@@ -46,7 +122,11 @@ export function PlanView({ plan, values, onChange }: PlanProps) {
             : `This will change ${counted(count, "key")}:`}
         </p>
       )}
-      {edits && <Edits edits={edits} count={count ?? 0} isPlanned />}
+      {edits && (
+        <div class="edits">
+          <PlannedEdits edits={edits} request={request} start={0} count={count ?? 0} />
+        </div>
+      )}
       {steps && (
         <ol class="steps">
           {steps.map((step) => (

@@ -70,7 +70,7 @@ export function More({ label, children }: Parent & { label: string }) {
   return isOpen ? (
     <>{children}</>
   ) : (
-    <button class="more" data-stop onClick={() => setOpen(true)}>
+    <button type="button" class="more" data-stop onClick={() => setOpen(true)}>
       {label}
     </button>
   );

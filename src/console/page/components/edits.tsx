@@ -49,19 +49,17 @@ export const EditTitle = ({
 export const Edits = ({
   edits,
   count,
-  isPlanned = false,
   children,
 }: {
   children?: ComponentChildren;
   edits: readonly Edit[];
   count: number;
-  isPlanned?: boolean;
 }) => (
   <div class="edits">
     {children}
     {edits.map((edit) => (
       <>
-        <EditTitle edit={edit} isPlanned={isPlanned} />
+        <EditTitle edit={edit} />
         <DiffLines lines={edit.lines} />
       </>
     ))}

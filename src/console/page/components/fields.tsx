@@ -29,6 +29,8 @@ export function Fields(props: {
       {fields.map((field, at) =>
         field.input === "editor" ? (
           <ValueEditor
+            // A merge replaces the text, and moves the draft to the newer revision.
+            key={values["modRevision"]}
             draft={{ text: values["text"], encoding: values["encoding"] } as Draft}
             name={values["key"] as string}
             takesFocus={at === 0}

@@ -4,6 +4,7 @@ import { errorText } from "../../../base/index.ts";
 import type { Draft } from "../../../operations/values/index.ts";
 import type { Layout, Syntax } from "../../server/index.ts";
 import { call } from "../api.ts";
+import { mayDiscardDraft } from "../draft.ts";
 import { encodedFile } from "../files.ts";
 import { sleep, useTask } from "../loading.ts";
 import { Choice } from "../components/basics.tsx";
@@ -170,7 +171,7 @@ function EncodedEditor(props: EditorProps & { onSwitch: (draft: Draft) => void }
         onSyntax={choose}
         onLayout={layOut}
         onEncoding={switchTo}
-        onFile={(file) => whenAnswered(draftOfFile(file), onSwitch)}
+        onFile={(file) => mayDiscardDraft() && whenAnswered(draftOfFile(file), onSwitch)}
       />
       <div class="code" ref={host} aria-busy={editor === undefined && loadError === undefined} />
       <div class="row spread status">

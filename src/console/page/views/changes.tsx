@@ -108,11 +108,12 @@ export function Changes() {
             "No change matches."
           )
         }
-        buttons={({ revision }) => (
+        buttons={({ revision, edits }) => (
           <>
             <Action
               action="undo"
               args={{ ...filter, revision }}
+              writes={edits.map(({ key }) => key)}
               title={`Undo revision ${revision}`}
               isKeyboardStop
             >
@@ -146,11 +147,12 @@ export function Deleted() {
       <Feed
         feed={feed}
         empty="No deleted keys found."
-        buttons={({ revision }) => (
+        buttons={({ revision, edits }) => (
           <>
             <Action
               action="undelete"
               args={{ ...filter, revision }}
+              writes={edits.map(({ key }) => key)}
               title={`Restore what revision ${revision} deleted`}
               isKeyboardStop
             >

@@ -114,7 +114,8 @@ const ValueButtons = ({ name: key, value: { draft, lease, modRevision } }: Value
   <div class="row">
     <Action
       action="put"
-      args={{ key, ...draft, lease, modRevision }}
+      args={{ key, ...draft, lease, modRevision, opened: { ...draft, lease } }}
+      writes={[key]}
       title={`Edit ${key}`}
       verb="Save"
       fields={[valueField, leaseField]}

@@ -80,10 +80,22 @@ const Lease = ({
       )}
     </ul>
     <div class="row foot">
-      <Action action="renewLease" args={{ id }} title={`Renew lease ${id}`} isKeyboardStop>
+      <Action
+        action="renewLease"
+        args={{ id }}
+        writes={keys}
+        title={`Renew lease ${id}`}
+        isKeyboardStop
+      >
         Renew
       </Action>
-      <Action action="revokeLease" args={{ id }} title={`Revoke lease ${id}`} isDangerous>
+      <Action
+        action="revokeLease"
+        args={{ id }}
+        writes={keys}
+        title={`Revoke lease ${id}`}
+        isDangerous
+      >
         Revoke
       </Action>
     </div>

@@ -22,6 +22,9 @@ export type ActionName = keyof typeof actions;
 export type ActionArguments<Name extends ActionName> =
   Parameters<(typeof actions)[Name]> extends [Context, infer Arguments] ? Arguments : object;
 
+const firstPageKeys = 20;
+const laterPageKeys = 500;
+
 interface Request {
   readonly action: ActionName;
   readonly args: object;
@@ -35,8 +38,23 @@ async function planOf(context: Context, { action, args }: Request): Promise<Plan
 }
 
 export async function preview(context: Context, request: Request) {
-  const { run: _run, recipe, ...plan } = await planOf(context, request);
-  return { commands: commandsFor(context, recipe), ...plan };
+  const { run: _run, recipe, edits, ...plan } = await planOf(context, request);
+  const size = (plan.count ?? 1) === 1 ? "full" : "brief";
+  return {
+    ...plan,
+    commands: commandsFor(context, recipe),
+    edits: await edits?.({ start: 0, end: firstPageKeys, size }),
+  };
+}
+
+/** The keys of a preview from position `start` on. With `isWhole`, only that key, and nothing of it is cut. */
+export async function previewMore(
+  context: Context,
+  { start, isWhole, ...request }: Request & { start: number; isWhole: boolean },
+) {
+  const { edits } = await planOf(context, request);
+  const end = start + (isWhole ? 1 : laterPageKeys);
+  return (await edits?.({ start, end, size: isWhole ? "whole" : "brief" })) ?? [];
 }
 
 export async function* run(context: Context, request: Request): AsyncGenerator<Progress> {

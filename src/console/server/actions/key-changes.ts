@@ -3,6 +3,7 @@ import {
   applyPlan,
   type ApplyOptions,
   batchesOf,
+  type Change,
   checkLimits,
   keyCount,
   leaseNote,
@@ -18,7 +19,7 @@ import {
 import type { Context } from "../context.ts";
 import { editOf } from "../reads/edit.ts";
 import { writesRecipe } from "../recipes.ts";
-import { type Plan, type PlanOption, previewedKeysMax, type Progress } from "./plan.ts";
+import { type Plan, type PlanOption, type Progress } from "./plan.ts";
 
 export const plannedKeysMax = 100_000;
 export const plannedBytesMax = 256 * 1024 * 1024;
@@ -47,6 +48,32 @@ export const planOptions = (
 /** A note about later changes begins with a key, which must keep its spelling. */
 const sentenceOf = ({ kind, text }: PlanNote): string =>
   `${kind === "changedSince" ? text : text[0]!.toUpperCase() + text.slice(1)}.`;
+
+/** Overwrites come first, then deletions, then new keys, which destroy nothing. */
+const rankOf = ({ current, wanted }: Change): number =>
+  current === undefined ? 2 : wanted === undefined ? 1 : 0;
+
+const editsOf =
+  (changes: readonly Change[]): NonNullable<Plan["edits"]> =>
+  ({ start, end, size }) =>
+    changes
+      .toSorted((a, b) => rankOf(a) - rankOf(b))
+      .slice(start, end)
+      .map((change) => ({
+        ...editOf(change.key, [change.current?.value, change.wanted?.value], size),
+        note: leaseNote(change),
+      }));
+
+/** The commands that make these changes in one transaction. */
+const recipeOf = (changes: readonly Change[]): Plan["recipe"] =>
+  writesRecipe(
+    changes.map(({ key, current, wanted }) => ({
+      key,
+      value: wanted?.value,
+      modRevision: current?.modRevision ?? 0,
+      lease: wanted?.lease ?? 0n,
+    })),
+  );
 
 interface Extras extends Pick<ApplyOptions, "onConflict"> {
   readonly warnings?: readonly string[];
@@ -86,12 +113,6 @@ export async function actionPlanOf(
       warning: split && `This option ${partialText(plan)}.`,
     });
   const { changes } = plan;
-  const writes = changes.map(({ key, current, wanted }) => ({
-    key,
-    value: wanted?.value,
-    modRevision: current?.modRevision ?? 0,
-    lease: wanted?.lease ?? 0n,
-  }));
   return {
     at: plan.revision,
     warnings: [
@@ -102,18 +123,9 @@ export async function actionPlanOf(
     options,
     isRefused: split !== undefined,
     count: changes.length,
-    edits: changes.slice(0, previewedKeysMax).map((change) => ({
-      ...editOf(
-        change.key,
-        [change.current?.value, change.wanted?.value],
-        changes.length === 1 ? "full" : "brief",
-      ),
-      note: leaseNote(change),
-    })),
+    edits: editsOf(changes),
     recipe:
-      split === undefined && [...batchesOf(changes)].length === 1
-        ? writesRecipe(writes)
-        : undefined,
+      split === undefined && [...batchesOf(changes)].length === 1 ? recipeOf(changes) : undefined,
     run: () => applyWithProgress(context, plan, onConflict),
   };
 }

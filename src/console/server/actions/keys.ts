@@ -3,9 +3,11 @@ import { id64FromHex, parseDuration } from "../../../base/index.ts";
 import { type Etcd, op, when } from "../../../client/index.ts";
 import { bytesOfDraft, type Draft, isJson, unescaped } from "../../../operations/values/index.ts";
 import { type Context, rangeOf, type Selection } from "../context.ts";
-import { editOfVersions } from "../reads/edit.ts";
+import { type Edit, editOfVersions } from "../reads/edit.ts";
 import { deleteRecipe, writesRecipe } from "../recipes.ts";
-import { type Plan, previewedKeysMax } from "./plan.ts";
+import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
+import { hasConflictMarkers } from "./merge.ts";
+import type { Plan } from "./plan.ts";
 
 export interface Put extends Draft {
   readonly key: string;
@@ -14,18 +16,10 @@ export interface Put extends Draft {
   readonly ttl?: string;
   /** Revision of the version that was edited; 0 for a new key. */
   readonly modRevision: number;
-}
-
-function conflictOf(expected: number, modRevision: number): Plan["conflict"] {
-  if (expected === modRevision) return undefined;
-  const message =
-    expected === 0
-      ? "This key exists already."
-      : `Somebody ${modRevision === 0 ? "deleted" : "changed"} this key after you opened it.`;
-  return {
-    message: `${message} Below is what your version would replace.`,
-    override: { modRevision },
-  };
+  /** That version. The page keeps it, because history may be compacted while somebody types. */
+  readonly opened?: OpenedVersion | undefined;
+  /** The text comes from a merge that left conflict markers in it. */
+  readonly hadConflicts?: boolean;
 }
 
 /** The preview indents JSON, so it does not show a change of layout. */
@@ -61,6 +55,9 @@ async function withNewLease(
   return isWritten;
 }
 
+const unresolvedText =
+  "You both changed the same lines. Keep what is right between <<<<<<< and >>>>>>>, and delete the three marker lines.";
+
 async function put({ etcd }: Context, args: Put): Promise<Plan> {
   const { modRevision } = args;
   const [key, value] = [unescaped(args.key), bytesOfDraft(args)];
@@ -72,7 +69,9 @@ async function put({ etcd }: Context, args: Put): Promise<Plan> {
     throw new Error("Give a time to live or a lease ID, not both.");
   const write = async (id: bigint): Promise<boolean> =>
     (await etcd.put(key, value, { lease: id, ifUnchanged: modRevision })).written;
+  const isUnresolved = args.hadConflicts === true && hasConflictMarkers(value);
   const run = async (): Promise<void> => {
+    if (isUnresolved) throw new Error(unresolvedText);
     const isWritten = await (ttlSeconds === undefined
       ? write(lease)
       : withNewLease(etcd, ttlSeconds, write));
@@ -80,13 +79,16 @@ async function put({ etcd }: Context, args: Put): Promise<Plan> {
   };
   if (key.length === 0) return { run };
   const now = await etcd.get(key);
-  const edit = editOfVersions(key, [now, { bytes: value, lease }]);
-  const note =
-    ttlSeconds === undefined ? edit.note : `with a new lease: it expires after ${ttlSeconds} s`;
+  const warnings = now === undefined ? [] : jsonWarnings(now.bytes, value);
   return {
-    warnings: now === undefined ? [] : jsonWarnings(now.bytes, value),
-    conflict: conflictOf(modRevision, now?.modRevision ?? 0),
-    edits: [{ ...edit, note }],
+    warnings: isUnresolved ? [unresolvedText] : warnings,
+    isRefused: isUnresolved,
+    conflict: conflictOf(key, args, now),
+    edits({ size }) {
+      const edit = editOfVersions(key, [now, { bytes: value, lease }], size);
+      if (ttlSeconds === undefined) return [edit];
+      return [{ ...edit, note: `with a new lease: it expires after ${ttlSeconds} s` }];
+    },
     recipe:
       ttlSeconds === undefined ? writesRecipe([{ key, value, modRevision, lease }]) : undefined,
     run,
@@ -99,12 +101,20 @@ async function remove(
 ): Promise<Plan> {
   const { etcd } = context;
   const range = rangeOf(context, args.selection);
-  const { pairs, count, revision } = await etcd.list(range, { limit: previewedKeysMax }).first();
+  const { count, revision } = await etcd
+    .list(range, { limit: 1, keysOnly: true, revision: args.at })
+    .first();
   const { at = revision } = args;
   return {
     at,
     count,
-    edits: pairs.map((pair) => editOfVersions(pair.keyBytes, [pair, undefined])),
+    async edits({ start, end, size }) {
+      const edits: Edit[] = [];
+      let position = 0;
+      for await (const pair of etcd.list(range, { revision: at, limit: end }))
+        if (position++ >= start) edits.push(editOfVersions(pair.keyBytes, [pair, undefined], size));
+      return edits;
+    },
     recipe: deleteRecipe(range),
     async run() {
       const { succeeded } = await etcd

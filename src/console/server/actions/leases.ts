@@ -2,7 +2,7 @@
 import { compareBytes, id64FromHex, id64Signed } from "../../../base/index.ts";
 import type { Context } from "../context.ts";
 import { editOf } from "../reads/edit.ts";
-import { type Plan, previewedKeysMax } from "./plan.ts";
+import type { Plan } from "./plan.ts";
 
 function grantLease({ etcd }: Context, { seconds }: { seconds: string }): Plan {
   const ttlSeconds = Number(seconds);
@@ -27,12 +27,17 @@ const renewLease = ({ etcd }: Context, { id }: { id: string }): Plan => ({
 
 async function revokeLease({ etcd }: Context, { id }: { id: string }): Promise<Plan> {
   const keys = (await etcd.leases.get(id64FromHex(id)))?.keys.toSorted(compareBytes) ?? [];
-  const pairs = await Promise.all(keys.slice(0, previewedKeysMax).map((key) => etcd.get(key)));
+  const edits: Plan["edits"] = ({ start, end, size }) =>
+    Promise.all(
+      keys
+        .slice(start, end)
+        .map(async (key) => editOf(key, [(await etcd.get(key))?.bytes, undefined], size)),
+    );
   return {
     ...(keys.length > 0 && {
       warnings: [`This deletes the lease's ${keys.length === 1 ? "key" : `${keys.length} keys`}.`],
       count: keys.length,
-      edits: pairs.flatMap((pair) => (pair ? editOf(pair.keyBytes, [pair.bytes, undefined]) : [])),
+      edits,
     }),
     recipe: {
       etcdctl: ["lease", "revoke", id],

@@ -1,15 +1,21 @@
-import type { Recipe } from "../../../operations/values/index.ts";
+import type { DiffSize, Recipe } from "../../../operations/values/index.ts";
 import type { Edit } from "../reads/edit.ts";
 
-export const previewedKeysMax = 20;
+/** A part of a plan's list of keys: from the position `start` up to, but without, `end`. */
+export interface EditPage {
+  readonly start: number;
+  readonly end: number;
+  readonly size: DiffSize;
+}
 
 /** What an action will do. Making a plan changes nothing. */
 export interface Plan {
   /** The revision of the preview. The page sends it back, to apply exactly the previewed change. */
   readonly at?: number;
-  /** How many keys change, and the first of them. */
+  /** How many keys change. */
   readonly count?: number;
-  readonly edits?: readonly Edit[];
+  /** Lists the changes, with overwrites and deletions before new keys. */
+  readonly edits?: (page: EditPage) => readonly Edit[] | Promise<readonly Edit[]>;
   readonly steps?: readonly string[];
   readonly warnings?: readonly string[];
   /** Arguments that the user may switch on, each with the warning that is the reason to offer it. */
@@ -19,9 +25,17 @@ export interface Plan {
   /** What the user must still enter, or how their input was understood. */
   readonly prompt?: string;
   readonly recipe?: Recipe | undefined;
-  /** Blocks the action until the user agrees to the arguments in `override`. */
-  readonly conflict?: { readonly message: string; readonly override: object } | undefined;
+  readonly conflict?: Conflict | undefined;
   readonly run: () => Promise<unknown> | AsyncIterable<Progress>;
+}
+
+/** Blocks the action until the user chooses the arguments of `override` or of `merge`. */
+export interface Conflict {
+  readonly message: string;
+  /** What the other person changed. */
+  readonly theirs: Edit;
+  readonly override: object;
+  readonly merge?: object | undefined;
 }
 
 export interface PlanOption {

@@ -5,7 +5,7 @@ import { isOpenEnd, keyAfter } from "../../../base/index.ts";
 import { type Etcd, type Granted, isPermissionDenied, op } from "../../../client/index.ts";
 import { contains, isOneKey, type KeyRange } from "../../../operations/history/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
-import { type Context, prefixOf, rangeOf, type Scope } from "../context.ts";
+import { type Context, prefixOf, rangeOf, type Scope, type Selection } from "../context.ts";
 
 export const signIn = (
   { etcd }: Context,
@@ -47,16 +47,57 @@ export async function mayReadEverything(etcd: Etcd): Promise<boolean> {
   }
 }
 
+/** What a user may change. The page offers no more than that; etcd decides in the end. */
+export interface Rights {
+  readonly isRoot: boolean;
+  readonly writable: readonly Selection[];
+}
+
+/** A range that is neither a key nor a prefix counts as the prefix that all its keys share. */
+function selectionOf(grant: Granted): Selection {
+  const range = rangeOfGrant(grant);
+  if (isOneKey(range)) return { key: escapeBytes(range.from) };
+  const differsAt = range.from.findIndex((byte, at) => byte !== range.to[at]);
+  const shared = differsAt < 0 ? range.from : range.from.subarray(0, differsAt);
+  return { prefix: escapeBytes(prefixOf(range) ?? shared) };
+}
+
+/** Undefined if the roles do not count, or for a token without a user's name. */
+async function rolesOf({ auth }: Etcd, user: string) {
+  if (user === "") return undefined;
+  // Before 3.7, etcd tells only root whether authentication is on.
+  const isEnabled = await auth.isEnabled().catch((error: unknown) => {
+    if (!isPermissionDenied(error)) throw error;
+    return true;
+  });
+  if (!isEnabled) return undefined;
+  const roles = await auth.rolesOf(user);
+  if (roles.includes("root")) return { isRoot: true, grants: [] };
+  const grants = await Promise.all(roles.map((role) => auth.permissionsOf(role)));
+  return { isRoot: false, grants: grants.flat() };
+}
+
 /** `scopes` is empty for a user who may read every key. */
 export async function identity(context: Context) {
   const { etcd, isReadOnly = false, auditLogs = [] } = context;
   const user = await userOf(context);
-  if (await mayReadEverything(etcd))
-    return { user, scopes: [] as Scope[], isReadOnly, showsAuthors: auditLogs.length > 0 };
-  const roles = await etcd.auth.rolesOf(user).catch(() => []);
-  const grants = (await Promise.all(roles.map((role) => etcd.auth.permissionsOf(role)))).flat();
-  const scopes = grants.filter(({ access }) => access !== "write").map(scopeOf);
-  return { user, scopes, isReadOnly, showsAuthors: false };
+  const readsEverything = await mayReadEverything(etcd);
+  // Reading roles needs a quorum, and the page must open without one.
+  let areRolesUnknown: true | undefined;
+  const roles = await rolesOf(etcd, user).catch(() => void (areRolesUnknown = true));
+  const grantsBut = (other: string) => roles?.grants.filter(({ access }) => access !== other) ?? [];
+  const rights: Rights | undefined = roles && {
+    isRoot: roles.isRoot,
+    writable: roles.isRoot ? [{ prefix: "" }] : grantsBut("read").map(selectionOf),
+  };
+  return {
+    user,
+    scopes: readsEverything ? [] : grantsBut("write").map(scopeOf),
+    isReadOnly,
+    showsAuthors: readsEverything && auditLogs.length > 0,
+    rights,
+    areRolesUnknown,
+  };
 }
 
 async function readAccounts({ auth }: Etcd) {

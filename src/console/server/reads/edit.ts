@@ -4,9 +4,11 @@ import {
   bytesOfDraft,
   difference,
   type DiffLine,
+  type DiffSize,
   type Draft,
   draftOf,
   escapeBytes,
+  isCut,
 } from "../../../operations/values/index.ts";
 import type { Context } from "../context.ts";
 import { checkSyntax, layOut, type Layout, type Syntax } from "../syntax.ts";
@@ -15,19 +17,25 @@ export interface Edit {
   readonly key: string;
   readonly kind: "created" | "changed" | "deleted";
   readonly lines: readonly DiffLine[];
+  /** The lines leave out some differences. */
+  readonly isCut: boolean;
   /** What happens to its lease. */
   readonly note?: string | undefined;
 }
 
-export const editOf = (
+export function editOf(
   key: Uint8Array,
   [before, after]: readonly (Uint8Array | undefined)[],
-  size: "brief" | "full" = "brief",
-): Edit => ({
-  key: escapeBytes(key),
-  kind: after === undefined ? "deleted" : before === undefined ? "created" : "changed",
-  lines: difference(before, after, size),
-});
+  size: DiffSize = "brief",
+): Edit {
+  const lines = difference(before, after, size);
+  return {
+    key: escapeBytes(key),
+    kind: after === undefined ? "deleted" : before === undefined ? "created" : "changed",
+    lines,
+    isCut: isCut(lines, size),
+  };
+}
 
 interface Version {
   readonly bytes: Uint8Array;
@@ -47,7 +55,7 @@ function leaseChange(before: Version | undefined, after: Version | undefined): s
 export const editOfVersions = (
   key: Uint8Array,
   [before, after]: readonly (Version | undefined)[],
-  size: "brief" | "full" = "brief",
+  size: DiffSize = "brief",
 ): Edit => ({
   ...editOf(key, [before?.bytes, after?.bytes], size),
   note: leaseChange(before, after),

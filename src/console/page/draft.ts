@@ -1,0 +1,11 @@
+// Asks before a value that was typed and not saved is thrown away.
+import { signal } from "@preact/signals";
+
+export const hasDraft = signal(false);
+
+export const mayDiscardDraft = (): boolean =>
+  !hasDraft.peek() || confirm("Discard what you typed?");
+
+addEventListener("beforeunload", (event) => {
+  if (hasDraft.peek()) event.preventDefault();
+});

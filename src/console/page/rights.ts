@@ -1,0 +1,53 @@
+// Which buttons a user is offered. This only spares them a refusal: etcd checks every call.
+import { signal } from "@preact/signals";
+import type { ActionName, Rights, Selection } from "../server/index.ts";
+import { isReadOnly, scope } from "./api.ts";
+
+/** Undefined while roles do not count or are not known. Everything is offered then. */
+export const rights = signal<Rights | undefined>();
+
+const isRoot = (): boolean => rights.value?.isRoot ?? true;
+
+const writable = (): readonly Selection[] => rights.value?.writable ?? [{ prefix: "" }];
+const nameOf = (selection: Selection): string =>
+  "key" in selection ? selection.key : selection.prefix;
+
+function covers(outer: Selection, inner: Selection): boolean {
+  if ("key" in outer) return "key" in inner && inner.key === outer.key;
+  // A binary key is spelt in hexadecimal from its first byte on, so its prefix does not show.
+  return nameOf(inner).startsWith(outer.prefix) || nameOf(inner).startsWith(String.raw`\x`);
+}
+
+/** The server narrows a prefix to the permission that the views show. */
+function narrowed(selection: Selection): Selection {
+  const from = scope.value?.from;
+  return "prefix" in selection && from?.startsWith(selection.prefix) === true
+    ? { prefix: from }
+    : selection;
+}
+
+const mayWrite = (selection: Selection): boolean =>
+  !isReadOnly.value && writable().some((grant) => covers(grant, selection));
+
+const mayWriteSome = (selection: Selection): boolean =>
+  mayWrite(selection) || writable().some((grant) => covers(selection, grant));
+
+/** `keys` are keys that the action is known to write. */
+export function isOffered(action: ActionName, args: object, keys: readonly string[] = []): boolean {
+  if (isReadOnly.value || !keys.every((key) => mayWrite({ key }))) return false;
+  const selection = "selection" in args ? narrowed(args.selection as Selection) : { prefix: "" };
+  if (action === "remove" || action === "rename") return mayWrite(selection);
+  if (action === "copy") return writable().length > 0;
+  return keyActions.has(action) ? mayWriteSome(selection) : isRoot();
+}
+
+const keyActions: ReadonlySet<ActionName> = new Set([
+  "put",
+  "importFile",
+  "undo",
+  "undelete",
+  "revert",
+  "grantLease",
+  "renewLease",
+  "revokeLease",
+]);
