@@ -1,0 +1,37 @@
+// Builds the real programs of etcd's earlier releases, each once, into the folder of the peers.
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { projectRoot } from "../project-root.ts";
+import { peersFolder } from "./peers.ts";
+
+/** The folder of test/peers whose go.mod pins each version. */
+const folders = {
+  "3.4.13": "etcd-3.4.13",
+  "3.5.16": "etcd-3.5.16",
+  "3.5.37": "olderrelease",
+  "3.6.8": "lastrelease",
+  "3.6.18": "etcd-3.6.18",
+} as const;
+
+export type OldVersion = keyof typeof folders;
+
+/** The versions that `npm run test:fetch` builds. Only the long tier may use the others. */
+export const fetchedOldVersions: readonly OldVersion[] = ["3.5.16", "3.6.18"];
+
+/** Returns the path of that version's server. The first call builds it, which takes minutes. */
+export function oldEtcd(version: OldVersion): string {
+  const program = join(peersFolder(), `etcd-${version}`);
+  if (existsSync(program)) return program;
+  mkdirSync(peersFolder(), { recursive: true });
+  const partial = `${program}.${process.pid}`;
+  const main = version.startsWith("3.4.") ? "go.etcd.io/etcd" : "go.etcd.io/etcd/server/v3";
+  const flags = ["-buildvcs=false", "-trimpath", "-ldflags=-s -w"];
+  execFileSync("go", ["build", ...flags, "-o", partial, main], {
+    cwd: join(projectRoot, "test/peers", folders[version]),
+    env: { ...process.env, CGO_ENABLED: "0", GOFLAGS: "", GOGC: "400" },
+    stdio: ["ignore", "inherit", "inherit"],
+  });
+  renameSync(partial, program);
+  return program;
+}
