@@ -80,7 +80,7 @@ interface Unfinished extends Omit<EntryOutcome, "outcome"> {
   readonly term: number;
 }
 
-/** The result of a request that waits for its records or for watchers. Nothing has changed. */
+/** The result of a request that waits for its records. Nothing has changed. */
 const cold = Symbol("cold");
 
 export class Applier {
@@ -90,8 +90,6 @@ export class Applier {
   #unfinished: Unfinished | undefined;
   /** Applies the entry whose records were cold. */
   #retry: (() => EntryOutcome | undefined) | undefined;
-  /** The revision of the compaction that `#retry` applies, if watchers are why it waits. */
-  #waitingCompaction: number | undefined;
   readonly #attempts = new ReadAttempts();
 
   constructor(machine: Machine) {
@@ -267,7 +265,7 @@ export class Applier {
         );
       }
       case "compaction":
-        return this.#compactOrWait(decodeCompactionRequest(value).revision);
+        return this.#compact(decodeCompactionRequest(value).revision);
       case "leaseGrant":
         return this.#withinQuota(leaseGrantBytes, () =>
           applyLeaseGrant(machine, decodeLeaseGrantRequest(value)),
@@ -309,16 +307,7 @@ export class Applier {
 
   /** Calls `go` when `step` can go on: at once, unless the last step met a cold record. */
   whenLoaded(go: () => void): void {
-    const revision = this.#waitingCompaction;
-    this.#waitingCompaction = undefined;
-    if (revision === undefined) whenLoaded(this.#machine.store, go);
-    else this.#machine.deferredWatchers!().whenRead(revision, go);
-  }
-
-  #compactOrWait(revision: number): Outcome | typeof cold {
-    if (this.#machine.deferredWatchers?.().need(revision) !== true) return this.#compact(revision);
-    this.#waitingCompaction = revision;
-    return cold;
+    whenLoaded(this.#machine.store, go);
   }
 
   #auth(kind: AuthRequestCase, value: Uint8Array, info: AuthInfo | undefined): Response {
@@ -334,6 +323,7 @@ export class Applier {
 
   #compact(revision: number): Response {
     const { store, effects } = this.#machine;
+    this.#machine.beforeCompaction?.(revision);
     const response = applyCompaction(store, revision);
     effects.compactionAccepted(revision);
     return response;

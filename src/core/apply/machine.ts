@@ -41,11 +41,8 @@ export interface Machine {
   readonly alarms: Alarms;
   readonly auth: AuthStore;
   readonly effects: Effects;
-  /** Watchers that a compaction waits for, because they have yet to read a revision that they did not miss. */
-  readonly deferredWatchers?: () => {
-    need(revision: number): boolean;
-    whenRead(revision: number, go: () => void): void;
-  };
+  /** Lets watchers that have yet to read this revision keep the history that they need. */
+  readonly beforeCompaction?: (revision: number) => void;
   /** Keys changed in one step of a large change. Default: `stepKeysDefault`. */
   readonly stepKeys?: number | undefined;
   /** Bytes of a large transaction's answer that are held, if not the default. */

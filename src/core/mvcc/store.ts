@@ -44,6 +44,8 @@ export class Store {
   checkpointRevision = 0;
   #current = firstRevision;
   #compacted = neverCompacted;
+  /** The compacted revision at each call of `keepHistory` that is still in force, oldest first. */
+  readonly #keptFrom: number[] = [];
   #writing: WriteTx | undefined;
   /** A paused transaction. Readers see the revision before it. */
   #paused: WriteTx | undefined;
@@ -66,6 +68,11 @@ export class Store {
   /** The revision of the last transaction that changed something; 1 for an empty store. */
   get currentRevision(): number {
     return this.#current;
+  }
+
+  /** Events can be read from this revision on. It is below the compacted one only during `keepHistory`. */
+  get historyFrom(): number {
+    return this.#keptFrom[0] ?? this.#compacted;
   }
 
   /** Reads below it fail; -1 when nothing was ever compacted. */
@@ -163,10 +170,10 @@ export class Store {
 
   /**
    * The stored KeyValue of a key at a revision, borrowed until the store is next used. Returns undefined
-   * if the key did not exist then, or the revision is compacted or in the future.
+   * if the key did not exist then, or the revision is below `historyFrom` or in the future.
    */
   recordAt(key: Uint8Array, revision: number): Uint8Array | undefined {
-    if (revision < this.#compacted || revision > this.readRevision) return undefined;
+    if (revision < this.historyFrom || revision > this.readRevision) return undefined;
     if (!this.index.get(key, revision, this.#state)) return undefined;
     const { buffer, start, end } = this.pins.recordOf(this.recordCursor, this.#state);
     return buffer.subarray(start, end);
@@ -175,8 +182,8 @@ export class Store {
   /** The revision of the record that (main, sub) replaced; 0 if there was none or it is compacted. */
   previousOf(key: Uint8Array, main: number, sub: number): { main: number; sub: number } {
     const { keys } = this.index;
-    // The chain is whole only above the compacted revision.
-    let ref = main <= this.#compacted ? 0 : this.index.entryOf(key);
+    // The chain is whole only above what a compaction may have deleted.
+    let ref = main <= this.historyFrom ? 0 : this.index.entryOf(key);
     while (
       ref !== 0 &&
       (keys.main(ref) > main || (keys.main(ref) === main && keys.sub(ref) > sub))
@@ -262,6 +269,20 @@ export class Store {
    */
   delayCompactions(after = this.#compacted): () => void {
     return this.#compactor.delay(after);
+  }
+
+  /**
+   * Keeps today's history readable for watchers, until the returned function is called. Later compactions
+   * are accepted and refuse other reads at once, but they delete nothing meanwhile.
+   */
+  keepHistory(): () => void {
+    const from = this.#compacted;
+    const release = this.delayCompactions(from);
+    this.#keptFrom.push(from);
+    return () => {
+      this.#keptFrom.splice(this.#keptFrom.indexOf(from), 1);
+      release();
+    };
   }
 
   /** What an accepted compaction waits for: reads that pin more than `pins.keptBytesMax`, or a delay. */

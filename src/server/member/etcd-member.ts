@@ -220,7 +220,7 @@ export class EtcdMember implements MemberState {
       auth: this.auth,
       records: this.#records,
       isOverQuota: (bytes) => this.isOverQuota(bytes),
-      deferredWatchers: () => this.hub.deferred,
+      beforeCompaction: (revision) => this.hub.deferred.keepHistory(this.store, revision),
       stepKeys: this.options.applyStepKeys,
       nowMs: () => this.clock.nowMs(),
       effects: {

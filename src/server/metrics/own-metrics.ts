@@ -79,9 +79,13 @@ export function addHandshakeMetrics(
 export function addStorageMetrics(registry: MetricsRegistry, member: EtcdMember): void {
   const [waiting, kept] = ["quorate_compaction_waiting", "quorate_compaction_kept_bytes"];
   registry.add([
-    gauge(waiting, "1 while a compaction waits for reads, or for a hash or an index checkpoint.", {
-      labels: ["reason"],
-    }),
+    gauge(
+      waiting,
+      "1 while a compaction waits for reads, or for a hash, an index checkpoint or watchers.",
+      {
+        labels: ["reason"],
+      },
+    ),
     gauge(kept, "Memory of compacted records that unfinished reads still need."),
   ]);
   registry.feed(waiting, () =>

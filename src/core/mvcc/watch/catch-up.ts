@@ -4,6 +4,7 @@
 import { assert } from "../../../base/index.ts";
 import { ReadAttempts, type WantedRecords, whenLoaded } from "../cold-reads.ts";
 import type { StoreEvent } from "../store-event.ts";
+import type { DeferredWatchers } from "./deferred-watchers.ts";
 import { Fanout } from "./fanout.ts";
 import type { WatchCounts, WatchSource } from "./source.ts";
 import { WatcherState, type Watcher } from "./watcher.ts";
@@ -50,6 +51,7 @@ export class CatchUp {
   readonly #source: () => WatchSource;
   readonly #counts: WatchCounts;
   readonly #synced: WatcherIndex;
+  readonly #deferred: DeferredWatchers;
   readonly #wake: () => void;
   readonly #sweeps: Sweep[] = [];
   /** Fanouts of finished sweeps, kept for reuse. */
@@ -76,12 +78,14 @@ export class CatchUp {
     source: () => WatchSource,
     counts: WatchCounts,
     synced: WatcherIndex,
+    deferred: DeferredWatchers,
     wake: () => void,
   ) {
     this.#wake = wake;
     this.#source = source;
     this.#counts = counts;
     this.#synced = synced;
+    this.#deferred = deferred;
   }
 
   /** Whether `run` has something to do now. */
@@ -152,8 +156,9 @@ export class CatchUp {
   }
 
   #join(watcher: Watcher): void {
-    if (watcher.nextRevision < this.#source().compactedRevision) return this.#end(watcher);
-    const head = this.#source().currentRevision;
+    const { compactedRevision, historyFrom, currentRevision: head } = this.#source();
+    const oldest = this.#deferred.has(watcher) ? historyFrom : compactedRevision;
+    if (watcher.nextRevision < oldest) return this.#end(watcher);
     // A watcher that starts in the future has nothing to read, and joins at the head.
     const from = Math.min(watcher.nextRevision, head + 1);
     const below = this.#sweepBelow(from);
@@ -189,7 +194,7 @@ export class CatchUp {
   }
 
   #advance(sweep: Sweep, budget: number): number {
-    if (sweep.position < this.#source().compactedRevision) this.#skipCompacted(sweep);
+    if (sweep.position < this.#source().historyFrom) this.#skipCompacted(sweep);
     const head = this.#source().currentRevision;
     let work = 1;
     if (sweep.position <= head && sweep.watchers.size > 0) work += this.#slice(sweep, head, budget);
@@ -296,7 +301,7 @@ export class CatchUp {
 
   /** Compaction overtook the sweep. Watchers that needed the removed history end; the others continue. */
   #skipCompacted(sweep: Sweep): void {
-    const compacted = this.#source().compactedRevision;
+    const compacted = this.#source().historyFrom;
     // The rest of a half-read revision is gone, so drop the first half too.
     sweep.fanout.drop();
     sweep.sub = 0;

@@ -29,19 +29,34 @@ test("a progress request right after a large change is answered after its events
   );
 });
 
-test("only a compaction that reaches the change waits, and not for a full or closed stream", () => {
+test("only a compaction that reaches the change keeps history, and not for a full or closed stream", () => {
   for (const end of ["reads", "is full", "closes"]) {
     const { world, sink, stream } = deferred();
-    const { hub } = world;
-    assert.deepEqual([hub.deferred.need(2), hub.deferred.need(3)], [false, true]);
-    let goes = 0;
-    hub.deferred.whenRead(3, () => goes++);
-    hub.tick(0);
-    assert.equal(goes, 0);
+    const { hub, history } = world;
+    for (const revision of [2, 3]) {
+      hub.deferred.keepHistory(history, revision);
+      history.compact(revision);
+      hub.tick(0);
+      assert.equal(history.historyFrom, 2);
+    }
     if (end === "is full") sink.capacity = 0;
     if (end === "closes") stream.close();
     else world.catchUp();
     hub.tick(0);
-    assert.equal(goes, 1, end);
+    assert.equal(history.historyFrom, 3, end);
   }
+});
+
+test("history that is kept for a deferred watcher is compacted for a new one", () => {
+  const { world, sink } = deferred();
+  world.write("b=1");
+  world.hub.deferred.keepHistory(world.history, 4);
+  world.history.compact(4);
+  const late = world.open();
+  late.stream.create({ ...specOf("a"), startRevision: 3 });
+  world.catchUp();
+  assert.deepEqual(
+    [sink, late.sink].map((each) => each.take().map(({ kind }) => kind)),
+    [["events"], ["compacted"]],
+  );
 });

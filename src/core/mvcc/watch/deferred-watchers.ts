@@ -1,54 +1,66 @@
 // Watchers that were synced, and read a revision from history only because it is very large, has a cold
-// previous value, or came in a busy round. In etcd they would have it already, so compactions and progress
-// requests wait for them.
+// previous value, or came in a busy round. In etcd they would have it already, so their clients must not
+// notice: a progress request waits for them, and a compaction cancels none of them.
+//
+// For example, revision 7 deletes 50,000 keys, and revision 8 is compacted at once. The compaction is accepted,
+// and writes go on. A new watcher from revision 7 is refused, as in etcd. But the records are deleted only when
+// the deferred watchers are past revision 8, or their clients have stopped reading.
+import type { WatchSource } from "./source.ts";
 import type { WatchStream } from "./stream.ts";
 import { type Watcher, WatcherState } from "./watcher.ts";
 
 export class DeferredWatchers {
-  /** The revision that each has to read. */
-  readonly #revisions = new Map<Watcher, number>();
+  readonly #watchers = new Set<Watcher>();
   readonly #progressWanted = new Set<WatchStream>();
-  #compaction: { readonly revision: number; readonly go: () => void } | undefined;
+  /** The compactions that may not delete yet. */
+  readonly #held = new Set<{ readonly revision: number; readonly release: () => void }>();
 
-  add(watchers: readonly Watcher[], revision: number): void {
-    for (const watcher of watchers) this.#revisions.set(watcher, revision);
+  add(watchers: readonly Watcher[]): void {
+    for (const watcher of watchers) this.#watchers.add(watcher);
   }
 
   remove(watcher: Watcher): void {
-    this.#revisions.delete(watcher);
+    this.#watchers.delete(watcher);
   }
 
-  /** Whether one has yet to read this revision or an older one. Nobody waits for a client that does not read. */
-  need(revision: number): boolean {
-    for (const [watcher, from] of this.#revisions) {
-      if (!isReading(watcher)) this.#revisions.delete(watcher);
-      else if (from <= revision) return true;
-    }
-    return false;
+  has(watcher: Watcher): boolean {
+    return this.#watchers.has(watcher);
   }
 
-  /** `go` is called by a later `settle`, once `need` is false. There is one such wait at a time. */
-  whenRead(revision: number, go: () => void): void {
-    this.#compaction = { revision, go };
+  /** Call it before a compaction at `revision`. A later `settle` lets the history go. */
+  keepHistory(source: WatchSource, revision: number): void {
+    const isValid = revision > source.compactedRevision && revision <= source.currentRevision;
+    if (isValid && this.#need(revision))
+      this.#held.add({ revision, release: source.keepHistory() });
   }
 
   /** Repeats a stream's progress request later, if deferred watchers may be why it is behind. */
   keepProgressRequest(stream: WatchStream): void {
-    if (this.need(Infinity)) this.#progressWanted.add(stream);
+    if (this.#need(Infinity)) this.#progressWanted.add(stream);
   }
 
   /** Ends the waits that are over. Call it in each turn. */
   settle(): void {
-    const isAnyLeft = this.#revisions.size > 0 && this.need(Infinity);
+    const isAnyLeft = this.#watchers.size > 0 && this.#need(Infinity);
     for (const stream of this.#progressWanted) {
       if (isAnyLeft && stream.behindCount > 0) continue;
       this.#progressWanted.delete(stream);
       stream.requestProgress();
     }
-    const compaction = this.#compaction;
-    if (compaction === undefined || this.need(compaction.revision)) return;
-    this.#compaction = undefined;
-    compaction.go();
+    for (const held of this.#held) {
+      if (this.#need(held.revision)) continue;
+      this.#held.delete(held);
+      held.release();
+    }
+  }
+
+  /** Whether one has yet to read this revision or an older one. Nobody waits for a client that does not read. */
+  #need(revision: number): boolean {
+    for (const watcher of this.#watchers) {
+      if (!isReading(watcher)) this.#watchers.delete(watcher);
+      else if (watcher.nextRevision <= revision) return true;
+    }
+    return false;
   }
 }
 

@@ -90,8 +90,7 @@ export class Fanout {
    * compacted, even if the record itself still is (etcd reads at mod_revision - 1, v3rpc/watch.go).
    */
   #previousOf(event: StoreEvent): Uint8Array | undefined {
-    if (event.created || event.mainRevision - 1 < this.#source().compactedRevision)
-      return undefined;
+    if (event.created || event.mainRevision - 1 < this.#source().historyFrom) return undefined;
     const { previousMain } = event;
     if (previousMain === 0) return undefined;
     // Nested transactions may change a key twice in one revision. etcd sends the value before both.

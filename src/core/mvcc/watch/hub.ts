@@ -59,7 +59,9 @@ export class WatchHub {
     this.#onWork = options.onWork;
     this.#revision = options.source().currentRevision;
     this.#live = new Fanout(options.source, this.counts);
-    this.#catchUp = new CatchUp(options.source, this.counts, this.#synced, () => this.#onWork?.(0));
+    this.#catchUp = new CatchUp(options.source, this.counts, this.#synced, this.deferred, () =>
+      this.#onWork?.(0),
+    );
     this.#host = this.#makeHost();
   }
 
@@ -123,7 +125,7 @@ export class WatchHub {
   }
 
   #defer(watchers: readonly Watcher[], revision: number): void {
-    this.deferred.add(watchers, revision);
+    this.deferred.add(watchers);
     this.#markUnsynced(watchers, revision);
   }
 

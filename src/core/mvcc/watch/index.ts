@@ -12,7 +12,7 @@
 // 4. `hub.tick(nowMs)` each turn, for progress notifications (a clock that never goes back, such as
 //    the monotonic one); `onWork(inMs)` asks for a turn when the next is due;
 // 5. `hub.storeReplaced()` after a snapshot was installed and the store serves it;
-// 6. no compaction at a revision while `hub.deferred.need(revision)`.
+// 6. `hub.deferred.keepHistory(store, revision)` before each compaction.
 // `server/rpc` opens a stream per client stream, acknowledges what `create` and `cancel` return,
 // and tells the stream when its client reads again (`drained`) and when it is gone (`close`).
 //

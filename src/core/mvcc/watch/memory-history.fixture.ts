@@ -19,6 +19,8 @@ interface Generation {
 export class MemoryHistory implements WatchSource {
   currentRevision = 1;
   compactedRevision = -1;
+  #deletedBelow = -1;
+  #isKept = false;
   #events: StoreEvent[] = [];
   readonly #alive = new Map<string, Generation>();
   /** Per key its records, oldest first. */
@@ -26,6 +28,20 @@ export class MemoryHistory implements WatchSource {
   /** How many records were visited: what reading history cost. */
   visited = 0;
   lookedUp = 0;
+
+  get historyFrom(): number {
+    return this.#isKept ? this.#deletedBelow : this.compactedRevision;
+  }
+
+  /** One at a time. */
+  keepHistory(): () => void {
+    assert(!this.#isKept, "history is kept for one compaction");
+    this.#isKept = true;
+    return () => {
+      this.#isKept = false;
+      this.#delete(this.compactedRevision);
+    };
+  }
 
   /** One transaction: a new revision with these changes. Returns its events. */
   write(changes: readonly Change[]): StoreEvent[] {
@@ -79,6 +95,11 @@ export class MemoryHistory implements WatchSource {
   compact(revision: number): void {
     assert(revision > this.compactedRevision, "compaction goes forward");
     this.compactedRevision = revision;
+    if (!this.#isKept) this.#delete(revision);
+  }
+
+  #delete(revision: number): void {
+    this.#deletedBelow = revision;
     const kept = new Set<StoreEvent>();
     for (const [text, records] of this.#records) {
       const newest = records.findLast((event) => event.mainRevision <= revision);

@@ -9,8 +9,12 @@ export interface WatchSource {
   readonly loader?: RecordLoader | undefined;
   /** The newest main revision. */
   readonly currentRevision: number;
-  /** The revision of the last compaction; history is whole from this revision on. */
+  /** The revision of the last compaction. No watcher may begin below it. */
   readonly compactedRevision: number;
+  /** History is whole from this revision on. It is the compacted one, except during `keepHistory`. */
+  readonly historyFrom: number;
+  /** Keeps later compactions from deleting anything, until the returned function is called. */
+  keepHistory(): () => void;
   /**
    * Visits the changes with from <= main revision <= to in (main, sub) order, never half a revision,
    * until about `budget` were visited or `visit` returns false. Returns the first main revision not

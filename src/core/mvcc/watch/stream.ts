@@ -34,7 +34,7 @@ export interface StreamHost {
   /** The newest revision, if it is fully published; otherwise undefined. */
   progressRevision(): number | undefined;
   readonly deferred: {
-    add(watchers: readonly Watcher[], revision: number): void;
+    add(watchers: readonly Watcher[]): void;
     keepProgressRequest(stream: WatchStream): void;
   };
   /** Adds a new watcher as synced or unsynced, depending on its start revision. */
@@ -154,7 +154,7 @@ export class WatchStream {
     if (watcher.state === WatcherState.synced) {
       this.behindCount++;
       this.#host.streamParked();
-      if (this.sink.awaitsTurn === true) this.#host.deferred.add([watcher], nextRevision);
+      if (this.sink.awaitsTurn === true) this.#host.deferred.add([watcher]);
     }
     watcher.state = WatcherState.parked;
     watcher.nextRevision = nextRevision;

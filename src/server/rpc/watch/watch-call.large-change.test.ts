@@ -35,6 +35,28 @@ test("a compaction right after a large deletion cancels no watcher that was sync
   assert.equal(server.store.compactedRevision, revision);
 });
 
+test("writes behind such a compaction wait for no watcher, and the records go afterwards", () => {
+  const turns = new Turns();
+  const { server, clock } = turns.test;
+  turns.put(20_000, 1);
+  turns.watch({ prevKv: true });
+  const revision = server.store.currentRevision + 1;
+  let atPut: object | undefined;
+  const { store, hub, loop } = server;
+  loop.propose("deleteRange", encodeDeleteRangeRequest(makeDeleteRangeRequest(span)), () => {});
+  loop.propose(
+    "compaction",
+    encodeCompactionRequest(makeCompactionRequest({ revision })),
+    () => {},
+  );
+  loop.propose("put", encodePutRequest(makePutRequest({ key: encodeUtf8("a") })), () => {
+    atPut = { compacted: store.compactedRevision, events: hub.counts.events };
+  });
+  clock.advance(10_000);
+  assert.deepEqual(atPut, { compacted: revision, events: 0 });
+  assert.deepEqual([hub.counts.events, store.compactedRecords], [20_000, 20_000]);
+});
+
 test("a compaction cancels no watcher whose event waits for a later round", () => {
   const turns = new Turns();
   const { server, clock } = turns.test;
