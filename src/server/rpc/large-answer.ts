@@ -13,6 +13,8 @@ import { headerOf, type RpcContext } from "./context.ts";
 import type { MethodCall } from "./service.ts";
 
 export interface LargeAnswer {
+  /** Where `step` and the body read. */
+  readonly source: ReadStore;
   readonly body: PiecedWriter;
   /** What goes before the body, once that is complete. */
   head(): Uint8Array;
@@ -32,19 +34,33 @@ export const partBytesMin = 1024;
 /** A database that a snapshot has replaced stays open for a minute. */
 const replacedMsMax = 50_000;
 
-/** Returns a check that the current store can still be read. It throws Unavailable, so clients read again. */
-export function storeCheck({ member }: RpcContext): () => void {
-  const { store, clock } = member;
-  let currentMs = clock.nowMs();
-  return () => {
-    if (store === member.store) currentMs = clock.nowMs();
-    else if (clock.nowMs() - currentMs > replacedMsMax) {
+/**
+ * The store that one long read uses from its first byte to its last. A snapshot may replace the member's
+ * store meanwhile, so nothing in that read may ask the member for it again.
+ */
+export class ReadStore {
+  readonly store: Store;
+  readonly #member: RpcContext["member"];
+  /** When it was last seen to be the member's store. */
+  #currentMs: number;
+
+  constructor({ member }: RpcContext) {
+    this.store = member.store;
+    this.#member = member;
+    this.#currentMs = member.clock.nowMs();
+  }
+
+  /** Throws Unavailable if its database may be closed by now, so that the client reads again. */
+  check(): void {
+    const nowMs = this.#member.clock.nowMs();
+    if (this.store === this.#member.store) this.#currentMs = nowMs;
+    else if (nowMs - this.#currentMs > replacedMsMax) {
       throw new EtcdError(
         Code.Unavailable,
         "quorate: a snapshot replaced the database during this answer",
       );
     }
-  };
+  }
 }
 
 /** The longest answer that may be made and sent at once. */
@@ -72,7 +88,7 @@ export function* sendLarge(
     while (answer.step?.() === false) {
       held.charge();
       yield loaded(held.store);
-      held.checkStore();
+      answer.source.check();
     }
     const head = answer.head();
     const isShort = head.length + answer.body.length <= wholeBytes(context, call);
@@ -130,7 +146,7 @@ function* sendParts(call: ServerCall, held: HeldAnswer, head: Uint8Array): Job<b
 class HeldAnswer {
   readonly store: Store;
   readonly body: PiecedWriter;
-  readonly checkStore: () => void;
+  readonly #source: ReadStore;
   readonly #holder: ServerCall["holder"];
   readonly #extraBytes: number;
   readonly #attempts = new ReadAttempts();
@@ -139,9 +155,9 @@ class HeldAnswer {
   readonly #unpin: () => void;
 
   constructor(context: RpcContext, { holder }: ServerCall, answer: LargeAnswer) {
-    this.store = context.member.store;
+    this.store = answer.source.store;
     this.body = answer.body;
-    this.checkStore = storeCheck(context);
+    this.#source = answer.source;
     this.#holder = holder;
     this.#extraBytes = answer.extraBytes ?? 0;
     if (holder !== undefined) holder.dropCache = () => answer.body.cache.drop();
@@ -161,7 +177,7 @@ class HeldAnswer {
   /** Has a piece in memory. Returns false if one of its records is cold. */
   read(at: number): boolean {
     const { body } = this;
-    this.checkStore();
+    this.#source.check();
     const read = (): unknown => body.piece(at);
     return this.#attempts.run(this.store, read, (wanted) => body.want(at, wanted));
   }
@@ -185,7 +201,8 @@ export function replyBytes<Path extends MethodPath>(
   if (length <= wholeBytesMax) return call.reply(message);
   const body = new PiecedWriter();
   body.writerFor(length).bytes(message, 0, length);
-  context.scheduler.startNow(call, replyLarge(context, call, { body, head: () => emptyBytes }));
+  const answer = { source: new ReadStore(context), body, head: () => emptyBytes };
+  context.scheduler.startNow(call, replyLarge(context, call, answer));
 }
 
 /** Answers a call with the result of applying its entry. */
@@ -201,10 +218,12 @@ function replyOutcome(context: RpcContext, call: ServerCall, outcome: Settled): 
     return outcome.body?.release();
   }
   const { revision, body, rest, ranges } = outcome;
+  const source = new ReadStore(context);
   function* reply(): Job {
     try {
       const step = (): boolean => rest?.next().done !== false;
       yield* replyLarge(context, call, {
+        source,
         body,
         ranges,
         step,

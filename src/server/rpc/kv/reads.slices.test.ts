@@ -122,6 +122,29 @@ test("an answer outlives a snapshot until the replaced database is closed", (con
   }
 });
 
+test("a stream that outlives a snapshot pins the store that it reads", () => {
+  const turns = new Turns();
+  turns.put(60, MiB / 4);
+  const { clock, server } = turns.test;
+  const { store } = server;
+  const call = Object.assign(turns.call("/etcdserverpb.KV/RangeStream", []), {
+    sendPart: () => false,
+  });
+  const handler = turns.all.methods.get(call.path)!;
+  assert.ok(handler.kind === "stream");
+  handler.open(call).message(encodeRangeRequest(everything()));
+  clock.settle();
+  server.store = new Turns().test.server.store;
+  let pinnedRounds = 0;
+  for (let round = 0; round < 1000 && !call.ended; round++) {
+    assert.equal(server.store.isPinned, false);
+    if (store.isPinned) pinnedRounds++;
+    call.onDrain!();
+    clock.settle();
+  }
+  assert.ok(call.ended && pinnedRounds > 60, `${pinnedRounds} rounds`);
+});
+
 test("an answer whose rest cannot be read fails its call, and nothing else", (context) => {
   const { turns, call, readOn } = unread("Range", encodeRangeRequest(everything()));
   const { store } = turns.test.server;

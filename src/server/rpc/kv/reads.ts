@@ -19,7 +19,7 @@ import { charge, drained, loaded, withRecords } from "../waits.ts";
 import type { RpcContext } from "../context.ts";
 import { requireRange, requireReadTxn } from "../auth/identity.ts";
 import { sortBytesOf } from "./answer-size.ts";
-import { replyLarge, sendLarge, storeCheck, wholeBytes } from "../large-answer.ts";
+import { ReadStore, replyLarge, sendLarge, wholeBytes } from "../large-answer.ts";
 
 /** A range, or a transaction that only reads. It owns its bytes. */
 export interface Read {
@@ -71,7 +71,9 @@ function* readingInSteps(context: RpcContext, call: ServerCall, read: Read): Job
     : sortBytesOf(member.store, value);
   yield* charge(context, call, extraBytes);
   authorize(context, call, read);
-  const { auth, clock, store, header } = member;
+  const { auth, clock, header } = member;
+  const source = new ReadStore(context);
+  const { store } = source;
   const authRevision = auth.revision;
   const sliced = isRange ? SlicedRange.of(store, value) : new SlicedTxn(store, value);
   const { headerRevision: revision, body, ranges } = sliced;
@@ -84,7 +86,7 @@ function* readingInSteps(context: RpcContext, call: ServerCall, read: Read): Job
   };
   const head = (): Uint8Array => encodeHead(revision, header);
   try {
-    yield* replyLarge(context, call, { body, ranges, extraBytes, step, head });
+    yield* replyLarge(context, call, { source, body, ranges, extraBytes, step, head });
   } finally {
     sliced.close();
   }
@@ -98,18 +100,19 @@ export function* streaming(
   chunkBytes: number,
 ): Job {
   requireRange(context, call, request.key, request.rangeEnd);
-  const { auth, store, header } = context.member;
+  const { auth, header } = context.member;
+  const source = new ReadStore(context);
+  const { store } = source;
   const authRevision = auth.revision;
   const stream = new RangeStream(store, request, chunkBytes);
-  const checkStore = storeCheck(context);
   for (;;) {
     checkUnchanged(auth, authRevision);
-    checkStore();
+    source.check();
     const chunk = stream.nextLoaded();
     if (chunk === undefined) return call.end({ code: Code.OK, message: "" });
     if (chunk === "cold") yield loaded(store);
     else {
-      const answer = { ...chunk, head: () => encodeChunkHead(chunk, header) };
+      const answer = { ...chunk, source, head: () => encodeChunkHead(chunk, header) };
       const takesMore = yield* sendLarge(context, call, answer, (whole) => call.send(whole));
       yield takesMore ? undefined : drained(call);
     }

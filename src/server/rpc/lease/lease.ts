@@ -26,7 +26,7 @@ import { awaited, charge } from "../waits.ts";
 import type { RpcContext } from "../context.ts";
 import { requireUser } from "../auth/identity.ts";
 import type { LeaderStreams } from "../cluster/leader-streams.ts";
-import { replyLarge } from "../large-answer.ts";
+import { ReadStore, replyLarge } from "../large-answer.ts";
 import { propose, type WriteKind } from "../kv/proposals.ts";
 import type { Handlers } from "../service.ts";
 import { KeepAliveStream } from "./keep-alive.ts";
@@ -134,7 +134,13 @@ function replyList(
     return false;
   };
   const head = (): Uint8Array => encodeHead(currentRevision, header);
-  return replyLarge(context, call, { body, step, head, extraBytes });
+  return replyLarge(context, call, {
+    source: new ReadStore(context),
+    body,
+    step,
+    head,
+    extraBytes,
+  });
 }
 
 /** The memory that listing one key of a lease, or one lease, takes, about. */
