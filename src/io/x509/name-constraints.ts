@@ -40,8 +40,7 @@ export function whyConstrained(
     return "too many names and constraints";
   for (const name of names) {
     const what = `${kinds.get(name.tag)} ${JSON.stringify(textOf(name))}`;
-    if (name.tag !== ip && !/^[!-\-/-~]+(?:\.[!-\-/-~]+)*$/.test(domainOf(name)))
-      return `cannot parse ${what}`;
+    if (!isWellFormed(name)) return `cannot parse ${what}`;
     const allowed = permitted.filter(({ tag }) => tag === name.tag);
     if (allowed.length > 0 && !allowed.some((base) => isWithin(name, base))) {
       return `${what} is not permitted by any constraint`;
@@ -56,6 +55,12 @@ export function whyConstrained(
   }
   return undefined;
 }
+
+/** Go takes an empty DNS name, which a template with a blank field produces. */
+const isWellFormed = (name: DerValue): boolean =>
+  name.tag === ip ||
+  (name.tag === dns && name.bytes.length === 0) ||
+  /^[!-\-/-~]+(?:\.[!-\-/-~]+)*$/.test(domainOf(name));
 
 function textOf({ tag, bytes }: DerValue): string {
   if (tag !== ip) return Buffer.from(bytes).toString("latin1");
