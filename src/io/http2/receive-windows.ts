@@ -1,13 +1,23 @@
-// Inbound flow control (RFC 9113 §5.2). A stream starts with 64 KiB. A longer message gets more window as
-// its bytes arrive, while the rest fits into the byte account. So the window that is out is never much
-// more than what is charged, and a client that stops sending has reserved nothing.
+// Inbound flow control (RFC 9113 §5.2): decides how many bytes a client may send before we have asked for more.
 //
-// That takes round trips. So while memory is plentiful, a connection with long messages or a long link
-// borrows a wide window from the account, and SETTINGS let each stream start with half of it.
+// The aim is that clients cannot send much more than the byte account has room for, and that a client which
+// stops sending has reserved nothing. So a stream begins with a modest initial window, and a longer message gets
+// more only as its bytes arrive, and only while its rest fits into the account. For example, a put of 1 MB sends
+// 64 KiB, is given 128 KiB more, and so on until it is complete. Each grant costs a round trip, and every new
+// stream gets its initial window unasked. SETTINGS therefore fit that window to the state of the memory:
 //
-// First windows are not asked for, and one connection may open thousands. So while memory is scarce,
-// SETTINGS take wide ones back, and shrink them further on a connection that holds much. Its window is not
-// refilled until the peer acknowledges that.
+// | state  | when                                      | connection's window  | a new stream's window |
+// | ------ | ----------------------------------------- | -------------------- | --------------------- |
+// | normal |                                           | 1 MiB                | 64 KiB                |
+// | wide   | long messages or a long link, and the     | what it has borrowed | half of that          |
+// |        | account lends window                      | (1 MiB at least)     |                       |
+// | scarce | the account is scarce; the loan is ended  | 128 KiB              | 64 KiB                |
+// | small  | scarce, and this connection holds 256 KiB | 128 KiB              | 1 KiB                 |
+// |        | (until it holds less than half of that)   |                      |                       |
+//
+// A larger initial window counts from the moment that we announce it. A smaller one counts only when the client
+// acknowledges it, because data may be on its way. Until then the connection's window is not refilled, so a
+// client that never acknowledges cannot go on sending, and borrowed window is returned only afterwards.
 import type { ByteAccount } from "../byte-account/index.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { defaultWindowBytes, setting } from "./frame.ts";
@@ -18,11 +28,11 @@ import type { StreamTable } from "./stream-table.ts";
 
 const connectionWindowBytes = 1024 * 1024;
 const scarceConnectionWindowBytes = 128 * 1024;
-/** A connection that holds this much of scarce memory gets small first windows. */
+/** A connection that holds this much of scarce memory gets small initial windows. */
 const heldBytesHigh = 256 * 1024;
 /** Enough for a small call, and to learn the length of a large one. */
 const smallWindowBytes = 1024;
-/** With small first windows, this many messages of up to 64 KiB at a time still need not fit. */
+/** With small initial windows, this many messages of up to 64 KiB at a time still need not fit. */
 const shortMessagesMax = 4;
 /** A wide window that has not been used for this long is given back, if others may need it. */
 const wideIdleMsMax = 10_000;
@@ -49,12 +59,13 @@ export class ReceiveWindows {
   readonly #waitingShort = new Map<Http2Stream, () => void>();
   /** Streams whose short messages have got window without fitting, and are still held. */
   readonly #passedShort = new Set<Http2Stream>();
-  /** The wide window of the connection, or 0. What is `#borrowedBytes` beyond it is being taken back. */
+  /** The connection's window in the state "wide", and else 0. */
   #wideBytes = 0;
+  /** What the account has lent. It exceeds `#wideBytes` until the client has acknowledged a smaller window. */
   #borrowedBytes = 0;
-  /** The connection holds much of scarce memory. */
-  #isPressed = false;
-  /** The first window of the SETTINGS that the peer has not acknowledged. There is one at a time. */
+  /** Whether it is in the state "small": the connection holds much of scarce memory. */
+  #isSmall = false;
+  /** The initial window of the SETTINGS that the peer has not acknowledged. There is one at a time. */
   #announced: { readonly window: number; readonly sinceMs: number } | undefined;
   /** The window of a newly opened stream. */
   initialStreamWindow = defaultWindowBytes;
@@ -111,7 +122,8 @@ export class ReceiveWindows {
     this.#adjust();
     if (bytes === 0 && this.#passedShort.delete(stream)) this.#passShort();
     if (stream.needs === 0 || change < 0) return;
-    // The one byte that `tick` lets a waiting stream send must not vouch for the connection's stalled ones.
+    // `tick` lets a waiting stream send one byte. That is not counted as progress, or it would keep the
+    // connection's stalled uploads from being reset.
     if (change > 1 || !this.#waiting.has(stream)) this.uploadedBytes += change;
     this.onUpload(bytes, bytes + stream.needs);
   }
@@ -127,7 +139,7 @@ export class ReceiveWindows {
   /** Gives a stream the window that its message `needs`, or else one of `idleBytes` for the next. */
   refill(stream: Http2Stream, idleBytes = defaultWindowBytes): void {
     if (stream.remoteEnded) return;
-    const isFree = stream.needs === 0 || !this.#isPressed;
+    const isFree = stream.needs === 0 || !this.#isSmall;
     const full = Math.max(idleBytes, this.#wideBytes / 2);
     const free = full - stream.retained;
     if (isFree && stream.receiveWindow * 2 <= full && free > stream.receiveWindow) {
@@ -174,6 +186,7 @@ export class ReceiveWindows {
     return true;
   }
 
+  /** Gives a message up to twice what has arrived of it, or makes it wait until its rest fits. */
   #grant(stream: Http2Stream): void {
     const { needs, retained, holder } = stream;
     const most = (this.#account.isScarce ? 1 : 2) * retained;
@@ -188,7 +201,10 @@ export class ReceiveWindows {
     this.#passShort();
   }
 
-  /** On any other connection these would have had their window from the start. */
+  /**
+   * Gives window to the oldest short messages that wait, although they do not fit. With the normal initial
+   * window they would not have had to ask, so a few small calls still pass a connection's stalled uploads.
+   */
   #passShort(): void {
     for (const [stream, cancelWait] of this.#waitingShort) {
       if (this.#passedShort.size >= shortMessagesMax) return;
@@ -232,13 +248,13 @@ export class ReceiveWindows {
   }
 
   get #wantedStreamWindow(): number {
-    return this.#isPressed ? smallWindowBytes : Math.max(defaultWindowBytes, this.#wideBytes / 2);
+    return this.#isSmall ? smallWindowBytes : Math.max(defaultWindowBytes, this.#wideBytes / 2);
   }
 
-  /** Announces the first window that suits the state of the memory. */
+  /** Announces the initial window that suits the state of the memory. */
   #adjust(): void {
     const { isScarce } = this.#account;
-    this.#isPressed = isScarce && this.held >= (this.#isPressed ? 1 / 2 : 1) * heldBytesHigh;
+    this.#isSmall = isScarce && this.held >= (this.#isSmall ? 1 / 2 : 1) * heldBytesHigh;
     if (isScarce) this.#wideBytes = 0;
     if (this.#announced !== undefined) return;
     const window = this.#wantedStreamWindow;
@@ -256,7 +272,7 @@ export class ReceiveWindows {
     this.initialStreamWindow = initialWindow;
     for (const stream of this.#host.streams.all()) {
       stream.receiveWindow += change;
-      // A stream that has sent nothing keeps its first window.
+      // A stream that has sent nothing keeps its initial window.
       if (stream.bodyBytes > 0) this.refill(stream);
     }
   }
