@@ -103,7 +103,7 @@ export class MessageReader {
         : needed;
     const ahead = this.#length === 0 ? needed : 3 * needed;
     const capacity = Math.max(needed, Math.min(whole, Math.max(firstBufferBytes, ahead)));
-    assert(capacity >= needed, "a message buffer holds what is kept in it");
+    assert(capacity >= needed, "a message buffer holds what is kept in it", capacity, needed);
     const larger = takeBuffer(capacity);
     larger.set(this.#buffer.subarray(0, this.#length));
     releaseBuffer(this.#buffer);

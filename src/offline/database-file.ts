@@ -51,7 +51,8 @@ export function withFileName<Result>(path: string, read: () => Result): Result {
     }
     // A damaged record can break an invariant, which is then no bug of ours.
     if (error instanceof CorruptFileError || error instanceof InvariantError) {
-      const what = error.message.replace(`${path}: `, "");
+      const what =
+        error instanceof InvariantError ? error.fact : error.message.replace(`${path}: `, "");
       throw new UnusableFileError(`${path} is damaged or cut short: ${what}`);
     }
     throw error;

@@ -24,6 +24,7 @@ import { logCallers } from "./log-callers.mjs";
 import { bundledLibraries, licenceTexts } from "./licences.mjs";
 import { writePages } from "./pages.mjs";
 import { npmComponent, sbomText } from "./sbom.mjs";
+import { sourceLines } from "./source-lines.mjs";
 
 const { values: flags } = parseArgs({
   options: { types: { type: "boolean" }, into: { type: "string", default: root } },
@@ -102,6 +103,7 @@ function write(directory, chunks, pageChunks) {
   put("client.js", facadeOf(client));
   put("etcdctl-script.js", oneScript(etcdctlChunks));
   put("log-callers.json", JSON.stringify(logCallers(chunks)));
+  put("source-lines.json.br", sourceLines(chunks));
   const bundled = bundledLibraries([...executables, ...chunks, ...etcdctlChunks, ...pageChunks]);
   const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   put("third-party-licences.txt", licenceTexts(bundled));

@@ -5,7 +5,7 @@ import { basename, dirname, join, relative, sep } from "node:path";
 const form = /new URL\("([^"]+)", import\.meta\.url\)/g;
 
 /** The build puts these into dist/. */
-const besideScripts = ["log-callers.json", "addon"];
+const besideScripts = ["log-callers.json", "source-lines.json.br", "addon"];
 
 /** A plugin for the bundler. */
 export const ownUrls = (root) => ({

@@ -156,7 +156,12 @@ export class Journal {
     const { host, archive, status } = this.#context;
     if (!this.#isDirty && host.clock.nowMs() - this.#closedAtMs < heartbeatMs) return;
     const { run, sequence } = this;
-    assert(sequence === this.storedSequence, "a batch is uploaded only after the one before it");
+    assert(
+      sequence === this.storedSequence,
+      "a batch is uploaded only after the one before it",
+      sequence,
+      this.storedSequence,
+    );
     const end = this.#now();
     const pieces = this.#closeBatch(end);
     const changes = { run, first: sequence, last: sequence, ...end };

@@ -104,7 +104,12 @@ async function chooseBeginning(
   const { timeline, verdict, live } = (await findOwnTimeline(context, ids, own.members)) ?? {};
   if (timeline && live && verdict?.is === "same") {
     const [{ stored, revision }, { authVersion: _, ...position }] = [verdict, live];
-    assert(revision <= position.revision, "a continued timeline is not ahead of its cluster");
+    assert(
+      revision <= position.revision,
+      "a continued timeline is not ahead of its cluster",
+      revision,
+      position.revision,
+    );
     const hash = stored.marks.findLast((mark) => mark.hash?.revision === revision)?.hash;
     const manifest = {
       ...own,

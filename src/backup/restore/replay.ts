@@ -35,7 +35,12 @@ export class Replay {
 
   /** The target's time decides only among the changes of leases and users within its revision. */
   constructor(backend: Backend, snapshot: Point, target: Point) {
-    assert(snapshot.revision <= target.revision, "a restore begins at or before its revision");
+    assert(
+      snapshot.revision <= target.revision,
+      "a restore begins at or before its revision",
+      snapshot.revision,
+      target.revision,
+    );
     this.#backend = backend;
     this.#snapshot = snapshot;
     this.#target = target;

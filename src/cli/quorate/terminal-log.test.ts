@@ -14,7 +14,7 @@ test("a terminal shows errors, and routine start-up warnings only if the start f
   log.info("Running: ", { args: [] });
   log.warn("'data-dir' was empty; using default");
   assert.deepEqual(text, []);
-  log.fatal("discovery failed", { error: new Error("address already in use"), stack: "at …" });
+  log.fatal("discovery failed", { error: new Error("address already in use") });
   assert.deepEqual(text.splice(0), [
     "warning: 'data-dir' was empty; using default\n",
     "error: discovery failed (error: address already in use)\n",

@@ -47,12 +47,7 @@ export class TerminalLog {
   }
 }
 
-/** Omits stack traces, which belong in a service's log. */
-function lineOf(
-  kind: string,
-  message: string,
-  { stack: _stack, ...fields }: LogFields = {},
-): string {
+function lineOf(kind: string, message: string, fields: LogFields = {}): string {
   const details = Object.entries(fields).map(([name, value]) => `${name}: ${fieldText(value)}`);
   const suffix = details.length === 0 ? "" : ` (${details.join(", ")})`;
   return `${kind}: ${message}${suffix}\n`;

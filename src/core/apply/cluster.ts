@@ -50,7 +50,12 @@ export function changeOf(change: ConfChange): MembershipChange {
   const id = change.nodeId;
   if (change.type === ConfChangeType.ConfChangeRemoveNode) return { kind: "remove", id };
   const context = contextOf(change);
-  assert(context.member.id === id, "a conf change is about the member in its context");
+  assert(
+    context.member.id === id,
+    "a conf change is about the member in its context",
+    context.member.id,
+    id,
+  );
   if (change.type === ConfChangeType.ConfChangeUpdateNode) return { kind: "update", context };
   return { kind: "add", context };
 }

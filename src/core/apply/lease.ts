@@ -103,7 +103,7 @@ function deleteKeys(machine: Machine, keys: readonly Uint8Array[]): Changes {
 
 function deleteKey(tx: WriteTx, key: Uint8Array): void {
   const deleted = tx.deleteRange(key, "single");
-  assert(deleted === 1, "a key attached to a lease exists");
+  assert(deleted === 1, "a key attached to a lease exists", deleted);
 }
 
 /** Before 3.6 a checkpoint was lost with the process (lessor.shouldPersistCheckpoints). */

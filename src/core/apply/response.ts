@@ -73,7 +73,7 @@ export function encodeResponse(response: KvResponse, header: HeaderTemplate): Ui
     header.write(response.revision, alone, 0);
     return alone;
   }
-  assert(size <= headroomBytes, "a header fits into the headroom");
+  assert(size <= headroomBytes, "a header fits into the headroom", size);
   header.write(response.revision, body.buffer, body.start - size);
   return body.buffer.subarray(body.start - size, body.at);
 }

@@ -18,7 +18,7 @@ export interface Peer {
  */
 export function bootstrap(raft: RaftState, peers: readonly Peer[]): void {
   assert(peers.length > 0, "must provide at least one peer to Bootstrap");
-  assert(raft.log.lastIndex() === 0, "can't bootstrap a nonempty Storage");
+  assert(raft.log.lastIndex() === 0, "can't bootstrap a nonempty Storage", raft.log.lastIndex());
   becomeFollower(raft, 1, zeroId);
   const type = ConfChangeType.ConfChangeAddNode;
   const entries = peers.map(({ id, context }, at) => {

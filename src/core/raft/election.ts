@@ -118,7 +118,12 @@ export function answerVoteRequest(raft: RaftState, message: Message): void {
   response.reject = !isGranted;
   send(raft, response);
   if (isGranted && !isPre) {
-    assert(raft.vote === zeroId || raft.vote === message.from, "a vote is given once a term");
+    assert(
+      raft.vote === zeroId || raft.vote === message.from,
+      "a vote is given once a term",
+      raft.vote,
+      message.from,
+    );
     raft.electionElapsed = 0;
     raft.vote = message.from;
   }

@@ -12,7 +12,7 @@ export function send(raft: RaftState, message: Message): void {
   switch (message.type) {
     case MessageType.MsgVote:
     case MessageType.MsgPreVote:
-      assert(message.term > 0, "a vote is asked for in a term");
+      assert(message.term > 0, "a vote is asked for in a term", message.term);
       break;
     case MessageType.MsgVoteResp:
     case MessageType.MsgPreVoteResp:
@@ -29,6 +29,11 @@ export function send(raft: RaftState, message: Message): void {
     default:
       message.term = raft.term;
   }
-  assert(message.to !== raft.id, "a node writes to itself only what waits for its disk");
+  assert(
+    message.to !== raft.id,
+    "a node writes to itself only what waits for its disk",
+    message.to,
+    raft.id,
+  );
   raft.messages.push(message);
 }

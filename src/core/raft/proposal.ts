@@ -69,7 +69,7 @@ export function appendEntries(raft: RaftState, entries: Entry[]): boolean {
   if (!increaseUncommittedSize(raft, payloadSize(entries))) return false;
   let index = raft.log.lastIndex();
   for (const entry of entries) {
-    assert(entry.index === 0, "an entry object is proposed only once");
+    assert(entry.index === 0, "an entry object is proposed only once", entry.index);
     entry.term = raft.term;
     entry.index = ++index;
   }

@@ -59,7 +59,7 @@ function maybeSendSnapshot(raft: RaftState, progress: Progress): boolean {
   const snapshot = raft.log.snapshot();
   if (snapshot === undefined) return false;
   const index = snapshotIndex(snapshot);
-  assert(index > 0, "a compacted log has a snapshot");
+  assert(index > 0, "a compacted log has a snapshot", index);
   progress.becomeSnapshot(index);
   raft.settings.observer?.({ kind: "snapshot sent", to: progress.id, index });
   const message = newMessage(MessageType.MsgSnap, progress.id);

@@ -46,7 +46,7 @@ export function becomeLeader(raft: RaftState): void {
 }
 
 function reset(raft: RaftState, term: number): void {
-  assert(term >= raft.term, "a term never decreases");
+  assert(term >= raft.term, "a term never decreases", term, raft.term);
   if (raft.term !== term) {
     raft.term = term;
     raft.vote = zeroId;

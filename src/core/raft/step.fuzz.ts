@@ -22,7 +22,7 @@ export function fuzzStep(input: Uint8Array): void {
       checkFacts(node, term, committed);
     }
   } catch (error) {
-    if (!(error instanceof InvariantError) || !stops.test(error.message)) throw error;
+    if (!(error instanceof InvariantError) || !stops.test(error.fact)) throw error;
   }
 }
 

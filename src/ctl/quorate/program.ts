@@ -212,6 +212,19 @@ const doctor: CommandSpec = {
   run: async (call) => (await import("./run/doctor.ts")).doctor(call),
 };
 
+const bugReport: CommandSpec = {
+  use: "bug-report [options]",
+  short: "Gather versions, settings, findings, metrics and a CPU profile; restarts nothing",
+  suggestFor: ["debug", "profile", "report"],
+  flags: [
+    string("data-dir", "the data directory of the member on this machine, for its CPU profile"),
+    flags.duration("duration", "how long to profile", 10_000),
+    string("output", "the new folder for the report; quorate-report-TIME by default"),
+  ],
+  arguments: exactly(0),
+  run: async (call) => (await import("./run/bug-report.ts")).bugReport(call),
+};
+
 const trial: CommandSpec = {
   use: "trial [options]",
   short: "Follow a running cluster as a learner, compare the data, and leave again",
@@ -248,4 +261,4 @@ export const keyCommands = [
   importKeys,
 ];
 
-export const clusterCommands = [top, traffic, space, doctor, trial];
+export const clusterCommands = [top, traffic, space, doctor, bugReport, trial];

@@ -135,7 +135,7 @@ export class ByteAccount {
 
   returnWindow(bytes: number): void {
     this.#lentBytes -= bytes;
-    assert(this.#lentBytes >= 0, "no more window is returned than was lent");
+    assert(this.#lentBytes >= 0, "no more window is returned than was lent", this.#lentBytes);
   }
 
   open(owner: HolderOwner): Holder {
@@ -283,7 +283,7 @@ export class ByteAccount {
       largest ??= holder.owner;
       this.evictedCalls++;
       holder.owner.evict();
-      assert(holder.bytes === 0, "an evicted call holds nothing");
+      assert(holder.bytes === 0, "an evicted call holds nothing", holder.bytes);
     }
     if (largest === undefined) return;
     const calls = this.evictedCalls - before.calls;

@@ -135,6 +135,6 @@ export class Holder {
     this.setUnread(0);
     this.setHandlerBytes(0);
     this.#isClosed = true;
-    assert(this.bytes === 0, "a call that has ended holds nothing");
+    assert(this.bytes === 0, "a call that has ended holds nothing", this.bytes);
   }
 }

@@ -138,7 +138,7 @@ export class Snapshotter {
    * removed names. Throws DiskError.
    */
   purge(max: number): string[] {
-    assert(max >= 0, "a number of files to keep");
+    assert(max >= 0, "a number of files to keep", max);
     if (max === 0) return [];
     const names = this.#disk.readdir(this.#directory);
     const removed: string[] = [];

@@ -117,7 +117,7 @@ export class RecordEncoder {
     const data = entry.data;
     const length = data.length;
     const isUncopied = length >= this.#uncopiedBytesMin;
-    assert(length <= recordBytesMax, "a record fits into a file");
+    assert(length <= recordBytesMax, "a record fits into a file", length);
     this.#reserve(overheadMax + (isUncopied ? 2 * sectorBytes : length));
     const bytes = this.#bytes;
     const start = this.#length + prefixMax;
@@ -210,7 +210,7 @@ export class RecordEncoder {
   }
 
   #reserve(more: number): void {
-    assert(more <= recordBytesMax, "a record fits into a file");
+    assert(more <= recordBytesMax, "a record fits into a file", more);
     const needed = this.#length + more;
     if (needed <= this.#bytes.length) return;
     // Earlier pieces keep the old buffer.

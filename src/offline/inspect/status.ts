@@ -104,7 +104,7 @@ class Records {
       view.read(bytes, valueStart, valueEnd);
     } catch (error) {
       if (!(error instanceof InvariantError)) throw error;
-      throw this.#damage(`cannot unmarshal value, key: ${quoteBytes(key)} err: ${error.message}`);
+      throw this.#damage(`cannot unmarshal value, key: ${quoteBytes(key)} err: ${error.fact}`);
     }
     if (isTombstoneKey(key)) return this.#index.restoreTombstone(view.key, main, sub);
     this.#change.main = main;

@@ -1,6 +1,8 @@
 // The process: flags, log, signals and exit codes, as etcdmain has them.
 import {
   drainLogPipes,
+  logCrashes,
+  nodeClock,
   nodeDisk,
   notifyReady,
   nodeLog,
@@ -47,7 +49,9 @@ export async function runServer(
   { terminal, offersConsole = false }: RunOptions = {},
 ): Promise<void> {
   setProcessTitle(argv);
-  const early = terminal?.log ?? nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
+  const stderr = nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
+  logCrashes(stderr);
+  const early = terminal?.log ?? stderr;
   const values = readFlags(argv, early);
   if (values === undefined) return;
   logVariables(values, early);
@@ -56,6 +60,8 @@ export async function runServer(
   const hasLogFlags = logFlags.some((name) => given.given.has(name));
   const log = terminal === undefined || hasLogFlags ? openLog(given, early) : terminal.log;
   if (log === undefined) return;
+  // A terminal's log has no stacks.
+  if (log !== terminal?.log) logCrashes(log);
   const path = values.text.get("config-file");
   if (path !== "") {
     log.info(
@@ -76,6 +82,8 @@ export async function runServer(
     const shutdown = endOnSignal(log);
     // Loaded lazily, because --version and a refused flag need none of it.
     const { startServer } = await import("./start/start.ts");
+    const { serveProfileRequests } = await import("../debugging/index.ts");
+    serveProfileRequests(config.dataDirectory, nodeClock, log);
     let end = (): void => process.exit(0);
     const running = await startServer(await withMembersByDns(config, log), log, {
       fail: (error) => die(log, "the member stopped", error),
@@ -257,6 +265,6 @@ function endBy(signal: NodeJS.Signals): void {
 
 /** Exits without a clean stop, because the state may be wrong or the disk broken. */
 function die(log: Log, message: string, error: unknown): void {
-  log.fatal(message, { error, stack: error instanceof Error ? error.stack : undefined });
+  log.fatal(message, { error });
   process.exit(1);
 }

@@ -53,12 +53,22 @@ export class PartedMessage {
 
   /** Returns the JSON of the next part, which the caller owns. */
   convert(part: Uint8Array): Uint8Array {
-    assert(this.#measuredBytes === this.#total, "a message is measured before it is sent");
+    assert(
+      this.#measuredBytes === this.#total,
+      "a message is measured before it is sent",
+      this.#measuredBytes,
+      this.#total,
+    );
     this.#push(this.#writer, part, (this.#convertedBytes += part.length));
     const json = this.#writer.json.take();
     this.#writtenBytes += json.length;
     if (this.isComplete)
-      assert(this.#writtenBytes === this.jsonBytes, "JSON has its measured length");
+      assert(
+        this.#writtenBytes === this.jsonBytes,
+        "JSON has its measured length",
+        this.#writtenBytes,
+        this.jsonBytes,
+      );
     return json;
   }
 

@@ -173,7 +173,12 @@ export class Healer {
     }
     const { forgottenTerm } = this.#repair!;
     const term = booted.storage.initialState().hardState?.term ?? 0;
-    assert(term > forgottenTerm, "the log of a refill begins above every forgotten term");
+    assert(
+      term > forgottenTerm,
+      "the log of a refill begins above every forgotten term",
+      term,
+      forgottenTerm,
+    );
     member.raft.abstains = true;
     member.start(() => {
       const cancel = repeat(member, hooks, () => {

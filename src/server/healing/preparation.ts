@@ -81,7 +81,11 @@ function clear({ options, save, done }: Preparation, begin: () => Repair): void 
     }
     const repair = begin();
     assert(repair.stage === "clearing", "the repair is recorded before the first rename");
-    assert(repair.forgottenTerm > 0, "a quorum has confirmed a read before the first rename");
+    assert(
+      repair.forgottenTerm > 0,
+      "a quorum has confirmed a read before the first rename",
+      repair.forgottenTerm,
+    );
     setAside(options, repair.part);
     beginLog(options, repair, (error) => {
       try {

@@ -136,7 +136,7 @@ export class Gate {
 
   readonly #giveBack = (amount: number): void => {
     this.#used -= amount;
-    assert(this.#used >= 0, "no more is given back than was taken");
+    assert(this.#used >= 0, "no more is given back than was taken", this.#used);
     if (this.#queue.size > 0 && this.#used < this.#limit) this.#host.wake();
   };
 

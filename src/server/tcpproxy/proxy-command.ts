@@ -2,7 +2,7 @@
 import { errorText } from "../../base/index.ts";
 import { type Call, type FlagSet, type FlagSpec, runProgram } from "../../io/command-line/index.ts";
 import { type Log, redactArguments } from "../../io/host/index.ts";
-import { nodeLog, notifyReady } from "../../io/host/node/index.ts";
+import { logCrashes, nodeLog, notifyReady } from "../../io/host/node/index.ts";
 
 interface ProxyCommand {
   readonly name: string;
@@ -18,6 +18,7 @@ export async function runProxyCommand(argv: readonly string[], proxy: ProxyComma
   const run = async ({ flags: given, err }: Call): Promise<void> => {
     const level = given.get("debug")?.value === true ? "debug" : "info";
     const log = nodeLog({ level, format: "json", outputs: ["stderr"] });
+    logCrashes(log);
     log.info("Running: ", { args: [process.argv[1] ?? "etcd", name, ...redactArguments(argv)] });
     try {
       await proxy.start(given, log);

@@ -88,7 +88,7 @@ export class KeyValueView {
     this.#clear(buffer, start);
     let at = start;
     while (at < end) at = this.#readField(buffer, at);
-    assert(at === end, "a stored record is a whole KeyValue");
+    assert(at === end, "a stored record is a whole KeyValue", at, end);
   }
 
   get key(): Uint8Array {

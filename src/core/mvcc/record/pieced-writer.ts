@@ -179,7 +179,12 @@ export class PiecedWriter {
     // A source asks for a little more room than it uses, which would double the buffer.
     const writer = new ByteWriter(piece.length + (piece.length >> 4) + 128);
     piece.write(writer);
-    assert(writer.length === piece.length, "what is written once more is as long as it was");
+    assert(
+      writer.length === piece.length,
+      "what is written once more is as long as it was",
+      writer.length,
+      piece.length,
+    );
     this.cache.set(piece, writer);
     return writer;
   }

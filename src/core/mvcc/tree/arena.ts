@@ -44,7 +44,7 @@ export class Arena {
   adopt(chunks: readonly Uint8Array[]): void {
     assert(this.bytes.length === 0, "an arena is filled once");
     for (const chunk of chunks) {
-      assert(chunk.length === chunkUnits * 8, "a chunk is a whole one");
+      assert(chunk.length === chunkUnits * 8, "a chunk is a whole one", chunk.length);
       const { buffer, byteOffset, length } = chunk;
       this.bytes.push(chunk);
       const words = new Uint32Array(buffer, byteOffset, length >>> 2);
@@ -116,7 +116,7 @@ export class Arena {
   #addChunk(units: number): number {
     const buffer = new ArrayBuffer((units === chunkUnits ? units : units + 1) * 8);
     const chunk = this.bytes.length;
-    assert(chunk < 1 << 15, "the index fits into 32 GiB");
+    assert(chunk < 1 << 15, "the index fits into 32 GiB", chunk);
     this.bytes.push(new Uint8Array(buffer));
     this.words.push(new Uint32Array(buffer));
     this.doubles.push(new Float64Array(buffer));

@@ -123,7 +123,7 @@ export class IndexImageWriter {
     this.#bytes = new Uint8Array(imageBlockBytes);
     this.#words = new Uint32Array(this.#bytes.buffer);
     this.#block++;
-    assert(this.#block < 1 << 15, "the image fits into an arena");
+    assert(this.#block < 1 << 15, "the image fits into an arena", this.#block);
     this.#unit = 1;
   }
 }

@@ -212,5 +212,5 @@ export class KeyIndex {
 
 /** Asserts that a sub revision fits beside the flags in its word. */
 export function assertSub(sub: number): void {
-  assert(sub <= subMask, "one transaction changes at most 2^30 keys");
+  assert(sub <= subMask, "one transaction changes at most 2^30 keys", sub);
 }

@@ -216,7 +216,14 @@ export class CatchUp {
     const { position, sub } = sweep;
     const read = (): void => {
       const end = this.#source().eventsBetween(position, head, records, this.#visit, sub);
-      assert(end > position || this.#endSub > sub, "a slice reads something");
+      assert(
+        end > position || this.#endSub > sub,
+        "a slice reads something",
+        end,
+        position,
+        this.#endSub,
+        sub,
+      );
       sweep.position = end;
       sweep.sub = this.#endSub;
     };
@@ -270,7 +277,12 @@ export class CatchUp {
       const { bytesToSend, pendingCount } = fanout;
       if (bytesToSend >= sliceBytesMax || pendingCount >= slicePendingMax) return false;
       if (this.#readBytes >= sliceReadBytesMax) return false;
-      assert(revision > this.#lastRevision, "history is read in order");
+      assert(
+        revision > this.#lastRevision,
+        "history is read in order",
+        revision,
+        this.#lastRevision,
+      );
       this.#lastRevision = revision;
     } else if (this.#records >= this.#recordsMax) {
       this.#endSub = event.subRevision;

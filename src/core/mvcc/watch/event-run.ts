@@ -93,7 +93,7 @@ function frame(
     bytes.set(previous, at);
     at += previous.length;
   }
-  assert(at === bytes.length, "an event fills its frame");
+  assert(at === bytes.length, "an event fills its frame", at, bytes.length);
   return bytes;
 }
 

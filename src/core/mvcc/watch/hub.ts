@@ -80,7 +80,12 @@ export class WatchHub {
    * `flush`, unless a turn publishes megabytes.
    */
   publish(revision: number, events: readonly StoreEvent[]): void {
-    assert(revision > this.#revision, "revisions are published once, in order");
+    assert(
+      revision > this.#revision,
+      "revisions are published once, in order",
+      revision,
+      this.#revision,
+    );
     this.#revision = revision;
     if (this.#catchUp.active) {
       for (const { kv } of events) this.#extraBudget += budgetPerEvent + (kv.length >> 6);
@@ -118,7 +123,12 @@ export class WatchHub {
     revision: number,
     range: { readonly key: Uint8Array; readonly end: Uint8Array | undefined },
   ): void {
-    assert(revision > this.#revision, "revisions are published once, in order");
+    assert(
+      revision > this.#revision,
+      "revisions are published once, in order",
+      revision,
+      this.#revision,
+    );
     this.flush();
     this.#revision = revision;
     this.#defer(this.#synced.takeWithin(range.key, range.end), revision);

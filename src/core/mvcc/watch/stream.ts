@@ -81,7 +81,11 @@ export class WatchStream {
   create(spec: WatchSpec): WatchCreated {
     this.#host.assertQuiet();
     assert(!this.#closed, "a closed stream takes no watcher");
-    assert(spec.startRevision >= 0, "a negative start revision was refused before");
+    assert(
+      spec.startRevision >= 0,
+      "a negative start revision was refused before",
+      spec.startRevision,
+    );
     const key = spec.key.length === 0 ? "\0" : latin1FromBytes(spec.key);
     const rangeEnd = latin1FromBytes(spec.rangeEnd);
     const end = rangeEnd === "\0" ? openEnd : rangeEnd;

@@ -70,6 +70,8 @@ export function settingsOf(config: Config): Settings {
   assert(
     config.electionTicks > config.heartbeatTicks,
     "election tick must be greater than heartbeat tick",
+    config.electionTicks,
+    config.heartbeatTicks,
   );
   assert(config.inflightMessagesMax > 0, "max inflight messages must be greater than 0");
   const committedSizeMaxPerReady = config.committedSizeMaxPerReady || config.messageSizeMax;
@@ -78,6 +80,8 @@ export function settingsOf(config: Config): Settings {
   assert(
     inflightBytesMax >= config.messageSizeMax,
     "max inflight bytes must be >= max message size",
+    inflightBytesMax,
+    config.messageSizeMax,
   );
   const readOnlyOption = config.readOnlyOption ?? "safe";
   assert(

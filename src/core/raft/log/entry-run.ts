@@ -39,7 +39,12 @@ export class EntryRun {
   append(entries: readonly Entry[], from = 0): void {
     for (let at = from; at < entries.length; at++) {
       const entry = entries[at]!;
-      assert(entry.index === this.#next, "entries follow each other without a gap");
+      assert(
+        entry.index === this.#next,
+        "entries follow each other without a gap",
+        entry.index,
+        this.#next,
+      );
       this.#items.push(entry);
       this.#next++;
     }
@@ -47,7 +52,13 @@ export class EntryRun {
 
   /** Forgets the entries from `index` on. */
   truncate(index: number): void {
-    assert(index >= this.#first && index <= this.#next, "a run is cut inside itself");
+    assert(
+      index >= this.#first && index <= this.#next,
+      "a run is cut inside itself",
+      index,
+      this.#first,
+      this.#next,
+    );
     this.#next = index;
     const length = this.#head + index - this.#first;
     // Assigning an array's length has a cost even if the length does not change.
@@ -56,7 +67,13 @@ export class EntryRun {
 
   /** Releases the entries before `index`. */
   release(index: number): void {
-    assert(index >= this.#first && index <= this.#next, "a run is released inside itself");
+    assert(
+      index >= this.#first && index <= this.#next,
+      "a run is released inside itself",
+      index,
+      this.#first,
+      this.#next,
+    );
     const head = this.#head + index - this.#first;
     this.#first = index;
     for (let at = this.#head; at < head; at++) this.#items[at] = undefined;
@@ -80,7 +97,14 @@ export class EntryRun {
    * The caller owns the array.
    */
   slice(low: number, high: number, sizeMax: number): Entry[] {
-    assert(low >= this.#first && high <= this.#next && low <= high, "a slice lies inside its run");
+    assert(
+      low >= this.#first && high <= this.#next && low <= high,
+      "a slice lies inside its run",
+      low,
+      this.#first,
+      high,
+      this.#next,
+    );
     const start = this.#head + low - this.#first;
     const end = start + high - low;
     if (end - start === 1) return [this.#items[start]!];

@@ -88,7 +88,12 @@ export class RaftLog {
   /** Appends entries[from, length), replacing what is there from the first of them on. */
   append(entries: readonly Entry[], from = 0): void {
     if (from >= entries.length) return;
-    assert(entries[from]!.index > this.#committed, "a committed entry is never replaced");
+    assert(
+      entries[from]!.index > this.#committed,
+      "a committed entry is never replaced",
+      entries[from]!.index,
+      this.#committed,
+    );
     this.unstable.truncateAndAppend(entries, from);
   }
 
@@ -127,8 +132,18 @@ export class RaftLog {
 
   /** Restores the saved commit index at startup. */
   restoreCommitted(index: number): void {
-    assert(index >= this.#committed, "what was compacted away was committed");
-    assert(index <= this.lastIndex(), "the saved commit index lies inside the saved log");
+    assert(
+      index >= this.#committed,
+      "what was compacted away was committed",
+      index,
+      this.#committed,
+    );
+    assert(
+      index <= this.lastIndex(),
+      "the saved commit index lies inside the saved log",
+      index,
+      this.lastIndex(),
+    );
     this.#committed = index;
   }
 
@@ -157,7 +172,7 @@ export class RaftLog {
   nextCommitted(options: { allowUnstable: boolean }): Entry[] {
     if (!this.hasNextCommitted(options)) return [];
     const sizeMax = this.#applyingSizeMax - this.#applyingSize;
-    assert(sizeMax > 0, "applying stops when its size limit is reached");
+    assert(sizeMax > 0, "applying stops when its size limit is reached", sizeMax);
     const end = this.#appliableIndex(options.allowUnstable) + 1;
     const entries = this.slice(this.#applying + 1, end, sizeMax);
     assert(entries !== undefined, "what is not yet applied is never compacted");
@@ -166,8 +181,8 @@ export class RaftLog {
 
   /** Entries up to `index`, of `size` encoded bytes, were handed out to be applied. */
   acceptApplying(index: number, size: number, { allowUnstable }: { allowUnstable: boolean }): void {
-    assert(index <= this.#committed, "only what is committed is applied");
-    assert(index >= this.#applying, "entries are applied in order");
+    assert(index <= this.#committed, "only what is committed is applied", index, this.#committed);
+    assert(index >= this.#applying, "entries are applied in order", index, this.#applying);
     this.#applying = index;
     this.#applyingSize += size;
     // Either the limit is reached, or the next entry would have gone past it.
@@ -177,8 +192,8 @@ export class RaftLog {
 
   /** Entries up to `index` are applied; `size` encoded bytes of them had been handed out. */
   appliedTo(index: number, size: number): void {
-    assert(index <= this.#committed, "only what is committed is applied");
-    assert(index >= this.#applied, "the applied index never moves back");
+    assert(index <= this.#committed, "only what is committed is applied", index, this.#committed);
+    assert(index >= this.#applied, "the applied index never moves back", index, this.#applied);
     this.#applied = index;
     this.#applying = Math.max(this.#applying, index);
     this.#applyingSize = Math.max(0, this.#applyingSize - size);
@@ -193,8 +208,8 @@ export class RaftLog {
 
   /** The entries [low, high), within `sizeMax` encoded bytes; undefined when compacted away. */
   slice(low: number, high: number, sizeMax: number): Entry[] | undefined {
-    assert(low < high, "a slice of the log is not empty");
-    assert(high <= this.lastIndex() + 1, "a slice ends inside the log");
+    assert(low < high, "a slice of the log is not empty", low, high);
+    assert(high <= this.lastIndex() + 1, "a slice ends inside the log", high, this.lastIndex() + 1);
     const { offset } = this.unstable;
     if (low >= offset) return this.unstable.slice(low, high, sizeMax);
     if (low < this.firstIndex()) return undefined;

@@ -68,7 +68,7 @@ export class MemoryStorage implements Storage {
     const first = entries[0]!.index;
     const last = first + entries.length - 1;
     if (last < this.#entries.first) return;
-    assert(first <= this.#entries.next, "appended entries leave no gap");
+    assert(first <= this.#entries.next, "appended entries leave no gap", first, this.#entries.next);
     const from = Math.max(0, this.#entries.first - first);
     this.#entries.truncate(first + from);
     this.#entries.append(entries, from);
@@ -77,7 +77,12 @@ export class MemoryStorage implements Storage {
   /** Drops the entries up to and including `index`, which must be applied and in the log. */
   compact(index: number): StorageRefusal | undefined {
     if (index < this.#entries.first) return storageRefusals.compacted;
-    assert(index < this.#entries.next, "only entries in the log are compacted");
+    assert(
+      index < this.#entries.next,
+      "only entries in the log are compacted",
+      index,
+      this.#entries.next,
+    );
     this.#compactedTerm = this.#entries.termAt(index);
     this.#entries.release(index + 1);
     return undefined;

@@ -111,7 +111,17 @@ export class Unstable {
   }
 
   #check(): void {
-    assert(this.#entries.first <= this.#inProgress, "what is being written is not yet stable");
-    assert(this.#inProgress <= this.#entries.next, "only entries that exist are being written");
+    assert(
+      this.#entries.first <= this.#inProgress,
+      "what is being written is not yet stable",
+      this.#entries.first,
+      this.#inProgress,
+    );
+    assert(
+      this.#inProgress <= this.#entries.next,
+      "only entries that exist are being written",
+      this.#inProgress,
+      this.#entries.next,
+    );
   }
 }

@@ -151,7 +151,12 @@ export class Progress {
   }
 
   #check(): void {
-    assert(this.match >= 0, "a match index is never negative");
-    assert(this.match < this.next, "a follower is never sent what it already has");
+    assert(this.match >= 0, "a match index is never negative", this.match);
+    assert(
+      this.match < this.next,
+      "a follower is never sent what it already has",
+      this.match,
+      this.next,
+    );
   }
 }

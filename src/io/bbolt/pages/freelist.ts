@@ -99,7 +99,7 @@ export class Freelist {
 
   /** Records that transaction `txid` removed these pages from the tree. They become pending. */
   free(id: number, pages: number, txid: number): void {
-    assert(id >= 2, "meta pages are never freed");
+    assert(id >= 2, "meta pages are never freed", id);
     let batch = this.#pending.at(-1);
     if (batch === undefined || batch.txid !== txid) {
       batch = { txid, runs: [], checkedAt: -1 };

@@ -143,7 +143,7 @@ export class PageCache {
     const frame = id < this.#frameOf.length ? this.#frameOf[id]! : 0;
     if (frame !== 0) {
       const page = this.#frames[frame - 1]!;
-      assert(page.pins === 0, "a pinned page is not forgotten");
+      assert(page.pins === 0, "a pinned page is not forgotten", page.pins);
       page.id = -1;
       page.used = false;
       this.#frameOf[id] = 0;

@@ -116,7 +116,7 @@ export class Cursor {
   /** Skips elements of the current leaf. At least one must follow them. */
   skip(count: number): void {
     this.#at[this.#depth]! += count;
-    assert(this.position < this.leaf.count, "it stays in the leaf");
+    assert(this.position < this.leaf.count, "it stays in the leaf", this.position, this.leaf.count);
   }
 
   /** Descends from page `id` at `depth` to a leaf: towards `key`, or along one edge. */

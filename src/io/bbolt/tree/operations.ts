@@ -58,7 +58,7 @@ export class Operations {
   }
 
   #add(key: Uint8Array, valueLength: number): number {
-    assert(key.length > 0 && key.length <= keyBytesMax, "a key has 1 to 32768 bytes");
+    assert(key.length > 0 && key.length <= keyBytesMax, "a key has 1 to 32768 bytes", key.length);
     const entry = this.#newEntry(key, valueLength);
     const at =
       this.#count === 0 || this.#compare(this.#count - 1, key) < 0 ? -1 : this.lowerBound(key);

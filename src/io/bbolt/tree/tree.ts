@@ -357,7 +357,7 @@ export class TreeUpdate {
 
   /** Like `#emit`, for the only element of a leaf row, in pieces. */
   *#emitLone(row: Level): Generator<void, void> {
-    assert(row.count === 1, "a long element stands alone");
+    assert(row.count === 1, "a long element stands alone", row.count);
     const { pageBytes } = this.#pager;
     const [source, start, keyLength] = [row.firstSource, row.firstStart, row.firstKeyLength];
     const valueLength = row.elementSize(0) - headerBytes - keyLength;
@@ -373,7 +373,7 @@ export class TreeUpdate {
 
   #writePage(row: Level, count: number): number {
     const { pageBytes, writer } = this.#pager;
-    assert(count < 0xffff, "a page holds fewer than 65535 elements");
+    assert(count < 0xffff, "a page holds fewer than 65535 elements", count);
     const size = row.sizeOfFirst(count);
     const pages = Math.ceil(size / pageBytes);
     const id = this.#source.allocate(pages);

@@ -53,7 +53,7 @@ export class HeaderTable {
 
   /** Sets the capacity, which is at most the default size. */
   resize(capacity: number): void {
-    assert(capacity <= defaultTableBytes, "a table is never larger than the default");
+    assert(capacity <= defaultTableBytes, "a table is never larger than the default", capacity);
     this.#capacity = capacity;
     this.generation++;
     this.#evictTo(capacity);

@@ -20,7 +20,12 @@ export class ByteAssembler {
 
   /** Takes ownership of the next chunk. The previous chunk must be used up. */
   feed(chunk: Uint8Array): void {
-    assert(this.#at === this.#chunk.length, "a chunk is used up before the next one comes");
+    assert(
+      this.#at === this.#chunk.length,
+      "a chunk is used up before the next one comes",
+      this.#at,
+      this.#chunk.length,
+    );
     this.#chunk = chunk;
     this.#at = 0;
   }
@@ -43,7 +48,7 @@ export class ByteAssembler {
       return true;
     }
     if (available === 0) return false;
-    assert(length >= this.#filled, "a run that has begun keeps its length");
+    assert(length >= this.#filled, "a run that has begun keeps its length", length, this.#filled);
     const taken = Math.min(length - this.#filled, available);
     this.#reserve(this.#filled + taken, length);
     this.#partial.set(this.#chunk.subarray(this.#at, this.#at + taken), this.#filled);
@@ -59,7 +64,7 @@ export class ByteAssembler {
 
   /** Returns the unread bytes of the current chunk. */
   rest(): Uint8Array {
-    assert(this.#filled === 0, "between runs");
+    assert(this.#filled === 0, "between runs", this.#filled);
     const rest = this.#chunk.subarray(this.#at);
     this.#at = this.#chunk.length;
     return rest;

@@ -61,7 +61,7 @@ export class MessageDecoder implements StreamDecoder {
 
   /** The fed bytes after the last returned message, for bodies in which other data follows. */
   rest(): Uint8Array {
-    assert(this.#length < 0, "what follows a message begins where it ends");
+    assert(this.#length < 0, "what follows a message begins where it ends", this.#length);
     return this.#input.rest();
   }
 }

@@ -23,6 +23,13 @@ export class ProcessProfiler {
     return profiler;
   }
 
+  /** Records one CPU profile, and leaves nothing running. */
+  static async processorOnce(nowMs: () => number, seconds: number): Promise<Buffer> {
+    const profiler = new ProcessProfiler(nowMs);
+    profiler.#session.connect();
+    return profiler.processor(seconds).finally(() => profiler.#session.disconnect());
+  }
+
   private constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
   }

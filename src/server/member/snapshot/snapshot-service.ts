@@ -96,7 +96,7 @@ export class SnapshotService {
     failpoint?.("applyAfterOpenSnapshot");
     log.info("applySnapshot: opened snapshot backend");
     const held = new ClusterRecords(backend.backend).consistentIndex();
-    assert(held === index, "a snapshot's database stands at its index");
+    assert(held === index, "a snapshot's database stands at its index", held, index);
     this.#committed = undefined;
     restore(backend, this.#received.take(index));
     this.#files?.installed(index);

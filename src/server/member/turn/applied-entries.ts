@@ -92,7 +92,12 @@ export class AppliedEntries {
   #resume(): boolean {
     while (this.#at < this.#entries.length) {
       const entry = this.#entries[this.#at]!;
-      assert(entry.index === this.#index + 1, "entries are applied in order, once");
+      assert(
+        entry.index === this.#index + 1,
+        "entries are applied in order, once",
+        entry.index,
+        this.#index + 1,
+      );
       if (!this.#applyEntry(entry)) return false;
     }
     this.#entries = noEntries;

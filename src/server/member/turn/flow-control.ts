@@ -186,7 +186,11 @@ export class FlowControl {
     while (this.#forwarded.length > 0 && this.#forwarded[0]!.last.state !== "inRaft") {
       this.#forwardedBytes -= this.#forwarded.shift()!.bytes;
     }
-    assert(this.#forwardedBytes >= 0, "no more bytes are answered than were forwarded");
+    assert(
+      this.#forwardedBytes >= 0,
+      "no more bytes are answered than were forwarded",
+      this.#forwardedBytes,
+    );
     const part = firstWithin(proposals, messageBytesMax);
     const bytes = part.reduce((sum, proposal) => sum + proposal.bytes, 0);
     this.#forwarded.push({ last: part.at(-1)!, bytes });

@@ -46,7 +46,7 @@ export class HeldMessages {
     const kept = this.#held.findIndex(({ sinceMs }) => sinceMs > limitMs);
     const released = this.#held.splice(0, kept < 0 ? this.#held.length : kept);
     for (const { bytes } of released) this.#bytes -= bytes;
-    assert(this.#bytes >= 0, "no more bytes are released than were held");
+    assert(this.#bytes >= 0, "no more bytes are released than were held", this.#bytes);
     return released;
   }
 }

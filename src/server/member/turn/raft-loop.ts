@@ -427,7 +427,12 @@ export class RaftLoop {
   #install(snapshot: Snapshot): void {
     const { storage, installSnapshot } = this.#deps;
     const index = snapshotIndex(snapshot);
-    assert(index > this.#applied.index, "a snapshot is ahead of what is applied");
+    assert(
+      index > this.#applied.index,
+      "a snapshot is ahead of what is applied",
+      index,
+      this.#applied.index,
+    );
     storage.applySnapshot(snapshot);
     installSnapshot(snapshot);
     this.#applied.installed(snapshot);

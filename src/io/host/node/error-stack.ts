@@ -1,0 +1,61 @@
+// An error's stack and causes for the log, in lines of the source. The package runs bundled scripts, so its
+// frames are translated with a table that the build ships. It is read only when an error is logged.
+import { readFileSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import { fileURLToPath } from "node:url";
+
+/** Errors may name each other as causes. */
+const errorsMax = 8;
+/** `at name (PATH:line:column)` or `at PATH:line:column`. The path is absolute, and may have brackets. */
+const scriptFrame = /(?<=^ {4}at (?:async |.*? \()?)((?:\/|[A-Z]:\\).*\.js):(\d+):(\d+)(?=\)?$)/gm;
+
+/** Returns the error's stack, followed by those of its causes. */
+export function errorStack(error: Error): string {
+  const errors: unknown[] = [error];
+  for (const each of errors) {
+    if (errors.length >= errorsMax) break;
+    if (each instanceof AggregateError)
+      errors.push(...(each.errors as unknown[]).slice(0, errorsMax));
+    if (each instanceof Error && each.cause !== undefined) errors.push(each.cause);
+  }
+  const stacks = errors.map((each) => (each instanceof Error && each.stack) || String(each));
+  return stacks.join("\ncaused by: ").replaceAll(scriptFrame, sourceFrame);
+}
+
+/**
+ * From this position of a script on, the code comes from another line of the source. Lines are counted from
+ * the step before. `source` is given where the file changes.
+ */
+type Step = readonly [lines: number, column: number, sourceLines: number, source?: string];
+type Tables = Readonly<Record<string, readonly Step[]>>;
+
+function sourceFrame(frame: string, path: string, lineText: string, columnText: string): string {
+  const [wantedLine, wantedColumn] = [Number(lineText), Number(columnText)];
+  let [line, sourceLine, source] = [1, 1, ""];
+  for (const [lines, column, sourceLines, next = source] of stepsOf(path)) {
+    line += lines;
+    if (line > wantedLine || (line === wantedLine && column >= wantedColumn)) break;
+    sourceLine += sourceLines;
+    source = next;
+  }
+  return source === "" ? frame : `${source}:${sourceLine}`;
+}
+
+/** The tables take megabytes, so they stay only until the next full collection. */
+let cached: WeakRef<Tables> | undefined;
+
+/** Returns none for a script that is not ours, and wherever the tables are missing. */
+function stepsOf(path: string): readonly Step[] {
+  try {
+    const file = fileURLToPath(new URL("source-lines.json.br", import.meta.url));
+    if (dirname(path) !== dirname(file)) return [];
+    const { brotliDecompressSync } = process.getBuiltinModule("node:zlib");
+    const tables =
+      cached?.deref() ?? (JSON.parse(String(brotliDecompressSync(readFileSync(file)))) as Tables);
+    cached = new WeakRef(tables);
+    return tables[basename(path)] ?? [];
+  } catch {
+    // The frame of the bundle is better than no line at all.
+    return [];
+  }
+}
