@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
 import { join } from "node:path";
+import { etcdVersion } from "../src/release/index.ts";
 import type { Kind } from "../test/e2e/server-process.ts";
 import { projectRoot } from "../test/project-root.ts";
 
@@ -23,7 +24,7 @@ export const minuteNow = (): string => new Date().toISOString().slice(0, 16).rep
 /** The processor, its cores, Node and the etcd that ours is compared with. */
 export const machineText = (): string =>
   `${cpus()[0]?.model ?? "unknown"}, ${cpus().length} cores, ` +
-  `${Math.round(totalmem() / 2 ** 30)} GiB; Node ${process.version}; etcd 3.7.5.`;
+  `${Math.round(totalmem() / 2 ** 30)} GiB; Node ${process.version}; etcd ${etcdVersion}.`;
 
 /** Writes bench/results/<name>.md and, where figures are given, <name>.json beside it. */
 export function writeResults(name: string, text: string, figures?: unknown): void {
