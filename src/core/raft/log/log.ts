@@ -237,4 +237,7 @@ export class RaftLog {
 }
 
 /** Thrown when the leader relies on entries that this node acknowledged and has since lost. */
-export class LostEntriesError extends InvariantError {}
+export class LostEntriesError extends InvariantError {
+  /** Operators search for etcd's own words, which already say what went wrong. */
+  override readonly message: string = this.fact;
+}
