@@ -20,12 +20,20 @@ export type OldVersion = keyof typeof folders;
 export const fetchedOldVersions: readonly OldVersion[] = ["3.5.16", "3.6.18"];
 
 /** Returns the path of that version's server. The first call builds it, which takes minutes. */
-export function oldEtcd(version: OldVersion): string {
-  const program = join(peersFolder(), `etcd-${version}`);
+export const oldEtcd = (version: OldVersion): string =>
+  built("etcd", version, version === "3.4.13" ? "go.etcd.io/etcd" : "go.etcd.io/etcd/server/v3");
+
+/** Returns the path of the program that has `snapshot restore` in that version. */
+export const oldRestoreTool = (version: "3.4.13" | "3.5.16"): string =>
+  version === "3.4.13"
+    ? built("etcdctl", version, "go.etcd.io/etcd/etcdctl")
+    : built("etcdutl", version, "go.etcd.io/etcd/etcdutl/v3");
+
+function built(name: string, version: OldVersion, main: string): string {
+  const program = join(peersFolder(), `${name}-${version}`);
   if (existsSync(program)) return program;
   mkdirSync(peersFolder(), { recursive: true });
   const partial = `${program}.${process.pid}`;
-  const main = version.startsWith("3.4.") ? "go.etcd.io/etcd" : "go.etcd.io/etcd/server/v3";
   const flags = ["-buildvcs=false", "-trimpath", "-ldflags=-s -w"];
   execFileSync("go", ["build", ...flags, "-o", partial, main], {
     cwd: join(projectRoot, "test/peers", folders[version]),

@@ -4,7 +4,7 @@ import { pythonClient, whyNoPytest } from "../../test/client/recipe-tools.ts";
 import { fetchedVersions, npmTool } from "../../test/npm-tool.ts";
 import { nodeFolder, nodeVersions } from "../../test/package/nodes.ts";
 import { goModuleFolder } from "../../test/peers/go-module.ts";
-import { fetchedOldVersions, oldEtcd } from "../../test/peers/old-etcd.ts";
+import { fetchedOldVersions, oldEtcd, oldRestoreTool } from "../../test/peers/old-etcd.ts";
 import { root } from "./stages.ts";
 
 console.error(
@@ -15,4 +15,5 @@ for (const [name, version] of Object.entries(fetchedVersions)) npmTool(name, ver
 for (const version of nodeVersions) nodeFolder(version);
 for (const module of ["go.etcd.io/etcd/api/v3", "go.etcd.io/raft/v3"]) goModuleFolder(module);
 for (const version of fetchedOldVersions) oldEtcd(version);
+oldRestoreTool("3.5.16");
 if (whyNoPytest() === false) pythonClient();

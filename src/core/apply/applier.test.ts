@@ -220,22 +220,43 @@ test("an entry that is refused still moves the consistent index", () => {
 });
 
 /** Encodes a request as etcd 3.5 did, with every field even if it is empty. */
-const legacy = (method: string, path: string): Uint8Array => {
+const legacy = (method: string, path: string, value = "3.5.0"): Uint8Array => {
   const text = (tag: number, value: string): number[] => [tag, value.length, ...encodeUtf8(value)];
   const empty = [text(50, ""), ...[56, 72, 80, 88, 96, 104, 112, 120].map((tag) => [tag, 0])];
-  const asked = [[8, 5], text(18, method), text(26, path), text(34, "3.5.0"), [40, 0]];
+  const asked = [[8, 5], text(18, method), text(26, path), text(34, value), [40, 0]];
   return Uint8Array.from([...asked, ...empty, [128, 1, 0]].flat());
 };
 
-test("v2 requests for names and versions are skipped, and anything unreadable is refused", () => {
-  for (const path of ["/0/members/8e9e05c52164694d/attributes", "/0/version"]) {
-    const { outcome } = applyEntry(++index, legacy("PUT", path));
+test("v2 requests set names and the version while etcd 3.5 can be a member", () => {
+  const member = { id: 0xabn, peerUrls: ["http://p"], isLearner: false, name: "", clientUrls: [] };
+  machine.cluster.restore([member], []);
+  applyEntry(++index, legacy("PUT", "/0/version"));
+  const attributes = '{"name":"a","clientURLs":["http://c"]}';
+  applyEntry(++index, legacy("PUT", "/0/members/ab/attributes", attributes));
+  assert.equal(machine.records.clusterVersion(), "3.5.0");
+  assert.deepEqual(machine.records.members(), [{ ...member, name: "a", clientUrls: ["http://c"] }]);
+});
+
+test("other v2 requests are skipped, but writes and anything unreadable are refused", () => {
+  machine.cluster.version = "3.6.0";
+  for (const [method, path] of [
+    ["PUT", "/0/members/8e9e05c52164694d/attributes"],
+    ["PUT", "/0/version"],
+    ["QGET", ""],
+    ["QGET", "/1/a"],
+    ["SYNC", ""],
+  ] as const) {
+    const { outcome } = applyEntry(++index, legacy(method, path));
     assert.equal(outcome, undefined);
-    assert.deepEqual(answers.splice(0), [`dropped RequestV2{ID:5 Method:"PUT" Path:"${path}"}`]);
+    assert.deepEqual(answers.splice(0), [
+      `dropped RequestV2{ID:5 Method:"${method}" Path:"${path}"}`,
+    ]);
   }
   assert.equal(applier.consistentIndex, index);
+  assert.equal(applyEntry(index, legacy("PUT", "/1/applied-before")).outcome, undefined);
   const refused: readonly [Uint8Array, RegExp][] = [
     [legacy("PUT", "/1/a"), /unexpected non-metadata legacy v2 request/],
+    [legacy("PUT", "/1/version"), /unexpected non-metadata legacy v2 request/],
     [legacy("DELETE", "/0/version"), /unexpected non-metadata legacy v2 request/],
     [encodeUtf8("foo"), /./],
     [entryOf("put", encodeUtf8("foo")), /./],

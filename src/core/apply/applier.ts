@@ -21,7 +21,6 @@ import {
   decodeRangeRequest,
   decodeTxnRequest,
   type InternalRaftRequestRequest,
-  isLegacyMetadata,
   type LegacyRequest,
   legacyRequestOf,
   legacyText,
@@ -50,6 +49,7 @@ import {
   applyLeaseRevoke,
   largeRevocation,
 } from "./lease.ts";
+import { admitsLegacyMembers, legacyChangeOf } from "./legacy.ts";
 import { publishChanges, type Machine } from "./machine.ts";
 import { applyPut } from "./put.ts";
 import { mayReadRecords, type Operation, readRecordsOf, visitRecordsRead } from "./records-read.ts";
@@ -128,7 +128,11 @@ export class Applier {
 
   #applyRequest(index: number, term: number, data: Uint8Array): EntryOutcome | undefined {
     const legacy = legacyRequestOf(data);
-    if (legacy !== undefined) return this.#drop(legacy, index, term);
+    if (legacy !== undefined) {
+      if (this.#isNew(index)) this.#applyLegacy(legacy);
+      this.applyEmpty(index, term);
+      return { requestId: legacy.id, outcome: undefined };
+    }
     const request = decodeInternalRaftRequest(data);
     const requestId = request.header?.ID ?? request.ID;
     if (!this.#isNew(index)) return { requestId, outcome: undefined };
@@ -146,18 +150,21 @@ export class Applier {
     return { requestId, outcome, kind };
   }
 
-  /**
-   * Drops a legacy request. That is safe: members publish their attributes at each start, and the leader
-   * sets the cluster version.
-   */
-  #drop(request: LegacyRequest, index: number, term: number): EntryOutcome {
-    const text = legacyText(request);
-    if (!isLegacyMetadata(request)) {
-      throw new Error(`unexpected non-metadata legacy v2 request: ${text}`);
+  /** Members of etcd 3.5 publish their names and the cluster version with v2 requests. */
+  #applyLegacy(request: LegacyRequest): void {
+    const machine = this.#machine;
+    const change = legacyChangeOf(request);
+    if (change.kind === "write" && machine.discardsV2Data !== true) {
+      throw new Error(
+        `unexpected non-metadata legacy v2 request: ${legacyText(request)}. A client writes v2 keys, ` +
+          "which only etcd 3.5 and older keep. Start the old etcd again, or give them up with " +
+          "--quorate-discard-v2-data",
+      );
     }
-    this.#machine.effects.legacyDropped(text);
-    this.applyEmpty(index, term);
-    return { requestId: request.id, outcome: undefined };
+    const isAdmitted = admitsLegacyMembers(machine.cluster.version);
+    if (isAdmitted && change.kind === "attributes") applyMemberAttributes(machine, change.request);
+    else if (isAdmitted && change.kind === "version") applyClusterVersion(machine, change.version);
+    else machine.effects.legacyDropped(legacyText(request));
   }
 
   /** Continues the entry that `apply` began, for a few milliseconds. Returns its outcome at the end. */

@@ -62,6 +62,15 @@ export class ClusterRecords {
     this.#backend.put("members_removed", key, removedMark);
   }
 
+  /** Makes the records equal to these. */
+  replaceMembers(members: readonly Member[], removed: readonly Id64[]): void {
+    for (const bucket of ["members", "members_removed"] as const) {
+      for (const [key] of this.#all(bucket)) this.#backend.delete(bucket, key);
+    }
+    for (const id of removed) this.removeMember(id);
+    for (const member of members) this.saveMember(member);
+  }
+
   members(): Member[] {
     return this.#all("members").map(([, value]) => {
       const context = parseConfChangeContext(decodeUtf8(value) ?? "");

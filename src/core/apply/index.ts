@@ -5,8 +5,10 @@ export { type Answer, isPieced, type Outcome, type Response } from "./answer.ts"
 export { Alarms } from "./alarms.ts";
 export { Applier, applyCompaction, type EntryOutcome } from "./applier.ts";
 export { checkPutAuth, checkLeaseRead, checkLeaseWrite, checkTxnAuth } from "./auth-check.ts";
+export { changeOf } from "./cluster.ts";
 export { ClusterRecords, leaseKey } from "./cluster-records.ts";
 export { leaseGrantBytes, putBytes, putCost } from "./gates.ts";
+export { admitsLegacyMembers, type LegacyChange, legacyChangeOf } from "./legacy.ts";
 export type { Machine } from "./machine.ts";
 export { applyDeleteRange } from "./delete-range.ts";
 export { applyPut } from "./put.ts";

@@ -43,6 +43,8 @@ export interface Machine {
   readonly effects: Effects;
   /** Lets watchers that have yet to read this revision keep the history that they need. */
   readonly beforeCompaction?: (revision: number) => void;
+  /** Whether a v2 write is skipped. Otherwise it stops the member. */
+  readonly discardsV2Data?: boolean | undefined;
   /** Keys changed in one step of a large change. Default: `stepKeysDefault`. */
   readonly stepKeys?: number | undefined;
   /** Bytes of a large transaction's answer that are held, if not the default. */

@@ -7,6 +7,7 @@ export {
   encodeMember,
   type Member,
   memberJson,
+  membersText,
   parseConfChangeContext,
   parseMembers,
   parseWithIds,

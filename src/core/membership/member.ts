@@ -1,5 +1,5 @@
 // One member as the cluster knows it, and its JSON record (bucket `members`, conf change contexts).
-import { encodeUtf8, goList, goString, type Id64 } from "../../base/index.ts";
+import { encodeUtf8, goList, goString, type Id64, id64Hex } from "../../base/index.ts";
 
 export interface Member {
   readonly id: Id64;
@@ -99,3 +99,12 @@ const stringsOf = (value: unknown): string[] =>
 
 /** The smallest majority of this many voters. */
 export const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;
+
+/** Lists what raft needs to know of these members, in a fixed order. Names and client URLs are left out. */
+export const membersText = (members: readonly Member[]): string =>
+  members
+    .map(({ id, peerUrls, isLearner }) =>
+      [id64Hex(id), isLearner ? "learner" : "voter", ...peerUrls.toSorted()].join(" "),
+    )
+    .toSorted()
+    .join(", ");

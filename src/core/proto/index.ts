@@ -13,12 +13,7 @@ export type {
   MessageDescriptor,
   MethodDescriptor,
 } from "./descriptor.ts";
-export {
-  isLegacyMetadata,
-  type LegacyRequest,
-  legacyRequestOf,
-  legacyText,
-} from "./legacy-request.ts";
+export { type LegacyRequest, legacyRequestOf, legacyText } from "./legacy-request.ts";
 export * from "./descriptors.ts";
 export type { Encoded } from "./encoded.ts";
 export { MalformedError, TooDeepError } from "./malformed.ts";

@@ -1,7 +1,10 @@
 import type { DatabaseOptions } from "../bbolt/index.ts";
 import type { Failpoint } from "../host/index.ts";
 
-export interface BackendOptions extends Pick<DatabaseOptions, "disk" | "path" | "sumsPath"> {
+export interface BackendOptions extends Pick<
+  DatabaseOptions,
+  "disk" | "path" | "sumsPath" | "isLocked"
+> {
   /** etcd's `--backend-batch-interval`. Default: 100. */
   readonly batchIntervalMs?: number | undefined;
   /** The interval while a small batch keeps growing. Default: `batchIntervalMs`. */

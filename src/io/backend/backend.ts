@@ -115,6 +115,7 @@ export class FileBackend implements Backend {
       path,
       noSync: options.noSync === true,
       readOnly: options.readOnly === true,
+      isLocked: options.isLocked === true,
       onlyGrows: options.onlyGrows === true,
       sumsPath: options.sumsPath,
       // A damaged file must serve nothing more, whichever read found the damage.

@@ -96,10 +96,10 @@ export class Database {
 
   #openSums(file: DiskFile, meta: Meta): PageSums | undefined {
     const { disk, sumsPath } = this.#options;
-    if (sumsPath === undefined) return undefined;
-    const sums = new PageSums(disk, sumsPath, meta.pageBytes);
     const chain = readStamp(file, "sums", meta);
     this.#isStamped = chain !== undefined;
+    if (sumsPath === undefined) return undefined;
+    const sums = new PageSums(disk, sumsPath, meta.pageBytes);
     this.#hasTrustedSums = sums.load(chain === undefined ? undefined : { txid: meta.txid, chain });
     return sums;
   }

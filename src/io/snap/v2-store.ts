@@ -1,5 +1,5 @@
-// Encodes the membership as a v2 store, which is the data of a snapshot in etcd 3.7. Only members of 3.6
-// read it (etcdserver/cluster_util.go GetMembershipInfoInV2Format).
+// Encodes the membership as a v2 store, which is the data of a snapshot in etcd 3.7. Only members of 3.5
+// and 3.6 read it (etcdserver/cluster_util.go GetMembershipInfoInV2Format).
 import { goList, goString, type Id64, id64Hex } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 

@@ -4,6 +4,7 @@
 export { emptyHardState, isEmptyHardState } from "./record.ts";
 export {
   newestSnapshotEntry,
+  pickFromWal,
   readIdentity,
   readWal,
   validSnapshotEntries,

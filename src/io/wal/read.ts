@@ -198,6 +198,31 @@ export function readWal(location: WalLocation, start: WalStart): WalContent {
 }
 
 /**
+ * Returns what `pick` makes of the entries after index `after`, leaving out those for which it gives
+ * undefined. Nothing else is kept, so the log may be larger than memory. Throws as `readWal` does.
+ */
+export function pickFromWal<Picked>(
+  location: WalLocation,
+  after: number,
+  pick: (entry: Entry) => Picked | undefined,
+): { readonly index: number; readonly picked: Picked }[] {
+  const segments = listSegments(location.disk, location.directory, location.log ?? silentLog);
+  const found: { index: number; picked: Picked }[] = [];
+  reading(location, segmentsFrom(segments, after), (decoder) => {
+    while (nextOrEnd(decoder, true)) {
+      if (decoder.type === RecordType.crc) decoder.acceptCrc();
+      if (decoder.type !== RecordType.entry) continue;
+      const entry = readEntry(decoder);
+      // An entry replaces the one at its index and discards all later ones.
+      while ((found.at(-1)?.index ?? -1) >= entry.index) found.pop();
+      const picked = entry.index > after ? pick(entry) : undefined;
+      if (picked !== undefined) found.push({ index: entry.index, picked });
+    }
+  });
+  return found;
+}
+
+/**
  * The snapshots recorded in the whole log that its last hard state covers, oldest first. A record
  * beyond the commit belongs to a snapshot that did not become durable.
  *

@@ -1,3 +1,4 @@
-// offline/inspect: reports what a database file holds, without changing it.
+// offline/inspect: reports what a database file or a data directory holds, without changing it.
 export { hashFile } from "./hash-kv.ts";
 export { snapshotStatus } from "./status.ts";
+export { type DirectoryReport, inspectDataDirectory, type Refusal } from "./data-directory.ts";

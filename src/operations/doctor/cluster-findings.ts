@@ -48,7 +48,28 @@ export function memberFindings(
       advice: "an odd number is enough",
     });
   }
-  return found;
+  return [...found, ...demotionFindings(members)];
+}
+
+/**
+ * etcd 3.5.1 to 3.5.19 do not store a promotion in the database, and Quorate up to 0.4.0 trusted that record.
+ * Those versions allow one learner at a time, so several are suspect. A single one looks like any learner.
+ */
+function demotionFindings(members: readonly SeenMember[]): Finding[] {
+  const learners = members
+    .map(({ member }) => member)
+    .filter(({ isLearner, name }) => isLearner && name !== "" && name !== "quorate-trial");
+  if (learners.length < 2) return [];
+  const commands = learners.map(({ id }) => `etcdctl member promote ${id.toString(16)}`);
+  return [
+    {
+      severity: "warning",
+      what: `${learners.length} of ${members.length} members are learners: writes are acknowledged without them`,
+      advice:
+        "if they were voters on etcd 3.5, the swap to Quorate 0.4.0 or older has undone their promotion. " +
+        `Run ${commands.join("; ")}`,
+    },
+  ];
 }
 
 export const notListening = (member: string): Finding => ({
@@ -269,7 +290,7 @@ function roleFindings(member: string, status: MemberStatus): Finding[] {
       severity: "note",
       member,
       what: "is a learner: it has no vote",
-      advice: "promote it when it has caught up",
+      advice: "promote it when it has caught up, also if it was a voter on etcd 3.5",
     });
   }
   return found;

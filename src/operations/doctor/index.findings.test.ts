@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { SeenMember } from "../members/index.ts";
 import { Metrics } from "../metrics/index.ts";
-import { versionFindings } from "./cluster-findings.ts";
+import { memberFindings, versionFindings } from "./cluster-findings.ts";
 import { flagFindings, flagsOutcome } from "./flag-findings.ts";
 import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
 
@@ -135,4 +136,16 @@ test("releases of Quorate that report one version of etcd are told apart", () =>
   assert.deepEqual(found(current, 'quorate_alarms{alarm="NOSPACE"} 0'), [
     "members run different versions: Quorate 0.3.0, Quorate before 0.3.0",
   ]);
+});
+
+test("several learners may be voters of etcd 3.5, and the advice has the commands that promote them", () => {
+  const adviceFor = (...names: string[]): string[] => {
+    const members = ["voter", ...names].map((name, at) => {
+      const member = { id: BigInt(at + 10), name, isLearner: at > 0, peerUrls: [], clientUrls: [] };
+      return { member, isLeader: at === 0 } as unknown as SeenMember;
+    });
+    return memberFindings(members).flatMap(({ advice }) => /Run .*/.exec(advice) ?? []);
+  };
+  assert.deepEqual(adviceFor("b", "c"), ["Run etcdctl member promote b; etcdctl member promote c"]);
+  assert.deepEqual(adviceFor("b", "quorate-trial", ""), []);
 });

@@ -43,6 +43,8 @@ export function learnerConfig(options: LearnerOptions, initialCluster: string): 
     "max-learners": "1000",
     // A repair would ask the cluster for an election.
     "quorate-heal": "false",
+    // Only the learner's copy loses them.
+    "quorate-discard-v2-data": "true",
   };
   const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   return { ...configFrom(parseFlags(words, {})), isObserver: true };

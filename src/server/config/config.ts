@@ -87,6 +87,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig {
   readonly heals: boolean;
   readonly autopilot?: AutopilotSettings | undefined;
   readonly clearsNoSpaceAlarm: boolean;
+  /** Whether the v2 keys of etcd 3.5 or older may be given up. */
+  readonly discardsV2Data: boolean;
   readonly spaceRecovery: { readonly keepRevisions: number } | undefined;
   readonly audit: AuditOptions | undefined;
   readonly socketReusePort: boolean;

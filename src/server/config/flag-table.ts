@@ -246,6 +246,7 @@ const otherGroups: readonly FlagGroup[] = [
         "0s",
         "After SIGTERM, how long to keep running while the quorum needs this member.",
       ),
+      flag("quorate-discard-v2-data", "bool", "false", "Give up the v2 keys of etcd 3.5 or older."),
       flag("quorate-disarm-nospace", "bool", "false", "Disarm NOSPACE when there is room again."),
       flag(
         "quorate-recover-space",

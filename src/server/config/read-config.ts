@@ -138,6 +138,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     requestMemoryBytes: number("quorate-request-memory-bytes"),
     limitsFile: text("quorate-limits-file"),
     heals: bool("quorate-heal"),
+    discardsV2Data: bool("quorate-discard-v2-data"),
     clearsNoSpaceAlarm: recoversSpace || bool("quorate-disarm-nospace"),
     spaceRecovery: recoversSpace ? { keepRevisions } : undefined,
     enablePprof: bool("enable-pprof"),

@@ -221,6 +221,7 @@ export class EtcdMember implements MemberState {
       records: this.#records,
       isOverQuota: (bytes) => this.isOverQuota(bytes),
       beforeCompaction: (revision) => this.hub.deferred.keepHistory(this.store, revision),
+      discardsV2Data: this.options.discardsV2Data,
       stepKeys: this.options.applyStepKeys,
       nowMs: () => this.clock.nowMs(),
       effects: {
@@ -324,7 +325,7 @@ export class EtcdMember implements MemberState {
       "incoming-leader-snapshot-index": index,
     };
     log.info("applying snapshot", fields);
-    this.#snapshots.install(index, (backend, prepared) => this.#restoreFrom(backend, prepared));
+    this.#snapshots.install(snapshot, (backend, prepared) => this.#restoreFrom(backend, prepared));
     this.#publishing?.snapshotInstalled();
     log.info("applied snapshot", fields);
   }

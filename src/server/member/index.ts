@@ -47,3 +47,4 @@ export { peerHashes } from "./upkeep/peer-hashes.ts";
 export { answerRenewalBatch, renewalBatchPath } from "./leases/renewal-batches.ts";
 export type { Opened, Proposal, ProposalKind } from "./turn/proposal.ts";
 export type { ChangeRequest } from "./cluster/membership-changes.ts";
+export { correctMembers } from "./snapshot/old-members.ts";

@@ -13,12 +13,13 @@ import {
 } from "../../../io/rafthttp/index.ts";
 import type { NetworkMeters } from "../../metrics/index.ts";
 import { id64Hex, errorText } from "../../../base/index.ts";
-import type { Snapshotter } from "../../../io/snap/index.ts";
+import type { Snapshotter, StoredMembership } from "../../../io/snap/index.ts";
 import { dropForeignMark, walExists, type WalMeter } from "../../../io/wal/index.ts";
 import {
   type Booted,
   bootstrap,
   checkAdvertised,
+  correctMembers,
   DamageError,
   isAlreadyBootstrapped,
   isLessMinor,
@@ -89,6 +90,8 @@ export interface BootDeps {
   readonly log: Log;
   readonly backend: OpenedBackend;
   readonly snapshotter: Snapshotter;
+  /** The members of a directory whose database cannot be trusted with them. */
+  readonly correction: StoredMembership | undefined;
   readonly failpoint: Failpoint | undefined;
   readonly walMeter: WalMeter;
   readonly healer: Healer;
@@ -104,7 +107,9 @@ export async function bootMember(deps: BootDeps, ask: AskPeer): Promise<Booted> 
     const { healer, backend } = deps;
     healer.checkLogExists();
     const booted = await begin(deps, ask);
-    return healer.checkBooted(booted, new ClusterRecords(backend.host.backend).consistentIndex());
+    const records = new ClusterRecords(backend.host.backend);
+    if (deps.correction !== undefined) correctMembers(records, deps.correction, deps.log);
+    return healer.checkBooted(booted, records.consistentIndex());
   } catch (error) {
     deps.log.error("bootstrap failed", { error });
     throw error;

@@ -191,13 +191,17 @@ function diskFullCheck(
  * Waits for the lock of the data directory. The database's own lock is not enough: its file does not
  * exist at the first start, and a snapshot from the leader replaces it.
  */
-export function lockDataDirectory(directory: string, disk: Disk, log: Log): Promise<DiskLock> {
-  const lock = (): DiskLock => {
-    const taken = disk.tryLock(directory);
-    if (taken === undefined) throw new DiskError("flock", directory, "EWOULDBLOCK");
-    return taken;
-  };
-  return whenUnlocked(lock, join(directory, "member/snap/db"), log);
+export const lockDataDirectory = (directory: string, disk: Disk, log: Log): Promise<DiskLock> =>
+  whenUnlocked(() => takeLock(disk, directory), join(directory, "member/snap/db"), log);
+
+/** Waits for the lock of a database file, which is the one that Go's etcd holds. */
+export const lockDatabase = (path: string, disk: Disk, log: Log): Promise<DiskLock> =>
+  whenUnlocked(() => takeLock(disk, path), path, log);
+
+function takeLock(disk: Disk, path: string): DiskLock {
+  const taken = disk.tryLock(path);
+  if (taken === undefined) throw new DiskError("flock", path, "EWOULDBLOCK");
+  return taken;
 }
 
 async function whenUnlocked<Opened>(open: () => Opened, path: string, log: Log): Promise<Opened> {

@@ -22,7 +22,7 @@ import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
 import { ClientDrain } from "../stop/client-drain.ts";
 import { openClientPorts } from "../listen/client-ports.ts";
-import { bootMember, sha1, type TransportDeps, transportOf } from "./cluster.ts";
+import { type BootDeps, bootMember, sha1, type TransportDeps, transportOf } from "./cluster.ts";
 import type { MemberBackup } from "../../backup/index.ts";
 import type { Config } from "../../config/index.ts";
 import { type Failpoints, loadFailpoints, type MemberHold } from "../../debugging/index.ts";
@@ -34,6 +34,7 @@ import {
 } from "../listen/listeners.ts";
 import { ServerMetrics } from "../features/metrics.ts";
 import type { MemberRun } from "./member-run.ts";
+import { checkOldDirectory } from "./old-directory.ts";
 import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
 import { checkFounding, linkOfRun, refuseWhileInDoubt } from "./repair.ts";
 import { enableAuth, readRootPassword } from "../features/root-password.ts";
@@ -161,18 +162,21 @@ interface FileDeps
   readonly wake: () => void;
 }
 
-type Files = Pick<ServerDeps, "backend" | "snapshotter"> & { readonly directoryLock: DiskLock };
+type Files = Pick<BootDeps, "backend" | "snapshotter" | "correction"> & {
+  readonly directoryLock: DiskLock;
+};
 
 async function openFiles(deps: FileDeps): Promise<Files> {
   const { config, host, log, meter, wake, fail, failpoint } = deps;
   makeDirectories(config.dataDirectory, host.disk, log);
   const directoryLock = await lockDataDirectory(config.dataDirectory, host.disk, log);
+  const correction = await checkOldDirectory(config, host.disk, log);
   const directory = join(config.dataDirectory, "member", "snap");
   const hooks = { meter, wake, onFailure: fail, failpoint };
   const backend = await openBackend(join(directory, "db"), deps, hooks);
   const snapshotter = new Snapshotter({ ...host, log, directory, failpoint, meter });
   snapshotter.removeTemporary();
-  return { backend, snapshotter, directoryLock };
+  return { backend, snapshotter, correction, directoryLock };
 }
 
 /** The backup's code is loaded only if a flag enables it. */

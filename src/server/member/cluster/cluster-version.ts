@@ -1,6 +1,6 @@
 // Compares versions by major and minor number, and logs and stores changes of the cluster version.
 import { type Id64, id64Hex, parseVersion } from "../../../base/index.ts";
-import type { ClusterRecords } from "../../../core/apply/index.ts";
+import { admitsLegacyMembers, type ClusterRecords } from "../../../core/apply/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 
 export interface VersionDeps {
@@ -12,8 +12,8 @@ export interface VersionDeps {
 }
 
 /**
- * Returns true after a downgrade. A snapshot is then needed, so that an older etcd need not read the
- * current log. Throws if this member is too old for the version.
+ * Returns true if a snapshot is needed, so that another etcd need not read the current log: after a
+ * downgrade, and after the last v2 request. Throws if this member is too old for the version.
  */
 export function clusterVersionChanged(
   state: VersionDeps,
@@ -42,7 +42,8 @@ export function clusterVersionChanged(
   }
   followByStorage(version, records, log);
   const downgrade = records.downgrade();
-  if (downgrade?.enabled !== true) return isLowered;
+  const leavesV2 = ["3.4.0", "3.5.0"].includes(previous ?? "") && !admitsLegacyMembers(version);
+  if (downgrade?.enabled !== true) return isLowered || leavesV2;
   if (minorText(downgrade.targetVersion) === minorText(version)) {
     log.info("The server is ready to downgrade", {
       "target-version": downgrade.targetVersion,

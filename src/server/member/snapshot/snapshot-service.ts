@@ -1,10 +1,11 @@
 // A member's snapshots: it makes its own, sends them to members that lag, and receives the leader's.
 import { assert } from "../../../base/index.ts";
-import { ClusterRecords } from "../../../core/apply/index.ts";
+import { admitsLegacyMembers, ClusterRecords } from "../../../core/apply/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
 import { type Message, type Snapshot, snapshotIndex } from "../../../core/raft/index.ts";
-import type { StoredMembership } from "../../../io/snap/index.ts";
+import { readV2Store, type StoredMembership, type V2Content } from "../../../io/snap/index.ts";
 import type { BackendHost } from "../backend-host.ts";
+import { correctMembers } from "./old-members.ts";
 import { lessorFor } from "../leases/lease-clock.ts";
 import type { MemberDeps } from "../member-deps.ts";
 import type { MemberState } from "../member-state.ts";
@@ -81,22 +82,37 @@ export class SnapshotService {
   /** Reads a received database in steps, then makes its snapshot durable. */
   receive(snapshot: Snapshot, done: (error: Error | undefined) => void): void {
     this.#received.prepare(snapshotIndex(snapshot), () => {
-      const refusal = this.checkReceived(this.#received.members);
+      const old = oldContentOf(snapshot);
+      const refusal =
+        this.#refuseV2Keys(old) ?? this.checkReceived(old?.members ?? this.#received.members);
       if (refusal !== undefined) return done(refusal);
       this.#files?.saveReceived(snapshot, done);
     });
   }
 
+  #refuseV2Keys(old: V2Content | undefined): Error | undefined {
+    const key = old?.keys[0];
+    if (key === undefined || this.#deps.options.discardsV2Data === true) return undefined;
+    return new Error(
+      `the leader's snapshot holds v2 keys, such as ${JSON.stringify(key)}, which only etcd 3.5 and older ` +
+        "keep. Start the old etcd again, or give them up with --quorate-discard-v2-data",
+    );
+  }
+
   /** Puts a received database in place. `restore` rebuilds the member's state from it. */
-  install(index: number, restore: (backend: BackendHost, prepared?: Prepared) => void): void {
+  install(snapshot: Snapshot, restore: (backend: BackendHost, prepared?: Prepared) => void): void {
+    const index = snapshotIndex(snapshot);
     const { installDatabase, failpoint, log } = this.#deps;
     if (installDatabase === undefined) throw new Error("this member takes no snapshots");
     failpoint?.("applyBeforeOpenSnapshot");
     const backend = installDatabase(index);
     failpoint?.("applyAfterOpenSnapshot");
     log.info("applySnapshot: opened snapshot backend");
-    const held = new ClusterRecords(backend.backend).consistentIndex();
+    const records = new ClusterRecords(backend.backend);
+    const held = records.consistentIndex();
     assert(held === index, "a snapshot's database stands at its index", held, index);
+    const old = oldContentOf(snapshot);
+    if (old !== undefined) correctMembers(records, old, log);
     this.#committed = undefined;
     restore(backend, this.#received.take(index));
     this.#files?.installed(index);
@@ -137,4 +153,10 @@ export class SnapshotService {
       clusterVersion: cluster.version,
     };
   }
+}
+
+/** The v2 store of a snapshot whose sender may be etcd 3.5, with wrong members in its database. */
+function oldContentOf(snapshot: Snapshot): V2Content | undefined {
+  const content = readV2Store(snapshot);
+  return content && admitsLegacyMembers(content.clusterVersion) ? content : undefined;
 }

@@ -1,0 +1,243 @@
+// Reports what a member's data directory holds of its past, and what a start would make of it.
+//
+// Before 3.6, etcd reads its members from the newest `.snap` file and the log, and the records in its
+// database can be wrong for years. For example, 3.5.16 promotes a learner and leaves its record as it is. We
+// read the members from the database (ADR 0017), so a start first corrects these records.
+import { join } from "node:path";
+import { type Id64, id64Hex } from "../../base/index.ts";
+import { admitsLegacyMembers, ClusterRecords } from "../../core/apply/index.ts";
+import type { Member } from "../../core/membership/index.ts";
+import { type ConfState, makeConfState } from "../../core/proto/index.ts";
+import { FileBackend } from "../../io/backend/index.ts";
+import type { Disk } from "../../io/host/index.ts";
+import {
+  readSnapFile,
+  readV2Store,
+  type StoredMembership,
+  type V2Content,
+} from "../../io/snap/index.ts";
+import {
+  isWalError,
+  newestSnapshotEntry,
+  readIdentity,
+  validSnapshotEntries,
+  type WalLocation,
+} from "../../io/wal/index.ts";
+import { replayLog } from "./logged-members.ts";
+
+export interface DirectoryOptions {
+  readonly disk: Disk;
+  readonly dataDirectory: string;
+  /** Default: `member/wal` in the data directory. */
+  readonly walDirectory?: string | undefined;
+}
+
+export interface Refusal {
+  readonly cause: string;
+  readonly remedy: string;
+  /** The flag with which a start goes on all the same. */
+  readonly flag?: "quorate-discard-v2-data";
+}
+
+export interface Sample {
+  readonly count: number;
+  readonly examples: readonly string[];
+}
+
+export interface DirectoryReport {
+  readonly memberId: Id64;
+  readonly clusterId: Id64;
+  readonly clusterVersion: string | undefined;
+  /** Undefined before 3.6. */
+  readonly storageVersion: string | undefined;
+  /** The members as the version that wrote the directory reads them. */
+  readonly members: readonly Member[];
+  readonly databaseMembers: readonly Member[];
+  /** What a start writes over the database's records; undefined if they are trusted. */
+  readonly correction: StoredMembership | undefined;
+  /** In the newest snapshot. */
+  readonly v2Keys: Sample;
+  /** In the log after that snapshot. */
+  readonly v2Writes: Sample;
+  readonly refusals: readonly Refusal[];
+}
+
+interface Stored extends StoredMembership {
+  readonly storageVersion: string | undefined;
+  readonly consistentIndex: number;
+  /** Whether a member of Quorate made the last commit. */
+  readonly isOurs: boolean;
+}
+
+/** The snapshot that the old etcd would start from. */
+interface Base {
+  readonly index: number;
+  readonly content: V2Content;
+  readonly confState: ConfState;
+}
+
+type Findings = Partial<Pick<DirectoryReport, "correction" | "v2Keys" | "v2Writes" | "refusals">>;
+
+const examplesMax = 5;
+const restoreRemedy =
+  "save a snapshot of the old etcd, and restore it for every member with Quorate's etcdutl";
+
+/**
+ * Writes nothing and takes no lock, so the member may be running. Throws if there is no member's log or
+ * database, or one of them is damaged.
+ */
+export function inspectDataDirectory(options: DirectoryOptions): DirectoryReport {
+  const { disk, dataDirectory } = options;
+  const wal = { disk, directory: options.walDirectory || join(dataDirectory, "member/wal") };
+  const snapDirectory = join(dataDirectory, "member/snap");
+  const identity = readIdentity(wal);
+  if (identity === undefined) throw new Error(`${wal.directory} holds no readable log of a member`);
+  const stored = readDatabase(disk, join(snapDirectory, "db"));
+  const found = inspectPast(wal, snapDirectory, stored);
+  const { correction, v2Keys = sampleOf([]), v2Writes = sampleOf([]) } = found;
+  return {
+    memberId: identity.id,
+    clusterId: identity.clusterId,
+    clusterVersion: correction?.clusterVersion ?? stored.clusterVersion,
+    storageVersion: stored.storageVersion,
+    members: (correction ?? stored).members,
+    databaseMembers: stored.members,
+    correction,
+    v2Keys,
+    v2Writes,
+    // A directory that Quorate has served keeps opening.
+    refusals: stored.isOurs ? [] : [...(found.refusals ?? []), ...v2Refusals(v2Keys, v2Writes)],
+  };
+}
+
+function readDatabase(disk: Disk, path: string): Stored {
+  const onFailure = (): void => {};
+  const backend = FileBackend.open({ disk, path, readOnly: true, isLocked: true, onFailure });
+  try {
+    const records = new ClusterRecords(backend);
+    const storageVersion = records.storageVersion();
+    return {
+      members: records.members(),
+      removed: records.removedIds(),
+      clusterVersion: records.clusterVersion(),
+      storageVersion: storageVersion === "3.5.0" ? undefined : storageVersion,
+      consistentIndex: records.consistentIndex(),
+      isOurs: backend.stampedTxid > 0,
+    };
+  } finally {
+    backend.close();
+  }
+}
+
+function inspectPast(wal: WalLocation, snapDirectory: string, stored: Stored): Findings {
+  const { storageVersion, consistentIndex } = stored;
+  // etcd 3.5 keeps the storage version of a newer snapshot that it was restored from.
+  const isOld = storageVersion === undefined || admitsLegacyMembers(stored.clusterVersion);
+  if (stored.isOurs && !isOld) return {};
+  const newest = newestSnapshotEntry(wal);
+  const newestBase = newest && baseAt(wal.disk, snapDirectory, newest);
+  // The restore of etcdctl 3.4 leaves the former cluster's members in a database of any version.
+  const isJustRestored =
+    newestBase?.index === consistentIndex &&
+    newestBase.content.members.length > 0 &&
+    newestBase.content.clusterVersion === undefined;
+  if (isJustRestored) return { correction: newestBase.content };
+  if (newest === undefined || !(isOld || storageVersion === "3.6.0")) return {};
+  const base = newestBase ?? olderBase(wal, snapDirectory);
+  const replayed = base && replay(wal, base, stored);
+  if (base === undefined || replayed === undefined) {
+    const cause = `the members are unknown, because the .snap file of entry ${newest.index} is missing or damaged`;
+    return isOld ? { refusals: [{ cause, remedy: snapFileRemedy }] } : {};
+  }
+  const v2 = { v2Keys: sampleOf(base.content.keys), v2Writes: sampleOf(replayed.v2Writes) };
+  if (isOld) return { ...v2, correction: replayed.membership };
+  // A database that a received one is about to replace says nothing about the members.
+  if (consistentIndex < base.index) return v2;
+  return { ...v2, refusals: disagreements(stored.members, replayed.membership.members) };
+}
+
+const snapFileRemedy =
+  "remove this member and add it again with an empty directory, or restore its member/snap/db " +
+  "with etcdutl snapshot restore --skip-hash-check";
+
+function baseAt(
+  disk: Disk,
+  snapDirectory: string,
+  at: { term: number; index: number },
+): Base | undefined {
+  if (at.index === 0) {
+    const content = { members: [], removed: [], clusterVersion: undefined, keys: [] };
+    return { index: 0, content, confState: makeConfState() };
+  }
+  const snapshot = readSnapFile(disk, snapDirectory, at);
+  const content = snapshot && readV2Store(snapshot);
+  const confState = snapshot?.metadata?.confState;
+  return content && confState && { index: at.index, content, confState };
+}
+
+/** Like etcd, falls back on an older snapshot (Snapshotter.LoadNewestAvailable). */
+function olderBase(wal: WalLocation, snapDirectory: string): Base | undefined {
+  for (const entry of validSnapshotEntries(wal).toReversed()) {
+    const base = baseAt(wal.disk, snapDirectory, entry);
+    if (base !== undefined) return base;
+  }
+  return undefined;
+}
+
+/** Returns undefined if the log no longer reaches back to `base`. */
+function replay(
+  wal: WalLocation,
+  base: Base,
+  stored: Stored,
+): ReturnType<typeof replayLog> | undefined {
+  const inRaft = new Set([...base.confState.voters, ...base.confState.learners]);
+  const members = base.content.members.filter(({ id }) => inRaft.has(id));
+  try {
+    return replayLog({
+      wal,
+      after: base.index,
+      base: { ...base.content, members },
+      upTo: stored.consistentIndex,
+      knownIds: new Set([...stored.members.map(({ id }) => id), ...stored.removed]),
+    });
+  } catch (error) {
+    if (isWalError(error, "fileNotFound")) return undefined;
+    throw error;
+  }
+}
+
+/** etcd 3.6 lists the members of its database, but counts votes by its log. Both must agree. */
+function disagreements(listed: readonly Member[], counted: readonly Member[]): Refusal[] {
+  const roleIn = (members: readonly Member[], id: Id64): string => {
+    const member = members.find((one) => one.id === id);
+    if (member === undefined) return "no member";
+    return member.isLearner ? "a learner" : "a voter";
+  };
+  return [...new Set([...listed, ...counted].map(({ id }) => id))].flatMap((id) => {
+    const [inDatabase, inLog] = [roleIn(listed, id), roleIn(counted, id)];
+    if (inDatabase === inLog) return [];
+    const cause = `${id64Hex(id)} is ${inDatabase} in the database, but ${inLog} in the log`;
+    if (inDatabase === "no member") return [{ cause, remedy: restoreRemedy }];
+    const removal = `start the old etcd and run etcdctl member remove ${id64Hex(id)}`;
+    return [{ cause, remedy: `${removal}, or ${restoreRemedy}` }];
+  });
+}
+
+const sampleOf = (all: readonly string[]): Sample => ({
+  count: all.length,
+  examples: all.slice(0, examplesMax),
+});
+
+function v2Refusals(keys: Sample, writes: Sample): Refusal[] {
+  const flag = "quorate-discard-v2-data";
+  const such = ({ count, examples }: Sample): string =>
+    `${count}, such as ${JSON.stringify(examples[0])}`;
+  const causes = [
+    ...(keys.count > 0 ? [`the snapshot holds v2 keys (${such(keys)})`] : []),
+    ...(writes.count > 0
+      ? [`the log holds v2 writes (unexpected non-metadata legacy v2 requests: ${such(writes)})`]
+      : []),
+  ];
+  const remedy = `start the old etcd and move what you need to the v3 API, then give up the v2 data with --${flag}`;
+  return causes.map((cause) => ({ cause, remedy, flag }));
+}

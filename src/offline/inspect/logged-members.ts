@@ -1,0 +1,103 @@
+// Finds a cluster's members as etcd 3.5 does at a start: from the newest `.snap` file and the log after it.
+import { type Id64, ownBytes } from "../../base/index.ts";
+import { changeOf, type LegacyChange, legacyChangeOf } from "../../core/apply/index.ts";
+import { EtcdError } from "../../core/errors/index.ts";
+import { Cluster, type MembershipChange } from "../../core/membership/index.ts";
+import {
+  decodeConfChange,
+  decodeInternalRaftRequest,
+  decodeClusterMemberAttrSetRequest,
+  decodeClusterVersionSetRequest,
+  type Entry,
+  EntryType,
+  legacyRequestOf,
+  MalformedError,
+} from "../../core/proto/index.ts";
+import type { StoredMembership } from "../../io/snap/index.ts";
+import { pickFromWal, type WalLocation } from "../../io/wal/index.ts";
+
+type Change =
+  | { readonly kind: "conf"; readonly data: Uint8Array }
+  | { readonly kind: "write"; readonly text: string }
+  | Exclude<LegacyChange, { kind: "write" | "none" }>;
+
+export interface Replay {
+  readonly wal: WalLocation;
+  /** The snapshot's index and membership. */
+  readonly after: number;
+  readonly base: StoredMembership;
+  /** The last entry that counts for the membership. */
+  readonly upTo: number;
+  /** Every id that the database lists, also as removed. */
+  readonly knownIds: ReadonlySet<Id64>;
+}
+
+/** Returns the membership at `upTo`, and the v2 writes of the whole log after the snapshot. */
+export function replayLog({ wal, after, base, upTo, knownIds }: Replay): {
+  membership: StoredMembership;
+  v2Writes: string[];
+} {
+  const cluster = new Cluster({ learnersMax: Infinity });
+  cluster.restore(base.members, base.removed);
+  let { clusterVersion } = base;
+  const v2Writes: string[] = [];
+  for (const { index, picked: change } of pickFromWal(wal, after, changeIn)) {
+    if (change.kind === "write") v2Writes.push(change.text);
+    else if (index > upTo) continue;
+    else if (change.kind === "version") clusterVersion = change.version;
+    else if (change.kind === "attributes") {
+      const { memberID, memberAttributes: given } = change.request;
+      cluster.setAttributes(memberID, given?.name ?? "", given?.clientUrls ?? []);
+    } else {
+      const conf = changeOf(decodeConfChange(change.data));
+      if (wasAccepted(cluster, conf, knownIds)) cluster.apply(conf);
+    }
+  }
+  const membership = { members: cluster.members(), removed: cluster.removedIds(), clusterVersion };
+  return { membership, v2Writes };
+}
+
+/**
+ * The log also holds the changes that were refused. We do not know how many learners the old etcd allowed,
+ * but every version writes a new member to its database.
+ */
+function wasAccepted(
+  cluster: Cluster,
+  change: MembershipChange,
+  knownIds: ReadonlySet<Id64>,
+): boolean {
+  try {
+    cluster.validate(change);
+  } catch (error) {
+    if (error instanceof EtcdError) return false;
+    throw error;
+  }
+  if (change.kind !== "add" || !change.context.member.isLearner) return true;
+  return knownIds.has(change.context.member.id) || !cluster.members().some((one) => one.isLearner);
+}
+
+function changeIn({ type, data }: Entry): Change | undefined {
+  if (type === EntryType.EntryConfChange) return { kind: "conf", data: ownBytes(data) };
+  try {
+    return requestIn(data);
+  } catch (error) {
+    // The member reports an unreadable entry when it applies it.
+    if (error instanceof MalformedError) return undefined;
+    throw error;
+  }
+}
+
+function requestIn(data: Uint8Array): Change | undefined {
+  const legacy = legacyRequestOf(data);
+  if (legacy !== undefined) {
+    const change = legacyChangeOf(legacy);
+    if (change.kind === "write") return { kind: "write", text: `${legacy.method} ${legacy.path}` };
+    return change.kind === "none" ? undefined : change;
+  }
+  const { request } = decodeInternalRaftRequest(data);
+  if (request?.case === "clusterVersionSet") {
+    return { kind: "version", version: decodeClusterVersionSetRequest(request.value).ver };
+  }
+  if (request?.case !== "clusterMemberAttrSet") return undefined;
+  return { kind: "attributes", request: decodeClusterMemberAttrSetRequest(request.value) };
+}

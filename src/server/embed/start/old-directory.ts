@@ -1,0 +1,48 @@
+// Looks at a data directory before the first write to it, because an older etcd may have left it.
+import { join } from "node:path";
+import { CorruptFileError, InvalidDatabaseError } from "../../../io/bbolt/index.ts";
+import type { Disk, Log } from "../../../io/host/index.ts";
+import type { StoredMembership } from "../../../io/snap/index.ts";
+import { readIdentity, WalError } from "../../../io/wal/index.ts";
+import { inspectDataDirectory } from "../../../offline/inspect/index.ts";
+import type { Config } from "../../config/index.ts";
+import { walDirectoryOf } from "./cluster.ts";
+import { lockDatabase } from "./open-backend.ts";
+
+/** Throws if the directory must not be opened. Returns the members that its database must get, if any. */
+export async function checkOldDirectory(
+  config: Config,
+  disk: Disk,
+  log: Log,
+): Promise<StoredMembership | undefined> {
+  const { dataDirectory } = config;
+  const walDirectory = walDirectoryOf(config);
+  const path = join(dataDirectory, "member/snap/db");
+  if ((disk.stat(path)?.size ?? 0) === 0) return undefined;
+  // The old etcd may still be running.
+  const lock = await lockDatabase(path, disk, log);
+  try {
+    if (readIdentity({ disk, directory: walDirectory }) === undefined) return undefined;
+    const report = inspectDataDirectory({ disk, dataDirectory, walDirectory });
+    const refusals = report.refusals.filter(({ flag }) => !(flag && config.discardsV2Data));
+    if (refusals.length > 0) {
+      const causes = refusals.map(({ cause }) => cause).join(", and ");
+      const remedies = [...new Set(refusals.map(({ remedy }) => remedy))].join("; ");
+      throw new Error(
+        `cannot use ${dataDirectory}: ${causes}. Nothing was changed. To go on, ${remedies}`,
+      );
+    }
+    const { v2Keys, v2Writes } = report;
+    if (v2Keys.count + v2Writes.count > 0) {
+      log.warn("discarding v2 data", { "v2-keys": v2Keys.count, "v2-writes": v2Writes.count });
+    }
+    return report.correction;
+  } catch (error) {
+    // The start meets the same damage, and then repairs or reports it.
+    const kinds = [WalError, CorruptFileError, InvalidDatabaseError];
+    if (kinds.some((kind) => error instanceof kind)) return undefined;
+    throw error;
+  } finally {
+    lock.release();
+  }
+}

@@ -1,0 +1,20 @@
+// Corrects the members in a database of etcd 3.5 or older, which keeps the true ones in its v2 store.
+import type { ClusterRecords } from "../../../core/apply/index.ts";
+import { membersText } from "../../../core/membership/index.ts";
+import type { Log } from "../../../io/host/index.ts";
+import type { StoredMembership } from "../../../io/snap/index.ts";
+
+/** The next commit stores the result. If a crash comes first, the next start corrects them again. */
+export function correctMembers(records: ClusterRecords, truth: StoredMembership, log: Log): void {
+  const stored = records.members();
+  const [from, to] = [membersText(stored), membersText(truth.members)];
+  if (from !== to)
+    log.warn("correcting the members in the database of an older etcd", { from, to });
+  // The v2 store lacks the name of a founder that has never started.
+  const members = truth.members.map((member) => ({
+    ...member,
+    name: member.name || (stored.find(({ id }) => id === member.id)?.name ?? ""),
+  }));
+  records.replaceMembers(members, truth.removed);
+  if (truth.clusterVersion !== undefined) records.saveClusterVersion(truth.clusterVersion);
+}

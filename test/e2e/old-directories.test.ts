@@ -1,0 +1,124 @@
+// Starts Quorate on data directories of etcd 3.5, whose database can be wrong about the members, and
+// whose log and snapshots can hold v2 requests.
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { globSync, readFileSync, rmSync, statSync } from "node:fs";
+import { test } from "node:test";
+import { nodeDisk } from "../../src/io/host/node/index.ts";
+import { type DirectoryReport, inspectDataDirectory } from "../../src/offline/index.ts";
+import { AgedCluster, type AgedMember, base64 } from "../past/aged-cluster.ts";
+import { served } from "../past/served.ts";
+
+const old = "3.5.16";
+const discard = "--quorate-discard-v2-data";
+
+const inspect = ({ server }: AgedMember): DirectoryReport =>
+  inspectDataDirectory({ disk: nodeDisk, dataDirectory: server.dataDirectory });
+
+const filesOf = ({ server }: AgedMember): string[] =>
+  globSync(`${server.dataDirectory}/**`)
+    .filter((path) => statSync(path).isFile())
+    .map((path) => `${path} ${createHash("sha1").update(readFileSync(path)).digest("hex")}`)
+    .toSorted();
+
+async function putKeys(cluster: AgedCluster, count: number): Promise<void> {
+  for (let key = 0; key < count; key++)
+    await cluster.call("kv/put", { key: base64(`data/${key}`) });
+}
+
+async function putV2({ server }: AgedMember, key: string): Promise<void> {
+  const body = new URLSearchParams({ value: "v" });
+  const answer = await fetch(`http://${server.endpoint}/v2/keys/${key}`, { method: "PUT", body });
+  assert.equal(answer.status, 201, await answer.text());
+}
+
+async function refusesUntouched(
+  cluster: AgedCluster,
+  member: AgedMember,
+  why: RegExp,
+): Promise<void> {
+  const before = filesOf(member);
+  await assert.rejects(cluster.start([member], { program: "quorate" }), why);
+  assert.deepEqual(filesOf(member), before);
+}
+
+test("voters that etcd 3.5 promoted or moved stay so, also in a snapshot that it sends", async () => {
+  await using cluster = new AgedCluster();
+  await cluster.found(old, 1);
+  await cluster.promote(await cluster.add(old, { isLearner: true }));
+  // The first promotion ends up in a snapshot, and the second stays in the log.
+  await putKeys(cluster, 20);
+  await cluster.promote(await cluster.add(old, { isLearner: true }));
+  const [first, second, third] = cluster.members as [AgedMember, AgedMember, AgedMember];
+  await cluster.move(third);
+  const before = await served(cluster);
+  await cluster.stop(cluster.members);
+  const { members, databaseMembers } = inspect(first);
+  assert.deepEqual(
+    members.map(({ isLearner }) => isLearner),
+    [false, false, false],
+  );
+  assert.equal(databaseMembers.filter(({ isLearner }) => isLearner).length, 2);
+
+  await Promise.all([
+    cluster.start([first], { program: "quorate" }),
+    cluster.start([second, third]),
+  ]);
+  assert.deepEqual(await served(cluster), before);
+
+  // After a restart, the old members have only the entries since their last snapshot.
+  await cluster.stop([first], "SIGKILL");
+  await putKeys(cluster, 45);
+  await cluster.swap([second, third], old);
+  await cluster.start([first]);
+  assert.match(first.server.log, /applied snapshot/);
+  const later = await served(cluster);
+
+  await cluster.swap(cluster.members, "quorate");
+  assert.deepEqual(await served(cluster), later);
+  await cluster.stop([second, third], "SIGKILL");
+  assert.equal(await cluster.attempt("kv/put", { key: base64("alone") }, first), undefined);
+});
+
+test("v2 reads in the log are skipped, and v2 data is refused until a flag discards it", async () => {
+  await using cluster = new AgedCluster();
+  await cluster.found(old, 1);
+  const member = cluster.members[0]!;
+  await cluster.reaches("3.5.0");
+  await putV2(member, "flannel");
+  await cluster.stop([member]);
+  await refusesUntouched(
+    cluster,
+    member,
+    /v2 writes.*PUT \/1\/flannel.*Nothing was changed.*discard-v2-data/,
+  );
+
+  await cluster.start([member], { program: old });
+  await putKeys(cluster, 20);
+  await (await fetch(`http://${member.server.endpoint}/health`)).text();
+  const before = await served(cluster);
+  await cluster.stop([member]);
+  assert.deepEqual(inspect(member).v2Keys, { count: 1, examples: ["/1/flannel"] });
+  assert.equal(inspect(member).v2Writes.count, 0);
+  await refusesUntouched(cluster, member, /snapshot holds v2 keys.*\/1\/flannel/);
+
+  await cluster.start([member], {}, discard);
+  assert.deepEqual(await served(cluster), before);
+  await cluster.stop([member]);
+  await cluster.start([member]);
+  assert.deepEqual(await served(cluster), before);
+});
+
+test("without its .snap files, a directory of etcd 3.5 is read from the start of its log", async () => {
+  await using cluster = new AgedCluster();
+  await cluster.found(old, 1);
+  await cluster.promote(await cluster.add(old, { isLearner: true }));
+  await putKeys(cluster, 20);
+  const before = await served(cluster);
+  await cluster.stop(cluster.members);
+  const files = globSync(`${cluster.members[0]!.server.dataDirectory}/member/snap/*.snap`);
+  assert.notEqual(files.length, 0);
+  for (const path of files) rmSync(path);
+  await cluster.start(cluster.members, { program: "quorate" });
+  assert.deepEqual(await served(cluster), before);
+});
