@@ -211,7 +211,6 @@ export class Kv {
     const request = makeDeleteRangeRequest({ ...this.scope.range(target), prevKv });
     const response = await this.session.send(methods.deleteRange, request, options);
     const { header, deleted, prevKvs } = response;
-    this.session.ttlLeases.remove(request);
     const previous = prevKvs.map((encoded) => new Pair(encoded, this.scope));
     return { deleted, revision: header?.revision ?? 0, previous };
   }
@@ -310,13 +309,13 @@ export class Kv {
       throw new TypeError("only update combines ttlSeconds and keepLease");
     const endsMs = session.host.nowMs() + timeoutMs;
     const { ID } = await session.send(methods.leaseGrant, { TTL: Math.ceil(ttlSeconds!) }, options);
-    // If this fails, the empty lease ends by its TTL.
+    // Only a lease that no key ever had is revoked: a program may reuse the lease of a pair that it has
+    // read. If the revocation fails, the lease ends by its TTL.
     const revoke = (): void => void session.send(methods.leaseRevoke, { ID }, {}).catch(() => {});
     try {
       const leased = { ...rest, lease: ID, timeoutMs: endsMs - session.host.nowMs() };
       const outcome: Written | NotWritten = await this.put(key, value, leased);
-      if (outcome.written) session.ttlLeases.add(this.scope.key(key), ID, ttlSeconds!);
-      else revoke();
+      if (!outcome.written) revoke();
       return outcome;
     } catch (error) {
       if (!isOutcomeUnknown(error)) revoke();
@@ -333,7 +332,6 @@ export class Kv {
       options,
     );
     const [pair, deleted = 0] = results;
-    if (succeeded) this.session.ttlLeases.remove(this.scope.range(key));
     const previous = succeeded && options.previous === true && pair !== undefined ? [pair] : [];
     return { succeeded, deleted, revision, previous, current: succeeded ? undefined : pair };
   }

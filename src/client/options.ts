@@ -48,8 +48,9 @@ export interface CallOptions {
   /** Ends the call with `Code.DeadlineExceeded`. Default: the client's timeout. Infinity disables it. */
   readonly timeoutMs?: number | undefined;
   /**
-   * Retries a write even if an earlier attempt may have been applied. If the retry then fails its
-   * condition, the call throws with `isOutcomeUnknown`. Reads are always retried.
+   * Retries a write even if an earlier attempt may have been applied. The abandoned attempt can arrive
+   * after the call has returned, and overwrite later writes, unless a condition prevents that. If the
+   * retry fails its condition, the call throws with `isOutcomeUnknown`. Reads are always retried.
    */
   readonly idempotent?: boolean | undefined;
 }

@@ -1,7 +1,6 @@
 // What all parts of a client share: the wire, the watch and lease streams, and the default timeout.
 import { traceCall } from "./diagnostics.ts";
 import { LeaseKeeper } from "./lease/keeper.ts";
-import { TtlLeases } from "./lease/ttl-leases.ts";
 import { type CallOptions, callRules, checkOptions } from "./options.ts";
 import type { Retries, RetryOptions } from "./retries.ts";
 import { WatchHub } from "./watch/hub.ts";
@@ -19,7 +18,6 @@ export class Session {
   readonly host: Host;
   readonly watches: WatchHub;
   readonly leases: LeaseKeeper;
-  readonly ttlLeases: TtlLeases;
   /** The timeout of calls that set none. */
   readonly timeoutMs: number;
 
@@ -28,7 +26,6 @@ export class Session {
     this.host = wire.host;
     this.watches = new WatchHub(wire);
     this.leases = new LeaseKeeper(wire);
-    this.ttlLeases = new TtlLeases(wire);
     this.timeoutMs = timeoutMs;
   }
 
@@ -86,3 +83,11 @@ export class Session {
 
 /** The options of a call that is safe to repeat and has no timeout. */
 export const unlimited = { timeoutMs: Infinity, idempotent: true } as const;
+
+/**
+ * For a write that clientv3 repeats although a late copy can do harm. It is then retried like a put:
+ * only if no member can have seen it, or if the caller has passed `idempotent`.
+ */
+export const sentOnce = <Request, Response>(
+  method: UnaryMethod<Request, Response>,
+): UnaryMethod<Request, Response> => ({ ...method, isRepeatable: false });

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { Code, isLeaseNotFound, type Lock } from "../../src/client/index.ts";
+import { Code, isLeaseNotFound, type Lock, type Pair } from "../../src/client/index.ts";
 import { etcdctl } from "../e2e/command.ts";
-import { until, untilTrue } from "../until.ts";
+import { until } from "../until.ts";
 import { aborted, FaultyProxy, testsOnEachServer } from "./servers.ts";
 
 /** Short enough to wait for, and long enough to outlast a stall of a busy machine. */
@@ -205,20 +205,21 @@ onEach("an update reaches a service that is registering again", async (fixture) 
   assert.equal(one.error, undefined);
 });
 
-onEach("puts with a TTL leave no empty leases behind, and end no other key", async (fixture) => {
-  const etcd = fixture.connect();
+onEach("the lease of a replaced or deleted key can be given to another key", async (fixture) => {
+  const etcd = fixture.connect().namespace("moved/");
+  const removals = {
+    guarded: (job: Pair) => etcd.delete(job.key, { ifUnchanged: job }),
+    prefix: () => etcd.delete({ prefix: "todo/" }),
+    replaced: (job: Pair) => etcd.put(job.key, "next", { ttlSeconds: 3600 }),
+  };
   const leases: bigint[] = [];
-  for (const key of ["ttl/shared", "ttl/a", "ttl/a", "ttl/a", "ttl/b", "ttl/c"]) {
-    await etcd.put(key, "1", { ttlSeconds: 86_400 });
-    leases.push((await etcd.get(key))!.lease);
+  for (const [name, remove] of Object.entries(removals)) {
+    await etcd.put(`todo/${name}`, "job", { ttlSeconds: 3600 });
+    const job = (await etcd.get(`todo/${name}`))!;
+    await remove(job);
+    await etcd.put(`doing/${name}`, job.bytes, { lease: job.lease });
+    leases.push(job.lease);
   }
-  await etcd.put("borrower", "1", { lease: leases[0] });
-  await etcd.put("ttl/shared", "2", { ttlSeconds: 86_400 });
-  await etcd.delete("ttl/b");
-  await etcd.delete({ prefix: "ttl/c" });
-  const left = async (): Promise<bigint[]> =>
-    (await etcd.leases.ids()).filter((id) => leases.includes(id));
-  await untilTrue("the empty leases are revoked", async () => (await left()).length <= 2);
-  assert.deepEqual(new Set(await left()), new Set([leases[0], leases[3]]));
-  assert.deepEqual([await etcd.count("borrower"), await etcd.count({ prefix: "ttl/" })], [1, 2]);
+  for (const lease of leases) assert.equal((await etcd.leases.get(lease))?.keys.length, 1);
+  assert.equal(await etcd.count({ prefix: "doing/" }), 3);
 });

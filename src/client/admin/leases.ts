@@ -2,7 +2,7 @@
 import { leaseNotFoundError } from "../error.ts";
 import type { Scope } from "../keys.ts";
 import { type CallOptions, checkOptions, waitRules } from "../options.ts";
-import type { Session } from "../session.ts";
+import { sentOnce, type Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
 
 /** A lease, as the cluster sees it. */
@@ -41,10 +41,11 @@ export class Leases {
 
   /**
    * Ends a lease, and deletes its keys.
-   * @throws {EtcdError} See `isLeaseNotFound`.
+   * @throws {EtcdError} See `isLeaseNotFound` and `isOutcomeUnknown`.
    */
   async revoke(id: bigint, options?: CallOptions): Promise<void> {
-    await this.#session.call(methods.leaseRevoke, { ID: id }, options);
+    // A late copy would end a later lease that was granted with the same id.
+    await this.#session.call(sentOnce(methods.leaseRevoke), { ID: id }, options);
   }
 
   /**

@@ -9,7 +9,7 @@ import {
   checkOptions,
   oneOf,
 } from "../options.ts";
-import type { Session } from "../session.ts";
+import { sentOnce, type Session } from "../session.ts";
 import { compactedAfter, methods } from "../wire/index.ts";
 
 /** NOSPACE: the database has reached its quota. CORRUPT: members have different data. */
@@ -105,7 +105,7 @@ export class Maintenance {
       memberID: memberId,
       alarm: alarmTypes[alarm],
     };
-    await this.#session.call(methods.alarm, request, options);
+    await this.#session.call(sentOnce(methods.alarm), request, options);
   }
 
   /** Returns a member's free space to the disk. The member may block meanwhile. Default: no timeout. */
@@ -168,7 +168,7 @@ export class Maintenance {
    * @throws {EtcdError} If the asked member is not the leader, or the other cannot lead.
    */
   async moveLeader(to: bigint, options?: AtMember): Promise<void> {
-    await this.#session.call(methods.moveLeader, { targetID: to }, options);
+    await this.#session.call(sentOnce(methods.moveLeader), { targetID: to }, options);
   }
 
   /**

@@ -3,7 +3,7 @@ import { Code } from "../../core/errors/index.ts";
 import { channels } from "../diagnostics.ts";
 import { isLeaseNotFound } from "../error.ts";
 import { type CallOptions, callRules, checkOptions, is } from "../options.ts";
-import type { Session } from "../session.ts";
+import { sentOnce, type Session } from "../session.ts";
 import { CallError, isClosed, methods } from "../wire/index.ts";
 import { type KeptLease, renewalsPerTtl } from "./keeper.ts";
 
@@ -30,8 +30,15 @@ export class Lease implements AsyncDisposable {
   readonly #session: Session;
   readonly #kept: KeptLease;
   readonly #lost = new AbortController();
+  /** The program has chosen the id, so it may grant it again. A late revocation would end that lease. */
+  readonly #hasChosenId: boolean;
 
-  private constructor(session: Session, ttlSeconds: number, kept: Omit<KeptLease, "onLost">) {
+  private constructor(
+    session: Session,
+    { ttlSeconds, hasChosenId }: { readonly ttlSeconds: number; readonly hasChosenId: boolean },
+    kept: Omit<KeptLease, "onLost">,
+  ) {
+    this.#hasChosenId = hasChosenId;
     this.id = kept.id;
     this.ttlSeconds = ttlSeconds;
     this.#session = session;
@@ -53,7 +60,10 @@ export class Lease implements AsyncDisposable {
     const { host } = session;
     let sinceMs = host.nowMs();
     const request = { TTL: Math.ceil(ttlSeconds), ID: id };
-    const { ID, TTL } = await session.send(methods.leaseGrant, request, options);
+    const hasChosenId = id !== 0n;
+    // A late copy makes an empty lease, which only expires. With a chosen id it would revive a revoked one.
+    const method = hasChosenId ? sentOnce(methods.leaseGrant) : methods.leaseGrant;
+    const { ID, TTL } = await session.send(method, request, options);
     const ttlMs = TTL * 1000;
     const nowMs = host.nowMs();
     // A grant that waited for an election would count as nearly over. A renewal starts the count again.
@@ -64,7 +74,11 @@ export class Lease implements AsyncDisposable {
       if (renewed !== undefined && renewed.TTL > 0) sinceMs = nowMs;
     }
     const renewsMs = keepAlive ? sinceMs + ttlMs / renewalsPerTtl : Infinity;
-    return new Lease(session, TTL, { id: ID, renewsMs, endsMs: sinceMs + ttlMs });
+    return new Lease(
+      session,
+      { ttlSeconds: TTL, hasChosenId },
+      { id: ID, renewsMs, endsMs: sinceMs + ttlMs },
+    );
   }
 
   /**
@@ -88,8 +102,9 @@ export class Lease implements AsyncDisposable {
   async revoke(options: CallOptions = {}): Promise<void> {
     checkOptions("revoke", options, callRules);
     this.release();
+    const method = this.#hasChosenId ? sentOnce(methods.leaseRevoke) : methods.leaseRevoke;
     try {
-      await this.#session.send(methods.leaseRevoke, { ID: this.id }, options);
+      await this.#session.send(method, { ID: this.id }, options);
     } catch (error) {
       if (!isLeaseNotFound(error)) throw error;
     }

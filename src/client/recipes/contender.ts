@@ -10,7 +10,13 @@ import type { Session } from "../session.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
 import { CallError, methods, onAbort } from "../wire/index.ts";
 import { LeaseKeys } from "./lease-keys.ts";
-import { type Position, type QueueEntry, WaitQueue } from "./wait-queue.ts";
+import {
+  deleteIfPresent,
+  deletionOf,
+  type Position,
+  type QueueEntry,
+  WaitQueue,
+} from "./wait-queue.ts";
 
 export interface QueueDeps {
   readonly session: Session;
@@ -120,8 +126,10 @@ export class Contender {
     this.#lost.abort(new CallError(Code.Canceled, "the claim was released"));
     LeaseKeys.of(session, this.lease).remove(this.#entry.key);
     try {
-      const request = { key: this.#entry.key };
-      await session.send(methods.deleteRange, request, { ...options, idempotent: true });
+      const txn = (request: Partial<TxnRequest>) =>
+        session.send(methods.txn, request, { ...options, idempotent: true });
+      if (this.createRevision === 0) await deleteIfPresent(txn, this.#entry.key);
+      else await txn(deletionOf(this.#entry));
       if (this.#mayBePutLate) this.#keepRemoving();
     } catch (error) {
       this.#keepRemoving();
@@ -173,16 +181,14 @@ export class Contender {
     if (this.#isRemoving) return;
     this.#isRemoving = true;
     const { session } = this.deps;
-    const request = { key: this.#entry.key };
+    const { key } = this.#entry;
     const options = { signal: this.lease.lost, retries: this.#retries };
+    const txn = (request: Partial<TxnRequest>) => session.retry(methods.txn, request, options);
     const remove = async (): Promise<void> => {
       for (;;) {
-        const { header } = await session.retry(methods.deleteRange, request, options);
+        const revision = await deleteIfPresent(txn, key);
         if (!this.#mayBePutLate) return;
-        await waitForChange(session.watches, request, {
-          revision: header?.revision ?? 0,
-          ...options,
-        });
+        await waitForChange(session.watches, { key }, { revision, ...options });
       }
     };
     // The retries fail when the lease ends or the client closes. The key then expires with the lease.

@@ -6,6 +6,7 @@ import type { Lease } from "../lease/lease.ts";
 import { Retries } from "../retries.ts";
 import type { Session } from "../session.ts";
 import { methods, onAbort } from "../wire/index.ts";
+import { deleteIfPresent } from "./wait-queue.ts";
 
 const byLease = new WeakMap<Lease, LeaseKeys>();
 
@@ -77,7 +78,7 @@ export class LeaseKeys {
     const request = { ID: this.#lease.id, keys: true };
     const { keys } = await session.retry(methods.leaseTimeToLive, request, options);
     for (const key of keys.filter((one) => this.#wasRemoved(latin1FromBytes(one)))) {
-      await session.retry(methods.deleteRange, { key }, options);
+      await deleteIfPresent((txn) => session.retry(methods.txn, txn, options), key);
     }
   }
 

@@ -1,8 +1,6 @@
 // Services by name, each instance listed as long as its process lives.
-import { equalBytes } from "../../base/index.ts";
 import { isLeaseNotFound } from "../error.ts";
-import { type Bytes, type Scope, toBytes } from "../keys.ts";
-import type { Kv } from "../kv.ts";
+import type { Bytes } from "../keys.ts";
 import type { Lease } from "../lease/lease.ts";
 import {
   type CallOptions,
@@ -13,18 +11,11 @@ import {
   checkOptions,
   is,
 } from "../options.ts";
-import { pairOf } from "../pair.ts";
 import { Retries } from "../retries.ts";
 import { type Session, unlimited } from "../session.ts";
 import { View, type ViewOptions } from "../view.ts";
-import { waitForChange } from "../watch/wait-for-change.ts";
-import { abortable, type CallError, methods, onAbort } from "../wire/index.ts";
-
-export interface RegistryDeps {
-  readonly kv: Pick<Kv, "lease" | "put">;
-  readonly session: Session;
-  readonly scope: Scope;
-}
+import { abortable, type CallError, onAbort } from "../wire/index.ts";
+import { InstanceKey, type RegistryDeps } from "./instance-key.ts";
 
 /** The options of `register`. */
 export interface RegisterOptions extends CallOptions {
@@ -33,18 +24,15 @@ export interface RegisterOptions extends CallOptions {
 }
 
 const ttlSecondsDefault = 10;
-/** The pause after the key was put again, so that two processes with one id do not fight. */
-const retryMs = 1000;
 
 /** One instance. It is listed again by itself when it has lost its lease or its key. */
 export class Registration implements AsyncDisposable {
   readonly key: string;
   readonly #session: Session;
-  readonly #scope: Scope;
   readonly #kv: RegistryDeps["kv"];
   readonly #ttlSeconds: number;
   readonly #closed = new AbortController();
-  #value: Bytes;
+  readonly #stored: InstanceKey;
   #lease: Lease | undefined;
   readonly #retries: Retries;
   /** Resolves when a lost lease is replaced, or the instance is closed. */
@@ -52,15 +40,15 @@ export class Registration implements AsyncDisposable {
   #hasWarned = false;
 
   private constructor(
-    { session, scope, kv }: RegistryDeps,
+    deps: RegistryDeps,
     [key, value]: readonly [string, Bytes],
     ttlSeconds: number,
   ) {
+    const { session, kv } = deps;
     this.#session = session;
-    this.#scope = scope;
     this.#kv = kv;
     this.key = key;
-    this.#value = value;
+    this.#stored = new InstanceKey(deps, key, value);
     this.#ttlSeconds = ttlSeconds;
     this.#retries = new Retries(session.wire, (error) => this.#warnOfRefusal(error));
   }
@@ -94,12 +82,13 @@ export class Registration implements AsyncDisposable {
   }
 
   /**
-   * Replaces the instance's value. If the instance has lost its lease, this waits for the next one.
+   * Replaces the instance's value. The last update wins, even if an earlier one reaches the cluster late.
+   * If the instance has lost its lease, this waits for the next one.
    * @throws {EtcdError} If the put fails. The value still applies when the instance registers again.
    */
   async update(value: Bytes, options: CallOptions = {}): Promise<void> {
     checkOptions("update", options, callRules);
-    this.#value = toBytes(value);
+    this.#stored.setValue(value);
     const session = this.#session;
     const { idempotent = true, timeoutMs = session.timeoutMs, ...rest } = callOptionsOf(options);
     using limit = session.abortScope([rest.signal], timeoutMs);
@@ -107,13 +96,7 @@ export class Registration implements AsyncDisposable {
     for (;;) {
       const lease = this.#lease!;
       try {
-        await this.#kv.put(this.key, this.#value, {
-          ...rest,
-          signal,
-          timeoutMs,
-          idempotent,
-          lease,
-        });
+        await this.#stored.write(lease, { ...rest, signal, timeoutMs, idempotent });
         if (lease === this.#lease && lease.isAlive) return;
       } catch (error) {
         if (!isLeaseNotFound(error) || this.#closed.signal.aborted) throw error;
@@ -137,9 +120,8 @@ export class Registration implements AsyncDisposable {
 
   async #register(options: CallOptions): Promise<void> {
     const lease = await this.#kv.lease({ ttlSeconds: this.#ttlSeconds, ...options });
-    const value = this.#value;
     try {
-      await this.#kv.put(this.key, value, { ...options, lease, idempotent: true });
+      await this.#stored.write(lease, { ...options, idempotent: true });
       // The lease may have been lost while the answer was on its way.
       lease.lost.throwIfAborted();
     } catch (error) {
@@ -153,38 +135,10 @@ export class Registration implements AsyncDisposable {
     const registerAgain = (): Promise<void> => this.#register({ signal, ...unlimited });
     onAbort(lease.lost, () => (this.#registeredAgain = this.#keepTrying(signal, registerAgain)));
     let attempts = 0;
+    const onListed = (): void => void (this.#hasWarned = false);
     void this.#keepTrying(lease.lost, () =>
-      this.#keepListed(lease, attempts++ > 0 || value !== this.#value),
+      this.#stored.keepListed(lease, { retries: this.#retries, isRetry: attempts++ > 0, onListed }),
     );
-  }
-
-  /** Puts the key again if it was deleted, or has missed an update, as by a restore. */
-  async #keepListed(lease: Lease, mayBeOutdated: boolean): Promise<void> {
-    const session = this.#session;
-    const signal = lease.lost;
-    const options = { signal, retries: this.#retries };
-    const request = { key: this.#scope.key(this.key) };
-    for (;;) {
-      const { kvs, header } = await session.send(methods.range, request, { signal, ...unlimited });
-      const pair = pairOf(kvs[0], this.#scope);
-      // A key with another lease belongs to a later registration of this id.
-      const isOutdated =
-        mayBeOutdated && pair?.lease === lease.id && !equalBytes(pair.bytes, toBytes(this.#value));
-      if (pair !== undefined && !isOutdated) {
-        this.#hasWarned = false;
-        const from = { revision: header?.revision ?? 0, ...options };
-        mayBeOutdated = (await waitForChange(session.watches, request, from)) === "unknown";
-        continue;
-      }
-      await this.#kv
-        .put(this.key, this.#value, { lease, signal, ifUnchanged: pair })
-        .catch((error: unknown) => {
-          // The next renewal would find that out only after a third of the TTL.
-          if (isLeaseNotFound(error)) lease.release();
-          throw error;
-        });
-      await session.sleep(retryMs, signal);
-    }
   }
 
   /** Runs `work` until it succeeds, the signal aborts or the client is closed. It never rejects. */

@@ -134,10 +134,8 @@ export class WaitQueue {
   }
 
   /** Deletes the entry's key, unless it was created again. */
-  async leave({ key, createRevision }: QueueEntry): Promise<void> {
-    const value = makeDeleteRangeRequest({ key });
-    const success: RequestOp[] = [{ request: { case: "requestDeleteRange", value } }];
-    await this.#client.txn({ compare: [createdAt(key, createRevision)], success });
+  async leave(entry: QueueEntry): Promise<void> {
+    await this.#client.txn(deletionOf(entry));
   }
 
   #waitForDelete(
@@ -148,6 +146,24 @@ export class WaitQueue {
     const { watches, retries } = this.#client;
     return waitForChange(watches, { ...range, ...onlyDeletes }, { revision, signal, retries });
   }
+}
+
+/**
+ * Deletes an entry's key. The comparison makes a late copy harmless: a program that grants a lease id
+ * again also uses the same key again.
+ */
+export function deletionOf({ key, createRevision }: QueueEntry): Partial<TxnRequest> {
+  const value = makeDeleteRangeRequest({ key });
+  const success: RequestOp[] = [{ request: { case: "requestDeleteRange", value } }];
+  return { compare: [createdAt(key, createRevision)], success };
+}
+
+/** Deletes a key whose creation is not known. Returns the revision at which it was read. */
+export async function deleteIfPresent(txn: QueueClient["txn"], key: Uint8Array): Promise<number> {
+  const { header, responses } = await txn({ success: [read({ key, keysOnly: true })] });
+  const [pair] = pairsOf(responses[0]);
+  if (pair !== undefined) await txn(deletionOf({ key, createRevision: pair.createRevision }));
+  return header?.revision ?? 0;
 }
 
 const createdAt = (key: Uint8Array, revision: number) =>

@@ -134,6 +134,19 @@ test("progress that was asked for before a watch existed does not skip its histo
   assert.deepEqual([old.nextRevision, young.nextRevision], [101, 2]);
 });
 
+test("progress from a member that is behind does not move a watch backwards", async (t) => {
+  const { watch, sent, answer } = scripted(t);
+  const feed = watch("a");
+  await sent();
+  await answer({ created: true, watchId: 1 });
+  await answer({ watchId: 1, events: [eventAt("a")] });
+  feed.requestProgress();
+  for (const watchId of [1, -1]) {
+    await answer({ watchId, header: proto.makeResponseHeader({ clusterId: 1n, revision: 3 }) });
+    assert.equal(feed.nextRevision, 6);
+  }
+});
+
 test("a server that ignores ids gets no progress requests", async (t) => {
   const { watch, sent, answer, clock } = scripted(t);
   watch("a");

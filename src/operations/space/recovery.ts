@@ -84,7 +84,10 @@ export class Recovery {
       throw new OperationError(`member ${id.toString(16)} has left the cluster`);
     const successor = successorOf(members);
     if (seen.isLeader && successor !== undefined) {
-      await this.#etcd.maintenance.moveLeader(successor.member.id, { endpoint: seen.endpoint });
+      await this.#etcd.maintenance.moveLeader(successor.member.id, {
+        endpoint: seen.endpoint,
+        idempotent: true,
+      });
     }
     return seen;
   }
@@ -112,7 +115,7 @@ export class Recovery {
     }
     // More members may have raised the alarm since the plan was made.
     for (const raised of await maintenance.alarms()) {
-      if (raised.alarm === "NOSPACE") await maintenance.disarm(raised);
+      if (raised.alarm === "NOSPACE") await maintenance.disarm(raised, { idempotent: true });
     }
   }
 }

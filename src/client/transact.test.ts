@@ -1,0 +1,60 @@
+// The conditions that `transact` sends, read from its request.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import * as proto from "../core/proto/index.ts";
+import { type ClientHost, connect } from "./index.ts";
+import { methods } from "./wire/index.ts";
+
+const nothing = (): void => {};
+
+/** A member without keys. It keeps the transactions that it gets, and lets them succeed. */
+function emptyMember(txns: proto.TxnRequest[]): ClientHost {
+  const header = proto.makeResponseHeader({ revision: 5 });
+  const answerTo = (path: string, request: Uint8Array): Uint8Array => {
+    if (path !== methods.txn.path)
+      return proto.encodeRangeResponse(proto.makeRangeResponse({ header }));
+    txns.push(proto.decodeTxnRequest(request));
+    const put = { response: { case: "responsePut", value: proto.makePutResponse({}) } } as const;
+    const answer = proto.makeTxnResponse({ header, succeeded: true, responses: [put] });
+    return proto.encodeTxnResponse(answer);
+  };
+  return {
+    nowMs: () => 0,
+    after: () => nothing,
+    random: () => 0,
+    dial: (endpoint) =>
+      Promise.resolve({
+        endpoint,
+        isUsable: true,
+        openCalls: 0,
+        onLeave: nothing,
+        retire: nothing,
+        close: nothing,
+        open: ({ path }, events) => ({
+          send: () => true,
+          sendLast: (request) =>
+            queueMicrotask(() => {
+              events.onMessage(answerTo(path, request));
+              events.onEnd({ code: 0, message: "" });
+            }),
+          halfClose: nothing,
+          cancel: nothing,
+          pause: nothing,
+          resume: nothing,
+        }),
+      }),
+  };
+}
+
+test("transact commits only if a key that it found absent is still absent", async () => {
+  const txns: proto.TxnRequest[] = [];
+  await using etcd = connect({ endpoints: "a:1", host: emptyMember(txns) });
+  await etcd.transact(async (draft) => {
+    if ((await draft.get("owner")) === undefined) draft.put("free", "yes");
+  });
+  const compares = txns.flatMap(({ compare }) => compare);
+  assert.deepEqual(
+    compares.map(({ key, result, targetUnion }) => [String(Buffer.from(key)), result, targetUnion]),
+    [["owner", proto.CompareResult.EQUAL, { case: "modRevision", value: 0 }]],
+  );
+});
