@@ -102,3 +102,8 @@ test("a password without a name, or a name without a password, causes a warning"
     ],
   );
 });
+
+test("an instance without an id is refused", async () => {
+  await using etcd = connect({ endpoints: "127.0.0.1:1" });
+  await assert.rejects(etcd.registry("api").register(undefined as never, "here"), /the id/);
+});

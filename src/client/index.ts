@@ -48,7 +48,12 @@ export type { ClientStatus } from "./status.ts";
 export type { HistoryOptions } from "./history.ts";
 export type { Bytes, Range, Target } from "./keys.ts";
 export { bytes, type Codec, json, text, validated } from "./keyspace/codec.ts";
-export type { Entry, EntryEvent, InvalidValueOptions } from "./keyspace/entries.ts";
+export type {
+  Entry,
+  EntryEvent,
+  EntryWatchEvent,
+  InvalidValueOptions,
+} from "./keyspace/entries.ts";
 export type { Keyspace, KeyspaceWatch } from "./keyspace/keyspace.ts";
 export type { KeyspaceView } from "./keyspace/keyspace-view.ts";
 export type { StandardSchema } from "./keyspace/standard-schema.ts";

@@ -223,3 +223,33 @@ onEach("a filter that the key lacks is an error, not an empty or a whole list", 
   const absent = { name: "api", environment: undefined };
   assert.equal((await take(services.list(absent), 1))[0]?.value, "1");
 });
+
+onEach("a typed watch has a state, and passes the previous entry on", async (fixture) => {
+  const etcd = fixture.connect();
+  const sizes = etcd.keyspace("sizes/{name}", json<number>());
+  await etcd.put("sizes/a", "not JSON");
+  const watch = sizes.watch({}, { previous: true });
+  await watch.ready;
+  assert.deepEqual([watch.isCurrent, watch.error], [true, undefined]);
+  await sizes.put({ name: "a" }, 1);
+  await sizes.put({ name: "a" }, 2);
+  await sizes.delete({ name: "a" });
+  const events = await take(watch, 3);
+  assert.deepEqual(
+    events.map(({ previous }) => previous?.value),
+    [undefined, 1, 2],
+  );
+  assert.deepEqual([watch.isCurrent, watch.error !== undefined], [false, true]);
+});
+
+onEach("a number as a parameter selects what it has written", async (fixture) => {
+  const orders = fixture.connect().keyspace("orders/{shop}/{id}", json<string>());
+  const numbers = { shop: 1, id: 7 } as never;
+  await orders.put(numbers, "tea");
+  await orders.put({ shop: "1", id: "70" }, "coffee");
+  for (const parameters of [numbers, { id: 7 } as never]) {
+    await using view = await orders.view(parameters);
+    assert.deepEqual([view.size, view.get(numbers)?.value], [1, "tea"]);
+    assert.equal((await take(orders.list(parameters), 2)).length, 1);
+  }
+});

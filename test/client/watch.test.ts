@@ -255,3 +255,26 @@ onEach("a history ends although later revisions belong to other keys", async (fi
     ["put a", "delete a"],
   );
 });
+
+onEach("a second loop over a watch throws, and the first keeps its events", async (fixture) => {
+  const etcd = fixture.connect();
+  const watch = etcd.watch("two loops");
+  await watch.ready;
+  const first = take(watch, 1);
+  await assert.rejects(take(watch, 1), { name: "TypeError", message: /another loop/ });
+  await etcd.put("two loops", "1");
+  assert.equal((await first).length, 1);
+});
+
+onEach("a busy loop throws if another has taken over its watch", async (fixture) => {
+  const etcd = fixture.connect();
+  const watch = etcd.watch("taken over");
+  await watch.ready;
+  const busy = watch[Symbol.asyncIterator]();
+  await etcd.put("taken over", "1");
+  await busy.next();
+  const second = take(watch, 1);
+  await assert.rejects(busy.next(), /another loop/);
+  await etcd.put("taken over", "2");
+  assert.equal((await second).length, 1);
+});

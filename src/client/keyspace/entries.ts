@@ -6,7 +6,7 @@ import { is } from "../options.ts";
 import type { Keyed, Pair } from "../pair.ts";
 import { CallError, notify } from "../wire/index.ts";
 import type { Codec } from "./codec.ts";
-import type { Parameters, Template } from "./template.ts";
+import { type Parameters, type Template, textOfParameter } from "./template.ts";
 
 /** A key's parameters and its decoded value. */
 export interface Entry<Text extends string, Value> {
@@ -20,6 +20,12 @@ export interface Entry<Text extends string, Value> {
 export type EntryEvent<Text extends string, Value> =
   | ({ readonly type: "put" } & Entry<Text, Value>)
   | { readonly type: "delete"; readonly parameters: Parameters<Text> };
+
+/** An event of a keyspace's watch. */
+export type EntryWatchEvent<Text extends string, Value> = EntryEvent<Text, Value> & {
+  /** With the option `previous`, the entry before the change. Absent if there was none, or it was malformed. */
+  readonly previous?: Entry<Text, Value>;
+};
 
 /** The option of a keyspace's `list`, `watch` and `view` that lets them go on after a malformed value. */
 export interface InvalidValueOptions {
@@ -39,7 +45,9 @@ export function match<Text extends string>(
   const found = isUtf8(keyed.keyBytes) ? template.read(keyed.key) : undefined;
   if (found === undefined) return undefined;
   const entries = Object.entries(wanted) as [keyof Parameters<Text>, string | undefined][];
-  return entries.every(([name, value]) => value === undefined || found[name] === value)
+  return entries.every(
+    ([name, value]) => value === undefined || found[name] === textOfParameter(value),
+  )
     ? found
     : undefined;
 }

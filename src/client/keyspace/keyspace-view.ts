@@ -61,7 +61,7 @@ export class KeyspaceView<Text extends string, Value>
       if (entry !== undefined) decoded.set(pair, entry);
       return entry !== undefined;
     };
-    const target = { prefix: template.prefix(parameters) };
+    const target = template.target(parameters);
     const view = await View.open({ ...source, target, admit }, options);
     return new KeyspaceView(view, selection, decoded);
   }

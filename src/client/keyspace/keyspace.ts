@@ -11,7 +11,7 @@ import {
   decodeEntry,
   decodeOrSkip,
   type Entry,
-  type EntryEvent,
+  type EntryWatchEvent,
   type InvalidValueOptions,
   invalidValueRules,
   match,
@@ -25,10 +25,13 @@ export interface KeyspaceDeps {
   readonly scope: Scope;
 }
 
-/** The events of a keyspace, with `ready` and `close` as on a `Watch`. */
-export type KeyspaceWatch<Text extends string, Value> = Pick<Watch, "ready" | "close"> &
+/** The events of a keyspace, with `ready`, `isCurrent`, `error` and `close` as on a `Watch`. */
+export type KeyspaceWatch<Text extends string, Value> = Pick<
+  Watch,
+  "ready" | "isCurrent" | "error" | "close"
+> &
   AsyncDisposable &
-  AsyncGenerator<EntryEvent<Text, Value>, void, undefined>;
+  AsyncGenerator<EntryWatchEvent<Text, Value>, void, undefined>;
 
 /**
  * Entries with typed keys and values. Besides the errors of the plain calls, each call throws an
@@ -94,8 +97,7 @@ export class Keyspace<Text extends string, Value, Input> {
     options: GetOptions & InvalidValueOptions = {},
   ): AsyncGenerator<Entry<Text, Value>, void, undefined> {
     checkSomeOptions("list", options, invalidValueRules);
-    const prefix = this.#template.prefix(parameters);
-    for await (const pair of this.#deps.kv.list({ prefix }, options)) {
+    for await (const pair of this.#deps.kv.list(this.#template.target(parameters), options)) {
       const found = match(this.#template, pair, parameters);
       const entry = found && (await decodeOrSkip(this.#codec, pair, found, options));
       if (entry !== undefined) yield entry;
@@ -108,13 +110,17 @@ export class Keyspace<Text extends string, Value, Input> {
     options: WatchOptions & InvalidValueOptions = {},
   ): KeyspaceWatch<Text, Value> {
     checkSomeOptions("watch", options, invalidValueRules);
-    const watch = this.#deps.kv.watch({ prefix: this.#template.prefix(parameters) }, options);
+    const watch = this.#deps.kv.watch(this.#template.target(parameters), options);
     const close = (): void => watch.close();
-    return Object.assign(closing(this.#eventsOf(watch, parameters, options), close), {
+    const events = Object.assign(closing(this.#eventsOf(watch, parameters, options), close), {
       ready: watch.ready,
       close,
       [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose](),
     });
+    return Object.defineProperties(events, {
+      isCurrent: { get: () => watch.isCurrent },
+      error: { get: () => watch.error },
+    }) as typeof events & Pick<Watch, "isCurrent" | "error">;
   }
 
   /**
@@ -133,14 +139,19 @@ export class Keyspace<Text extends string, Value, Input> {
     watch: Watch,
     wanted: Partial<Parameters<Text>>,
     options: InvalidValueOptions,
-  ): AsyncGenerator<EntryEvent<Text, Value>, void, undefined> {
+  ): AsyncGenerator<EntryWatchEvent<Text, Value>, void, undefined> {
     for await (const event of watch) {
       const parameters = match(this.#template, event, wanted);
       if (parameters === undefined) continue;
-      if (event.type === "delete") yield { type: "delete", parameters };
+      // A malformed value was reported when it was written, and must not hide the change that mends it.
+      const previous =
+        event.previous &&
+        (await decodeEntry(this.#codec, event.previous, parameters).catch(() => undefined));
+      const before = previous && { previous };
+      if (event.type === "delete") yield { type: "delete", parameters, ...before };
       else {
         const entry = await decodeOrSkip(this.#codec, event, parameters, options);
-        if (entry !== undefined) yield { type: "put", ...entry };
+        if (entry !== undefined) yield { type: "put", ...entry, ...before };
       }
     }
   }

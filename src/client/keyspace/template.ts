@@ -1,5 +1,6 @@
 // Keys made of parts: `/svc/{env}/{name}`.
 import { Code } from "../../core/errors/index.ts";
+import type { Target } from "../keys.ts";
 import { CallError } from "../wire/index.ts";
 
 /** The names between braces. */
@@ -15,6 +16,9 @@ interface Part {
 }
 
 const invalid = (message: string): CallError => new CallError(Code.InvalidArgument, message);
+
+/** A program in JavaScript may pass a number, such as `{ id: 7 }`. */
+export const textOfParameter = (value: unknown): string => String(value);
 
 export class Template<Text extends string> {
   readonly #text: string;
@@ -47,14 +51,15 @@ export class Template<Text extends string> {
     throw invalid(`the key ${this.#text} needs ${missing}`);
   }
 
-  /** Returns the key up to the first missing parameter. */
-  prefix(parameters: Partial<Parameters<Text>>): string {
+  /** Returns the one key of these parameters, or else the prefix up to the first missing one. */
+  target(parameters: Partial<Parameters<Text>>): Target {
     for (const [name, value] of Object.entries(parameters)) {
       // A misspelt filter would match nothing, or everything.
       if (value === undefined || this.#parts.some((part) => part.name === name)) continue;
       throw new TypeError(`the key ${this.#text} has no parameter ${name}`);
     }
-    return this.#fill(parameters).key;
+    const { key, isWhole } = this.#fill(parameters);
+    return isWhole ? key : { prefix: key };
   }
 
   /** Returns a key's parameters, or undefined if it does not fit the template. */
@@ -74,8 +79,9 @@ export class Template<Text extends string> {
   #fill(parameters: Partial<Record<string, string>>): { key: string; isWhole: boolean } {
     let key = this.#start;
     for (const { name, literal } of this.#parts) {
-      const value = parameters[name];
-      if (value === undefined) return { key, isWhole: false };
+      const given = parameters[name];
+      if (given === undefined) return { key, isWhole: false };
+      const value = textOfParameter(given);
       if (value === "") throw invalid(`${name} is empty`);
       // A value that contains the following literal could not be parsed back from the key.
       if (literal !== "" && value.includes(literal)) {

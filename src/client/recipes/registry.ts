@@ -10,6 +10,7 @@ import {
   checkNoOptions,
   checkOptions,
   is,
+  rule,
 } from "../options.ts";
 import { Retries } from "../retries.ts";
 import { type Session, unlimited } from "../session.ts";
@@ -23,6 +24,8 @@ export interface RegisterOptions extends CallOptions {
   readonly ttlSeconds?: number | undefined;
 }
 
+/** A program in JavaScript may pass a number, such as its process id. */
+const anId = rule("a string", (value) => value !== undefined && value !== null);
 const ttlSecondsDefault = 10;
 
 /** One instance. It is listed again by itself when it has lost its lease or its key. */
@@ -174,6 +177,7 @@ export class Registry {
    * @throws {EtcdError} If the lease or the put fails.
    */
   async register(id: string, value: Bytes, options: RegisterOptions = {}): Promise<Registration> {
+    checkArgument("the id", id, anId);
     checkOptions("register", options, { ttlSeconds: is.finite, ...callRules });
     return await Registration.open(this.#deps, [`${this.name}/${id}`, value], options);
   }

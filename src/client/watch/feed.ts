@@ -31,6 +31,8 @@ export interface FeedOptions {
   readonly signal?: AbortSignal | undefined;
   /** Those of the work that this watch is a part of. By default the watch is the whole work. */
   readonly retries?: Retries | undefined;
+  /** A refusal that would be final at the start is final later too. */
+  readonly throwOnRefusal?: boolean | undefined;
 }
 
 const interruptedText = "the watch was interrupted";
@@ -50,6 +52,7 @@ export class Feed implements Watcher, Disposable {
   readonly #hub: WatchHub;
   readonly #onInterruption: FeedOptions["onInterruption"];
   readonly #retries: Retries;
+  readonly #outlastsRefusals: boolean;
   #refusals = 0;
   #cancelRetry: Cancel | undefined;
   #wasCreated = false;
@@ -73,6 +76,7 @@ export class Feed implements Watcher, Disposable {
     this.seen = onInterruption === "resume" ? undefined : new SeenHistory();
     this.#onInterruption = onInterruption;
     this.#retries = options.retries ?? new Retries(hub.wire);
+    this.#outlastsRefusals = onInterruption === "verify" && options.throwOnRefusal !== true;
     this.ready = new Promise((resolve, reject) => {
       this.#onReady = { resolve, reject };
     });
@@ -86,6 +90,11 @@ export class Feed implements Watcher, Disposable {
 
   get isOver(): boolean {
     return this.#isOver;
+  }
+
+  /** True while a call of `take` waits for a response. */
+  get hasReader(): boolean {
+    return this.#reader !== undefined;
   }
 
   /** True if the watch is open at a member that is not known to be down. */
@@ -145,7 +154,7 @@ export class Feed implements Watcher, Disposable {
 
   onCreated(revision: number): void {
     this.#wasCreated = true;
-    if (this.#onInterruption === "verify") this.#retries.hasStarted = true;
+    if (this.#outlastsRefusals) this.#retries.hasStarted = true;
     if (this.#onInterruption !== "fail") this.#retries.succeeded();
     this.#onReady.resolve(revision);
   }

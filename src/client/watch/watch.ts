@@ -20,12 +20,18 @@ export interface WatchOptions {
   readonly signal?: AbortSignal | undefined;
   /** Limits the wait until the server has created the watch. Default: no timeout. */
   readonly timeoutMs?: number | undefined;
+  /**
+   * The loop throws if the user's password or permission is refused after the start. By default the
+   * watch retries, and `error` says why it is not current.
+   */
+  readonly throwOnRefusal?: boolean | undefined;
 }
 
 const watchRules = {
   revision: is.integer,
   previous: is.boolean,
   only: oneOf("put", "delete"),
+  throwOnRefusal: is.boolean,
   ...waitRules,
 };
 
@@ -37,15 +43,24 @@ export interface Batch {
 
 /**
  * The events of a key or range, for one `for await` loop. The loop throws an `EtcdError` if events
- * cannot be delivered: see `isCompacted`, `isRolledBack` and `isPermissionDenied`.
+ * cannot be delivered: see `isCompacted`, `isRolledBack` and `isPermissionDenied`. Two loops at once
+ * cause a `TypeError`.
  */
 export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   readonly #feed: Feed;
   readonly #scope: Scope;
+  #loops = 0;
 
   constructor(hub: WatchHub, scope: Scope, target: Target, options: WatchOptions) {
     checkOptions("watch", options, watchRules, target);
-    const { only, signal, previous = false, revision = 0, timeoutMs = Infinity } = options;
+    const {
+      only,
+      signal,
+      throwOnRefusal,
+      previous = false,
+      revision = 0,
+      timeoutMs = Infinity,
+    } = options;
     const without = only === "put" ? FilterType.NODELETE : FilterType.NOPUT;
     const request = {
       ...scope.range(target),
@@ -53,7 +68,7 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
       prevKv: previous,
       filters: only === undefined ? [] : [without],
     };
-    const feed = new Feed(hub, request, { onInterruption: "verify", signal });
+    const feed = new Feed(hub, request, { onInterruption: "verify", signal, throwOnRefusal });
     this.#feed = feed;
     this.#scope = scope;
     if (timeoutMs === Infinity) return;
@@ -114,14 +129,21 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   }
 
   async *#responses(): AsyncGenerator<readonly Uint8Array[], void, undefined> {
+    // An iterator that is not waiting may be abandoned, so a new one takes over from it.
+    if (this.#feed.hasReader) throw secondLoopError();
+    const loop = ++this.#loops;
     try {
-      for (;;) {
+      while (loop === this.#loops) {
         const response = await this.#feed.take();
         if (response === undefined) return;
         yield response.events;
       }
+      throw secondLoopError();
     } finally {
-      this.close();
+      if (loop === this.#loops) this.close();
     }
   }
 }
+
+const secondLoopError = (): TypeError =>
+  new TypeError("another loop reads this watch: start a watch for each loop");
