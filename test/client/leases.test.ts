@@ -206,7 +206,7 @@ onEach("an update reaches a service that is registering again", async (fixture) 
 });
 
 onEach("the lease of a replaced or deleted key can be given to another key", async (fixture) => {
-  const etcd = fixture.connect().namespace("moved/");
+  const etcd = fixture.connect();
   const removals = {
     guarded: (job: Pair) => etcd.delete(job.key, { ifUnchanged: job }),
     prefix: () => etcd.delete({ prefix: "todo/" }),

@@ -114,7 +114,8 @@ export class Registration implements AsyncDisposable {
   async close(): Promise<void> {
     checkNoOptions("close", arguments[0], "it waits five seconds at most");
     this.#closed.abort();
-    await this.#lease?.[Symbol.asyncDispose]();
+    // A registration that is under way revokes its own lease.
+    await Promise.all([this.#registeredAgain, this.#lease?.[Symbol.asyncDispose]()]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -125,8 +126,9 @@ export class Registration implements AsyncDisposable {
     const lease = await this.#kv.lease({ ttlSeconds: this.#ttlSeconds, ...options });
     try {
       await this.#stored.write(lease, { ...options, idempotent: true });
-      // The lease may have been lost while the answer was on its way.
+      // The lease may have been lost, or the instance closed, while the answer was on its way.
       lease.lost.throwIfAborted();
+      this.#closed.signal.throwIfAborted();
     } catch (error) {
       await lease[Symbol.asyncDispose]();
       throw error;
