@@ -104,7 +104,7 @@ export class Fleet implements Site {
     const key = `key${this.#writes++}`;
     const request = encodePutRequest(makePutRequest({ key: encodeUtf8(key) }));
     this.loop.after(0, process, "put", () =>
-      server!.loop.propose("put", request, (outcome) => {
+      server!.loop.propose("upkeep", "put", request, (outcome) => {
         if (!(outcome instanceof EtcdError) && !process!.isDead) this.judge.acknowledged.push(key);
       }),
     );

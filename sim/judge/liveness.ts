@@ -56,7 +56,7 @@ function disarm({ members, loop }: Stage): string | undefined {
   loop.after(0, leader.process, "operator", () => {
     for (const { memberID, alarm } of raised) {
       const request = makeAlarmRequest({ action: AlarmAction.DEACTIVATE, memberID, alarm });
-      leader.server?.loop.propose("alarm", encodeAlarmRequest(request), () => {});
+      leader.server?.loop.propose("upkeep", "alarm", encodeAlarmRequest(request), () => {});
     }
   });
   return `${raised.length} alarms are raised`;

@@ -109,9 +109,9 @@ export function proposeAuth(
   const { method, name = "", password = "" } = action;
   const { info } = caller;
   if (method === "authUserAdd") {
-    authenticator.addUser(makeAuthUserAddRequest({ name, password }), info, settle);
+    authenticator.addUser("upkeep", makeAuthUserAddRequest({ name, password }), info, settle);
   } else if (method === "authUserChangePassword") {
     const request = makeAuthUserChangePasswordRequest({ name, password });
-    authenticator.changePassword(request, info, settle);
-  } else loop.propose(method, bytesOf(action), settle, info);
+    authenticator.changePassword("upkeep", request, info, settle);
+  } else loop.propose("upkeep", method, bytesOf(action), settle, info);
 }

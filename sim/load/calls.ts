@@ -222,7 +222,7 @@ function logIn(
     done(replyOf(server, outcome));
   };
   server.loop.readIndex((error) => {
-    if (error === undefined) server.authenticator.logIn(request, settle);
+    if (error === undefined) server.authenticator.logIn("upkeep", request, settle);
     else settle(error);
   });
 }
@@ -243,18 +243,18 @@ function propose(
       checkPutRequest(request.value);
       return writes.put(
         { request: request.value, bytes: encodePutRequest(request.value), info: caller.info },
-        loop.proposer.open("put", settle),
+        loop.proposer.open("upkeep", "put", settle),
       );
     case "delete": {
       checkDeleteRangeRequest(request.value);
       const bytes = encodeDeleteRangeRequest(request.value);
-      return loop.propose("deleteRange", bytes, settle, caller.info);
+      return loop.propose("upkeep", "deleteRange", bytes, settle, caller.info);
     }
     case "txn":
       checkTxnRequest(request.value, maxTxnOps);
       return writes.txn(
         { request: request.value, bytes: encodeTxnRequest(request.value), info: caller.info },
-        loop.proposer.open("txn", settle),
+        loop.proposer.open("upkeep", "txn", settle),
       );
     case "compact": {
       const compacted = (outcome: Settled): void => {
@@ -262,16 +262,16 @@ function propose(
         server.compactions.whenDone(() => settle(outcome));
       };
       const bytes = encodeCompactionRequest(request.value);
-      return loop.propose("compaction", bytes, compacted, caller.admin());
+      return loop.propose("upkeep", "compaction", bytes, compacted, caller.admin());
     }
     case "grant":
       return writes.grantLease(
         { bytes: encodeLeaseGrantRequest(request.value), info: caller.user() },
-        loop.proposer.open("leaseGrant", settle),
+        loop.proposer.open("upkeep", "leaseGrant", settle),
       );
     case "revoke": {
       const bytes = encodeLeaseRevokeRequest(request.value);
-      return loop.propose("leaseRevoke", bytes, settle, caller.user());
+      return loop.propose("upkeep", "leaseRevoke", bytes, settle, caller.user());
     }
     case "auth":
       return proposeAuth(server, request.value, caller, settle);

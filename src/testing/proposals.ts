@@ -31,7 +31,7 @@ function propose(
       if (outcome instanceof EtcdError) reject(outcome);
       else resolve();
     };
-    server.loop.propose(kind, request, settle, info);
+    server.loop.propose("upkeep", kind, request, settle, info);
   });
 }
 

@@ -10,7 +10,9 @@ const lease = 7n;
 
 function grant(cluster: QuietCluster, TTL: number): void {
   const request = encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID: lease, TTL }));
-  cluster.call(cluster.leader!, ({ loop }, done) => loop.propose("leaseGrant", request, done));
+  cluster.call(cluster.leader!, ({ loop }, done) =>
+    loop.propose("upkeep", "leaseGrant", request, done),
+  );
 }
 
 /** Go's etcd and Quorate 0.3.0 confirm renewals until raft steps down. */

@@ -44,7 +44,7 @@ function propose(cluster: QuietCluster, ...requests: Request[]): void {
     cluster.call(leader, ({ loop }, done) => {
       // The oracle treats every other revocation as an expiry.
       leader.asking = (id) => cluster.world.oracle.askedRevokes.add(id);
-      loop.propose(kind, bytes, done);
+      loop.propose("upkeep", kind, bytes, done);
       leader.asking = undefined;
     });
   }

@@ -15,8 +15,9 @@ test("a write that comes back inside a snapshot is not proposed again", () => {
   const [cut, next] = [cluster.followers[0]!, cluster.followers[1]!];
   let outcome: unknown;
   network.block(old.index, cut.index);
-  cut.server!.loop.propose("put", put(1), (settled) => (outcome = settled));
-  for (let count = 0; count < 300; count++) old.server!.loop.propose("put", put(2), () => {});
+  cut.server!.loop.propose("upkeep", "put", put(1), (settled) => (outcome = settled));
+  for (let count = 0; count < 300; count++)
+    old.server!.loop.propose("upkeep", "put", put(2), () => {});
   cluster.passUntil(() => next.server!.store.currentRevision === 302);
   cluster.call(old, ({ duties }, done) => duties.leadership.move(next.id, done));
   cluster.passUntil(() => outcome !== undefined);
@@ -32,7 +33,7 @@ test("a write that a broken link has lost gives its room back when the link is b
   const { proposer, term } = server!.loop;
   const accept = cluster.network.reject(index);
   let isReleased = false;
-  const proposal = proposer.open("put", () => {});
+  const proposal = proposer.open("upkeep", "put", () => {});
   proposal.holdPermit({ release: () => (isReleased = true) });
   proposer.submit(proposal, put(1));
   cluster.pass(80);

@@ -8,7 +8,9 @@ import { errors } from "../../src/core/errors/index.ts";
 function removeItself(cluster: QuietCluster, member: SimMember): unknown {
   // The strict check of a reconfiguration wants members that have been connected for five seconds.
   cluster.pass(5000);
-  return cluster.call(member, ({ duties }, done) => duties.membership.remove(member.id, done));
+  return cluster.call(member, ({ duties }, done) =>
+    duties.membership.remove("upkeep", member.id, done),
+  );
 }
 
 for (const members of [2, 3]) {
@@ -28,7 +30,7 @@ for (const members of [2, 3]) {
     const startMs = cluster.nowMs;
     const read = cluster.call(removed, ({ loop }, done) => loop.readIndex(done));
     const write = cluster.call(removed, ({ loop }, done) =>
-      loop.propose("put", new Uint8Array(0), done),
+      loop.propose("upkeep", "put", new Uint8Array(0), done),
     );
     assert.deepEqual([read, write], [errors.stopped(), errors.stopped()]);
     assert.ok(cluster.nowMs - startMs <= 10);

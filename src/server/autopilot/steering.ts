@@ -219,13 +219,13 @@ export class Steering {
     };
     switch (kind) {
       case "add":
-        return membership.addLearner({ id, name, peerUrls }, done);
+        return membership.addLearner("upkeep", { id, name, peerUrls }, done);
       case "promote":
-        return membership.promoteHere(id, done);
+        return membership.promoteHere("upkeep", id, done);
       case "remove":
-        return membership.remove(id, done);
+        return membership.remove("upkeep", id, done);
       case "update":
-        return membership.update(id, peerUrls, done);
+        return membership.update("upkeep", id, peerUrls, done);
       case "transfer":
         return leadership.move(id, done);
     }

@@ -133,7 +133,7 @@ export class AlarmCheck {
     const { alarms, loop } = this.#deps.member;
     for (const { memberID, alarm } of alarms.list(AlarmType.CORRUPT)) {
       const request = makeAlarmRequest({ action: AlarmAction.DEACTIVATE, memberID, alarm });
-      loop.propose("alarm", encodeAlarmRequest(request), () => {});
+      loop.propose("upkeep", "alarm", encodeAlarmRequest(request), () => {});
     }
   }
 }

@@ -37,6 +37,7 @@ function ask(test: TestServer, method: string, url: string, pieces: Uint8Array[]
   const answer: Answer = { status: 200, body: undefined, headers: new Map() };
   const response = {
     destroyed: false,
+    once: () => {},
     set statusCode(status: number) {
       answer.status = status;
     },
@@ -71,7 +72,7 @@ const timeToLive = (ID: bigint): Uint8Array =>
 function withLease(): TestServer {
   const test = leadingServer();
   const grant = encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID: 7n, TTL: 60 }));
-  test.server.loop.propose("leaseGrant", grant, () => {});
+  test.server.loop.propose("upkeep", "leaseGrant", grant, () => {});
   test.clock.settle();
   return test;
 }

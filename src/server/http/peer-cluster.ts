@@ -4,7 +4,7 @@ import { id64Hex } from "../../base/index.ts";
 import { EtcdError, errors } from "../../core/errors/index.ts";
 import { type Member, memberJson } from "../../core/membership/index.ts";
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
-import type { EtcdMember } from "../member/index.ts";
+import type { EtcdMember, OwningCall } from "../member/index.ts";
 import { type Handler, onlyGet, replyError, replyJson } from "./reply.ts";
 
 const promotePath = "/members/promote/";
@@ -90,11 +90,19 @@ const promote =
     const token = tokenOf(request);
     const refusal = adminRefusal(member, token);
     if (refusal !== undefined) return refused(refusal);
-    member.duties.membership.promote(id, { token }, (outcome) => {
+    member.duties.membership.promote(callOf(response), id, { token }, (outcome) => {
       if (outcome instanceof EtcdError) refused(outcome);
       else replyJson(response, membersText(outcome));
     });
   };
+
+/** The follower that forwards a promotion closes its request when its own client leaves. */
+const callOf = (response: ServerResponse): OwningCall => ({
+  get ended() {
+    return response.destroyed;
+  },
+  onEnd: (listener) => void response.once("close", () => listener(undefined, "reset")),
+});
 
 /** The texts of etcd's membership errors, which differ from their gRPC forms. */
 const refusals = new Map<EtcdError, [number, string]>([

@@ -14,7 +14,7 @@ import {
 } from "../../core/proto/index.ts";
 import type { Clock, Log, Random } from "../../io/host/index.ts";
 import type { Credentials } from "./credentials.ts";
-import type { Opened } from "./turn/proposal.ts";
+import type { Owner } from "./turn/owner.ts";
 import type { RaftLoop, Settled } from "./turn/raft-loop.ts";
 
 export interface AuthenticatorDeps {
@@ -49,12 +49,18 @@ export class Authenticator {
    * Checks the password, then proposes the token for all members. The caller has made a linearizable read.
    * `checked` is called once, when the first check is over.
    */
-  logIn(request: AuthenticateRequest, settle: Settle, checked: () => void = () => {}): void {
+  logIn(
+    owner: Owner,
+    request: AuthenticateRequest,
+    settle: Settle,
+    checked: () => void = () => {},
+  ): void {
     const { loop, clock } = this.#deps;
-    this.#attempt(request, clock.nowMs() + loop.settings.requestTimeoutMs, settle, checked);
+    this.#attempt(owner, request, clock.nowMs() + loop.settings.requestTimeoutMs, settle, checked);
   }
 
   #attempt(
+    owner: Owner,
     request: AuthenticateRequest,
     untilMs: number,
     settle: Settle,
@@ -74,7 +80,7 @@ export class Authenticator {
       checked?.();
       const refusal =
         matches === true ? undefined : this.#refusalOf(name, stored?.isGiven !== false, matches);
-      if (refusal === undefined) return this.#propose(request, revision, untilMs, settle);
+      if (refusal === undefined) return this.#propose(owner, request, revision, untilMs, settle);
       log.warn("invalid authentication was requested", { user: name, error: refusal });
       settle(refusal);
     });
@@ -89,6 +95,7 @@ export class Authenticator {
   }
 
   #propose(
+    owner: Owner,
     request: AuthenticateRequest,
     checkedRevision: number,
     untilMs: number,
@@ -99,12 +106,12 @@ export class Authenticator {
     const fill = (target: Uint8Array): void => this.#random.fill(target);
     const simpleToken = auth.tokens.wantsPrefix ? tokenPrefix(fill) : "";
     const entry = makeInternalAuthenticateRequest({ name, simpleToken });
-    loop.propose("authenticate", encodeInternalAuthenticateRequest(entry), (outcome) => {
+    loop.propose(owner, "authenticate", encodeInternalAuthenticateRequest(entry), (outcome) => {
       if (outcome instanceof EtcdError || checkedRevision === auth.revision) return settle(outcome);
       // The password may have been changed between the check and the entry.
       log.info("revision when password checked became stale; retrying");
       if (clock.nowMs() >= untilMs) return settle(errors.timeout());
-      this.#attempt(request, untilMs, settle);
+      this.#attempt(owner, request, untilMs, settle);
     });
   }
 
@@ -114,36 +121,30 @@ export class Authenticator {
   }
 
   addUser(
+    owner: Owner,
     request: AuthUserAddRequest,
     info: AuthInfo | undefined,
     settle: Settle,
-    opened?: Opened,
   ): void {
     const propose = (hashedPassword: string): void => {
       // The plain password must never reach the log.
       const hashed = { ...request, password: "", hashedPassword };
-      this.#deps.loop.propose(
-        "authUserAdd",
-        encodeAuthUserAddRequest(hashed),
-        settle,
-        info,
-        opened,
-      );
+      this.#deps.loop.propose(owner, "authUserAdd", encodeAuthUserAddRequest(hashed), settle, info);
     };
     if (request.options?.noPassword) return propose("");
     this.#hash(request.password, info, settle, propose);
   }
 
   changePassword(
+    owner: Owner,
     request: AuthUserChangePasswordRequest,
     info: AuthInfo | undefined,
     settle: Settle,
-    opened?: Opened,
   ): void {
     const propose = (hashedPassword: string): void => {
       const hashed = { ...request, password: "", hashedPassword };
       const bytes = encodeAuthUserChangePasswordRequest(hashed);
-      this.#deps.loop.propose("authUserChangePassword", bytes, settle, info, opened);
+      this.#deps.loop.propose(owner, "authUserChangePassword", bytes, settle, info);
     };
     // Without a password none is hashed, and the user has none that could ever match.
     if (request.password === "") return propose(request.hashedPassword);

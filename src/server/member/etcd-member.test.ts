@@ -84,7 +84,7 @@ class Cluster {
   expireLease(): void {
     const { server, clock } = this.host;
     const grant = encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID: 7n, TTL: 2 }));
-    server.loop.propose("leaseGrant", grant, () => {});
+    server.loop.propose("upkeep", "leaseGrant", grant, () => {});
     clock.advance(200);
     assert.equal(server.lessor.size, 1);
     clock.advance(1700);

@@ -449,7 +449,7 @@ function compactByRetention(owner: MemberState): Cancel {
     isLeader: () => owner.loop.isLeader,
     compact: (revision, done) => {
       const request = encodeCompactionRequest(makeCompactionRequest({ revision }));
-      owner.loop.propose("compaction", request, (outcome) => {
+      owner.loop.propose("upkeep", "compaction", request, (outcome) => {
         done(outcome instanceof EtcdError ? outcome.message : undefined);
       });
     },

@@ -63,6 +63,6 @@ export class GuardedWrites {
     const action = AlarmAction.ACTIVATE;
     const request = { action, memberID: this.#member.memberId, alarm: AlarmType.NOSPACE };
     const bytes = encodeAlarmRequest(makeAlarmRequest(request));
-    this.#member.loop.propose("alarm", bytes, then);
+    this.#member.loop.propose("upkeep", "alarm", bytes, then);
   }
 }

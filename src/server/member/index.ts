@@ -45,6 +45,7 @@ export { type DamagedPart, DamageError } from "./damage-error.ts";
 export type { HashAnswer, PeerHash } from "./upkeep/corruption.ts";
 export { peerHashes } from "./upkeep/peer-hashes.ts";
 export { answerRenewalBatch, renewalBatchPath } from "./leases/renewal-batches.ts";
-export type { Opened, Proposal, ProposalKind } from "./turn/proposal.ts";
+export type { OwningCall } from "./turn/owner.ts";
+export type { Proposal, ProposalKind } from "./turn/proposal.ts";
 export type { ChangeRequest } from "./cluster/membership-changes.ts";
 export { correctMembers } from "./snapshot/old-members.ts";

@@ -207,7 +207,7 @@ test("a put in a nested transaction counts against the quota", () => {
 test("a put that meets the quota only when applied is answered once the alarm is raised", () => {
   const test = leadingServer({ quotaBackendBytes: 1 });
   const seen: unknown[] = [];
-  test.server.loop.propose("put", put, (outcome) =>
+  test.server.loop.propose("upkeep", "put", put, (outcome) =>
     seen.push(outcome, test.server.alarms.isRaised(AlarmType.NOSPACE)),
   );
   test.clock.settle();

@@ -73,14 +73,19 @@ function stepsOf({ auth, authenticator, loop }: EtcdMember, password: string): S
     // A user that was made without a password cannot be given one.
     (settle) =>
       auth.passwordOf(root)?.isGiven === false
-        ? loop.propose("authUserDelete", deletion, settle)
+        ? loop.propose("upkeep", "authUserDelete", deletion, settle)
         : settle(undefined),
-    (settle) => authenticator.addUser(makeAuthUserAddRequest(user), undefined, settle),
+    (settle) => authenticator.addUser("upkeep", makeAuthUserAddRequest(user), undefined, settle),
     // While auth was off, anybody could have made a root with another password.
     (settle) =>
-      authenticator.changePassword(makeAuthUserChangePasswordRequest(user), undefined, settle),
-    (settle) => loop.propose("authRoleAdd", role, settle),
-    (settle) => loop.propose("authUserGrantRole", grant, settle),
-    (settle) => loop.propose("authEnable", new Uint8Array(0), settle),
+      authenticator.changePassword(
+        "upkeep",
+        makeAuthUserChangePasswordRequest(user),
+        undefined,
+        settle,
+      ),
+    (settle) => loop.propose("upkeep", "authRoleAdd", role, settle),
+    (settle) => loop.propose("upkeep", "authUserGrantRole", grant, settle),
+    (settle) => loop.propose("upkeep", "authEnable", new Uint8Array(0), settle),
   ];
 }

@@ -10,7 +10,7 @@ import {
 import { type ConfChange, makeConfChange } from "../../../core/proto/index.ts";
 import { ConfChangeType, type RawNode } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
-import type { Opened } from "../turn/proposal.ts";
+import type { Owner } from "../turn/owner.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import type { Peers } from "./peers.ts";
 import type { PromotionForwarding } from "./promotion-forwarding.ts";
@@ -69,10 +69,10 @@ export class MembershipChanges {
 
   /** Adds a member with these URLs, sorted already; its id is made of them and the time. */
   add(
+    owner: Owner,
     peerUrls: readonly string[],
     { isLearner }: { isLearner: boolean },
     done: (outcome: readonly Member[] | EtcdError, added: Member) => void,
-    opened?: Opened,
   ): void {
     const { sha1, clock } = this.#deps;
     const seconds = Math.trunc(clock.wallMs() / 1000);
@@ -85,62 +85,60 @@ export class MembershipChanges {
       ? ConfChangeType.ConfChangeAddLearnerNode
       : ConfChangeType.ConfChangeAddNode;
     const context = encodeConfChangeContext({ member, isPromote: false });
-    this.#configure(
-      makeConfChange({ type, nodeId: id, context }),
-      (outcome) => done(outcome, member),
-      opened,
+    this.#configure(owner, makeConfChange({ type, nodeId: id, context }), (outcome) =>
+      done(outcome, member),
     );
   }
 
   /** Adds a learner under the id that it has chosen. A learner changes no quorum, so a voter may be down. */
-  addLearner(learner: Pick<Member, "id" | "name" | "peerUrls">, done: Changed): void {
+  addLearner(owner: Owner, learner: Pick<Member, "id" | "name" | "peerUrls">, done: Changed): void {
     const member: Member = { ...learner, isLearner: true, clientUrls: [] };
     const context = encodeConfChangeContext({ member, isPromote: false });
     const type = ConfChangeType.ConfChangeAddLearnerNode;
-    this.#configure(makeConfChange({ type, nodeId: member.id, context }), done);
+    this.#configure(owner, makeConfChange({ type, nodeId: member.id, context }), done);
   }
 
-  remove(id: Id64, done: Changed, opened?: Opened): void {
+  remove(owner: Owner, id: Id64, done: Changed): void {
     const refusal = this.#mayRemove(id);
     if (refusal !== undefined) return done(refusal);
     const type = ConfChangeType.ConfChangeRemoveNode;
-    this.#configure(makeConfChange({ type, nodeId: id }), done, opened);
+    this.#configure(owner, makeConfChange({ type, nodeId: id }), done);
   }
 
   /** Only the peer URLs change. */
-  update(id: Id64, peerUrls: readonly string[], done: Changed, opened?: Opened): void {
+  update(owner: Owner, id: Id64, peerUrls: readonly string[], done: Changed): void {
     const member: Member = { id, peerUrls, isLearner: false, name: "", clientUrls: [] };
     const context = encodeConfChangeContext({ member, isPromote: false });
     const type = ConfChangeType.ConfChangeUpdateNode;
-    this.#configure(makeConfChange({ type, nodeId: id, context }), done, opened);
+    this.#configure(owner, makeConfChange({ type, nodeId: id, context }), done);
   }
 
   /** Only the leader knows a learner's progress, so others forward the request with the caller's token. */
-  promote(id: Id64, { token }: { token: string | undefined }, answer: Changed): void {
+  promote(owner: Owner, id: Id64, { token }: { token: string | undefined }, answer: Changed): void {
     const done = (outcome: readonly Member[] | EtcdError): void => {
       if (!(outcome instanceof EtcdError)) this.promotionCounts.succeeded++;
       else countOne(this.promotionCounts.failed, outcome.message);
       answer(outcome);
     };
-    this.promoteHere(id, (outcome) => {
+    this.promoteHere(owner, id, (outcome) => {
       const { promotions } = this.#deps;
       if (outcome !== errors.notLeader() || promotions === undefined) return done(outcome);
-      promotions.promote(id, { token }, done);
+      promotions.promote(owner, id, { token }, done);
     });
   }
 
-  promoteHere(id: Id64, done: Changed): void {
+  promoteHere(owner: Owner, id: Id64, done: Changed): void {
     const refusal = this.#mayPromote(id);
     if (refusal !== undefined) return done(refusal);
     const member: Member = { id, peerUrls: [], isLearner: false, name: "", clientUrls: [] };
     const context = encodeConfChangeContext({ member, isPromote: true });
     const type = ConfChangeType.ConfChangeAddNode;
-    this.#configure(makeConfChange({ type, nodeId: id, context }), done);
+    this.#configure(owner, makeConfChange({ type, nodeId: id, context }), done);
   }
 
-  #configure(change: ConfChange, done: Changed, opened?: Opened): void {
+  #configure(owner: Owner, change: ConfChange, done: Changed): void {
     const { loop, cluster, log } = this.#deps;
-    const proposal = loop.proposer.open("confChange", (outcome) => {
+    const proposal = loop.proposer.open(owner, "confChange", (outcome) => {
       if (outcome instanceof EtcdError) return done(outcome);
       log.info("applied a configuration change through raft", {
         "local-member-id": id64Hex(loop.settings.id),
@@ -149,7 +147,6 @@ export class MembershipChanges {
       });
       done(cluster.members());
     });
-    opened?.(proposal);
     loop.proposer.submitConfChange(proposal, change);
   }
 

@@ -25,6 +25,7 @@ function promote(options: { isEnabled: boolean; token?: string }): {
   const forwarding = new LeaderForwarding({ loop, cluster, clock, ask });
   let error: unknown;
   new PromotionForwarding(forwarding, { auth: options, cluster, loop }).promote(
+    "upkeep",
     2n,
     { token: options.token },
     (outcome) => (error = outcome),

@@ -2,6 +2,7 @@
 import { decodeUtf8, type Id64 } from "../../../base/index.ts";
 import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
 import { type Cluster, type Member, parseMembers } from "../../../core/membership/index.ts";
+import type { Owner } from "../turn/owner.ts";
 import type { LeaderForwarding } from "./leader-forwarding.ts";
 
 interface Local {
@@ -20,6 +21,7 @@ export class PromotionForwarding {
   }
 
   promote(
+    owner: Owner,
     id: Id64,
     { token }: { token: string | undefined },
     done: (outcome: readonly Member[] | EtcdError) => void,
@@ -40,6 +42,7 @@ export class PromotionForwarding {
         return text.includes("can only promote a learner") ? errors.memberNotLearner() : undefined;
       },
       done,
+      () => owner !== "upkeep" && owner.ended,
     );
   }
 

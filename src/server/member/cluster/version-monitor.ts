@@ -93,7 +93,7 @@ export class VersionMonitor {
       log.info("updating cluster version using v3 API", fields);
     }
     const request = encodeClusterVersionSetRequest(makeClusterVersionSetRequest({ ver: version }));
-    loop.propose("clusterVersionSet", request, (outcome) => {
+    loop.propose("upkeep", "clusterVersionSet", request, (outcome) => {
       if (outcome instanceof EtcdError) {
         log.warn("failed to update cluster version", { error: outcome });
       } else log.info("cluster version is updated", { "cluster-version": text });
@@ -118,7 +118,7 @@ export class VersionMonitor {
       }
       log.info("the cluster has been downgraded", { "cluster-version": targetVersion });
       const request = encodeDowngradeInfoSetRequest(makeDowngradeInfoSetRequest());
-      loop.propose("downgradeInfoSet", request, (outcome) => {
+      loop.propose("upkeep", "downgradeInfoSet", request, (outcome) => {
         if (!(outcome instanceof EtcdError)) return;
         log.warn("failed to cancel downgrade", { error: outcome });
       });

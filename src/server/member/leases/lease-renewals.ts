@@ -147,7 +147,7 @@ export class LeaseRenewals {
   #clearCheckpoint(id: Id64, done: Renewed): void {
     const checkpoints = [makeLeaseCheckpoint({ ID: id, remainingTTL: 0 })];
     const request = encodeLeaseCheckpointRequest(makeLeaseCheckpointRequest({ checkpoints }));
-    this.#loop.propose("leaseCheckpoint", request, (outcome) => {
+    this.#loop.propose("upkeep", "leaseCheckpoint", request, (outcome) => {
       if (outcome instanceof EtcdError) return done(outcome);
       if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
       done(this.#lessor.renew(id, this.#clock.nowMs())?.ttl ?? 0);

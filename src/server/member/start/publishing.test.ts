@@ -14,8 +14,12 @@ function publishing() {
   const member = {
     settings: { id: 7n, requestTimeoutMs: 7000 },
     isStopped: false,
-    propose: (_kind: string, _bytes: Uint8Array, settle: (outcome: Settled) => void) =>
-      void settles.push(settle),
+    propose: (
+      _owner: string,
+      _kind: string,
+      _bytes: Uint8Array,
+      settle: (outcome: Settled) => void,
+    ) => void settles.push(settle),
   };
   let done = 0;
   const { snapshotInstalled } = publish(

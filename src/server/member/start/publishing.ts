@@ -49,7 +49,7 @@ export function publish(deps: PublishingDeps, done: () => void): Publishing {
   };
   const attempt = (): void => {
     if (isPublished) return;
-    loop.propose("clusterMemberAttrSet", bytes, (outcome) => {
+    loop.propose("upkeep", "clusterMemberAttrSet", bytes, (outcome) => {
       if (loop.isStopped || isPublished) return;
       if (outcome instanceof EtcdError) {
         log.warn("failed to publish local member to cluster through raft", { error: outcome });

@@ -28,7 +28,7 @@ function withKeys(): TestServer & {
   const test = leadingServer({ applyStepKeys: 2, applyPauseMs: 10 });
   const { server, clock } = test;
   const answers: string[] = [];
-  for (const key of "abcdefg") server.loop.propose("put", put(key), () => {});
+  for (const key of "abcdefg") server.loop.propose("upkeep", "put", put(key), () => {});
   clock.settle();
   return {
     ...test,
@@ -47,9 +47,9 @@ function withKeys(): TestServer & {
 test("while many keys are deleted a member reads the old state, and applies later entries afterwards", () => {
   const { server, clock, keys, answers, record } = withKeys();
   const { appliedIndex } = server.loop;
-  server.loop.propose("deleteRange", deletion, record);
+  server.loop.propose("upkeep", "deleteRange", deletion, record);
   clock.settle();
-  server.loop.propose("put", put("new"), record);
+  server.loop.propose("upkeep", "put", put("new"), record);
   server.loop.readIndex(() => answers.push(`read ${keys()}`));
   for (let step = 0; step < 3; step++) {
     clock.advance(10);
@@ -67,7 +67,7 @@ test("while many keys are deleted a member reads the old state, and applies late
 
 test("a member that stops while it deletes many keys does not acknowledge the deletion", () => {
   const { server, clock, keys, answers, record } = withKeys();
-  server.loop.propose("deleteRange", deletion, record);
+  server.loop.propose("upkeep", "deleteRange", deletion, record);
   clock.advance(15);
   server.stop(() => answers.push("stopped"));
   clock.advance(1000);

@@ -50,7 +50,7 @@ test("writers wait while the database is behind, reads pass, and all writes then
   const { server, clock } = leadingServer(options, { backend });
   const { committedIndex } = server.loop;
   durable.isBacklogged = true;
-  for (let count = 0; count < 3; count++) server.loop.propose("put", put(), settle);
+  for (let count = 0; count < 3; count++) server.loop.propose("upkeep", "put", put(), settle);
   const entries = [newEntry(EntryType.EntryNormal, foreignPut)];
   server.loop.receive({ ...newMessage(MessageType.MsgProp, testMemberId), from: 2n, entries });
   server.loop.readIndex((error) => answers.push(`read ${error?.message ?? "ok"}`));
@@ -66,7 +66,7 @@ test("a write that waited for its whole timeout fails, and is never applied", ()
   const { durable, backend, answers, settle } = fixture();
   const { server, clock } = leadingServer(options, { backend });
   durable.isBacklogged = true;
-  server.loop.propose("put", put(), settle);
+  server.loop.propose("upkeep", "put", put(), settle);
   clock.advance(7200);
   durable.isBacklogged = false;
   clock.advance(200);
@@ -77,7 +77,7 @@ test("a proposal that must not wait overtakes the others in the turn of its requ
   const { durable, backend, answers, settle } = fixture();
   const { server, clock } = leadingServer(options, { backend });
   durable.isBacklogged = true;
-  server.loop.propose("put", put(), () => assert.fail("it waits"));
+  server.loop.propose("upkeep", "put", put(), () => assert.fail("it waits"));
   server.loop.request(() => server.loop.proposeAtOnce("put", put(), settle));
   clock.settle();
   assert.deepEqual(answers, ["ok"]);
@@ -87,7 +87,7 @@ test("a leader with a slow log appends 16 MiB, and takes the rest as that is app
   const { backend, answers, settle } = fixture();
   const { server, clock, wal } = leadingServer(options, { backend });
   wal.completesAtOnce = false;
-  for (let count = 0; count < 80; count++) server.loop.propose("put", put(MiB), settle);
+  for (let count = 0; count < 80; count++) server.loop.propose("upkeep", "put", put(MiB), settle);
   clock.settle();
   assert.equal(wal.saves.flatMap(({ entries }) => entries).length, 16);
   while (wal.saves.length > 0) {
@@ -113,7 +113,7 @@ test("a flood of forwarded proposals does not overtake the leader's own", () => 
   };
   wal.completesAtOnce = false;
   for (let count = 0; count < 20; count++) forward();
-  for (let count = 0; count < 10; count++) server.loop.propose("put", put(MiB), settle);
+  for (let count = 0; count < 10; count++) server.loop.propose("upkeep", "put", put(MiB), settle);
   const finishOne = (): void => {
     while (wal.saves[0]?.entries.length === 0) wal.finish();
     wal.finish();
@@ -151,7 +151,7 @@ test("a follower whose database is behind answers heartbeats, and takes appends 
 
 test("a follower forwards 16 MiB at a time, also to a new leader", () => {
   const { server, clock, commit, forwarded, answers, settle } = follower();
-  for (let count = 0; count < 20; count++) server.loop.propose("put", put(MiB), settle);
+  for (let count = 0; count < 20; count++) server.loop.propose("upkeep", "put", put(MiB), settle);
   clock.settle();
   assert.equal(forwarded(2).length, 16);
   commit(3);
@@ -160,7 +160,7 @@ test("a follower forwards 16 MiB at a time, also to a new leader", () => {
 
 test("a follower forwards the rest as its writes are applied", () => {
   const { server, clock, commit, forwarded, answers, settle } = follower();
-  for (let count = 0; count < 18; count++) server.loop.propose("put", put(MiB), settle);
+  for (let count = 0; count < 18; count++) server.loop.propose("upkeep", "put", put(MiB), settle);
   clock.settle();
   commit(2, forwarded(2)[0]);
   assert.deepEqual([forwarded(2).length, answers], [17, ["ok"]]);
@@ -168,10 +168,10 @@ test("a follower forwards the rest as its writes are applied", () => {
 
 test("a write that the old leader dropped goes to the new one, before newer writes", () => {
   const { server, clock, receive, commit, forwarded, answers, settle } = follower();
-  for (const bytes of [1, 2]) server.loop.propose("put", put(bytes), settle);
+  for (const bytes of [1, 2]) server.loop.propose("upkeep", "put", put(bytes), settle);
   clock.settle();
   receive(MessageType.MsgHeartbeat, { from: 3n, term: 3 });
-  server.loop.propose("put", put(3), settle);
+  server.loop.propose("upkeep", "put", put(3), settle);
   clock.advance(300);
   assert.deepEqual(forwarded(3), [], "the new leader may yet commit the old one's entries");
   commit(3);
@@ -181,7 +181,7 @@ test("a write that the old leader dropped goes to the new one, before newer writ
 
 test("only the writes that a change of the leader has lost are proposed again", () => {
   const { server, clock, commit, forwarded, answers, settle } = follower();
-  for (const bytes of [1, 2]) server.loop.propose("put", put(bytes), settle);
+  for (const bytes of [1, 2]) server.loop.propose("upkeep", "put", put(bytes), settle);
   clock.settle();
   const [kept, dropped] = forwarded(2);
   commit(2, kept);
@@ -203,7 +203,7 @@ test("a leader's own decision fails at once when it is lost, and goes to no othe
 // In etcd, a leader that has stalled passes such a write on when it wakes up.
 test("a forwarded write whose client still waits goes to the next leader, also after a long election", () => {
   const { server, clock, receive, commit, forwarded, answers, settle } = follower();
-  server.loop.propose("put", put(), settle);
+  server.loop.propose("upkeep", "put", put(), settle);
   clock.advance(2500);
   receive(MessageType.MsgVote, { from: 3n, term: 3 });
   commit(3);

@@ -107,12 +107,13 @@ export class FlowControl {
     const { open, clock, wasTransferred } = this.#deps;
     // A deposed leader may have been cut off with its client, who has written elsewhere since. etcd drops
     // such a write too. A forwarded one survives there if the leader had only stalled.
+    // Some clients give up on an Unlock without ending its call, so an old one is not repeated either.
     const oldestMs = wasTransferred() ? -Infinity : clock.nowMs() - lateWriteMs;
     const again: Proposal[] = [];
     this.#oldestTerm = Infinity;
     for (const proposal of open.inRaft()) {
-      const { term, isRepeatable, bytes, sinceMs } = proposal;
-      const isLate = term === this.#ledTerm && sinceMs < oldestMs;
+      const { term, isRepeatable, isUnlock, bytes, sinceMs } = proposal;
+      const isLate = (term === this.#ledTerm || isUnlock) && sinceMs < oldestMs;
       if (term >= appliedTerm) this.#oldestTerm = Math.min(this.#oldestTerm, term);
       // Raft empties a change of the configuration that it refuses.
       else if (!isRepeatable || bytes === 0 || isLate) {
@@ -170,8 +171,8 @@ export class FlowControl {
 
   #propose(taken: Proposal[]): void {
     const { raft, clock } = this.#deps;
-    const nowMs = clock.nowMs();
-    for (const proposal of taken) if (!proposal.isWantedAt(nowMs)) proposal.cancel();
+    const now = { nowMs: clock.nowMs(), term: raft.term };
+    for (const proposal of taken) if (!proposal.isWanted(now)) proposal.drop();
     let left = taken.filter(({ state }) => state === "waiting");
     while (left.length > 0) {
       const part = raft.lead === raft.id ? left : this.#nextToForward(left);

@@ -16,9 +16,6 @@ export type ProposalState = "queued" | "waiting" | "inRaft" | "applied" | "finis
 
 export type ProposalKind = InternalRaftRequestRequestCase | "confChange";
 
-/** Gets a proposal before it is submitted, so that its caller can cancel it. */
-export type Opened = (proposal: Proposal) => void;
-
 export interface Releasable {
   release(): void;
 }
@@ -41,13 +38,16 @@ export class Proposal {
   isUrgent = false;
   /** Whether it may go to the next leader if this one loses it. */
   isRepeatable = true;
+  /** Whether a late copy could delete a lock that its client has taken again. */
+  isUnlock = false;
   readonly #host: ProposalHost;
   #state: ProposalState = "queued";
   #settle: ((outcome: Settled) => void) | undefined;
   #entry: Entry | undefined;
   #term = 0;
-  /** Raft does not get it after this time. Infinity as long as its client waits. */
+  /** Raft does not get it after this time, or in a later term. Both are Infinity while its owner waits. */
   #wantedUntilMs = Infinity;
+  #wantedUntilTerm = Infinity;
   #permit: Releasable | undefined;
   #held: Releasable[] | undefined;
 
@@ -78,12 +78,12 @@ export class Proposal {
   get bytes(): number {
     return this.#entry?.data.length ?? 0;
   }
-  get hasClient(): boolean {
-    return this.#wantedUntilMs === Infinity;
+  get isAbandoned(): boolean {
+    return this.#wantedUntilTerm !== Infinity;
   }
 
-  isWantedAt(nowMs: number): boolean {
-    return nowMs <= this.#wantedUntilMs;
+  isWanted({ nowMs, term }: { nowMs: number; term: number }): boolean {
+    return nowMs <= this.#wantedUntilMs && term <= this.#wantedUntilTerm;
   }
 
   /** Keeps its room in the log until it finishes, or until `releasePermit`. */
@@ -130,14 +130,15 @@ export class Proposal {
     if (this.#state !== "finished") this.#move("inRaft", "applied");
   }
 
-  /**
-   * Its client has left. Raft does not get it after `untilMs`, and by default not at all. What raft has
-   * taken cannot be withdrawn. A revoke goes on in any case, because it frees what others wait for.
-   */
-  cancel(untilMs = -Infinity): void {
-    if (this.kind === "leaseRevoke") return;
-    this.#wantedUntilMs = Math.min(this.#wantedUntilMs, untilMs, this.sinceMs + lateWriteMs);
-    if (untilMs === -Infinity && this.isBeforeRaft) this.finish(errors.contextCanceled());
+  /** Its client has left. Raft may still take it until `untilMs`, but only in this term. */
+  abandon({ untilMs, term }: { untilMs: number; term: number }): void {
+    this.#wantedUntilMs = untilMs;
+    this.#wantedUntilTerm = term;
+  }
+
+  /** Drops an abandoned proposal, unless raft has taken it. */
+  drop(): void {
+    if (this.isBeforeRaft) this.finish(errors.contextCanceled());
   }
 
   /** Gives back all that it holds, and answers the caller. Only the first call counts. */

@@ -13,16 +13,24 @@ import { EntryType } from "../../../core/raft/index.ts";
 import type { FlowControl } from "./flow-control.ts";
 import type { MemberMeters } from "./meters.ts";
 import type { OpenProposals } from "./open-proposals.ts";
-import { Proposal, type ProposalHost, type ProposalKind, type ProposalState } from "./proposal.ts";
+import type { Owner, OwningCall } from "./owner.ts";
+import {
+  lateWriteMs,
+  Proposal,
+  type ProposalHost,
+  type ProposalKind,
+  type ProposalState,
+} from "./proposal.ts";
 import type { RaftLoopDeps, Settled } from "./raft-loop-deps.ts";
 import type { RequestIds } from "./request-ids.ts";
 
-interface ProposerDeps extends Pick<RaftLoopDeps, "settings" | "clock" | "timeoutError"> {
+interface ProposerDeps extends Pick<RaftLoopDeps, "raft" | "settings" | "clock" | "timeoutError"> {
   readonly open: OpenProposals;
   readonly flow: FlowControl;
   readonly ids: RequestIds;
   readonly meters: MemberMeters;
   readonly takesRequests: () => boolean;
+  readonly lacksLeader: () => boolean;
   readonly wake: () => void;
 }
 
@@ -37,7 +45,7 @@ export class Proposer implements ProposalHost {
    * Begins a write, which must then be submitted or finished. `settle` is called once: after its entry is
    * applied here, or with a refusal or timeout.
    */
-  open(kind: ProposalKind, settle: (outcome: Settled) => void): Proposal {
+  open(owner: Owner, kind: ProposalKind, settle: (outcome: Settled) => void): Proposal {
     const { ids, clock, settings, open } = this.#deps;
     const proposal = new Proposal(
       this,
@@ -49,7 +57,29 @@ export class Proposer implements ProposalHost {
         ? settings.prioritizesRevokes === true
         : kind === "alarm" || kind === "confChange";
     open.add(proposal);
+    if (owner !== "upkeep") this.#tie(proposal, owner);
     return proposal;
+  }
+
+  /** Makes a proposal end with its call, by the rules in `owner.ts`. */
+  #tie(proposal: Proposal, call: OwningCall): void {
+    const { raft, lacksLeader } = this.#deps;
+    const lateMs = proposal.sinceMs + lateWriteMs;
+    proposal.isUnlock = call.purpose === "unlock";
+    if (call.ended) return proposal.abandon({ untilMs: -Infinity, term: raft.term });
+    if (call.purpose === "cleanUp") {
+      // In a queue, the client's next call could overtake it.
+      proposal.isUrgent = true;
+      return proposal.abandon({ untilMs: lacksLeader() ? -Infinity : lateMs, term: raft.term });
+    }
+    call.onEnd((_status, reason) => {
+      if (reason === undefined) return;
+      let untilMs = -Infinity;
+      if (proposal.kind === "leaseRevoke") untilMs = Infinity;
+      else if (reason === "connection") untilMs = Math.min(lateMs, call.deadlineMs ?? Infinity);
+      proposal.abandon({ untilMs, term: raft.term });
+      if (untilMs === -Infinity || lacksLeader()) proposal.drop();
+    });
   }
 
   /** `request` is copied before return. `info` identifies the user while auth is on. */
@@ -77,12 +107,13 @@ export class Proposer implements ProposalHost {
   }
 
   /** Finishes the proposals that have timed out, and those that nobody wants any more. */
-  expire({ lacksLeader }: { lacksLeader: boolean }): void {
-    const { open, clock, settings, meters, flow, timeoutError } = this.#deps;
+  expire(): void {
+    const { open, clock, settings, meters, flow, raft, lacksLeader, timeoutError } = this.#deps;
     const nowMs = clock.nowMs();
+    const now = { nowMs, term: raft.term };
     for (const proposal of open.all()) {
       // A client that has left during an outage may have written elsewhere since.
-      if (!proposal.isWantedAt(nowMs) || (lacksLeader && !proposal.hasClient)) proposal.cancel();
+      if (proposal.isAbandoned && (!proposal.isWanted(now) || lacksLeader())) proposal.drop();
       if (proposal.state === "finished" || nowMs - proposal.sinceMs < settings.requestTimeoutMs)
         continue;
       meters.proposalsFailed++;

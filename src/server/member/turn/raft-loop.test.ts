@@ -33,7 +33,7 @@ test("nothing is acknowledged before the log says that it is durable", () => {
   const { server, clock, wal } = leadingServer();
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
-  server.loop.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
+  server.loop.propose("upkeep", "put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
   clock.settle();
   assert.equal(wal.saves.length, 1);
   assert.equal(wal.saves[0]!.entries.length, 1);
@@ -49,7 +49,7 @@ test("the proposals of one turn share one save, and are answered in order", () =
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
   for (const key of ["a", "b", "c"]) {
-    server.loop.propose("put", put(key), (outcome) => outcomes.push(textOf(outcome)));
+    server.loop.propose("upkeep", "put", put(key), (outcome) => outcomes.push(textOf(outcome)));
   }
   clock.settle();
   assert.deepEqual(
@@ -72,7 +72,9 @@ test("proposals beyond a turn's limit go into several saves, each with its own a
     ["d", 0.1],
   ] as const) {
     const value = megabytes * (1 << 20);
-    server.loop.propose("put", put(key, value), (outcome) => outcomes.push(textOf(outcome)));
+    server.loop.propose("upkeep", "put", put(key, value), (outcome) =>
+      outcomes.push(textOf(outcome)),
+    );
   }
   clock.settle();
   assert.deepEqual(
@@ -91,7 +93,9 @@ test("saves that overlap are acknowledged each by its own", () => {
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
   for (const key of ["a", "b"]) {
-    server.loop.propose("put", put(key), (outcome) => outcomes.push(`${key} ${textOf(outcome)}`));
+    server.loop.propose("upkeep", "put", put(key), (outcome) =>
+      outcomes.push(`${key} ${textOf(outcome)}`),
+    );
     clock.settle();
   }
   assert.equal(wal.saves.length, 2);
@@ -107,9 +111,9 @@ test("a log that fails stops the member: all waiting callers fail, and nothing i
   const { server, clock, wal, failures } = leadingServer();
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
-  server.loop.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
+  server.loop.propose("upkeep", "put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
   clock.settle();
-  server.loop.propose("put", put("b"), (outcome) => outcomes.push(textOf(outcome)));
+  server.loop.propose("upkeep", "put", put("b"), (outcome) => outcomes.push(textOf(outcome)));
   server.loop.readIndex((error) => outcomes.push(error?.message ?? "read"));
   wal.finish(new Error("fdatasync: input/output error"));
   clock.settle();
@@ -127,7 +131,7 @@ test("a stopped member takes nothing any more and says so at once", () => {
   const { server, clock } = leadingServer();
   const outcomes: string[] = [];
   server.loop.stop();
-  server.loop.propose("put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
+  server.loop.propose("upkeep", "put", put("a"), (outcome) => outcomes.push(textOf(outcome)));
   server.loop.readIndex((error) => outcomes.push(error?.message ?? "read"));
   server.loop.receive(newMessage(MessageType.MsgHeartbeat, testMemberId));
   clock.advance(10_000);
@@ -138,7 +142,7 @@ test("a request longer than --max-request-bytes is refused before it is logged",
   const { server, clock, wal } = leadingServer({ maxRequestBytes: 100 });
   answers.length = 0;
   wal.completesAtOnce = false;
-  server.loop.propose("put", put("a", 100), record);
+  server.loop.propose("upkeep", "put", put("a", 100), record);
   clock.settle();
   assert.deepEqual(answers, ["etcdserver: request is too large"]);
   assert.deepEqual(wal.saves, []);
@@ -153,7 +157,7 @@ test("without a leader a proposal waits for its time and is then forgotten", () 
   answers.length = 0;
   server.start(() => {});
   clock.advance(50);
-  server.loop.propose("put", put("a"), record);
+  server.loop.propose("upkeep", "put", put("a"), record);
   clock.advance(6949);
   assert.deepEqual(answers, []);
   clock.advance(151);
@@ -178,11 +182,11 @@ test("proposals that wait for a leader are bounded in bytes", () => {
   );
   answers.length = 0;
   const large = put("a", 32 * 1024 * 1024);
-  for (let count = 0; count < 9; count++) server.loop.propose("put", large, record);
+  for (let count = 0; count < 9; count++) server.loop.propose("upkeep", "put", large, record);
   assert.deepEqual(answers, ["etcdserver: too many requests", "etcdserver: too many requests"]);
   server.start(() => {});
   clock.advance(8000);
-  server.loop.propose("put", large, record);
+  server.loop.propose("upkeep", "put", large, record);
   assert.equal(answers.filter((text) => text.endsWith("too many requests")).length, 2);
 });
 
@@ -228,13 +232,13 @@ function behind(
 
 test("a member more than 5000 entries behind lets proposals wait until it has caught up", () => {
   const { server, clock, wal, first, append, forwarded } = behind({}, 5000);
-  server.loop.propose("put", put("a"), record);
+  server.loop.propose("upkeep", "put", put("a"), record);
   clock.settle();
   append(1);
   assert.deepEqual(forwarded(), ["put"]);
   assert.deepEqual([server.loop.committedIndex, server.loop.appliedIndex], [first + 5001, first]);
-  server.loop.propose("put", put("a"), record);
-  server.loop.propose("leaseRevoke", new Uint8Array(0), record);
+  server.loop.propose("upkeep", "put", put("a"), record);
+  server.loop.propose("upkeep", "leaseRevoke", new Uint8Array(0), record);
   clock.settle();
   assert.deepEqual(forwarded(), []);
   while (wal.saves.length > 0) wal.finish();
@@ -260,8 +264,8 @@ test("a large commit is applied over several turns", () => {
 
 test("with the gate PriorityRequest the revocation of a lease overtakes waiting writes", () => {
   const { server, clock, forwarded } = behind({ prioritizesRevokes: true }, 10_000);
-  server.loop.propose("put", put("a"), record);
-  server.loop.propose("leaseRevoke", new Uint8Array(0), record);
+  server.loop.propose("upkeep", "put", put("a"), record);
+  server.loop.propose("upkeep", "leaseRevoke", new Uint8Array(0), record);
   clock.settle();
   assert.deepEqual([forwarded(), answers], [["leaseRevoke"], []]);
 });
@@ -273,7 +277,7 @@ test("an apply that contradicts itself stops the member instead of the process",
     throw new InvariantError("two revisions are one");
   };
   Object.defineProperty(server.store, "write", { value: write });
-  server.loop.propose("put", put("a"), record);
+  server.loop.propose("upkeep", "put", put("a"), record);
   clock.advance(0);
   assert.equal(failures.length, 1);
   assert.match(failures[0]!.message, /two revisions are one/);
@@ -316,9 +320,9 @@ test("a member too busy to publish itself at its start does so later", () => {
   answers.length = 0;
   let ready = 0;
   const large = put("a", 32 * 1024 * 1024 - 100);
-  for (let count = 0; count < 9; count++) server.loop.propose("put", large, record);
+  for (let count = 0; count < 9; count++) server.loop.propose("upkeep", "put", large, record);
   const rest = put("a", 1);
-  while (answers.length < 2) server.loop.propose("put", rest, record);
+  while (answers.length < 2) server.loop.propose("upkeep", "put", rest, record);
   server.start(() => ready++);
   clock.settle();
   assert.equal(ready, 0);

@@ -21,7 +21,7 @@ import type { Stepped } from "./held-messages.ts";
 import { MemoryCompaction } from "./memory-compaction.ts";
 import { MemberMeters } from "./meters.ts";
 import { OpenProposals } from "./open-proposals.ts";
-import type { Opened } from "./proposal.ts";
+import type { Owner } from "./owner.ts";
 import { Proposer } from "./proposer.ts";
 import { QuorumContact } from "./quorum-contact.ts";
 import { type ReadDone, ReadIndex } from "./read-index.ts";
@@ -118,6 +118,7 @@ export class RaftLoop {
       open: this.#open,
       flow: this.#flow,
       takesRequests: () => this.#takesRequests,
+      lacksLeader: () => this.lacksLeader,
       wake: () => this.wake(),
     });
     this.#applied = new AppliedEntries({
@@ -216,14 +217,13 @@ export class RaftLoop {
 
   /** Opens and submits a proposal; see `Proposer`. */
   propose(
+    owner: Owner,
     kind: InternalRaftRequestRequestCase,
     request: Uint8Array,
     settle: (outcome: Settled) => void,
     info?: AuthInfo,
-    opened?: Opened,
   ): void {
-    const proposal = this.proposer.open(kind, settle);
-    opened?.(proposal);
+    const proposal = this.proposer.open(owner, kind, settle);
     this.proposer.submit(proposal, request, info);
   }
 
@@ -237,7 +237,7 @@ export class RaftLoop {
     settle: (outcome: Settled) => void,
     info?: AuthInfo,
   ): void {
-    const proposal = this.proposer.open(kind, settle);
+    const proposal = this.proposer.open("upkeep", kind, settle);
     proposal.isUrgent = true;
     proposal.isRepeatable = false;
     this.proposer.submit(proposal, request, info);
@@ -341,7 +341,7 @@ export class RaftLoop {
       for (; this.#ticks > 0; this.#ticks--) raft.tick();
       this.#reads.tick();
       this.#flow.expireHeld(this.#deps.clock.nowMs() - this.settings.requestTimeoutMs);
-      this.proposer.expire(this);
+      this.proposer.expire();
     }
     if (this.#messages.length > 0) this.#stepMessages();
     if (this.#requests.length > 0) {
@@ -414,7 +414,7 @@ export class RaftLoop {
     this.#lead = lead;
     if (this.isLeader) this.#contact.elected(this.#deps.clock.nowMs());
     this.#flow.forgetForwarded();
-    if (this.lacksLeader) this.proposer.expire(this);
+    if (this.lacksLeader) this.proposer.expire();
     if (lead !== 0n) {
       this.meters.leaderChangesSeen++;
       if (this.#hadLeader) this.#reads.leaderChanged();

@@ -86,6 +86,6 @@ export class CorruptionDuty {
   #raise(id: Id64): void {
     const request = { action: AlarmAction.ACTIVATE, memberID: id, alarm: AlarmType.CORRUPT };
     const bytes = encodeAlarmRequest(makeAlarmRequest(request));
-    this.#state.loop.propose("alarm", bytes, () => {});
+    this.#state.loop.propose("upkeep", "alarm", bytes, () => {});
   }
 }

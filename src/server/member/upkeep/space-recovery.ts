@@ -92,7 +92,7 @@ class SpaceRecovery {
     log.warn("forgetting history to end NOSPACE", { "compact-revision": revision });
     this.#isBusy = true;
     const request = encodeCompactionRequest(makeCompactionRequest({ revision }));
-    loop.propose("compaction", request, () => (this.#isBusy = false), auth.rootInfo());
+    loop.propose("upkeep", "compaction", request, () => (this.#isBusy = false), auth.rootInfo());
   }
 
   #defragment(): void {

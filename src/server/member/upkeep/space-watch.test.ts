@@ -15,7 +15,7 @@ function put({ server, clock }: TestServer): unknown {
   let answer: unknown = "nothing";
   server.writes.put(
     { request, bytes: encodePutRequest(request) },
-    server.loop.proposer.open("put", (outcome) => (answer = outcome)),
+    server.loop.proposer.open("upkeep", "put", (outcome) => (answer = outcome)),
   );
   clock.advance(100);
   return answer;

@@ -36,7 +36,7 @@ export function watchSpace(member: Watched): Cancel {
     log.info("space is back; disarming the NOSPACE alarm of this member");
     isAsking = true;
     polls = 0;
-    loop.propose("alarm", encodeAlarmRequest(request), () => {
+    loop.propose("upkeep", "alarm", encodeAlarmRequest(request), () => {
       isAsking = false;
     });
   });

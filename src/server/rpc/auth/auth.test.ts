@@ -434,7 +434,7 @@ test("a write proposed before users changed is refused when it is applied after"
   const settle = (outcome: unknown): void => {
     outcomes.push(outcome instanceof EtcdError ? outcome.message : "ok");
   };
-  server.loop.propose("put", put({ key: bytes("w") }), settle, info);
+  server.loop.propose("upkeep", "put", put({ key: bytes("w") }), settle, info);
   clock.settle();
   assert.deepEqual(outcomes, ["etcdserver: revision of auth store is old"]);
 });

@@ -9,7 +9,6 @@ import type {
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Settled } from "../../member/index.ts";
-import { cancelledWith } from "../cancellation.ts";
 import { fail, type RpcContext } from "../context.ts";
 import { awaited } from "../waits.ts";
 import type { Handlers } from "../service.ts";
@@ -29,13 +28,7 @@ export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth">
       _request: unknown,
       bytes: Encoded<`etcdserverpb.${Capitalize<Kind>}Request`>,
     ): void => {
-      loop.propose(
-        kind,
-        bytes,
-        replying(context, call),
-        identify(context, call),
-        cancelledWith(context, call),
-      );
+      loop.propose(call, kind, bytes, replying(context, call), identify(context, call));
     };
   const addRole = proposing("authRoleAdd");
   return {
@@ -62,21 +55,11 @@ export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth">
     UserAdd: (call, request) => {
       checkName(request.name);
       if (!request.options?.noPassword) authenticator.checkLength(request.password);
-      authenticator.addUser(
-        request,
-        identify(context, call),
-        settling(context, call),
-        cancelledWith(context, call),
-      );
+      authenticator.addUser(call, request, identify(context, call), settling(context, call));
     },
     UserChangePassword: (call, request) => {
       authenticator.checkLength(request.password);
-      authenticator.changePassword(
-        request,
-        identify(context, call),
-        settling(context, call),
-        cancelledWith(context, call),
-      );
+      authenticator.changePassword(call, request, identify(context, call), settling(context, call));
     },
   };
 }
@@ -95,7 +78,7 @@ function* loggingIn(context: RpcContext, call: ServerCall, request: Authenticate
   const isLoggedIn = tokenOf(call) !== undefined && userNameOf(context, call) === request.name;
   const permit = yield* context.logins.acquire(call, { isLoggedIn });
   // bcrypt goes on even if the client leaves.
-  authenticator.logIn(request, settling(context, call), () => permit.release());
+  authenticator.logIn(call, request, settling(context, call), () => permit.release());
 }
 
 /** Like `replying`, but also handles errors from before the proposal. */

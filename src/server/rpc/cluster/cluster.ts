@@ -16,7 +16,6 @@ import {
 } from "../../../core/proto/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
 import { peerUrls } from "../../../base/index.ts";
-import { cancelledWith } from "../cancellation.ts";
 import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireAdmin, requireUser, tokenOf } from "../auth/identity.ts";
 import { replyBytes } from "../large-answer.ts";
@@ -96,16 +95,11 @@ const add =
     if (urls === undefined) throw errors.memberBadURLs();
     requireAdmin(context, call);
     context.member.duties.membership.vet({ kind: "add", isLearner });
-    context.member.duties.membership.add(
-      urls,
-      { isLearner },
-      (outcome, added) => {
-        const encode = (answer: MemberListing): Encoded<"etcdserverpb.MemberAddResponse"> =>
-          encodeMemberAddResponse(makeMemberAddResponse({ ...answer, member: messageOf(added) }));
-        changing(context, call, encode)(outcome);
-      },
-      cancelledWith(context, call),
-    );
+    context.member.duties.membership.add(call, urls, { isLearner }, (outcome, added) => {
+      const encode = (answer: MemberListing): Encoded<"etcdserverpb.MemberAddResponse"> =>
+        encodeMemberAddResponse(makeMemberAddResponse({ ...answer, member: messageOf(added) }));
+      changing(context, call, encode)(outcome);
+    });
   };
 
 const remove =
@@ -114,9 +108,9 @@ const remove =
     requireAdmin(context, call);
     context.member.duties.membership.vet({ kind: "remove", id: ID });
     context.member.duties.membership.remove(
+      call,
       ID,
       changing(context, call, encodeMemberRemoveResponse),
-      cancelledWith(context, call),
     );
   };
 
@@ -128,10 +122,10 @@ const update =
     if (peerUrls(peerURLs) === undefined) throw errors.memberBadURLs();
     context.member.duties.membership.vet({ kind: "update", id: ID, peerUrls: peerURLs });
     context.member.duties.membership.update(
+      call,
       ID,
       peerURLs,
       changing(context, call, encodeMemberUpdateResponse),
-      cancelledWith(context, call),
     );
   };
 
@@ -142,6 +136,7 @@ const promote =
     const { membership } = context.member.duties;
     membership.vet({ kind: "promote", id: ID });
     membership.promote(
+      call,
       ID,
       { token: tokenOf(call) },
       changing(context, call, encodeMemberPromoteResponse),

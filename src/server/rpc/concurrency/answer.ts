@@ -5,7 +5,7 @@ import { fail, type RpcContext } from "../context.ts";
 import type { LeaderStreams } from "../cluster/leader-streams.ts";
 import type { OpenCalls } from "../open-calls.ts";
 import type { RequestHandler } from "../service.ts";
-import type { Methods } from "./inner-call.ts";
+import { InnerCalls, type Methods } from "./inner-calls.ts";
 import { runScript, type Script } from "./script.ts";
 import type { Caller } from "./steps.ts";
 
@@ -17,8 +17,9 @@ export interface ConcurrencyContext extends RpcContext {
 }
 
 export const callerOf = ({ methods, member }: ConcurrencyContext, call: ServerCall): Caller => ({
-  methods,
   call,
+  inner: new InnerCalls(methods, call),
+  isAuthEnabled: () => member.auth.isEnabled,
   soon: (fn) => member.clock.soon(fn),
 });
 
@@ -44,7 +45,7 @@ export const scripted = <Path extends MethodPath>(
   keepsRequest: true,
   handle: (call, request) => {
     context.openCalls.scriptBegan();
-    runScript(call, script(callerOf(context, call), request), (outcome) => {
+    runScript(script(callerOf(context, call), request), (outcome) => {
       context.openCalls.scriptEnded();
       if ("error" in outcome) fail(context, call, outward(outcome.error));
       else call.reply(outcome.result);

@@ -18,6 +18,7 @@ import {
 } from "../../../core/proto/index.ts";
 import type { Handlers } from "../service.ts";
 import { type ConcurrencyContext, scripted } from "./answer.ts";
+import { ignoringFailure, leaveQueue, type QueueEntry } from "./leave-queue.ts";
 import { observe } from "./observe.ts";
 import type { Script } from "./script.ts";
 import {
@@ -26,12 +27,10 @@ import {
   get,
   getOp,
   oldest,
-  orWithdraw,
   prefixOf,
   putOp,
   sessionKey,
   sessionLease,
-  stillAsked,
   txnIfCreatedAt,
   waitForOlder,
   withdraw,
@@ -47,13 +46,6 @@ export const electionHandlers = (
   Resign: scripted(context, resign),
 });
 
-interface Candidacy {
-  readonly key: Uint8Array;
-  readonly revision: number;
-  readonly lease: Id64;
-  readonly isNew: boolean;
-}
-
 function* campaign(
   caller: Caller,
   request: CampaignRequest,
@@ -68,39 +60,38 @@ function* campaign(
   });
   const earlier = entered.succeeded ? undefined : foundIn(entered, 0);
   const revision = earlier?.createRevision ?? entered.header?.revision ?? 0;
-  const candidacy: Candidacy = { key, revision, lease, isNew: entered.succeeded };
   if (earlier !== undefined && !equalBytes(earlier.value, value)) {
-    yield* orWithdraw(caller, candidacy, announce(caller, candidacy, value));
+    try {
+      yield* announce(caller, { key, revision, lease }, value);
+    } catch (error) {
+      // As in etcd, this is a step of the client's call, and is left out if the client has gone.
+      yield* ignoringFailure(withdraw(caller, key, revision));
+      throw error;
+    }
   }
-  yield* untilElected(caller, prefix, candidacy);
+  yield* untilElected(caller, { prefix, key, revision, isNew: entered.succeeded });
   const elected = makeLeaderKey({ name, key, rev: revision, lease });
   // The header is that of the entry into the queue, however long the wait was (Election.Campaign).
   const { header } = entered;
   return encodeCampaignResponse({ header, leader: elected });
 }
 
-/**
- * Waits until all earlier candidates are gone. Like etcd, it reports success even if this candidate's
- * lease has expired meanwhile.
- */
-function* untilElected(caller: Caller, prefix: Uint8Array, candidacy: Candidacy): Script<void> {
-  const { key, revision, isNew } = candidacy;
+/** Waits until all earlier candidates are gone. Unlike etcd, it then checks that this one is still there. */
+function* untilElected(caller: Caller, entry: QueueEntry): Script<void> {
+  const { prefix, key, revision } = entry;
   try {
     yield* waitForOlder(caller, prefix, revision);
-    const { kv } = yield* get(caller, makeRangeRequest({ key }));
-    if (kv?.createRevision !== revision) throw errors.electionNotLeader();
-    if (isNew) yield* stillAsked();
   } catch (error) {
-    if (isGone(error)) yield* withdraw(caller, key, revision, { isCleanUp: true });
+    if (isGone(error)) yield* leaveQueue(caller, entry);
     throw error;
   }
+  const { kv } = yield* get(caller, makeRangeRequest({ key }));
+  if (kv?.createRevision !== revision) throw errors.electionNotLeader();
 }
 
 /** Whether the caller has stopped waiting, or is sent away by a member that stops. */
 const isGone = (error: unknown): boolean =>
-  error === errors.contextCanceled() ||
-  error === errors.contextDeadlineExceeded() ||
-  error === errors.stopped();
+  error === errors.contextCanceled() || error === errors.stopped();
 
 function* announce(
   caller: Caller,
@@ -139,6 +130,6 @@ function* resign(
 ): Script<Encoded<"v3electionpb.ResignResponse">> {
   if (request.leader === undefined) throw errors.leaderFieldMissing();
   const { key, rev } = request.leader;
-  const { header } = yield* withdraw(caller, key, rev, { isCleanUp: false });
+  const { header } = yield* withdraw(caller, key, rev);
   return encodeResignResponse({ header });
 }

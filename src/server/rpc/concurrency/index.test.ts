@@ -169,7 +169,7 @@ test("a cancelled waiter leaves the queue, and its watch ends", () => {
   assert.deepEqual(second!.messages, []);
 });
 
-test("a call that is cancelled while it joins the queue leaves it again", () => {
+test("a call that is cancelled before raft has its transaction never joins the queue", () => {
   const world = new World();
   world.grant(1n, 2n);
   const first = world.begin(lockPath, lockRequest(1n));

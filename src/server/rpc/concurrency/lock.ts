@@ -13,20 +13,20 @@ import {
 } from "../../../core/proto/index.ts";
 import type { Handlers } from "../service.ts";
 import { type ConcurrencyContext, scripted } from "./answer.ts";
+import { leaveQueue, type QueueEntry } from "./leave-queue.ts";
 import type { Script } from "./script.ts";
 import {
   type Caller,
-  deleteKey,
+  deleteLock,
+  type Found,
   foundIn,
   get,
   getOp,
   oldest,
-  orWithdraw,
   prefixOf,
   putOp,
   sessionKey,
   sessionLease,
-  stillAsked,
   txnIfCreatedAt,
   waitForOlder,
 } from "./steps.ts";
@@ -36,13 +36,7 @@ export const lockHandlers = (context: ConcurrencyContext): Handlers<"v3lockpb.Lo
   Unlock: scripted(context, unlock),
 });
 
-/** A session's entry in the queue of a lock. */
-interface QueueEntry {
-  readonly key: Uint8Array;
-  /** When its key was created. */
-  readonly revision: number;
-  /** Whether this call created the key. */
-  readonly isNew: boolean;
+interface Queued extends QueueEntry {
   /** The header of the answer, if the key was the oldest already. */
   readonly headerIfHeld: ResponseHeader | undefined;
 }
@@ -54,8 +48,7 @@ function* lock(
   const prefix = prefixOf(name);
   const entry = yield* queue(caller, prefix, yield* sessionLease(caller, lease));
   const { key } = entry;
-  const header = entry.headerIfHeld ?? (yield* waitForLock(caller, prefix, entry));
-  if (entry.isNew) yield* orWithdraw(caller, entry, stillAsked());
+  const header = entry.headerIfHeld ?? (yield* waitForLock(caller, entry));
   return encodeLockResponse({ header, key });
 }
 
@@ -63,11 +56,11 @@ function* unlock(
   caller: Caller,
   { key }: UnlockRequest,
 ): Script<Encoded<"v3lockpb.UnlockResponse">> {
-  const header = yield* deleteKey(caller, key);
+  const header = yield* deleteLock(caller, key);
   return encodeUnlockResponse({ header });
 }
 
-function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<QueueEntry> {
+function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<Queued> {
   const key = sessionKey(prefix, lease);
   const owner = getOp(oldest(prefix));
   const entered = yield* txnIfCreatedAt(caller, key, 0, {
@@ -79,7 +72,7 @@ function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<QueueEn
   const revision = isNew ? (header?.revision ?? 0) : (foundIn(entered, 0)?.createRevision ?? 0);
   const holder = foundIn(entered, 1);
   const isHeld = holder === undefined || holder.createRevision === revision;
-  return { key, revision, isNew, headerIfHeld: isHeld ? header : undefined };
+  return { prefix, key, revision, isNew, headerIfHeld: isHeld ? header : undefined };
 }
 
 /**
@@ -87,21 +80,16 @@ function* queue(caller: Caller, prefix: Uint8Array, lease: Id64): Script<QueueEn
  * meanwhile. Jepsen found that bug in etcd 3.4. etcd now checks that the key exists; we also check that
  * it was not recreated.
  */
-function* waitForLock(
-  caller: Caller,
-  prefix: Uint8Array,
-  entry: QueueEntry,
-): Script<ResponseHeader | undefined> {
-  return yield* orWithdraw(caller, entry, afterOlder(caller, prefix, entry));
-}
-
-function* afterOlder(
-  caller: Caller,
-  prefix: Uint8Array,
-  { key, revision }: QueueEntry,
-): Script<ResponseHeader | undefined> {
-  yield* waitForOlder(caller, prefix, revision);
-  const { header, kv } = yield* get(caller, makeRangeRequest({ key }));
-  if (kv?.createRevision !== revision) throw errors.sessionExpired();
-  return header;
+function* waitForLock(caller: Caller, entry: QueueEntry): Script<ResponseHeader | undefined> {
+  const { prefix, key, revision } = entry;
+  let own: Found;
+  try {
+    yield* waitForOlder(caller, prefix, revision);
+    own = yield* get(caller, makeRangeRequest({ key }));
+  } catch (error) {
+    yield* leaveQueue(caller, entry);
+    throw error;
+  }
+  if (own.kv?.createRevision !== revision) throw errors.sessionExpired();
+  return own.header;
 }

@@ -22,7 +22,7 @@ export function observe(context: ConcurrencyContext): Handlers<"v3electionpb.Ele
     handle: (call, { name }) => {
       const { leaderStreams } = context;
       leaderStreams.add(call);
-      runScript(call, follow(callerOf(context, call), prefixOf(name)), (outcome) => {
+      runScript(follow(callerOf(context, call), prefixOf(name)), (outcome) => {
         leaderStreams.remove(call);
         if ("error" in outcome) fail(context, call, outward(outcome.error));
         // The watch was lost: etcd ends the stream without an error, and clients observe again.
@@ -102,26 +102,23 @@ function watching(
   range: { key: Uint8Array; rangeEnd?: Uint8Array; startRevision: number },
   take: (response: WatchResponse) => "done" | "on" | "full",
 ): Step {
-  return {
-    begin: (done) => {
-      let isOver = false;
-      const finish = (error?: EtcdError): void => {
-        isOver = true;
-        caller.call.onDrain = undefined;
-        caller.soon(() => {
-          watch.cancel();
-          done(error === errors.stopped() ? error : emptyBytes);
-        });
-      };
-      const onResponse = (response: WatchResponse): boolean => {
-        if (isOver) return true;
-        const taken = refusalOf(response) === undefined ? take(response) : "done";
-        if (taken === "done") finish();
-        return taken !== "full";
-      };
-      const watch = openWatch(caller, range, onResponse, finish);
-      caller.call.onDrain = () => watch.onDrain?.();
-      return () => watch.cancel();
-    },
+  return (done) => {
+    let isOver = false;
+    const finish = (error?: EtcdError): void => {
+      isOver = true;
+      caller.call.onDrain = undefined;
+      caller.soon(() => {
+        watch.cancel();
+        done(error === errors.stopped() ? error : emptyBytes);
+      });
+    };
+    const onResponse = (response: WatchResponse): boolean => {
+      if (isOver) return true;
+      const taken = refusalOf(response) === undefined ? take(response) : "done";
+      if (taken === "done") finish();
+      return taken !== "full";
+    };
+    const watch = openWatch(caller, range, onResponse, finish);
+    caller.call.onDrain = () => watch.onDrain?.();
   };
 }

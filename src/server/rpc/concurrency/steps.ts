@@ -45,13 +45,14 @@ import {
   type WatchResponse,
 } from "../../../core/proto/index.ts";
 import type { InProcessCall, ServerCall } from "../../../io/grpc/index.ts";
-import { callUnary, innerCall, type Methods } from "./inner-call.ts";
+import type { InnerCalls, Purpose } from "./inner-calls.ts";
 import type { Script } from "./script.ts";
 
 /** The client's call, and the services that its steps use. */
 export interface Caller {
-  readonly methods: Methods;
   readonly call: ServerCall;
+  readonly inner: InnerCalls;
+  readonly isAuthEnabled: () => boolean;
   /** Runs `fn` after the current callback. A watch callback must not call the member. */
   readonly soon: (fn: () => void) => void;
 }
@@ -63,18 +64,12 @@ export interface Found {
 }
 
 function* unary<Path extends PathOfKind<"unary">>(
-  { methods, call }: Caller,
+  { inner }: Caller,
   path: Path,
   request: RequestBytes<NoInfer<Path>>,
-  isCleanUp = false,
+  purpose?: Purpose,
 ): Script<ResponseBytes<Path>> {
-  return yield {
-    begin: (done) => {
-      callUnary(methods, call, path, request, done);
-      return undefined;
-    },
-    isCleanUp,
-  };
+  return yield (done) => inner.unary(path, request, purpose, done);
 }
 
 /** The key of one session under a name: `name/` and the lease in hexadecimal, signed as Go prints it. */
@@ -104,7 +99,7 @@ export const putOp = (key: Uint8Array, value: Uint8Array, lease: Id64): RequestO
   request: { case: "requestPut", value: makePutRequest({ key, value, lease }) },
 });
 
-const deleteOp = (key: Uint8Array): RequestOp => ({
+export const deleteOp = (key: Uint8Array): RequestOp => ({
   request: { case: "requestDeleteRange", value: makeDeleteRangeRequest({ key }) },
 });
 
@@ -127,47 +122,17 @@ export function* txnIfCreatedAt(
   caller: Caller,
   key: Uint8Array,
   revision: number,
-  ops: { success: RequestOp[]; failure?: RequestOp[]; isCleanUp?: boolean },
+  ops: { success: RequestOp[]; failure?: RequestOp[]; purpose?: Purpose },
 ): Script<TxnResponse> {
-  const { success, failure = [], isCleanUp = false } = ops;
+  const { success, failure = [], purpose } = ops;
   const txn = makeTxnRequest({ compare: [createdAt(key, revision)], success, failure });
-  const answer = yield* unary(caller, "/etcdserverpb.KV/Txn", encodeTxnRequest(txn), isCleanUp);
+  const answer = yield* unary(caller, "/etcdserverpb.KV/Txn", encodeTxnRequest(txn), purpose);
   return decodeTxnResponse(answer);
 }
 
 /** Deletes a session's key if it still is the one that was created at `revision`. */
-export function* withdraw(
-  caller: Caller,
-  key: Uint8Array,
-  revision: number,
-  options: { readonly isCleanUp: boolean },
-): Script<TxnResponse> {
-  return yield* txnIfCreatedAt(caller, key, revision, { success: [deleteOp(key)], ...options });
-}
-
-/** Leaves the queue if `script` fails, so that others do not wait behind an abandoned key. */
-export function* orWithdraw<Result>(
-  caller: Caller,
-  { key, revision }: { readonly key: Uint8Array; readonly revision: number },
-  script: Script<Result>,
-): Script<Result> {
-  try {
-    return yield* script;
-  } catch (error) {
-    yield* withdraw(caller, key, revision, { isCleanUp: true });
-    throw error;
-  }
-}
-
-/** Throws if the caller left during the previous step. */
-export function* stillAsked(): Script<void> {
-  yield {
-    begin: (done) => {
-      done(emptyBytes);
-      return undefined;
-    },
-  };
-}
+export const withdraw = (caller: Caller, key: Uint8Array, revision: number): Script<TxnResponse> =>
+  txnIfCreatedAt(caller, key, revision, { success: [deleteOp(key)] });
 
 export function* get(caller: Caller, request: RangeRequest): Script<Found> {
   const answer = yield* unary(caller, "/etcdserverpb.KV/Range", encodeRangeRequest(request));
@@ -176,9 +141,9 @@ export function* get(caller: Caller, request: RangeRequest): Script<Found> {
   return { header, bytes, kv: bytes === undefined ? undefined : decodeKeyValue(bytes) };
 }
 
-export function* deleteKey(caller: Caller, key: Uint8Array): Script<ResponseHeader | undefined> {
+export function* deleteLock(caller: Caller, key: Uint8Array): Script<ResponseHeader | undefined> {
   const request = encodeDeleteRangeRequest(makeDeleteRangeRequest({ key }));
-  const answer = yield* unary(caller, "/etcdserverpb.KV/DeleteRange", request);
+  const answer = yield* unary(caller, "/etcdserverpb.KV/DeleteRange", request, "unlock");
   return decodeDeleteRangeResponse(answer).header;
 }
 
@@ -205,24 +170,24 @@ export function* waitForOlder(caller: Caller, prefix: Uint8Array, revision: numb
 }
 
 function* waitForDelete(caller: Caller, key: Uint8Array, revision: number): Script<void> {
-  yield {
-    begin: (done) => {
-      const onResponse = (response: WatchResponse): boolean => {
-        const isGone = response.events.some(isDeletion);
-        const error = isGone ? undefined : refusalOf(response);
-        if (isGone || error !== undefined) {
-          caller.soon(() => {
-            watch.cancel();
-            done(error ?? emptyBytes);
-          });
-        }
-        return true;
-      };
-      const onEnd = (error: EtcdError | undefined): void =>
-        caller.soon(() => done(error ?? errors.lostWatcher()));
-      const watch = openWatch(caller, { key, startRevision: revision }, onResponse, onEnd);
-      return () => watch.cancel();
-    },
+  yield (done) => {
+    const onResponse = (response: WatchResponse): boolean => {
+      const isGone = response.events.some(isDeletion);
+      const error = isGone ? undefined : refusalOf(response);
+      if (isGone || error !== undefined) {
+        caller.soon(() => {
+          watch.cancel();
+          done(error ?? emptyBytes);
+        });
+      }
+      return true;
+    };
+    const onEnd = (error: EtcdError | undefined): void => {
+      // The clean-up must be ahead of a repeated call that has come in the same packet.
+      if (error === errors.contextCanceled()) done(error);
+      else caller.soon(() => done(error ?? errors.lostWatcher()));
+    };
+    const watch = openWatch(caller, { key, startRevision: revision }, onResponse, onEnd);
   };
 }
 
@@ -247,17 +212,9 @@ export function openWatch(
   onResponse: (response: WatchResponse) => boolean,
   onEnd: (error: EtcdError | undefined) => void,
 ): InProcessCall {
-  const path = "/etcdserverpb.Watch/Watch";
   const value = makeWatchCreateRequest(watched);
   const request = encodeWatchRequest({ requestUnion: { case: "createRequest", value } });
-  const call = innerCall(
-    path,
-    caller.call,
-    (bytes) => onResponse(decodeWatchResponse(ownBytes(bytes))),
-    onEnd,
-  );
-  const handler = caller.methods.get(path);
-  if (handler?.kind === "stream") handler.open(call).message(request);
-  else call.end(errors.unknownMethod());
-  return call;
+  const onMessage = (bytes: Uint8Array): boolean =>
+    onResponse(decodeWatchResponse(ownBytes(bytes)));
+  return caller.inner.watch(request, { onMessage, onEnd });
 }

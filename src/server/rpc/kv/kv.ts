@@ -20,7 +20,6 @@ import {
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Settled } from "../../member/index.ts";
-import { cancelledWith } from "../cancellation.ts";
 import { fail, type RpcContext } from "../context.ts";
 import { identify, requireAdmin } from "../auth/identity.ts";
 import { replying } from "../large-answer.ts";
@@ -110,7 +109,7 @@ const compact =
         else backend.durable.commit(() => reply(outcome));
       });
     };
-    context.member.loop.propose("compaction", bytes, settle, info, cancelledWith(context, call));
+    context.member.loop.propose(call, "compaction", bytes, settle, info);
   };
 
 function read(

@@ -70,6 +70,7 @@ const writes: readonly (readonly [method: string, kind: string, request: Uint8Ar
   ],
   ["KV/Compact", "compaction", proto.encodeCompactionRequest({ revision: 1, physical: false })],
   ["Lease/LeaseGrant", "leaseGrant", proto.encodeLeaseGrantRequest({ ID: 7n, TTL: 5 })],
+  ["Lease/LeaseRevoke", "leaseRevoke", revoke],
   ["Auth/AuthDisable", "authDisable", new Uint8Array(0)],
   ["Auth/UserChangePassword", "authUserChangePassword", new Uint8Array(0)],
   ["Maintenance/Alarm", "alarm", new Uint8Array(0)],
@@ -146,6 +147,22 @@ test("a queued revoke is carried out however its client leaves", () => {
       rig.pass(3000);
     });
     assert.equal(rig.member.forwarded(2, "leaseRevoke").length, 1, reason);
+  }
+});
+
+test("a queued revoke whose client has left does not outlast an outage or its leader", () => {
+  for (const reason of reasons) {
+    for (const outageMs of [0, 2000]) {
+      const rig = new Rig();
+      const { clock, commit, forwarded, server } = rig.member;
+      rig.behindFullGate(() => {
+        rig.call("Lease/LeaseRevoke", revoke)(reason);
+        clock.advance(outageMs);
+        commit(outageMs === 0 ? 3 : 2);
+      });
+      assert.notEqual(server.loop.lead, 0n);
+      assert.deepEqual([forwarded(2, "leaseRevoke"), forwarded(3, "leaseRevoke")], [[], []]);
+    }
   }
 });
 

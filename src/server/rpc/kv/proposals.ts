@@ -9,7 +9,6 @@ import { type ServerCall, whenCancelled } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Proposal, ProposalKind } from "../../member/index.ts";
 import { fits, memory, withRecords } from "../waits.ts";
-import { cancelProposal } from "../cancellation.ts";
 import { fail, type RpcContext } from "../context.ts";
 import { replying } from "../large-answer.ts";
 
@@ -46,11 +45,10 @@ export function propose<Request>(
   write: Write<Request>,
 ): void {
   const { member, scheduler } = context;
-  const proposal = member.loop.proposer.open(kind.name, replying(context, call));
+  const proposal = member.loop.proposer.open(call, kind.name, replying(context, call));
   // No closure here keeps `write`: decoded requests would fill V8's old generation.
   const weight = entryBytes + write.bytes.length;
-  whenCancelled(call, (reason) => {
-    cancelProposal(context, call, proposal, reason);
+  whenCancelled(call, () => {
     if (proposal.state !== "queued") return;
     const permit = scheduler.abandonedWrites.tryAcquire(call, weight);
     if (permit === undefined) proposal.finish(errors.contextCanceled());

@@ -245,7 +245,7 @@ for (const leaves of [false, true]) {
     const request = encodeDeleteRangeRequest(makeDeleteRangeRequest({ ...span, prevKv: true }));
     invoke(handler, call, request);
     const seen: unknown[] = [];
-    server.loop.propose("deleteRange", request, () => {
+    server.loop.propose("upkeep", "deleteRange", request, () => {
       turns.put(30, 10);
       server.store.compact(server.store.currentRevision);
       seen.push(parts.length, server.store.compactStep(Infinity));
@@ -269,7 +269,7 @@ test("ticks during a long change add no turns to a round of the event loop", (co
   clock.settle();
   const later = context.mock.method(clock, "later");
   const request = encodeDeleteRangeRequest(makeDeleteRangeRequest(span));
-  server.loop.propose("deleteRange", request, () => {});
+  server.loop.propose("upkeep", "deleteRange", request, () => {});
   for (let tick = 0; tick < 10; tick++) {
     server.loop.turn();
     server.loop.wake();

@@ -8,6 +8,7 @@ import {
   encodeDowngradeResponse,
   makeDowngradeInfoSetRequest,
 } from "../../../core/proto/index.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
 import { isOneMinorBelow, minorOf, minorText } from "../../member/index.ts";
 import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireAdmin } from "../auth/identity.ts";
@@ -24,9 +25,9 @@ export const downgrade =
       case DowngradeAction.VALIDATE:
         return validate(context, targetOf(version), reply);
       case DowngradeAction.ENABLE:
-        return enable(context, info, version, reply);
+        return enable(context, call, info, version, reply);
       case DowngradeAction.CANCEL:
-        return cancel(context, info, reply);
+        return cancel(context, call, info, reply);
       default:
         throw errors.unknownMethod();
     }
@@ -66,6 +67,7 @@ function validate({ member }: RpcContext, target: string, done: Done): void {
 
 function enable(
   context: RpcContext,
+  call: ServerCall,
   info: AuthInfo | undefined,
   version: string,
   done: Done,
@@ -83,7 +85,7 @@ function enable(
   }
   validate(context, target, (refusal) => {
     if (refusal !== undefined) return refuse(refusal);
-    propose(context, info, { enabled: true, ver: target }, (error) => {
+    propose(context, call, info, { enabled: true, ver: target }, (error) => {
       if (error === undefined) done(undefined);
       else refuse(error);
     });
@@ -91,7 +93,12 @@ function enable(
 }
 
 /** Like etcd, reports success even if there was nothing to cancel. Only the log shows the error. */
-function cancel(context: RpcContext, info: AuthInfo | undefined, done: Done): void {
+function cancel(
+  context: RpcContext,
+  call: ServerCall,
+  info: AuthInfo | undefined,
+  done: Done,
+): void {
   const { member } = context;
   if (member.cluster.version === undefined) return done(errors.clusterVersionUnavailable());
   const over: Done = (error) => {
@@ -101,18 +108,20 @@ function cancel(context: RpcContext, info: AuthInfo | undefined, done: Done): vo
   member.loop.readIndex((error) => {
     if (error !== undefined) return over(error);
     if (!member.downgradeInfo().enabled) return over(errors.noInflightDowngrade());
-    propose(context, info, { enabled: false, ver: "" }, over);
+    propose(context, call, info, { enabled: false, ver: "" }, over);
   });
 }
 
 function propose(
   { member }: RpcContext,
+  call: ServerCall,
   info: AuthInfo | undefined,
   set: { enabled: boolean; ver: string },
   done: Done,
 ): void {
   const request = encodeDowngradeInfoSetRequest(makeDowngradeInfoSetRequest(set));
   member.loop.propose(
+    call,
     "downgradeInfoSet",
     request,
     (outcome) => done(outcome instanceof EtcdError ? outcome : undefined),

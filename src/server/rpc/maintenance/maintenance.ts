@@ -14,7 +14,6 @@ import type { ServerCall } from "../../../io/grpc/index.ts";
 import { type Job, stepMs } from "../../load/index.ts";
 import { hashAt, hashBackend } from "../../member/index.ts";
 import { awaited } from "../waits.ts";
-import { cancelledWith } from "../cancellation.ts";
 import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireAdmin, requireUser } from "../auth/identity.ts";
 import { replying } from "../large-answer.ts";
@@ -62,13 +61,7 @@ const alarm =
   (call, { action }, bytes) => {
     const required = action === AlarmAction.GET ? requireUser : requireAdmin;
     const info = required(context, call);
-    context.member.loop.propose(
-      "alarm",
-      bytes,
-      replying(context, call),
-      info,
-      cancelledWith(context, call),
-    );
+    context.member.loop.propose(call, "alarm", bytes, replying(context, call), info);
   };
 
 const moveLeader =

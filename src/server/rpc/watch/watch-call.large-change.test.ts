@@ -26,7 +26,7 @@ test("a compaction right after a large deletion cancels no watcher that was sync
     ["put", encodePutRequest(makePutRequest({ key: encodeUtf8("a") }))],
     ["compaction", encodeCompactionRequest(makeCompactionRequest({ revision }))],
   ] as const) {
-    server.loop.propose(kind, bytes, () => {});
+    server.loop.propose("upkeep", kind, bytes, () => {});
   }
   clock.settle();
   const { canceled, events } = decodeWatchResponse(concatBytes(parts));
@@ -43,13 +43,19 @@ test("writes behind such a compaction wait for no watcher, and the records go af
   const revision = server.store.currentRevision + 1;
   let atPut: object | undefined;
   const { store, hub, loop } = server;
-  loop.propose("deleteRange", encodeDeleteRangeRequest(makeDeleteRangeRequest(span)), () => {});
   loop.propose(
+    "upkeep",
+    "deleteRange",
+    encodeDeleteRangeRequest(makeDeleteRangeRequest(span)),
+    () => {},
+  );
+  loop.propose(
+    "upkeep",
     "compaction",
     encodeCompactionRequest(makeCompactionRequest({ revision })),
     () => {},
   );
-  loop.propose("put", encodePutRequest(makePutRequest({ key: encodeUtf8("a") })), () => {
+  loop.propose("upkeep", "put", encodePutRequest(makePutRequest({ key: encodeUtf8("a") })), () => {
     atPut = { compacted: store.compactedRevision, events: hub.counts.events };
   });
   clock.advance(10_000);
@@ -67,7 +73,7 @@ test("a compaction cancels no watcher whose event waits for a later round", () =
   assert.ok(server.hub.counts.slowWatchers > 0);
   turns.put(1, 1);
   const bytes = encodeCompactionRequest(makeCompactionRequest({ revision }));
-  server.loop.propose("compaction", bytes, () => {});
+  server.loop.propose("upkeep", "compaction", bytes, () => {});
   clock.settle();
   for (const parts of watchers) assert.equal(decodeWatchResponse(parts.at(-1)!).canceled, false);
   assert.equal(server.hub.counts.events, 200);

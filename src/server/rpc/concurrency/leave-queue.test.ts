@@ -1,0 +1,201 @@
+// Clients of locks and elections that give up at a follower, whose leaders the test plays.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { decodeUtf8, encodeUtf8 } from "../../../base/index.ts";
+import * as proto from "../../../core/proto/index.ts";
+import { MessageType } from "../../../core/raft/index.ts";
+import { type CancelReason, InProcessCall } from "../../../io/grpc/index.ts";
+import { followingServer } from "../../member/follower.fixture.ts";
+import { invoke } from "../call.fixture.ts";
+import { testServices } from "../services.fixture.ts";
+
+const reasons: readonly CancelReason[] = ["reset", "deadline", "connection"];
+const name = encodeUtf8("q");
+const key = encodeUtf8("q/2");
+const leader = proto.makeLeaderKey({ name, key, rev: 2, lease: 2n });
+
+type Request = readonly [path: string, bytes: Uint8Array];
+const lock: Request = ["/v3lockpb.Lock/Lock", proto.encodeLockRequest({ name, lease: 2n })];
+const unlock: Request = ["/v3lockpb.Lock/Unlock", proto.encodeUnlockRequest({ key })];
+const campaign: Request = [
+  "/v3electionpb.Election/Campaign",
+  proto.encodeCampaignRequest({ name, lease: 2n, value: new Uint8Array(0) }),
+];
+const writes: readonly Request[] = [
+  lock,
+  unlock,
+  campaign,
+  ["/v3electionpb.Election/Proclaim", proto.encodeProclaimRequest({ leader, value: name })],
+  ["/v3electionpb.Election/Resign", proto.encodeResignRequest({ leader })],
+];
+
+class Rig {
+  readonly member = followingServer();
+  readonly served = testServices(this.member);
+  readonly answers: string[] = [];
+
+  constructor() {
+    this.apply("leaseGrant", proto.encodeLeaseGrantRequest({ ID: 2n, TTL: 600 }));
+  }
+
+  /** The leader commits a write that came through another member. */
+  apply(kind: proto.InternalRaftRequestRequestCase, value: Uint8Array): void {
+    const header = proto.makeRequestHeader({ ID: 1n });
+    const request = proto.makeInternalRaftRequest({ header, request: { case: kind, value } });
+    this.member.commit(2, proto.encodeInternalRaftRequest(request));
+  }
+
+  put(text: string): void {
+    this.apply("put", proto.encodePutRequest(proto.makePutRequest({ key: encodeUtf8(text) })));
+  }
+
+  remove(text: string): void {
+    const request = proto.makeDeleteRangeRequest({ key: encodeUtf8(text) });
+    this.apply("deleteRange", proto.encodeDeleteRangeRequest(request));
+  }
+
+  call([path, bytes]: Request): InProcessCall {
+    const call = new InProcessCall({
+      path,
+      peer: { address: "", commonName: undefined },
+      onMessage: () => true,
+      onEnd: ({ message }) => this.answers.push(message || "ok"),
+    });
+    invoke(this.served.methods.get(path)!, call, bytes);
+    this.member.clock.settle();
+    return call;
+  }
+
+  /** Returns a call that has its key behind that of a holder. */
+  waiter(request: Request): InProcessCall {
+    const call = this.call(request);
+    this.commitLast();
+    return call;
+  }
+
+  leave(call: InProcessCall, reason: CancelReason): void {
+    call.cancel(reason);
+    this.member.clock.settle();
+  }
+
+  sent(term: number): Uint8Array[] {
+    return ["txn", "deleteRange"].flatMap((kind) => this.member.forwarded(term, kind));
+  }
+
+  commitLast(): void {
+    this.member.commit(2, this.sent(2).at(-1));
+  }
+
+  /** The next leader begins its term, and no moment without a leader comes before. */
+  replaceLeader(): void {
+    this.member.commit(3);
+  }
+
+  keys(): string[] {
+    const keys: string[] = [];
+    const range = { key: name, rangeEnd: encodeUtf8("r"), serializable: true };
+    const path = "/etcdserverpb.KV/Range";
+    const onMessage = (bytes: Uint8Array): boolean => {
+      for (const kv of proto.decodeRangeResponse(bytes).kvs)
+        keys.push(decodeUtf8(proto.decodeKeyValue(kv).key)!);
+      return true;
+    };
+    const peer = { address: "", commonName: undefined };
+    const call = new InProcessCall({ path, peer, onMessage, onEnd: () => {} });
+    const request = proto.encodeRangeRequest(proto.makeRangeRequest(range));
+    invoke(this.served.methods.get(path)!, call, request);
+    this.member.clock.settle();
+    return keys;
+  }
+}
+
+for (const request of writes) {
+  test(`${request[0]} waits for a leader only as long as its client does`, () => {
+    for (const reason of [...reasons, undefined]) {
+      const rig = new Rig();
+      rig.member.clock.advance(2000);
+      const call = rig.call(request);
+      if (reason !== undefined) rig.leave(call, reason);
+      rig.replaceLeader();
+      assert.equal(rig.sent(3).length, reason === undefined ? 1 : 0, String(reason));
+    }
+  });
+
+  test(`${request[0]} goes to the next leader only if its client still waits`, () => {
+    for (const reason of [...reasons, undefined]) {
+      const rig = new Rig();
+      const call = rig.call(request);
+      if (reason !== undefined) rig.leave(call, reason);
+      rig.replaceLeader();
+      const counts = [rig.sent(2).length, rig.sent(3).length];
+      assert.deepEqual(counts, [1, reason === undefined ? 1 : 0], String(reason));
+    }
+  });
+}
+
+test("an Unlock that was lost over a second ago fails, and does not go to the next leader", () => {
+  const rig = new Rig();
+  rig.call(unlock);
+  rig.member.clock.advance(1100);
+  rig.replaceLeader();
+  assert.deepEqual(rig.sent(3), []);
+  assert.match(rig.answers.join(), /previous leader failure/);
+});
+
+for (const request of [lock, campaign]) {
+  const [path] = request;
+
+  test(`${path} deletes nothing if its client leaves during the first transaction`, () => {
+    for (const reason of reasons) {
+      const rig = new Rig();
+      rig.leave(rig.call(request), reason);
+      rig.commitLast();
+      assert.deepEqual([rig.sent(2).length, rig.keys()], [1, ["q/2"]], reason);
+    }
+  });
+
+  test(`a waiter of ${path} leaves the queue ahead of other writes, even if its turn has come`, () => {
+    for (const reason of reasons) {
+      const rig = new Rig();
+      rig.put("q/1");
+      const call = rig.waiter(request);
+      const permit = rig.served.scheduler.writes.tryAcquire({}, 2 ** 30)!;
+      rig.leave(call, reason);
+      permit.release();
+      assert.equal(rig.sent(2).length, 2);
+      rig.remove("q/1");
+      rig.commitLast();
+      assert.deepEqual(rig.keys(), [], reason);
+    }
+  });
+
+  test(`a waiter of ${path} that found its key there removes it, unless it holds by then`, () => {
+    for (const isHeld of [false, true]) {
+      const rig = new Rig();
+      rig.put("q/1");
+      rig.put("q/2");
+      rig.leave(rig.waiter(request), "reset");
+      if (isHeld) rig.remove("q/1");
+      rig.commitLast();
+      assert.deepEqual(rig.keys(), [isHeld ? "q/2" : "q/1"]);
+    }
+  });
+
+  test(`the clean-up of ${path} is not repeated at the next leader`, () => {
+    const rig = new Rig();
+    rig.put("q/1");
+    rig.leave(rig.waiter(request), "deadline");
+    rig.replaceLeader();
+    assert.deepEqual([rig.sent(2).length, rig.sent(3).length], [2, 0]);
+  });
+
+  test(`the clean-up of ${path} does not wait for a leader`, () => {
+    const rig = new Rig();
+    rig.put("q/1");
+    const call = rig.waiter(request);
+    rig.member.clock.advance(2000);
+    rig.leave(call, "deadline");
+    rig.member.receive(MessageType.MsgHeartbeat);
+    assert.deepEqual([rig.member.server.loop.lead, rig.sent(2).length], [2n, 1]);
+  });
+}
