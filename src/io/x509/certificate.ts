@@ -84,6 +84,17 @@ export class Certificate {
     return value;
   }
 
+  /** The subject's name as DER, for a certificate that names this one as its issuer or renews it. */
+  get subjectDer(): Uint8Array {
+    return encodeValues([{ tag: tags.sequence, bytes: Buffer.from(this.subject, "hex") }]);
+  }
+
+  /** The subject key identifier (RFC 5280 §4.2.1.2). */
+  get keyId(): Uint8Array | undefined {
+    const found = this.extensions.get("551d0e");
+    return found && firstIn(found.bytes)?.bytes;
+  }
+
   isSignedBy(issuer: Certificate): boolean {
     return this.x509.verify(issuer.x509.publicKey);
   }

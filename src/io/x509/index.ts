@@ -1,6 +1,6 @@
 // io/x509: the verdict on a peer's certificate, by the rules and with the texts of Go's crypto/x509.
 // Listeners, members, proxies, tools and the client all ask here. OpenSSL only checks the signatures.
-export { nameOnlyPem, peerCertificates } from "./certificate.ts";
+export { type Certificate, nameOnlyPem, peerCertificates } from "./certificate.ts";
 export { connectTls, type TlsDialOptions, verifyingServer } from "./connect.ts";
 export { dialError, handshakeError } from "./handshake-error.ts";
 export { canonicalIp, type CertificateNames, namesOf, whyNotValidFor } from "./host-names.ts";

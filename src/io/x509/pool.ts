@@ -28,6 +28,23 @@ export class CertificatePool {
     return this.certificates.filter((each) => each.subject === subject);
   }
 
+  /**
+   * When this pool stops vouching for a chain: the end of the longest-lived trusted certificate that the
+   * chain leads to. Other CAs of the pool do not count. Undefined if it leads to none.
+   */
+  trustEndMs(sent: readonly Certificate[]): number | undefined {
+    const isIssuer = (parent: Certificate, child: Certificate): boolean =>
+      parent.subject === child.issuer && child.isSignedBy(parent);
+    const chain = sent.slice(0, 1);
+    // The loop also visits what it appends.
+    for (const child of chain)
+      chain.push(...sent.filter((each) => !chain.includes(each) && isIssuer(each, child)));
+    const anchors = this.certificates.filter((each) =>
+      chain.some((child) => each.x509.raw.equals(child.x509.raw) || isIssuer(each, child)),
+    );
+    return anchors.length === 0 ? undefined : Math.max(...anchors.map((each) => each.notAfterMs));
+  }
+
   /** Appends this pool's intermediate CAs to a certificate that has no chain, for peers that know only the root. */
   withChain(pem: string): string {
     const chain = certificatesIn(pem);

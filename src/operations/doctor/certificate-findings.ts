@@ -1,7 +1,7 @@
 // Checks the members' certificates, and the expiry of the command's own.
-import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
+import { type Certificate, CertificatePool, peerCertificates } from "../../io/x509/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import { nameOf, type SeenMember } from "../members/index.ts";
 import { urlOf } from "../metrics/index.ts";
@@ -31,10 +31,8 @@ export async function checkCertificates(
     .flatMap(({ member, endpoint }) => member.peerUrls.concat(endpoint ?? []))
     .map((endpoint) => urlOf(endpoint, access));
   const visited = urls.filter((url) => !covered.includes(url));
-  const served = await Promise.all(
-    visited.map((url) => servedCertificateFindings(url, commandTimeoutMs)),
-  );
-  const read = visited.filter((_, at) => !served[at]!.some(({ isUnchecked }) => isUnchecked));
+  const served = await Promise.all(visited.map((url) => servedChain(url, commandTimeoutMs)));
+  const read = visited.filter((_, at) => served[at]!.length > 0);
   const what = `only the expiry was checked at ${read.join(", ")}`;
   const advice = "search those members' logs for `rejected connection` before you restart one";
   const names = reporting.map(({ name }) => name).toSorted();
@@ -44,46 +42,52 @@ export async function checkCertificates(
     detail: [...own, ...(dated.length === 0 ? [] : [`expiry of ${dated.join(", ")}`])].join("; "),
     findings: [
       ...reported.certificates,
-      ...served.flat(),
-      ...fileCertificateFindings(tls?.cert ?? "", "chain"),
-      ...fileCertificateFindings(tls?.cacert ?? "", "authorities"),
+      ...visited.flatMap((url, at) => servedFindings(url, served[at]!)),
+      ...ownFindings(tls?.cert ?? "", tls?.cacert ?? "", served),
       ...(read.length === 0 ? [] : [unchecked(what, advice, "note")]),
     ],
   };
 }
 
-async function servedCertificateFindings(url: string, timeoutMs: number): Promise<Finding[]> {
-  const isTcp = url.startsWith("https://") && URL.canParse(url);
-  const end = isTcp ? await servedEnd(new URL(url), timeoutMs) : undefined;
-  if (end !== undefined) return endFindings(`the certificate of ${url}`, end);
+type Chain = readonly Certificate[];
+
+const endsOf = (chain: Chain): number[] => chain.map(({ notAfterMs }) => notAfterMs);
+
+function servedFindings(url: string, [leaf]: Chain): Finding[] {
+  if (leaf !== undefined) return endFindings(`the certificate of ${url}`, leaf.notAfterMs);
   const what = `the certificate of ${url} cannot be read from here`;
   return [unchecked(what, "run the doctor on a member's machine", "note")];
 }
 
-/** Findings for a file of --cert or --cacert. A bundle of authorities is good until its last one ends. */
-function fileCertificateFindings(path: string, kind: "chain" | "authorities"): Finding[] {
-  if (path === "") return [];
-  const blocks = readFileSync(path, "utf8").match(
-    /(?<!#[ \t]*)-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
-  );
-  if (blocks === null) return [unchecked(`${path} holds no PEM certificate`, "check the file")];
-  const ends = blocks.map((block) => Date.parse(new X509Certificate(block).validTo));
-  return endFindings(
-    `the certificate in ${path}`,
-    kind === "chain" ? Math.min(...ends) : Math.max(...ends),
-  );
+/** Findings for --cert and --cacert. Of several CAs, those count that the known certificates depend on. */
+function ownFindings(cert: string, cacert: string, served: readonly Chain[]): Finding[] {
+  const read = (path: string) => new CertificatePool(path ? [readFileSync(path, "utf8")] : []);
+  const [own, pool] = [read(cert).certificates, read(cacert)];
+  const inUse = [own, ...served].flatMap((chain) => pool.trustEndMs(chain) ?? []);
+  const findingsOf = (path: string, { length }: Chain, endMs: number): Finding[] => {
+    if (path === "") return [];
+    if (length === 0) return [unchecked(`${path} holds no PEM certificate`, "check the file")];
+    return endFindings(`the certificate in ${path}`, endMs);
+  };
+  const trustEndMs = inUse.length > 0 ? Math.min(...inUse) : Math.max(...endsOf(pool.certificates));
+  return [
+    ...findingsOf(cert, own, Math.min(...endsOf(own))),
+    ...findingsOf(cacert, pool.certificates, trustEndMs),
+  ];
 }
 
 /** Nothing is sent, so nothing is verified: an expired certificate must be readable, too. */
-function servedEnd({ hostname, port }: URL, timeout: number): Promise<number | undefined> {
+function servedChain(url: string, timeout: number): Promise<Chain> {
   return new Promise((resolve) => {
+    if (!url.startsWith("https://") || !URL.canParse(url)) return resolve([]);
+    const { hostname, port } = new URL(url);
     const host = hostname.replaceAll(/[[\]]/g, "");
     const socket = connect({ host, port: Number(port || 443), timeout, rejectUnauthorized: false });
-    const end = (endMs?: number): void => {
+    const end = (pems: readonly string[]): void => {
       socket.destroy();
-      resolve(endMs);
+      resolve(new CertificatePool(pems).certificates);
     };
-    socket.on("secureConnect", () => end(Date.parse(socket.getPeerCertificate().valid_to)));
-    for (const event of ["error", "timeout", "close"]) socket.on(event, () => end());
+    socket.on("secureConnect", () => end(peerCertificates(socket).map(String)));
+    for (const event of ["error", "timeout", "close"]) socket.on(event, () => end([]));
   });
 }

@@ -10,8 +10,9 @@ export interface CertificateName {
 
 export interface CertificateTemplate {
   readonly serialNumber: bigint;
-  readonly issuer: CertificateName;
-  readonly subject: CertificateName;
+  /** Bytes are the DER of a name, as another certificate spells it. */
+  readonly issuer: CertificateName | Uint8Array;
+  readonly subject: CertificateName | Uint8Array;
   readonly notBefore: Date;
   readonly notAfter: Date;
   readonly publicKey: KeyObject;
@@ -19,9 +20,11 @@ export interface CertificateTemplate {
   readonly usages: readonly ("serverAuth" | "clientAuth")[];
   /** Names and addresses it is valid for. */
   readonly hosts: readonly string[];
+  /** Strict verifiers, such as Python's, want both (RFC 5280 §4.2.1.1 and §4.2.1.2). */
+  readonly keyIds?: { readonly subject: Uint8Array; readonly issuer: Uint8Array | undefined };
 }
 
-/** The certificate as PEM, signed with an EC or RSA key. */
+/** The certificate as PEM, signed with an EC, RSA or Ed25519 key. */
 export async function writeCertificate(
   template: CertificateTemplate,
   signer: KeyObject,
@@ -46,16 +49,18 @@ export async function writeCertificate(
 
 interface Algorithm {
   readonly identifier: Asn1.Sequence;
-  readonly digest: string;
+  readonly digest: string | null;
 }
 
-/** RFC 5758 §3.2 and RFC 4055 §5. */
+/** RFC 5758 §3.2, RFC 4055 §5 and RFC 8410 §3. */
 export function signatureAlgorithm(signer: KeyObject, asn1: typeof Asn1): Algorithm {
   const { seq, oid } = writers(asn1);
   if (signer.asymmetricKeyType === "rsa") {
     const identifier = seq(oid("1.2.840.113549.1.1.11"), new asn1.Null());
     return { identifier, digest: "sha256" };
   }
+  if (signer.asymmetricKeyType === "ed25519")
+    return { identifier: seq(oid("1.3.101.112")), digest: null };
   const isLarge = signer.asymmetricKeyDetails?.namedCurve === "secp521r1";
   return {
     identifier: seq(oid(`1.2.840.10045.4.3.${isLarge ? 4 : 2}`)),
@@ -88,10 +93,9 @@ export function writers(asn1: typeof Asn1): {
   };
 }
 
-export function nameOf(
-  { organization, commonName }: CertificateName,
-  asn1: typeof Asn1,
-): Asn1.Sequence {
+export function nameOf(name: CertificateName | Uint8Array, asn1: typeof Asn1): Asn1.AsnType {
+  if (name instanceof Uint8Array) return asn1.fromBER(own(name)).result;
+  const { organization, commonName } = name;
   const { seq, oid } = writers(asn1);
   const part = (id: string, value: string | undefined): Asn1.Set[] =>
     value === undefined
@@ -114,7 +118,7 @@ const purposes = { serverAuth: "1.3.6.1.5.5.7.3.1", clientAuth: "1.3.6.1.5.5.7.3
  * 5280 §4.2.1).
  */
 function extensionsOf(template: CertificateTemplate, asn1: typeof Asn1): Asn1.Sequence[] {
-  const { isAuthority, usages, hosts } = template;
+  const { isAuthority, usages, hosts, keyIds } = template;
   const { seq, oid } = writers(asn1);
   const yes = (): Asn1.AsnType => new asn1.Boolean({ value: true });
   const extension = (id: string, isCritical: boolean, value: Asn1.AsnType): Asn1.Sequence =>
@@ -134,6 +138,15 @@ function extensionsOf(template: CertificateTemplate, asn1: typeof Asn1): Asn1.Se
   }
   if (hosts.length > 0) {
     made.push(extension("2.5.29.17", false, seq(...hosts.map((host) => generalName(host, asn1)))));
+  }
+  if (keyIds !== undefined)
+    made.push(
+      extension("2.5.29.14", false, new asn1.OctetString({ valueHex: own(keyIds.subject) })),
+    );
+  if (keyIds?.issuer !== undefined) {
+    const idBlock = { tagClass: 3, tagNumber: 0 };
+    const id = new asn1.Primitive({ idBlock, valueHex: own(keyIds.issuer) });
+    made.push(extension("2.5.29.35", false, seq(id)));
   }
   return made;
 }

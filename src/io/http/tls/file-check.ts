@@ -2,7 +2,13 @@
 // its open connections need no handshake.
 import { X509Certificate } from "node:crypto";
 import { errorText } from "../../../base/index.ts";
-import { CertificatePool, namesOf, verifyChain, whyNotValidFor } from "../../x509/index.ts";
+import {
+  type Certificate,
+  CertificatePool,
+  namesOf,
+  verifyChain,
+  whyNotValidFor,
+} from "../../x509/index.ts";
 import { nodeTls } from "../node-tls.ts";
 import { openSslCiphers } from "./cipher-suites.ts";
 import { readKeyPair, readPool, readValidCertificates } from "./pem-files.ts";
@@ -55,21 +61,40 @@ export function unusableTlsFiles(info: TlsInfo): TlsFileProblem[] {
   return reason === undefined ? problems : [...problems, { file: "crl-file", reason }];
 }
 
-/** When each readable file expires. A chain ends with its first certificate, a CA file with its last. */
-export function tlsFileEnds(info: TlsInfo): { file: TlsFile; endMs: number }[] {
-  const endOf = (file: TlsFile, path: string, choose: typeof Math.min) => {
+/** When each readable file expires. A chain ends with its first certificate to end. */
+export function tlsFileEnds(info: TlsInfo, nowMs = Date.now()): { file: TlsFile; endMs: number }[] {
+  const read = (path: string): CertificatePool => {
     try {
-      const ends = certificatesIn(path).map(({ validTo }) => Date.parse(validTo));
-      return ends.length === 0 ? [] : [{ file, endMs: choose(...ends) }];
+      return new CertificatePool(path === "" ? [] : readValidCertificates(path));
     } catch {
       // `unusableTlsFiles` reports it.
-      return [];
+      return new CertificatePool([]);
     }
   };
-  return [
-    ...pairsOf(info).flatMap(({ file, cert }) => endOf(file, cert, Math.min)),
-    ...(info.trustedCaFile === "" ? [] : endOf("trusted-ca-file", info.trustedCaFile, Math.max)),
-  ];
+  const chains = pairsOf(info)
+    .map(({ file, cert }) => ({ file, chain: read(cert).certificates }))
+    .filter(({ chain }) => chain.length > 0);
+  const ends = chains.map(({ file, chain }) => ({ file, endMs: Math.min(...endsOf(chain)) }));
+  const pool = read(info.trustedCaFile);
+  if (pool.certificates.length === 0) return ends;
+  const inUse = chains.flatMap(({ chain }) => pool.trustEndMs(chain) ?? []);
+  const endMs = inUse.length > 0 ? Math.min(...inUse) : nextEndMs(pool, nowMs);
+  return [...ends, { file: "trusted-ca-file", endMs }];
+}
+
+const endsOf = (certificates: readonly Certificate[]): number[] =>
+  certificates.map(({ notAfterMs }) => notAfterMs);
+
+/** Clients may depend on any CA of a file that has not signed the member's own certificate. */
+function nextEndMs(pool: CertificatePool, nowMs: number): number {
+  // A CA that was renewed with the same key lasts as long as its renewal.
+  const ends = pool.certificates.map(({ subject, x509 }) =>
+    Math.max(
+      ...endsOf(pool.named(subject).filter((each) => each.x509.publicKey.equals(x509.publicKey))),
+    ),
+  );
+  const ahead = ends.filter((endMs) => endMs >= nowMs);
+  return ahead.length > 0 ? Math.min(...ahead) : Math.max(...ends);
 }
 
 /**
