@@ -1,6 +1,7 @@
 // The losses of docs/recovery.md. Each runs as the page says, and again with the operator's likeliest slip.
 // After each, scenarios.ts checks the writer's record, the doctor and the alerts.
 import assert from "node:assert/strict";
+import { projectRoot } from "../project-root.ts";
 import { until, untilTrue } from "../until.ts";
 import { releases } from "./archives.ts";
 import type { Machine } from "./machine.ts";
@@ -102,14 +103,15 @@ async function fillDisk(site: Site, machine: Machine): Promise<void> {
   assert.match(await machine.paste(block("A full disk 1")), /100%[^]*aside\.1/);
 }
 
-async function renew(site: Site, variables = ""): Promise<void> {
-  await site.admin(variables + site.withAddresses(block("Renew the certificates 1")));
-  await installRenewed(site);
+async function renew(site: Site): Promise<void> {
+  await site.admin(block("Renew the certificates 1"));
+  await site.update(site.machines[0]);
 }
 
-async function installRenewed(site: Site): Promise<void> {
+/** Puts the workstation's pair on m1 without `quorate install`, which would refuse a bad one. */
+async function installByHand(site: Site): Promise<void> {
   site.copy(site.workstation, site.machines[0], "m1.crt", "m1.key");
-  await site.machines[0].paste(block("Renew the certificates 2"));
+  await site.machines[0].paste("install -o etcd -m 600 m1.crt m1.key /etc/etcd/");
 }
 
 async function failUpgrade(site: Site, machine: Machine): Promise<void> {
@@ -249,7 +251,8 @@ export const losses: Readonly<Record<string, (site: Site) => Promise<void>>> = {
 
   "an expired certificate, and a restart in spite of the page": async (site) => {
     const [m1] = site.machines;
-    await renew(site, "DAYS=0 ");
+    await site.admin(`DAYS=0 ${projectRoot}/deploy/production/issue member m1 ${m1.address}`);
+    await installByHand(site);
     await fires("CertificateExpires", m1.address);
     await site.doctor(/^critical: the certificate of \S+ has expired/m);
     await m1.paste("systemctl restart --no-block etcd");
@@ -265,13 +268,13 @@ export const losses: Readonly<Record<string, (site: Site) => Promise<void>>> = {
     await site.admin(`openssl req -new -key m1.key -subj /CN=m1 |
       openssl x509 -req -CA ca.crt -CAkey ca.key -days 99 -out m1.crt \
         -extfile <(echo subjectAltName=IP:${m1.address})`);
-    await installRenewed(site);
+    await installByHand(site);
     await fires("RestartWouldFail", m1.address);
     await site.doctor(/^critical: m1 would not come back after a restart: .*common name is "m1"/m);
     await renew(site);
     await m1.paste("chown root /etc/etcd/m1.key");
     await site.doctor(/^critical: m1 would not come back after a restart: .*permission denied/m);
-    await installRenewed(site);
+    await site.update(m1);
     await m1.paste("systemctl restart etcd");
   },
 

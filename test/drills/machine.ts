@@ -7,7 +7,7 @@ import type { Attachment } from "../long/deploy/network.ts";
 import { Shell } from "./shell.ts";
 
 /** The folders that a machine does not share with the host. */
-const ownFolders = ["/etc", "/opt", "/usr/local/bin", "/var/cache", "/var/lib", "/var/log"];
+const ownFolders = ["/etc", "/mnt", "/opt", "/usr/local/bin", "/var/cache", "/var/lib", "/var/log"];
 
 export class Machine extends Shell {
   readonly name: string;
@@ -35,7 +35,7 @@ export class Machine extends Shell {
   async replace(): Promise<void> {
     await this.powerOff();
     this.replaceDisk("rw");
-    for (const own of ["/root", "/etc", "/opt", "/usr/local/bin", "/var/cache"]) {
+    for (const own of ["/root", "/etc", "/mnt", "/opt", "/usr/local/bin", "/var/cache"]) {
       rmSync(this.#root + own, { recursive: true, force: true });
       mkdirSync(this.#root + own, { recursive: true });
     }

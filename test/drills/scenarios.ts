@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { untilTrue } from "../until.ts";
 import { releases } from "./archives.ts";
+import { changes } from "./changes.ts";
 import { losses } from "./losses.ts";
 import { fires, startPrometheus, untilSeries } from "./prometheus.ts";
 import { block, unusedBlocks } from "./shell.ts";
@@ -50,7 +51,7 @@ async function checkAccess(): Promise<void> {
   const curl = (user: string, rest: string) =>
     workstation.attempt(`curl -sS --cacert ca.crt --cert ${user}.crt --key ${user}.key ${rest}`);
   assert.ok(!(await curl("root", `https://${address}:2380/version`)).isOk, "a user is no peer");
-  await workstation.paste("./issue nameless json");
+  await workstation.paste("quorate certs issue json --nameless");
   const login = `-d '{"name":"root","password":"'$(cat root.password)'"}'`;
   const request = `${login} https://${address}:2379/v3/auth/authenticate`;
   assert.match((await curl("json", request)).output, /"token"/);
@@ -74,7 +75,7 @@ async function upgrade(): Promise<void> {
 
 try {
   await drill("the setup", setUp);
-  for (const [name, loss] of Object.entries(losses)) {
+  for (const [name, loss] of Object.entries({ ...changes, ...losses })) {
     if (words.length === 0 || words.some((word) => name.includes(word))) await drill(name, loss);
   }
   await drill("an upgrade", upgrade);

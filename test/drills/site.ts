@@ -1,7 +1,7 @@
 // Builds the setup of docs/production.md from its blocks and files, and judges it after each drill.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { copyFileSync, linkSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, linkSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { connect, type Etcd } from "../../src/client/index.ts";
 import { bridgeAddress, Network } from "../long/deploy/network.ts";
@@ -18,6 +18,8 @@ const s3Address = `${bridgeAddress}:19000`;
 
 export class Site {
   readonly machines: readonly [Machine, Machine, Machine];
+  /** It is on only while a drill needs a fourth machine. */
+  readonly spare: Machine;
   readonly workstation: Shell;
   readonly folder: string;
   #writer: Writer | undefined;
@@ -27,6 +29,7 @@ export class Site {
     const machine = (name: string): Machine => new Machine(name, network.attach(), folder);
     this.folder = folder;
     this.machines = [machine("m1"), machine("m2"), machine("m3")];
+    this.spare = machine("m4");
     const path = `${projectRoot}/bin`;
     this.workstation = new Shell(join(folder, "workstation"), path);
     mkdirSync(this.workstation.home);
@@ -35,6 +38,11 @@ export class Site {
   /** It needs the application's certificate. */
   get writer(): Writer {
     return (this.#writer ??= new Writer(this.connect("app", this.machines)));
+  }
+
+  /** Gives the application the certificates that the workstation has now. */
+  async renewWriter(): Promise<void> {
+    await this.writer.reconnect(this.connect("app", this.machines));
   }
 
   connect(user: string, machines: readonly Machine[]): Etcd {
@@ -49,24 +57,22 @@ export class Site {
   withAddresses(text: string): string {
     return text.replaceAll(
       /10\.0\.0\.(\d)/g,
-      (_, at: string) => this.machines[Number(at) - 1]!.address,
+      (_, at: string) => [...this.machines, this.spare][Number(at) - 1]!.address,
     );
   }
 
-  /** Step 1, with the edits that it asks for. */
+  /** Step 1, for a store with a private CA. */
   async prepare(): Promise<void> {
     const { workstation, folder } = this;
     await writeArchives(folder);
-    this.copyArchive(releases.first, workstation);
-    const keys = "access_key=tester secret_key=right";
-    await workstation.paste(this.withAddresses(block("1. Prepare the files 1", keys)));
-    for (const name of ["etcd.conf", "admin.env", "prometheus.yml"]) {
-      const file = join(workstation.home, name);
-      const text = this.withAddresses(readFileSync(file, "utf8"));
-      writeFileSync(file, text.replace("s3.example.com", s3Address).replace("#ETCD_", "ETCD_"));
-    }
+    const issue = join(projectRoot, "deploy/production/issue");
     await workstation.paste(`mkdir -p s3/data/etcd s3/meta; cd s3
-      ../issue ca; ../issue member s3 ${bridgeAddress}; cp ca.crt ../s3-ca.crt`);
+      ${issue} ca; ${issue} member s3 ${bridgeAddress}`);
+    const init = this.withAddresses(block("1. Prepare the files 1"))
+      .replace("s3.example.com", `${s3Address} --s3-endpoint-ca s3/ca.crt`)
+      .replace("ACCESS", "tester")
+      .replace("SECRET", "right");
+    await workstation.paste(init);
     const flags = [`--port=${s3Address}`, "--access=tester", "--secret=right", "--quiet"];
     const home = join(workstation.home, "s3");
     const store = ["posix", `--sidecar=${home}/meta`, `${home}/data`];
@@ -88,13 +94,19 @@ export class Site {
 
   /** Step 2, on a bare machine. */
   async install(machine: Machine): Promise<void> {
-    const { name, address } = machine;
     await machine.replace();
     this.copyArchive(releases.first, machine);
-    const shared = ["etcd.conf", "ca.crt", "backup.key", "root.password", "s3.credentials"];
-    this.copy(this.workstation, machine, ...shared, "s3-ca.crt", `${name}.crt`, `${name}.key`);
-    await machine.paste("install -D -m 644 s3-ca.crt /etc/etcd/s3-ca.crt");
-    await machine.paste(block("2. Install on each machine 1", `name=${name} ip=${address}`));
+    await this.#installWith("2. Install on each machine 1", machine);
+  }
+
+  /** Installs the machine's newest file. */
+  update(machine: Machine): Promise<string> {
+    return this.#installWith("Renew the certificates 2", machine);
+  }
+
+  #installWith(name: string, machine: Machine): Promise<string> {
+    this.copy(this.workstation, machine, `${machine.name}.setup`);
+    return machine.paste(block(name).replace("m1.setup", `${machine.name}.setup`));
   }
 
   /** Runs commands on the workstation, with the administrator's variables and time for a busy machine. */

@@ -4,7 +4,7 @@
 It keeps the unit's user, variables, directories, readiness and restarts, its read-only system, and its
 filters of calls and address families. A forbidden call kills, as in a unit without SystemCallErrorNumber.
 """
-import ctypes, errno, os, pwd, select, signal, socket, subprocess, sys, time
+import ctypes, errno, glob, os, pwd, select, signal, socket, subprocess, sys, time
 
 UNIT, ENABLED = "/etc/systemd/system/etcd.service", "/etc/systemd/etcd.enabled"
 PID, STATE, NOTIFY, JOURNAL = "/run/etcd.pid", "/run/etcd.state", "/run/notify", "/var/log/etcd"
@@ -16,7 +16,8 @@ def pairs(path):
 
 
 def settings(name):
-    return [value for key, value in pairs(UNIT) if key == name]
+    paths = [UNIT] + sorted(glob.glob(UNIT + ".d/*.conf"))
+    return [value for path in paths for key, value in pairs(path) if key == name]
 
 
 def read(path):
@@ -47,7 +48,7 @@ def protect_system(writable):
     if settings("PrivateTmp") == ["yes"]:
         mount("/tmp", 0)
     if settings("ProtectSystem") == ["strict"]:
-        for path in ["/", "/etc", "/opt", "/run", "/var/cache", "/var/lib", "/var/log"]:
+        for path in ["/", "/etc", "/mnt", "/opt", "/run", "/var/cache", "/var/lib", "/var/log"]:
             mount(path, remount | bind | read_only)
 
 
@@ -95,7 +96,7 @@ def execute():
     families = {getattr(socket, name) for name in settings("RestrictAddressFamilies")[0].split()}
     os.umask(int(settings("UMask")[0], 8))
     os.chdir("/")
-    protect_system(writable)
+    protect_system(writable + " ".join(settings("ReadWritePaths")).split())
     os.setgroups([])
     os.setgid(user.pw_gid)
     os.setuid(user.pw_uid)

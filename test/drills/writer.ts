@@ -6,7 +6,7 @@ import { untilTrue } from "../until.ts";
 export class Writer {
   /** The revision of each acknowledged key. A key's value is its name. */
   readonly record = new Map<string, number>();
-  readonly #etcd: Etcd;
+  #etcd: Etcd;
   #count = 0;
   #isOn = false;
   #loop = Promise.resolve();
@@ -23,6 +23,13 @@ export class Writer {
     }
     const goal = this.record.size + 3;
     await untilTrue("the application can write", () => this.record.size >= goal);
+  }
+
+  async reconnect(etcd: Etcd): Promise<void> {
+    await this.stop();
+    await using _ = this.#etcd;
+    this.#etcd = etcd;
+    await this.more();
   }
 
   async stop(): Promise<void> {

@@ -21,6 +21,7 @@ const commonPaths = [
   "CHANGELOG.md",
   "deploy/backup-alerts.yml",
   "deploy/cluster-alerts.yml",
+  "deploy/production",
 ];
 const ownSystem = `${process.platform}-${process.arch}`;
 const nodeFolderOf = (system) => `runtime/node_modules/${nodePackages[system]}`;
@@ -62,7 +63,6 @@ export function writeArchiveFiles(folder, system, manifest, npmPackage) {
   for (const program of programs) symlinkSync(`bin/${program}`, join(folder, program));
   if (platform !== "linux") return [node];
   copy("deploy/etcd.service");
-  copy("deploy/production");
   return [node, copyLibatomic(folder, arch)];
 }
 

@@ -12,6 +12,7 @@ import {
 } from "../../io/command-line/index.ts";
 import { connectionFlags } from "../../ctl/etcdctl/cluster/index.ts";
 import { clusterCommands, keyCommands } from "../../ctl/quorate/index.ts";
+import { setupCommands } from "../../ctl/setup/index.ts";
 import { delegates } from "./delegates.ts";
 import { isJson } from "../../ctl/printing/index.ts";
 
@@ -125,6 +126,7 @@ const version: CommandSpec = {
 const groups = [
   { id: "run", title: "Run:", commands: [serve, testServer, consoleCommand, playground] },
   { id: "keys", title: "Keys and their history:", commands: keyCommands },
+  { id: "setup", title: "Set up and recover machines:", commands: setupCommands },
   {
     id: "cluster",
     title: "Operate a cluster:",

@@ -23,6 +23,7 @@ export { withNormalizedRequests } from "./normalize-request.ts";
 export type { Duplex as UpgradeStream } from "node:stream";
 export { refuseUpgrade, WebSocketConnection, type WebSocketOptions } from "./websocket.ts";
 export { peerListener } from "./peer-server.ts";
+export { type CertificateTemplate, writeCertificate } from "./tls/certificate.ts";
 export { clientCommonName } from "./tls/common-name.ts";
 export {
   type ClientTls,

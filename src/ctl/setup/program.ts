@@ -1,0 +1,88 @@
+// The arguments and flags of the commands.
+import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/command-line/index.ts";
+import { storeFlagSpecs } from "../backup/index.ts";
+
+const { bool, string, strings } = flags;
+
+const dryRun = bool("dry-run", "show what would be done, and do nothing");
+const folder = string("folder", "the setup's folder", { default: "." });
+const days = flags.int("days", "how long the certificate lasts", { default: 365n });
+
+const init: CommandSpec = {
+  use: "init [options] [NAME=ADDRESS...]",
+  short: "Write the CA, the settings and one file for each machine",
+  long: `Writes the CA, your settings, the alerts, and NAME.setup for each machine.
+In the folder of a setup it adds or moves the machines that you name, and
+changes the settings that you give. It keeps everything else.`,
+  example: `  quorate init m1=10.0.0.1 m2=10.0.0.2 m3=10.0.0.3 --s3-bucket etcd --s3-credentials-file key
+  quorate init m4=10.0.0.4 --set quota-backend-bytes=8589934592`,
+  flags: [
+    ...storeFlagSpecs.filter(
+      ({ name }) => !["s3", "encryption-key-file", "s3-session-token"].includes(name),
+    ),
+    string("wal-dir", "a folder for the members' log, on a disk of its own"),
+    strings("set", "any flag of the members, as FLAG=VALUE; FLAG= removes it"),
+    strings("remove", "members to take off the list"),
+    folder,
+    dryRun,
+  ],
+  arguments: atLeast(0),
+  inheritsFlags: false,
+  run: async (call) => (await import("./workstation.ts")).init(call),
+};
+
+const install: CommandSpec = {
+  use: "install [options] <file>",
+  short: "Set this machine up from its file, or bring it up to date",
+  long: `Sets this machine up from its NAME.setup, and starts the member. Run it as root,
+from the unpacked Linux archive. On a machine that is set up, it installs what
+has changed, and restarts the member if its settings have.`,
+  flags: [bool("allow-older", "install a file that is older than what the machine has"), dryRun],
+  arguments: exactly(1),
+  inheritsFlags: false,
+  run: async (call) => (await import("./install.ts")).install(call),
+};
+
+const certs: CommandSpec = {
+  use: "certs",
+  short: "Issue, renew and show the setup's certificates, and replace its CA",
+  long: "Issues, renews and shows the setup's certificates, and replaces its CA.\nWithout a command it shows them.",
+  flags: [bool("json", "print JSON")],
+  sharedFlags: [folder],
+  arguments: exactly(0),
+  run: async (call) => (await import("./workstation.ts")).show(call),
+  inheritsFlags: false,
+  commands: [
+    {
+      use: "show [options]",
+      short: "List the folder's certificates, and when they end",
+      flags: [bool("json", "print JSON")],
+      arguments: exactly(0),
+      run: async (call) => (await import("./workstation.ts")).show(call),
+    },
+    {
+      use: "issue [options] <user>",
+      short: "Issue a client certificate for a user",
+      flags: [bool("nameless", "name no user in it, for a client of the JSON API"), days, dryRun],
+      arguments: exactly(1),
+      run: async (call) => (await import("./workstation.ts")).issue(call),
+    },
+    {
+      use: "renew [options] [NAME...]",
+      short: "Renew the certificates of members or users",
+      flags: [bool("all", "renew all certificates of the folder"), days, dryRun],
+      arguments: atLeast(0),
+      run: async (call) => (await import("./workstation.ts")).renew(call),
+    },
+    {
+      use: "rotate-ca [options] [trust|switch|finish]",
+      short: "Replace the CA in three steps; without one, say which is next",
+      flags: [strings("skip", "members that are down, and are not asked"), dryRun],
+      arguments: between(0, 1),
+      argumentCompletions: ["trust", "switch", "finish"],
+      run: async (call) => (await import("./workstation.ts")).rotate(call),
+    },
+  ],
+};
+
+export const setupCommands = [init, install, certs];

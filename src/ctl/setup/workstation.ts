@@ -1,0 +1,168 @@
+// `quorate init` and `quorate certs`, which work in the setup's folder.
+import { resolve } from "node:path";
+import { memberFlagPrefix, storeFlags } from "../../backup/flags/index.ts";
+import { terminalSafeJson } from "../../base/index.ts";
+import { type Call, UsageError } from "../../io/command-line/index.ts";
+import { readIfExists, refuse } from "../../operations/machine/index.ts";
+import {
+  initSetup,
+  issueUser,
+  listCertificates,
+  nextRotationStep,
+  renewCertificates,
+  rotateCa,
+  rotationSteps,
+  SetupFolder,
+} from "../../operations/setup/index.ts";
+import { linesOf, reportingFailure } from "./failures.ts";
+
+const folderOf = ({ flags }: Call): SetupFolder => new SetupFolder(resolve(flags.string("folder")));
+
+/** Lets `work` stage its changes, and commits them unless this is a dry run. */
+const changeFolder = (call: Call, work: (folder: SetupFolder) => Promise<void>): Promise<void> =>
+  reportingFailure(async () => {
+    using folder = folderOf(call);
+    await work(folder);
+    const isDry = call.flags.bool("dry-run");
+    const lines = ["create", "update", "remove"].flatMap((action) => {
+      const names = folder.changes.filter((one) => one.action === action).map(({ name }) => name);
+      return names.length === 0
+        ? []
+        : `${isDry ? `would ${action}` : `${action}d`}: ${names.toSorted().join(" ")}`;
+    });
+    if (!isDry) folder.commit();
+    call.out(linesOf([...(lines.length === 0 ? ["no file has changed"] : lines), ...folder.notes]));
+  });
+
+/** These flags give the content of a file that goes to the machines. */
+const contentFlags = ["s3-access-key", "s3-secret-key", "s3-credentials-file", "s3-endpoint-ca"];
+
+export function init(call: Call): Promise<void> {
+  const given = new Map<string, string>();
+  for (const { name } of storeFlags) {
+    const flag = call.flags.get(name);
+    if (flag?.isChanged && !contentFlags.includes(name))
+      given.set(memberFlagPrefix + name, flag.text);
+  }
+  if (call.flags.isChanged("wal-dir")) given.set("wal-dir", call.flags.string("wal-dir"));
+  let last: string | undefined;
+  for (const word of call.flags.strings("set")) {
+    const [, name, value = ""] = /^(?:--)?([a-z][a-z0-9-]*|ETCD_\w+)=(.*)$/s.exec(word) ?? [];
+    if (name === undefined && last === undefined) throw new UsageError("--set takes FLAG=VALUE");
+    // The parser has split a value that has commas.
+    if (name === undefined) given.set(last!, `${given.get(last!)},${word}`);
+    else
+      given.set(
+        (last = name
+          .replace(/^ETCD_/, "")
+          .toLowerCase()
+          .replaceAll("_", "-")),
+        value,
+      );
+  }
+  return changeFolder(call, (folder) =>
+    initSetup(folder, {
+      machines: call.arguments,
+      removed: call.flags.strings("remove"),
+      flags: given,
+      credentials: credentialsOf(call),
+      storeCa: fileOf(call, "s3-endpoint-ca", /BEGIN CERTIFICATE/, "certificate"),
+    }),
+  );
+}
+
+function fileOf({ flags }: Call, flag: string, content: RegExp, what: string): string | undefined {
+  const path = flags.string(flag);
+  if (path === "") return undefined;
+  const text = readIfExists(path) ?? refuse(`--${flag}: ${path} does not exist`);
+  return content.test(text) ? text : refuse(`--${flag}: ${path} holds no ${what}`);
+}
+
+function credentialsOf(call: Call): string | undefined {
+  const [id, secret] = [call.flags.string("s3-access-key"), call.flags.string("s3-secret-key")];
+  const file = fileOf(
+    call,
+    "s3-credentials-file",
+    /aws_secret_access_key/i,
+    "aws_secret_access_key",
+  );
+  // The whole file goes to the machines, and ~/.aws/credentials may hold the keys of other accounts.
+  if (file !== undefined && (file.match(/^\s*\[/gm)?.length ?? 0) > 1)
+    refuse("--s3-credentials-file has several profiles. Give a file with the backup's key alone");
+  if (id + secret === "") return file;
+  if (file !== undefined || !/^\S+$/.test(id) || !/^\S+$/.test(secret))
+    refuse("give both --s3-access-key and --s3-secret-key, or else --s3-credentials-file");
+  return `[default]\naws_access_key_id=${id}\naws_secret_access_key=${secret}\n`;
+}
+
+function daysOf({ flags }: Call): number {
+  const days = flags.integer("days");
+  if (days < 1 || days > 36_500) throw new UsageError("--days must be from 1 to 36500");
+  return days;
+}
+
+export function issue(call: Call): Promise<void> {
+  const options = { isNameless: call.flags.bool("nameless"), days: daysOf(call) };
+  return changeFolder(call, (folder) => issueUser(folder, call.arguments[0]!, options));
+}
+
+export function renew(call: Call): Promise<void> {
+  if (call.flags.bool("all") === call.arguments.length > 0)
+    throw new UsageError("name the members or users, or give --all");
+  const days = daysOf(call);
+  return changeFolder(call, (folder) => renewCertificates(folder, call.arguments, days));
+}
+
+export function rotate(call: Call): Promise<void> {
+  const [word] = call.arguments;
+  const step = rotationSteps.find((one) => one === word);
+  if (step !== undefined)
+    return changeFolder(call, (folder) => rotateCa(folder, step, call.flags.strings("skip")));
+  if (word !== undefined) throw new UsageError("the steps are trust, switch and finish");
+  return reportingFailure(async () => {
+    using folder = folderOf(call);
+    call.out(`trust   creates a new CA, and has everybody trust both
+switch  issues all certificates again, from the new CA
+finish  ends the trust in the old CA
+The next step is: quorate certs rotate-ca ${nextRotationStep(folder)}\n`);
+  });
+}
+
+export const show = (call: Call): Promise<void> =>
+  reportingFailure(async () => {
+    using folder = folderOf(call);
+    const listed = listCertificates(folder).map(({ endMs, ...rest }) => ({
+      ...rest,
+      end: endMs === undefined ? null : new Date(endMs).toISOString(),
+    }));
+    if (call.flags.bool("json")) return call.out(`${terminalSafeJson(listed)}\n`);
+    const endText = (end: string | null): string => {
+      if (end === null) return "not trusted by ca.crt";
+      const days = Math.floor((Date.parse(end) - Date.now()) / 86_400_000);
+      return `${end.slice(0, 10)}, ${days < 0 ? "expired" : `in ${days} days`}`;
+    };
+    const rows = [
+      ["FILE", "KIND", "FOR", "CA", "ENDS"],
+      ...listed.map(({ file, kind, commonName, hosts, issuer, end }) => [
+        file,
+        kind,
+        hosts.join() || commonName || "no user",
+        issuer,
+        endText(end),
+      ]),
+    ];
+    const widthOf = (at: number): number => Math.max(...rows.map((row) => row[at]!.length));
+    call.out(
+      linesOf(
+        rows.map((row) =>
+          row
+            .map((cell, at) => cell.padEnd(widthOf(at)))
+            .join("  ")
+            .trimEnd(),
+        ),
+      ),
+    );
+    const next = nextRotationStep(folder);
+    if (next !== "trust")
+      call.out(`The CA is being replaced. The next step is: quorate certs rotate-ca ${next}\n`);
+  });

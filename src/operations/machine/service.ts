@@ -1,0 +1,91 @@
+// The unit etcd.service, read from its files, and the programs that act on it.
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { errorText } from "../../base/index.ts";
+import { parseFlags } from "../../server/config/index.ts";
+import { type MemberSettings, unitSettings } from "../member-settings/index.ts";
+import { lockFolder, type Owner, readIfExists } from "./files.ts";
+import { refuse } from "./refusal.ts";
+
+/** Where systemd looks for units. A file hides those of the same name further down (systemd.unit(5)). */
+const unitFolders = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map(
+  (top) => `${top}/systemd/system`,
+);
+
+export const unitFile = `${unitFolders[0]}/etcd.service`;
+export const settingsFile = "/etc/etcd/etcd.conf";
+
+export interface Service {
+  readonly path: string;
+  readonly program: string;
+  readonly user: string;
+  readonly environmentFiles: readonly string[];
+  /** The file of --config-file, which replaces all other settings. */
+  readonly configFile: string | undefined;
+  readonly writablePaths: readonly string[];
+  readonly settings: MemberSettings;
+}
+
+/** Reads the unit with its drop-ins. Without an installed unit it reads `fallback`, if that is given. */
+export function readService(fallback?: string): Service | undefined {
+  const path =
+    unitFolders.map((folder) => join(folder, "etcd.service")).find(existsSync) ?? fallback;
+  if (path === undefined) return undefined;
+  const dropIns = new Map<string, string>();
+  for (const folder of unitFolders.map((one) => join(one, "etcd.service.d")).toReversed())
+    for (const name of existsSync(folder) ? readdirSync(folder) : [])
+      if (name.endsWith(".conf")) dropIns.set(name, join(folder, name));
+  const paths = [path, ...[...dropIns.keys()].toSorted().map((name) => dropIns.get(name)!)];
+  const text = paths.map((one) => `${readIfExists(one) ?? ""}\n`).join("");
+  const valuesOf = (key: string): string[] => {
+    const lines = text.matchAll(new RegExp(`^[ \\t]*${key}[ \\t]*=(.*)$`, "gm"));
+    const all = [...lines].map(([, value]) => value!.trim());
+    // An empty assignment drops the earlier ones.
+    return all.slice(all.lastIndexOf("") + 1);
+  };
+  const bare = (word: string): string => word.replace(/^[-+]+/, "");
+  const settings = unitSettings(text, path);
+  const opened = valuesOf("ReadWritePaths").flatMap((value) => value.split(/\s+/).map(bare));
+  return {
+    path,
+    program: valuesOf("ExecStart").at(-1)?.split(/\s/)[0] ?? "",
+    user: valuesOf("User").at(-1) ?? "root",
+    environmentFiles: valuesOf("EnvironmentFile").map(bare),
+    configFile:
+      parseFlags(settings.argv, settings.environment).text.get("config-file") || undefined,
+    writablePaths: valuesOf("ProtectSystem").at(-1) === "strict" ? opened : ["/"],
+    settings,
+  };
+}
+
+/** Undefined if the machine has no such user. */
+export function userOf(name: string): Owner | undefined {
+  const [uid, gid] = ["-u", "-g"].map((flag) =>
+    Number.parseInt(spawnSync("id", [flag, "--", name], { encoding: "utf8" }).stdout, 10),
+  );
+  return Number.isNaN(uid! + gid!) ? undefined : { uid: uid!, gid: gid! };
+}
+
+/** Keeps a second install or recovery off this machine. The folder exists before the first install. */
+export const lockSettings = (): Disposable => lockFolder("/etc/systemd");
+
+export function requireRoot(): void {
+  if (process.platform !== "linux" || !existsSync("/etc/systemd"))
+    refuse("this command is for a Linux machine with systemd");
+  if (process.getuid?.() !== 0) refuse("run this command as root");
+}
+
+/** Runs a program to its end, and throws if it fails. It prints its own errors. */
+export async function run(program: string, ...words: string[]): Promise<void> {
+  const command = [program, ...words].join(" ");
+  // `su` without a dash leaves these folders out of the path.
+  const env = { ...process.env, PATH: `${process.env["PATH"]}:/usr/sbin:/sbin` };
+  const child = spawn(program, words, { env, stdio: ["ignore", "ignore", "inherit"] });
+  const [code] = await once(child, "exit").catch((error: unknown) =>
+    refuse(`cannot run ${command}: ${errorText(error)}`),
+  );
+  const hint = program === "systemctl" ? "; journalctl -u etcd says why" : "";
+  if (code !== 0) refuse(`${command} failed${hint}`);
+}

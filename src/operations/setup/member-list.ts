@@ -1,0 +1,83 @@
+// The members of a setup, as ETCD_INITIAL_CLUSTER names them, and the settings of each.
+import { isIP } from "node:net";
+import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
+import { refuse, withVariables } from "../machine/index.ts";
+import { variablesOf } from "../member-settings/index.ts";
+
+/** The peer URLs of each member, by its name. */
+export type MemberList = Map<string, readonly string[]>;
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+export const variablesIn = (text: string): Variables =>
+  variablesOf(text.replaceAll("\uFEFF", "").replaceAll("\r\n", "\n"), "etcd.conf").environment;
+
+export function membersOf({ ETCD_INITIAL_CLUSTER: list = "" }: Variables): MemberList {
+  return new Map(list === "" ? [] : parseInitialCluster(list));
+}
+
+export const listText = (members: MemberList): string =>
+  [...members].flatMap(([name, urls]) => urls.map((url) => `${name}=${url}`)).join(",");
+
+/** An IPv6 address keeps its brackets. */
+export const hostOf = (urls: readonly string[]): string => new URL(urls[0]!).hostname;
+export const withoutBrackets = (host: string): string => host.replaceAll(/[[\]]/g, "");
+
+/** A name becomes a file name, so it must not be that of another key of the folder. */
+export function checkName(name: string): void {
+  if (!/^[a-z0-9][\w.@-]{0,62}$/i.test(name))
+    refuse(
+      `"${name}" is no name: use up to 63 letters, digits and ._@-, and begin with a letter or digit`,
+    );
+  if (/^(?:ca|ca\..*|s3-ca|backup)$/i.test(name))
+    refuse(`the setup has another use for ${name}.key or ${name}.crt; choose another name`);
+}
+
+/** Reads an argument such as `m1=10.0.0.1`. */
+export function parseMachine(word: string): { name: string; host: string } {
+  const [, name = "", address = ""] =
+    /^([^=]+)=(.+)$/.exec(word) ?? refuse(`"${word}" is not NAME=ADDRESS, such as m1=10.0.0.1`);
+  checkName(name);
+  const bare = withoutBrackets(address);
+  const isHostName = /^(?:[a-z0-9][a-z0-9-]*\.)*[a-z][a-z0-9-]*$/i.test(address);
+  const url = `https://${isIP(bare) === 6 ? `[${bare}]` : bare}`;
+  if ((isIP(bare) === 0 && !isHostName) || !URL.canParse(url) || /^(?:0\.0\.0\.0|::)$/.test(bare))
+    refuse(`"${address}" is not a machine's IP address or host name, without a scheme and a port`);
+  return { name, host: new URL(url).hostname };
+}
+
+/**
+ * The etcd.conf of one member. `pattern` has @name@ and @ip@ in place of the member's own values, or is
+ * the file of one machine, whose values then stand for them.
+ */
+export function settingsOf(pattern: string, name: string, host: string): string {
+  const variables = variablesIn(pattern);
+  const model = variables["ETCD_NAME"] ?? refuse("etcd.conf does not set ETCD_NAME");
+  const modelUrls = membersOf(variables).get(model);
+  if (model !== "@name@" && modelUrls === undefined)
+    refuse(`etcd.conf is that of ${model}, which its ETCD_INITIAL_CLUSTER does not name`);
+  const changes: Record<string, string> = {};
+  for (const [variable, value = ""] of Object.entries(variables)) {
+    // A member listens only on addresses.
+    const isListen = variable.startsWith("ETCD_LISTEN_");
+    const address = isListen && isIP(withoutBrackets(host)) === 0 ? "0.0.0.0" : host;
+    let own = value.replaceAll("@name@", name).replaceAll("@ip@", address);
+    if (modelUrls !== undefined && variable.endsWith("_URLS"))
+      own = own.replaceAll(`//${hostOf(modelUrls)}:`, `//${address}:`);
+    if (modelUrls !== undefined && /(?:CERT|KEY)_FILE$/.test(variable))
+      own = own.replace(`/${model}.`, `/${name}.`);
+    if (variable === "ETCD_NAME") own = name;
+    if (own !== value) changes[variable] = own;
+  }
+  return withVariables(pattern, changes);
+}
+
+/** The URLs that one variable has on each member. */
+export const urlsOf = (pattern: string, variable: string): Map<string, string> =>
+  new Map(
+    [...membersOf(variablesIn(pattern))].flatMap(([name, urls]) => {
+      const value = variablesIn(settingsOf(pattern, name, hostOf(urls)))[variable];
+      return value
+        ? [[name, value.split(",")[0]!.replace("//0.0.0.0:", `//${hostOf(urls)}:`)] as const]
+        : [];
+    }),
+  );

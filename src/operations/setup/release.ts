@@ -1,0 +1,19 @@
+// The folder that this program runs from: an unpacked archive, a package or a clone.
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { readIfExists, refuse } from "../machine/index.ts";
+
+export const releaseFolder = (): string =>
+  dirname(fileURLToPath(new URL("../../../NOTICE", import.meta.url)));
+
+/** As the archive of this version is named, such as quorate-0.5.0-linux-x64. */
+export function releaseName(): string {
+  const manifest = readFileSync(join(releaseFolder(), "package.json"), "utf8");
+  return `quorate-${(JSON.parse(manifest) as { version: string }).version}-linux-${process.arch}`;
+}
+
+/** Reads a file below deploy/. */
+export const shippedFile = (path: string): string =>
+  readIfExists(join(releaseFolder(), "deploy", path)) ??
+  refuse(`${releaseFolder()} has no deploy/${path}; use the npm package or a release archive`);

@@ -1,0 +1,86 @@
+// The operator's folder. A command stages its changes here, and commits them together: it first records all
+// of them in one file, and then writes each. If it is killed between a new key and its certificate, the
+// next command finds that record and finishes it.
+import { existsSync, mkdirSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { lockFolder, readIfExists, removeFile, writeDurably } from "../machine/index.ts";
+
+const planName = ".quorate-plan.json";
+
+/** Everything else is for the operator's eyes only. */
+const isPublic = (name: string): boolean => /\.(?:crt|yml)$/.test(name);
+
+export class SetupFolder implements Disposable {
+  readonly path: string;
+  /** What the operator should know, or do next. */
+  readonly notes: string[] = [];
+  /** The new text of each file; null for one that is removed. */
+  readonly #staged = new Map<string, string | null>();
+  #lock: Disposable | undefined;
+
+  constructor(path: string) {
+    this.path = path;
+    if (existsSync(path)) this.#lock = lockFolder(path);
+    const plan = readIfExists(join(path, planName));
+    if (plan === undefined) return;
+    for (const [name, text] of JSON.parse(plan) as [string, string | null][])
+      this.#staged.set(name, text);
+    this.notes.push("An earlier command was interrupted. Its changes are included.");
+  }
+
+  read(name: string): string | undefined {
+    const staged = this.#staged.get(name);
+    return staged === undefined ? readIfExists(join(this.path, name)) : (staged ?? undefined);
+  }
+
+  has(name: string): boolean {
+    return this.read(name) !== undefined;
+  }
+
+  /** The names of the files that end in `suffix`. */
+  list(suffix: string): string[] {
+    const all = [...(existsSync(this.path) ? readdirSync(this.path) : []), ...this.#staged.keys()];
+    return [...new Set(all)].filter((name) => name.endsWith(suffix) && this.has(name)).toSorted();
+  }
+
+  write(name: string, text: string): void {
+    if (this.read(name) !== text) this.#staged.set(name, text);
+  }
+
+  /** Keeps the text from before the first change, which tells a machine what was changed here. */
+  edit(name: string, text: string): void {
+    const before = this.read(name);
+    if (before !== undefined && before !== text && !this.has(`${name}.orig`))
+      this.write(`${name}.orig`, before);
+    this.write(name, text);
+  }
+
+  remove(name: string): void {
+    if (this.has(name)) this.#staged.set(name, null);
+  }
+
+  get changes(): { name: string; action: "create" | "update" | "remove" }[] {
+    return [...this.#staged].map(([name, text]) => {
+      if (text === null) return { name, action: "remove" };
+      return { name, action: existsSync(join(this.path, name)) ? "update" : "create" };
+    });
+  }
+
+  commit(): void {
+    if (this.#staged.size === 0) return;
+    mkdirSync(this.path, { recursive: true, mode: 0o700 });
+    this.#lock ??= lockFolder(this.path);
+    const plan = join(this.path, planName);
+    writeDurably(plan, JSON.stringify([...this.#staged]), 0o600);
+    for (const [name, text] of this.#staged) {
+      if (text === null) removeFile(join(this.path, name));
+      else writeDurably(join(this.path, name), text, isPublic(name) ? 0o644 : 0o600);
+    }
+    removeFile(plan);
+    this.#staged.clear();
+  }
+
+  [Symbol.dispose](): void {
+    this.#lock?.[Symbol.dispose]();
+  }
+}

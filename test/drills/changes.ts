@@ -1,0 +1,49 @@
+// The planned changes of docs/production.md, while the application writes.
+import assert from "node:assert/strict";
+import { block } from "./shell.ts";
+import type { Site } from "./site.ts";
+
+export const changes: Readonly<Record<string, (site: Site) => Promise<void>>> = {
+  "a new CA, with a machine forgotten at each step": async (site) => {
+    const [m1, m2, m3] = site.machines;
+    const steps = block("Replace the CA 1").trim().split("\n");
+    const starts = site.machines.map(({ journal }) => journal.split("systemd: exit").length);
+    for (const [at, step] of steps.entries()) {
+      await site.admin(step);
+      for (const machine of [m1, m2]) await site.update(machine);
+      if (at < 2) {
+        const { isOk, output } = await site.tryAdmin(steps[at + 1]!);
+        assert.ok(
+          !isOk && output.startsWith("Error: m3 does not") && !/^m\d /m.test(output),
+          output,
+        );
+      }
+      await site.update(m3);
+      await site.renewWriter();
+    }
+    for (const [at, machine] of site.machines.entries()) {
+      assert.equal(await machine.paste("grep -c BEGIN /etc/etcd/ca.crt"), "1\n");
+      assert.equal(machine.journal.split("systemd: exit").length, starts[at], "no restart");
+    }
+  },
+
+  "a fourth machine, which leaves again": async (site) => {
+    const { machines, spare, workstation } = site;
+    const [m1, m2] = machines;
+    await m1.paste("echo ETCD_SNAPSHOT_COUNT=7777 >> /etc/etcd/etcd.conf; cp m1.setup old.setup");
+    await site.admin(site.withAddresses(block("Add a machine, or change a setting 1")));
+    await site.install(spare);
+    await site.doctor(/^members +\w+ +4 of 4/m);
+    site.copy(workstation, m2, "m1.setup");
+    assert.match((await m2.attempt("quorate install m1.setup")).output, /this machine is m2/);
+    for (const machine of machines) assert.match(await site.update(machine), /restart etcd/);
+    assert.equal(await site.update(m1), "nothing to do\n");
+    assert.match((await m1.attempt("quorate install old.setup")).output, /this file is older/);
+    await m1.paste("grep -x ETCD_SNAPSHOT_COUNT=7777 /etc/etcd/etcd.conf");
+    await m1.paste("sed -i /SNAPSHOT_COUNT/d /etc/etcd/etcd.conf");
+    await site.admin("quorate init --remove m4");
+    for (const machine of machines) await site.update(machine);
+    await site.doctor(/^members +ok +3 of 3/m);
+    await spare.powerOff();
+  },
+};

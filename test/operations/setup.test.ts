@@ -1,0 +1,261 @@
+// `quorate init` and `quorate certs`, which only write to their folder. test/drills installs what they write.
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import { X509Certificate } from "node:crypto";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { runQuorate } from "../../src/cli/quorate/run-quorate.ts";
+import { projectRoot } from "../project-root.ts";
+
+const top = mkdtempSync(join(tmpdir(), "quorate-setup-"));
+after(() => rmSync(top, { recursive: true }));
+const skip = spawnSync("openssl", ["version"]).status !== 0 && "needs openssl";
+const store = "--s3-bucket etcd --s3-access-key id --s3-secret-key secret";
+const three = `init m1=10.0.0.1 m2=10.0.0.2 m3=10.0.0.3 ${store}`;
+
+function newFolder() {
+  const path = mkdtempSync(join(top, "a folder "));
+  const read = (name: string): string => readFileSync(join(path, name), "utf8");
+  const attempt = async (line: string) => {
+    let output = "";
+    const print = (data: unknown) => void (output += String(data));
+    const status = await runQuorate([...line.split(" "), "--folder", path], {
+      out: print,
+      err: print,
+      environment: {},
+    });
+    return { status, output };
+  };
+  const all = () => Object.fromEntries(readdirSync(path).map((name) => [name, read(name)]));
+  return {
+    path,
+    read,
+    all,
+    attempt,
+    async run(line: string): Promise<string> {
+      const { status, output } = await attempt(line);
+      assert.equal(status, 0, output);
+      return output;
+    },
+    async refuses(line: string, reason: RegExp): Promise<void> {
+      const before = all();
+      const { status, output } = await attempt(line);
+      assert.notEqual(status, 0, line);
+      assert.match(output, reason);
+      assert.deepEqual(all(), before, "a refusal changes nothing");
+    },
+    shell: (script: string): string =>
+      execFileSync("bash", ["-ec", script], { cwd: path, encoding: "utf8", stdio: "pipe" }),
+    machine: (name: string) =>
+      JSON.parse(read(`${name}.setup`)) as { settings: string; files: Record<string, string> },
+    certificate: (name: string) => new X509Certificate(read(`${name}.crt`)),
+  };
+}
+
+test("a machine's file is private, and has no key of the CA, of root or of another member", async () => {
+  const folder = newFolder();
+  await folder.run(`${three} --dry-run`);
+  assert.deepEqual(folder.all(), {});
+  await folder.run(three);
+  const { files, settings } = folder.machine("m2");
+  assert.deepEqual(Object.keys(files).toSorted(), [
+    "backup.key",
+    "ca.crt",
+    "m2.crt",
+    "m2.key",
+    "root.password",
+    "s3.credentials",
+  ]);
+  assert.match(settings, /^ETCD_QUORATE_BACKUP_RETENTION_AGE=7d$/m);
+  assert.doesNotMatch(settings, /example|@/);
+  for (const name of ["m2.setup", "ca.key", "backup.key", "root.password", "s3.credentials"])
+    assert.equal(statSync(join(folder.path, name)).mode & 0o777, 0o600);
+  const before = folder.all();
+  assert.equal(await folder.run(three), "no file has changed\n");
+  assert.deepEqual(folder.all(), before);
+});
+
+test(
+  "host names, IPv6 and values with commas give certificates and settings that fit",
+  { skip },
+  async () => {
+    const folder = newFolder();
+    await folder.run(
+      "init a=db.example.com b=fd00::2 c=10.0.0.3 --dir /mnt/backups --set cors=http://x:1,http://y:1",
+    );
+    await folder.run("certs issue json --nameless");
+    folder.shell(`verify="openssl verify -x509_strict -CAfile ca.crt"
+    $verify -purpose sslclient a.crt root.crt json.crt
+    $verify -purpose sslserver -verify_hostname db.example.com a.crt
+    $verify -verify_ip fd00::2 b.crt`);
+    assert.match(
+      folder.machine("a").settings,
+      /LISTEN_PEER_URLS=https:\/\/0\.0\.0\.0:2380\n.*=https:\/\/db\.example\.com:2380/,
+    );
+    assert.match(
+      folder.machine("b").settings,
+      /LISTEN_PEER_URLS=https:\/\/\[fd00::2\]:2380[^]*CORS=http:\/\/x:1,http:\/\/y:1\n/,
+    );
+    assert.equal(
+      folder.shell(". ./admin.env; echo $QUORATE_BACKUP_DIR$QUORATE_BACKUP_S3_FOLDER"),
+      "/mnt/backups\n",
+    );
+  },
+);
+
+test("bad input is refused with its cause", async () => {
+  const folder = newFolder();
+  for (const [line, reason] of [
+    [`init ${store}`, /name the machines/],
+    ["init m1=10.0.0.1", /name the place for the backups/],
+    ["init m1=10.0.0.1 --s3-bucket etcd", /give the store's key/],
+    [`init 10.0.0.1 ${store}`, /is not NAME=ADDRESS/],
+    [`init m1=10.0.0.256 ${store}`, /not a machine's IP address/],
+    [`init m1=https://10.0.0.1:2380 ${store}`, /without a scheme/],
+    [`init m1=10.0.0.1 m2=10.0.0.1 ${store}`, /would both be at/],
+    [`init ../m1=10.0.0.1 ${store}`, /is no name/],
+    [`init backup=10.0.0.1 ${store}`, /another use for backup.key/],
+    [`${three} --set quota=1`, /no flag --quota/],
+    [`${three} --set snapshot-count=many`, /would not start.*SNAPSHOT_COUNT/],
+    [`${three} --set quorate-backup-retention-age=week`, /a duration such as/],
+    [`${three} --wal-dir wal`, /absolute path/],
+    [`${three} --dir /backups`, /not to both/],
+    ["certs issue app", /has no ca.key/],
+  ] as const)
+    await folder.refuses(line, reason);
+  await folder.run(three);
+  await folder.run("certs issue app");
+  for (const [line, reason] of [
+    ["certs issue member", /peer port/],
+    ["certs issue m1", /is a member/],
+    ["certs issue CA", /another use/],
+    ["certs issue app --nameless", /is something else/],
+    ["init app=10.0.0.9", /not a member's certificate/],
+    ["init --remove m9", /no member "m9"/],
+    ["certs renew m9", /it has m1, m2, m3, app, root/],
+    ["certs rotate-ca finish", /next step is: quorate certs rotate-ca trust/],
+  ] as const)
+    await folder.refuses(line, reason);
+});
+
+test("a secret that the folder has lost is not made anew", async () => {
+  const folder = newFolder();
+  await folder.run(three);
+  rmSync(join(folder.path, "backup.key"));
+  assert.match(await folder.run("init m4=10.0.0.4"), /lacks backup.key/);
+  assert.ok(!existsSync(join(folder.path, "backup.key")));
+  rmSync(join(folder.path, "ca.key"));
+  await folder.refuses("init m5=10.0.0.5", /has no ca.key/);
+  await folder.run("init --set snapshot-count=5000");
+  rmSync(join(folder.path, "ca.crt"));
+  await folder.refuses(three, /has lost its ca.crt/);
+});
+
+test("the next command finishes one that ended between a certificate and its key", async () => {
+  const folder = newFolder();
+  await folder.run(three);
+  const [before, obstacle] = [folder.read("m1.crt"), join(folder.path, "m1.key.quorate-tmp")];
+  mkdirSync(obstacle);
+  assert.equal((await folder.attempt("certs renew m1")).status, 1);
+  const renewed = folder.read("m1.crt");
+  assert.notEqual(renewed, before);
+  rmSync(obstacle, { recursive: true });
+  assert.match(await folder.run("init"), /was interrupted/);
+  const { files } = folder.machine("m1");
+  assert.deepEqual([files["m1.crt"], files["m1.key"]], [renewed, folder.read("m1.key")]);
+  const key = process.getBuiltinModule("node:crypto").createPrivateKey(files["m1.key"]!);
+  assert.ok(folder.certificate("m1").checkPrivateKey(key));
+});
+
+test(
+  "a folder that was made with the script keeps its files, and the script works during a change of the CA",
+  { skip },
+  async () => {
+    const folder = newFolder();
+    cpSync(join(projectRoot, "deploy/production"), folder.path, { recursive: true });
+    folder.shell(`echo key > backup.key; echo password > root.password; echo x > s3.credentials
+    ./issue ca; for n in 1 2 3; do ./issue member m$n 10.0.0.$n; done; ./issue user root
+    echo ETCD_WAL_DIR=/mnt/wal/log >> etcd.conf`);
+    const before = folder.all();
+    await folder.run("init m4=10.0.0.4");
+    const changed = Object.keys(before).filter((name) => before[name] !== folder.read(name));
+    assert.deepEqual(changed.toSorted(), ["admin.env", "etcd.conf", "prometheus.yml"]);
+    assert.match(
+      folder.machine("m4").settings,
+      /m3=https:\/\/10.0.0.3:2380,m4=[^]*WAL_DIR=\/mnt\/wal\/log/,
+    );
+    assert.match(folder.read("prometheus.yml"), /"10.0.0.3:2381", "10.0.0.4:2381"\]/);
+    await folder.run("certs rotate-ca trust");
+    assert.match(await folder.run("certs rotate-ca trust"), /^no file has changed/);
+    await folder.run("certs rotate-ca switch --skip m1,m2,m3,m4");
+    folder.shell("./issue user app; openssl verify -x509_strict -CAfile ca.crt app.crt m4.crt");
+    await folder.run("certs rotate-ca finish --skip m1,m2,m3,m4");
+    assert.match(await folder.run("certs rotate-ca finish"), /^no file has changed/);
+    folder.shell("openssl verify -x509_strict -CAfile ca.crt app.crt m1.crt root.crt");
+    assert.equal(folder.read("ca.crt").split("BEGIN").length, 2);
+    assert.ok(Object.values(folder.all()).includes(before["ca.key"]!), "the old CA's key is kept");
+    assert.match(
+      await folder.run("certs show"),
+      /^m4.crt +member +10.0.0.4 +etcd-ca-\w+ +\S+ in 364 days$/m,
+    );
+  },
+);
+
+for (const kind of ["rsa:2048", "ed25519"]) {
+  test(
+    `a folder with only certificates of an ${kind} CA takes one machine's etcd.conf as its pattern`,
+    { skip },
+    async () => {
+      const folder = newFolder();
+      folder.shell(`openssl req -x509 -newkey ${kind} -nodes -days 3650 -utf8 -subj /C=DE/O=Müller/CN=ca -keyout ca.key -out ca.crt
+      issue() {
+        openssl req -newkey ed25519 -nodes -subj /CN=$2 -keyout $1.key |
+          openssl x509 -req -CA ca.crt -CAkey ca.key -days 9 -extfile <(echo $3) -out $1.crt
+      }
+      issue m1 member subjectAltName=IP:10.0.0.1,DNS:db; issue m11 member subjectAltName=IP:10.0.0.11
+      issue admin root extendedKeyUsage=clientAuth`);
+      await folder.run("certs renew --all");
+      folder.shell("openssl verify -CAfile ca.crt -verify_hostname db m1.crt");
+      await folder.refuses("init", /Copy \/etc\/etcd\/etcd.conf of one machine/);
+      const lines = [
+        "NAME=m1",
+        'INITIAL_CLUSTER="m1=https://10.0.0.1:2380,m11=https://10.0.0.11:2380"',
+        ...["LISTEN", "INITIAL_ADVERTISE"].map((one) => `${one}_PEER_URLS=https://10.0.0.1:2380`),
+        ...["LISTEN", "ADVERTISE"].map((one) => `${one}_CLIENT_URLS=https://10.0.0.1:2379`),
+        "PEER_CERT_FILE=/etc/etcd/m1.crt",
+        "PEER_KEY_FILE=/etc/etcd/m1.key",
+      ];
+      writeFileSync(
+        join(folder.path, "etcd.conf"),
+        lines.map((line) => `ETCD_${line}\r\n`).join(""),
+      );
+      await folder.refuses("init m3=10.0.0.3", /has no autopilot/);
+      await folder.run(`init --set quorate-autopilot=true ${store}`);
+      await folder.run("init m3=10.0.0.3");
+      const { settings, files } = folder.machine("m3");
+      assert.match(
+        settings,
+        /NAME=m3\n.*m11=https:\/\/10.0.0.11:2380,m3=.*\n.*=https:\/\/10.0.0.3:2380/,
+      );
+      assert.deepEqual(Object.keys(files).toSorted(), [
+        "backup.key",
+        "m3.crt",
+        "m3.key",
+        "s3.credentials",
+      ]);
+      assert.match(folder.read("admin.env"), /admin\.crt/);
+    },
+  );
+}
