@@ -1,8 +1,8 @@
 // The tree of commands. Their work is loaded when one is called.
 import { completionCommand, exactly, flags, type Program } from "../../io/command-line/index.ts";
-import { snapshotCommand } from "./snapshot-command.ts";
+import { lockTimeoutFlag, snapshotCommand } from "./snapshot/index.ts";
 
-const { bool, duration, int64, string } = flags;
+const { bool, int64, string } = flags;
 
 const dataDirectory = (usage: string): ReturnType<typeof string> =>
   string("data-dir", usage, { required: true, completions: "directories" });
@@ -12,11 +12,7 @@ export const program: Program = {
   short: "An administrative command line tool for etcd3.",
   helpIsUsage: true,
   sharedFlags: [
-    duration(
-      "timeout",
-      "time to wait to obtain a file lock on db file, 0 to block indefinitely",
-      10_000,
-    ),
+    lockTimeoutFlag,
     string("write-out", "set the output format (fields, json, protobuf, simple, table)", {
       shorthand: "w",
       default: "simple",

@@ -14,6 +14,8 @@ export interface CommandSpec {
   /** The `id` of one of the parent's groups. */
   readonly group?: string;
   readonly groups?: readonly { readonly id: string; readonly title: string }[];
+  /** Runs when it is named, but help texts and shells do not list it. */
+  readonly hidden?: boolean;
   /** Leaves "[flags]" out of the usage line. */
   readonly omitsFlagsFromUsage?: boolean;
   /** The subcommands of a delegate. A user who types one without this command's name is pointed here. */
@@ -111,7 +113,7 @@ export class Command {
 
   /** Shown in help texts and offered by shells. */
   get isAvailable(): boolean {
-    if (this.parent?.helpCommand === this) return false;
+    if (this.spec.hidden === true || this.parent?.helpCommand === this) return false;
     return this.isRunnable || this.commands.some((child) => child.isAvailable);
   }
 

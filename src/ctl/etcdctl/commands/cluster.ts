@@ -1,4 +1,5 @@
 // The flags and help texts of alarm, defrag, endpoint, move-leader, member, snapshot and downgrade.
+import { lockTimeoutFlag, snapshotFileCommands } from "../../etcdutl/snapshot/index.ts";
 import { type CommandSpec, flags } from "../../../io/command-line/index.ts";
 
 const { bool, int64, string } = flags;
@@ -147,6 +148,12 @@ export const snapshot: CommandSpec = {
       example: snapshotExample,
       run: async (call) => (await import("../run/snapshot-save.ts")).save(call),
     },
+    // Scripts from before etcd 3.6 call these. Go's etcdctl prints its help for them, and exits with 0.
+    ...snapshotFileCommands.map((command) => ({
+      ...command,
+      hidden: true,
+      flags: [...(command.flags ?? []), lockTimeoutFlag],
+    })),
   ],
 };
 

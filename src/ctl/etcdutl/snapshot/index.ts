@@ -1,4 +1,5 @@
-import { type CommandSpec, flags } from "../../io/command-line/index.ts";
+// `snapshot restore` and `snapshot status`, which etcdctl has too. Their work is loaded when one is called.
+import { type CommandSpec, flags } from "../../../io/command-line/index.ts";
 
 const { bool, string } = flags;
 const directory = { completions: "directories" } as const;
@@ -45,7 +46,7 @@ const restore: CommandSpec = {
         "(required if --bump-revision > 0, disallowed otherwise)",
     ),
   ],
-  run: async (call) => (await import("./work/restore.ts")).restore(call),
+  run: async (call) => (await import("../work/restore.ts")).restore(call),
 };
 
 const status: CommandSpec = {
@@ -54,11 +55,19 @@ const status: CommandSpec = {
   long:
     "When --write-out is set to simple, this command prints out comma-separated status lists " +
     "for each endpoint.\nThe items in the lists are hash, revision, total keys, total size.\n",
-  run: async (call) => (await import("./work/inspect.ts")).status(call),
+  run: async (call) => (await import("../work/inspect.ts")).status(call),
 };
+
+export const snapshotFileCommands: readonly CommandSpec[] = [restore, status];
+
+export const lockTimeoutFlag = flags.duration(
+  "timeout",
+  "time to wait to obtain a file lock on db file, 0 to block indefinitely",
+  10_000,
+);
 
 export const snapshotCommand: CommandSpec = {
   use: "snapshot <subcommand>",
   short: "Manages etcd node snapshots",
-  commands: [restore, status],
+  commands: snapshotFileCommands,
 };
