@@ -14,7 +14,7 @@ import {
   type FlagSpec,
   flagTable,
 } from "../../src/server/config/flag-table.ts";
-import { successors } from "../../src/server/config/index.ts";
+import { replacements, type Successor, successors } from "../../src/server/config/index.ts";
 import { flagDescriptions, gateDescriptions, ignoredFlags } from "./flag-descriptions.ts";
 import { code, fenced, page, plain, table } from "./markdown.ts";
 
@@ -106,15 +106,19 @@ export function flagsPage(): string {
     gates(),
     "## Ignored flags of old versions",
     `As in etcd, these are accepted and ignored: ${relics.map(({ name }) => code(`--${name}`)).join(", ")}.`,
+    "## Flags of etcd 3.5 and 3.6",
+    "These names work as flags, variables and keys, with a warning. If the new name is given too, it wins. " +
+      "An old variable or key is ignored, with a warning, if it would prevent a start. " +
+      "`experimental-peer-skip-client-san-verification` weakens TLS, so it counts only as a flag.",
+    table(
+      ["old name", "new name"],
+      Array.from(successors, ([name, successor]) => [code(`--${name}`), successorText(successor)]),
+    ),
     "## Refused flags",
     "etcd 3.7 has removed these flags, and Quorate refuses them too. The error names the replacement.",
     table(
       ["flag", "use"],
-      [
-        ...Object.entries(successors).map(([name, use]) => [code(`--${name}`), code(`--${use}`)]),
-        ["any other `--experimental-NAME`", "`--NAME`, if this page has it"],
-        ["`--enable-v2`", "nothing; there is no API v2"],
-      ],
+      Object.entries(replacements).map(([name, use]) => [code(`--${name}`), code(`--${use}`)]),
     ),
     "## `etcd gateway`",
     "The gateway forwards TCP connections to the members of a cluster.",
@@ -123,4 +127,11 @@ export function flagsPage(): string {
     "The [proxy](../proxy.md) forwards gRPC calls to the members of a cluster.",
     fenced(helpOf("grpc-proxy")),
   );
+}
+
+function successorText(successor: Successor): string {
+  if ("flag" in successor) return code(`--${successor.flag}`);
+  if ("gate" in successor) return code(`--feature-gates=${successor.gate}=true`);
+  const refused = successor.off === undefined ? "" : ", so a flag that turns it on is refused";
+  return `none; there is no ${successor.removed}${refused}`;
 }

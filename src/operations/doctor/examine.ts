@@ -23,6 +23,7 @@ import { listOf } from "./flag-findings.ts";
 import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
 import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
 import { checkTraffic } from "./traffic-findings.ts";
+import { unusedFindings } from "./unused-findings.ts";
 import { answering, type Observation, observe } from "./observation.ts";
 import { checkProgress } from "./progress-findings.ts";
 import { type MemberMetrics, readMetrics, releaseOf } from "./pages.ts";
@@ -143,8 +144,9 @@ async function clusterChecks(
   otherEndpoints: readonly EndpointAnswer[],
 ): Promise<Checks> {
   const { members } = observation;
+  const readings = await readMembers(members, otherEndpoints, access);
   const { pages, missing, silent, causes, repairs, reported, configured, freeSpace, limits } =
-    await readMembers(members, otherEndpoints, access);
+    readings;
   const readsStore = readStore !== undefined && skip?.includes("backup-store") !== true;
   const present = namesOf(answering(members));
   const releaseNames = listOf(pages.filter((page) => releaseOf(page) !== undefined));
@@ -176,7 +178,10 @@ async function clusterChecks(
     certificates: () => checkCertificates(members, { pages, reported }, access),
     clocks: () => byMetrics(pages.flatMap(clockFindings)),
     disks: () => byMetrics(pages.flatMap(diskFindings)),
-    flags: () => configured,
+    flags: async () => ({
+      detail: configured.detail,
+      findings: [...configured.findings, ...(await unusedFindings(etcd, readings.flags))],
+    }),
     traffic: () => checkTraffic(etcd, answering(members), limits),
     repairs: () =>
       unless(

@@ -29,7 +29,18 @@ export async function readMembers(
   const reported = fileFindings([...pages, ...silent]);
   const [configured, freeSpace] = [flagsOutcome(flags, pages), freeSpaceOf(pages)];
   const limits = pages.flatMap(limitsFileFindings);
-  return { pages, missing, silent, causes, repairs, reported, configured, freeSpace, limits };
+  return {
+    pages,
+    missing,
+    silent,
+    causes,
+    repairs,
+    reported,
+    flags,
+    configured,
+    freeSpace,
+    limits,
+  };
 }
 
 async function readAllMetrics(

@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { fileOnly } from "./config-security.ts";
 import { type FlagKind, flagTable } from "./flag-table.ts";
 import { type FlagValues, UsageError } from "./flags.ts";
+import { type OldSetting, oldSpecOf } from "./old-names.ts";
 import { yamlText } from "./yaml-text.ts";
 
 /** Go's field types, where they differ from the flag's kind. */
@@ -142,6 +143,7 @@ function valuesOf(root: unknown): FlagValues {
 class FileValues {
   readonly #text = new Map<string, string>();
   readonly #given = new Set<string>();
+  readonly #old: OldSetting[] = [];
 
   constructor() {
     for (const spec of flagTable.values()) this.#text.set(spec.name, spec.initial);
@@ -151,6 +153,7 @@ class FileValues {
     return {
       text: this.#text,
       given: this.#given,
+      old: this.#old,
       unknownVariables: [],
       usedVariables: [],
       help: false,
@@ -168,6 +171,9 @@ class FileValues {
         this.#readSection(name, value, name === "peer-transport-security" ? "peer-" : "");
         continue;
       }
+      const old = value === null ? undefined : oldSpecOf(name);
+      if (old !== undefined)
+        this.#old.push({ name, source: "key", value: textOf(value, old.kind) });
       const spec = flagTable.get(name);
       if (spec === undefined || spec.ignored || unsaid.has(name)) continue;
       this.#set(name, value, goTypes[name] ?? spec.kind, fieldOf(name));

@@ -7,6 +7,7 @@ import type { AuthConfig, readConsole } from "./config-features.ts";
 import type { LogConfig } from "./config-log.ts";
 import type { SecurityConfig } from "./config-security.ts";
 import type { FeatureGates } from "./feature-gates.ts";
+import type { OldSettingNote } from "./old-names.ts";
 import type { ListenUrl } from "./urls.ts";
 
 export interface Config extends SecurityConfig, AuthConfig, LogConfig {
@@ -114,4 +115,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig {
   readonly settings: ReadonlyMap<string, string>;
   /** Flags given explicitly, for warnings. */
   readonly given: ReadonlySet<string>;
+  /** What became of each setting that has a name of etcd 3.5 or 3.6. */
+  readonly oldSettings: readonly OldSettingNote[];
+  /** Set by the program `etcd`, for users of Bitnami's image. */
+  readonly rootPasswordVariable?: { readonly name: string; readonly value: string };
 }

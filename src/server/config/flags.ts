@@ -3,6 +3,13 @@
 // --name, and giving both is fatal.
 import { editDistance, parseDuration, parseInteger } from "../../base/index.ts";
 import { type FlagSpec, flagTable } from "./flag-table.ts";
+import {
+  type OldSetting,
+  oldSpecOf,
+  removedFeatureOf,
+  successors,
+  variableOf,
+} from "./old-names.ts";
 
 /** A usage error, printed verbatim. The exit code is 2 for parse errors and 1 for later ones. */
 export class UsageError extends Error {
@@ -30,6 +37,8 @@ export interface FlagValues {
   readonly text: ReadonlyMap<string, string>;
   /** Names given on the command line or in the environment. */
   readonly given: ReadonlySet<string>;
+  /** Settings under their names of etcd 3.5 or 3.6. `text` and `given` do not include them. */
+  readonly old: readonly OldSetting[];
   readonly unknownVariables: readonly string[];
   /** The name and value of each environment variable that was used. */
   readonly usedVariables: readonly (readonly [name: string, value: string])[];
@@ -45,11 +54,26 @@ export function parseFlags(
   const text = new Map<string, string>();
   for (const spec of flagTable.values()) text.set(spec.name, spec.initial);
   const line = parseArguments(argv);
-  for (const [name, value] of line.values) text.set(name, value);
-  const given = new Set(line.values.keys());
+  const given = new Set<string>();
+  const old: OldSetting[] = [];
+  for (const [name, value] of line.values) {
+    if (successors.has(name)) old.push({ name, source: "flag", value });
+    else {
+      text.set(name, value);
+      given.add(name);
+    }
+  }
   const unknownVariables: string[] = [];
   const usedVariables: [string, string][] = [];
-  const found = { text, given, unknownVariables, usedVariables, help: line.help, isFile: false };
+  const found = {
+    text,
+    given,
+    old,
+    unknownVariables,
+    usedVariables,
+    help: line.help,
+    isFile: false,
+  };
   const file = line.values.get("config-file") || environment["ETCD_CONFIG_FILE"] || "";
   text.set("config-file", file);
   // A configuration file overrides flags and variables, so they cannot conflict.
@@ -58,6 +82,10 @@ export function parseFlags(
     if (value === undefined || !variable.startsWith("ETCD_") || isOurVariable(variable)) continue;
     const name = variable.slice("ETCD_".length).toLowerCase().replaceAll("_", "-");
     const spec = flagTable.get(name);
+    if (successors.has(name)) {
+      if (value !== "") old.push({ name, source: "variable", value: oldValueOf(name, value) });
+      continue;
+    }
     if (spec === undefined || name === "version") {
       unknownVariables.push(`${variable}=${value}`);
       continue;
@@ -75,16 +103,24 @@ export function parseFlags(
   return found;
 }
 
+function oldValueOf(name: string, value: string): string | undefined {
+  try {
+    return checked(oldSpecOf(name)!, value, (why) => new UsageError(why, 1));
+  } catch {
+    return undefined;
+  }
+}
+
 /** Variables that the process reads itself, and that belong to no flag. */
 const isOurVariable = (name: string): boolean =>
-  name === "ETCD_UNSUPPORTED_ARCH" || name === "ETCD_VERIFY";
+  /^ETCD_(?:UNSUPPORTED_ARCH|VERIFY|ROOT_PASSWORD|ROOT_PASSWORD_FILE)$/.test(name);
 
 const badVariable = (variable: string, value: string, why: string): UsageError =>
   new UsageError(`invalid value "${value}" for ${variable}: ${why}`, 1);
 
 /** The error for a bad value, worded according to its source. */
 export function refused(values: FlagValues, name: string, value: string, why: string): UsageError {
-  const variable = `ETCD_${name.toUpperCase().replaceAll("-", "_")}`;
+  const variable = variableOf(name);
   const isVariable = values.usedVariables.some(([used]) => used === variable);
   return isVariable ? badVariable(variable, value, why) : badFlag(name, value, why);
 }
@@ -105,7 +141,7 @@ function parseArguments(argv: readonly string[]): { values: Map<string, string>;
     if (name === "" || name.startsWith("-"))
       throw new UsageError(`bad flag syntax: ${argument}`, 2);
     if (name === "h" || name === "help") return { values, help: true };
-    const spec = flagTable.get(name);
+    const spec = flagTable.get(name) ?? oldSpecOf(name);
     if (spec === undefined) throw unknownFlag(name);
     let value = inline;
     if (equals === undefined) {
@@ -118,6 +154,8 @@ function parseArguments(argv: readonly string[]): { values: Map<string, string>;
       }
     }
     const kept = checked(spec, value, (why) => badFlag(name, value, why));
+    const gone = successors.has(name) && removedFeatureOf({ name, source: "flag", value: kept });
+    if (gone) throw unknownFlag(name, `etcd 3.7 has no ${gone}: leave the flag out`);
     const before = name === "feature-gates" ? values.get(name) : undefined;
     values.set(name, before === undefined ? kept : `${before},${kept}`);
   }
@@ -132,9 +170,9 @@ function badFlag(name: string, value: string, why: string): UsageError {
   return new UsageError(`${what}${name}: ${why}`, 2);
 }
 
-function unknownFlag(name: string): UsageError {
+function unknownFlag(name: string, advice = retiredFlag(name)): UsageError {
   const nearest = nearestFlag(name);
-  const hint = retiredFlag(name) ?? (nearest && `did you mean --${nearest}?`);
+  const hint = advice ?? (nearest && `did you mean --${nearest}?`);
   const behind = hint === undefined ? "" : `\n${hint}`;
   return new UsageError(`flag provided but not defined: -${name}${behind}`, 2);
 }
@@ -192,18 +230,8 @@ export function nearestFlag(name: string): string | undefined {
   return best;
 }
 
-/** Flags that etcd 3.7 has removed, and their replacements. */
-export const successors: Readonly<Record<string, string>> = {
-  "experimental-stop-grpc-service-on-defrag": "feature-gates=StopGRPCServiceOnDefrag=true",
-  "experimental-initial-corrupt-check": "feature-gates=InitialCorruptCheck=true",
-  "experimental-compact-hash-check-enabled": "feature-gates=CompactHashCheck=true",
-  "experimental-txn-mode-write-with-shared-buffer":
-    "feature-gates=TxnModeWriteWithSharedBuffer=true",
-  "experimental-enable-lease-checkpoint": "feature-gates=LeaseCheckpoint=true",
-  "experimental-enable-lease-checkpoint-persist":
-    "feature-gates=LeaseCheckpoint=true,LeaseCheckpointPersist=true",
-  "experimental-set-member-localaddr": "feature-gates=SetMemberLocalAddr=true",
-  "experimental-snapshot-catch-up-entries": "snapshot-catchup-entries",
+/** Flags that are refused, and their replacements. */
+export const replacements: Readonly<Record<string, string>> = {
   discovery: "discovery-token and --discovery-endpoints",
   debug: "log-level=debug",
 };
@@ -215,8 +243,7 @@ function retiredFlag(name: string): string | undefined {
     return "set the address with --listen-client-urls=http://HOST:PORT and --advertise-client-urls";
   }
   const plain = name.replace(/^experimental-/, "");
-  const successor =
-    successors[name] ?? (plain !== name && flagTable.has(plain) ? plain : undefined);
-  if (successor !== undefined) return `etcd 3.7 has --${successor} for it`;
-  return name.startsWith("enable-v2") ? "etcd 3.7 has no API v2: leave the flag out" : undefined;
+  const replacement =
+    replacements[name] ?? (plain !== name && flagTable.has(plain) ? plain : undefined);
+  return replacement && `etcd 3.7 has --${replacement} for it`;
 }

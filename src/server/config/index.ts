@@ -7,7 +7,14 @@ export { discovers, type DiscoveryConfig } from "./config-discovery.ts";
 export { configFileReader, loadYamlParser, readConfigFile, readConfigText } from "./config-file.ts";
 export { type FeatureGates, type GateName, gateStage } from "./feature-gates.ts";
 export { type FlagKind, flagTable } from "./flag-table.ts";
-export { type FlagValues, parseFlags, ShadowedVariable, successors, UsageError } from "./flags.ts";
+export {
+  type FlagValues,
+  parseFlags,
+  replacements,
+  ShadowedVariable,
+  UsageError,
+} from "./flags.ts";
 export { flagsText, usageText } from "./help.ts";
+export { type Successor, successors } from "./old-names.ts";
 export { type ListenUrl, parseUrl, parseUrls } from "./urls.ts";
 export { yamlText } from "./yaml-text.ts";

@@ -9,6 +9,7 @@ import { readSecurity } from "./config-security.ts";
 import { type FeatureGates, gatesText, parseFeatureGates } from "./feature-gates.ts";
 import { flagTable } from "./flag-table.ts";
 import { type FlagValues, refused, UsageError } from "./flags.ts";
+import { withOldSettings } from "./old-names.ts";
 import { type ListenUrl, parseUrls } from "./urls.ts";
 import { refuseProxy, validate } from "./validate.ts";
 import { retention } from "./config-compaction.ts";
@@ -19,7 +20,21 @@ const progressNotifyMsMin = 100;
 const raftTimeoutMsMin = 5000;
 
 /** Reads and checks; throws UsageError with exit code 1 and etcd's text. */
-export function configFrom(values: FlagValues): Config {
+export function configFrom(given: FlagValues): Config {
+  const { values, notes } = withOldSettings(given, refusalOf);
+  return { ...checkedConfig(values), oldSettings: notes };
+}
+
+function refusalOf(values: FlagValues): string | undefined {
+  try {
+    checkedConfig(values);
+    return undefined;
+  } catch (error) {
+    return errorText(error);
+  }
+}
+
+function checkedConfig(values: FlagValues): Config {
   const gates = readGates(values);
   refuseProxy(values);
   try {
@@ -154,6 +169,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     ...readLog(text),
     settings: values.text,
     given: values.given,
+    oldSettings: [],
   };
 }
 

@@ -34,14 +34,21 @@ export async function embeddedConfig(flags: Flags, embedder: Embedder): Promise<
   for (const name of line.given) text.set(name, line.text.get(name)!);
   // The file alone does not decide the next start, so the member must not check it again.
   text.set("config-file", "");
+  const old = path === "" ? line.old : [...values.old, ...line.old];
   for (const [name, value] of Object.entries(embedder.defaults ?? {}))
     if (!given.has(name)) text.set(name, value);
   for (const name of [...idleFlags, ...(embedder.ignores ?? [])]) {
     const value = text.get(name) ?? String(flags[name] ?? false);
     if (value === (flagTable.get(name)?.initial ?? "false") || value === "off") continue;
-    const warning = `${embedder.name} ignores the flag ${name}`;
-    if (!warned.has(warning)) process.emitWarning(warning, { code: "QUORATE_IGNORED_FLAG" });
-    warned.add(warning);
+    warnOnce(`${embedder.name} ignores the flag ${name}`, "QUORATE_IGNORED_FLAG");
   }
-  return configFrom({ ...values, text, given });
+  const config = configFrom({ ...values, text, given, old });
+  for (const note of config.oldSettings)
+    warnOnce(`${note.setting} ${note.text}`, "QUORATE_OLD_FLAG");
+  return config;
+}
+
+function warnOnce(warning: string, code: string): void {
+  if (!warned.has(warning)) process.emitWarning(warning, { code });
+  warned.add(warning);
 }

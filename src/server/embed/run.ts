@@ -75,9 +75,11 @@ export async function runServer(
     directory: process.env["QUORATE_FALLBACK_DATA_DIR"],
     hasConfigFile: path !== "",
   };
-  const config = withDefaultHost(withFallbackDirectory(given, fallback, nodeDisk, log), log);
-  warn(config, log);
+  let config = given;
   try {
+    config = withDefaultHost(withFallbackDirectory(given, fallback, nodeDisk, log), log);
+    config = withPasswordVariable(config);
+    warn(config, log);
     logDirectory(config.dataDirectory, nodeDisk, log);
     const shutdown = endOnSignal(log);
     // Loaded lazily, because --version and a refused flag need none of it.
@@ -103,6 +105,14 @@ export async function runServer(
     if (error instanceof UsageError) return die(log, "failed to verify flags", error.message);
     die(log, "discovery failed", error);
   }
+}
+
+/** The doctor sees in the settings that the variable is set, but not its value. */
+function withPasswordVariable(config: Config): Config {
+  const name = ["ETCD_ROOT_PASSWORD_FILE", "ETCD_ROOT_PASSWORD"].find((one) => process.env[one]);
+  if (name === undefined) return config;
+  const settings = new Map(config.settings).set("root-password-variable", name);
+  return { ...config, settings, rootPasswordVariable: { name, value: process.env[name]! } };
 }
 
 /** Runs DNS discovery, if the member has no log yet (embed.StartEtcd). */
@@ -205,6 +215,7 @@ const deprecations: Readonly<Record<string, string>> = {
 };
 
 function warn(config: Config, log: Log): void {
+  for (const { setting, text } of config.oldSettings) log.warn(`${setting} ${text}`);
   for (const [name, text] of Object.entries(deprecations)) {
     if (config.given.has(name)) log.warn(text);
   }

@@ -19,22 +19,25 @@ const retryMs = 500;
  * The password in the file, without a final line break. Undefined when no file is named.
  * @throws when the file cannot be read, or does not hold one password.
  */
-export function readRootPassword(path: string): string | undefined {
+export function readRootPassword(
+  path: string,
+  setting = "--quorate-root-password-file",
+): string | undefined {
   if (path === "") return undefined;
   try {
     if (!statSync(path).isFile()) throw new Error(`${path} is not a file`);
     const text = new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path));
-    const password = text.replace(/\r?\n$/, "");
-    if (
-      password === "" ||
-      password.includes("\n") ||
-      Buffer.byteLength(password) > passwordBytesMax
-    )
-      throw new Error(`${path} must hold one line of 1 to ${passwordBytesMax} bytes`);
-    return password;
+    return checkedPassword(text.replace(/\r?\n$/, ""), path);
   } catch (error) {
-    throw new Error(`--quorate-root-password-file: ${errorText(error)}`, { cause: error });
+    throw new Error(`${setting}: ${errorText(error)}`, { cause: error });
   }
+}
+
+/** @throws when bcrypt could not take it. `source` is the file or variable that holds it. */
+export function checkedPassword(password: string, source: string): string {
+  if (password === "" || password.includes("\n") || Buffer.byteLength(password) > passwordBytesMax)
+    throw new Error(`${source} must hold one line of 1 to ${passwordBytesMax} bytes`);
+  return password;
 }
 
 /**

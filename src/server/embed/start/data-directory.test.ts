@@ -87,3 +87,27 @@ test("a member at the top of the volume is used, and a second one in NAME.etcd i
     [dataDirectory, directory],
   );
 });
+
+test("in the image, Bitnami's volume is used unless a directory of ours holds a member", () => {
+  const chosen = (folders: string[], directory = "/var/lib/etcd"): unknown[] => {
+    const disk = {
+      ...nodeDisk,
+      stat: (path: string) => nodeDisk.stat(folders.includes(path) ? "/" : "/missing"),
+    };
+    const given = configFrom(parseFlags([], {}));
+    const config = withFallbackDirectory(
+      given,
+      { directory, hasConfigFile: false },
+      disk,
+      silentLog,
+    );
+    return [config.dataDirectory, config.settings.get("unused-data-dir")];
+  };
+  const [volume, bitnami] = ["/bitnami/etcd", "/bitnami/etcd/data"];
+  const [theirs, served] = [join(bitnami, "member"), join("default.etcd", "member")];
+  assert.deepEqual(chosen([volume, theirs]), [bitnami, undefined]);
+  assert.deepEqual(chosen([volume]), [bitnami, undefined]);
+  assert.deepEqual(chosen([volume, served]), ["default.etcd", undefined]);
+  assert.deepEqual(chosen([volume, theirs, served]), ["default.etcd", bitnami]);
+  assert.deepEqual(chosen([volume, theirs], ""), ["default.etcd", undefined]);
+});

@@ -12,10 +12,15 @@ import {
 } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
 
+const bitnamiVolume = "/bitnami/etcd";
+
 /**
- * The container image names its volume in `QUORATE_FALLBACK_DATA_DIR`. A server that was given no data
- * directory takes that one if it holds a member. `ETCD_DATA_DIR` would conflict with `--data-dir`.
- * If the default directory holds a member too, a server with a configuration file keeps the default.
+ * Chooses the directory of a server in the container image that was given none. The image names its
+ * volume in `QUORATE_FALLBACK_DATA_DIR`, because `ETCD_DATA_DIR` would conflict with `--data-dir`.
+ *
+ * The first that holds a member is used: the volume, etcd's default, or Bitnami's directory. A server with
+ * a configuration file prefers the default to the volume. A new member goes to Bitnami's directory if a
+ * volume is mounted there, so that its data outlives the container.
  */
 export function withFallbackDirectory(
   config: Config,
@@ -23,17 +28,29 @@ export function withFallbackDirectory(
   disk: Disk,
   log: Log,
 ): Config {
+  if (!directory || config.given.has("data-dir")) return config;
   const holdsMember = (path: string): boolean => disk.stat(join(path, "member")) !== undefined;
-  if (!directory || config.given.has("data-dir") || !holdsMember(directory)) return config;
-  if (!holdsMember(config.dataDirectory)) return { ...config, dataDirectory: directory };
-  const [used, unused] = hasConfigFile
+  const ours = hasConfigFile
     ? [config.dataDirectory, directory]
     : [directory, config.dataDirectory];
+  const found = ours.filter(holdsMember);
+  const bitnami = `${bitnamiVolume}/data`;
+  try {
+    if (holdsMember(bitnami)) found.push(bitnami);
+  } catch (error) {
+    if (!isDiskError(error, "EACCES")) throw error;
+    // It belongs to Bitnami's user. If it is the one to use, the start fails and says so.
+    found.push(bitnami);
+  }
+  const forNewMember = disk.stat(bitnamiVolume) === undefined ? config.dataDirectory : bitnami;
+  const [used = forNewMember, unused] = found;
+  if (unused === undefined) return { ...config, dataDirectory: used };
   log.warn("two directories hold a member; set data-dir to choose one", {
     "data-dir": used,
     "unused-data-dir": unused,
   });
-  return { ...config, dataDirectory: used };
+  const settings = new Map(config.settings).set("unused-data-dir", unused);
+  return { ...config, dataDirectory: used, settings };
 }
 
 /** Logs whether the directory holds a member. Throws if it is unreadable, so it cannot pass for empty. */

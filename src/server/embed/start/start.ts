@@ -37,7 +37,7 @@ import type { MemberRun } from "./member-run.ts";
 import { checkOldDirectory } from "./old-directory.ts";
 import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
 import { checkFounding, linkOfRun, refuseWhileInDoubt } from "./repair.ts";
-import { enableAuth, readRootPassword } from "../features/root-password.ts";
+import { readRootLogin } from "./root-login.ts";
 import { logClientTls } from "../listen/security.ts";
 import { openMethods } from "../features/methods.ts";
 import { type Serving, servingOf } from "../listen/serving.ts";
@@ -91,7 +91,7 @@ type RunOptions = StartOptions & Failpoints & { readonly config: Config; readonl
 async function startRun(run: MemberRun, options: RunOptions): Promise<RunningServer> {
   const { config, log, dialer, failpoint, hold, watchFailpoints } = options;
   const { host, healer, fail } = run;
-  const rootPassword = readRootPassword(config.rootPasswordFile ?? "");
+  const rootLogin = readRootLogin(config, host.disk, log);
   const backup = await loadBackup(config, run, options.backupLog ?? log);
   let member: EtcdMember | undefined = undefined;
   let drain: ClientDrain | undefined = undefined;
@@ -112,6 +112,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const wake = (): void => member?.loop.wake();
   const files = await openFiles({ config, host, log, meter: metrics.disk, wake, fail, failpoint });
   const { backend, snapshotter, directoryLock } = files;
+  rootLogin.remember();
   const login = run.closeOnAbort(openCredentials(config, options.tokenClock ?? host.clock, log));
   const link = linkOfRun(run, listening, dialer);
   const boot = { config, host, log, ...files, failpoint, walMeter: metrics.disk, healer };
@@ -133,7 +134,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   run.closeOnAbort(serving.grpc);
   flush = () => serving.grpc.flush();
   logServing(config, log, member);
-  const serve = (): void => enableAuth(member, rootPassword, () => becomeReady(serving));
+  const serve = (): void => rootLogin.enable(member, () => becomeReady(serving));
   member.unreadyReason = "the member is starting";
   autopilot?.run(member, booted);
   const serveIfMember = (): void => (autopilot ? autopilot.awaitStanding(serve) : serve());

@@ -1,0 +1,35 @@
+// What a member has found at its start and left unused: a second data directory, or a root password.
+import { errorText } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import { type Finding, unchecked } from "./finding.ts";
+import type { Variables } from "./pages.ts";
+
+export async function unusedFindings(
+  etcd: Etcd,
+  answers: readonly (readonly [name: string, variables: Variables | string])[],
+): Promise<Finding[]> {
+  const having = (setting: string): [member: string, value: string][] =>
+    answers.flatMap(([name, variables]) => {
+      const value = typeof variables === "string" ? undefined : variables.settings?.get(setting);
+      return value === undefined ? [] : [[name, value]];
+    });
+  const findings = having("unused-data-dir").map(([member, directory]): Finding => ({
+    severity: "warning",
+    member,
+    what: `has a second data directory, which it does not use: ${directory}`,
+    advice:
+      "if keys are missing, they may be there: save a snapshot, and restart with ETCD_DATA_DIR " +
+      "set to the directory that you want (docs/bitnami.md)",
+  }));
+  const [member] = having("root-password-variable")[0] ?? [];
+  if (member === undefined) return findings;
+  try {
+    if (await etcd.auth.isEnabled()) return findings;
+  } catch (error) {
+    const what = `whether auth is enabled is unknown: ${errorText(error)}`;
+    return [...findings, unchecked(what, "run `etcdctl auth status`")];
+  }
+  const what = "is given ETCD_ROOT_PASSWORD, but auth is off, so anybody can read and write";
+  const advice = "restart with --quorate-root-password-file, or remove the variable";
+  return [...findings, { severity: "warning", member, what, advice }];
+}
