@@ -34,7 +34,7 @@ export interface BackendOptions extends Pick<
 /** The backend's measurements; the names follow etcd_disk_backend_*. */
 export interface BackendMeter {
   nowMs(): number;
-  /** Records the time from the start of a commit until it was durable. */
+  /** Records how long a commit took to write and sync, without the pauses between its steps. */
   committed(seconds: number): void;
   defragmenting(): void;
   /** A defragmentation ended after `seconds`. */

@@ -17,6 +17,7 @@ import { DiskError, type Failpoint, isOutOfSpace } from "../host/index.ts";
 import type { BackendOptions } from "./backend-options.ts";
 import { CommitPace } from "./commit-pace.ts";
 import { CommitSchedule } from "./commit-schedule.ts";
+import { CommitTimer } from "./commit-timer.ts";
 import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer, valueOf } from "./read-buffer.ts";
@@ -60,7 +61,7 @@ export class FileBackend implements Backend {
   #committingFor: Done[] = [];
   #isForced = false;
   #nowMs = 0;
-  #commitStartedMs = 0;
+  readonly #timer = new CommitTimer(() => this.#options.meter?.nowMs() ?? 0);
   #retryAtMs = 0;
   #fullError: Error | undefined;
   #defragmentation: Defragmentation | undefined;
@@ -246,7 +247,9 @@ export class FileBackend implements Backend {
       if (!this.#mayGrow()) return false;
       database.skipListing();
     }
-    if (database.stage !== "idle") return database.step(this.#pace.nextStepPages(), prefetch);
+    if (database.stage !== "idle") {
+      return this.#timer.step(database, this.#pace.nextStepPages(), prefetch);
+    }
     if (this.#buffer.committing !== undefined) return this.#retry();
     if (this.isHeld) return false;
     const moving = database.hasListedFreePages ? this.#defragmentation : undefined;
@@ -435,7 +438,7 @@ export class FileBackend implements Backend {
       mayShrink: isMoving,
       checkpointSum: this.#checkpointSum,
     };
-    this.#commitStartedMs = this.#options.meter?.nowMs() ?? 0;
+    this.#timer.start();
     this.#database.startCommit(batch, options, (error) => this.#onCommitted(error));
     return true;
   }
@@ -448,8 +451,7 @@ export class FileBackend implements Backend {
     }
     const failpoint = this.#options.failpoint;
     this.#commits++;
-    const { meter } = this.#options;
-    meter?.committed((meter.nowMs() - this.#commitStartedMs) / 1000);
+    this.#options.meter?.committed(this.#timer.elapsedMs / 1000);
     this.#fullError = undefined;
     const batch = this.#buffer.committing!;
     const chunks = batch.find("key")?.operations.chunks ?? [];
