@@ -1,4 +1,5 @@
-// release: the etcd versions that Quorate reports and supports.
+// release: the etcd versions that Quorate reports and supports, and how older ones apply the log.
+export { mixedRiskOf } from "./apply-differences.ts";
 
 /** The etcd release whose behaviour this is. */
 export const etcdVersion = "3.7.5";

@@ -21,6 +21,11 @@ export class Cluster {
     this.#learnersMax = options.learnersMax;
   }
 
+  /** Whether a member of etcd 3.6 or older may apply the log, now or after a rollback. */
+  get mayHaveOldMembers(): boolean {
+    return this.version === undefined || /^3\.[0-6]\./.test(this.version);
+  }
+
   /** Sorted by id, as MemberList answers. */
   members(): Member[] {
     return [...this.#members.values()].toSorted((a, b) => compareId64(a.id, b.id));

@@ -37,6 +37,7 @@ import type { MemberRun } from "./member-run.ts";
 import { checkOldDirectory } from "./old-directory.ts";
 import { type OpenedBackend, lockDataDirectory, openBackend } from "./open-backend.ts";
 import { checkFounding, linkOfRun, refuseWhileInDoubt } from "./repair.ts";
+import { warnOfOldMembers } from "../features/old-members.ts";
 import { readRootLogin } from "./root-login.ts";
 import { logClientTls } from "../listen/security.ts";
 import { openMethods } from "../features/methods.ts";
@@ -150,6 +151,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   drain = new ClientDrain({ member, served, grpc: serving.grpc, clients, ...forClients });
   member.unreadyReason = undefined;
   clients.logReady();
+  warnOfOldMembers(member, link.ask);
   backup?.start(member, served.methods, metrics.registry);
   const opened = [peers, probes, login, times];
   const running = { member, admitted, background, drain, backup, times };

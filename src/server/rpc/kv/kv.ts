@@ -13,6 +13,8 @@ import {
 import { errors, EtcdError } from "../../../core/errors/index.ts";
 import {
   decodeTxnRequest,
+  encodeDeleteRangeRequest,
+  encodeTxnRequest,
   type RangeRequest,
   TooDeepError,
   type TxnRequest,
@@ -70,10 +72,18 @@ const put =
     propose(context, call, kind, { request, bytes, info: identify(context, call) });
   };
 
+/**
+ * Whether the client's own bytes may go into the log. Go's etcd encodes each request again, which drops
+ * empty fields, and its older versions rely on that: they read an empty range_end in the log as "to the
+ * last key". A delete of one key would then remove all later keys on those members.
+ */
+const keepsBytes = ({ member }: RpcContext): boolean => !member.cluster.mayHaveOldMembers;
+
 const deleteRange =
   (context: RpcContext): Kv["DeleteRange"] =>
-  (call, request, bytes) => {
+  (call, request, sent) => {
     checkDeleteRangeRequest(request);
+    const bytes = keepsBytes(context) ? sent : encodeDeleteRangeRequest(request);
     propose(context, call, deletions, { request, bytes, info: identify(context, call) });
   };
 
@@ -83,12 +93,13 @@ const txn = (
   kind = txns(context, options.quotas),
 ): Kv["Txn"] => ({
   decode: decodeTxn,
-  handle: (call, request, bytes) => {
+  handle: (call, request, sent) => {
     checkTxnRequest(request, options.maxTxnOps);
     if (!isReadOnlyTxn(request)) {
+      const bytes = keepsBytes(context) ? sent : encodeTxnRequest(request);
       return propose(context, call, kind, { request, bytes, info: identify(context, call) });
     }
-    const value = decodeTxnRequest(ownBytes(bytes));
+    const value = decodeTxnRequest(ownBytes(sent));
     read(context, call, { case: "requestTxn", value }, isSerializableTxn(request));
   },
 });

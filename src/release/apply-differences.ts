@@ -1,0 +1,96 @@
+// The log entries that a member of etcd 3.5 or 3.6 applies otherwise than one of ours.
+//
+// Every member applies each entry by its own rules. If an old member stores a write that ours refuses,
+// their data differs from then on, and no error says so. Most rows are holes in the permission checks
+// that etcd has closed since, and Quorate does not imitate them. test/conformance/mixed-versions.test.ts
+// shows each row from 3.5.16 on with real members, and sends random requests to look for others.
+
+export interface ApplyDifference {
+  readonly name: string;
+  /** The request, as a noun phrase. */
+  readonly request: string;
+  /** For each minor version that has it, the first patch release without it, or "none". */
+  readonly fixedIn: Readonly<Record<string, number | "none">>;
+  readonly needsAuth?: true;
+  /**
+   * The old version's members disagree with each other about it too. A cluster whose data is equal
+   * has therefore not met it, and one of our members adds no risk.
+   */
+  readonly splitsOldCluster?: true;
+}
+
+export const applyDifferences: readonly ApplyDifference[] = [
+  {
+    name: "txn-permissions",
+    request:
+      "a transaction that exceeds its user's permissions in a nested transaction, " +
+      "or in a put with prev_kv or a lease",
+    fixedIn: { "3.5": 30, "3.6": 11 },
+    needsAuth: true,
+  },
+  {
+    name: "permissions-during-alarm",
+    request: "a delete or another change without permission, while an alarm is raised",
+    fixedIn: { "3.5": 36 },
+    needsAuth: true,
+  },
+  {
+    name: "refused-read-in-txn",
+    request:
+      "a transaction that writes, and also reads a compacted or future revision " +
+      "or a key that its user may not read",
+    fixedIn: { "3.5": "none", "3.6": "none" },
+    splitsOldCluster: true,
+  },
+  {
+    name: "two-alarms",
+    request:
+      "a write after the alarms NOSPACE and CORRUPT were both raised, until both are disarmed",
+    fixedIn: { "3.5": "none" },
+    splitsOldCluster: true,
+  },
+  {
+    name: "compaction-at-delete",
+    request: "a compaction at the revision of a delete",
+    fixedIn: { "3.5": 16 },
+  },
+  {
+    name: "invalid-permission",
+    request: "a permission for an empty key, or for a range that ends before it begins",
+    fixedIn: { "3.5": 8 },
+  },
+];
+
+/** Splits "3.5.16" into "3.5" and 16. A release candidate counts as patch -1. */
+function partsOf(version: string): { minor: string; patch: number } {
+  const [, minor = "", patch = "0", candidate] =
+    /^(\d+\.\d+)\.(\d+)(-(?:alpha|beta|rc))?/.exec(version) ?? [];
+  return { minor, patch: candidate === undefined ? Number(patch) : -1 };
+}
+
+/** True if `version` is of a minor version in `patches`, and older than its entry there. */
+function isBefore(version: string, patches: ApplyDifference["fixedIn"]): boolean {
+  const { minor, patch } = partsOf(version);
+  const first = patches[minor];
+  return first === "none" || (first !== undefined && patch < first);
+}
+
+export interface MixedRisk {
+  /** The differences that a client can reach. */
+  readonly differences: readonly ApplyDifference[];
+  /** The patch release to run before a swap of one member at a time. Undefined if this one will do. */
+  readonly safePatch: string | undefined;
+}
+
+/** What can make the data differ between a member of `version` and one of ours. */
+export function mixedRiskOf(version: string, { hasAuth }: { hasAuth: boolean }): MixedRisk {
+  const { minor } = partsOf(version);
+  const differences = applyDifferences.filter(
+    ({ fixedIn, needsAuth }) => isBefore(version, fixedIn) && (hasAuth || !needsAuth),
+  );
+  const patches = differences.flatMap(({ fixedIn, splitsOldCluster }) =>
+    splitsOldCluster ? [] : Number(fixedIn[minor]),
+  );
+  const safePatch = patches.length === 0 ? undefined : `${minor}.${Math.max(...patches)}`;
+  return { differences, safePatch };
+}

@@ -1,0 +1,27 @@
+// Warns at a start of the requests on which this member and its peers of etcd 3.5 or 3.6 would disagree.
+import type { AskPeer } from "../../../io/rafthttp/index.ts";
+import { mixedRiskOf } from "../../../release/index.ts";
+import { askVersions, type EtcdMember } from "../../member/index.ts";
+
+export function warnOfOldMembers(member: EtcdMember, ask: AskPeer | undefined): void {
+  const { cluster, log, loop, memberId } = member;
+  if (ask === undefined || !cluster.mayHaveOldMembers) return;
+  for (const peer of cluster.members().filter(({ id }) => id !== memberId)) {
+    askVersions(ask, peer, log, loop.settings.requestTimeoutMs, (versions) => {
+      if (versions === undefined) return;
+      const hasAuth = member.auth.isEnabled;
+      const { differences, safePatch } = mixedRiskOf(versions.server, { hasAuth });
+      if (differences.length === 0) return;
+      const stopped = "stop all members, and start all of them as Quorate";
+      log.warn("a member runs an older etcd, and some requests would make its data differ", {
+        "remote-member-name": peer.name,
+        "remote-member-version": versions.server,
+        requests: differences.map(({ request }) => request),
+        advice:
+          safePatch === undefined
+            ? `such requests also split a cluster of that version alone; if clients send them, ${stopped}`
+            : `upgrade it to ${safePatch} or later, or ${stopped}`,
+      });
+    });
+  }
+}
