@@ -4,13 +4,13 @@
 // their data differs from then on, and no error says so. Most rows are holes in the permission checks
 // that etcd has closed since, and Quorate does not imitate them. test/conformance/mixed-versions.test.ts
 // shows each row from 3.5.16 on with real members, and sends random requests to look for others.
+import { type FirstPatches, isBefore, partsOf } from "./patches.ts";
 
 export interface ApplyDifference {
   readonly name: string;
   /** The request, as a noun phrase. */
   readonly request: string;
-  /** For each minor version that has it, the first patch release without it, or "none". */
-  readonly fixedIn: Readonly<Record<string, number | "none">>;
+  readonly fixedIn: FirstPatches;
   readonly needsAuth?: true;
   /**
    * The old version's members disagree with each other about it too. A cluster whose data is equal
@@ -60,20 +60,6 @@ export const applyDifferences: readonly ApplyDifference[] = [
     fixedIn: { "3.5": 8 },
   },
 ];
-
-/** Splits "3.5.16" into "3.5" and 16. A release candidate counts as patch -1. */
-function partsOf(version: string): { minor: string; patch: number } {
-  const [, minor = "", patch = "0", candidate] =
-    /^(\d+\.\d+)\.(\d+)(-(?:alpha|beta|rc))?/.exec(version) ?? [];
-  return { minor, patch: candidate === undefined ? Number(patch) : -1 };
-}
-
-/** True if `version` is of a minor version in `patches`, and older than its entry there. */
-function isBefore(version: string, patches: ApplyDifference["fixedIn"]): boolean {
-  const { minor, patch } = partsOf(version);
-  const first = patches[minor];
-  return first === "none" || (first !== undefined && patch < first);
-}
 
 export interface MixedRisk {
   /** The differences that a client can reach. */

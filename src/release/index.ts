@@ -1,5 +1,6 @@
-// release: the etcd versions that Quorate reports and supports, and how older ones apply the log.
+// release: the etcd versions that Quorate reports and supports, and how the older ones differ.
 export { mixedRiskOf } from "./apply-differences.ts";
+export { clientChangesSince } from "./client-changes.ts";
 
 /** The etcd release whose behaviour this is. */
 export const etcdVersion = "3.7.5";

@@ -249,6 +249,37 @@ const trial: CommandSpec = {
   run: async (call) => (await import("./run/trial.ts")).trial(call),
 };
 
+const migrateCheck: CommandSpec = {
+  use: "check [options] [-- etcd's flags]",
+  short: "Say which way from etcd to Quorate is safe; changes nothing",
+  long: `Say which way from etcd to Quorate is safe, with its steps and the way back; changes nothing.
+Run it on each member's machine. With --settings, --data-dir or etcd's flags, it asks the cluster only if --endpoints names it.
+
+Exit status:
+  0  swap one member at a time
+  1  swap with all members stopped
+  2  mend something first
+  3  the check could not see enough`,
+  flags: [
+    string(
+      "settings",
+      "the member's environment file, systemd unit, configuration file or static pod",
+    ),
+    string("data-dir", "the member's data directory, if the settings do not name it"),
+    string("wal-dir", "the directory of its write-ahead log, if that is elsewhere"),
+    json,
+  ],
+  // The exit codes 1 to 3 are verdicts.
+  usageExitCode: 128,
+  run: async (call) => (await import("./run/migrate-check.ts")).check(call),
+};
+
+const migrate: CommandSpec = {
+  use: "migrate <subcommand>",
+  short: "Move a cluster from Go's etcd to Quorate",
+  commands: [migrateCheck],
+};
+
 export const keyCommands = [
   history,
   diff,
@@ -261,4 +292,4 @@ export const keyCommands = [
   importKeys,
 ];
 
-export const clusterCommands = [top, traffic, space, doctor, bugReport, trial];
+export const clusterCommands = [top, traffic, space, doctor, bugReport, trial, migrate];

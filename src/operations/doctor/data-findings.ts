@@ -187,7 +187,10 @@ const hashAll = (
       const { endpoint, status, member } = seen;
       const options = { endpoint, timeoutMs: hashTimeoutMs(status.databaseBytes, timeoutMs) };
       try {
-        return { ...seen, ...(await etcd.maintenance.hashKv(revision, options)) };
+        const hashed = await etcd.maintenance.hashKv(revision, options);
+        // etcd 3.5 does not say which revision it has hashed.
+        if (hashed.revision === 0 && revision === 0) throw new Error("it names no revision");
+        return { ...seen, ...hashed, revision: hashed.revision || revision };
       } catch (error) {
         throw new Error(`${nameOf(member)}: ${errorText(error)}`, { cause: error });
       }

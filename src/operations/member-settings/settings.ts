@@ -22,6 +22,8 @@ export interface MemberSettings {
   readonly mounts: ReadonlyMap<string, string>;
   /** What the file leaves open, such as a variable that comes from a Secret. Each is a sentence. */
   readonly unknown: readonly string[];
+  /** The lines of a systemd unit under which Node cannot run. */
+  readonly restrictions?: readonly string[];
 }
 
 export const settingsOfFlags = (argv: readonly string[]): MemberSettings => ({

@@ -65,7 +65,21 @@ export function unitSettings(text: string, path: string): MemberSettings {
   const written = Object.entries(inUnit).filter(([name, value]) => environment[name] === value);
   for (const word of [...words, ...written.map((pair) => pair.join("="))])
     if (/%[a-z]/i.test(word)) unknown.push(`${path}: the specifier in ${word} was not replaced`);
-  return { ...settingsOfFlags(argv), kind: "systemd unit", environment, unknown };
+  const restrictions = restrictionsOf(listOf);
+  return { ...settingsOfFlags(argv), kind: "systemd unit", environment, unknown, restrictions };
+}
+
+/** Node compiles code as it runs, and protects it with memory keys. */
+function restrictionsOf(listOf: (key: string) => string[]): string[] {
+  const denies = listOf("MemoryDenyWriteExecute").at(-1) ?? "";
+  const filters = listOf("SystemCallFilter");
+  // The first line decides whether the filter lists what is allowed.
+  const allowed = filters[0]?.startsWith("~") ? [] : filters.filter((one) => !one.startsWith("~"));
+  const lacksKeys = allowed.length > 0 && !allowed.some((one) => /@pkey|pkey_alloc/.test(one));
+  return [
+    ...(/^(?:1|yes|true|on)$/i.test(denies) ? [`MemoryDenyWriteExecute=${denies}`] : []),
+    ...(lacksKeys ? [`SystemCallFilter=${allowed.join(" ")}`] : []),
+  ];
 }
 
 /** Returns what follows the program. A shell or a wrapper script could add anything, so it is refused. */

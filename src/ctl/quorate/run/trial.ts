@@ -7,6 +7,7 @@ import {
   runTrial,
   type TrialOptions,
   type TrialReport,
+  versionWarnings,
 } from "../../../operations/trial/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { interruption } from "../../etcdctl/cluster/index.ts";
@@ -29,6 +30,8 @@ export const trial = (call: Call): Promise<number | void> =>
     const plan = await planTrial(etcd, options);
     const say = isJson(call) ? call.err : call.out;
     say(`The trial will:\n${plan.steps.map((step) => `- ${escapeForTerminal(step)}\n`).join("")}`);
+    for (const warning of await versionWarnings(etcd, plan.members))
+      call.err(`warning: ${warning}\n`);
     if (call.flags.bool("dry-run")) return checkTrial(etcd, plan, options);
     // The learner must leave, also when the terminal closes or Ctrl-C ends the reader of a pipe.
     using _ = call.trapSignals?.();

@@ -1,0 +1,83 @@
+import { errorText, escapeForTerminal } from "../../../base/index.ts";
+import { type Call, ExitError, variableOf } from "../../../io/command-line/index.ts";
+import { OperationError } from "../../../operations/connection/index.ts";
+import {
+  type MemberSettings,
+  readMemberSettings,
+  settingsOfFlags,
+} from "../../../operations/member-settings/index.ts";
+import { checkMigration, type MigrationReport } from "../../../operations/migrate/index.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
+import { withEtcd } from "../cluster.ts";
+
+const ways: Readonly<Record<MigrationReport["way"], readonly [exitCode: number, text: string]>> = {
+  rolling: [0, "swap one member at a time"],
+  single: [0, "stop the only member, and start Quorate in its place"],
+  done: [0, "none is needed, because every member runs Quorate"],
+  stopped: [1, "stop all members, and start all of them as Quorate"],
+  blocked: [2, "none yet; mend the blockers first"],
+  unknown: [3, "unknown, because the check could not see enough"],
+};
+
+export async function check(call: Call): Promise<number | void> {
+  const { flags, environment } = call;
+  const local = {
+    settings: await settingsOf(call),
+    dataDirectory: flags.string("data-dir") || undefined,
+    walDirectory: flags.string("wal-dir") || undefined,
+  };
+  const finish = (report: MigrationReport): number => {
+    call.out(isJson(call) ? jsonLine(report) : textOf(report));
+    return ways[report.way][0];
+  };
+  const namesCluster = ["endpoints", "discovery-srv"].some(
+    (name) => flags.isChanged(name) || Boolean(environment[variableOf("ETCDCTL", name)]),
+  );
+  if (!namesCluster && (local.settings ?? local.dataDirectory) !== undefined)
+    return finish(await checkMigration({ ...local, cluster: undefined }));
+  try {
+    return await withEtcd(call, async (etcd, access) =>
+      finish(await checkMigration({ ...local, cluster: { etcd, access } })),
+    );
+  } catch (error) {
+    // A certificate that cannot be read, for example, must not pass for a verdict.
+    throw new ExitError(128, errorText(error));
+  }
+}
+
+async function settingsOf(call: Call): Promise<MemberSettings | undefined> {
+  const [path, argv] = [call.flags.string("settings"), call.arguments];
+  if (argv.length !== 0 && call.countAtDash !== 0)
+    throw new ExitError(128, "name a file with --settings, and put etcd's own flags after --");
+  if (path === "") return argv.length === 0 ? undefined : settingsOfFlags(argv);
+  try {
+    const settings = await readMemberSettings(path);
+    return { ...settings, argv: [...settings.argv, ...argv] };
+  } catch (error) {
+    throw error instanceof OperationError ? new ExitError(128, error.message) : error;
+  }
+}
+
+function textOf(report: MigrationReport): string {
+  const { way, likelyWay, versions, concerns } = report;
+  const section = (
+    title: string,
+    items: readonly string[],
+    mark = (_at: number) => "-",
+  ): string[] =>
+    items.length === 0 ? [] : ["", `${title}:`, ...items.map((item, at) => `${mark(at)} ${item}`)];
+  const lines = [
+    ...(versions.length === 0 ? [] : [`etcd: ${versions.join(", ")}`]),
+    `safe way: ${ways[way][1]}`,
+    ...(likelyWay === undefined
+      ? []
+      : [`nothing so far speaks against this: ${ways[likelyWay][1]}`]),
+    ...(concerns.length === 0 ? [] : [""]),
+    ...concerns.flatMap(({ kind, what, advice }) => [`${kind}: ${what}`, `  → ${advice}`]),
+    ...section("Steps", report.steps, (at) => `${at + 1}.`),
+    ...section("The way back", report.wayBack),
+    ...section("What clients will notice", report.clientChanges),
+    ...section("Not seen", report.unseen),
+  ];
+  return lines.map((line) => `${escapeForTerminal(line)}\n`).join("");
+}

@@ -1,0 +1,152 @@
+// Looks at the running cluster: its health, its members' versions and flags, auth, and clients of the v2 API.
+import { errorText } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import { mixedRiskOf } from "../../release/index.ts";
+import type { ClusterAccess } from "../connection/index.ts";
+import { checkNames, examine, readMetrics, releaseOf } from "../doctor/index.ts";
+import { nameOf, type SeenMember, seenMembers } from "../members/index.ts";
+import { checkFlags, isAuthEnabled } from "../trial/index.ts";
+import type { Concern, Seen } from "./concern.ts";
+
+export interface RunningMember {
+  readonly id: bigint;
+  readonly name: string;
+  readonly isLearner: boolean;
+  /** etcd's version; undefined if the member does not answer. */
+  readonly version: string | undefined;
+  readonly isQuorate: boolean;
+}
+
+export interface SeenCluster extends Seen {
+  readonly members: readonly RunningMember[];
+  readonly hasAuth: boolean | undefined;
+}
+
+interface ClusterOptions {
+  readonly access: ClusterAccess;
+  /** The settings of the next start are checked too, so those that run now matter less. */
+  readonly hasSettings: boolean;
+}
+
+const healthChecks: readonly string[] = ["members", "leader", "progress", "data", "space"];
+const accessAdvice = "check --endpoints and the TLS flags; with auth on, give --user root";
+
+export async function seeCluster(etcd: Etcd, options: ClusterOptions): Promise<SeenCluster> {
+  const { access } = options;
+  let seen: SeenMember[];
+  let hasAuth: boolean | undefined;
+  const health = await healthConcerns(etcd, access);
+  try {
+    seen = await seenMembers(etcd, access.commandTimeoutMs);
+    hasAuth = await isAuthEnabled(etcd);
+    // Only root may list the users, and only root may make the other calls of this check.
+    if (hasAuth) await etcd.auth.users();
+  } catch (error) {
+    const what = `the cluster could not be asked: ${errorText(error)}`;
+    const concern: Concern = { kind: "unknown", what, advice: accessAdvice };
+    // A member that only refuses this user would pass for one that does not serve.
+    const blockers = hasAuth ? [] : health.filter(({ kind }) => kind === "blocker");
+    return { members: [], hasAuth, concerns: [...blockers, concern], unseen: [] };
+  }
+  const read = await Promise.all(seen.map((one) => readMember(one, access)));
+  const members = read.map(({ member }) => member);
+  const theirs = seen.filter(({ status }, at) => status !== undefined && !members[at]!.isQuorate);
+  const flags = await flagConcerns(theirs, options);
+  const concerns = [
+    ...health,
+    ...read.flatMap((one) => one.concerns),
+    ...versionConcerns(members, { hasAuth }),
+    ...flags.concerns,
+  ];
+  return { members, hasAuth, concerns, unseen: flags.unseen };
+}
+
+async function healthConcerns(etcd: Etcd, access: ClusterAccess): Promise<Concern[]> {
+  const skip = checkNames.filter((name) => !healthChecks.includes(name));
+  const { findings } = await examine(etcd, { access, skip });
+  return findings.flatMap(({ severity, isUnchecked, member, what, advice }): Concern[] => {
+    if (severity === "note") return [];
+    const kind = isUnchecked ? "unknown" : severity === "critical" ? "blocker" : "note";
+    return [{ kind, what: member === undefined ? what : `${member} ${what}`, advice }];
+  });
+}
+
+async function readMember(
+  { member, status, endpoint = "", isLeader }: SeenMember,
+  access: ClusterAccess,
+): Promise<{ member: RunningMember; concerns: Concern[] }> {
+  const name = nameOf(member);
+  const page = status
+    ? await readMetrics({ name, isLeader }, endpoint, access)
+    : "it does not answer";
+  const isQuorate = typeof page !== "string" && releaseOf(page) !== undefined;
+  const { id, isLearner } = member;
+  const running = { id, name, isLearner, version: status?.version, isQuorate };
+  if (typeof page === "string") {
+    // Only 3.5 has a v2 API, and only 3.7 can be Quorate already.
+    if (status?.version.startsWith("3.6.")) return { member: running, concerns: [] };
+    const what = `what ${name} runs and serves is unknown: ${page}`;
+    return { member: running, concerns: [{ kind: "unknown", what, advice: accessAdvice }] };
+  }
+  const count = (method: string): number =>
+    page.metrics.value("etcd_http_received_total", `method="${method}"`) ?? 0;
+  const [writes, reads] = [
+    count("PUT") + count("POST") + count("DELETE"),
+    count("GET") + count("QGET"),
+  ];
+  const advice =
+    "Quorate has no v2 API: move those clients to v3, and restart the member without --enable-v2";
+  const what = `${name} has served ${writes} writes and ${reads} reads of the v2 API since its start`;
+  const kind = writes > 0 ? "not-rolling" : "note";
+  return { member: running, concerns: writes + reads > 0 ? [{ kind, what, advice }] : [] };
+}
+
+function versionConcerns(
+  members: readonly RunningMember[],
+  { hasAuth }: { hasAuth: boolean },
+): Concern[] {
+  const versions = goVersionsOf(members);
+  if (members.length === 1) return [];
+  const concerns = new Map<string, Concern>();
+  if (new Set(versions.map(minorOf)).size > 1) {
+    const what = `the members run several minor versions of etcd: ${versions.join(", ")}`;
+    concerns.set(what, { kind: "not-rolling", what, advice: "finish that upgrade first" });
+  }
+  for (const version of versions) {
+    const { differences, safePatch } = mixedRiskOf(version, { hasAuth });
+    for (const { request, splitsOldCluster } of differences) {
+      const what = `etcd ${splitsOldCluster ? minorOf(version) : version} and Quorate disagree on ${request}`;
+      const advice = splitsOldCluster
+        ? "etcd's own members disagree on it too, so it is unlikely that your clients send it; " +
+          "if they may, stop all members for the swap"
+        : `to swap one member at a time, first upgrade to ${safePatch} or later`;
+      concerns.set(what, { kind: splitsOldCluster ? "note" : "not-rolling", what, advice });
+    }
+  }
+  return [...concerns.values()];
+}
+
+/** The versions of the members that still run Go's etcd. */
+export const goVersionsOf = (members: readonly RunningMember[]): string[] => [
+  ...new Set(members.flatMap(({ version, isQuorate }) => (isQuorate ? [] : (version ?? [])))),
+];
+
+export const minorOf = (version: string): string => version.split(".", 2).join(".");
+
+async function flagConcerns(
+  members: readonly SeenMember[],
+  { access, hasSettings }: ClusterOptions,
+): Promise<Seen> {
+  const reports = await checkFlags(members, access);
+  const having = (result: string) => reports.filter((report) => report.result === result);
+  return {
+    concerns: having("refused").map(({ member, detail }) => ({
+      kind: hasSettings ? "note" : "blocker",
+      what: `${member} runs with flags that Quorate refuses: ${detail}`,
+      advice: "change them before its swap, and check the new ones with --settings",
+    })),
+    unseen: having("unknown").map(
+      ({ member, detail }) => `the flags that ${member} runs with: ${detail}`,
+    ),
+  };
+}

@@ -1,0 +1,4 @@
+// operations/migrate: says how a cluster of Go's etcd can be swapped for Quorate safely, and how to go back.
+// It looks at the running cluster, and at one member's directory and settings. It changes nothing, and
+// never calls a way safe for which it has not seen enough.
+export { checkMigration, type MigrationReport } from "./check.ts";

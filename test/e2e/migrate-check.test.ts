@@ -1,0 +1,175 @@
+// `quorate migrate check` on clusters, directories and settings of real old etcd programs.
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { test } from "node:test";
+import type { MigrationReport } from "../../src/operations/migrate/index.ts";
+import { oldEtcd } from "../peers/old-etcd.ts";
+import { projectRoot } from "../project-root.ts";
+import { until } from "../until.ts";
+import { type Finished, run } from "./command.ts";
+import { freePorts, ServerProcess } from "./server-process.ts";
+import { steadyLeader, TestCluster } from "./test-cluster.ts";
+
+const quorate = (...args: string[]): Promise<Finished> =>
+  run(join(projectRoot, "bin/quorate"), ["--command-timeout=60s", ...args]);
+
+async function check(
+  ...args: string[]
+): Promise<MigrationReport & { code: number | null; text: string }> {
+  const { code, stdout, stderr } = await quorate("migrate", "check", "--json", ...args);
+  assert.notEqual(stdout, "", stderr);
+  return { ...(JSON.parse(stdout) as MigrationReport), code, text: stdout };
+}
+
+function assertWay(report: Awaited<ReturnType<typeof check>>, way: string, code: number): void {
+  assert.deepEqual([report.way, report.code], [way, code], report.text);
+}
+
+function fileBeside({ dataDirectory }: ServerProcess, text: string): string {
+  const path = join(dirname(dataDirectory), "settings");
+  writeFileSync(path, text);
+  return path;
+}
+
+const digestOf = (directory: string): string[] =>
+  readdirSync(directory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(
+      ({ parentPath, name }) =>
+        name +
+        createHash("md5")
+          .update(readFileSync(join(parentPath, name)))
+          .digest("hex"),
+    );
+
+const hasClusterVersion = (member: ServerProcess, version: string): Promise<unknown> =>
+  until("the cluster has its version", async () => {
+    const page = await (await fetch(`http://${member.endpoint}/version`)).text();
+    return page.includes(`"etcdcluster":"${version}"`) || undefined;
+  });
+
+test("three members of 3.5.16 may swap one at a time, but not with auth or a member down", async () => {
+  await using cluster = await TestCluster.start(["etcd", "etcd", "etcd"], {
+    process: { program: oldEtcd("3.5.16") },
+    flags: [steadyLeader, "--bcrypt-cost=4"],
+  });
+  const [first, , last] = cluster.members as [ServerProcess, ServerProcess, ServerProcess];
+  await hasClusterVersion(first, "3.5.0");
+  await cluster.ctl("put", "k", "v");
+  const endpoints = `--endpoints=${first.endpoint}`;
+  const file = fileBeside(
+    first,
+    `ETCD_DATA_DIR=${first.dataDirectory}\nETCD_PROXY=off\nETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=True\n`,
+  );
+  const whole = [endpoints, `--settings=${file}`];
+
+  const tidy = await check(...whole);
+  assertWay(tidy, "rolling", 0);
+  assert.deepEqual(tidy.versions, ["3.5.16"]);
+  assert.match(tidy.steps.join("\n"), /HOLD_CLUSTER_VERSION=true.*quorate migrate confirm/s);
+  assert.doesNotMatch(tidy.text, /Patroni/);
+  const withoutDirectory = await check(endpoints);
+  assertWay(withoutDirectory, "unknown", 3);
+  assert.equal(withoutDirectory.likelyWay, "rolling");
+  assertWay(await check(`--data-dir=${first.dataDirectory}`), "stopped", 1);
+
+  // The check still works in the middle of the swap.
+  await last.end("SIGTERM");
+  assertWay(await check(...whole, "--command-timeout=5s"), "blocked", 2);
+  last.program = undefined;
+  await last.handOver("quorate");
+  assertWay(await check(...whole), "rolling", 0);
+
+  await cluster.ask(first, "user", "add", "root:secret");
+  await cluster.ask(first, "user", "grant-role", "root", "root");
+  await cluster.ask(first, "auth", "enable");
+  assertWay(await check(...whole), "unknown", 3);
+  const withAuth = await check(...whole, "--user=root:secret");
+  assertWay(withAuth, "stopped", 1);
+  assert.match(withAuth.text, /first upgrade to 3\.5\.36 or later/);
+  assert.match(withAuth.clientChanges.join("\n"), /Patroni/);
+});
+
+test("v2 keys and a refused flag block the swap, and the check leaves every file as it is", async () => {
+  await using server = await ServerProcess.start({
+    kind: "etcd",
+    program: oldEtcd("3.5.16"),
+    flags: ["--enable-v2"],
+  });
+  await hasClusterVersion(server, "3.5.0");
+  await fetch(`http://${server.endpoint}/v2/keys/flannel?value=1`, { method: "PUT" });
+  const running = await check(`--endpoints=${server.endpoint}`);
+  assertWay(running, "blocked", 2);
+  assert.match(running.text, /flags that Quorate refuses.*enable-v2/);
+  assert.match(running.text, /has served 1 writes and 0 reads of the v2 API/);
+  await server.end("SIGTERM");
+  const before = digestOf(server.dataDirectory);
+  const flags = ["--", `--data-dir=${server.dataDirectory}`];
+  const stopped = await check(...flags);
+  assertWay(stopped, "blocked", 2);
+  assert.match(stopped.text, /would refuse the data directory.*flannel.*--quorate-discard-v2-data/);
+  assertWay(await check(...flags, "--quorate-discard-v2-data"), "single", 0);
+  assert.deepEqual(digestOf(server.dataDirectory), before);
+});
+
+test("a member of 3.6 is checked from its static pod, and a trial says what its clients will notice", async () => {
+  await using server = await ServerProcess.start({ kind: "etcd", program: oldEtcd("3.6.18") });
+  await hasClusterVersion(server, "3.6.0");
+  const endpoints = `--endpoints=${server.endpoint}`;
+  const pod = (flag: string): string =>
+    fileBeside(
+      server,
+      `kind: Pod
+spec:
+  containers:
+  - command: [etcd, --data-dir=/var/lib/etcd, ${flag}]
+    volumeMounts: [{name: data, mountPath: /var/lib/etcd}]
+  volumes: [{name: data, hostPath: {path: ${server.dataDirectory}}}]
+`,
+    );
+  const text = await quorate(
+    "migrate",
+    "check",
+    endpoints,
+    "--settings",
+    pod("--experimental-initial-corrupt-check"),
+  );
+  assert.equal(text.code, 0, text.stdout);
+  assert.match(
+    text.stdout,
+    /^etcd: 3\.6\.18\nsafe way: stop the only member.*downgrade enable 3\.6.*Not seen:/s,
+  );
+  for (const flag of ["--force-new-cluster", "--discovery=http://a"])
+    assertWay(await check(endpoints, "--settings", pod(flag)), "blocked", 2);
+  const unit = `[Service]\nExecStart=/usr/bin/etcd --data-dir ${server.dataDirectory}\nMemoryDenyWriteExecute=yes\n`;
+  assertWay(await check(endpoints, "--settings", fileBeside(server, unit)), "blocked", 2);
+
+  const [port] = await freePorts(1);
+  const folder = `--data-dir=${join(dirname(server.dataDirectory), "trial")}`;
+  const trial = await quorate(
+    "trial",
+    endpoints,
+    `--peer-url=http://127.0.0.1:${port}`,
+    folder,
+    "--dry-run",
+  );
+  assert.match(trial.stderr, /warning: after a swap, a read with keys_only/);
+});
+
+test("what cannot be seen is never called safe", async () => {
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  await using other = await ServerProcess.start({ kind: "quorate" });
+  const endpoints = `--endpoints=${server.endpoint}`;
+  assertWay(await check(endpoints), "done", 0);
+  assertWay(await check(endpoints, `--data-dir=${other.dataDirectory}`), "unknown", 3);
+  assertWay(await check(`--data-dir=${join(server.dataDirectory, "missing")}`), "unknown", 3);
+  assertWay(await check("--settings", fileBeside(server, "name: a\n")), "unknown", 3);
+  assert.equal(
+    (await quorate("migrate", "check", "--settings", fileBeside(server, "a: b\n"))).code,
+    128,
+  );
+  await server.end("SIGTERM");
+  assertWay(await check(endpoints, "--command-timeout=1s"), "unknown", 3);
+});
