@@ -85,7 +85,8 @@ class Application {
     return pairs.map(({ key }) => key.slice(this.prefix.length)).filter((key) => pattern.test(key));
   }
 
-  async check(): Promise<void> {
+  /** `--force` takes a transfer for an import, as the manual warns. */
+  async check({ isForced } = { isForced: false }): Promise<void> {
     const held = [...this.#held.values()].map(({ key }) => key);
     const pairs = await etcd.list({ prefix: this.prefix }).all();
     for (const { key, lease } of pairs) {
@@ -99,7 +100,8 @@ class Application {
     const textsOf = (part: string): string[] =>
       pairs.filter(({ key }) => key.includes(part)).map(({ text }) => text);
     assert.deepEqual(textsOf("user/"), textsOf("mail"), "the users and their index differ");
-    assert.ok(textsOf("account/").filter(Boolean).length <= 1, "the coin is in two accounts");
+    if (!isForced)
+      assert.ok(textsOf("account/").filter(Boolean).length <= 1, "the coin is in two accounts");
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -183,7 +185,9 @@ async function followCommands(way: Way, mistake: Mistake): Promise<void> {
   let argv = [...commandOf(way, mistake), ...(mistake.flags ?? [])];
   for (let attempt = 0; attempt < 4; attempt++) {
     const { status, err } = await quorate(etcd, ...argv);
-    const named = err.match(/quorate (?:undo|revert).*|--[a-z-]+/g) ?? [];
+    // The list of deletions recommends none of its commands, so they are no advice.
+    const named =
+      err.replaceAll(/^ {4}quorate .*/gm, "").match(/quorate (?:undo|revert).*|--[a-z-]+/g) ?? [];
     const advice = named[mistake.choice % named.length];
     if (status === 0 || advice === undefined) return;
     const [first = "", command] = advice.split(" ");
@@ -246,7 +250,7 @@ test("no advice leads to a state that the application could not have made", asyn
       const claims = await app.keys(/lock|leader/);
       const follow = user === "console" ? followConsole : followCommands;
       await follow(way, mistake);
-      await app.check();
+      await app.check({ isForced: user === "forced" });
       if (user === "twice") {
         await app.run("take", "finish");
         await follow(way, mistake);
@@ -279,7 +283,7 @@ test("no advice leads to a state that the application could not have made", asyn
     [["signUp", "leave", "signUp"], "undelete", 4, 0, "commands"],
     [["signUp", "leave", "signUp"], "undelete", 4, 0, "console"],
     [["signUp", "leave", "signUp"], "undo", 4, 0, "forced"],
-    [["pay", "pay", "pay"], "undo", 4, 0, "forced"],
+    [["pay", "pay", "pay"], "undo", 4, 0, "commands"],
   ];
   await fc.assert(property, { examples, numRuns: examples.length + scaled(50) });
   for (const advice of [
@@ -384,11 +388,11 @@ test("undelete goes on after a key was set again by hand, or after a part of sev
   assert.equal(out, "put    hand/d  old\nput    hand/e  old\n");
 });
 
-test("only --partial or --exclude takes back a transaction on which a later one has built", async () => {
+test("only a flag takes back a transaction on which a later one has built", async () => {
   await commit(op.put("pay/a", "10"), op.put("pay/b", "0"), op.put("pay/c", "0"));
   const first = await commit(op.put("pay/a", "5"), op.put("pay/b", "5"));
   const second = await commit(op.put("pay/b", "2"), op.put("pay/c", "3"));
-  assert.match(await refusalOf(etcd, "undo", first, "--force"), /built on this one/);
+  assert.match(await refusalOf(etcd, "undo", first), /built on this one/);
   const { err } = await quorate(etcd, "undo", first, "--partial", "--dry-run");
   assert.match(err, /built on this one, and their changes stay in pay\/c/);
   // Undoing them from the last to the first needs no flag.

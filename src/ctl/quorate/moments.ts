@@ -6,6 +6,7 @@ import {
   momentForms,
   parseMoment,
   revisionAt,
+  type RevisionTime,
   scan,
   timeText,
 } from "../../operations/history/index.ts";
@@ -30,6 +31,12 @@ export async function neededRevisionOf(call: Call, etcd: Etcd, flag: string): Pr
 export async function sinceOf(call: Call, etcd: Etcd): Promise<number> {
   const since = await resolve(call, etcd, "since");
   return since === undefined ? 0 : since.revision + Number(since.isTime);
+}
+
+/** When a revision was made, for a column of a list. */
+export function timeWords(time: RevisionTime | undefined): string {
+  if (time === undefined) return "time unknown";
+  return time.isExact ? timeText(time.latestMs) : `before ${timeText(time.latestMs + 1000)}`;
 }
 
 /** Lists the keys below the command's prefix, at `--at` or now. Without `--at` it survives a compaction. */

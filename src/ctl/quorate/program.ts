@@ -67,6 +67,7 @@ const undelete: CommandSpec = {
   flags: [
     bool("prefix", "the deleted keys with this prefix"),
     string("since", "take back all deletions from this revision or time on"),
+    string("until", "take back no deletion after this revision or time"),
     ...undoFlags,
   ],
   arguments: exactly(1),
@@ -167,6 +168,10 @@ const importKeys: CommandSpec = {
     string("format", "the format, where the content leaves it open", {
       completions: ["list", "etcdctl", "consul", "nested", "env", "properties", "csv", "plain-csv"],
     }),
+    string(
+      "encoding",
+      "the encoding of a file that is not UTF-8, such as gbk, shift_jis or latin1",
+    ),
     string("prefix", "put this before every key"),
     string("separator", "joins the names of nested maps", { default: "/" }),
     flags.strings("profile", "the Spring profiles to import; default takes the main settings"),

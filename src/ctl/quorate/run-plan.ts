@@ -40,7 +40,6 @@ function includeLeasedOf({ flags }: Call): PlanOptions["includeLeased"] {
 const hints: Partial<Record<PlanNote["kind"], string>> = {
   leased: "--live-leases includes them",
   moved: "quorate undo REVISION takes back a whole transaction",
-  earlier: "--since REVISION goes further back",
   otherKeys: "quorate undo REVISION takes back a whole transaction",
 };
 

@@ -10,6 +10,7 @@ export { changesBetween } from "./differences.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
 export {
   keyCount,
+  keyList,
   leaseNote,
   leaseText,
   partialText,
@@ -23,7 +24,7 @@ export { type Remedy, remedyOf } from "./split-keys.ts";
 export { planNamespace } from "./plan-namespace.ts";
 export { planRevert } from "./plan-revert.ts";
 export { planState, planWrites } from "./plan-state.ts";
-export { planUndelete } from "./plan-undelete.ts";
+export { type OpenDeletion, planUndelete, type UndeletePlan } from "./plan-undelete.ts";
 export { planUndo } from "./plan-undo.ts";
 export { noTimes, revisionAt, type RevisionTime, timesFrom } from "./revision-times.ts";
 export { storedVersions } from "./stored-history.ts";

@@ -23,6 +23,10 @@ export function keyList(
   return names.join(", ") + (count > names.length ? ` and ${count - names.length} more` : "");
 }
 
+/** The warning of a plan that goes on although later transactions built on what it takes back. */
+export const laterChangesStay = (keys: readonly { readonly key: Uint8Array }[]): string =>
+  `later transactions built on this one, and their changes stay in ${keyList(keys)}`;
+
 /** What a change does to the key's lease. Undefined if no lease is involved. */
 export function leaseNote({ current, wanted, endedLease }: Change): string | undefined {
   const [now, next] = [current?.lease ?? 0n, wanted?.lease ?? 0n];

@@ -3,7 +3,7 @@ import { equalBytes, humanSize, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { isClaimKey, leaseReasonOf } from "./lease-rule.ts";
-import { keyList } from "./notes.ts";
+import { laterChangesStay } from "./notes.ts";
 import type {
   Change,
   KeyState,
@@ -94,9 +94,7 @@ export class PlanBuilder {
     // The other split keys are named as left out.
     const later = split.filter(({ reason }) => reason === "later");
     if (this.#options.partial === true && changes.length > 0 && later.length > 0)
-      warnings.push(
-        `later transactions built on this one, and their changes stay in ${keyList(later)}`,
-      );
+      warnings.push(laterChangesStay(later));
     const unchanged = this.#unchanged;
     return { revision, changes, leftOut, splitKeys, unchanged, otherKeys, warnings };
   }

@@ -2,6 +2,7 @@ import { equalBytes, latin1FromBytes } from "../../base/index.ts";
 import type { DeleteEvent, Etcd, Target } from "../../client/index.ts";
 import { isEncryptedByKubernetes } from "../values/index.ts";
 import { furtherKeysOf, nameOf, searchLater, withoutRepeats } from "./later-transactions.ts";
+import { isClaimKey } from "./lease-rule.ts";
 import { otherKeysOf } from "./other-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Change, LeftOut, Plan, PlanOptions, SplitKey } from "./plan.ts";
@@ -20,6 +21,23 @@ export interface UndeleteOptions extends PlanOptions {
 export interface UndeletePlan extends Plan {
   /** Set to the bulk deletion's revision if the plan also takes back later deletions, without `since`. */
   readonly ambiguousSince: number | undefined;
+  /** Every deletion whose keys are still absent and could come back, whether or not the plan has it. */
+  readonly deletions: readonly OpenDeletion[];
+}
+
+/** A revision that deleted keys which are still absent. */
+export interface OpenDeletion {
+  readonly revision: number;
+  /** Without the keys that `exclude` names, or that stay deleted for their leases. */
+  readonly keys: readonly { readonly key: Uint8Array }[];
+  /** Those of its keys that `exclude` names. */
+  readonly excluded: readonly Uint8Array[];
+  /** The plan brings its keys back. */
+  readonly isPlanned: boolean;
+  /** Its transaction also put a key. */
+  readonly isMove: boolean;
+  /** No key that it deleted was written since, and none has lost its last value. */
+  readonly isUntouched: boolean;
 }
 
 /**
@@ -75,7 +93,53 @@ export async function planUndelete(
     );
   const search = { range: rangeOf(target), changes, revisionOf, ...revisions };
   const plan = builder.finish(at, await otherKeysOf(etcd, search), splitKeys);
-  return { ...plan, ambiguousSince: isAmbiguous ? lastBulk : undefined };
+  return {
+    ...plan,
+    ambiguousSince: isAmbiguous ? lastBulk : undefined,
+    deletions: openDeletionsOf(plan, history, { deletedAt, includeLeased: options.includeLeased }),
+  };
+}
+
+/** Groups the absent keys of a plan by the revision that deleted them. */
+function openDeletionsOf(
+  { changes, leftOut }: Plan,
+  { deletions, moves, keysOf }: Deletions,
+  {
+    deletedAt,
+    includeLeased = false,
+  }: Pick<PlanOptions, "includeLeased"> & {
+    deletedAt: (each: LeftOut | Change) => number | undefined;
+  },
+): OpenDeletion[] {
+  const lastOf = new Map(
+    deletions.map(({ key, event }) => [latin1FromBytes(key), event?.previous]),
+  );
+  const couldReturn = ({ key, reason }: LeftOut): boolean => {
+    const last = lastOf.get(latin1FromBytes(key));
+    if (last === undefined || (reason !== "earlier" && reason !== "moved")) return false;
+    return last.lease === 0n || (includeLeased !== false && !isClaimKey(key, last.lease));
+  };
+  const byRevision = new Map<number, { planned: Change[]; others: LeftOut[] }>();
+  for (const each of [...changes, ...leftOut]) {
+    const revision = deletedAt(each);
+    if (revision === undefined) continue;
+    const group = byRevision.get(revision) ?? { planned: [], others: [] };
+    byRevision.set(revision, group);
+    if ("reason" in each) group.others.push(each);
+    else group.planned.push(each);
+  }
+  const all = [...byRevision].map(([revision, { planned, others }]) => {
+    const absent = [...planned, ...others].filter(({ key }) => lastOf.get(latin1FromBytes(key)));
+    return {
+      revision,
+      keys: [...planned, ...others.filter(couldReturn)],
+      excluded: others.filter(({ reason }) => reason === "excluded").map(({ key }) => key),
+      isPlanned: planned.length > 0,
+      isMove: moves.has(revision),
+      isUntouched: absent.length === (keysOf.get(revision)?.size ?? 1),
+    };
+  });
+  return all.filter(({ keys }) => keys.length > 0);
 }
 
 async function addLastVersion(

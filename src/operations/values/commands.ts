@@ -75,7 +75,8 @@ function gatewayValue(this: Record<string, unknown>, name: string, value: unknow
   return typeof value === "bigint" ? String(value) : value;
 }
 
-const shellLine = (words: Request["etcdctl"]): string => words.map(shellWord).join(" ");
+/** The words of a command, quoted for a shell. */
+export const shellLine = (words: Request["etcdctl"]): string => words.map(shellWord).join(" ");
 
 function shellWord(word: string | Uint8Array): string {
   const bytes = Buffer.from(word);

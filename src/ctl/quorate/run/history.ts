@@ -12,7 +12,7 @@ import type { Call } from "../../../io/command-line/index.ts";
 import { differenceLines, suggestPrefix, targetOf, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, versionJson } from "../json.ts";
-import { sinceOf } from "../moments.ts";
+import { sinceOf, timeWords } from "../moments.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 
 /** Lines are written together: a write for each takes longer than reading the history. */
@@ -48,11 +48,6 @@ export const history = (call: Call): Promise<number | void> =>
     await suggestPrefix(call, etcd);
     return 1;
   });
-
-function timeWords(time: RevisionTime | undefined): string {
-  if (time === undefined) return "time unknown";
-  return time.isExact ? timeText(time.latestMs) : `before ${timeText(time.latestMs + 1000)}`;
-}
 
 const pairOf = (version: Version): Pair | undefined =>
   "type" in version && version.type === "delete" ? undefined : version;

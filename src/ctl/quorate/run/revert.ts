@@ -12,12 +12,14 @@ import {
   planUndo,
   rangeOf,
   scan,
+  type UndeletePlan,
 } from "../../../operations/history/index.ts";
 import { readNamedStore, type StoredMoment } from "../../backup/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { suggestPrefix, targetOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
-import { neededRevisionOf, sinceOf } from "../moments.ts";
+import { deletionList } from "../deletion-list.ts";
+import { neededRevisionOf, revisionOf, sinceOf } from "../moments.ts";
 import { planOptionsOf, refusePlan, runPlan } from "../run-plan.ts";
 import { checkExclusions } from "../exclusions.ts";
 
@@ -95,24 +97,39 @@ const revertHint = "quorate revert KEY --to REVISION gives an existing key an ea
 export const undelete = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
     const since = call.flags.string("since") === "" ? undefined : await sinceOf(call, etcd);
-    const plan = await planUndelete(etcd, targetOf(call), { ...planOptionsOf(call), since });
-    if (plan.ambiguousSince !== undefined)
-      refusePlan(
-        call,
-        plan,
-        `nothing was changed, because revision ${plan.ambiguousSince} deleted several keys at once, and others were deleted later`,
-        `quorate undo ${plan.ambiguousSince} takes back only that deletion. If the later ones were mistakes too, repeat this command afterwards`,
-      );
-    const status = await runPlan(call, etcd, plan);
-    if (plan.leftOut.some(({ reason }) => reason === "exists")) call.err(`hint: ${revertHint}\n`);
-    if (plan.changes.length > 0) return status;
-    if (plan.leftOut.length > 0) throw new ExitError(1, "every deleted key was left out");
-    await suggestPrefix(call, etcd);
-    if (!call.flags.bool("prefix") && (await etcd.count(targetOf(call))) > 0) {
-      throw new ExitError(1, "no deletion was found: the key exists", revertHint);
+    const until = await revisionOf(call, etcd, "until");
+    if (until !== undefined && until < (since ?? 0))
+      throw new ExitError(128, "--until lies before --since");
+    const options = { ...planOptionsOf(call), since, until };
+    const plan = await planUndelete(etcd, targetOf(call), options);
+    const isRefused = plan.ambiguousSince !== undefined || plan.splitKeys.length > 0;
+    const remaining = plan.deletions.filter(({ isPlanned }) => isRefused || !isPlanned);
+    const list = call.flags.bool("prefix") ? await deletionList(call, etcd, remaining, until) : "";
+    try {
+      return await runUndelete(call, etcd, plan);
+    } finally {
+      call.err(list);
     }
-    throw new ExitError(1, "no deletion was found: it never existed, or its history was compacted");
   });
+
+async function runUndelete(call: Call, etcd: Etcd, plan: UndeletePlan): Promise<number> {
+  if (plan.ambiguousSince !== undefined)
+    refusePlan(
+      call,
+      plan,
+      `nothing was changed, because revision ${plan.ambiguousSince} deleted several keys at once, and others were deleted later`,
+      "choose one of the commands above",
+    );
+  const status = await runPlan(call, etcd, plan);
+  if (plan.leftOut.some(({ reason }) => reason === "exists")) call.err(`hint: ${revertHint}\n`);
+  if (plan.changes.length > 0) return status;
+  if (plan.leftOut.length > 0) throw new ExitError(1, "every deleted key was left out");
+  await suggestPrefix(call, etcd);
+  if (!call.flags.bool("prefix") && (await etcd.count(targetOf(call))) > 0) {
+    throw new ExitError(1, "no deletion was found: the key exists", revertHint);
+  }
+  throw new ExitError(1, "no deletion was found: it never existed, or its history was compacted");
+}
 
 export const undo = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
@@ -125,7 +142,8 @@ export const undo = (call: Call): Promise<number | void> =>
         "quorate history KEY lists revisions",
       );
     const target = prefix === undefined ? undefined : { prefix };
-    const plan = await planUndo(etcd, moment.revision, { ...planOptionsOf(call), target });
+    const force = call.flags.bool("force");
+    const plan = await planUndo(etcd, moment.revision, { ...planOptionsOf(call), target, force });
     if (plan.changes.length + plan.unchanged === 0) {
       const below = prefix === undefined ? "" : ` that begins with "${escapeForTerminal(prefix)}"`;
       if (plan.leftOut.length === 0)
@@ -134,12 +152,7 @@ export const undo = (call: Call): Promise<number | void> =>
         refusePlan(call, plan, "nothing was changed, because every key was left out");
     }
     const discardsMore = plan.changes.some(({ isChangedSince }) => isChangedSince === true);
-    if (
-      !discardsMore ||
-      plan.splitKeys.length > 0 ||
-      call.flags.bool("force") ||
-      call.flags.bool("dry-run")
-    )
+    if (!discardsMore || plan.splitKeys.length > 0 || force || call.flags.bool("dry-run"))
       return runPlan(call, etcd, plan);
     await checkExclusions(call, etcd, plan);
     return refusePlan(

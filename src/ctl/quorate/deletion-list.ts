@@ -1,0 +1,120 @@
+// Lists the deletions that `undelete --prefix` does not take back, each with a command that does.
+import type { Etcd } from "../../client/index.ts";
+import { type Call, variableOf } from "../../io/command-line/index.ts";
+import {
+  contains,
+  keyCount,
+  keyList,
+  type OpenDeletion,
+  rangeOf,
+  timesFrom,
+} from "../../operations/history/index.ts";
+import { shellLine } from "../../operations/values/index.ts";
+import { exclusionsOf } from "./exclusions.ts";
+import { timeWords } from "./moments.ts";
+
+/** A job queue has a deletion for each job. `--full` lists them all. */
+const listedMax = 20;
+
+/** The flags that a printed command repeats. Passwords and tokens are never printed. */
+const repeatedFlags = [
+  "leased",
+  "live-leases",
+  "endpoints",
+  "discovery-srv",
+  "discovery-srv-name",
+  "insecure-discovery",
+  "insecure-transport",
+  "insecure-skip-tls-verify",
+  "cacert",
+  "cert",
+  "key",
+  "user",
+];
+
+/** Returns the text for standard error, which is empty if there are no deletions. */
+export async function deletionList(
+  call: Call,
+  etcd: Etcd,
+  deletions: readonly OpenDeletion[],
+  until: number | undefined,
+): Promise<string> {
+  if (deletions.length === 0) return "";
+  // Without times the list is still of use.
+  const timeOf = await timesFrom(etcd, oldestOf(deletions)).catch(() => undefined);
+  const sorted = deletions.toSorted(
+    (a, b) => b.keys.length - a.keys.length || b.revision - a.revision,
+  );
+  const listed = call.flags.bool("full") ? sorted : sorted.slice(0, listedMax);
+  const lines = ["these deletions are not taken back, the largest first:"];
+  for (const deletion of listed) {
+    const { revision, keys, isMove } = deletion;
+    const what = `${keyCount(keys.length)}${isMove ? ", moved elsewhere" : ""}: ${keyList(keys)}`;
+    lines.push(`  revision ${revision}  ${timeWords(timeOf?.(revision))}  ${what}`);
+    lines.push(`    ${commandForOne(call, deletion)}`);
+  }
+  if (listed.length < sorted.length)
+    lines.push(`  and ${sorted.length - listed.length} more, which --full lists`);
+  const plain = deletions.filter(({ isMove }) => !isMove);
+  lines.push("this brings all of them back:", `    ${commandForAll(call, deletions, until)}`);
+  if (plain.length > 1 && plain.length < deletions.length && plain.every(isWhole))
+    lines.push(
+      "this brings back all but the moved keys:",
+      `    ${commandForAll(call, plain, until)}`,
+    );
+  return `${lines.join("\n")}\n`;
+}
+
+const oldestOf = (deletions: readonly OpenDeletion[]): number =>
+  deletions.reduce((oldest, { revision }) => Math.min(oldest, revision), Infinity);
+
+/** True if bringing its keys back takes back the whole transaction, and nothing else. */
+const isWhole = ({ isMove, isUntouched }: OpenDeletion): boolean => isUntouched && !isMove;
+
+function commandForOne(call: Call, deletion: OpenDeletion): string {
+  const revision = String(deletion.revision);
+  // An exclusion that names no key is refused as a typo.
+  const exclusions = exclusionsOf(call);
+  const excludes = call.flags
+    .strings("exclude")
+    .filter((_, at) => deletion.excluded.some((key) => contains(rangeOf(exclusions[at]!), key)));
+  if (isWhole(deletion)) return commandOf(call, ["undo", revision], [], excludes);
+  const flags = ["--prefix", "--since", revision, "--until", revision, "--partial"];
+  return commandOf(call, ["undelete"], flags, excludes);
+}
+
+function commandForAll(
+  call: Call,
+  deletions: readonly OpenDeletion[],
+  until: number | undefined,
+): string {
+  const flags = ["--prefix", "--since", String(oldestOf(deletions))];
+  if (until !== undefined) flags.push("--until", String(until));
+  if (call.flags.bool("partial") || !deletions.every(isWhole)) flags.push("--partial");
+  return commandOf(call, ["undelete"], flags, call.flags.strings("exclude"));
+}
+
+function commandOf(
+  call: Call,
+  command: readonly string[],
+  ownFlags: readonly string[],
+  excludes: readonly string[],
+): string {
+  const [prefix = ""] = call.arguments;
+  const flags = [
+    ...ownFlags,
+    ...excludes.map((text) => `--exclude=${text}`),
+    ...repeatedFlags.flatMap((name) => repeated(call, name)),
+  ];
+  const words = prefix.startsWith("-") ? [...flags, "--", prefix] : [prefix, ...flags];
+  return shellLine(["quorate", ...command, ...words]);
+}
+
+/** A flag that came from a variable is not repeated, because setting both is an error. */
+function repeated({ flags, environment }: Call, name: string): string[] {
+  if (!flags.isChanged(name) || environment[variableOf("ETCDCTL", name)]) return [];
+  if (name === "endpoints") return [`--endpoints=${flags.strings(name).join(",")}`];
+  if (name === "user") return [`--user=${flags.string(name).split(":")[0]}`];
+  const { text } = flags.get(name)!;
+  return [text === "true" ? `--${name}` : `--${name}=${text}`];
+}
