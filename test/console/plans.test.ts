@@ -192,3 +192,25 @@ test("every export is imported again, byte for byte", async () => {
     );
   }
 });
+
+test("an export warns of keys with leases, and an import of it leaves them out", async () => {
+  const selection = { prefix: "shop/" };
+  const offerOf = <Offer>(format: string) =>
+    ask<Offer>(url, "exportKeys", { selection, format, warns: true });
+  await etcd.put("shop/color", "green");
+  assert.equal(typeof (await offerOf("csv")), "string");
+  const instance = await etcd.registry("shop/api").register("one", "here");
+  assert.match((await offerOf<{ warning: string }>("csv")).warning, /would never expire/);
+  const { link } = await offerOf<{ link: string }>("yaml");
+  const base64 = Buffer.from(await (await fetch(url + link)).arrayBuffer()).toString("base64");
+  await instance.close();
+  await etcd.delete(selection);
+  const args = { file: { name: "keys.yaml", base64 }, prefix: "", format: "automatic" };
+  const preview = await ask(url, "preview", { action: "importFile", args });
+  assert.match(
+    JSON.stringify(preview),
+    /1 key left out because the lease has ended: shop\/api\/one/,
+  );
+  await ask(url, "run", { action: "importFile", args });
+  assert.equal(await etcd.count(selection), 1);
+});

@@ -1,28 +1,32 @@
 import { stringify } from "yaml";
-import { terminalSafeJson } from "../../base/index.ts";
+import { id64Hex, terminalSafeJson } from "../../base/index.ts";
 import type { Pair } from "../../client/index.ts";
 import { csvLine, escapeBytes, textOf } from "../values/index.ts";
 
 export const exportFormats = ["ndjson", "yaml", "csv"] as const;
 export type ExportFormat = (typeof exportFormats)[number];
 
-type Exported = Pick<Pair, "keyBytes" | "bytes" | "version" | "modRevision">;
+type Exported = Pick<Pair, "keyBytes" | "bytes" | "version" | "modRevision"> &
+  Partial<Pick<Pair, "lease">>;
 
 interface Exporter {
   /** What the file begins with. */
   readonly header: string;
+  /** False if an import of the file cannot tell a lock or a registration from a setting. */
+  readonly marksLeases: boolean;
   /** The text of one key. A file is written key by key, because it may be larger than memory. */
   readonly textOf: (pair: Exported) => string;
 }
 
-/** Text stays text. The field `base64` names the parts that are not UTF-8. */
-function recordOf({ keyBytes, bytes }: Exported) {
+/** Text stays text. The field `base64` names the parts that are not UTF-8, and `lease` marks a leased key. */
+function recordOf({ keyBytes, bytes, lease = 0n }: Exported) {
   const [key, value] = [textOf(keyBytes), textOf(bytes)];
   const base64 = [...(key === undefined ? ["key"] : []), ...(value === undefined ? ["value"] : [])];
   return {
     key: key ?? Buffer.from(keyBytes).toString("base64"),
     value: value ?? Buffer.from(bytes).toString("base64"),
     ...(base64.length > 0 && { base64 }),
+    ...(lease !== 0n && { lease: id64Hex(lease).padStart(16, "0") }),
   };
 }
 
@@ -33,9 +37,14 @@ const needsQuotes = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]|^\s| $| \n|\n\
 const cellOf = (bytes: Uint8Array): string => escapeBytes(bytes).replace(/^'/, String.raw`\x27`);
 
 const exporters: Readonly<Record<ExportFormat, Exporter>> = {
-  ndjson: { header: "", textOf: (pair) => `${terminalSafeJson(recordOf(pair))}\n` },
+  ndjson: {
+    header: "",
+    marksLeases: true,
+    textOf: (pair) => `${terminalSafeJson(recordOf(pair))}\n`,
+  },
   yaml: {
     header: "",
+    marksLeases: true,
     textOf(pair) {
       const record = recordOf(pair);
       return needsQuotes.test(record.key) || needsQuotes.test(record.value)
@@ -46,6 +55,7 @@ const exporters: Readonly<Record<ExportFormat, Exporter>> = {
   csv: {
     // Excel needs the byte order mark to read UTF-8.
     header: `\ufeff${csvLine(["key", "value", "version", "mod_revision"])}`,
+    marksLeases: false,
     textOf: (pair) =>
       csvLine([cellOf(pair.keyBytes), cellOf(pair.bytes), pair.version, pair.modRevision]),
   },

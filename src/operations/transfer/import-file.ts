@@ -1,6 +1,7 @@
 import { escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import type { WantedKey } from "../history/index.ts";
+import { decodeFile, type EncodingOptions } from "./encodings.ts";
 
 /** One file while it is read: its text, and the keys and notes found so far. */
 export class ImportFile {
@@ -10,21 +11,18 @@ export class ImportFile {
   readonly lineEndings: readonly string[];
   readonly keys: WantedKey[] = [];
   readonly notes: string[] = [];
+  /** The Spring profiles that its documents name. */
+  readonly profiles = new Set<string>();
   readonly #name: string;
   readonly #prefix: Uint8Array;
   readonly #noted = new Set<string>();
 
-  constructor(
-    bytes: Uint8Array,
-    name: string,
-    prefix: Uint8Array,
-    { mayBeLatin1 }: { mayBeLatin1: boolean },
-  ) {
+  constructor(bytes: Uint8Array, name: string, prefix: Uint8Array, encoding: EncodingOptions) {
     this.#name = escapeForTerminal(name);
     this.#prefix = prefix;
     // Files that were joined have a byte order mark in the middle.
     const ending = /(?:\r\n?|\n)\uFEFF*/g;
-    const text = this.#decode(bytes, mayBeLatin1).replace(/^\uFEFF+/, "");
+    const text = this.#decode(bytes, encoding).replace(/^\uFEFF+/, "");
     this.lineEndings = text.match(ending) ?? [];
     this.text = text.replaceAll(ending, "\n");
   }
@@ -57,32 +55,13 @@ export class ImportFile {
     });
   }
 
-  /** Windows PowerShell redirects output as UTF-16, and Java's properties may be Latin-1. Other encodings are refused, not guessed. */
-  #decode(bytes: Uint8Array, mayBeLatin1: boolean): string {
-    const marks: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
-    const encoding = marks[Buffer.from(bytes.subarray(0, 2)).toString("hex")] ?? "utf-8";
-    const text = new TextDecoder(encoding).decode(bytes);
-    let [wrongAt, what] = [text.indexOf("\0"), "this line has a zero byte"];
-    try {
-      if (text.includes("\uFFFD")) new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    } catch {
-      // A file that also has valid UTF-8, or Windows' own characters, is not Latin-1.
-      const latin1 = Buffer.from(bytes).toString("latin1");
-      if (
-        mayBeLatin1 &&
-        wrongAt < 0 &&
-        !/[^\p{ASCII}\uFFFD]/u.test(text) &&
-        !/[\x80-\x9f]/.test(latin1)
-      ) {
-        this.note(1, "this is not UTF-8, so it is read as ISO 8859-1, as in Java");
-        return latin1;
-      }
-      [wrongAt, what] = [text.indexOf("\uFFFD"), `this is not ${encoding} text`];
-    }
-    if (wrongAt < 0) return text;
+  #decode(bytes: Uint8Array, options: EncodingOptions): string {
+    const { text, note, fault } = decodeFile(bytes, options);
+    if (note !== undefined) this.note(1, note);
+    if (fault === undefined) return text;
     return this.refuse(
-      text.slice(0, wrongAt).split("\n").length,
-      `${what}. Save the file as UTF-8 text`,
+      text.slice(0, fault.at).split("\n").length,
+      `${fault.what}. Save the file as UTF-8 text, or name its encoding, as with --encoding gbk or --encoding latin1`,
     );
   }
 }

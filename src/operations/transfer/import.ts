@@ -1,6 +1,6 @@
-import { emptyBytes } from "../../base/index.ts";
+import { emptyBytes, latin1FromBytes } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
-import type { WantedKey } from "../history/index.ts";
+import { keyCount, keyList, type WantedKey } from "../history/index.ts";
 import { findHeader, readCsv } from "./csv.ts";
 import { assignment, readEnv } from "./env.ts";
 import { ImportFile } from "./import-file.ts";
@@ -27,6 +27,8 @@ export interface ImportOptions {
   readonly name: string;
   /** Default: what the name and the content show. */
   readonly format?: ImportFormat | undefined;
+  /** Such as `gbk`. Default: UTF-8, or what a byte order mark says. */
+  readonly encoding?: string | undefined;
   /** Goes before every key. */
   readonly prefix?: Uint8Array | undefined;
   /** Joins the names of nested maps. Default: a slash. */
@@ -41,6 +43,8 @@ export interface Imported {
   readonly keys: readonly WantedKey[];
   /** What a person should know about how the file was read. Safe to print. */
   readonly notes: readonly string[];
+  /** The Spring profiles that the file names. Pass those of all files to `checkProfiles`. */
+  readonly profiles: readonly string[];
 }
 
 /** V8's longest string is a little longer. */
@@ -57,10 +61,10 @@ const fileBytesMax = 500 * 1024 * 1024;
 export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported {
   if (bytes.length > fileBytesMax)
     throw new OperationError("a file for import has at most 500 MiB. Split it");
-  const { name, prefix = emptyBytes, profiles = [] } = options;
+  const { name, encoding, prefix = emptyBytes, profiles = [] } = options;
   const isProperties =
     options.format === undefined ? /\.properties$/i.test(name) : options.format === "properties";
-  const file = new ImportFile(bytes, name, prefix, { mayBeLatin1: isProperties });
+  const file = new ImportFile(bytes, name, prefix, { encoding, mayBeLatin1: isProperties });
   const isJson = options.format === undefined && /^[\s[]*\{\s*"/.test(file.text);
   const format = read(
     file,
@@ -69,7 +73,21 @@ export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported
   if (profiles.length > 0 && format !== "properties" && format !== "nested")
     file.note(1, `the format ${format} has no profiles, so all keys are read`);
   if (file.keys.length === 0) file.note(1, "this file has no keys");
-  return { format, keys: file.keys, notes: file.notes };
+  const notes = [...file.notes, ...(format === "list" || format === "csv" ? lockNotes(file) : [])];
+  return { format, keys: file.keys, notes, profiles: [...file.profiles] };
+}
+
+/** CSV and the exports of earlier versions mark no leases. Only its name, `NAME/LEASE`, shows a lock. */
+function lockNotes({ keys }: ImportFile): string[] {
+  const locks = keys.filter(
+    ({ key, lease }) =>
+      lease === undefined && /\/[\da-f]{15,16}(?:-\d+)?$/.test(latin1FromBytes(key)),
+  );
+  if (locks.length === 0) return [];
+  return [
+    `${locks[0]!.origin}: ${keyCount(locks.length)} named like a lock or a leader would never ` +
+      `expire, because the file marks no lease: ${keyList(locks)}`,
+  ];
 }
 
 function read(

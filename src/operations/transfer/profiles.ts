@@ -1,4 +1,5 @@
 // Chooses among the documents of a Spring file, of which some apply only under a profile.
+import { OperationError } from "../connection/index.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
 
 export interface Setting {
@@ -34,6 +35,7 @@ export function chooseSettings(
 ): Setting[] {
   const conditions = documents.flat().filter(isCondition);
   const names = new Set(conditions.flatMap(({ value }) => tokensOf(value)).filter(isName));
+  for (const name of names) file.profiles.add(name);
   if (profiles.length === 0) {
     if (documents.length < 2) return documents.flat();
     if (conditions.length > 0)
@@ -55,6 +57,19 @@ export function chooseSettings(
     if (/^spring\.profiles\.(?:active|default|include|group)\b/.test(property))
       file.note(line, `${quoted(property)} is stored, but only --profile chooses documents`);
   return settings.filter((setting) => !isCondition(setting));
+}
+
+/**
+ * Refuses a profile that none of the files names, because a typo would import the main settings. Files
+ * without any profiles offer no wrong choice, so they pass.
+ */
+export function checkProfiles(chosen: readonly string[], named: readonly string[]): void {
+  const unknown = chosen.find((name) => name !== "default" && !named.includes(name));
+  if (unknown === undefined || named.length === 0) return;
+  throw new OperationError(
+    `no document names the profile ${quoted(unknown)}. Choose among ` +
+      `${[...new Set(named)].map(quoted).join(", ")}, or take the main settings with --profile default`,
+  );
 }
 
 /** A property keeps the key of its first spelling. A list such as `a[0]`, `a[1]` is replaced as a whole. */

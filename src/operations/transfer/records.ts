@@ -1,4 +1,5 @@
 // Files that are lists of records: our own export, the JSON of etcdctl, and the export of Consul.
+import { id64FromHex } from "../../base/index.ts";
 import { textOf } from "../values/index.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
 import type { Mapping, Tree } from "./syntax-tree.ts";
@@ -6,7 +7,7 @@ import type { Mapping, Tree } from "./syntax-tree.ts";
 export type RecordFormat = "list" | "etcdctl" | "consul";
 
 const knownFields: Readonly<Record<RecordFormat, readonly string[]>> = {
-  list: ["key", "value", "base64"],
+  list: ["key", "value", "base64", "lease"],
   etcdctl: ["key", "value", "create_revision", "mod_revision", "version", "lease"],
   // The last four fields come from Consul's HTTP API.
   consul: [
@@ -110,7 +111,10 @@ const readers: Readonly<Record<RecordFormat, (file: ImportFile, record: KeyRecor
       record.refuse('base64 names "key", "value" or both in a list');
     const read = (name: string) =>
       encoded.includes(name) ? record.base64(name) : record.text(name);
-    file.add(record.line, read("key"), read("value"));
+    const lease = record.has("lease") ? record.text("lease").toLowerCase() : "0";
+    if (!/^[\da-f]{1,16}$/.test(lease))
+      record.refuse(`the lease ${quoted(lease)} is not 1 to 16 hexadecimal digits`);
+    file.add(record.line, read("key"), read("value"), id64FromHex(lease) || undefined);
   },
   etcdctl(file, record) {
     // etcdctl leaves out an empty value and a lease of 0.

@@ -5,10 +5,10 @@ import { sleep } from "../loading.ts";
 
 const message = signal<{ text: string } | undefined>();
 
-export function announce(text: string): void {
+export function announce(text: string, { shownMs } = { shownMs: 5000 }): void {
   const own = { text };
   message.value = own;
-  void sleep(5000).then(() => {
+  void sleep(shownMs).then(() => {
     if (message.value === own) message.value = undefined;
   });
 }

@@ -2,7 +2,7 @@
 import type { Selection } from "../../server/index.ts";
 import { call, download } from "../api.ts";
 import { Action } from "../components/action-dialog.tsx";
-import { announceError } from "../components/toast.tsx";
+import { announce, announceError } from "../components/toast.tsx";
 import { changeSettings } from "../route.ts";
 
 export function MoveButtons({ selection }: { selection: Selection }) {
@@ -45,12 +45,13 @@ const importFormats = [
 export const ImportButton = () => (
   <Action
     action="importFile"
-    args={{ prefix: "", format: "automatic", profile: "" }}
+    args={{ prefix: "", format: "automatic", encoding: "", profile: "" }}
     title="Import keys"
     fields={[
       { name: "file", label: "File", input: "file" },
       { name: "prefix", label: "Put before every key", placeholder: "nothing", isOptional: true },
       { name: "format", label: "Read as", input: importFormats },
+      { name: "encoding", label: "Encoding", placeholder: "UTF-8", isOptional: true },
       { name: "profile", label: "Spring profiles", placeholder: "none", isOptional: true },
     ]}
     needsPreview
@@ -65,6 +66,12 @@ const exportFormats = [
   ["csv", "CSV"],
 ] as const;
 
+function save(offer: string | { link: string; warning: string }): void {
+  if (typeof offer === "string") return download(offer);
+  download(offer.link);
+  announce(offer.warning, { shownMs: 20_000 });
+}
+
 export const ExportButtons = ({ selection }: { selection: Selection }) => (
   <span class="export muted">
     Export as
@@ -72,7 +79,9 @@ export const ExportButtons = ({ selection }: { selection: Selection }) => (
       <button
         class="quiet"
         aria-label={`Export as ${name}`}
-        onClick={() => call("exportKeys", { selection, format }).then(download, announceError)}
+        onClick={() =>
+          call("exportKeys", { selection, format, warns: true }).then(save, announceError)
+        }
       >
         {name}
       </button>

@@ -7,7 +7,7 @@ import {
   planState,
   type WantedKey,
 } from "../../../operations/history/index.ts";
-import { importFormats, parseImport } from "../../../operations/transfer/index.ts";
+import { checkProfiles, importFormats, parseImport } from "../../../operations/transfer/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import {
@@ -30,6 +30,8 @@ export interface Import extends PlanArguments {
   readonly prefix: string;
   /** One of `importFormats`. Anything else lets the file decide. */
   readonly format: string;
+  /** Such as `gbk`. Empty for UTF-8. */
+  readonly encoding?: string;
   /** Spring profiles, with commas. */
   readonly profile?: string;
   readonly ifAbsent?: boolean;
@@ -116,12 +118,15 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
     return waitingFor(
       "Choose an export of Quorate, etcdctl or Consul, or a JSON, YAML, CSV, .env or .properties file.",
     );
-  const { keys, notes, format } = parseImport(Buffer.from(file.base64, "base64"), {
+  const chosen = args.profile?.match(/[^\s,]+/g) ?? [];
+  const { keys, notes, format, profiles } = parseImport(Buffer.from(file.base64, "base64"), {
     name: file.name,
     format: importFormats.find((each) => each === args.format),
     prefix: unescaped(args.prefix),
-    profiles: args.profile?.match(/[^\s,]+/g) ?? [],
+    encoding: args.encoding?.trim() || undefined,
+    profiles: chosen,
   });
+  checkProfiles(chosen, profiles);
   const plan = await planState(context.etcd, keys, { ...planOptions(context, args), ifAbsent });
   const { options = [], ...rest } = await actionPlanOf(context, plan, args, {
     warnings: notes,

@@ -1,5 +1,6 @@
 // Finding keys and reading their values.
 import { id64Hex, keyAfter } from "../../../base/index.ts";
+import { when } from "../../../client/index.ts";
 import { exporter, type ExportFormat, exportFormats } from "../../../operations/transfer/index.ts";
 import {
   draftOf,
@@ -74,15 +75,16 @@ export async function valueAsFile(
   });
 }
 
+/** Returns the link to the file. With `warns`, a warning about keys with leases comes with it. */
 export async function exportKeys(
   context: Context,
-  { selection, format }: { selection: Selection; format: ExportFormat },
-): Promise<string> {
+  { selection, format, warns }: { selection: Selection; format: ExportFormat; warns?: boolean },
+): Promise<string | { link: string; warning: string }> {
   if (!exportFormats.includes(format)) throw new Error("There is no such format. Reload the page.");
-  const { header, textOf } = exporter(format);
+  const { header, marksLeases, textOf } = exporter(format);
   const range = rangeOf(context, selection);
   const revision = await currentRevision(context, range);
-  return context.downloads.offer({
+  const link = context.downloads.offer({
     fileName: `keys-${revision}.${format}`,
     async *contents() {
       yield header;
@@ -90,4 +92,14 @@ export async function exportKeys(
         yield pairs.map(textOf).join("");
     },
   });
+  if (warns !== true) return link;
+  const permanent = context.etcd.txn().if(when.lease(range, "=", 0n));
+  if ((await permanent.commit({ signal: context.signal })).succeeded) return link;
+  const effect = marksLeases
+    ? "The file marks them, and an import skips them."
+    : "CSV cannot mark them, so after an import they would never expire. JSON lines and YAML can.";
+  return {
+    link,
+    warning: `Some of these keys have a lease, as locks and registrations do. ${effect}`,
+  };
 }

@@ -3,17 +3,20 @@ import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import {
+  isLeaseReason,
   keyCount,
   planWrites,
   type Report,
-  type WantedKey,
 } from "../../../operations/history/index.ts";
 import {
+  checkProfiles,
   exporter,
   exportFormats,
+  type Imported,
   importFormats,
   parseImport,
 } from "../../../operations/transfer/index.ts";
+import { escapeBytes } from "../../../operations/values/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
@@ -23,16 +26,26 @@ import { planOptionsOf, runPlan } from "../run-plan.ts";
 /** All files are read and checked before the first key is put. */
 export const importKeys = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    const files: (readonly WantedKey[])[] = [];
-    for (const path of call.arguments) files.push(await keysOf(call, path));
+    const files: Imported[] = [];
+    for (const path of call.arguments) files.push(await readImport(call, path));
+    checkProfiles(
+      profilesOf(call),
+      files.flatMap(({ profiles }) => profiles),
+    );
     const ifAbsent = call.flags.bool("if-absent");
     if (ifAbsent && call.flags.bool("force"))
       throw new ExitError(128, "--if-absent and --force contradict each other");
-    const plan = await planWrites(etcd, files.flat(), { ...planOptionsOf(call), ifAbsent });
+    const plan = await planWrites(
+      etcd,
+      files.flatMap(({ keys }) => keys),
+      { ...planOptionsOf(call), ifAbsent },
+    );
     const existing = plan.leftOut.filter(({ reason }) => reason === "exists").length;
+    const leased = plan.leftOut.filter(({ reason }) => isLeaseReason(reason));
     const summaryOf = (count: number, verb: string, appeared = 0): string =>
       `${count} keys ${verb}` +
       (existing + appeared > 0 ? `, ${existing + appeared} were there and are left alone` : "") +
+      (leased.length > 0 ? `, ${leased.length} were skipped for their leases` : "") +
       (plan.unchanged > 0 ? `, ${plan.unchanged} had their values already` : "");
     const status = await runPlan(call, etcd, plan, {
       // An import sets the file's values, even if a key has changed meanwhile.
@@ -41,21 +54,27 @@ export const importKeys = (call: Call): Promise<number | void> =>
       acceptsConflicts: true,
       summary: ({ done, conflicts }: Report) => summaryOf(done.length, "put", conflicts.length),
     });
+    if (call.flags.bool("full"))
+      for (const { key } of leased) call.err(`skipped ${escapeBytes(key)}\n`);
     if (plan.leftOut.some(({ reason }) => reason === "expired"))
       call.err("hint: --leased imports keys whose lease this cluster lacks. They never expire\n");
     if (call.flags.bool("dry-run")) call.err(`${summaryOf(plan.changes.length, "would be put")}\n`);
     return status;
   });
 
+const profilesOf = ({ flags }: Call): string[] =>
+  flags.strings("profile").map((each) => each.trim());
+
 /** The path `-` is standard input. */
-async function keysOf(call: Call, path: string): Promise<readonly WantedKey[]> {
+async function readImport(call: Call, path: string): Promise<Imported> {
   const name = path === "-" ? "standard input" : path;
   const separator = call.flags.string("separator");
   if (separator === "") throw new ExitError(128, "--separator takes at least one character");
   const options = {
     name,
     separator,
-    profiles: call.flags.strings("profile").map((each) => each.trim()),
+    profiles: profilesOf(call),
+    encoding: call.flags.string("encoding") || undefined,
     format: choiceOf(call, "format", importFormats),
     prefix: Buffer.from(call.flags.string("prefix")),
   };
@@ -63,10 +82,11 @@ async function keysOf(call: Call, path: string): Promise<readonly WantedKey[]> {
   const bytes = await reading.catch((error: unknown) => {
     throw new ExitError(1, escapeForTerminal(`${name}: ${errorText(error)}`));
   });
-  const { format, keys, notes } = parseImport(bytes, options);
+  const imported = parseImport(bytes, options);
+  const { format, notes } = imported;
   if (format !== "list") call.err(`reading ${escapeForTerminal(name)} with --format=${format}\n`);
   for (const note of notes) call.err(`${note}\n`);
-  return keys;
+  return imported;
 }
 
 export const exportKeys = (call: Call): Promise<number | void> =>
@@ -81,10 +101,11 @@ export const exportKeys = (call: Call): Promise<number | void> =>
       header = "";
     }
     if (leased === 0) return;
+    if (skipsLeased) return call.err(`${keyCount(leased)} left out for having a lease\n`);
+    const effect = format.marksLeases
+      ? "will be skipped by an import"
+      : "would never expire after an import";
     call.err(
-      skipsLeased
-        ? `${keyCount(leased)} left out for having a lease\n`
-        : `${keyCount(leased)} with a lease, as locks have, would never expire after an ` +
-            `import (--skip-leased leaves them out)\n`,
+      `${keyCount(leased)} with a lease, as locks have, ${effect} (--skip-leased leaves them out)\n`,
     );
   });

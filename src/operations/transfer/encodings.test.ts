@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { imported } from "./imported.fixture.ts";
+
+const name = "app.properties";
+const lineOf = (hex: string): Buffer => Buffer.concat([Buffer.from("a="), Buffer.from(hex, "hex")]);
+
+test("Western text in ISO 8859-1 is read without a flag", () => {
+  const texts = [
+    "Größe",
+    "Müller",
+    "configuração",
+    "café",
+    "määrä",
+    "¿Éxito?",
+    "«\xa0oui\xa0»",
+    "20 °C",
+    "à",
+    "þýðing",
+    "AÇÃO",
+  ];
+  for (const text of [...texts, texts.join(" ")])
+    assert.deepEqual(imported(Buffer.from(`a=${text}`, "latin1"), { name }).keys, { a: text });
+});
+
+const foreign = [
+  ["gbk", "d6d0cec4", "中文"],
+  ["gbk", "cac7", "是"],
+  ["gbk", "415049bcfc", "API键"],
+  ["gbk", "d3c3bba74944", "用户ID"],
+  ["big5", "a4a4a4e5", "中文"],
+  ["shift_jis", "93fa967b", "日本"],
+  ["euc-kr", "c7d1b1db", "한글"],
+  ["windows-1251", "cde5f2", "Нет"],
+  ["windows-1251", "cff0e8e2e5f2", "Привет"],
+  ["windows-1252", "352080", "5 €"],
+] as const;
+
+test("other encodings are refused without their name, and read with it", () => {
+  for (const [encoding, hex, text] of foreign) {
+    assert.throws(() => imported(lineOf(hex), { name }), /:1: .*--encoding/, text);
+    for (const each of [name, "app.env"])
+      assert.deepEqual(imported(lineOf(hex), { name: each, encoding }).keys, { a: text });
+  }
+});
+
+test("a file that does not fit its named encoding is refused or noted", () => {
+  assert.throws(() => imported(lineOf("d620"), { name, encoding: "gbk" }), /not gbk text/);
+  assert.throws(() => imported(lineOf("e9"), { name, encoding: "utf-8" }), /not utf-8 text/);
+  assert.match(imported("a=中文", { name, encoding: "gbk" }).notes, /looks like UTF-8/);
+  assert.deepEqual(imported("\ufeffa=中文", { name, encoding: "gbk" }).keys, { a: "中文" });
+});
