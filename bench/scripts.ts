@@ -19,6 +19,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   floods: ["floods/main.ts", "a quiet client beside floods of calls"],
   "follower-reads": ["cluster/main.ts --only follower-reads", "how soon followers know a write"],
   growth: ["growth/main.ts", "memory and start time when the data grows tenfold"],
+  history: ["history.ts", "the console's history and changes, with a million revisions kept"],
   kubernetes: [
     "kubernetes/main.ts",
     "the most Kubernetes nodes held, and the cost of a pod update",

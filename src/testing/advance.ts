@@ -42,7 +42,10 @@ export async function advance(
     }
   };
   // Periodic compaction reads the monotonic time, which a jump does not move.
-  const compacts = members.some(({ options }) => "auto-compaction-retention" in options.flags);
+  const compacts = members.some(
+    ({ options: { flags } }) =>
+      "auto-compaction-retention" in flags || "quorate-history-retention" in flags,
+  );
   const mayJump = !compacts && ms > (isAlone ? steppedMsMax.alone : steppedMsMax.cluster);
   const lastMs = Math.min(ms, lastStepsMs);
   await step(mayJump ? firstStepsMs : ms - lastMs);

@@ -201,6 +201,9 @@ flags:
   quorate-discard-v2-data:
     Gives up the v2 keys of etcd 3.5 or older, for good. Without it, a member refuses a data
     directory or a leader's snapshot that holds some, and exits at a v2 write.
+  quorate-history-retention:
+    How long the members [keep history](../history.md#keep-30-days-of-history) for undo, such as `720h`.
+    It overrides `--auto-compaction-retention`. History goes earlier if the quota or the memory fills up. `0` turns it off.
   quorate-disarm-nospace: The member disarms the alarm NOSPACE by itself when there is space again.
   quorate-recover-space: The member defragments by itself, and compacts history to end the alarm NOSPACE. See [Space](../space.md).
   quorate-recover-space-keep: How many of the newest revisions `--quorate-recover-space` never compacts.

@@ -23,6 +23,8 @@ shrinkTimeoutSeconds: 120
 # How much history is kept, such as 1h, or 1000 with the mode "revision". By default nothing is deleted.
 autoCompactionRetention: ""
 autoCompactionMode: periodic
+# How long history is kept for undo while there is room, such as 720h. It overrides autoCompactionRetention.
+historyRetention: ""
 
 # The name of the StatefulSet and of the Service. Default: RELEASE-quorate.
 fullnameOverride: ""

@@ -4,6 +4,7 @@ import type { ClusterAccess } from "../connection/index.ts";
 import { nameOf } from "../members/index.ts";
 import { Metrics } from "../metrics/index.ts";
 import { type Finding, type Outcome, unchecked } from "./finding.ts";
+import { historyDetail, historyFindings } from "./history-findings.ts";
 import type { AnsweringMember } from "./observation.ts";
 import { type MemberMetrics, readVariables, type Variables } from "./pages.ts";
 
@@ -34,10 +35,15 @@ const risks: readonly Risk[] = [
 
 const removeAdvice = "remove the flag, or its ETCD_* variable, and restart the member";
 
-const sharedFlags = ["heartbeat-interval", "election-timeout", "max-request-bytes", "max-txn-ops"];
+const sharedFlags = [
+  "heartbeat-interval",
+  "election-timeout",
+  "max-request-bytes",
+  "max-txn-ops",
+  "quorate-history-retention",
+];
 /** With a longer election timeout, each failover stops writes for too long. */
 const advisedElectionMsMax = 5000;
-const longHistory = 1_000_000;
 
 type FlagAnswer = readonly [name: string, variables: Variables | string];
 
@@ -78,6 +84,7 @@ export function flagsOutcome(
   const details = [
     whole && `effective settings of ${whole}`,
     partial && `command lines of ${partial}, not their variables`,
+    historyDetail(pages.map(({ metrics }) => metrics)),
   ];
   const ofRestart = configured.flatMap(forceFindings);
   return {
@@ -110,7 +117,7 @@ export function flagFindings(members: readonly ConfiguredMember[]): Finding[] {
         ? [{ severity: "warning", what, advice: "give all the same value" }]
         : [];
     }),
-    ...historyFindings(members[0]?.metrics),
+    ...historyFindings(members.map(({ metrics }) => metrics)),
   ];
 }
 
@@ -158,13 +165,4 @@ function timeoutFindings(members: readonly (ConfiguredMember & { flags: Flags })
         `--heartbeat-interval=${electionMs / 10} --election-timeout=${electionMs}`;
   const advice = `check the CPU first, because a starved member looks like a slow network; ${remedy}`;
   return [{ severity: slow.every(({ isFew }) => isFew) ? "note" : "warning", what, advice }];
-}
-
-function historyFindings(metrics: Metrics | undefined): Finding[] {
-  const revision = (name: string): number =>
-    metrics?.value(`etcd_debugging_mvcc_${name}_revision`) ?? 0;
-  const kept = revision("current") - Math.max(0, revision("compact"));
-  if (kept < longHistory) return [];
-  const what = `${kept} revisions of history are kept`;
-  return [{ severity: "note", what, advice: "set --auto-compaction-retention, or shorten it" }];
 }

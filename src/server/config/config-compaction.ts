@@ -18,3 +18,12 @@ export function retention(mode: "periodic" | "revision", text: string): number {
   }
   return isRevision ? Math.round(ms * nsPerMs) : ms;
 }
+
+/** Reads --quorate-history-retention. A bare number is refused, because it could mean hours or days. */
+export function historyRetentionMs(text: string): number {
+  const ms = parseDuration(text);
+  if (ms !== undefined && ms >= 0) return ms;
+  throw new Error(
+    `--quorate-history-retention takes a duration, such as 720h for 30 days, not ${JSON.stringify(text)}`,
+  );
+}

@@ -87,6 +87,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig {
   readonly limitsFile: string;
   readonly heals: boolean;
   readonly autopilot?: AutopilotSettings | undefined;
+  /** 0 is off. Any other value overrides `autoCompactionRetention`. */
+  readonly historyRetentionMs: number;
   readonly clearsNoSpaceAlarm: boolean;
   /** Whether the v2 keys of etcd 3.5 or older may be given up. */
   readonly discardsV2Data: boolean;

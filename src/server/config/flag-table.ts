@@ -247,6 +247,12 @@ const otherGroups: readonly FlagGroup[] = [
         "After SIGTERM, how long to keep running while the quorum needs this member.",
       ),
       flag("quorate-discard-v2-data", "bool", "false", "Give up the v2 keys of etcd 3.5 or older."),
+      flag(
+        "quorate-history-retention",
+        "string",
+        "0",
+        "Keep history this long, such as 720h; 0 is off.",
+      ),
       flag("quorate-disarm-nospace", "bool", "false", "Disarm NOSPACE when there is room again."),
       flag(
         "quorate-recover-space",

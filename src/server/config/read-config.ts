@@ -12,7 +12,7 @@ import { type FlagValues, refused, UsageError } from "./flags.ts";
 import { withOldSettings } from "./old-names.ts";
 import { type ListenUrl, parseUrls } from "./urls.ts";
 import { refuseProxy, validate } from "./validate.ts";
-import { retention } from "./config-compaction.ts";
+import { historyRetentionMs, retention } from "./config-compaction.ts";
 
 const quotaDefaultBytes = 2 * 1024 ** 3;
 const progressNotifyMsMin = 100;
@@ -154,6 +154,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     limitsFile: text("quorate-limits-file"),
     heals: bool("quorate-heal"),
     discardsV2Data: bool("quorate-discard-v2-data"),
+    historyRetentionMs: historyRetentionMs(text("quorate-history-retention") || "0"),
     clearsNoSpaceAlarm: recoversSpace || bool("quorate-disarm-nospace"),
     spaceRecovery: recoversSpace ? { keepRevisions } : undefined,
     enablePprof: bool("enable-pprof"),

@@ -1,7 +1,12 @@
 // server/metrics: the content of /metrics. Modules count in plain fields, which are read at each scrape,
 // so requests allocate nothing. All of etcd's names, kinds, labels and buckets exist from the start. A
 // family is zero until `MetricsRegistry.feed` gives it a source.
-export { addAutopilotMetrics, addHandshakeMetrics, addStorageMetrics } from "./own-metrics.ts";
+export {
+  addAutopilotMetrics,
+  addHandshakeMetrics,
+  addHistoryMetrics,
+  addStorageMetrics,
+} from "./own-metrics.ts";
 export { etcdFamilies } from "./etcd-families.ts";
 export { counter, type Family, gauge } from "./family.ts";
 export { addGrpcMetrics, methodCounts } from "./grpc-metrics.ts";

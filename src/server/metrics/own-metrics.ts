@@ -105,3 +105,22 @@ export function addStorageMetrics(registry: MetricsRegistry, member: EtcdMember)
     })),
   );
 }
+
+interface HistoryStatus {
+  readonly retentionMs: number;
+  readonly reachMs: () => number;
+  readonly earlyCompactions: () => number;
+}
+
+export function addHistoryMetrics(registry: MetricsRegistry, status: HistoryStatus): void {
+  const [reach, retention] = ["quorate_history_reach_seconds", "quorate_history_retention_seconds"];
+  const early = "quorate_history_early_compactions_total";
+  registry.add([
+    gauge(reach, "How far back history and undo reach, at least."),
+    gauge(retention, "The value of --quorate-history-retention; 0 if it is off."),
+    counter(early, "Compactions within that retention, for lack of quota or memory."),
+  ]);
+  registry.feedValue(reach, () => Math.floor(status.reachMs() / 1000));
+  registry.feedValue(retention, () => status.retentionMs / 1000);
+  registry.feedValue(early, status.earlyCompactions);
+}

@@ -131,6 +131,7 @@ test("the notes warn when nothing compacts", { skip }, async () => {
   };
   assert.ok(await warns({}));
   assert.ok(!(await warns({ autoCompactionRetention: "1h" })));
+  assert.ok(!(await warns({ historyRetention: "720h" })));
   assert.ok(!(await warns(podValues)));
 });
 

@@ -117,6 +117,10 @@ spec:
             # A variable, because an older image would refuse the flag.
             - name: ETCD_QUORATE_AUTOPILOT_STOP_TIMEOUT
               value: {{ $stopSeconds }}s
+            {{- with .Values.historyRetention }}
+            - name: ETCD_QUORATE_HISTORY_RETENTION
+              value: {{ quote . }}
+            {{- end }}
             # The autopilot's advice then names this chart's steps.
             - name: QUORATE_HELM_CHART
               value: "true"

@@ -1,6 +1,6 @@
 // Recent changes with undo, and deleted keys.
 import type { ComponentChildren } from "preact";
-import { timeZone } from "../api.ts";
+import { type Answer, timeZone } from "../api.ts";
 import { useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { CopyCommand, Heading, Icon } from "../components/basics.tsx";
@@ -72,6 +72,23 @@ function useJump() {
   return { until: data?.revision, notice };
 }
 
+const Reach = ({ reach }: Pick<Answer<"changes">, "reach">) => (
+  <p class="muted">
+    Undo reaches back to{" "}
+    {reach === undefined ? (
+      "the first change"
+    ) : reach.time === undefined ? (
+      `revision ${reach.revision}`
+    ) : (
+      <>
+        <DateAndTime ms={reach.time.ms} />
+        {!reach.time.isExact && " or earlier"}
+      </>
+    )}
+    .
+  </p>
+);
+
 export function Changes() {
   const filter = useFilter();
   const { until, notice } = useJump();
@@ -96,6 +113,7 @@ export function Changes() {
         />
       </Filters>
       {notice}
+      {feed.data && until === undefined && <Reach reach={feed.data.reach} />}
       <BusyKeys changes={feed.data?.items ?? []} />
       <Feed
         feed={feed}

@@ -174,8 +174,15 @@ export async function changes(
     next: last > 1 ? last : undefined,
     revision,
     compactedAt,
+    reach: cursor === undefined ? await reachOf(context, range.from) : undefined,
     commands,
   };
+}
+
+/** How far back undo reaches. Undefined if nothing is compacted. */
+async function reachOf(context: Context, key: Uint8Array) {
+  const revision = await context.etcd.maintenance.oldestRevision(key, { signal: context.signal });
+  return revision > 1 ? (await withTimes(context, [{ revision }]))[0] : undefined;
 }
 
 /** The version of a key that outlived a compaction. History has no event for it. Null if there is none. */

@@ -14,6 +14,7 @@ import {
   type MemberDeps,
   watchSpace,
 } from "../../member/index.ts";
+import { retainHistory, type RunningRetention } from "../features/history.ts";
 import { recordSum, RevisionTimes } from "../../revision-times/index.ts";
 import { monitorLeader, type Services } from "../../rpc/index.ts";
 import { openCredentials, type TokenClock } from "../features/auth-token.ts";
@@ -140,7 +141,15 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   autopilot?.run(member, booted);
   const serveIfMember = (): void => (autopilot ? autopilot.awaitStanding(serve) : serve());
   healer.start(member, booted, { ask: link.ask, fail, ready: serveIfMember });
-  const background = startBackground(config, log, member, { served, metrics });
+  const history = retainHistory({
+    config,
+    member,
+    timeline: times.timeline,
+    clusterId: booted.clusterId,
+    disk: host.disk,
+    registry: metrics.registry,
+  });
+  const background = startBackground(config, log, member, { served, metrics, history });
   run.onAbort(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
   const probes = run.closeOnAbort(await listenForMetrics(listening, serving.metricsHttp));
@@ -153,7 +162,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   clients.logReady();
   warnOfOldMembers(member, link.ask);
   backup?.start(member, served.methods, metrics.registry);
-  const opened = [peers, probes, login, times];
+  const opened = [peers, probes, login, times, history];
   const running = { member, admitted, background, drain, backup, times };
   const parts = { ...running, opened, closeMethods, directoryLock };
   return { member, stop: (how) => stopMember(listening, parts, how) };
@@ -233,7 +242,11 @@ function startBackground(
   config: Config,
   log: Log,
   member: EtcdMember,
-  { served, metrics }: { served: Services; metrics: ServerMetrics },
+  {
+    served,
+    metrics,
+    history,
+  }: { served: Services; metrics: ServerMetrics; history: RunningRetention },
 ): { alive: NodeJS.Timeout; stop: () => void } {
   const stalls = new StallMonitor(nodeClock, log, threadCpuMs);
   const { heartbeatMs } = member.options;
@@ -249,6 +262,7 @@ function startBackground(
     stop: () => {
       stopLeaderMonitor();
       stopSpaceWatch();
+      history.stop();
       stopSpaceRecovery?.();
       stopSampling();
     },
@@ -275,7 +289,8 @@ function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
       clientUrls: config.advertiseClientUrls.map((url) => url.text),
       autoCompaction: {
         mode: config.autoCompactionMode,
-        retention: config.autoCompactionRetention,
+        // Our retention overrides etcd's, which stays in the settings for a rollback.
+        retention: config.historyRetentionMs > 0 ? 0 : config.autoCompactionRetention,
       },
       serverVersion: etcdVersion,
     },

@@ -1,0 +1,55 @@
+// How far back undo reaches, and whether that is what the flags ask for.
+import type { Metrics } from "../metrics/index.ts";
+import type { Finding } from "./finding.ts";
+
+const longHistory = 1_000_000;
+
+const units = [
+  ["day", 86_400],
+  ["hour", 3600],
+  ["minute", 60],
+  ["second", 1],
+] as const;
+
+/** Rounds down, and shows up to 47 hours as hours. */
+function spanText(seconds: number): string {
+  const [name, size] = units.find(([, each]) => seconds >= 2 * each) ?? units[3];
+  const count = Math.floor(seconds / size);
+  return `${count} ${name}${count === 1 ? "" : "s"}`;
+}
+
+/** Each member's figure is a lower bound. Undefined for Go's etcd, which has none of these metrics. */
+function largest(members: readonly Metrics[], name: string): number | undefined {
+  const values = members.flatMap((metrics) => metrics.value(`quorate_history_${name}`) ?? []);
+  return values.length === 0 ? undefined : Math.max(...values);
+}
+
+/** Empty if no member knows. */
+export function historyDetail(members: readonly Metrics[]): string {
+  const reach = largest(members, "reach_seconds");
+  return reach === undefined ? "" : `undo reaches back ${spanText(reach)}`;
+}
+
+export function historyFindings(members: readonly Metrics[]): Finding[] {
+  const revision = (name: string): number =>
+    members[0]?.value(`etcd_debugging_mvcc_${name}_revision`) ?? 0;
+  const retention = largest(members, "retention_seconds") ?? 0;
+  if (retention === 0) {
+    const kept = revision("current") - Math.max(0, revision("compact"));
+    if (kept < longHistory) return [];
+    const what = `${kept} revisions of history are kept`;
+    return [{ severity: "note", what, advice: "set --auto-compaction-retention, or shorten it" }];
+  }
+  const reach = largest(members, "reach_seconds") ?? 0;
+  // A young cluster has all the history that it ever had.
+  if (reach >= retention || revision("compact") <= 1) return [];
+  const what = `undo reaches back ${spanText(reach)}, not the ${spanText(retention)} of --quorate-history-retention`;
+  if ((largest(members, "early_compactions_total") ?? 0) > 0) {
+    const advice =
+      "history went early for lack of room: raise --quota-backend-bytes or the memory, or shorten the retention; `quorate top` shows what fills it";
+    return [{ severity: "warning", what, advice }];
+  }
+  const advice =
+    "history was compacted, by a client or before the members last started; it grows back unless that happens again";
+  return [{ severity: "note", what, advice }];
+}

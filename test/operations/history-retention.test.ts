@@ -1,0 +1,69 @@
+// Tests --quorate-history-retention on real members.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { connect } from "../../src/client/index.ts";
+import { startTestCluster, startTestEtcd } from "../../src/testing/index.ts";
+import { enableAuth } from "../client/servers.ts";
+import { ask, startTestConsole } from "../console/test-console.ts";
+import { untilTrue } from "../until.ts";
+import { waitMsMax as timeoutMs } from "../wait-limit.ts";
+import { outputOf, quorate } from "./quorate.ts";
+
+test("our retention overrides etcd's, and goes on across a restart", async () => {
+  const flags = { "quorate-history-retention": "10m", "auto-compaction-retention": "10s" };
+  await using server = await startTestEtcd({ flags });
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs });
+  await etcd.put("a", "first");
+  const { revision } = await etcd.put("a", "good");
+  await server.advance({ minutes: 6 });
+  const mistake = await etcd.put("a", "bad");
+  assert.equal(await etcd.maintenance.oldestRevision(), 1);
+  assert.match((await quorate(etcd, "doctor")).err, /undo reaches back \d minutes/);
+  await server.restart();
+  await server.advance({ minutes: 5 });
+  await untilTrue("it is compacted", async () => (await etcd.maintenance.oldestRevision()) > 1);
+  assert.equal(await etcd.maintenance.oldestRevision(), revision);
+  await outputOf(etcd, "undo", mistake.revision);
+  assert.equal((await etcd.get("a"))?.text, "good");
+});
+
+test("a busy cluster with auth writes twice its quota, and no write fails", async () => {
+  const flags = {
+    "quorate-history-retention": "720h",
+    "quota-backend-bytes": 24 << 20,
+    "bcrypt-cost": 4,
+  };
+  await using cluster = await startTestCluster(3, { flags });
+  const { endpoints } = cluster;
+  await using setup = connect({ endpoints, timeoutMs });
+  const login = await enableAuth(setup);
+  await using etcd = connect({ endpoints, timeoutMs, ...login });
+  for (let write = 0; write < 1000; write++)
+    await etcd.put(`big/${write % 10}`, new Uint8Array(50_000), { idempotent: true });
+  const { revision } = await etcd.list("big").first();
+  const oldest = await etcd.maintenance.oldestRevision();
+  assert.ok(oldest > 1 && revision - oldest >= 10, `from ${oldest} to ${revision}`);
+  assert.deepEqual(await etcd.maintenance.alarms(), []);
+  const { out } = await quorate(etcd, "doctor", `--user=${login.username}:${login.password}`);
+  assert.match(out, /not the 30 days of --quorate-history-retention[^]*lack of room/);
+});
+
+test("a retention without a unit is refused with an example", async () => {
+  for (const value of ["30", "30d", "-1h"])
+    await assert.rejects(startTestEtcd({ flags: { "quorate-history-retention": value } }), /720h/);
+});
+
+test("the console says how far back undo reaches", async () => {
+  await using server = await startTestEtcd();
+  using opened = await startTestConsole([server.endpoint]);
+  type Page = { reach?: { revision: number; time?: { ms: number } } };
+  const reach = async () =>
+    (await ask<Page>(opened.url, "changes", { selection: { prefix: "" } })).reach;
+  await opened.etcd.put("a", "1");
+  assert.equal(await reach(), undefined);
+  const { revision } = await opened.etcd.put("a", "2");
+  await opened.etcd.compact(revision);
+  const [span] = await opened.etcd.times.spans({ first: revision });
+  const found = await reach();
+  assert.deepEqual([found?.revision, found?.time?.ms], [revision, span!.latestMs]);
+});
