@@ -19,7 +19,7 @@ export interface ApplyDifference {
   readonly splitsOldCluster?: true;
 }
 
-export const applyDifferences: readonly ApplyDifference[] = [
+const applyDifferences: readonly ApplyDifference[] = [
   {
     name: "txn-permissions",
     request:

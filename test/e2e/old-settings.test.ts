@@ -67,7 +67,7 @@ test("an open store of Go's etcd gets auth from ETCD_ROOT_PASSWORD_FILE, also if
   await server.end("SIGTERM");
   const first = assert.rejects(server.handOver("quorate"));
   const has = (name: string): boolean => existsSync(join(server.dataDirectory, "member", name));
-  await until("Quorate has written its files", () => has("enable-auth") && has("db.sum"));
+  await until("Quorate has written its files", async () => has("enable-auth") && has("db.sum"));
   await server.kill();
   await first;
   await server.restart("--force-new-cluster");

@@ -88,7 +88,7 @@ export async function checkMigration(options: CheckOptions): Promise<MigrationRe
 /** A relative or default directory of the settings depends on where the member starts, so it is not guessed. */
 function directoryOf(options: CheckOptions, config: Config | undefined): SeenDirectory | undefined {
   const named = config?.given.has("data-dir") && isAbsolute(config.dataDirectory);
-  const dataDirectory = options.dataDirectory ?? (named ? config.dataDirectory : undefined);
+  const dataDirectory = options.dataDirectory ?? (named ? config?.dataDirectory : undefined);
   if (dataDirectory === undefined) return undefined;
   return seeDirectory({
     dataDirectory,

@@ -24,9 +24,9 @@ interface Deps {
   readonly config: Config;
   readonly member: EtcdMember;
   readonly timeline: Timeline;
-  readonly clusterId: bigint;
-  readonly disk: Disk;
-  readonly registry: MetricsRegistry;
+  readonly booted: { readonly clusterId: bigint };
+  readonly host: { readonly disk: Disk };
+  readonly metrics: { readonly registry: MetricsRegistry };
 }
 
 export interface RunningRetention {
@@ -36,7 +36,7 @@ export interface RunningRetention {
 }
 
 export function retainHistory(deps: Deps): RunningRetention {
-  const { config, member, timeline, clusterId, disk, registry } = deps;
+  const { config, member, timeline, booted, host, metrics } = deps;
   const { clock, log } = member;
   const retentionMs = config.historyRetentionMs;
   const path = join(config.dataDirectory, "member", "db.ages");
@@ -47,13 +47,13 @@ export function retainHistory(deps: Deps): RunningRetention {
           store: storeOf(member),
           timeline,
           path,
-          clusterId,
+          clusterId: booted.clusterId,
           clock,
-          disk,
+          disk: host.disk,
           log,
         })
       : undefined;
-  addHistoryMetrics(registry, {
+  addHistoryMetrics(metrics.registry, {
     retentionMs,
     earlyCompactions: () => retention?.earlyCompactions ?? 0,
     reachMs() {
@@ -103,7 +103,7 @@ function storeOf(member: EtcdMember): RetainedStore {
       const request = encodeCompactionRequest(makeCompactionRequest({ revision }));
       const settle = (outcome: unknown): void =>
         done(outcome instanceof EtcdError ? outcome.message : undefined);
-      member.loop.propose("compaction", request, settle, member.auth.rootInfo());
+      member.loop.propose("upkeep", "compaction", request, settle, member.auth.rootInfo());
     },
   };
 }

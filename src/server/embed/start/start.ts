@@ -141,14 +141,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   autopilot?.run(member, booted);
   const serveIfMember = (): void => (autopilot ? autopilot.awaitStanding(serve) : serve());
   healer.start(member, booted, { ask: link.ask, fail, ready: serveIfMember });
-  const history = retainHistory({
-    config,
-    member,
-    timeline: times.timeline,
-    clusterId: booted.clusterId,
-    disk: host.disk,
-    registry: metrics.registry,
-  });
+  const history = retainHistory({ ...deps, member, timeline: times.timeline });
   const background = startBackground(config, log, member, { served, metrics, history });
   run.onAbort(background.stop, () => clearInterval(background.alive));
   logClientTls(log, listening.security);
