@@ -40,6 +40,14 @@ groups:
         annotations:
           summary: Some revisions of {{ $labels.job }} cannot be restored.
           description: They were compacted before their upload, or the store lost them. quorate backup list shows the gap.
+      - alert: QuorateBackupFolderShared
+        expr: max by (job) (quorate_backup_other_clusters) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Another cluster backs up into the folder of {{ $labels.job }}.
+          description: quorate backup list shows both. Give each cluster a folder of its own.
       - alert: QuorateDataLoss
         # The window bridges a change of the leader.
         expr: max by (job) (max_over_time(quorate_backup_data_loss[3m])) > 0

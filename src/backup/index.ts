@@ -5,12 +5,7 @@ export { Archive } from "./archive/archive.ts";
 export { authVersionOf } from "./archive/auth-image.ts";
 export { acknowledgeDataLoss, readDataLosses } from "./archive/data-loss.ts";
 export { onDemand, pointText, snapshotName, timeText } from "./archive/names.ts";
-export {
-  findPredecessor,
-  forgetPredecessor,
-  giveUp,
-  recordWaiting,
-} from "./archive/predecessor.ts";
+export { forgetPredecessor, giveUp, recordWaiting } from "./archive/predecessor.ts";
 export type { Timeline } from "./archive/timeline.ts";
 export {
   inspectStore,
@@ -21,6 +16,14 @@ export {
   type TimelineReport,
   timelineText,
 } from "./inspect.ts";
+export {
+  areSideBySide,
+  candidatesOf,
+  candidateText,
+  findCandidates,
+  identityText,
+} from "./candidates.ts";
+export { findPredecessors, type Predecessors } from "./predecessors.ts";
 export { readAge, type Settings } from "./flag-values.ts";
 export type { BackupOptions, LocalMember, Policy } from "./record/context.ts";
 export { Recorder } from "./record/recorder.ts";
@@ -28,9 +31,17 @@ export { saveSnapshot } from "./record/save.ts";
 export { Source } from "./record/source.ts";
 export { addBackupMetrics, BackupStatus } from "./record/status.ts";
 export type { UsersChoice } from "./restore/auth-replay.ts";
+export { bumpNote, chooseBump, collisionText, highestRevision } from "./restore/bump.ts";
 export { type LiveMember, uncomparedText } from "./restore/compare-hashes.ts";
 export { awaitRevision, awaitUsers, checkAge, holesText } from "./restore/freshness.ts";
-export { choicesText, type Moment, planRestore, usableTimelines } from "./restore/plan.ts";
+export {
+  choicesText,
+  type Moment,
+  type Plan,
+  planRestore,
+  usableTimelines,
+} from "./restore/plan.ts";
+export { resolveMoment } from "./restore/resolve.ts";
 export { type NewMember, restoreCluster } from "./restore/restore.ts";
 export { readKeys, type StoredKey } from "./restore/read-keys.ts";
 export type { RestoreContext } from "./restore/rebuild.ts";

@@ -14,6 +14,12 @@ export interface TimelineReport {
   readonly clusterId: string | undefined;
   /** The members' names. Undefined when unknown, as in a timeline of release 0.2. */
   readonly members: readonly string[] | undefined;
+  /** The members' peer URLs. Releases up to 0.4 did not record them. */
+  readonly peerUrls?: readonly string[] | undefined;
+  /** The timelines of other clusters that its writers saw grow. */
+  readonly beside?: readonly string[] | undefined;
+  /** Its cluster has more revisions than entries in its log, which only a restore brings about. */
+  readonly isRestored?: boolean;
   readonly lastWriter: string | undefined;
   /** By the writers' clocks. */
   readonly firstWriteMs: number;
@@ -82,7 +88,10 @@ export async function inspectTimeline(
     const manifest = await readManifest(archive, timeline);
     if (manifest !== undefined) {
       const { mark, members, writer: lastWriter, intervalMs, lastGapMs } = manifest;
-      return { ...listed, clusterId: mark.clusterId, members, lastWriter, intervalMs, lastGapMs };
+      const { peerUrls, beside } = manifest;
+      const isRestored = mark.revision > (mark.raftIndex ?? Infinity);
+      const cluster = { clusterId: mark.clusterId, members, peerUrls, isRestored };
+      return { ...listed, ...cluster, beside, lastWriter, intervalMs, lastGapMs };
     }
     const snapshot = timeline.snapshots.at(-1);
     if (snapshot === undefined) return { ...listed, unreadable: "it has no complete snapshot" };
@@ -135,4 +144,4 @@ export function timelineText(report: TimelineReport): string {
   return `cluster ${clusterId}${names}, last written ${new Date(lastWriteMs).toISOString()}${writer}`;
 }
 
-const printable = (name: string): string => name.replaceAll(/\p{C}/gu, "?");
+export const printable = (name: string): string => name.replaceAll(/\p{C}/gu, "?");

@@ -125,6 +125,10 @@ const scenarios: Record<string, [Series, Record<number, string[]>]> = {
     ending(/^(?!. up)/),
     { 2880: ["BackupMissing", "ClusterDown"] },
   ],
+  "another cluster backs up into the same folder for a while": [
+    { "a quorate_backup_other_clusters": "0x9 1x90 0x20" },
+    { 9: [], 20: ["BackupFolderShared"], 110: [] },
+  ],
   "a loss of data fires until it is acknowledged": [
     { "a quorate_backup_data_loss": "0x9 1x90 0x20" },
     { 9: [], 11: ["DataLoss"], 100: ["DataLoss"], 110: [] },

@@ -9,6 +9,9 @@ import type { Point } from "./names.ts";
 /** An idle cluster gets an empty batch this often, so that the store shows that the backup is alive. */
 export const heartbeatMs = 60_000;
 
+/** Changes that a writer fetches within this time of its last contact with the cluster count as read in time. */
+export const takeOverMs = 5000;
+
 /** Which cluster an object is from, and how far that cluster had come. */
 export interface Mark {
   /** In hex. */
@@ -39,6 +42,14 @@ export interface AuthChange extends Point {
   readonly image: AuthImage;
 }
 
+/** A stretch of time in which the writer was behind. The revisions are those that the cluster had. */
+export interface Lag {
+  readonly from: Point;
+  readonly untilMs: number;
+  /** The revision at its end, if the cluster had answered by then. */
+  readonly last?: number;
+}
+
 export interface BatchHead extends Mark {
   readonly sequence: number;
   readonly timeMs: number;
@@ -46,6 +57,8 @@ export interface BatchHead extends Mark {
   readonly authChanges?: readonly AuthChange[];
   /** The users changed to this version after `authKnownUntil`, and a later batch is to hold them. */
   readonly pendingAuthVersion?: number | undefined;
+  /** When the stamps of changes do not tell their time. Releases up to 0.4 did not record it. */
+  readonly lags?: readonly Lag[];
   /** The cluster's last compaction, if it is new. */
   readonly compacted?: number | undefined;
   /** Release 0.2 recorded leases and users in these two, without a point of their own. */

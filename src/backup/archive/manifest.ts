@@ -9,6 +9,10 @@ export interface Manifest {
   readonly mark: Mark;
   /** The names of the cluster's members. */
   readonly members: readonly string[];
+  /** Those of all members. Releases up to 0.4 did not record them. */
+  readonly peerUrls?: readonly string[];
+  /** The timelines of other clusters that a writer saw grow while it wrote this one. */
+  readonly beside?: readonly string[] | undefined;
   /** A member's name, or a command and its host. */
   readonly writer: string;
   /** How often the writer uploads changes; absent for `backup save`. */

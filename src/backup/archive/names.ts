@@ -95,7 +95,7 @@ export function timelineStartMs(id: string): number | undefined {
   return year === undefined ? undefined : Date.UTC(year, month - 1, ...rest);
 }
 
-const folderOf = ({ timeline, sequence, revision, id, parent }: Run): string =>
+export const folderOf = ({ timeline, sequence, revision, id, parent }: Run): string =>
   `${timeline}/${sequence}-${revision}-${id}-${parent}`;
 
 export const headName = ({ run, sequence, revision, timeMs }: Head): string =>

@@ -53,7 +53,7 @@ export class AuthTracker {
     const journal = this.#journal;
     this.#polledAtMs = host.clock.nowMs();
     if (local !== undefined) return this.checkLocal();
-    const before = journal.revision;
+    const before = Math.max(journal.revision, journal.position.revision);
     const noticed = { ...(await source.authStatus()), timeMs: host.clock.wallMs() };
     if (noticed.version === journal.auth.version) return journal.confirmAuth(before);
     if (noticed.version < journal.auth.version) return;

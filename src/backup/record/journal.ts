@@ -7,6 +7,7 @@ import type { Change } from "../archive/change.ts";
 import { changesName, type Point, type Run } from "../archive/names.ts";
 import type { Context } from "./context.ts";
 import { HeadKeeper } from "./head-keeper.ts";
+import { LagTracker, type Probe } from "./lag-tracker.ts";
 import type { Beginning } from "./lineage.ts";
 import { Merger } from "./merger.ts";
 import type { Position } from "./source.ts";
@@ -40,6 +41,7 @@ export class Journal {
   readonly #context: Context;
   readonly #writer = new BatchWriter();
   readonly #merger: Merger;
+  readonly #lags: LagTracker;
   #leaseChanges: LeaseChange[] = [];
   #authChanges: AuthChange[] = [];
   /** The version of the users in the closed batches. */
@@ -57,6 +59,11 @@ export class Journal {
     this.#context = context;
     this.#merger = new Merger(context);
     this.head = new HeadKeeper(context);
+    const first = { revision: position.revision, asked: beginning.asked };
+    this.#lags = new LagTracker(context.host.clock, first, {
+      revision: run.revision,
+      timeMs: beginning.parentEndMs ?? beginning.asked.wallMs,
+    });
     this.run = run;
     this.position = position;
     this.sequence = this.storedSequence = run.sequence;
@@ -70,6 +77,11 @@ export class Journal {
 
   get isFull(): boolean {
     return this.#writer.bytes + this.#metadataBytes >= this.#context.sizes.batchBytesMax;
+  }
+
+  /** Whether leases and users alone fill a batch. They are recorded while the watch waits. */
+  get isFullOfMetadata(): boolean {
+    return this.#metadataBytes >= this.#context.sizes.batchBytesMax;
   }
 
   /** Marks the open batch as changed, so that the next flush uploads it. */
@@ -88,6 +100,12 @@ export class Journal {
       this.#writer.add(event, timeMs);
     }
     this.touch();
+  }
+
+  /** Records the revision that the cluster has just answered with. */
+  addProbe(probe: Probe): void {
+    this.#lags.add(probe, this.revision);
+    if (this.#lags.hasLags) this.touch();
   }
 
   /** Records a lease's granted TTL in seconds, or 0 for its end. */
@@ -148,6 +166,11 @@ export class Journal {
     return (this.#uploading = this.#uploading.then(() => this.#upload()));
   }
 
+  /** Like `flush`, for the watch, which is not read meanwhile. */
+  makeRoom(): Promise<void> {
+    return this.#lags.pauseFor(this.flush());
+  }
+
   #now(): Point {
     return { revision: this.revision, timeMs: this.#context.host.clock.wallMs() };
   }
@@ -191,6 +214,7 @@ export class Journal {
       pendingAuthVersion: newestVersion > this.#closedAuthVersion ? newestVersion : undefined,
       authChanges,
       leaseChanges: this.#leaseChanges,
+      lags: this.#lags.take(),
       compacted: this.#compacted,
       hash: this.#hash,
     });

@@ -5,7 +5,7 @@ import { assert, equalBytes } from "../../base/index.ts";
 import { changesUpTo, findFork } from "../archive/forks.ts";
 import { type Manifest, readManifest } from "../archive/manifest.ts";
 import { firstAuthVersion } from "../archive/auth-image.ts";
-import type { Mark } from "../archive/batch.ts";
+import { heartbeatMs, type Mark } from "../archive/batch.ts";
 import type { Change } from "../archive/change.ts";
 import { acknowledgeDataLoss, readDataLosses, recordDataLoss } from "../archive/data-loss.ts";
 import { DamageError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
@@ -16,13 +16,15 @@ import {
   randomId,
   type Run,
   type Snapshot,
+  timelineStartMs,
 } from "../archive/names.ts";
 import { isGivenUp } from "../archive/predecessor.ts";
 import { leadsTo, type Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
 import { sleep } from "../waiting.ts";
 import type { Context } from "./context.ts";
-import type { Position } from "./source.ts";
+import { type Instant, instantOf } from "./lag-tracker.ts";
+import type { Members, Position } from "./source.ts";
 import { reportFailure } from "./status.ts";
 
 /** Writers that begin a timeline at the same moment back off and try again, this many times at most. */
@@ -34,6 +36,10 @@ const comparedTimelinesMax = 8;
 export interface Beginning {
   readonly run: Run;
   readonly position: Position;
+  /** When the cluster was asked for that position. The store may have kept the writer waiting since. */
+  readonly asked: Instant;
+  /** When the batch was closed that the run continues. */
+  readonly parentEndMs?: number;
   /** Version of the users and roles that the run inherits; 0 when it inherits nothing. */
   readonly authVersion: number;
   /** The last revision at which the inherited users are known to be right. */
@@ -60,7 +66,9 @@ type Verdict =
   | { readonly is: "same"; readonly stored: Stored; readonly revision: number }
   /** "restored": the cluster has the stored keys, but a new log. "locked": our keys do not open it. */
   | { readonly is: "different" | "unknown" | "restored" | "locked" }
-  | { readonly is: "another cluster"; readonly stored: Stored };
+  | { readonly is: "another cluster"; readonly stored: Stored }
+  /** Our keys do not open it, and the writer must not begin another timeline in its place. */
+  | { readonly is: "refused"; readonly error: KeyError };
 
 /**
  * Chooses a timeline or begins one, and stores the manifest of the new run. `intervalMs` is absent for a
@@ -98,10 +106,11 @@ async function chooseBeginning(
   intervalMs: number | undefined,
 ): Promise<Beginning> {
   const { source, host, writer, status } = context;
-  const own = { members: await source.memberNames(), writer, intervalMs, keepsHead: true };
+  const own = { ...(await source.members()), writer, intervalMs, keepsHead: true };
   const run = { id: randomId(host.random), parent: noParent, sequence: 0 };
   const unlinked = { authVersion: 0, base: undefined, unproved: undefined, hasData: false };
-  const { timeline, verdict, live } = (await findOwnTimeline(context, ids, own.members)) ?? {};
+  const found = await findOwnTimeline(context, ids, own);
+  const { timeline, verdict, live } = found ?? {};
   if (timeline && live && verdict?.is === "same") {
     const [{ stored, revision }, { authVersion: _, ...position }] = [verdict, live];
     assert(
@@ -116,17 +125,21 @@ async function chooseBeginning(
       mark: { ...position, authVersion: 0, hash },
       lastGapMs: Math.max(status.lastGapMs, stored.manifest?.lastGapMs ?? 0),
       holes: stored.manifest?.holes ?? [],
+      beside: stored.manifest?.beside,
     };
     const joined = { run: { ...run, timeline: timeline.id, revision }, hasData: hasData(timeline) };
-    const beginning = { ...unlinked, ...joined, position, manifest, authKnownUntil: revision };
+    const known = { position, asked: found!.asked, authKnownUntil: revision };
+    const beginning = { ...unlinked, ...joined, ...known, manifest };
     return intervalMs === undefined ? beginning : continuing(beginning, stored);
   }
   const isGap = verdict?.is === "unknown" && timeline!.changes.length > 0;
+  const asked = instantOf(host.clock);
   const position = await positionOf(context);
   const { revision } = position;
   return {
     ...unlinked,
     position,
+    asked,
     run: { ...run, timeline: newTimeline(host.clock.wallMs(), host.random), revision },
     authKnownUntil: revision,
     unproved: isGap ? timeline : undefined,
@@ -146,6 +159,7 @@ interface Compared {
   readonly timeline: Timeline;
   readonly verdict: Verdict;
   readonly live: Mark;
+  readonly asked: Instant;
 }
 
 /**
@@ -155,48 +169,67 @@ interface Compared {
 async function findOwnTimeline(
   context: Context,
   ids: readonly string[],
-  members: readonly string[],
+  members: Members,
 ): Promise<Compared | undefined> {
   let newest: Compared | undefined;
   const others: Others = {};
+  let refused: { timeline: Timeline; error: KeyError }[] = [];
   let count = 0;
   for (const id of new Set([...(await regainedTimelines(context)), ...ids])) {
     const timeline = await context.archive.recent(id);
     if (timeline === undefined) continue;
     // Asked after the listing, so that no other writer of this history can have stored a later state.
+    const asked = instantOf(context.host.clock);
     const live = await liveMarkOf(context);
     const verdict = await compareTimeline(context, timeline, live);
+    if (verdict.is === "refused") {
+      if (newest === undefined) refused.push({ timeline, error: verdict.error });
+      continue;
+    }
+    // A timeline that cannot be opened may continue this one, unless it is shown to be a copy's.
+    if (verdict.is !== "another cluster" && newest === undefined)
+      refused = refused.filter((each) => !isOfCopy(each.timeline, timeline, live));
+    if (verdict.is !== "another cluster" && refused.length > 0) break;
     if (verdict.is === "another cluster") {
       noteOther(others, verdict.stored, members, live);
       continue;
     }
     if (newest === undefined && hasData(timeline)) {
-      newest = { timeline, verdict, live };
+      newest = { timeline, verdict, live, asked };
       if (verdict.is === "different" || timeline.newest.revision === 1)
         await reportDataLoss(context, others.ahead ?? timeline, live);
     }
-    if (verdict.is === "same") return { timeline, verdict, live };
+    if (verdict.is === "same") return { timeline, verdict, live, asked };
     if (++count === comparedTimelinesMax) break;
   }
+  if (refused.length > 0) throw refused[0]!.error;
   if (newest === undefined) await checkPredecessor(context, others);
   return newest;
 }
+
+/** Whether a timeline is another cluster's, by its names alone: it is ahead, or was begun while `own` went on. */
+const isOfCopy = (other: Timeline, own: Timeline, live: Mark): boolean =>
+  (own.newest.revision <= live.revision && other.objects[0]!.revision > live.revision) ||
+  own.lastWrite.timeMs > timelineStartMs(other.id)! + heartbeatMs;
 
 /** The last written timelines that hold keys under another cluster id. */
 interface Others {
   last?: Stored;
   /** It shares a member's name with this cluster. */
   namesake?: Stored;
+  /** It shares a peer URL too, which a copy on other machines does not. */
+  sameAddress?: Stored;
   /** Members that were restored have another id, and return to this one when they start on empty disks. */
   ahead?: Timeline;
 }
 
-function noteOther(others: Others, stored: Stored, members: readonly string[], live: Mark): void {
+function noteOther(others: Others, stored: Stored, own: Members, live: Mark): void {
   const { timeline, manifest } = stored;
   if ((timeline.newestRestorable()?.revision ?? 1) === 1) return;
   others.last ??= stored;
   // One name is enough: members come and go, and a manifest follows only at the next review.
-  if (manifest?.members.some((name) => members.includes(name)) !== true) return;
+  if (manifest?.members.some((name) => own.members.includes(name)) !== true) return;
+  if (manifest.peerUrls?.some((url) => own.peerUrls.includes(url))) others.sameAddress ??= stored;
   others.namesake ??= stored;
   if (timeline.newest.revision > live.revision) others.ahead ??= timeline;
 }
@@ -205,8 +238,9 @@ function noteOther(others: Others, stored: Stored, members: readonly string[], l
  * For a cluster whose id is new to the store. It has lost its predecessor's data if it was bootstrapped and
  * not restored. The autopilot draws a new id at each bootstrap, and new addresses give one too.
  */
-async function checkPredecessor(context: Context, { last, namesake }: Others): Promise<void> {
-  const stored = namesake ?? last;
+async function checkPredecessor(context: Context, others: Others): Promise<void> {
+  const { last, namesake, sameAddress } = others;
+  const stored = sameAddress ?? namesake ?? last;
   if (stored === undefined) return;
   const { timeline, manifest } = stored;
   const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: manifest?.intervalMs };
@@ -287,7 +321,7 @@ function continuing(beginning: Beginning, { timeline, marks }: Stored): Beginnin
   const run = { ...beginning.run, parent: tip.run.id, sequence: tip.last + 1 };
   const base = timeline.spans().findLast((span) => leadsTo(span, run))?.snapshot;
   const { authVersion, authKnownUntil = tip.revision } = marks.at(-1)!;
-  return { ...beginning, run, base, authVersion, authKnownUntil };
+  return { ...beginning, run, base, authVersion, authKnownUntil, parentEndMs: tip.timeMs };
 }
 
 async function compareTimeline(context: Context, timeline: Timeline, live: Mark): Promise<Verdict> {
@@ -296,12 +330,12 @@ async function compareTimeline(context: Context, timeline: Timeline, live: Mark)
     return await compare(context, await readStored(context, timeline), live);
   } catch (error) {
     // A forgotten key file must not turn an encrypted backup into a plain one.
-    if (!(error instanceof DamageError || (error instanceof KeyError && archive.isEncrypted)))
-      throw error;
+    if (error instanceof KeyError && !archive.isEncrypted) return { is: "refused", error };
+    if (!(error instanceof DamageError || error instanceof KeyError)) throw error;
     if (error instanceof UnknownKeyError) {
       // The other writer has a newer key file. A second timeline would hide that.
       const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: undefined };
-      if (isBeingWritten(written, host.clock.wallMs())) throw error;
+      if (isBeingWritten(written, host.clock.wallMs())) return { is: "refused", error };
       reportFailure(context, error);
     }
     log.warn("backup cannot continue a timeline", { timeline: timeline.id, error });

@@ -4,6 +4,7 @@ import { sleep } from "../waiting.ts";
 import { AuthTracker } from "./auth-tracker.ts";
 import type { Context, Policy } from "./context.ts";
 import type { Journal } from "./journal.ts";
+import { instantOf } from "./lag-tracker.ts";
 import { LeaseTracker } from "./lease-tracker.ts";
 import type { Beginning } from "./lineage.ts";
 import { ForkError, SnapshotKeeper } from "./snapshot-keeper.ts";
@@ -89,11 +90,15 @@ export class Session {
       ),
       this.#repeatDespiteFailures(
         () => Math.min(intervalMs, authPollMs),
-        () => this.#auth.pollIfDue().then(() => this.#flushIfFull()),
+        () => this.#pollAuth(),
       ),
       this.#repeatDespiteFailures(
         () => baseCheckMs,
         () => this.#snapshots.checkBase().then(() => this.#snapshots.countDataLosses()),
+      ),
+      this.#repeatDespiteFailures(
+        () => baseCheckMs,
+        () => this.#snapshots.lookForNeighbours(),
       ),
       this.#repeatDespiteFailures(
         () => pollMs,
@@ -133,12 +138,19 @@ export class Session {
       journal.add(changes);
       for (const { lease } of changes) if (lease !== zeroId) this.#leases.use(lease);
       this.#auth.checkLocal();
-      if (journal.isFull) await journal.flush();
+      if (journal.isFull) await journal.makeRoom();
     }
   }
 
+  /** Only a change of users waits for the store, so their times stay known while that is down. */
+  async #pollAuth(): Promise<void> {
+    const { version } = this.#journal.auth;
+    await this.#auth.pollIfDue();
+    if (this.#journal.auth.version !== version) await this.#flushIfFull();
+  }
+
   async #flushIfFull(): Promise<void> {
-    if (this.#journal.isFull) await this.#journal.flush();
+    if (this.#journal.isFullOfMetadata) await this.#journal.flush();
   }
 
   async #flush(): Promise<void> {
@@ -146,16 +158,17 @@ export class Session {
     this.#report();
   }
 
-  /** Notices a member that is cut off, whose watch would only fall silent. Also records compactions. */
+  /** Notices a member that is cut off, and a watch that is behind. Also records compactions. */
   async #probe(): Promise<void> {
     const { source, host } = this.#context;
     const journal = this.#journal;
-    const timeMs = host.clock.wallMs();
+    const asked = instantOf(host.clock);
     const position = await source.position();
+    journal.addProbe({ revision: position.revision, asked });
     const hasMoved = position.revision > journal.position.revision;
     const raftIndex = hasMoved ? await source.raftIndex() : journal.position.raftIndex!;
     journal.position = { ...position, raftIndex };
-    this.#awaited ??= { revision: journal.position.revision, timeMs };
+    this.#awaited ??= { revision: journal.position.revision, timeMs: asked.wallMs };
     this.#report();
     const compacted = await source.compacted(this.#compacted);
     if (compacted === this.#compacted || compacted > journal.revision) return;

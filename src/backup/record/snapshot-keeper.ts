@@ -15,6 +15,7 @@ import { nextSequence, type Timeline } from "../archive/timeline.ts";
 import type { Context, Policy } from "./context.ts";
 import type { Journal } from "./journal.ts";
 import { type Beginning, writeManifest } from "./lineage.ts";
+import { Neighbours } from "./neighbours.ts";
 import { finishUpload, hasUnfinishedUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { reportGap } from "./status.ts";
 import { pauseMsPerObject } from "./pruner.ts";
@@ -24,6 +25,7 @@ const reviewMs = 60_000;
 /** After the wall clock has leapt by a minute, snapshots and removals wait this long for it to leap back. */
 const leapPauseMs = 10_000;
 const comparedRuns = 8;
+const besideMax = 16;
 const agreedPairsMax = 10_000;
 
 /** Another cluster writes to the timeline. The session ends, and the next one begins a new timeline. */
@@ -43,6 +45,7 @@ export class SnapshotKeeper {
   readonly #context: Context;
   readonly #policy: Policy;
   readonly #journal: Journal;
+  readonly #neighbours: Neighbours;
   #manifest: Manifest;
   /** The snapshots that lead to the journal's end; the newest comes last. */
   #bases: Snapshot[];
@@ -53,6 +56,7 @@ export class SnapshotKeeper {
   /** The timeline at the last review, and when a new snapshot may cause the next. */
   #reviewed: Timeline | undefined;
   #pausedUntilMs = 0;
+  #lookAtMs = 0;
   #lossesReadAtMs = -Infinity;
   /** The journal's stored bytes when the last snapshot was taken. */
   #baseBytes = 0;
@@ -73,6 +77,7 @@ export class SnapshotKeeper {
     this.#policy = policy;
     this.#journal = journal;
     this.#manifest = manifest;
+    this.#neighbours = new Neighbours(context, { ...journal.run, ...manifest.mark });
     this.#bases = base === undefined ? [] : [base];
   }
 
@@ -129,6 +134,13 @@ export class SnapshotKeeper {
     if (base !== this.base) return;
     this.baseSeenAtMs = mark === undefined ? -Infinity : askedAtMs;
     if (mark === undefined) this.#reviewAtMs = 0;
+  }
+
+  /** The next review stores what this finds. */
+  async lookForNeighbours(): Promise<void> {
+    if (this.base === undefined || this.#context.host.clock.nowMs() < this.#lookAtMs) return;
+    this.#lookAtMs = this.#context.host.clock.nowMs() + reviewMs;
+    await this.#neighbours.look();
   }
 
   /** An operator acknowledges a loss in the store, so the writer has to look there. */
@@ -241,9 +253,11 @@ export class SnapshotKeeper {
   async #renewManifest(timeline: Timeline | undefined, holes: number[]): Promise<void> {
     const { source, status } = this.#context;
     const { run } = this.#journal;
+    const beside = [...new Set([...(this.#manifest.beside ?? []), ...this.#neighbours.living])];
     const manifest = {
       ...this.#manifest,
-      members: await source.memberNames(),
+      ...(await source.members()),
+      beside: beside.length === 0 ? undefined : beside.slice(-besideMax),
       lastGapMs: status.lastGapMs,
       holes,
     };

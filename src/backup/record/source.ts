@@ -20,6 +20,11 @@ const zero = Uint8Array.of(0);
 
 export type Position = Pick<Mark, "clusterId" | "term" | "revision" | "raftIndex">;
 
+export interface Members {
+  readonly members: readonly string[];
+  readonly peerUrls: readonly string[];
+}
+
 const compactedError = (revision: number): Error =>
   new Error(
     `the cluster compacted its history up to revision ${revision} before the backup had read it`,
@@ -140,10 +145,13 @@ export class Source {
     return (await this.#call(methods.status, {})).raftIndex;
   }
 
-  /** Sorted. A member that has not started yet has no name, and is given by its id. */
-  async memberNames(): Promise<string[]> {
+  /** Both lists are sorted. A member that has not started yet has no name, and is given by its id. */
+  async members(): Promise<Members> {
     const { members } = await this.#call(methods.memberList, {});
-    return members.map(({ name, ID }) => name || id64Hex(ID)).toSorted();
+    return {
+      members: members.map(({ name, ID }) => name || id64Hex(ID)).toSorted(),
+      peerUrls: members.flatMap(({ peerURLs }) => peerURLs).toSorted(),
+    };
   }
 
   async #hashKv(revision: number): Promise<Omit<KeyValueHash, "revision">> {

@@ -17,6 +17,8 @@ export class BackupStatus {
   intervalMs = 0;
   /** How many timelines hold writes that the cluster has lost, without an acknowledgement. */
   dataLosses = 0;
+  /** How many timelines of other clusters are being written in the same folder. */
+  otherClusters = 0;
 }
 
 interface Reporter {
@@ -89,6 +91,12 @@ const metrics: readonly [
     "gauge",
     "How many timelines hold writes that the cluster has lost, until `quorate backup acknowledge`.",
     ({ isActive, dataLosses }) => (isActive ? dataLosses : 0),
+  ],
+  [
+    "other_clusters",
+    "gauge",
+    "How many other clusters back up into the same folder.",
+    ({ isActive, otherClusters }) => (isActive ? otherClusters : 0),
   ],
   [
     "interval_seconds",

@@ -71,7 +71,9 @@ export class AuthReplay {
     if (late !== undefined && late.batchesLeft-- > 0 && head.timeMs < late.change.timeMs - jitterMs)
       this.#doubtful ??= { ...late.change, isOldFormat: false };
     const isBefore = head.revision < this.#target.revision;
-    this.#latestMs = isBefore ? head.timeMs : Math.max(this.#latestMs, head.timeMs);
+    // A writer that is behind closes its batches after changes of users that belong to later ones.
+    const closedMs = (head.lags?.length ?? 0) > 0 ? -Infinity : head.timeMs;
+    this.#latestMs = isBefore ? closedMs : Math.max(this.#latestMs, closedMs);
     this.#lastRevision = head.revision;
     this.#knownUntil = Math.max(this.#knownUntil, head.authKnownUntil ?? head.revision);
     this.#pendingVersion = head.pendingAuthVersion ?? 0;

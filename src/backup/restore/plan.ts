@@ -8,7 +8,14 @@ import { readDataLosses } from "../archive/data-loss.ts";
 import { DamageError } from "../archive/envelope.ts";
 import { byPoint, type Point, pointText, timeText } from "../archive/names.ts";
 import type { Span, Timeline } from "../archive/timeline.ts";
-import { follows, inspectTimeline, inspectTimelines, timelineText } from "../inspect.ts";
+import { candidatesOf } from "../candidates.ts";
+import {
+  follows,
+  inspectTimeline,
+  inspectTimelines,
+  type TimelineReport,
+  timelineText,
+} from "../inspect.ts";
 import { revisionAt } from "./times.ts";
 
 /** A revision or a time. With neither, it is the newest moment. */
@@ -29,7 +36,7 @@ export interface Plan {
   readonly warning?: string | undefined;
 }
 
-interface PlanContext {
+export interface PlanContext {
   readonly archive: Archive;
   readonly host: { readonly clock: Pick<Clock, "wallMs"> };
 }
@@ -44,7 +51,16 @@ export async function usableTimelines(
   name = "",
   at?: Moment,
 ): Promise<Timeline[]> {
-  const stored = await archive.timelines();
+  return await usableAmong(archive, await archive.timelines(), name, at);
+}
+
+/** Like `usableTimelines`, for a store that has been listed. */
+export async function usableAmong(
+  archive: Archive,
+  stored: readonly Timeline[],
+  name: string,
+  at: Moment | undefined,
+): Promise<Timeline[]> {
   const all = stored.filter(({ snapshots }) => snapshots.length > 0);
   if (all.length === 0) throw new Error(`${archive.location} holds no complete snapshot`);
   const usable = name === "" ? all : await namedTimelines(archive, all, name);
@@ -127,7 +143,7 @@ async function planAmong(
     return plans;
   };
   const isNewest = at.revision === undefined && at.timeMs === undefined;
-  if (isNewest && timelines.length > 1 && (await areOneHistory(archive, timelines)))
+  if (isNewest && timelines.length > 1 && (await isLastCurrent(archive, timelines)))
     return await planAmong(context, timelines.slice(-1), at);
   const exact = await plansWithin(0);
   // The backup of an idle cluster uploads only once in `heartbeatMs`.
@@ -142,7 +158,7 @@ async function planAmong(
   const plan = fitting.at(-1);
   const isAmbiguous = isNewest
     ? timelines.length > 1
-    : fitting.length > 1 && !(await areOneHistory(archive, timelines));
+    : fitting.length > 1 && !isOneHistory(await inspectTimelines(archive, timelines));
   if (isAmbiguous)
     throw new Error(
       `several timelines fit; choose one with --timeline:${await choicesText(archive, timelines)}`,
@@ -163,9 +179,15 @@ async function planAmong(
 }
 
 /** Whether each timeline follows the one before it, as after a gap, a saved snapshot or a restore. */
-async function areOneHistory(archive: Archive, timelines: readonly Timeline[]): Promise<boolean> {
+const isOneHistory = (reports: readonly TimelineReport[]): boolean =>
+  reports.every((report, at) => at === 0 || follows(report, reports[at - 1]!));
+
+/** Whether the last timeline has taken the place of all others: it continues them, or was restored after them. */
+async function isLastCurrent(archive: Archive, timelines: readonly Timeline[]): Promise<boolean> {
   const reports = await inspectTimelines(archive, timelines);
-  return reports.every((report, at) => at === 0 || follows(report, reports[at - 1]!));
+  const [only, ...others] = candidatesOf(reports);
+  const isSuccessor = others.length === 0 && only === reports.at(-1) && only?.isRestored === true;
+  return isSuccessor || isOneHistory(reports);
 }
 
 function warningOf({ timeline, at, target }: Plan, isExact: boolean): string | undefined {

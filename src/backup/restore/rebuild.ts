@@ -132,10 +132,11 @@ async function rebuildFrom(
     clearBucket(backend, "alarm");
     await commitAll(backend);
     replay.compacted = Math.max(replay.compacted, outlook.compacted);
-    const { revision, timeMs, changes, compacted } = replay;
+    const { revision, changes, compacted } = replay;
     return {
       revision,
-      timeMs,
+      // A writer that was behind has stamped the revision later.
+      timeMs: Math.min(replay.timeMs, plan.target.timeMs),
       changes,
       warning: warnings.filter((text) => text !== undefined).join("; ") || undefined,
       clusterId: mark.clusterId,

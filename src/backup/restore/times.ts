@@ -1,14 +1,12 @@
 // Finds the revision of a time. Time stamps come from the writers' clocks, which may jump, so one time can
 // occur twice in a backup or not at all.
 import type { Archive } from "../archive/archive.ts";
-import { eventsOf, heartbeatMs } from "../archive/batch.ts";
+import { type Batch, eventsOf, heartbeatMs, type Lag, takeOverMs } from "../archive/batch.ts";
 import { changeOf } from "../archive/change.ts";
 import { DamageError } from "../archive/envelope.ts";
 import { isFromFuture, jitterMs, type Point, pointText, timeText } from "../archive/names.ts";
 import { type Span, type Step, stepsOf, type Timeline } from "../archive/timeline.ts";
-
-/** Changes that a new writer fetches within this time of the last stamp count as received in time. */
-const takeOverMs = 5000;
+import { isIdle, lagAt, lagError } from "./lags.ts";
 
 /** Two neighbouring stamps. */
 type Pair = readonly [before: Point, after: Point];
@@ -66,17 +64,47 @@ async function revisionIn(
   const stamps = await stampsOf(archive, span, timeMs);
   const last = stamps.at(-1)!;
   const pair = crossingIn([...stamps, { ...last, timeMs: last.timeMs + slackMs + 1 }], query);
-  const outage = pair && outageAt(timeline, span, pair);
-  if (outage === undefined) return pair && { revision: pair[0].revision, span, isOvertaken: false };
+  if (pair === undefined) return undefined;
+  const outage = outageAt(timeline, span, pair);
+  const lag = outage === undefined ? await lagNear(archive, span, pair[0], timeMs) : undefined;
+  if (outage === undefined && (lag === undefined || isIdle(lag)))
+    return { revision: Math.max(pair[0].revision, lag?.last ?? 0), span, isOvertaken: false };
   // The earlier writer may have been running all the while.
-  if (outage.parent !== undefined && outage.parent.end.timeMs >= timeMs) {
-    const found = await revisionIn(archive, timeline, outage.parent, { ...query, slackMs: 0 });
+  const parent = outage === undefined ? span.before : outage.parent;
+  if (parent !== undefined && parent.end.timeMs >= timeMs) {
+    const found = await revisionIn(archive, timeline, parent, { ...query, slackMs: 0 });
     return found && { ...found, isOvertaken: true };
   }
+  if (outage === undefined) throw lagError(lag!, timeMs);
   throw new Error(
     `the backup was not running at ${timeText(timeMs)}. It stopped at ` +
-      `${pointText(pair![0])} and went on at ${pointText(outage.start)}. Choose a revision with --at`,
+      `${pointText(pair[0])} and went on at ${pointText(outage.start)}. Choose a revision with --at`,
   );
+}
+
+/**
+ * Looks for a lag in the object that was being filled at the time, and in the next. `read` is the last change that
+ * was stamped by then. It tells that object from others that a wrong clock has dated alike.
+ */
+async function lagNear(
+  archive: Archive,
+  span: Span,
+  read: Point,
+  timeMs: number,
+): Promise<Lag | undefined> {
+  const steps = stepsOf(span);
+  const isNear = (at: number): boolean => {
+    const [before, end] = [steps[at - 1]?.changes, steps[at]?.changes];
+    if (end === undefined || end.timeMs <= timeMs) return false;
+    if (before !== undefined && (before.timeMs > timeMs || before.revision > read.revision))
+      return false;
+    // A snapshot is ahead of a writer that is behind.
+    return end.revision >= read.revision || read.revision === span.snapshot.revision;
+  };
+  const batches: Batch[] = [];
+  for (const [at, step] of steps.entries())
+    if (isNear(at) || isNear(at - 1)) batches.push(...(await batchesIn(archive, step, false)));
+  return lagAt(batches, timeMs);
 }
 
 /** The stamps in the objects' names, and all stamps of the objects near the time or near a jump. */
@@ -98,24 +126,27 @@ async function stampsOf(archive: Archive, span: Span, timeMs: number): Promise<P
   return stamps;
 }
 
-async function stampsIn(
+/** A damaged object counts as empty, unless it is needed. */
+async function batchesIn(
   archive: Archive,
   { changes, from, to }: Step,
   isNeeded: boolean,
-): Promise<Point[]> {
+): Promise<Batch[]> {
   const batches = await archive.readBatches(changes).catch((error: unknown) => {
     if (isNeeded || !(error instanceof DamageError)) throw error;
     return [];
   });
-  return batches
-    .filter(({ head }) => head.sequence >= from && head.sequence <= to)
-    .flatMap((batch) => [
-      ...Array.from(eventsOf(batch), ({ event, timeMs }) => ({
-        revision: changeOf(event).revision,
-        timeMs,
-      })),
-      batch.head,
-    ]);
+  return batches.filter(({ head }) => head.sequence >= from && head.sequence <= to);
+}
+
+async function stampsIn(archive: Archive, step: Step, isNeeded: boolean): Promise<Point[]> {
+  return (await batchesIn(archive, step, isNeeded)).flatMap((batch) => [
+    ...Array.from(eventsOf(batch), ({ event, timeMs }) => ({
+      revision: changeOf(event).revision,
+      timeMs,
+    })),
+    batch.head,
+  ]);
 }
 
 /** Finds the two stamps between which the time lies. Pairs that a wrong clock caused do not count. */

@@ -111,6 +111,7 @@ const restore: CommandSpec = {
       "Decides the cluster's id; derived from the restored state by default.",
     ),
     int64("bump-revision", "Raise the revision by so much, and mark all before it as compacted."),
+    bool("auto-bump", "Like --bump-revision, to a revision far above all that the store has seen."),
     bool("mark-compacted", "Accepted as by etcdutl; --bump-revision implies it."),
     json,
   ],

@@ -13,6 +13,10 @@ export const lossAdvice =
   "stop the programs that write; then restore, or run `quorate backup acknowledge TIMELINE` if the loss is " +
   'intended (docs/recovery.md, "The cluster has lost data")';
 
+export const sharedFolderAdvice =
+  "give each cluster a folder of its own, and remove the other's timelines with `quorate backup delete`; " +
+  "until then a restore needs --timeline";
+
 const valueOf = ({ metrics }: MemberMetrics, name: string): number | undefined =>
   metrics.value(`quorate_backup_${name}`);
 
@@ -88,6 +92,10 @@ export function eventFindings(members: readonly MemberMetrics[]): Finding[] {
     const what =
       "the cluster has lost data: its backup holds writes that it lacks, as `quorate backup list` shows";
     found.push({ severity: "critical", what, advice: lossAdvice });
+  }
+  if ((valueOf(writer, "other_clusters") ?? 0) > 0) {
+    const what = "another cluster backs up into the same folder, as `quorate backup list` shows";
+    found.push({ severity: "warning", what, advice: sharedFolderAdvice });
   }
   if (valueOf(writer, "gaps_total") || valueOf(writer, "last_gap_timestamp_seconds")) {
     const severity = secondsSince(writer, "last_gap") < 86_400 ? "warning" : "note";

@@ -1,9 +1,14 @@
 // Compares the backup store with the cluster. It reads listings and manifests, and no data.
-import type { TimelineReport } from "../../backup/index.ts";
+import {
+  areSideBySide,
+  candidatesOf,
+  candidateText,
+  type TimelineReport,
+} from "../../backup/index.ts";
 import { formatDuration, id64Hex } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { nextPoll, refreshMembers, type SeenMember } from "../members/index.ts";
-import { lateness, lossAdvice } from "./backup-findings.ts";
+import { lateness, lossAdvice, sharedFolderAdvice } from "./backup-findings.ts";
 import { type Finding, type Outcome, unchecked } from "./finding.ts";
 import { answering } from "./observation.ts";
 
@@ -110,6 +115,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
       `only ${timeline.id} was checked`;
     findings.push(unchecked(what, "give clusters with equal bootstrap flags a store each"));
   }
+  findings.push(...neighbourFindings(timeline, facts));
   // A hole is the same event as its gap.
   if (
     timeline.holes.length === 0 &&
@@ -137,6 +143,17 @@ export function judgeStore(facts: StoreFacts): Outcome {
   };
 }
 
+/** Other clusters whose backups a restore of this one would have to tell apart. */
+const neighbourFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts): Finding[] =>
+  candidatesOf(timelines)
+    .filter(({ clusterId }) => clusterId !== undefined && clusterId !== own.clusterId)
+    .filter((other) => areSideBySide(own, other))
+    .map((other) => ({
+      severity: latenessOf(other, other.lastWriteMs, nowMs) === undefined ? "warning" : "note",
+      what: `another cluster has backed up into the same folder: timeline ${candidateText(other)}`,
+      advice: sharedFolderAdvice,
+    }));
+
 const lossFindings = (lost: readonly TimelineReport[]): Finding[] =>
   lost.map((timeline) => ({
     severity: "critical",
@@ -148,10 +165,13 @@ const lossFindings = (lost: readonly TimelineReport[]): Finding[] =>
 export async function describeStore(readStore: ReadStore): Promise<Finding[]> {
   const timelines = await readStore();
   const last = timelines.at(-1);
+  const candidates = candidatesOf(timelines);
   const what =
     last === undefined
       ? "the store holds no backup"
-      : `the store's last timeline of ${timelines.length} is ${endText(last)}`;
+      : candidates.length > 1
+        ? `a restore must choose among these timelines: ${candidates.map((one) => candidateText(one)).join("; ")}`
+        : `the store's last timeline of ${timelines.length} is ${endText(last)}`;
   const note = unchecked(what, "`quorate backup list` shows what can be restored", "note");
   // A restore leaves the mark of a loss behind, but gives the cluster a new id.
   const lost = timelines.filter(({ lostBy }) => lostBy && lostBy === (last!.clusterId ?? lostBy));

@@ -1,5 +1,5 @@
 // --quorate-backup-guard-bootstrap: tells empty members whether their store lets them bootstrap a cluster.
-import { type Archive, findPredecessor, recordWaiting } from "../../backup/index.ts";
+import { type Archive, findPredecessors, identityText, recordWaiting } from "../../backup/index.ts";
 import { errorText } from "../../base/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
 import { wait, type Wait } from "../autopilot/index.ts";
@@ -9,6 +9,7 @@ export interface GuardOptions {
   readonly log: Log;
   /** The names of the members that would bootstrap. */
   readonly names: readonly string[];
+  readonly peerUrls: readonly string[];
   /** The pause between two looks at the store. The caller must ask more often than that. */
   readonly pauseMs: number;
 }
@@ -52,17 +53,24 @@ export class BootstrapGuard {
   async #read(): Promise<Wait | undefined> {
     const { location } = this.#archive;
     try {
-      const found = await findPredecessor(this.#archive, this.#options.names);
-      if (found === undefined) return undefined;
-      const { timeline, revision, unreadable } = found;
-      const unrecorded = await recordWaiting(this.#archive, timeline).then(
-        () => "",
-        (error: unknown) => `. That needs a store that members can write to: ${errorText(error)}`,
-      );
-      const holds = `timeline ${timeline} in ${location} holds revision ${revision}`;
-      const orBegin = `To begin without data, run: quorate backup acknowledge ${timeline}${unrecorded}`;
-      if (unreadable !== undefined) {
-        const what = `no cluster is bootstrapped: ${holds}, and may be this cluster's: ${unreadable}`;
+      const { awaited, others } = await findPredecessors(this.#archive, this.#options);
+      if (awaited.length === 0) return undefined;
+      let unrecorded = "";
+      for (const { id } of awaited)
+        await recordWaiting(this.#archive, id).catch((error: unknown) => {
+          unrecorded = `. That needs a store that members can write to: ${errorText(error)}`;
+        });
+      const [only, ...more] = [...awaited, ...others];
+      const holds =
+        more.length === 0
+          ? `timeline ${only!.id} in ${location} holds revision ${only!.newestRestorable!.revision}`
+          : `${more.length + 1} clusters have written to ${location}, and \`quorate backup list\` tells them apart: ` +
+            [only!, ...more].map((each) => identityText(each, this.#options.peerUrls)).join("; ");
+      const commands = awaited.map(({ id }) => `quorate backup acknowledge ${id}`).join(" and ");
+      const orBegin = `To begin without data, run: ${commands}${unrecorded}`;
+      if (awaited.every(({ members }) => members === undefined)) {
+        const why = only!.unreadable ?? "it names no members";
+        const what = `no cluster is bootstrapped: ${holds}, and may be this cluster's: ${why}`;
         return wait("backup-unknown", what, `check the encryption key, or restore it. ${orBegin}`);
       }
       return wait(

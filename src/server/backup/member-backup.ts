@@ -19,7 +19,7 @@ import { LeaderBackup } from "./leader-backup.ts";
 export interface MemberBackup {
   /** --quorate-backup-guard-bootstrap */
   readonly guardsBootstrap: boolean;
-  bootstrapGuard(options: Pick<GuardOptions, "names" | "pauseMs">): Objection;
+  bootstrapGuard(options: Pick<GuardOptions, "names" | "peerUrls" | "pauseMs">): Objection;
   start(member: EtcdMember, methods: Methods, registry: MetricsRegistry): void;
   /** Stores the last changes, and closes. */
   stop(): Promise<void>;

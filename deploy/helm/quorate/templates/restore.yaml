@@ -36,6 +36,9 @@ spec:
             - --data-dir=/var/lib/etcd/data
             - --scratch-dir=/var/lib/etcd/scratch
             - --initial-cluster={{ include "quorate.initialCluster" . | splitList "," | first }}
+            {{- if .Values.restore.autoBump }}
+            - --auto-bump
+            {{- end }}
             {{- range .Values.restore.args }}
             - {{ quote . }}
             {{- end }}

@@ -1,12 +1,14 @@
 // `quorate restore`.
 import { join } from "node:path";
 import {
+  bumpNote,
+  chooseBump,
+  collisionText,
   type NewMember,
-  planRestore,
   pointText,
+  resolveMoment,
   restoreCluster,
   timeText,
-  usableTimelines,
 } from "../../../backup/index.ts";
 import { existsOn } from "../../../io/host/index.ts";
 import { nodeHost } from "../../../io/host/node/index.ts";
@@ -20,17 +22,33 @@ const defaultPeerUrl = "http://localhost:2380";
 export const restore = (call: Call): Promise<void> =>
   withWorkspace(call, "restore", async (workspace) => {
     const { flags } = call;
-    const revisionBump = flags.integer("bump-revision");
-    if (revisionBump < Number(flags.bool("mark-compacted")))
+    const [givenBump, isAutoBump] = [flags.integer("bump-revision"), flags.bool("auto-bump")];
+    if (isAutoBump && flags.isChanged("bump-revision"))
+      throw new Error("give either --auto-bump or --bump-revision");
+    if (!isAutoBump && givenBump < Number(flags.bool("mark-compacted")))
       throw new Error("--bump-revision must be above 0");
     const token = flags.string("initial-cluster-token") || undefined;
-    const [cluster, at] = [{ ...membersOf(call), token, revisionBump }, momentOf(call)];
-    const users = usersChoiceOf(call);
-    const plan = await planRestore(
-      workspace,
-      await usableTimelines(workspace.archive, flags.string("timeline"), at),
-      at,
-    );
+    const [founders, at, users] = [membersOf(call), momentOf(call), usersChoiceOf(call)];
+    const stored = await workspace.archive.timelines();
+    const plan = await resolveMoment(workspace, stored, { at, timeline: flags.string("timeline") });
+    const { revision: last } = plan.target;
+    const revisionBump = isAutoBump
+      ? chooseBump(stored, last, workspace.host.clock.wallMs())
+      : givenBump;
+    const cluster = { ...founders, token, revisionBump };
+    if (isAutoBump) {
+      const timeline = flags.string("timeline") || plan.timeline.id;
+      const moment = at.timeMs === undefined ? last : timeText(at.timeMs);
+      const same = `--timeline ${timeline} --at ${moment} --bump-revision ${revisionBump}`;
+      const { size } = parseInitialCluster(cluster.initialCluster);
+      if (cluster.members.length < size)
+        throw new Error(
+          `all members need the same bump, so restore each of them with these flags in place of --auto-bump: ${same}`,
+        );
+      if (size > 1) call.err(`if this is interrupted, restore the missing members with ${same}\n`);
+    }
+    const collision = revisionBump > 0 ? collisionText(stored, last + revisionBump) : undefined;
+    if (collision !== undefined) call.err(`warning: ${collision}\n`);
     const progress = new Progress();
     const context = { ...workspace, users, progress: (text: string) => progress.show(text) };
     const restored = await restoreCluster(context, plan, cluster).finally(() =>
@@ -47,12 +65,14 @@ export const restore = (call: Call): Promise<void> =>
           time: timeText(timeMs),
           members,
           warning,
+          bumpRevision: isAutoBump ? revisionBump : undefined,
         }),
       );
     }
     call.out(`restored ${pointText(restored)} of timeline ${plan.timeline.id}\n`);
     for (const { name, dataDirectory } of cluster.members)
       call.out(`member ${name}: ${dataDirectory}\n`);
+    if (isAutoBump) call.out(`${bumpNote(last + revisionBump)}\n`);
   });
 
 function membersOf({ flags }: Call): { initialCluster: string; members: NewMember[] } {

@@ -2,6 +2,8 @@
 import { existsSync } from "node:fs";
 import {
   acknowledgeDataLoss,
+  candidatesOf,
+  candidateText,
   forgetPredecessor,
   giveUp,
   holesText,
@@ -40,6 +42,7 @@ const summaryOf = (
   bytes: sizeOf(timeline.objects),
   clusterId: report.clusterId,
   members: report.members,
+  peerUrls: report.peerUrls,
   lastWriter: report.lastWriter,
   lastWriteTime: timeText(report.lastWriteMs),
   holes: report.holes,
@@ -81,6 +84,10 @@ export const list = (call: Call): Promise<void> =>
       if (summary.dataLoss) call.out(`the cluster has lost writes that this timeline holds\n`);
       for (const line of holesText(timeline)) call.out(`${line}\n`);
     }
+    const candidates = candidatesOf(listed.map(({ report }) => report));
+    if (candidates.length < 2) return;
+    call.out("a restore must choose among these with --timeline:\n");
+    for (const report of candidates) call.out(`  ${candidateText(report)}\n`);
   });
 
 export const remove = (call: Call): Promise<void> =>

@@ -24,8 +24,12 @@ export function guardOf(
   backup: MemberBackup | undefined,
 ): Objection | undefined {
   if (!backup?.guardsBootstrap) return undefined;
-  const names = [config.name, ...parseInitialCluster(config.initialCluster).keys()];
-  return backup.bootstrapGuard({ names, pauseMs: 2 * config.electionMs });
+  const members = parseInitialCluster(config.initialCluster);
+  return backup.bootstrapGuard({
+    names: [config.name, ...members.keys()],
+    peerUrls: [...members.values()].flat(),
+    pauseMs: 2 * config.electionMs,
+  });
 }
 
 /** Holds back a member without the autopilot that would bootstrap a cluster, before it creates any file. */

@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { candidatesOf } from "./candidates.ts";
+import type { TimelineReport } from "./inspect.ts";
+
+const hourMs = 3_600_000;
+
+/** The first letter of the id is the machine, and the first two are the cluster's id. */
+const timeline = (id: string, fromHour: number, untilHour: number): TimelineReport => ({
+  id,
+  clusterId: id.slice(0, 2),
+  members: ["m1"],
+  peerUrls: [id[0]!],
+  lastWriter: "m1",
+  firstWriteMs: fromHour * hourMs,
+  lastWriteMs: untilHour * hourMs,
+  intervalMs: 500,
+  newestRestorable: { revision: 9, timeMs: untilHour * hourMs },
+  holes: [],
+  lastGapMs: 0,
+  firstRevision: 1,
+  lastRevision: 9,
+  unreadable: undefined,
+});
+
+const idsOf = (reports: TimelineReport[], peerUrls?: string[]): string[] =>
+  candidatesOf(reports, peerUrls).map(({ id }) => id);
+
+test("a succession of restores has one candidate, also on other machines", () => {
+  const reports = [timeline("p1", 0, 1), timeline("p2", 2, 3), timeline("s1", 4, 5)];
+  assert.deepEqual(idsOf(reports), ["s1"]);
+  assert.deepEqual(idsOf(reports, ["s"]), ["s1"]);
+  assert.deepEqual(idsOf(reports, ["p"]), ["p2", "s1"]);
+});
+
+test("production stays a candidate when its copy has a gap or is restored again", () => {
+  const both = [timeline("p1", 0, 2), timeline("s1", 1, 3)];
+  assert.deepEqual(idsOf(both), ["p1", "s1"]);
+  assert.deepEqual(idsOf([...both, timeline("s1b", 4, 5)]), ["p1", "s1b"]);
+  assert.deepEqual(idsOf([...both, timeline("s2", 4, 5)]), ["p1", "s2"]);
+  assert.deepEqual(idsOf([...both, timeline("p2", 4, 5)]), ["s1", "p2"]);
+});
+
+test("a timeline whose writes were lost is a candidate until a restore follows", () => {
+  const lost = [{ ...timeline("p1", 0, 1), lostBy: "p2" }, timeline("p2", 2, 3)];
+  assert.deepEqual(idsOf(lost), ["p1", "p2"]);
+  assert.deepEqual(idsOf([...lost, timeline("p3", 4, 5)]), ["p3"]);
+});

@@ -1,0 +1,122 @@
+// Notices when the writer reads changes late, so that their time stamps do not say when they happened.
+//
+// A change is stamped when the watch delivers it. The watch waits while a full batch cannot be uploaded, and a
+// writer may be frozen or cut off. The probe goes on asking for the cluster's revision, so each two probes enclose
+// a stretch of time whose first and last revision are known. The stretches during which the writer was behind go
+// into the batch. For example, the store is down from 10:00 to 10:30, and all probes from 10:05 on answer 15.
+// A restore to 10:20 then gives revision 15, although that was stamped 10:30.
+import type { Clock } from "../../io/host/index.ts";
+import { type Lag, takeOverMs } from "../archive/batch.ts";
+import type { Point } from "../archive/names.ts";
+
+/** The writer is behind when it has not read a revision this long after a probe has shown it. */
+const lateMs = 1000;
+/** It is also behind when the watch has waited this long for an upload. */
+const pausedMs = 100;
+/** Beyond this many stretches in one batch, neighbours are joined. */
+const lagsMax = 10_000;
+
+/** A time on the wall clock and on the monotonic one. */
+export interface Instant {
+  readonly wallMs: number;
+  readonly nowMs: number;
+}
+
+export const instantOf = (clock: Clock): Instant => ({
+  wallMs: clock.wallMs(),
+  nowMs: clock.nowMs(),
+});
+
+/** The cluster's answer, and when it was asked. */
+export interface Probe {
+  readonly revision: number;
+  readonly asked: Instant;
+}
+
+export class LagTracker {
+  readonly #clock: Clock;
+  #last: Probe;
+  /** The oldest probed revision that is not read yet. */
+  #awaited: { revision: number; sinceMs: number } | undefined;
+  /** The writer stays behind until it has read this revision. */
+  #lateRevision: number;
+  /** The writer has been behind at some time since the last probe. */
+  #wasBehind: boolean;
+  #pausedAtMs = Infinity;
+  /** The stretches since `#awaited`, which count if that turns out to be late. */
+  #recent: Lag[] = [];
+  #lags: Lag[] = [];
+
+  /** `stored` is where the writer before this one ended. */
+  constructor(clock: Clock, first: Probe, stored: Point) {
+    this.#clock = clock;
+    this.#last = first;
+    this.#lateRevision = first.revision;
+    this.#wasBehind = stored.revision < first.revision;
+    if (this.#wasBehind)
+      this.#lags.push({ from: stored, untilMs: first.asked.wallMs, last: first.revision });
+  }
+
+  get hasLags(): boolean {
+    return this.#lags.length > 0;
+  }
+
+  /** The watch is not read until `upload` has ended. */
+  async pauseFor(upload: Promise<void>): Promise<void> {
+    this.#pausedAtMs = this.#clock.nowMs();
+    await upload;
+    this.#wasBehind ||= this.#isPaused();
+    this.#pausedAtMs = Infinity;
+  }
+
+  /** Call it as soon as the probe has its answer. `read` is the last revision that the watch has delivered. */
+  add(probe: Probe, read: number): void {
+    const nowMs = this.#clock.nowMs();
+    if (read >= (this.#awaited?.revision ?? 0)) this.#awaited = undefined;
+    if (nowMs - (this.#awaited?.sinceMs ?? nowMs) >= lateMs || this.#isPaused())
+      this.#lateRevision = probe.revision;
+    const isBehind = read < this.#lateRevision;
+    if (this.#awaited === undefined) this.#recent = [];
+    this.#recent.push({ ...this.#sinceLastProbe(), last: probe.revision });
+    if (isBehind || this.#isInDoubt()) for (const lag of this.#recent.splice(0)) this.#keep(lag);
+    if (read < probe.revision) this.#awaited ??= { revision: probe.revision, sinceMs: nowMs };
+    [this.#last, this.#wasBehind] = [probe, isBehind];
+  }
+
+  /** The stretches for the batch that is being closed. The last one has no end revision yet. */
+  take(): Lag[] {
+    return [...this.#lags.splice(0), ...(this.#isInDoubt() ? [this.#sinceLastProbe()] : [])];
+  }
+
+  #isPaused(): boolean {
+    return this.#clock.nowMs() - this.#pausedAtMs >= pausedMs;
+  }
+
+  #isInDoubt(): boolean {
+    if (this.#wasBehind || this.#isPaused()) return true;
+    return this.#clock.nowMs() - this.#last.asked.nowMs > takeOverMs;
+  }
+
+  #sinceLastProbe(): Lag {
+    const { revision, asked } = this.#last;
+    const from: Point = { revision, timeMs: asked.wallMs };
+    // A leap of the wall clock does not stretch it.
+    return { from, untilMs: from.timeMs + Math.ceil(this.#clock.nowMs() - asked.nowMs) };
+  }
+
+  #keep(lag: Lag): void {
+    const before = this.#lags.at(-1);
+    const isIdle = before !== undefined && before.from.revision === lag.last;
+    if (isIdle && touch(before, lag)) this.#lags[this.#lags.length - 1] = joined(before, lag);
+    else this.#lags.push(lag);
+    if (this.#lags.length < lagsMax) return;
+    this.#lags = this.#lags.flatMap((each, at, all) =>
+      at % 2 === 1 ? [] : joined(each, all[at + 1] ?? each),
+    );
+  }
+}
+
+const touch = (first: Lag, second: Lag): boolean =>
+  first.from.timeMs <= second.from.timeMs && second.from.timeMs <= first.untilMs + 1;
+
+const joined = ({ from }: Lag, second: Lag): Lag => ({ ...second, from });

@@ -1,0 +1,80 @@
+// Notices other clusters that back up into the same folder. It only reports them: the backup goes on.
+import { DamageError, KeyError } from "../archive/envelope.ts";
+import type { Manifest } from "../archive/manifest.ts";
+import { folderOf, type Head, timelineStartMs } from "../archive/names.ts";
+import type { Context } from "./context.ts";
+
+/** This many of the newest timelines are looked at, and as many that were written last when the run began. */
+const watchedTimelines = 4;
+/** An idle writer stores a head every minute, and every five in a store that forbids removal. */
+const silenceMs = 660_000;
+
+export class Neighbours {
+  readonly #context: Context;
+  readonly #own: { readonly timeline: string; readonly clusterId: string };
+  #earlier: readonly string[] | undefined;
+  /** The names of each timeline's heads at the last look. */
+  #heads = new Map<string, Set<string>>();
+  /** When each timeline of another cluster was last seen to grow, on the monotonic clock. */
+  readonly #grewAtMs = new Map<string, number>();
+
+  constructor(context: Context, own: { timeline: string; clusterId: string }) {
+    this.#context = context;
+    this.#own = own;
+  }
+
+  /** The timelines of other clusters that are being written. That takes two looks, but no other clock. */
+  get living(): string[] {
+    return [...this.#grewAtMs.keys()];
+  }
+
+  async look(): Promise<void> {
+    const { archive, host, status } = this.#context;
+    const others = (ids: string[]): string[] =>
+      ids.filter((id) => id !== this.#own.timeline && timelineStartMs(id) !== undefined);
+    const newest = others(await archive.store.call("folders")).toSorted();
+    this.#earlier ??= others(await archive.store.call("listTimelines")).slice(0, watchedTimelines);
+    const looked = new Map<string, Set<string>>();
+    for (const id of new Set([...this.#earlier, ...newest.slice(-watchedTimelines)])) {
+      const listed = await archive.store.call("listStored", `${id}/.head-`, {});
+      const [heads, before] = [listed.filter(({ kind }) => kind === "head"), this.#heads.get(id)];
+      looked.set(id, new Set(heads.map(({ name }) => name)));
+      const fresh = heads.find(({ name }) => before?.has(name) === false);
+      if (fresh !== undefined) await this.#noteGrowth(fresh);
+    }
+    this.#heads = looked;
+    for (const [id, atMs] of this.#grewAtMs)
+      if (host.clock.nowMs() - atMs > silenceMs) this.#grewAtMs.delete(id);
+    status.otherClusters = this.#grewAtMs.size;
+  }
+
+  async #noteGrowth({ run }: Pick<Head, "run">): Promise<void> {
+    const { archive, host, log } = this.#context;
+    if (!this.#grewAtMs.has(run.timeline)) {
+      const manifest = await this.#manifestOf(run);
+      // A former leader, or `backup save`, may write another timeline of this cluster.
+      if (manifest?.mark.clusterId === this.#own.clusterId) return;
+      log.warn("another cluster backs up into the same folder", {
+        location: archive.location,
+        timeline: run.timeline,
+        "cluster-id": manifest?.mark.clusterId ?? "unknown",
+        "peer-urls": manifest?.peerUrls ?? [],
+        advice: "give each cluster a folder of its own; a restore from this one needs --timeline",
+      });
+    }
+    this.#grewAtMs.set(run.timeline, host.clock.nowMs());
+  }
+
+  /** Undefined when it cannot be read, as with another key. */
+  async #manifestOf(run: Head["run"]): Promise<Manifest | undefined> {
+    const { archive } = this.#context;
+    const [name] = await archive.store.call("listAll", `${folderOf(run)}/manifest-`);
+    try {
+      const content = name === undefined ? undefined : await archive.find(name);
+      return content && (JSON.parse(content.toString()) as Manifest);
+    } catch (error) {
+      if (error instanceof DamageError || error instanceof KeyError) return undefined;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,96 @@
+// Restores that follow each other, and a copy that backs up beside production, with the real commands.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { untilTrue } from "../until.ts";
+import { clientOf, quick, Site } from "./site.ts";
+
+async function put(server: ServerProcess, value: string): Promise<number> {
+  await using etcd = clientOf(server);
+  return (await etcd.put("owner", value)).revision;
+}
+
+const stored = (site: Site, revision: number): Promise<unknown> =>
+  untilTrue(`revision ${revision} is backed up`, async () =>
+    (await site.list()).some(({ snapshots }) =>
+      snapshots.some(({ untilRevision }) => untilRevision === revision),
+    ),
+  );
+
+/** Writes with a backup beside the server, and stops that. Returns the last revision. */
+async function backUp(site: Site, server: ServerProcess, writes: number): Promise<number> {
+  const writer = site.record(server);
+  await writer.says(/stored a snapshot/);
+  let revision = 0;
+  for (let count = 0; count < writes; count++) revision = await put(server, `v${count}`);
+  await stored(site, revision);
+  await writer.end("SIGTERM");
+  return revision;
+}
+
+test("each restore with --auto-bump begins above all earlier ones, and their succession needs no question", async () => {
+  await using site = new Site();
+  await using first = await ServerProcess.start({ kind: "quorate", flags: quick });
+  await backUp(site, first, 10);
+  await using second = await site.restored("quorate", "--at=9", "--bump-revision=1000");
+  assert.equal(await backUp(site, second, 1), 1010);
+
+  const again = ["restore", "--at=5", `--data-dir=${site.home}/again`];
+  assert.match(
+    await site.run(...again, "--bump-revision=1000"),
+    /^warning: the cluster begins at revision 1005, but timeline \S+ has reached 1010\./,
+  );
+  await site.refuses(/either --auto-bump or/, ...again, "--auto-bump", "--bump-revision=1");
+  await using third = await site.restored("etcd", "--at=5", "--auto-bump");
+  const reached = await backUp(site, third, 1);
+  assert.ok(reached > 1_000_001_010);
+
+  const output = await site.run("restore", "--auto-bump", `--data-dir=${site.home}/last`);
+  assert.match(output, new RegExp(`^restored revision ${reached} [^]*undo. cannot go back`));
+  assert.ok(Number(/begins at revision (\d+)/.exec(output)![1]) >= reached + 1_000_000_000);
+
+  const one = [
+    "restore",
+    "--name=a",
+    "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2",
+  ];
+  await site.refuses(
+    new RegExp(`same bump.*: --timeline \\S+ --at ${reached} --bump-revision \\d+$`, "m"),
+    ...one,
+    `--data-dir=${site.home}/a`,
+    "--auto-bump",
+  );
+});
+
+test("a copy with another key does not stop production's backup, and a restore asks which is meant", async () => {
+  await using site = new Site();
+  await using production = await ServerProcess.start({ kind: "quorate", flags: quick });
+  await backUp(site, production, 2);
+  await using copy = await site.restored("quorate", "--auto-bump");
+  const key = `--encryption-key-file=${site.file("key", "1".repeat(64))}`;
+  await site.record(copy, key).says(/stored a snapshot/);
+
+  const writer = site.record(production);
+  await writer.says(/backup continues/);
+  // Timelines overlap once both were written for more than the clocks may differ.
+  const untilMs = Date.now() + 2500;
+  await untilTrue("both have written for a while", async () => {
+    const isLate = Date.now() > untilMs;
+    await stored(site, await put(production, "production"));
+    return isLate;
+  });
+  await writer.end("SIGKILL");
+  await stored(site, await put(copy, "staging"));
+
+  const asks = new RegExp(
+    `several timelines fit.*\\n.*peer URLs ${production.peerUrl}\\n.*cluster unknown`,
+  );
+  await site.refuses(asks, "restore", `--data-dir=${site.home}/r`);
+  await site.refuses(
+    asks,
+    "restore",
+    `--data-dir=${site.home}/r`,
+    `--at=${new Date().toISOString()}`,
+  );
+  assert.match(await site.run("backup", "list"), /must choose among these with --timeline/);
+});
