@@ -41,6 +41,12 @@ export class Holdings<Owner> {
     );
   }
 
+  /** In the order in which they were begun. */
+  timelinesOf(cluster: Owner): string[] {
+    const own = this.#uploads.filter(({ owner }) => owner === cluster);
+    return [...new Set(own.map(({ object }) => object.run.timeline))];
+  }
+
   /** Whether several clusters have written to the timeline. */
   isShared(timeline: string): boolean {
     const own = this.#uploads.filter(({ object }) => object.run.timeline === timeline);

@@ -1,10 +1,14 @@
 // Restores from the store of a site, and reads the result.
 import {
   type Moment,
+  type Plan,
   planRestore,
+  resolveMoment,
+  type RestoreContext,
   restoreCluster,
   type Timeline,
   usableTimelines,
+  type UsersChoice,
 } from "../../src/backup/index.ts";
 import type { NewCluster } from "../../src/backup/restore/restore.ts";
 import { InvariantError } from "../../src/base/index.ts";
@@ -20,24 +24,46 @@ export interface Restored {
   /** It is derived from the cluster's token, so it tells restored clusters apart. */
   readonly memberId: bigint;
   readonly disk: SimDisk;
+  readonly warning: string | undefined;
 }
 
-/** Returns the message of a refusal in place of the result. */
-export async function tryRestore(
-  site: Site,
-  timelines: readonly Timeline[],
-  at: Moment,
-  cluster: NewCluster = newCluster,
-): Promise<Restored | string> {
-  const disk = new SimDisk(immediateIo);
+function contextOf(site: Site, disk?: SimDisk): RestoreContext {
   const base = restoreContext(site, site.store, disk);
   const clock = { ...base.host.clock, wallMs: () => site.clock.wallMs() };
-  const context = { ...base, host: { ...base.host, clock } };
+  return { ...base, host: { ...base.host, clock } };
+}
+
+function refusalOf(error: unknown): string {
+  if (error instanceof InvariantError || error instanceof TypeError) throw error;
+  return (error as Error).message;
+}
+
+/** Plans as `quorate restore` does. Returns the message of a refusal in place of the result. */
+export async function tryResolve(
+  site: Site,
+  wish: { at: Moment; timeline?: string },
+): Promise<{ plan: Plan; stored: Timeline[] } | string> {
+  const context = contextOf(site);
+  const stored = await context.archive.timelines();
+  return await resolveMoment(context, stored, wish).then((plan) => ({ plan, stored }), refusalOf);
+}
+
+/** Returns the message of a refusal in place of the result. A plan brings its own moment. */
+export async function tryRestore(
+  site: Site,
+  from: readonly Timeline[] | Plan,
+  at: Moment,
+  cluster: NewCluster = newCluster,
+  users?: UsersChoice,
+): Promise<Restored | string> {
+  const disk = new SimDisk(immediateIo);
+  const context = { ...contextOf(site, disk), users };
+  let warning: string | undefined;
   try {
-    await restoreCluster(context, await planRestore(context, timelines, at), cluster);
+    const plan = "target" in from ? from : await planRestore(context, from, at);
+    ({ warning } = await restoreCluster(context, plan, cluster));
   } catch (error) {
-    if (error instanceof InvariantError || error instanceof TypeError) throw error;
-    return (error as Error).message;
+    return refusalOf(error);
   }
   const backend = await openBackend({ disk, path: "/data/member/snap/db", readOnly: true });
   try {
@@ -45,6 +71,7 @@ export async function tryRestore(
       state: stateIn(backend),
       memberId: new ClusterRecords(backend).members()[0]!.id,
       disk,
+      warning,
     };
   } finally {
     backend.close();

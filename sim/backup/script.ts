@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { listAll } from "../../src/backup/store/object-store.ts";
 import { methods } from "../../src/client/wire/index.ts";
 import { readWholeFile, writeWholeFile } from "../../src/io/host/index.ts";
+import type { SimDisk } from "../disk/disk.ts";
 import { clusterNames, directory } from "../member/settings.ts";
 import { keyNames, type State } from "./ledger.ts";
-import { restoreState } from "./restored-state.ts";
+import { type Restored, restoreState } from "./restored-state.ts";
 import { type Cluster, Site } from "./site.ts";
 
 /** Longer than every poll of a writer. */
@@ -148,7 +149,12 @@ export class Script extends Site {
     );
     assert.ok(restored !== undefined, `revision ${state.revision} can be restored`);
     const before = cluster.history.filter(({ revision }) => revision <= state.revision);
-    return await this.found([...before, restored.state], (disk) => {
+    return await this.foundFrom(restored, [...before, restored.state]);
+  }
+
+  /** Starts a member on a restored directory. */
+  foundFrom(restored: Restored, history: State[]): Promise<Cluster> {
+    const prepare = (disk: SimDisk): void => {
       for (const folder of ["snap", "wal"]) {
         disk.mkdir(`${directory}/${folder}`);
         for (const file of restored.disk.readdir(`/data/member/${folder}`)) {
@@ -156,7 +162,8 @@ export class Script extends Site {
           writeWholeFile(disk, `${directory}/${folder}/${file}`, content.subarray(0, 1 << 20));
         }
       }
-    });
+    };
+    return this.found(history, prepare, restored.memberId);
   }
 
   #anyKey(): string {

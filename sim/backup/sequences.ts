@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { inspectStore } from "../../src/backup/index.ts";
 import { hold, Violation } from "../judge/violation.ts";
 import { judge } from "./judge.ts";
+import { lives, runLife } from "./life.ts";
+import type { Tally } from "./life-judge.ts";
 import { restoreContext } from "./restore-checks.ts";
 import { historiesIn, tryRestore } from "./restored-state.ts";
 import { Script } from "./script.ts";
@@ -239,21 +241,33 @@ export async function runSequence(
   }
 }
 
-/** Runs the written sequences, unless `from` is above 1, and then random ones. Returns whether one failed. */
+/** Runs the written sequences and lives, unless `from` is above 1, and then random ones. Returns whether one failed. */
 export async function runSequences(
   { from, seeds }: { from: number; seeds: number },
   print: (line: string) => void,
 ): Promise<boolean> {
   let compared = 0;
+  const tallies: Tally[] = [];
   try {
+    if (from === 1) for (const story of Object.values(lives)) tallies.push(await runLife(1, story));
     if (from === 1)
       for (const sequence of Object.values(sequences)) compared += await runSequence(1, sequence);
-    for (let seed = from; seed < from + seeds; seed++) compared += await runSequence(seed);
+    for (let seed = from; seed < from + seeds; seed++) {
+      compared += await runSequence(seed);
+      tallies.push(await runLife(seed));
+    }
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
     print(`VIOLATION ${error.message}`);
     return true;
   }
   print(`${compared} restores hold`);
+  const sum = (count: (tally: Tally) => number | undefined): number =>
+    tallies.reduce((total, tally) => total + (count(tally) ?? 0), 0);
+  print(
+    `in lives, ${sum((each) => each.restored)} are exact, ${sum((each) => each.ordinary)} of them of ordinary moments`,
+  );
+  for (const reason of new Set(tallies.flatMap(({ refused }) => Object.keys(refused))))
+    print(`refused, ${reason}: ${sum(({ refused }) => refused[reason])}`);
   return false;
 }

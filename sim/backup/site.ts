@@ -79,6 +79,10 @@ export class Site {
   readonly clusters: Cluster[] = [];
   /** What the writers have logged. */
   readonly lines: string[] = [];
+  /** For the writers that are started from now on. */
+  retention = { count: 0 };
+  /** Every request of a writer fails. */
+  isStoreDown = false;
   #writers = 0;
 
   constructor(seed: number) {
@@ -114,10 +118,14 @@ export class Site {
     return this.until(client.call(method, request, { timeoutMs: 10_000 }));
   }
 
-  /** Founds a cluster. All have the same flags, and so the same id. `prepare` may fill its disk first. */
-  async found(history = [emptyState], prepare?: (disk: SimDisk) => void): Promise<Cluster> {
+  /** Founds a cluster. All have the same flags, and so the same id, unless `prepare` puts another on its disk. */
+  async found(
+    history = [emptyState],
+    prepare?: (disk: SimDisk) => void,
+    id = founderOf(1, 0).local.id,
+  ): Promise<Cluster> {
     const member: SimMember = new SimMember(
-      { index: 0, name: "m0", id: founderOf(1, 0).local.id },
+      { index: 0, name: "m0", id },
       {
         plan,
         loop: this.loop,
@@ -142,7 +150,7 @@ export class Site {
     const { backup, clock, kill } = this.#machine(cluster, options);
     new Recorder(backup, {
       schedule: parseSchedule("@every 40s", 0)!,
-      retention: { count: 0 },
+      retention: this.retention,
       intervalMs,
     });
     const writer = { status: backup.status, clock, intervalMs, kill };
@@ -178,7 +186,8 @@ export class Site {
         return this.store.put(name, pieces);
       },
     };
-    const store = remote(observed, process, { loop, random, failurePercent: () => 0 });
+    const failurePercent = (): number => (this.isStoreDown ? 100 : 0);
+    const store = remote(observed, process, { loop, random, failurePercent });
     const say = (line: string, fields = {}): void =>
       void this.lines.push(
         `${loop.nowUs} ${process.name}: ${line} ${Object.values(fields).join(" ")}`,

@@ -24,6 +24,27 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "true).slice(0, 1);",
   ],
   [
+    "backup-takes-arrival-for-time",
+    "a restore by time trusts the stamps of a writer that was behind",
+    "backup/restore/times.ts",
+    "return lagAt(batches, timeMs);",
+    "return undefined;",
+  ],
+  [
+    "backup-takes-newest-cluster",
+    "a copy that began later counts as production's successor",
+    "backup/candidates.ts",
+    "!areSideBySide(earlier, next) &&",
+    "",
+  ],
+  [
+    "backup-bumps-by-a-constant",
+    "a restore raises the revision without regard to earlier restores",
+    "backup/restore/bump.ts",
+    "return highestRevision(stored) + marginRevisions + revisionsPerMs * elapsedMs - revision;",
+    "return marginRevisions;",
+  ],
+  [
     "backup-forgets-earlier-leases",
     "a new run does not record the end of leases that only an earlier one knew",
     "backup/record/lease-tracker.ts",
