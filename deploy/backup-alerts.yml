@@ -8,15 +8,19 @@ groups:
           group by (job) (quorate_backup_active)
           or group by (job) (last_over_time(job:quorate_backup_expected[7d]))
       - alert: QuorateBackupLate
+        # A time in the future comes from a wrong clock, and proves nothing.
         expr: |
-          time() - max by (job) (quorate_backup_last_success_timestamp_seconds)
+          time() - max by (job) (
+            quorate_backup_last_success_timestamp_seconds < time() + 60
+            or 0 * quorate_backup_last_success_timestamp_seconds
+          )
           > 60 + max by (job) (quorate_backup_interval_seconds or 0 * quorate_backup_active)
         for: 5m
         labels:
           severity: critical
         annotations:
           summary: Recent writes of {{ $labels.job }} are in no backup.
-          description: Run quorate doctor, and search the writer's log for "backup failed".
+          description: Run quorate doctor, check the writer's clock, and search its log for "backup failed".
       - alert: QuorateBackupMissing
         expr: job:quorate_backup_expected unless on (job) quorate_backup_active
         for: 5m

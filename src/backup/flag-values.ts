@@ -31,14 +31,17 @@ export function readDuration(settings: Settings, name: string): number {
     : refuse(settings, name, "a duration from 10ms to 24h");
 }
 
-/** The trimmed lines of a text file, without empty ones and comments. */
-export function readLines({ host }: Settings, path: string): string[] {
+export function readText({ host }: Settings, path: string): string {
   if ((host.disk.stat(path)?.size ?? 0) > settingsFileBytesMax)
     throw new Error(`${path} is larger than 1 MiB`);
   const bytes = Buffer.from(readWholeFile(host.disk, path));
   // Windows PowerShell redirects output as UTF-16.
-  const text = bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8");
-  return text
+  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8");
+}
+
+/** The trimmed lines of a text file, without empty ones and comments. */
+export function readLines(settings: Settings, path: string): string[] {
+  return readText(settings, path)
     .split(/[\r\n]/)
     .map((line) => line.trim())
     .filter((line) => /^[^#;]/.test(line));

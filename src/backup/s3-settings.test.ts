@@ -357,3 +357,71 @@ test("a profile's endpoint is used with its region", async () => {
     mock.url,
   );
 });
+
+const errorXml = (code: string): string =>
+  `<?xml version="1.0"?><Error><Code>${code}</Code></Error>`;
+
+test("an error under status 200, a broken listing and throttling may be tried again", async () => {
+  let answer: Answer = [200, "<html>It works</html>"];
+  using mock = await startMock(() => answer);
+  const store = mock.open({}, keys);
+  await assert.rejects(store.folders(), /check the endpoint/);
+  const passing: Answer[] = [
+    [200, errorXml("InternalError")],
+    [200, "<!DOCTYPE html><p>Bad gateway"],
+    [520, ""],
+    [499, ""],
+    [400, errorXml("ThrottlingException")],
+  ];
+  answer = [200, "<ListBucketResult><Conte"];
+  await assert.rejects(store.folders(), TransientError);
+  answer = [200, "<ListBucketResult/>"];
+  assert.deepEqual(await store.folders(), []);
+  for (answer of passing) {
+    await assert.rejects(store.put("name", [Buffer.from("content")]), TransientError);
+    await assert.rejects(store.get("name"), TransientError);
+    await assert.rejects(store.folders(), TransientError);
+  }
+  store.close();
+});
+
+test("profiles are read as by Amazon's tools", async () => {
+  using mock = await startMock();
+  const optionsOf = (content: string) => {
+    const file = mock.file("config", content);
+    const files = { AWS_CONFIG_FILE: file, AWS_SHARED_CREDENTIALS_FILE: file };
+    return readS3Options(settingsOf({}, { ...files, AWS_PROFILE: "prod" }));
+  };
+  const profile = (more: string): string =>
+    "[profile prod]\nregion = eu-west-1 # Ireland\naws_access_key_id = id\naws_secret_access_key = two words\n" +
+    `endpoint_url = http://127.0.0.1:1\n${more}\n[Prod]\naws_access_key_id = other\n`;
+  const plain = optionsOf(profile("sqs =\n  endpoint_url = http://127.0.0.1:2"));
+  assert.deepEqual([plain.endpoint.port, plain.region], ["1", "eu-west-1"]);
+  assert.deepEqual(await plain.credentials.get(), {
+    accessKeyId: "id",
+    secretAccessKey: "two words",
+    sessionToken: "",
+  });
+  const services = "services = local\n[services local]\ns3 =\n  endpoint_url = http://127.0.0.1:3";
+  assert.equal(optionsOf(profile(services)).endpoint.port, "3");
+});
+
+test("the European Sovereign Cloud has hosts of its own", () => {
+  const options = readS3Options(settingsOf({ "s3-region": "eusc-de-east-1" }, keys));
+  assert.equal(bucketUrlOf(options, options.region), "https://b.s3.eusc-de-east-1.amazonaws.eu");
+});
+
+test("an instance's credentials stay in use after their expiry, while no new ones come", async () => {
+  let [nowMs, fetches] = [0, 0];
+  const clock = { ...nodeHost.clock, nowMs: () => nowMs, wallMs: () => nowMs };
+  const first = { accessKeyId: "id", secretAccessKey: "s", sessionToken: "", expiresMs: 3_600_000 };
+  const fetch = () =>
+    fetches++ === 0 ? Promise.resolve(first) : Promise.reject(new Error("down"));
+  const credentials = new RoleCredentials({ fetch, outlivesExpiry: true }, clock);
+  await credentials.get();
+  for (nowMs = 3_601_000; nowMs < 3_611_000; nowMs += 1000)
+    assert.equal(await credentials.get(), first);
+  assert.equal(fetches, 2);
+  nowMs += 300_000;
+  assert.deepEqual([await credentials.get(), fetches], [first, 3]);
+});

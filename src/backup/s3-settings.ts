@@ -2,7 +2,7 @@
 import { createSecureContext, rootCertificates, type SecureContext } from "node:tls";
 import { isDiskError } from "../io/host/index.ts";
 import { systemPool } from "../io/http/index.ts";
-import { readDuration, readLines, refuse, type Settings } from "./flag-values.ts";
+import { readDuration, readLines, readText, refuse, type Settings } from "./flag-values.ts";
 import {
   amazonUrl,
   containerRole,
@@ -14,7 +14,8 @@ import {
 } from "./store/role-credentials.ts";
 import {
   type AwsEnvironment,
-  configured,
+  configuredEndpoint,
+  configuredRegion,
   type CredentialProvider,
   givenKeys,
   sharedKeys,
@@ -23,7 +24,7 @@ import { regionPattern, type S3Options } from "./store/s3-store.ts";
 
 /** Matches `s3.eu-west-1.amazonaws.com` and its older, dual-stack, FIPS and VPC forms. */
 const amazonHost =
-  /(?:^|\.)s3(?:-fips)?(?:\.dualstack)?[.-]([a-z]+(?:-[a-z]+)+-\d+)\.(?:vpce\.)?amazonaws\.com(?:\.cn)?$/;
+  /(?:^|\.)s3(?:-fips)?(?:\.dualstack)?[.-]([a-z]+(?:-[a-z]+)+-\d+)\.(?:vpce\.)?amazonaws\.(?:com|com\.cn|eu)$/;
 
 /** Checks the flags and reads the files that they name. It sends no request. */
 export function readS3Options(settings: Settings): S3Options {
@@ -42,14 +43,15 @@ export function readS3Options(settings: Settings): S3Options {
     amazonHost.exec(given?.hostname ?? "")?.[1] ||
     aws.variable("AWS_REGION") ||
     aws.variable("AWS_DEFAULT_REGION") ||
-    configured(aws, "region") ||
+    configuredRegion(aws) ||
     undefined;
   if (region !== undefined && !regionPattern.test(region))
     throw new Error(`${JSON.stringify(region)} is not the name of a region`);
   // Without a region, nothing says that the bucket is Amazon's.
   if (given === undefined && region === undefined) throw badEndpoint(settings);
   const endpoint = given ?? new URL(amazonUrl("s3", region));
-  const suitsDns = /\.amazonaws\.com(\.cn)?$/.test(endpoint.hostname) && /^[a-z\d-]+$/.test(bucket);
+  const suitsDns =
+    /\.amazonaws\.(com|com\.cn|eu)$/.test(endpoint.hostname) && /^[a-z\d-]+$/.test(bucket);
   const timeoutMs = readDuration(settings, "s3-timeout");
   const tls = tlsOf(settings, aws, endpoint);
   return {
@@ -127,6 +129,7 @@ function awsEnvironment(settings: Settings): AwsEnvironment {
     clock: host.clock,
     variable: (name) => environment[name]?.trim() ?? "",
     readLines: (path) => readLines(settings, path),
+    readText: (path) => readText(settings, path),
     exists,
   };
 }
@@ -172,7 +175,7 @@ function readEndpoint(settings: Settings, aws: AwsEnvironment): URL | undefined 
     text("s3-endpoint") ||
     variable("AWS_ENDPOINT_URL_S3") ||
     variable("AWS_ENDPOINT_URL") ||
-    configured(aws, "endpoint_url");
+    configuredEndpoint(aws);
   if (given === "") return undefined;
   const url = given.includes("://")
     ? given

@@ -6,7 +6,7 @@ import type { StoreMethod } from "./archive/store-calls.ts";
 import { lengthOf } from "./archive/compression.ts";
 import { type Content, LocalFileError } from "./archive/upload.ts";
 import type { Settings } from "./flag-values.ts";
-import { TransientError } from "./store/object-store.ts";
+import { TransientError, UnreadableError } from "./store/object-store.ts";
 
 export interface StoreThreadData extends Pick<Settings, "prefix" | "environment"> {
   readonly flags: Readonly<Record<string, string>>;
@@ -20,7 +20,7 @@ export interface StoreCall {
 }
 
 /** An error loses its class between threads. */
-export const errorClasses = [LocalFileError, TransientError, Error];
+export const errorClasses = [LocalFileError, TransientError, UnreadableError, Error];
 
 export type StoreAnswer = { readonly id: number } & (
   | { readonly result: unknown }

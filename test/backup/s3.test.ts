@@ -149,3 +149,26 @@ test("a member backs up to a busy store, and every revision across a kill is res
     assert.match(text, new RegExp(`keys: ${at + 1},`));
   }
 });
+
+test("an archived timeline is reported, and stops neither a new one nor its verification", async () => {
+  await using gateway = await startGateway();
+  await using site = new Site(gateway.variables);
+  await using server = await ServerProcess.start({ kind: "quorate", flags: quick });
+  await using etcd = clientOf(server);
+  const backUp = async (): Promise<void> => {
+    const writer = site.record(server);
+    await writer.says(/stored a snapshot/);
+    await site.reaches((await etcd.put("key", "value")).revision);
+    await writer.end("SIGTERM");
+  };
+  await backUp();
+  const old = (await site.list())[0]!.timeline;
+  gateway.fault = (request) =>
+    request.startsWith(`GET /bucket/${old}/`) ? [403, "InvalidObjectState"] : undefined;
+  await backUp();
+  const named = new RegExp(`${old}/\\S+ cannot be read: .*InvalidObjectState`);
+  assert.match(await site.run("backup", "list"), named);
+  const verified = await site.run("backup", "verify", `--endpoints=${server.endpoint}`);
+  assert.match(verified, /matches the running cluster/);
+  await site.refuses(named, "restore", `--timeline=${old}`, `--data-dir=${site.home}/old`);
+});

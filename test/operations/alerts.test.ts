@@ -125,6 +125,13 @@ const scenarios: Record<string, [Series, Record<number, string[]>]> = {
     ending(/^(?!. up)/),
     { 2880: ["BackupMissing", "ClusterDown"] },
   ],
+  "a former leader's time in the future does not hide a late backup": [
+    {
+      "a quorate_backup_last_success_timestamp_seconds": "0+60x9 600x110",
+      "b quorate_backup_last_success_timestamp_seconds": "90000x120",
+    },
+    { 9: [], 20: ["BackupLate"] },
+  ],
   "another cluster backs up into the same folder for a while": [
     { "a quorate_backup_other_clusters": "0x9 1x90 0x20" },
     { 9: [], 20: ["BackupFolderShared"], 110: [] },

@@ -1,5 +1,10 @@
 // Reads and writes the objects of a store, with their compression, checksums and encryption.
-import { type ObjectStore, repeat, type RetryPolicy } from "../store/object-store.ts";
+import {
+  type ObjectStore,
+  repeat,
+  type RetryPolicy,
+  UnreadableError,
+} from "../store/object-store.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
 import { DamageError, idOf, unseal } from "./envelope.ts";
 import type { ListOptions } from "./listing.ts";
@@ -42,7 +47,8 @@ export class Archive {
   /** The same archive, with failed calls repeated. */
   retrying(policy: Omit<RetryPolicy, "clock">): Archive {
     const shouldRetry: RetryPolicy["shouldRetry"] = (error, failures) =>
-      !(error instanceof LocalFileError) && policy.shouldRetry(error, failures);
+      !(error instanceof LocalFileError || error instanceof UnreadableError) &&
+      policy.shouldRetry(error, failures);
     const all = { ...policy, shouldRetry, clock: this.#options.host.clock };
     const store = storeCalls(this.location, (method, ...values) =>
       repeat<unknown>(
@@ -75,7 +81,9 @@ export class Archive {
 
   /** Undefined when the object is gone. @throws DamageError, KeyError */
   async find(name: string, expectedBytes?: number): Promise<Buffer | undefined> {
-    const stored = await this.store.call("get", name);
+    const stored = await this.store.call("get", name).catch((error: unknown) => {
+      throw error instanceof UnreadableError ? new DamageError(error.message) : error;
+    });
     if (stored === undefined) return undefined;
     const { content, isCompressed } = unseal(name, stored, this.#options.keys);
     return isCompressed ? await this.#options.codec.decompress(content, expectedBytes) : content;

@@ -65,7 +65,7 @@ interface Stored {
 type Verdict =
   | { readonly is: "same"; readonly stored: Stored; readonly revision: number }
   /** "restored": the cluster has the stored keys, but a new log. "locked": our keys do not open it. */
-  | { readonly is: "different" | "unknown" | "restored" | "locked" }
+  | { readonly is: "different" | "unknown" | "damaged" | "restored" | "locked" }
   | { readonly is: "another cluster"; readonly stored: Stored }
   /** Our keys do not open it, and the writer must not begin another timeline in its place. */
   | { readonly is: "refused"; readonly error: KeyError };
@@ -132,7 +132,8 @@ async function chooseBeginning(
     const beginning = { ...unlinked, ...joined, ...known, manifest };
     return intervalMs === undefined ? beginning : continuing(beginning, stored);
   }
-  const isGap = verdict?.is === "unknown" && timeline!.changes.length > 0;
+  const isGap =
+    (verdict?.is === "unknown" || verdict?.is === "damaged") && timeline!.changes.length > 0;
   const asked = instantOf(host.clock);
   const position = await positionOf(context);
   const { revision } = position;
@@ -182,6 +183,8 @@ async function findOwnTimeline(
     const asked = instantOf(context.host.clock);
     const live = await liveMarkOf(context);
     const verdict = await compareTimeline(context, timeline, live);
+    // An old timeline that cannot be read, such as an archived one, is no gap behind a later one.
+    if (verdict.is === "damaged" && others.last !== undefined) continue;
     if (verdict.is === "refused") {
       if (newest === undefined) refused.push({ timeline, error: verdict.error });
       continue;
@@ -339,7 +342,7 @@ async function compareTimeline(context: Context, timeline: Timeline, live: Mark)
       reportFailure(context, error);
     }
     log.warn("backup cannot continue a timeline", { timeline: timeline.id, error });
-    return { is: error instanceof DamageError ? "unknown" : "locked" };
+    return { is: error instanceof DamageError ? "damaged" : "locked" };
   }
 }
 

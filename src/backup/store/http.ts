@@ -25,6 +25,8 @@ export interface HttpAnswer {
   readonly body: Buffer;
 }
 
+const sliceBytes = 128 * 1024;
+
 /** Rejects when no whole answer arrives. */
 export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnswer> {
   const { method, body = [], timeoutMs: timeout, answerBytesMax, agent = false } = options;
@@ -44,9 +46,23 @@ export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnsw
       "response",
       (response) => void readAnswer(response, answerBytesMax).then(resolve, reject),
     );
-    for (const piece of body) request.write(piece);
-    request.end();
+    writeBody(request, body);
   });
+}
+
+/** Writes one slice after the other. Over TLS, Node sees no progress within a write, and would time out. */
+function writeBody(request: http.ClientRequest, body: readonly Uint8Array[]): void {
+  const slices = body.flatMap((piece) =>
+    Array.from({ length: Math.ceil(piece.length / sliceBytes) }, (_, at) =>
+      piece.subarray(at * sliceBytes, (at + 1) * sliceBytes),
+    ),
+  );
+  const writeFrom = (at: number): void => {
+    if (at >= slices.length - 1) return void request.end(slices[at]);
+    // A failed write is reported by the request's "error" event.
+    request.write(slices[at], (error) => error || writeFrom(at + 1));
+  };
+  writeFrom(0);
 }
 
 /** The error for a request without an answer. A refused certificate does not pass by itself. */

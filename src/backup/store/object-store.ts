@@ -28,6 +28,9 @@ export interface ObjectStore {
 /** A failure that usually passes by itself, such as a cut connection or a busy server. */
 export class TransientError extends Error {}
 
+/** The store lists an object, but will not give it until an operator acts, as when it is archived. */
+export class UnreadableError extends Error {}
+
 export interface RetryPolicy {
   readonly clock: Clock;
   /** No attempt begins after it has aborted. */

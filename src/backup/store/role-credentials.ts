@@ -11,6 +11,8 @@ const credentialBytesMax = 64 * 1024;
 const renewalMs = 300_000;
 /** A renewal is tried no more often than this while the old credentials are valid. */
 const renewalPauseMs = 10_000;
+/** Credentials that outlive their expiry are asked for again this often. */
+const expiredPauseMs = 300_000;
 /** Amazon's tools retry these. A token that was just issued may be unknown to STS for a moment. */
 const transientCodes = new Set([
   "IDPCommunicationError",
@@ -28,6 +30,8 @@ const instanceOrigins = { ipv4: "http://169.254.169.254", ipv6: "http://[fd00:ec
 export interface RoleSource {
   /** Nothing is sent before this is called. */
   fetch(): Promise<Temporary>;
+  /** Amazon keeps these credentials valid beyond their expiry while it cannot issue new ones. */
+  readonly outlivesExpiry?: boolean;
 }
 
 interface Temporary extends S3Credentials {
@@ -113,6 +117,10 @@ export function instanceRole(options: RoleOptions): RoleSource {
     const token = await ask(options, `${url}/latest/api/token`, {
       method: "PUT",
       headers: lifetime,
+    }).catch((error: Error) => {
+      if (error.message.includes("no progress"))
+        error.message += "; in a container, the instance needs a metadata hop limit of 2";
+      throw error;
     });
     const request = {
       method: "GET",
@@ -123,7 +131,7 @@ export function instanceRole(options: RoleOptions): RoleSource {
     if (!/^[\w+=,.@-]+$/.test(role)) throw new Error(`${url} names no instance role`);
     return fromJson(url, await ask(options, roles + role, request));
   };
-  return { fetch };
+  return { fetch, outlivesExpiry: true };
 }
 
 /** Keeps the credentials until shortly before they expire. A failed renewal leaves the old ones in use. */
@@ -142,6 +150,12 @@ export class RoleCredentials {
   async get(): Promise<S3Credentials> {
     const current = this.#current;
     const leftMs = (current?.expiresMs ?? 0) - this.#clock.wallMs();
+    if (current !== undefined && leftMs <= 0 && this.#source.outlivesExpiry === true) {
+      const sinceMs = this.#clock.nowMs() - this.#triedAtMs;
+      // The first request after the expiry always asks.
+      const isDue = sinceMs >= Math.min(expiredPauseMs, -leftMs) || this.#fetching !== undefined;
+      return isDue ? await this.#renew().catch(() => current) : current;
+    }
     if (current === undefined || leftMs <= 0) return await this.#renew();
     if (leftMs < renewalMs && this.#clock.nowMs() - this.#triedAtMs >= renewalPauseMs)
       this.#renew().catch(() => {});
@@ -164,7 +178,12 @@ export class RoleCredentials {
 
 /** The address of a service of Amazon's; the global one without a region. */
 export const amazonUrl = (service: "s3" | "sts", region: string | undefined): string =>
-  `https://${service}.${region ? `${region}.` : ""}amazonaws.com${region?.startsWith("cn-") ? ".cn" : ""}`;
+  `https://${service}.${region ? `${region}.` : ""}${amazonDomain(region ?? "")}`;
+
+function amazonDomain(region: string): string {
+  if (region.startsWith("eusc-")) return "amazonaws.eu";
+  return region.startsWith("cn-") ? "amazonaws.com.cn" : "amazonaws.com";
+}
 
 function urlIn({ variable }: AwsEnvironment, name: string): string | undefined {
   const url = variable(name);

@@ -1,6 +1,7 @@
 // Chooses the credentials for an S3 store, in the order of Amazon's own tools.
 import type { Clock } from "../../io/host/index.ts";
 import type { FlagText } from "../flags/index.ts";
+import { sectionIn } from "./aws-file.ts";
 
 export interface S3Credentials {
   readonly accessKeyId: string;
@@ -20,6 +21,7 @@ export interface AwsEnvironment {
   readonly variable: (name: string) => string;
   /** The trimmed lines of a file, without empty ones and comments. */
   readonly readLines: (path: string) => string[];
+  readonly readText: (path: string) => string;
   readonly exists: (path: string) => boolean;
 }
 
@@ -47,10 +49,21 @@ export function sharedKeys(aws: AwsEnvironment): CredentialProvider | undefined 
   return file && profileIn(aws, file).has("aws_access_key_id") ? keysInFile(aws, file) : undefined;
 }
 
-/** A setting of the profile in Amazon's configuration file; empty when there is none. */
-export function configured(aws: AwsEnvironment, name: "region" | "endpoint_url"): string {
+/** A section of Amazon's configuration file; empty when there is none. */
+function configured(aws: AwsEnvironment, name: string): Map<string, string> {
   const file = aws.variable("AWS_CONFIG_FILE") || fileAtHome(aws, "config");
-  return file && aws.exists(file) ? (profileIn(aws, file).get(name) ?? "") : "";
+  return sectionIn(file && aws.exists(file) ? aws.readText(file) : "", name);
+}
+
+export const configuredRegion = (aws: AwsEnvironment): string =>
+  configured(aws, profileName(aws)).get("region") ?? "";
+
+/** An endpoint for S3 alone goes before the profile's own. */
+export function configuredEndpoint(aws: AwsEnvironment): string {
+  const profile = configured(aws, profileName(aws));
+  const services = profile.get("services");
+  const ofService = services && configured(aws, `services ${services}`).get("s3.endpoint_url");
+  return ofService || profile.get("s3.endpoint_url") || (profile.get("endpoint_url") ?? "");
 }
 
 function fileAtHome({ variable, exists }: AwsEnvironment, name: string): string | undefined {
@@ -79,14 +92,5 @@ function keysInFile(aws: AwsEnvironment, file: string): CredentialProvider {
 
 const profileName = ({ variable }: AwsEnvironment): string => variable("AWS_PROFILE") || "default";
 
-function profileIn(aws: AwsEnvironment, file: string): Map<string, string> {
-  const values = new Map<string, string>();
-  let section = "default";
-  for (const line of aws.readLines(file)) {
-    section = /^\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line)?.[1] ?? section;
-    const [, name = "", value = ""] = /^(\w+)\s*=\s*"?([^\s"]*)/.exec(line) ?? [];
-    if (section.toLowerCase() === profileName(aws).toLowerCase())
-      values.set(name.toLowerCase(), value);
-  }
-  return values;
-}
+const profileIn = (aws: AwsEnvironment, file: string): Map<string, string> =>
+  sectionIn(aws.readText(file), profileName(aws));

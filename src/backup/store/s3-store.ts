@@ -8,18 +8,42 @@ import type { XmlElement } from "@rgrove/parse-xml";
 import { quoteText } from "../../base/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { type HttpAnswer, type HttpRequest, requestFailure, sendRequest } from "./http.ts";
-import { type Listed, type ObjectStore, repeat, TransientError } from "./object-store.ts";
+import {
+  type Listed,
+  type ObjectStore,
+  repeat,
+  TransientError,
+  UnreadableError,
+} from "./object-store.ts";
 import type { CredentialProvider, S3Credentials } from "./s3-credentials.ts";
 import { childrenOf, textOf, xmlOf } from "./xml.ts";
 
 /** A long listing would seldom end if every failed page began it again. */
 const pageAttemptsMax = 4;
-const transientStatuses = new Set([408, 429, 500, 502, 503, 504]);
+/** 499 comes from nginx, and those from 520 on from Cloudflare. */
+const transientStatuses = new Set([408, 429, 499, 500, 502, 503, 504, 520, 521, 522, 523, 524]);
 const transientCodes = new Set([
   "RequestTimeout",
   "IncompleteBody",
   "XAmzContentSHA256Mismatch",
   "BadDigest",
+  "InternalError",
+  "RequestError",
+  "RequestLimitExceeded",
+  "RequestThrottled",
+  "SlowDown",
+  "SlowDownRead",
+  "SlowDownWrite",
+  "Throttling",
+  "ThrottlingException",
+  "KMS.ThrottlingException",
+]);
+/** The object is in an archive's storage class, or its key in KMS is out of use. */
+const unreadableCodes = new Set([
+  "InvalidObjectState",
+  "KMS.DisabledException",
+  "KMS.KMSInvalidStateException",
+  "KMS.NotFoundException",
 ]);
 const staleCredentialCodes = new Set([
   "ExpiredToken",
@@ -28,7 +52,7 @@ const staleCredentialCodes = new Set([
   "InvalidAccessKeyId",
 ]);
 /** The plain regional and global hosts of Amazon's, which serve only the buckets of their region. */
-const regionalHost = /^s3(?:[.-][a-z]+(?:-[a-z]+)+-\d+)?(\.amazonaws\.com(?:\.cn)?)$/;
+const regionalHost = /^s3(?:[.-][a-z]+(?:-[a-z]+)+-\d+)?(\.amazonaws\.(?:com|com\.cn|eu))$/;
 
 export const regionPattern = /^[\w.-]{1,64}$/;
 /** An object holds at least one whole revision, which may delete every key. */
@@ -59,6 +83,8 @@ export class S3Store implements ObjectStore {
   readonly #agent: http.Agent;
   /** How far the store's clock is ahead of ours. A signature must carry the store's time. */
   #clockOffsetMs = 0;
+  /** After one good listing, a strange answer is a passing fault and not a wrong endpoint. */
+  #hasListed = false;
   /** Caches the signing key, which depends on the date and the secret. */
   readonly #signingKeys = new Map<string, ArrayBuffer>();
 
@@ -81,6 +107,9 @@ export class S3Store implements ObjectStore {
 
   async get(name: string): Promise<Uint8Array | undefined> {
     const answer = await this.#send("GET", this.#pathOf(name));
+    const code = answer.status < 400 ? "" : textOf(xmlOf(answer.body), "Code");
+    if (unreadableCodes.has(code))
+      throw new UnreadableError(`${name} cannot be read: ${this.#refusalText(answer)}`);
     return isMissing(answer) ? undefined : this.#accept(answer);
   }
 
@@ -131,8 +160,15 @@ export class S3Store implements ObjectStore {
   }
 
   async #page(query: string): Promise<XmlElement> {
-    const page = xmlOf(this.#accept(await this.#send("GET", `?list-type=2&${query}`)));
-    if (page?.name === "ListBucketResult") return page;
+    const answer = await this.#send("GET", `?list-type=2&${query}`);
+    const page = xmlOf(isSuccess(answer) ? answer.body : this.#accept(answer));
+    if (page?.name === "ListBucketResult") {
+      this.#hasListed = true;
+      return page;
+    }
+    if (page?.name === "Error") throw new TransientError(this.#refusalText(answer));
+    if (this.#hasListed || answer.body.includes("<ListBucketResult"))
+      throw new TransientError(`${this.location} answered with a broken listing`);
     throw new Error(`${this.location} does not answer like an S3 store: check the endpoint`);
   }
 
@@ -204,16 +240,30 @@ export class S3Store implements ObjectStore {
   }
 
   /** Returns the body of a success, and throws the store's reason otherwise. */
-  #accept({ status, body }: HttpAnswer): Buffer {
-    if (status >= 200 && status < 300) return body;
-    const refusal = xmlOf(body);
+  #accept(answer: HttpAnswer): Buffer {
+    const { status, body } = answer;
+    if (isSuccess(answer) && !isErrorPage(body)) return body;
+    const isTransient =
+      isSuccess(answer) ||
+      transientStatuses.has(status) ||
+      transientCodes.has(textOf(xmlOf(body), "Code"));
+    throw new (isTransient ? TransientError : Error)(this.#refusalText(answer));
+  }
+
+  #refusalText(answer: HttpAnswer): string {
+    const refusal = xmlOf(answer.body);
     const code = textOf(refusal, "Code");
     const reason = code && ` ${quoteText(`${code}: ${textOf(refusal, "Message")}`.slice(0, 300))}`;
-    const Failure =
-      transientStatuses.has(status) || transientCodes.has(code) ? TransientError : Error;
-    throw new Failure(`${this.location} answered HTTP ${status}${reason}`);
+    const page = isSuccess(answer) ? " with an error page" : "";
+    return `${this.location} answered HTTP ${answer.status}${reason || page}`;
   }
 }
+
+const isSuccess = ({ status }: HttpAnswer): boolean => status >= 200 && status < 300;
+
+/** A store or a proxy may send its error under status 200. No object of a backup begins like this. */
+const isErrorPage = (body: Buffer): boolean =>
+  /^\s*(?:<\?xml[^>]*>\s*)?<(?:Error|!DOCTYPE html|html)\b/i.test(body.toString("latin1", 0, 1024));
 
 const isMissing = ({ status, body }: HttpAnswer): boolean =>
   status === 404 && textOf(xmlOf(body), "Code") === "NoSuchKey";

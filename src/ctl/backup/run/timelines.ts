@@ -46,6 +46,7 @@ const summaryOf = (
   lastWriter: report.lastWriter,
   lastWriteTime: timeText(report.lastWriteMs),
   holes: report.holes,
+  unreadable: report.unreadable,
   dataLoss: report.lostBy !== undefined,
   snapshots: timeline.longestSpans().map(({ snapshot, end }) => ({
     time: timeText(snapshot.timeMs),
@@ -81,6 +82,8 @@ export const list = (call: Call): Promise<void> =>
       call.out(
         `timeline ${timeline.id}, ${humanSize(summary.bytes)}, ${timelineText(report)}\n${table}\n`,
       );
+      if (report.unreadable !== undefined && rows.length > 0)
+        call.out(`it cannot be read: ${report.unreadable}\n`);
       if (summary.dataLoss) call.out(`the cluster has lost writes that this timeline holds\n`);
       for (const line of holesText(timeline)) call.out(`${line}\n`);
     }
