@@ -47,6 +47,14 @@ export class Holdings<Owner> {
     return [...new Set(own.map(({ object }) => object.run.timeline))];
   }
 
+  /** An upload after a time may hold a batch from before it, which says nothing about that time. */
+  hasBatchAfter(timeline: string, timeMs: number): boolean {
+    return this.#uploads.some(
+      ({ object }) =>
+        object.kind === "changes" && object.run.timeline === timeline && object.timeMs > timeMs,
+    );
+  }
+
   /** Whether several clusters have written to the timeline. */
   isShared(timeline: string): boolean {
     const own = this.#uploads.filter(({ object }) => object.run.timeline === timeline);

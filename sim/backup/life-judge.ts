@@ -11,14 +11,6 @@ import { restoreContext } from "./restore-checks.ts";
 import { tryResolve, tryRestore } from "./restored-state.ts";
 import type { QuietMoment } from "./script.ts";
 
-export interface Tally {
-  restored: number;
-  /** How many of those were required: the backup worked at their time, and retention has kept it. */
-  ordinary: number;
-  /** By reason. */
-  readonly refused: Record<string, number>;
-}
-
 /** A writer that is killed loses what it has not uploaded, and a probe before an outage may end within it. */
 const troubleAheadMs = 2000;
 
@@ -72,7 +64,9 @@ async function judgeChoice(life: Life): Promise<void> {
 
 async function judgeMoment(life: Life, moment: QuietMoment): Promise<void> {
   const { cluster, timeMs, state } = moment;
-  const held = life.holdings.timelinesWith(moment, new Set(await listAll(life.store, "")));
+  const held = life.holdings
+    .timelinesWith(moment, new Set(await listAll(life.store, "")))
+    .filter((id) => life.holdings.hasBatchAfter(id, timeMs));
   const isTroubled = life.troubles.some(
     ({ fromMs, untilMs }) => fromMs - troubleAheadMs <= timeMs && timeMs <= untilMs,
   );
@@ -84,7 +78,11 @@ async function judgeMoment(life: Life, moment: QuietMoment): Promise<void> {
       /^no backup holds|^the backup ends|no complete snapshot|no timeline/,
       !isOrdinary,
     ],
-    ["wrong clock", /clock was wrong/, life.hasLeapt && (!isOrdinary || life.isBeforeLeap(moment))],
+    [
+      "wrong clock",
+      /clock was wrong/,
+      life.hasLeapt && (!isOrdinary || life.isBeforeLeap(moment) || life.isAfterLeap(moment)),
+    ],
     ["users changed", /^users or roles changed/, changesUsersNear(moment, isOrdinary)],
   ];
   const judge = (what: string, result: Partial<State> | string, mayAsk = false): void => {

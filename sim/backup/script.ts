@@ -39,6 +39,13 @@ export class Script extends Site {
     );
   }
 
+  /** Whether the moment's revision is the one that was written during a leap. */
+  isAfterLeap({ cluster, state }: QuietMoment): boolean {
+    return this.#leaps.some(
+      (leap) => leap.cluster === cluster && leap.revision + 1 === state.revision,
+    );
+  }
+
   /** Writes a value that no other cluster has, unless one is given. */
   async put(
     cluster: Cluster,

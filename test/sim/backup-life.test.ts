@@ -1,7 +1,7 @@
 // A model test of a backup's life. `npm run sim -- --backup` runs more random ones, and counts the refusals.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { lives, runLife } from "../../sim/backup/life.ts";
+import { lives, runLife } from "../../sim/backup/lives.ts";
 
 for (const [name, story] of Object.entries(lives))
   test(`restores are exact or refused for a true reason when ${name}`, async () =>

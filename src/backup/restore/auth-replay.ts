@@ -7,7 +7,7 @@ import {
   storedAuthVersion,
   writeAuth,
 } from "../archive/auth-image.ts";
-import type { AuthChange, BatchHead } from "../archive/batch.ts";
+import { type AuthChange, type BatchHead, heartbeatMs } from "../archive/batch.ts";
 import { DamageError } from "../archive/envelope.ts";
 import { jitterMs, type Point } from "../archive/names.ts";
 
@@ -36,6 +36,9 @@ export class AuthReplay {
   /** The first change that only its stamp puts after the moment. */
   #late: { change: AuthChange; batchesLeft: number } | undefined;
 
+  /** How many batches at the target's revision are stamped so long after its time that the clock may have leapt. */
+  #leaptBatches = 0;
+
   constructor(backend: Backend, snapshot: Point, target: Point) {
     this.#backend = backend;
     this.#target = target;
@@ -45,7 +48,8 @@ export class AuthReplay {
 
   /** Whether later batches cannot change the result. */
   get isDone(): boolean {
-    return this.#isSettled && (this.#late?.batchesLeft ?? 0) <= 0;
+    const mayLeapBack = this.#leaptBatches > 0 && this.#leaptBatches <= stampCheckBatches;
+    return this.#isSettled && !mayLeapBack && (this.#late?.batchesLeft ?? 0) <= 0;
   }
 
   get #isSettled(): boolean {
@@ -70,6 +74,9 @@ export class AuthReplay {
     const late = this.#late;
     if (late !== undefined && late.batchesLeft-- > 0 && head.timeMs < late.change.timeMs - jitterMs)
       this.#doubtful ??= { ...late.change, isOldFormat: false };
+    if (head.revision !== this.#target.revision) this.#leaptBatches = 0;
+    else if (this.#leaptBatches > 0 || head.timeMs > this.#target.timeMs + 2 * heartbeatMs)
+      this.#leaptBatches++;
     const isBefore = head.revision < this.#target.revision;
     // A writer that is behind closes its batches after changes of users that belong to later ones.
     const closedMs = (head.lags?.length ?? 0) > 0 ? -Infinity : head.timeMs;
