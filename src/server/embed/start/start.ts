@@ -23,7 +23,14 @@ import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
 import { ClientDrain } from "../stop/client-drain.ts";
 import { openClientPorts } from "../listen/client-ports.ts";
-import { type BootDeps, bootMember, sha1, type TransportDeps, transportOf } from "./cluster.ts";
+import {
+  type BootDeps,
+  bootMember,
+  sha1,
+  type TransportDeps,
+  transportOf,
+  walDirectoryOf,
+} from "./cluster.ts";
 import type { MemberBackup } from "../../backup/index.ts";
 import type { Config } from "../../config/index.ts";
 import { type Failpoints, loadFailpoints, type MemberHold } from "../../debugging/index.ts";
@@ -43,6 +50,7 @@ import { readRootLogin } from "./root-login.ts";
 import { logClientTls } from "../listen/security.ts";
 import { openMethods } from "../features/methods.ts";
 import { type Serving, servingOf } from "../listen/serving.ts";
+import { checkRestoredLog } from "./restored-log.ts";
 import { logServing, logStarting } from "./start-log.ts";
 import { stopMember } from "../stop/stop.ts";
 import { etcdVersion } from "../version.ts";
@@ -75,6 +83,12 @@ export async function startServer(
 ): Promise<Supervisor> {
   const { fail, signal, host = nodeHost } = options;
   logStarting(config, log, host.disk);
+  checkRestoredLog({
+    disk: host.disk,
+    dataDirectory: config.dataDirectory,
+    walDirectory: walDirectoryOf(config),
+    hasAutopilot: config.autopilot !== undefined,
+  });
   const failpoints = await loadFailpoints(process.env, host.clock);
   const supervisor = new Supervisor({ config, log, host, fail }, (run) =>
     startRun(run, { config, log, ...options, ...failpoints }),
