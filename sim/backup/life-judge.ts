@@ -1,6 +1,6 @@
 // Compares what restores and reverts give with what the clusters of a life held, and checks each refusal's reason.
 import { isDeepStrictEqual } from "node:util";
-import { findPredecessors, type Plan, readKeys } from "../../src/backup/index.ts";
+import { findCandidates, findPredecessors, type Plan, readKeys } from "../../src/backup/index.ts";
 import { listAll } from "../../src/backup/store/object-store.ts";
 import { latin1FromBytes } from "../../src/base/index.ts";
 import { hold } from "../judge/violation.ts";
@@ -45,6 +45,8 @@ async function judgeChoice(life: Life): Promise<void> {
     "the guard names production's timeline",
     () => `${own} is not ${text(named)}`,
   );
+  const candidates = (await findCandidates(archive, whole, peerUrls)).map(({ id }) => id);
+  hold(candidates.includes(own!), "production is a candidate", () => text(candidates));
   const found = await tryResolve(life, { at: {} });
   if (typeof found !== "string") {
     const { id } = found.plan.timeline;

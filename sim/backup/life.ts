@@ -1,7 +1,7 @@
 // The life of one backup folder: production writes, loses its disks and is restored again and again, while the
 // store has outages, copies go on running, retention prunes and clocks leap. life-judge.ts judges it after each step.
 import assert from "node:assert/strict";
-import { chooseBump } from "../../src/backup/index.ts";
+import { chooseBump, highestRevision } from "../../src/backup/index.ts";
 import { hold } from "../judge/violation.ts";
 import { clusterNames } from "../member/settings.ts";
 import { tryResolve, tryRestore } from "./restored-state.ts";
@@ -149,6 +149,7 @@ export class Life extends Script {
     const { plan, stored } = (await this.#planOf(source, at))!;
     const { revision } = plan.target;
     const revisionBump = chooseBump(stored, revision, this.clock.wallMs());
+    assert.ok(revision + revisionBump > highestRevision(stored));
     const members = [{ name: "m0", peerUrls: [peerUrl], dataDirectory: "/data" }];
     const cluster = { initialCluster: `m0=${peerUrl}`, members, revisionBump };
     const restored = await tryRestore(this, plan, at, cluster, "before");
