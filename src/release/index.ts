@@ -8,3 +8,5 @@ export const etcdVersion = "3.7.5";
 export const apiVersion = "3.7";
 /** The oldest cluster version that a member works in. */
 export const minClusterVersion = "3.0.0";
+/** A request to cancel a downgrade with this text as its version ends a hold of the cluster version. */
+export const endOfHold = "quorate-migrate-confirm";

@@ -171,7 +171,9 @@ export class AgedCluster {
 
   async stop(members: readonly AgedMember[], signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
     for (const member of members) member.isUp = false;
-    await Promise.all(members.map(({ server }) => server.end(signal)));
+    // A leader would wait for seconds to hand over to a member that is stopping too.
+    if (signal === "SIGTERM") for (const { server } of members) await server.end(signal);
+    else await Promise.all(members.map(({ server }) => server.end(signal)));
   }
 
   /** Starts stopped members together. `settings` last; `once` are flags for this start alone. */

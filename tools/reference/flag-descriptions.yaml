@@ -204,6 +204,9 @@ flags:
   quorate-history-retention:
     How long the members [keep history](../history.md#keep-30-days-of-history) for undo, such as `720h`.
     It overrides `--auto-compaction-retention`. History goes earlier if the quota or the memory fills up. `0` turns it off.
+  quorate-hold-cluster-version:
+    Keeps a cluster version of 3.5 or 3.6, so that every member can return to that etcd.
+    It lasts while one member has the flag, or until `quorate migrate confirm`. After that the flag does nothing.
   quorate-disarm-nospace: The member disarms the alarm NOSPACE by itself when there is space again.
   quorate-recover-space: The member defragments by itself, and compacts history to end the alarm NOSPACE. See [Space](../space.md).
   quorate-recover-space-keep: How many of the newest revisions `--quorate-recover-space` never compacts.

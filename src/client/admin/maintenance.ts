@@ -178,7 +178,7 @@ export class Maintenance {
   async downgrade(
     action: keyof typeof downgradeActions,
     version: string,
-    options?: CallOptions,
+    options?: AtMember,
   ): Promise<string> {
     checkArgument("the action", action, oneOf(...Object.keys(downgradeActions)));
     const request = { action: downgradeActions[action], version };

@@ -109,6 +109,11 @@ export const errors = {
     "etcdserver: cluster has a downgrade job in progress",
   ),
   noInflightDowngrade: row(Code.FailedPrecondition, "etcdserver: no inflight downgrade job"),
+  // Ours alone: the answer to `quorate migrate confirm`.
+  holdStillNeeded: row(
+    Code.FailedPrecondition,
+    "quorate: a member runs an older etcd, or does not answer its peers",
+  ),
   // Cancelled by the server itself; a cancelled call gives contextCanceled.
   canceled: row(Code.Canceled, "etcdserver: request canceled"),
   deadlineExceeded: row(Code.DeadlineExceeded, "etcdserver: context deadline exceeded"),

@@ -279,10 +279,18 @@ Exit status:
   run: async (call) => (await import("./run/migrate-check.ts")).check(call),
 };
 
+const migrateConfirm: CommandSpec = {
+  use: "confirm [options]",
+  short: "Raise a held cluster version to 3.7, which ends the way back to the old etcd",
+  flags: [json],
+  arguments: exactly(0),
+  run: async (call) => (await import("./run/migrate-confirm.ts")).confirm(call),
+};
+
 const migrate: CommandSpec = {
   use: "migrate <subcommand>",
   short: "Move a cluster from Go's etcd to Quorate",
-  commands: [migrateCheck],
+  commands: [migrateCheck, migrateConfirm],
 };
 
 export const keyCommands = [

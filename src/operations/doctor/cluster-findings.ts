@@ -1,4 +1,5 @@
 // Judges one sample of the members' statuses.
+import { apiVersion } from "../../release/index.ts";
 import type { MemberStatus, RaisedAlarm } from "../../client/index.ts";
 import { type EndpointAnswer, nameOf, type SeenMember } from "../members/index.ts";
 import { type Finding, splitAdvice } from "./finding.ts";
@@ -243,11 +244,29 @@ export function versionFindings(
 ): Finding[] {
   const ofEtcd = members.flatMap(({ status }) => status?.version ?? []);
   const ofQuorate = pages.flatMap((page) => releaseOf(page) ?? []);
-  return [ofEtcd, ofQuorate].flatMap((all): Finding[] => {
+  const differing = [ofEtcd, ofQuorate].flatMap((all): Finding[] => {
     const versions = [...new Set(all)].toSorted();
     const what = `members run different versions: ${versions.join(", ")}`;
     return versions.length > 1 ? [{ severity: "warning", what, advice: "finish the upgrade" }] : [];
   });
+  return [...differing, ...holdFindings(ofEtcd, pages)];
+}
+
+function holdFindings(versions: readonly string[], pages: readonly MemberMetrics[]): Finding[] {
+  if (!versions.every((version) => version.startsWith(`${apiVersion}.`))) return [];
+  const held = pages
+    .filter((page) => releaseOf(page) !== undefined)
+    .map(({ metrics }) => metrics.labelsOf("etcd_cluster_version")[0]?.["cluster_version"])
+    .find((version) => version === "3.5" || version === "3.6");
+  if (held === undefined) return [];
+  return [
+    {
+      severity: "warning",
+      what: `the cluster version is still ${held}, so members can return to etcd ${held}`,
+      advice:
+        "when you no longer need that, run quorate migrate confirm; it ends --quorate-hold-cluster-version",
+    },
+  ];
 }
 
 function sizeFindings(member: string, status: MemberStatus): Finding[] {

@@ -90,6 +90,8 @@ export interface Config extends SecurityConfig, AuthConfig, LogConfig {
   /** 0 is off. Any other value overrides `autoCompactionRetention`. */
   readonly historyRetentionMs: number;
   readonly clearsNoSpaceAlarm: boolean;
+  /** Whether a cluster version of 3.5 or 3.6 stays until the operator confirms. */
+  readonly holdsClusterVersion: boolean;
   /** Whether the v2 keys of etcd 3.5 or older may be given up. */
   readonly discardsV2Data: boolean;
   readonly spaceRecovery: { readonly keepRevisions: number } | undefined;

@@ -253,6 +253,12 @@ const otherGroups: readonly FlagGroup[] = [
         "0",
         "Keep history this long, such as 720h; 0 is off.",
       ),
+      flag(
+        "quorate-hold-cluster-version",
+        "bool",
+        "false",
+        "Keep the way back to etcd 3.5 or 3.6 open.",
+      ),
       flag("quorate-disarm-nospace", "bool", "false", "Disarm NOSPACE when there is room again."),
       flag(
         "quorate-recover-space",

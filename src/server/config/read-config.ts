@@ -153,6 +153,7 @@ function read(values: FlagValues, gates: FeatureGates): Config {
     requestMemoryBytes: number("quorate-request-memory-bytes"),
     limitsFile: text("quorate-limits-file"),
     heals: bool("quorate-heal"),
+    holdsClusterVersion: bool("quorate-hold-cluster-version"),
     discardsV2Data: bool("quorate-discard-v2-data"),
     historyRetentionMs: historyRetentionMs(text("quorate-history-retention") || "0"),
     clearsNoSpaceAlarm: recoversSpace || bool("quorate-disarm-nospace"),

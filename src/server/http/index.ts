@@ -45,7 +45,7 @@ const metricsRoutes = (
 export const peerHttp = (member: EtcdMember): RequestListener =>
   router(
     new Map([
-      ["/version", onlyGet(version(member))],
+      ["/version", onlyGet(version(member, () => member.duties.versions.heldVersion))],
       ...clusterRoutes(member),
       ...leaseRoutes(member),
       ["/members/hashkv", hashKv(member)],
@@ -53,16 +53,19 @@ export const peerHttp = (member: EtcdMember): RequestListener =>
     routeOf,
   );
 
+/** Peers are told a held cluster version as the member's own, which keeps every leader from raising it. */
 const version =
-  (member: EtcdMember): Handler =>
+  (member: EtcdMember, heldVersion?: () => string | undefined): Handler =>
   (_request, response) => {
     const { cluster, storageVersion, options } = member;
+    const held = heldVersion?.();
     replyJson(
       response,
       JSON.stringify({
-        etcdserver: options.serverVersion,
+        etcdserver: held ?? options.serverVersion,
         etcdcluster: cluster.version ?? "not_decided",
         storage: storageVersion ?? "unknown",
+        ...(held !== undefined && { running: options.serverVersion }),
       }),
     );
   };

@@ -64,6 +64,7 @@ export class ClusterDuties {
       memberId,
       ask,
       serverVersion,
+      holdsClusterVersion: options.holdsClusterVersion === true,
       downgrade: () => state.downgradeInfo(),
     });
     this.checkpoints = new Checkpoints(state);
@@ -78,7 +79,13 @@ export class ClusterDuties {
   }
 
   start(members: readonly ClusterMember[]): void {
-    const { peers, loop, options } = this.#state;
+    const { peers, loop, options, log } = this.#state;
+    const held = this.versions.heldVersion;
+    if (held !== undefined) {
+      log.warn("holding the cluster version until `quorate migrate confirm`", {
+        "cluster-version": held,
+      });
+    }
     if (peers !== undefined) this.#advance.start(peers, members);
     this.corruption.start();
     this.#cancels = [

@@ -49,4 +49,4 @@ export type { OwningCall } from "./turn/owner.ts";
 export type { Proposal, ProposalKind } from "./turn/proposal.ts";
 export type { ChangeRequest } from "./cluster/membership-changes.ts";
 export { correctMembers } from "./snapshot/old-members.ts";
-export { askVersions } from "./cluster/version-monitor.ts";
+export { askVersions, oldestHeldVersion } from "./cluster/version-monitor.ts";

@@ -41,6 +41,8 @@ export interface ServerOptions extends LeaseOptions, CorruptionOptions {
   readonly maxWalFiles: number;
   readonly maxSnapshotFiles: number;
   readonly maxLearners: number;
+  /** --quorate-hold-cluster-version. */
+  readonly holdsClusterVersion?: boolean;
   /** --quorate-discard-v2-data. */
   readonly discardsV2Data?: boolean;
   /** Whether the common name of a client's certificate is a user's name. */

@@ -4,7 +4,9 @@ import { CorruptFileError, InvalidDatabaseError } from "../../../io/bbolt/index.
 import type { Disk, Log } from "../../../io/host/index.ts";
 import type { StoredMembership } from "../../../io/snap/index.ts";
 import { readIdentity, WalError } from "../../../io/wal/index.ts";
-import { inspectDataDirectory } from "../../../offline/inspect/index.ts";
+import { inspectDataDirectory, type Refusal } from "../../../offline/inspect/index.ts";
+import { minClusterVersion } from "../../../release/index.ts";
+import { isLessMinor, oldestHeldVersion } from "../../member/index.ts";
 import type { Config } from "../../config/index.ts";
 import { walDirectoryOf } from "./cluster.ts";
 import { lockDatabase } from "./open-backend.ts";
@@ -25,6 +27,7 @@ export async function checkOldDirectory(
     if (readIdentity({ disk, directory: walDirectory }) === undefined) return undefined;
     const report = inspectDataDirectory({ disk, dataDirectory, walDirectory });
     const refusals = report.refusals.filter(({ flag }) => !(flag && config.discardsV2Data));
+    if (config.holdsClusterVersion) refusals.push(...holdRefusals(report.clusterVersion));
     if (refusals.length > 0) {
       const causes = refusals.map(({ cause }) => cause).join(", and ");
       const remedies = [...new Set(refusals.map(({ remedy }) => remedy))].join("; ");
@@ -45,4 +48,11 @@ export async function checkOldDirectory(
   } finally {
     lock.release();
   }
+}
+
+/** The flag must not promise a way back that does not exist. A new cluster has 3.0 until all members answer. */
+function holdRefusals(version = minClusterVersion): Refusal[] {
+  if (version === minClusterVersion || !isLessMinor(version, oldestHeldVersion)) return [];
+  const cause = `its cluster version is ${version}, and only 3.5 or 3.6 can be held`;
+  return [{ cause, remedy: "upgrade the cluster to etcd 3.5 first" }];
 }

@@ -1,7 +1,11 @@
 // Decides the cluster version (etcdserver's api/membership and version packages). The leader asks every
 // member for its version, and proposes the lowest, or the target of a downgrade.
+//
+// A member with --quorate-hold-cluster-version answers with the cluster version instead of its own. In a
+// cluster of 3.5 it says 3.5.0, so no leader raises the version, whatever program and flags that leader runs.
+// `endHold` proposes the new version itself. From then on the answer is the member's own version again.
 import { decodeUtf8, type Id64, id64Hex } from "../../../base/index.ts";
-import { EtcdError } from "../../../core/errors/index.ts";
+import { errors, EtcdError } from "../../../core/errors/index.ts";
 import type { Cluster, Member as ClusterMember } from "../../../core/membership/index.ts";
 import {
   encodeClusterVersionSetRequest,
@@ -12,6 +16,7 @@ import {
 import type { Log } from "../../../io/host/index.ts";
 import type { AskPeer } from "../../../io/rafthttp/index.ts";
 import { minClusterVersion } from "../../../release/index.ts";
+import type { Owner } from "../turn/owner.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 import { isLessMinor, isOneMinorBelow, minorOf, minorText } from "./cluster-version.ts";
 
@@ -23,11 +28,23 @@ export interface VersionMonitorDeps {
   /** Undefined where there is no network: everyone is taken to run our version. */
   readonly ask: AskPeer | undefined;
   readonly serverVersion: string;
+  readonly holdsClusterVersion: boolean;
   readonly downgrade: () => { readonly enabled: boolean; readonly targetVersion: string };
 }
 
-/** Versions by member; undefined for one that did not answer. */
-type Versions = ReadonlyMap<Id64, string | undefined>;
+/** What a member says at `/version`. */
+interface VersionAnswer {
+  readonly server: string;
+  readonly cluster: string;
+  /** The version of its program, which is above `server` while it holds the cluster version. */
+  readonly running: string;
+}
+
+/** Answers by member; undefined for one that did not answer. */
+type Versions = ReadonlyMap<Id64, VersionAnswer | undefined>;
+
+/** An older etcd cannot read the entries that we write. */
+export const oldestHeldVersion = "3.5.0";
 
 export class VersionMonitor {
   readonly #deps: VersionMonitorDeps;
@@ -37,12 +54,35 @@ export class VersionMonitor {
     this.#deps = deps;
   }
 
+  /** The cluster version that this member holds, if it holds one. */
+  get heldVersion(): string | undefined {
+    const { holdsClusterVersion, cluster, serverVersion, downgrade } = this.#deps;
+    const { version } = cluster;
+    // A downgrade ends when all members report its target, so they must tell the truth.
+    if (!holdsClusterVersion || version === undefined || downgrade().enabled) return undefined;
+    const isHeld = !isLessMinor(version, oldestHeldVersion) && isLessMinor(version, serverVersion);
+    return isHeld ? version : undefined;
+  }
+
+  /** Raises the cluster version to ours, if every member answers and runs it. Any member can do that. */
+  endHold(owner: Owner, done: (error: EtcdError | undefined) => void): void {
+    const { serverVersion, downgrade } = this.#deps;
+    this.#versions((versions) => {
+      if (downgrade().enabled) return done(errors.downgradeInProcess());
+      const isReady = [...versions.values()].every(
+        (answer) => minorText(answer?.running ?? "") === minorText(serverVersion),
+      );
+      if (isReady) this.#propose(minorText(serverVersion), owner, done);
+      else done(errors.holdStillNeeded());
+    });
+  }
+
   /** On a leader, decides the cluster version again. Also call it when the term begins. */
   check(): void {
     const { loop, cluster, ask, memberId } = this.#deps;
     if (!loop.isLeader || this.#isAsking) return;
     const isAlone = cluster.members().every(({ id }) => id === memberId);
-    if (ask === undefined || isAlone) return this.#decide(this.#deps.serverVersion);
+    if (ask === undefined || isAlone) return this.#decide(this.#own.server);
     this.#isAsking = true;
     this.#versions((versions) => {
       this.#isAsking = false;
@@ -81,11 +121,15 @@ export class VersionMonitor {
     this.#propose(minorText(targetVersion));
   }
 
-  #propose(version: string): void {
+  #propose(
+    version: string,
+    owner: Owner = "upkeep",
+    done?: (error: EtcdError | undefined) => void,
+  ): void {
     const { cluster, log, loop } = this.#deps;
     const text = version.replace(/\.\d+$/, "");
     const from = cluster.version;
-    if (from === version) return;
+    if (from === version) return done?.(undefined);
     if (from === undefined) {
       log.info("setting up initial cluster version using v3 API", { "cluster-version": text });
     } else {
@@ -93,10 +137,11 @@ export class VersionMonitor {
       log.info("updating cluster version using v3 API", fields);
     }
     const request = encodeClusterVersionSetRequest(makeClusterVersionSetRequest({ ver: version }));
-    loop.propose("upkeep", "clusterVersionSet", request, (outcome) => {
+    loop.propose(owner, "clusterVersionSet", request, (outcome) => {
       if (outcome instanceof EtcdError) {
         log.warn("failed to update cluster version", { error: outcome });
       } else log.info("cluster version is updated", { "cluster-version": text });
+      done?.(outcome instanceof EtcdError ? outcome : undefined);
     });
   }
 
@@ -106,8 +151,9 @@ export class VersionMonitor {
     const { enabled, targetVersion } = downgrade();
     if (!enabled || !loop.isLeader) return;
     this.#versions((versions) => {
-      for (const [id, version] of versions) {
-        if (version === undefined) return;
+      for (const [id, answer] of versions) {
+        if (answer === undefined) return;
+        const version = answer.running;
         if (minorText(version) === minorText(targetVersion)) continue;
         log.warn("remotes server has mismatching etcd version", {
           "remote-member-id": id64Hex(id),
@@ -126,21 +172,26 @@ export class VersionMonitor {
   }
 
   #versions(done: (versions: Versions) => void): void {
-    const { cluster, memberId, serverVersion, ask, log } = this.#deps;
-    const versions = new Map<Id64, string | undefined>();
+    const { cluster, memberId, ask, log } = this.#deps;
+    const versions = new Map<Id64, VersionAnswer | undefined>();
     const members = cluster.members();
     let left = members.length;
-    const came = (id: Id64, version: string | undefined): void => {
+    const came = (id: Id64, version: VersionAnswer | undefined): void => {
       versions.set(id, version);
       left--;
       if (left === 0) done(versions);
     };
     for (const each of members) {
-      if (each.id === memberId || ask === undefined) came(each.id, serverVersion);
+      if (each.id === memberId || ask === undefined) came(each.id, this.#own);
       else {
-        askVersions(ask, each, log, this.#timeoutMs, (answer) => came(each.id, answer?.server));
+        askVersions(ask, each, log, this.#timeoutMs, (answer) => came(each.id, answer));
       }
     }
+  }
+
+  get #own(): VersionAnswer {
+    const { serverVersion: running, cluster } = this.#deps;
+    return { server: this.heldVersion ?? running, running, cluster: cluster.version ?? "" };
   }
 
   get #timeoutMs(): number {
@@ -150,8 +201,9 @@ export class VersionMonitor {
   #lowest(versions: Versions): string | undefined {
     const { log, serverVersion } = this.#deps;
     let lowest: string | undefined;
-    for (const [id, version] of versions) {
-      if (version === undefined) return undefined;
+    for (const [id, answer] of versions) {
+      if (answer === undefined) return undefined;
+      const version = answer.server;
       const fields = { "remote-member-id": id64Hex(id), "remote-member-version": version };
       if (minorOf(version) === undefined) {
         log.warn("failed to parse server version of remote member", fields);
@@ -173,7 +225,7 @@ export function askVersions(
   member: ClusterMember,
   log: Log,
   timeoutMs: number,
-  done: (versions: { readonly server: string; readonly cluster: string } | undefined) => void,
+  done: (versions: VersionAnswer | undefined) => void,
 ): void {
   const hex = id64Hex(member.id);
   const next = (at: number, error?: Error): void => {
@@ -198,11 +250,16 @@ export function askVersions(
   next(0);
 }
 
-function versionsOf(body: Uint8Array): { server: string; cluster: string } | undefined {
+function versionsOf(body: Uint8Array): VersionAnswer | undefined {
   try {
     const parsed = JSON.parse(decodeUtf8(body) ?? "") as Record<string, unknown>;
     const text = (value: unknown): string => (typeof value === "string" ? value : "");
-    return { server: text(parsed["etcdserver"]), cluster: text(parsed["etcdcluster"]) };
+    const server = text(parsed["etcdserver"]);
+    return {
+      server,
+      cluster: text(parsed["etcdcluster"]),
+      running: text(parsed["running"]) || server,
+    };
   } catch {
     return undefined;
   }

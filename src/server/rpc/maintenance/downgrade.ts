@@ -9,6 +9,7 @@ import {
   makeDowngradeInfoSetRequest,
 } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
+import { endOfHold } from "../../../release/index.ts";
 import { isOneMinorBelow, minorOf, minorText } from "../../member/index.ts";
 import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireAdmin } from "../auth/identity.ts";
@@ -27,7 +28,9 @@ export const downgrade =
       case DowngradeAction.ENABLE:
         return enable(context, call, info, version, reply);
       case DowngradeAction.CANCEL:
-        return cancel(context, call, info, reply);
+        return version === endOfHold
+          ? endHold(context, call, reply)
+          : cancel(context, call, info, reply);
       default:
         throw errors.unknownMethod();
     }
@@ -110,6 +113,13 @@ function cancel(
     if (!member.downgradeInfo().enabled) return over(errors.noInflightDowngrade());
     propose(context, call, info, { enabled: false, ver: "" }, over);
   });
+}
+
+/** `quorate migrate confirm`. The members and the downgrade state must be current. */
+function endHold({ member }: RpcContext, call: ServerCall, done: Done): void {
+  member.loop.readIndex((error) =>
+    error ? done(error) : member.duties.versions.endHold(call, done),
+  );
 }
 
 function propose(

@@ -1,0 +1,32 @@
+// migrate confirm: ends the hold of the cluster version, and with it the way back to the old etcd.
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { nameOf, type SeenMember, seenMembers } from "../../../operations/members/index.ts";
+import { apiVersion, endOfHold } from "../../../release/index.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
+import { withEtcd } from "../cluster.ts";
+
+export const confirm = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd, { commandTimeoutMs }) => {
+    const members = await seenMembers(etcd, commandTimeoutMs);
+    const obstacles = members.flatMap(obstaclesOf);
+    if (obstacles.length > 0) {
+      throw new ExitError(1, `${obstacles.join(", and ")}. The cluster version stays as it is`);
+    }
+    // Go's etcd and earlier releases answer with the unchanged version, so another member may be needed.
+    for (const { member, endpoint } of members) {
+      if (member.isLearner) continue;
+      const clusterVersion = await etcd.maintenance.downgrade("cancel", endOfHold, { endpoint });
+      if (clusterVersion !== apiVersion) continue;
+      if (isJson(call)) return call.out(jsonLine({ clusterVersion }));
+      return call.out(
+        `The cluster version is ${clusterVersion}. --quorate-hold-cluster-version can be removed at any time.\n`,
+      );
+    }
+    throw new ExitError(1, "no voter runs a release of Quorate that can end the hold");
+  });
+
+function obstaclesOf({ member, status }: SeenMember): string[] {
+  if (status === undefined) return [`${nameOf(member)} does not answer`];
+  const isCurrent = status.version.startsWith(`${apiVersion}.`);
+  return isCurrent ? [] : [`${nameOf(member)} still runs etcd ${status.version}`];
+}
