@@ -1,12 +1,13 @@
 // Starts Quorate on data directories of etcd 3.5, whose database can be wrong about the members, and
 // whose log and snapshots can hold v2 requests.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { globSync, readFileSync, rmSync, statSync } from "node:fs";
+import { cpSync, globSync, readFileSync, rmSync, statSync } from "node:fs";
 import { test } from "node:test";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
 import { type DirectoryReport, inspectDataDirectory } from "../../src/offline/index.ts";
-import { AgedCluster, type AgedMember, base64 } from "../past/aged-cluster.ts";
+import { AgedCluster, type AgedMember, base64, freePeerUrl } from "../past/aged-cluster.ts";
 import { served } from "../past/served.ts";
 
 const old = "3.5.16";
@@ -109,7 +110,7 @@ test("v2 reads in the log are skipped, and v2 data is refused until a flag disca
   assert.deepEqual(await served(cluster), before);
 });
 
-test("without its .snap files, a directory of etcd 3.5 is read from the start of its log", async () => {
+test("a directory of etcd 3.5 opens without its .snap files, and again when its copy is put back", async () => {
   await using cluster = new AgedCluster();
   await cluster.found(old, 1);
   await cluster.promote(await cluster.add(old, { isLearner: true }));
@@ -119,6 +120,35 @@ test("without its .snap files, a directory of etcd 3.5 is read from the start of
   const files = globSync(`${cluster.members[0]!.server.dataDirectory}/member/snap/*.snap`);
   assert.notEqual(files.length, 0);
   for (const path of files) rmSync(path);
+  const directories = cluster.members.map(({ server }) => server.dataDirectory);
+  for (const path of directories) cpSync(path, `${path}.copy`, { recursive: true });
   await cluster.start(cluster.members, { program: "quorate" });
+  assert.deepEqual(await served(cluster), before);
+
+  // Our own files stay, and describe a longer log.
+  await cluster.stop(cluster.members);
+  for (const path of directories) execFileSync("cp", ["-r", `${path}.copy/.`, path]);
+  await cluster.start(cluster.members);
+  assert.deepEqual(await served(cluster), before);
+});
+
+test("a learner that etcd 3.5 lists as a voter is refused, until it is removed", async () => {
+  await using cluster = new AgedCluster();
+  await cluster.found(old, 1);
+  const member = cluster.members[0]!;
+  const learner = { peerURLs: [await freePeerUrl()], isLearner: true };
+  const { ID } = (await cluster.call<{ member: { ID: string } }>("cluster/member/add", learner))
+    .member;
+  await cluster.call("cluster/member/update", { ID, peerURLs: [await freePeerUrl()] });
+  // The update is first in the log, and then in a snapshot.
+  for (const keys of [0, 25]) {
+    await putKeys(cluster, keys);
+    await cluster.stop([member]);
+    await refusesUntouched(cluster, member, /listed as a voter but has no vote.*member remove/);
+    await cluster.start([member], { program: old });
+  }
+  await cluster.call("cluster/member/remove", { ID });
+  const before = await served(cluster);
+  await cluster.swap([member], "quorate");
   assert.deepEqual(await served(cluster), before);
 });

@@ -43,7 +43,8 @@ async function addLearner(scene: Scene): Promise<AgedMember> {
   return learnerOf(scene) ?? scene.cluster.add(program, { isLearner: true, flags });
 }
 
-async function restore({ cluster, below }: Scene, tool: string): Promise<void> {
+/** Saves a snapshot, and restarts all members from what `tool` restores of it with a new token. */
+export async function restoreFiles({ cluster, below }: Scene, tool: string): Promise<void> {
   const { server } = cluster.voters[0]!;
   const file = join(server.dataDirectory, "../snapshot.db");
   const login = cluster.hasAuth ? [`--user=root:${rootPassword}`] : [];
@@ -142,11 +143,11 @@ export const events = {
   /** Restores all members from a snapshot, with the tool of their version and a new token. */
   restore(scene): Promise<void> {
     const { program } = scene.cluster.voters[0]!.settings;
-    if (program.startsWith("3.6")) return restore(scene, peer("etcdutl"));
-    return restore(scene, oldRestoreTool(program === "3.4.13" ? program : "3.5.16"));
+    if (program.startsWith("3.6")) return restoreFiles(scene, peer("etcdutl"));
+    return restoreFiles(scene, oldRestoreTool(program === "3.4.13" ? program : "3.5.16"));
   },
   /** The same with the etcdctl of Debian 12, which leaves the former members in the database. */
-  restoreBy34: (scene) => restore(scene, oldRestoreTool("3.4.13")),
+  restoreBy34: (scene) => restoreFiles(scene, oldRestoreTool("3.4.13")),
   async force({ cluster }): Promise<void> {
     const survivor = cluster.voters[0]!;
     await cluster.call("kv/put", { key: base64("data/0") }, survivor);

@@ -58,6 +58,8 @@ export interface WalLocation {
   readonly disk: Disk;
   readonly directory: string;
   readonly log?: Log;
+  /** Reads as Go's etcd does, which cannot tell a torn write from a synced end that was lost. */
+  readonly ignoresMark?: boolean;
 }
 
 /**
@@ -153,7 +155,7 @@ function isStart(decoder: RecordDecoder, start: WalStart): boolean {
 
 /** Opens the files, lets `read` look at them and closes them again. */
 function reading<Result>(
-  { disk, directory }: WalLocation,
+  { disk, directory, ignoresMark = false }: WalLocation,
   segments: readonly SegmentName[],
   read: (decoder: RecordDecoder) => Result,
   skims = false,
@@ -163,7 +165,8 @@ function reading<Result>(
     for (const { name } of segments) {
       files.push(disk.open(`${directory}/${name}`, { readOnly: true }));
     }
-    return read(new RecordDecoder(files, readSyncedMark(disk, directory), skims));
+    const mark = ignoresMark ? undefined : readSyncedMark(disk, directory);
+    return read(new RecordDecoder(files, mark, skims));
   } finally {
     for (const file of files) file.close();
   }

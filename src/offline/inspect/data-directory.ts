@@ -6,7 +6,7 @@
 import { join } from "node:path";
 import { type Id64, id64Hex } from "../../base/index.ts";
 import { admitsLegacyMembers, ClusterRecords } from "../../core/apply/index.ts";
-import type { Member } from "../../core/membership/index.ts";
+import { type Member, membersText } from "../../core/membership/index.ts";
 import { type ConfState, makeConfState } from "../../core/proto/index.ts";
 import { FileBackend } from "../../io/backend/index.ts";
 import type { Disk } from "../../io/host/index.ts";
@@ -17,13 +17,13 @@ import {
   type V2Content,
 } from "../../io/snap/index.ts";
 import {
-  isWalError,
   newestSnapshotEntry,
   readIdentity,
   validSnapshotEntries,
+  WalError,
   type WalLocation,
 } from "../../io/wal/index.ts";
-import { replayLog } from "./logged-members.ts";
+import { type Replayed, replayLog } from "./logged-members.ts";
 
 export interface DirectoryOptions {
   readonly disk: Disk;
@@ -76,11 +76,14 @@ interface Base {
   readonly confState: ConfState;
 }
 
+type Read = Replayed & { readonly base: Base };
 type Findings = Partial<Pick<DirectoryReport, "correction" | "v2Keys" | "v2Writes" | "refusals">>;
 
 const examplesMax = 5;
 const restoreRemedy =
   "save a snapshot of the old etcd, and restore it for every member with Quorate's etcdutl";
+const removalRemedy = (id: Id64): string =>
+  `start the old etcd and run etcdctl member remove ${id64Hex(id)}, or ${restoreRemedy}`;
 
 /**
  * Writes nothing and takes no lock, so the member may be running. Throws if there is no member's log or
@@ -88,7 +91,9 @@ const restoreRemedy =
  */
 export function inspectDataDirectory(options: DirectoryOptions): DirectoryReport {
   const { disk, dataDirectory } = options;
-  const wal = { disk, directory: options.walDirectory || join(dataDirectory, "member/wal") };
+  const directory = options.walDirectory || join(dataDirectory, "member/wal");
+  // Our mark may be that of a later log, if a copy of the old directory was put back over it.
+  const wal = { disk, directory, ignoresMark: true };
   const snapDirectory = join(dataDirectory, "member/snap");
   const identity = readIdentity(wal);
   if (identity === undefined) throw new Error(`${wal.directory} holds no readable log of a member`);
@@ -143,14 +148,19 @@ function inspectPast(wal: WalLocation, snapDirectory: string, stored: Stored): F
     newestBase.content.clusterVersion === undefined;
   if (isJustRestored) return { correction: newestBase.content };
   if (newest === undefined || !(isOld || storageVersion === "3.6.0")) return {};
-  const base = newestBase ?? olderBase(wal, snapDirectory);
-  const replayed = base && replay(wal, base, stored);
-  if (base === undefined || replayed === undefined) {
+  const read = newestBase
+    ? replay(wal, newestBase, stored)
+    : replayOlder(wal, snapDirectory, stored);
+  if (read === undefined) {
     const cause = `the members are unknown, because the .snap file of entry ${newest.index} is missing or damaged`;
     return isOld ? { refusals: [{ cause, remedy: snapFileRemedy }] } : {};
   }
+  const { base, ...replayed } = read;
   const v2 = { v2Keys: sampleOf(base.content.keys), v2Writes: sampleOf(replayed.v2Writes) };
-  if (isOld) return { ...v2, correction: replayed.membership };
+  if (isOld) {
+    const refusals = mislistedLearners(base, replayed, stored);
+    return { ...v2, correction: replayed.membership, refusals };
+  }
   // A database that a received one is about to replace says nothing about the members.
   if (consistentIndex < base.index) return v2;
   return { ...v2, refusals: disagreements(stored.members, replayed.membership.members) };
@@ -166,7 +176,13 @@ function baseAt(
   at: { term: number; index: number },
 ): Base | undefined {
   if (at.index === 0) {
-    const content = { members: [], removed: [], clusterVersion: undefined, keys: [] };
+    const content = {
+      members: [],
+      removed: [],
+      clusterVersion: undefined,
+      keys: [],
+      mislisted: [],
+    };
     return { index: 0, content, confState: makeConfState() };
   }
   const snapshot = readSnapFile(disk, snapDirectory, at);
@@ -175,35 +191,52 @@ function baseAt(
   return content && confState && { index: at.index, content, confState };
 }
 
-/** Like etcd, falls back on an older snapshot (Snapshotter.LoadNewestAvailable). */
-function olderBase(wal: WalLocation, snapDirectory: string): Base | undefined {
-  for (const entry of validSnapshotEntries(wal).toReversed()) {
-    const base = baseAt(wal.disk, snapDirectory, entry);
-    if (base !== undefined) return base;
+/**
+ * Like etcd, falls back on an older snapshot (Snapshotter.LoadNewestAvailable). Returns undefined if the
+ * log cannot be read from there.
+ */
+function replayOlder(wal: WalLocation, snapDirectory: string, stored: Stored): Read | undefined {
+  try {
+    for (const entry of validSnapshotEntries(wal).toReversed()) {
+      const base = baseAt(wal.disk, snapDirectory, entry);
+      if (base !== undefined) return replay(wal, base, stored);
+    }
+  } catch (error) {
+    if (!(error instanceof WalError)) throw error;
   }
   return undefined;
 }
 
-/** Returns undefined if the log no longer reaches back to `base`. */
-function replay(
-  wal: WalLocation,
-  base: Base,
-  stored: Stored,
-): ReturnType<typeof replayLog> | undefined {
+function replay(wal: WalLocation, base: Base, stored: Stored): Read {
   const inRaft = new Set([...base.confState.voters, ...base.confState.learners]);
   const members = base.content.members.filter(({ id }) => inRaft.has(id));
-  try {
-    return replayLog({
-      wal,
-      after: base.index,
-      base: { ...base.content, members },
-      upTo: stored.consistentIndex,
-      knownIds: new Set([...stored.members.map(({ id }) => id), ...stored.removed]),
-    });
-  } catch (error) {
-    if (isWalError(error, "fileNotFound")) return undefined;
-    throw error;
-  }
+  const replayed = replayLog({
+    wal,
+    after: base.index,
+    base: { ...base.content, members },
+    upTo: stored.consistentIndex,
+    knownIds: new Set([...stored.members.map(({ id }) => id), ...stored.removed]),
+  });
+  return { base, ...replayed };
+}
+
+/**
+ * After `member update`, early versions list a learner as a voter and let it serve clients, but it has no
+ * vote. Neither role is safe for us to take. The versions without that fault update the database's record.
+ */
+function mislistedLearners(base: Base, replayed: Replayed, stored: Stored): Refusal[] {
+  const isStored = (member: Member): boolean =>
+    stored.members.some((one) => membersText([one]) === membersText([member]));
+  return replayed.membership.members
+    .filter(
+      (member) =>
+        base.content.mislisted.includes(member.id) ||
+        (replayed.movedLearners.includes(member.id) && !isStored(member)),
+    )
+    .map(({ id }) => ({
+      cause: `${id64Hex(id)} is listed as a voter but has no vote, because it was updated while it was a learner`,
+      remedy: removalRemedy(id),
+    }));
 }
 
 /** etcd 3.6 lists the members of its database, but counts votes by its log. Both must agree. */
@@ -217,9 +250,7 @@ function disagreements(listed: readonly Member[], counted: readonly Member[]): R
     const [inDatabase, inLog] = [roleIn(listed, id), roleIn(counted, id)];
     if (inDatabase === inLog) return [];
     const cause = `${id64Hex(id)} is ${inDatabase} in the database, but ${inLog} in the log`;
-    if (inDatabase === "no member") return [{ cause, remedy: restoreRemedy }];
-    const removal = `start the old etcd and run etcdctl member remove ${id64Hex(id)}`;
-    return [{ cause, remedy: `${removal}, or ${restoreRemedy}` }];
+    return [{ cause, remedy: inDatabase === "no member" ? restoreRemedy : removalRemedy(id) }];
   });
 }
 

@@ -32,11 +32,17 @@ export interface Replay {
   readonly knownIds: ReadonlySet<Id64>;
 }
 
-/** Returns the membership at `upTo`, and the v2 writes of the whole log after the snapshot. */
-export function replayLog({ wal, after, base, upTo, knownIds }: Replay): {
-  membership: StoredMembership;
-  v2Writes: string[];
-} {
+export interface Replayed {
+  /** The membership at `upTo`. */
+  readonly membership: StoredMembership;
+  /** The members that got new peer URLs while they were learners. */
+  readonly movedLearners: readonly Id64[];
+  /** The v2 writes of the whole log after the snapshot. */
+  readonly v2Writes: readonly string[];
+}
+
+export function replayLog({ wal, after, base, upTo, knownIds }: Replay): Replayed {
+  const movedLearners: Id64[] = [];
   const cluster = new Cluster({ learnersMax: Infinity });
   cluster.restore(base.members, base.removed);
   let { clusterVersion } = base;
@@ -50,11 +56,12 @@ export function replayLog({ wal, after, base, upTo, knownIds }: Replay): {
       cluster.setAttributes(memberID, given?.name ?? "", given?.clientUrls ?? []);
     } else {
       const conf = changeOf(decodeConfChange(change.data));
-      if (wasAccepted(cluster, conf, knownIds)) cluster.apply(conf);
+      const member = wasAccepted(cluster, conf, knownIds) ? cluster.apply(conf) : undefined;
+      if (conf.kind === "update" && member?.isLearner === true) movedLearners.push(member.id);
     }
   }
   const membership = { members: cluster.members(), removed: cluster.removedIds(), clusterVersion };
-  return { membership, v2Writes };
+  return { membership, movedLearners, v2Writes };
 }
 
 /**

@@ -24,7 +24,8 @@ export async function checkOldDirectory(
   // The old etcd may still be running.
   const lock = await lockDatabase(path, disk, log);
   try {
-    if (readIdentity({ disk, directory: walDirectory }) === undefined) return undefined;
+    if (readIdentity({ disk, directory: walDirectory, ignoresMark: true }) === undefined)
+      return undefined;
     const report = inspectDataDirectory({ disk, dataDirectory, walDirectory });
     const refusals = report.refusals.filter(({ flag }) => !(flag && config.discardsV2Data));
     if (config.holdsClusterVersion) refusals.push(...holdRefusals(report.clusterVersion));

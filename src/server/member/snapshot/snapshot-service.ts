@@ -27,11 +27,14 @@ export class SnapshotService {
   readonly #files: Snapshots | undefined;
   readonly #received: ReceivedDatabase;
   readonly #sending: SnapshotSending;
+  /** The database's consistent index at the start. */
+  readonly #openedAt: number;
   #committed: CommittedState | undefined;
 
   constructor(owner: Owner, deps: MemberDeps) {
     this.#owner = owner;
     this.#deps = deps;
+    this.#openedAt = new ClusterRecords(owner.backend.backend).consistentIndex();
     this.#files = this.#makeFiles();
     this.#received = new ReceivedDatabase({ ...deps, newLessor: () => lessorFor(deps.options) });
     this.#sending = new SnapshotSending({
@@ -56,7 +59,9 @@ export class SnapshotService {
 
   /** Makes a snapshot if enough entries were applied since the last one. */
   applied(index: number): void {
-    this.#files?.applied(index);
+    // While old entries are replayed, the members are those of a later index. etcd 3.5 would read them from
+    // the snapshot, and judge the changes that follow it differently.
+    if (index >= this.#openedAt) this.#files?.applied(index);
   }
 
   /** Makes a snapshot at the end of the next turn. */
