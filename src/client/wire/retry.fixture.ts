@@ -98,6 +98,7 @@ const meaningOfError: Readonly<Record<keyof typeof errors, Meaning>> = {
   clusterVersionUnavailable: "refused",
   downgradeInProcess: "refused",
   noInflightDowngrade: "refused",
+  holdStillNeeded: "refused",
   unknownService: "refused",
   rangeStreamSortOrder: "refused",
   rangeStreamRevisionFilters: "refused",
