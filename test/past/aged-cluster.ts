@@ -121,8 +121,7 @@ export class AgedCluster {
       "--strict-reconfig-check=false",
       "--bcrypt-cost=4",
       // With the v2 API, each request for /health is an entry in the log.
-      ...(program.startsWith("3.5") ? ["--enable-v2"] : []),
-      ...(program.startsWith("3.4") ? ["--enable-v2", "--logger=zap"] : []),
+      ...(/^3\.[45]\./.test(program) ? ["--enable-v2"] : []),
       ...(program === "quorate" ? ["--snapshot-catchup-entries=10"] : []),
       ...flags,
     ];

@@ -10,12 +10,12 @@ export function warnOfOldMembers(member: EtcdMember, ask: AskPeer | undefined): 
     askVersions(ask, peer, log, loop.settings.requestTimeoutMs, (versions) => {
       if (versions === undefined) return;
       const hasAuth = member.auth.isEnabled;
-      const { differences, safePatch } = mixedRiskOf(versions.server, { hasAuth });
+      const { differences, safePatch } = mixedRiskOf(versions.running, { hasAuth });
       if (differences.length === 0) return;
       const stopped = "stop all members, and start all of them as Quorate";
       log.warn("a member runs an older etcd, and some requests would make its data differ", {
         "remote-member-name": peer.name,
-        "remote-member-version": versions.server,
+        "remote-member-version": versions.running,
         requests: differences.map(({ request }) => request),
         advice:
           safePatch === undefined
