@@ -31,7 +31,7 @@ export {
 export { parseInteger } from "./go-integer.ts";
 export { escapeHtml, goList, goString, quoteBytes, quoteCharacter, quoteText } from "./go-quote.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
-export { isLoopbackHost, type LoopbackAddress, parseLoopbackAddress } from "./loopback.ts";
+export { isLoopbackHost, parseLoopbackAddress } from "./loopback.ts";
 export { MinHeap } from "./min-heap.ts";
 export { type RandomSource, seededRandom } from "./random.ts";
 export { decodeUtf8, encodeUtf8, sizeUtf8, writeUtf8 } from "./utf8.ts";

@@ -4,7 +4,7 @@
 export const isLoopbackHost = (host: string): boolean =>
   /^(localhost|\[::1\]|127(\.(25[0-5]|2[0-4]\d|1?\d?\d)){3})$/i.test(host);
 
-export interface LoopbackAddress {
+interface LoopbackAddress {
   readonly host: string;
   readonly port: number;
 }

@@ -176,8 +176,15 @@ flags:
     A YAML or JSON file of settings. With it, all other flags and variables are ignored. See
     [Configuration files](#configuration-files).
   quorate-console:
-    The loopback address of the [console](../console.md). `etcd` serves it only with this flag.
+    The address of the [console](../console.md), on loopback unless it is shared. `etcd` serves it only with this flag.
     `quorate serve` offers it unless the value is `off`.
+  quorate-console-public-url: The `https` URL at which a team opens the [shared console](../shared-console.md).
+  quorate-console-https-cert: The certificate that the shared console shows to browsers. It is read again every minute.
+  quorate-console-https-key: The key of `--quorate-console-https-cert`.
+  quorate-console-trusted-proxy: The addresses or subnets of the proxies in front of the shared console, with commas. Nobody else may then connect.
+  quorate-console-cert: The certificate that the shared console shows to members. It must have no common name.
+  quorate-console-key: The key of `--quorate-console-cert`.
+  quorate-console-cacert: The CA by which the shared console checks members. The default is `--trusted-ca-file`.
   quorate-page-cache-bytes: The most of the database that is cached in the member's own memory. Other pages, and those that were not used for some seconds, are read from the file.
   quorate-request-memory-bytes:
     The [memory budget](../overload.md#the-memory-budget) for clients' calls. 0

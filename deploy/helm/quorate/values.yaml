@@ -90,6 +90,16 @@ metrics:
   # The labels by which your Prometheus selects both.
   labels: {}
 
+console:
+  # Such as https://config.example.com. It turns on the shared web console, at the Service NAME-console. It needs auth.
+  publicUrl: ""
+  # Either a secret with tls.crt and tls.key for browsers, or the subnets of an ingress that does TLS.
+  httpsSecret: ""
+  trustedProxies: []
+  # With tls: a secret like tls.existingSecret, whose certificate has no common name. Default: the members' secret.
+  clientSecret: ""
+  serviceType: ClusterIP
+
 # Closes the peer port to everything but the members.
 networkPolicy: true
 # Lets voluntary evictions take one member at a time.

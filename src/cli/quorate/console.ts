@@ -2,20 +2,48 @@
 import { accessSync, constants } from "node:fs";
 import { errorText, parseLoopbackAddress } from "../../base/index.ts";
 import { startConsole } from "../../console/server/index.ts";
+import { type ConsoleAddress, readSharing, type Sharing } from "../../console/settings/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { readSettings } from "../../ctl/etcdctl/cluster/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 
+const sharingFlags = {
+  listen: "--listen",
+  url: "--public-url",
+  certFile: "--https-cert",
+  keyFile: "--https-key",
+  proxies: "--trusted-proxy",
+};
+
+function readListener({ flags }: Call): { address: ConsoleAddress | undefined; sharing?: Sharing } {
+  const listen = flags.string("listen");
+  const given = {
+    listen,
+    url: flags.string("public-url"),
+    certFile: flags.string("https-cert"),
+    keyFile: flags.string("https-key"),
+    proxies: flags.strings("trusted-proxy").join(),
+  };
+  try {
+    const shared = readSharing(given, sharingFlags);
+    if (shared !== undefined) return shared;
+  } catch (error) {
+    throw new ExitError(128, errorText(error));
+  }
+  const address = parseLoopbackAddress(listen);
+  if (listen === "" || address !== undefined) return { address };
+  throw new ExitError(
+    128,
+    `--listen takes a loopback address such as 127.0.0.1:2378, not "${listen}"`,
+    "--public-url shares the console at another address",
+  );
+}
+
 /** Returns when the console listens. It keeps the process alive. */
 export async function runConsole(call: Call): Promise<void> {
-  const listen = call.flags.string("listen");
-  const address = parseLoopbackAddress(listen);
-  if (listen !== "" && address === undefined)
-    throw new ExitError(
-      128,
-      `--listen takes a loopback address such as 127.0.0.1:2378, not "${listen}"`,
-    );
+  const { address, sharing } = readListener(call);
   const options = {
+    sharing,
     isReadOnly: call.flags.bool("read-only"),
     auditLogs: call.flags.strings("audit-log"),
   };

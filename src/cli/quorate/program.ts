@@ -78,11 +78,21 @@ COMMAND finds the server in its environment:
 
 const consoleCommand: CommandSpec = {
   use: "console [options]",
-  short: "Show any etcd in the browser, on loopback",
+  short: "Show any etcd in the browser, on loopback or to a team",
   flags: [
     flags.string(
       "listen",
       "loopback address (default 127.0.0.1:2378, or a free port if that is taken)",
+    ),
+    flags.string(
+      "public-url",
+      "share the console at this https URL; everybody signs in, and --listen takes any address",
+    ),
+    flags.string("https-cert", "the certificate that a shared console shows to browsers"),
+    flags.string("https-key", "the key of that certificate"),
+    flags.strings(
+      "trusted-proxy",
+      "addresses or subnets of the proxies in front of a shared console",
     ),
     flags.bool("read-only", "refuse every change, and hide the buttons for them"),
     flags.strings("audit-log", "members' audit logs, to show who made each change"),

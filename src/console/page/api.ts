@@ -53,6 +53,7 @@ export async function* stream<Name extends CallName>(
   for await (const line of linesOf(await post(name, args, signal))) {
     const { answer, failure } = JSON.parse(line) as { answer: Answer<Name>; failure?: Failure };
     if (failure !== undefined) {
+      if (failure.needsSignIn && name === "signOut") return yield answer;
       if (!failure.needsSignIn || hasAnswered || name === "signIn")
         throw new Error(failure.message);
       if (login.peek() === usedLogin) await askToSignIn();
@@ -76,7 +77,7 @@ export function download(link: string): void {
   Object.assign(document.createElement("a"), { href: link, download: "" }).click();
 }
 
-/** The page's user. The token lives in this module's memory and nowhere else. */
+/** The page's user. The token lives in this module's memory and nowhere else. A shared console uses a cookie. */
 export const login = signal<{ readonly user: string; readonly token: string } | undefined>();
 
 /** For a user who may not read every key: the permission that the views show. */

@@ -6,7 +6,7 @@ import { type Loaded, useCall } from "./loading.ts";
 import { ActionDialog } from "./components/action-dialog.tsx";
 import { counted, Icon, Pending } from "./components/basics.tsx";
 import { Toast } from "./components/toast.tsx";
-import { rights } from "./rights.ts";
+import { isRoot, rights } from "./rights.ts";
 import { viewName } from "./route.ts";
 import { Access } from "./views/access.tsx";
 import { Changes, Deleted } from "./views/changes.tsx";
@@ -31,6 +31,12 @@ const views = [
   { name: "traffic", title: "Traffic", View: Traffic },
 ] as const;
 
+function isOfferedView(name: string, shared: Answer<"identity">["shared"]): boolean {
+  if (shared === undefined) return true;
+  if (name === "charts") return shared.showsMetrics;
+  return isRoot() || (name !== "access" && name !== "traffic");
+}
+
 export const App = () => (
   <>
     <Frame key={login.value?.user} />
@@ -54,7 +60,6 @@ function useIdentity(isAnswering: boolean): Loaded<Answer<"identity">> {
 }
 
 function Frame() {
-  const { name, title, View } = views.find((view) => view.name === viewName.value) ?? views[0];
   const cluster = useCall("cluster", {}, { everyMs: 3000 });
   const identity = useIdentity(cluster.error === undefined);
   const [chosenScope, chooseScope] = useState("");
@@ -63,6 +68,11 @@ function Frame() {
   rights.value = identity.data?.rights;
   isReadOnly.value = identity.data?.isReadOnly ?? false;
   showsAuthors.value = identity.data?.showsAuthors ?? false;
+  const shared = identity.data?.shared;
+  // After a reload, only the server knows whose cookie this is.
+  useEffect(() => void (shared && (login.value ??= { user, token: "" })), [shared !== undefined]);
+  const offered = views.filter((view) => isOfferedView(view.name, shared));
+  const { name, title, View } = offered.find((view) => view.name === viewName.value) ?? views[0];
   useEffect(() => void (document.title = `${title} · Quorate console`), [title]);
   return (
     <div class="frame">
@@ -72,7 +82,7 @@ function Frame() {
           Quorate
         </div>
         {isReadOnly.value && <p class="badge warn read-only">Read-only</p>}
-        <Navigation current={name} />
+        <Navigation current={name} offered={offered} />
         <Health cluster={cluster} />
         <Preferences user={user} />
       </header>
@@ -94,9 +104,15 @@ function Frame() {
   );
 }
 
-const Navigation = ({ current }: { current: string }) => (
+const Navigation = ({
+  current,
+  offered,
+}: {
+  current: string;
+  offered: (typeof views)[number][];
+}) => (
   <nav aria-label="Views">
-    {views.map(({ name, title }, at) => (
+    {offered.map(({ name, title }, at) => (
       <a
         href={`#${name}`}
         aria-current={name === current && "page"}

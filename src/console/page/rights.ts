@@ -6,7 +6,7 @@ import { isReadOnly, scope } from "./api.ts";
 /** Undefined while roles do not count or are not known. Everything is offered then. */
 export const rights = signal<Rights | undefined>();
 
-const isRoot = (): boolean => rights.value?.isRoot ?? true;
+export const isRoot = (): boolean => rights.value?.isRoot ?? true;
 
 const writable = (): readonly Selection[] => rights.value?.writable ?? [{ prefix: "" }];
 const nameOf = (selection: Selection): string =>

@@ -1,7 +1,8 @@
 // The foot of the sidebar: user, theme and the list of shortcuts.
 import { useState } from "preact/hooks";
-import { login } from "./api.ts";
+import { call, login } from "./api.ts";
 import { Dialog } from "./components/basics.tsx";
+import { announceError } from "./components/toast.tsx";
 
 const { dataset } = document.documentElement;
 dataset["theme"] = localStorage.getItem("theme") ?? "";
@@ -12,6 +13,8 @@ function switchTheme(): void {
   dataset["theme"] = wanted === system ? "" : wanted;
   localStorage.setItem("theme", dataset["theme"]);
 }
+
+const signOut = () => call("signOut", {}).then(() => location.reload(), announceError);
 
 const shortcuts = {
   "1 … 9": "Go to a view",
@@ -37,7 +40,7 @@ export function Preferences({ user }: { user: string }) {
         </small>
       )}
       {login.value && (
-        <button class="quiet" onClick={() => location.reload()}>
+        <button class="quiet" onClick={signOut}>
           Sign out
         </button>
       )}

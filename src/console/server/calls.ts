@@ -1,7 +1,7 @@
 // Everything the page can ask. The page takes its types from this table.
 import { preview, previewMore, run } from "./actions/index.ts";
 import type { Context } from "./context.ts";
-import { accounts, identity, signIn, whoMay } from "./reads/access.ts";
+import { accounts, identity, signIn, signOut, whoMay } from "./reads/access.ts";
 import { changes, oldestVersion, watch } from "./reads/changes.ts";
 import { cluster, compareMembers, largest, traffic } from "./reads/cluster.ts";
 import { compare } from "./reads/compare.ts";
@@ -34,6 +34,7 @@ const calls = {
   run,
   search,
   signIn,
+  signOut,
   traffic,
   tree,
   value,
@@ -43,6 +44,10 @@ const calls = {
 };
 
 export type Calls = typeof calls;
+export const callNames = Object.keys(calls) as (keyof Calls)[];
+
+export const failureLine = (error: unknown): string =>
+  `${JSON.stringify({ failure: failureOf(error) })}\n`;
 
 /** Lines of JSON: `{ answer }` once, or often for a stream, and `{ failure }` last if the call fails. */
 export async function* answerLines(
@@ -57,6 +62,6 @@ export async function* answerLines(
     for await (const answer of result instanceof Promise ? [result] : result)
       yield `${JSON.stringify({ answer })}\n`;
   } catch (error) {
-    yield `${JSON.stringify({ failure: failureOf(error) })}\n`;
+    yield failureLine(error);
   }
 }

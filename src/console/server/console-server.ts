@@ -1,33 +1,34 @@
 // The console's HTTP server.
-import { randomUUID, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import { isLoopbackHost, type LoopbackAddress } from "../../base/index.ts";
-import type { Etcd } from "../../client/index.ts";
-import { type ClusterAccess, connectWith } from "../../operations/connection/index.ts";
+import type { ClusterAccess } from "../../operations/connection/index.ts";
 import type { Clock } from "../../io/host/index.ts";
-import { answerLines } from "./calls.ts";
+import type { ConsoleAddress } from "../settings/index.ts";
+import { answerLines, failureLine } from "./calls.ts";
 import type { ConsoleOptions, Context } from "./context.ts";
-import { Downloads } from "./downloads.ts";
+import { failureOf } from "./failure.ts";
+import type { CallBody, Gate } from "./gate.ts";
+import { loopbackGate } from "./loopback-gate.ts";
 import { sendPageFile } from "./page-files.ts";
+import { SharedGate } from "./shared/shared-gate.ts";
+import { createTlsServer } from "./shared/tls-server.ts";
 
 const usualPort = 2378;
-const callBytesMax = 16 * 1024 * 1024;
 const connectionsMax = 128;
+const sharedConnectionsMax = 2048;
 
-interface ServerState extends ConsoleOptions, Pick<Context, "access" | "clock" | "downloads"> {
-  readonly basePath: string;
-  readonly clients: Clients;
+interface ServerState extends ConsoleOptions, Pick<Context, "access" | "clock"> {
+  readonly gate: Gate;
 }
 
 /** Without an address it listens on the usual port, or on a free one when that is taken. */
 export async function startConsole(
   given: ClusterAccess,
   clock: Clock,
-  address?: LoopbackAddress,
+  address?: ConsoleAddress,
   options: ConsoleOptions = {},
 ): Promise<{ readonly url: string; close(): void }> {
   const scheme = given.tls === undefined ? "http" : "https";
@@ -35,34 +36,31 @@ export async function startConsole(
     .filter(Boolean)
     .map((url) => (/^(https?|unixs?):/.test(url) ? url : `${scheme}://${url}`));
   const access = { ...given, endpoints };
-  const state = {
-    ...options,
-    access,
-    clock,
-    basePath: basePathFor(access),
-    clients: new Clients(access),
-    downloads: new Downloads(clock),
-  };
-  const server = createServer((request, response) => {
+  const { sharing } = options;
+  const gate = sharing ? new SharedGate(access, clock, sharing) : loopbackGate(access, clock);
+  const state = { ...options, access, clock, gate };
+  const server = sharing?.tls ? createTlsServer(sharing.tls, clock) : createServer();
+  server.on("request", (request: IncomingMessage, response: ServerResponse) => {
     // An answer that broke off must not look complete: it may be a snapshot.
     respond(state, request, response).catch(() => response.destroy());
   });
-  server.maxConnections = connectionsMax;
+  server.maxConnections = sharing ? sharedConnectionsMax : connectionsMax;
   const { host = "127.0.0.1", port = usualPort } = address ?? {};
   await listen(server, { host, port }).catch((error: unknown) => {
     if (address !== undefined) throw error;
     return listen(server, { host, port: 0 });
   });
+  const origin = sharing?.origin ?? `http://${host}:${(server.address() as AddressInfo).port}`;
   return {
-    url: `http://${host}:${(server.address() as AddressInfo).port}${state.basePath}`,
+    url: origin + gate.basePath,
     close() {
       server.close().closeAllConnections();
-      state.clients.close();
+      gate.close();
     },
   };
 }
 
-const listen = (server: Server, { host, port }: LoopbackAddress): Promise<unknown> =>
+const listen = (server: Server, { host, port }: ConsoleAddress): Promise<unknown> =>
   once(server.listen(port, host.replaceAll(/[[\]]/g, "")), "listening");
 
 function refuse(response: ServerResponse, status: number, reason: string): void {
@@ -74,14 +72,20 @@ async function respond(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
+  const { gate } = state;
   response.setHeaders(securityHeaders);
-  const refusal = refusalOf(request, state.basePath);
+  const refusal = gate.refusalOf(request);
   if (refusal !== undefined) return refuse(response, 403, refusal);
-  const [path = ""] = request.url!.slice(state.basePath.length).split("?");
+  const [path = ""] = request.url!.slice(gate.basePath.length).split("?");
   if (request.method === "POST" && path.startsWith("api/"))
     return respondToCall(state, path.slice("api/".length), request, response);
+  let download;
+  try {
+    download = (await gate.admitFile(request))?.take(path);
+  } catch (error) {
+    return refuse(response, 503, failureOf(error).message);
+  }
   if (path === "playground") return void response.writeHead(308, { location: "playground/" }).end();
-  const download = state.downloads.take(path);
   if (download !== undefined) {
     response.setHeader("content-type", "application/octet-stream");
     response.setHeader("content-disposition", `attachment; filename="${download.fileName}"`);
@@ -91,7 +95,13 @@ async function respond(
     refuse(response, 404, "There is no such page.");
 }
 
-type CallBody = Partial<Pick<Context, "user" | "scope" | "timeZone">> & { readonly args?: object };
+class NotJsonError extends Error {}
+
+async function readBody(request: IncomingMessage): Promise<CallBody> {
+  const body = (await json(request).catch(() => null)) as CallBody | null;
+  if (body === null) throw new NotJsonError("The call is not JSON.");
+  return body;
+}
 
 async function respondToCall(
   state: ServerState,
@@ -99,57 +109,30 @@ async function respondToCall(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  if (Number(request.headers["content-length"] ?? Infinity) > callBytesMax) {
+  const bytesMax = state.gate.bytesMaxOf(name);
+  if (Number(request.headers["content-length"] ?? Infinity) > bytesMax)
     return refuse(
       response,
       413,
-      `A call must state its length, which is at most ${callBytesMax} bytes.`,
+      `A call must state its length, which is at most ${bytesMax} bytes.`,
     );
-  }
   const left = new AbortController();
   response.once("close", () => left.abort());
-  const body = (await json(request).catch(() => null)) as CallBody | null;
-  if (body === null) return refuse(response, 400, "The call is not JSON.");
-  const { user = "", scope, timeZone = "UTC", args = {} } = body;
-  const etcd = state.clients.of(request.headers.authorization ?? "");
   response.setHeader("content-type", "application/x-ndjson");
-  await pipeline(
-    answerLines({ ...state, etcd, user, scope, timeZone, signal: left.signal }, name, args),
-    response,
-  );
-}
-
-const clientsMax = 32;
-
-/** The console's connections to the cluster: one client for each token that pages use. */
-class Clients {
-  readonly #access: ClusterAccess;
-  /** The one used least recently comes first. */
-  readonly #byToken = new Map<string, Etcd>();
-
-  /** Throws when an endpoint or a TLS file is unusable. */
-  constructor(access: ClusterAccess) {
-    this.#access = access;
-    this.of("");
+  // nginx would hold back the lines of a live view.
+  response.setHeader("x-accel-buffering", "no");
+  let reading: Promise<CallBody> | undefined;
+  const body = () => (reading ??= readBody(request));
+  let lines;
+  try {
+    const caller = await state.gate.admitCall({ name, request, response, body });
+    const { scope, timeZone = "UTC", args = {} } = await body();
+    lines = answerLines({ ...state, ...caller, scope, timeZone, signal: left.signal }, name, args);
+  } catch (error) {
+    if (error instanceof NotJsonError) return refuse(response, 400, error.message);
+    return void response.end(failureLine(error));
   }
-
-  /** Without a token, the client has the credentials that the console was started with. */
-  of(token: string): Etcd {
-    const login = token === "" ? this.#access.login : { username: "", password: "", token };
-    const client = this.#byToken.get(token) ?? connectWith({ ...this.#access, login });
-    this.#byToken.delete(token);
-    this.#byToken.set(token, client);
-    for (const [oldest, unused] of this.#byToken) {
-      if (this.#byToken.size <= clientsMax) break;
-      unused.close();
-      this.#byToken.delete(oldest);
-    }
-    return client;
-  }
-
-  close(): void {
-    for (const client of this.#byToken.values()) client.close();
-  }
+  await pipeline(lines, response);
 }
 
 /** Keeps other web sites, and other users of this machine, away from the console. */
@@ -166,26 +149,3 @@ const securityHeaders = new Map([
   ["x-content-type-options", "nosniff"],
   ["cache-control", "no-store"],
 ]);
-
-/** A console that has credentials, or access to a socket file, is served below a secret path. */
-function basePathFor({ login, tls, endpoints }: ClusterAccess): string {
-  const hasRights =
-    Boolean(login.username || login.token || tls?.cert) ||
-    endpoints.some((url) => url.startsWith("unix"));
-  return hasRights ? `/${randomUUID()}/` : "/";
-}
-
-/** Why the request is refused, if it is. */
-function refusalOf(
-  { headers, method, url = "" }: IncomingMessage,
-  basePath: string,
-): string | undefined {
-  const { host = "", origin } = headers;
-  // After DNS rebinding, a page still sends its own name. Any port is fine: it may be a tunnel's.
-  if (!isLoopbackHost(host.replace(/:\d+$/, "")))
-    return "The console answers only to localhost and loopback addresses.";
-  if ((method === "POST" || origin !== undefined) && origin !== `http://${host}`)
-    return "The console answers only its own page.";
-  const isBelowBase = timingSafeEqual(Buffer.alloc(basePath.length, url), Buffer.from(basePath));
-  return isBelowBase ? undefined : "Open the whole address that quorate console printed.";
-}

@@ -13,6 +13,7 @@ import type { ClusterAccess } from "../../operations/connection/index.ts";
 import { contains, type KeyRange } from "../../operations/history/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { unescaped } from "../../operations/values/index.ts";
+import type { Sharing } from "../settings/index.ts";
 import type { Downloads } from "./downloads.ts";
 
 export type Selection = { readonly key: string } | { readonly prefix: string };
@@ -29,13 +30,17 @@ export interface ConsoleOptions {
   readonly isReadOnly?: boolean;
   /** Members' audit logs on this machine. They tell who made a change. */
   readonly auditLogs?: readonly string[];
+  /** Serves a team, whose members sign in. Without it, the console answers only on loopback. */
+  readonly sharing?: Sharing | undefined;
 }
 
 export interface Context extends ConsoleOptions {
   /** Acts as the page's user. */
   readonly etcd: Etcd;
-  /** The user name that the page reports. It grants nothing. */
+  /** On loopback, this is only what the page reports. It grants nothing. */
   readonly user: string;
+  /** Only a shared console has logins. `verify` throws once this one has ended. */
+  readonly login?: { verify(): Promise<void>; end(): void };
   readonly scope: Scope | undefined;
   /** The browser's IANA time zone, in which typed times are read. */
   readonly timeZone: string;

@@ -10,8 +10,15 @@ export interface Failure {
   readonly needsSignIn: boolean;
 }
 
+export class SignInNeeded extends Error {
+  constructor() {
+    super("Sign in to go on.");
+  }
+}
+
 /** An error as the page shows it. */
 export function failureOf(error: unknown): Failure {
+  if (error instanceof SignInNeeded) return { message: error.message, needsSignIn: true };
   if (!(error instanceof EtcdError)) return { message: errorText(error), needsSignIn: false };
   return {
     message: explained(error),

@@ -1,8 +1,8 @@
-// console/server: serves the console's page on loopback and answers its calls, as a client of any etcd.
+// console/server: serves the console's page, on loopback or to a team, and answers its calls, as a client of any etcd.
 // It has no rights of its own: etcd checks each call as the user's. Pages of other origins get no answer.
-export type { ActionArguments, ActionName } from "./actions/index.ts";
+export { type ActionArguments, type ActionName, actionNames } from "./actions/index.ts";
 export type { Author } from "./audit-search.ts";
-export type { Calls } from "./calls.ts";
+export { callNames, type Calls } from "./calls.ts";
 export type { Failure } from "./failure.ts";
 export type { ChangeFilter } from "./change-filter.ts";
 export { startConsole } from "./console-server.ts";

@@ -9,11 +9,21 @@ import {
 } from "../../operations/values/index.ts";
 import { type Context, prefixOf } from "./context.ts";
 
-export const commandsFor = (
-  { access, user }: Context,
+export function commandsFor(
+  { access, user, login }: Context,
   recipe: Recipe | undefined,
-): Commands | undefined =>
-  recipe && commandsOf(recipe, { ...access, user: user || access.login.username });
+): Commands | undefined {
+  // The files of a shared console are on another machine than its user, who has their own.
+  const tls = login &&
+    access.tls && {
+      ...access.tls,
+      cacert: access.tls.cacert && "ca.crt",
+      cert: access.tls.cert && "client.crt",
+      key: access.tls.key && "client.key",
+    };
+  const connection = { ...access, tls: tls ?? access.tls, user: user || access.login.username };
+  return recipe && commandsOf(recipe, connection);
+}
 
 /** Spells a range for etcdctl (`words`), JSON (`body`) and TypeScript (`code`). `before` precedes its keys. */
 export function rangeForms({ from, to }: KeyRange, ...before: string[]) {

@@ -1,6 +1,7 @@
 // Reads the flags of auth, tracing, backups, the audit log and the console.
 import { memberFlagPrefix, backupMemberFlags } from "../../backup/flags/index.ts";
-import { type LoopbackAddress, parseLoopbackAddress } from "../../base/index.ts";
+import { errorText, parseLoopbackAddress } from "../../base/index.ts";
+import { type ConsoleAddress, readSharing, type Sharing } from "../../console/settings/index.ts";
 import type { AuditOptions } from "../audit/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
 import { UsageError } from "./flags.ts";
@@ -69,15 +70,57 @@ export function readAudit(text: (name: string) => string): AuditOptions | undefi
   };
 }
 
-/** Reads --quorate-console. */
-export function readConsole(text = ""): LoopbackAddress | "off" | undefined {
-  if (text === "") return undefined;
+export interface ConsoleConfig {
+  /** If undefined, the program that starts the member decides whether it has a console. */
+  readonly console: ConsoleAddress | "off" | undefined;
+  readonly sharedConsole?: {
+    readonly sharing: Sharing;
+    /** The files with which the console connects to members. */
+    readonly files: Readonly<Record<"cert" | "key" | "cacert", string>>;
+  };
+}
+
+const sharingFlags = {
+  listen: "--quorate-console",
+  url: "--quorate-console-public-url",
+  certFile: "--quorate-console-https-cert",
+  keyFile: "--quorate-console-https-key",
+  proxies: "--quorate-console-trusted-proxy",
+};
+
+function readSharedConsole(text: (name: string) => string): ConsoleConfig | undefined {
+  const own = (name: string): string => text(`quorate-console-${name}`);
+  const given = {
+    listen: text("quorate-console"),
+    url: own("public-url"),
+    certFile: own("https-cert"),
+    keyFile: own("https-key"),
+    proxies: own("trusted-proxy"),
+  };
+  const files = {
+    cert: own("cert"),
+    key: own("key"),
+    cacert: own("cacert") || text("trusted-ca-file"),
+  };
+  try {
+    const shared = readSharing(given, sharingFlags);
+    return shared && { console: shared.address, sharedConsole: { sharing: shared.sharing, files } };
+  } catch (error) {
+    throw new UsageError(errorText(error), 1);
+  }
+}
+
+export function readConsole(text: (name: string) => string): ConsoleConfig {
+  const listen = text("quorate-console");
   // YAML reads a bare off as false.
-  if (/^(off|false)$/i.test(text)) return "off";
-  const address = parseLoopbackAddress(text);
-  if (address !== undefined) return address;
+  if (/^(off|false)$/i.test(listen)) return { console: "off" };
+  const shared = readSharedConsole(text);
+  if (shared !== undefined) return shared;
+  const address = parseLoopbackAddress(listen);
+  if (listen === "" || address !== undefined) return { console: address };
   throw new UsageError(
-    `--quorate-console takes off or a loopback address such as 127.0.0.1:2378, not "${text}"`,
+    `--quorate-console takes off or a loopback address such as 127.0.0.1:2378, not "${listen}". ` +
+      "--quorate-console-public-url shares the console at another address",
     1,
   );
 }

@@ -3,20 +3,18 @@ import type { AuditOptions } from "../audit/index.ts";
 import type { AutopilotSettings } from "../autopilot/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
 import type { DiscoveryConfig, DnsConfig } from "./config-discovery.ts";
-import type { AuthConfig, readConsole } from "./config-features.ts";
+import type { AuthConfig, ConsoleConfig } from "./config-features.ts";
 import type { LogConfig } from "./config-log.ts";
 import type { SecurityConfig } from "./config-security.ts";
 import type { FeatureGates } from "./feature-gates.ts";
 import type { OldSettingNote } from "./old-names.ts";
 import type { ListenUrl } from "./urls.ts";
 
-export interface Config extends SecurityConfig, AuthConfig, LogConfig {
+export interface Config extends ConsoleConfig, SecurityConfig, AuthConfig, LogConfig {
   readonly name: string;
   readonly dataDirectory: string;
   readonly walDirectory: string;
   readonly listenPeerUrls: readonly ListenUrl[];
-  /** If undefined, the program that starts the member decides whether it has a console. */
-  readonly console: ReturnType<typeof readConsole>;
   readonly listenClientUrls: readonly ListenUrl[];
   /** When there are any, HTTP is served here and no longer on `listenClientUrls`. */
   readonly listenClientHttpUrls: readonly ListenUrl[];

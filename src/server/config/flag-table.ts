@@ -211,7 +211,14 @@ const otherGroups: readonly FlagGroup[] = [
   {
     title: "Quorate's own",
     flags: [
-      flag("quorate-console", "string", "", "Loopback address of the web console, or off."),
+      flag("quorate-console", "string", "", "Address of the web console, or off."),
+      flag("quorate-console-public-url", "string", "", "Share the console at this https URL."),
+      flag("quorate-console-https-cert", "string", "", "The shared console's certificate."),
+      flag("quorate-console-https-key", "string", "", "The key of that certificate."),
+      flag("quorate-console-trusted-proxy", "string", "", "Proxies in front of the console."),
+      flag("quorate-console-cert", "string", "", "The console's nameless client certificate."),
+      flag("quorate-console-key", "string", "", "The key of that client certificate."),
+      flag("quorate-console-cacert", "string", "", "The CA by which the console checks members."),
       flag("quorate-page-cache-bytes", "uint", "67108864", "Database pages kept in memory."),
       flag(
         "quorate-request-memory-bytes",

@@ -83,7 +83,7 @@ function readMember(values: FlagValues) {
     dataDirectory: text("data-dir") || `${text("name")}.etcd`,
     walDirectory: text("wal-dir"),
     listenPeerUrls: urls("listen-peer-urls"),
-    console: readConsole(values.text.get("quorate-console")),
+    ...readConsole(text),
     listenClientUrls: urls("listen-client-urls"),
     listenClientHttpUrls: urls("listen-client-http-urls"),
     listenMetricsUrls: urls("listen-metrics-urls"),

@@ -157,3 +157,35 @@ test(
     assert.equal(code, 0, stderr);
   },
 );
+
+test(
+  "the console is one pod beside the members, which reaches each of them",
+  { skip },
+  async () => {
+    const shared = { publicUrl: "https://config.example", trustedProxies: ["10.0.0.0/8"] };
+    assert.ok((await render(everything)).every(({ kind }) => kind !== "Deployment"));
+    const { template } = specOf(await render({ ...everything, console: shared }), "Deployment") as {
+      template: { metadata: { labels: object }; spec: { containers: [{ command: string[] }] } };
+    };
+    const members = [0, 1, 2].map(
+      (at) => `https://db-quorate-${at}.db-quorate-members.shop.svc.cluster.local:2379`,
+    );
+    assert.deepEqual(template.spec.containers[0].command.slice(2), [
+      "--listen=0.0.0.0:2378",
+      "--public-url=https://config.example",
+      `--endpoints=${members.join()}`,
+      "--trusted-proxy=10.0.0.0/8",
+      "--cacert=/etc/quorate/tls/ca.crt",
+      "--cert=/etc/quorate/tls/tls.crt",
+      "--key=/etc/quorate/tls/tls.key",
+    ]);
+    assert.partialDeepStrictEqual(template.metadata.labels, {
+      "app.kubernetes.io/name": "quorate-console",
+    });
+    await render({ console: { publicUrl: shared.publicUrl, httpsSecret: "web" } });
+    await assert.rejects(
+      render({ console: { publicUrl: shared.publicUrl } }),
+      /needs console.httpsSecret/,
+    );
+  },
+);

@@ -1,10 +1,11 @@
 // Members, alarms and space.
 import { useState } from "preact/hooks";
 import { humanSize } from "../../../base/index.ts";
-import type { Answer } from "../api.ts";
+import { type Answer, scope } from "../api.ts";
 import { type Loaded, useCall } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { Heading, More, Pending } from "../components/basics.tsx";
+import { isRoot } from "../rights.ts";
 import { linkTo } from "../route.ts";
 
 type Member = Answer<"cluster">["members"][number];
@@ -32,7 +33,7 @@ export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
           <MemberCard key={member.id} {...member} isAlone={members.length === 1} />
         ))}
       </div>
-      {members.length > 1 && (
+      {members.length > 1 && isRoot() && (
         <section class="card stack" aria-label="Data of the members">
           <h2>Data of the members</h2>
           {members.every(({ status }) => (status?.databaseBytes ?? 0) <= comparedBytesMax) ? (
@@ -67,9 +68,11 @@ export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
             </Action>
           </p>
         ))}
-        <More label="Show what fills the database">
-          <Largest />
-        </More>
+        {scope.value === undefined && (
+          <More label="Show what fills the database">
+            <Largest />
+          </More>
+        )}
       </section>
     </>
   );

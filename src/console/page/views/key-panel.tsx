@@ -11,6 +11,7 @@ import { Feed, PauseButton, useFeed } from "../components/feed.tsx";
 import type { Field } from "../components/fields.tsx";
 import { ChangeTime } from "../components/time.tsx";
 import { announceError } from "../components/toast.tsx";
+import { isRoot } from "../rights.ts";
 import { linkTo } from "../route.ts";
 import { ExportButtons, MoveButtons } from "./transfer.tsx";
 
@@ -142,7 +143,7 @@ const ValueView = ({
       <span>Created at rev {value.createRevision}</span>
       <span>Changed at rev {value.modRevision}</span>
       {value.lease && <a href={linkTo("leases", { text: value.lease })}>Lease {value.lease}</a>}
-      <a href={linkTo("access", { key: name })}>Who may write?</a>
+      {isRoot() && <a href={linkTo("access", { key: name })}>Who may write?</a>}
     </div>
     <div class="row">
       <Choice label="Format" options={value.formats} chosen={value.format} onChoice={onFormat} />

@@ -99,11 +99,12 @@ export const accessActions = {
       run: () => etcd.auth.disallow(role, targetOf(range)),
     };
   },
-  switchAuth: ({ etcd }: Context, { to }: { to: "enable" | "disable" }): Plan => ({
+  switchAuth: ({ etcd, login }: Context, { to }: { to: "enable" | "disable" }): Plan => ({
     warnings: [
       to === "enable"
         ? "Clients without credentials stop working. A user root with the role root must exist."
         : "Anybody who reaches the cluster can then read and write every key.",
+      ...(login === undefined ? [] : ["This console then serves nobody, you included."]),
     ],
     recipe: {
       etcdctl: ["auth", to],

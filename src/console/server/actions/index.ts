@@ -19,6 +19,7 @@ const actions = {
 };
 
 export type ActionName = keyof typeof actions;
+export const actionNames = Object.keys(actions) as ActionName[];
 export type ActionArguments<Name extends ActionName> =
   Parameters<(typeof actions)[Name]> extends [Context, infer Arguments] ? Arguments : object;
 

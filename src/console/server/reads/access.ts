@@ -7,10 +7,13 @@ import { contains, isOneKey, type KeyRange } from "../../../operations/history/i
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, prefixOf, rangeOf, type Scope, type Selection } from "../context.ts";
 
-export const signIn = (
-  { etcd }: Context,
+/** Returns the token for the page. A shared console's gate has signed the user in already, with a cookie. */
+export const signIn = async (
+  { etcd, login }: Context,
   { name, password }: { name: string; password: string },
-): Promise<string> => etcd.auth.authenticate(name, password);
+): Promise<string> => (login === undefined ? etcd.auth.authenticate(name, password) : "");
+
+export const signOut = async ({ login }: Context): Promise<void> => login?.end();
 
 const rangeOfGrant = ({ key, rangeEnd }: Granted): KeyRange => ({
   from: key,
@@ -45,6 +48,15 @@ export async function mayReadEverything(etcd: Etcd): Promise<boolean> {
     if (!isPermissionDenied(error)) throw error;
     return false;
   }
+}
+
+/** etcd asks for no user at `/metrics`, which tells of all keys. So a shared console decides who sees it. */
+export const maySeeMetrics = async ({ etcd, login }: Context): Promise<boolean> =>
+  login === undefined || mayReadEverything(etcd);
+
+export async function checkMaySeeMetrics(context: Context): Promise<void> {
+  if (!(await maySeeMetrics(context)))
+    throw new Error("Only a user who may read every key sees the members' metrics.");
 }
 
 /** What a user may change. The page offers no more than that; etcd decides in the end. */
@@ -97,6 +109,7 @@ export async function identity(context: Context) {
     showsAuthors: readsEverything && auditLogs.length > 0,
     rights,
     areRolesUnknown,
+    ...(context.login && { shared: { showsMetrics: readsEverything } }),
   };
 }
 

@@ -1,8 +1,9 @@
 // Changes by revision, newest first, from history and as they happen.
-import { Code, isCompacted, type WatchEvent } from "../../../client/index.ts";
+import { isCompacted, type WatchEvent } from "../../../client/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type ChangeFilter, passes } from "../change-filter.ts";
 import { type Context, currentRevision, eventsBetween, rangeOf } from "../context.ts";
+import { liveAnswers } from "../live.ts";
 import { commandsFor, watchRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
 import { type RevisionTime, withTimes } from "./times.ts";
@@ -35,7 +36,6 @@ const editsMax = 5;
 const readsAtOnce = 64;
 const lookBackMs = 3000;
 const windowGrowth = 16;
-const liveIntervalMs = 200;
 
 const kindOf = (event: WatchEvent): Edit["kind"] =>
   event.type === "delete" ? "deleted" : event.isNew ? "created" : "changed";
@@ -203,13 +203,6 @@ export async function oldestVersion(
   return version!;
 }
 
-/** A revoked permission, an expired token, a changed password. */
-const refusedUser: ReadonlySet<number> = new Set([
-  Code.PermissionDenied,
-  Code.Unauthenticated,
-  Code.InvalidArgument,
-]);
-
 /**
  * The changes after a revision, a few times a second. `isFull` says that older ones may be missing from
  * an answer: a busy cluster makes more than anybody can read.
@@ -218,28 +211,20 @@ export async function* watch(
   context: Context,
   { after, ...filter }: ChangeFilter & { after: number },
 ) {
-  const { etcd, signal, clock } = context;
-  await using events = etcd.watch(rangeOf(context, filter.selection), {
-    revision: after + 1,
-    previous: true,
-    signal,
-  });
+  const { etcd, signal } = context;
+  const range = rangeOf(context, filter.selection);
+  await using events = etcd.watch(range, { revision: after + 1, previous: true, signal });
   const found: RevisionEvents[] = [];
-  let failure: unknown;
-  const collect = async (): Promise<void> => {
-    for await (const event of events) if (passes(event, filter)) keep(found, event);
-  };
-  collect().catch((error: unknown) => (failure = error));
-  while (!signal.aborted) {
-    await new Promise<void>((resolve) => void clock.after(liveIntervalMs, resolve));
-    if (failure !== undefined) throw failure;
-    // The client would retry these for ever, and the page would look live.
-    const { error } = events;
-    if (error !== undefined && refusedUser.has(error.code)) throw error;
-    if (found.length > 0)
-      yield {
-        isFull: found.length === revisionsMax,
-        items: await changeSets(context, found.splice(0)),
-      };
-  }
+  yield* liveAnswers(context, {
+    range,
+    events,
+    async collect() {
+      for await (const event of events) if (passes(event, filter)) keep(found, event);
+    },
+    async take() {
+      if (found.length === 0) return undefined;
+      const isFull = found.length === revisionsMax;
+      return { isFull, items: await changeSets(context, found.splice(0)) };
+    },
+  });
 }

@@ -27,6 +27,7 @@ import {
   trafficTable,
 } from "../../../operations/traffic/index.ts";
 import type { Context } from "../context.ts";
+import { checkMaySeeMetrics, maySeeMetrics } from "./access.ts";
 
 const prefixesMax = 20;
 /** etcd's default. A member may report 0 for it. */
@@ -50,12 +51,14 @@ async function implementationOf(etcd: Etcd, { endpoint, status }: SeenMember): P
 }
 
 /** Needs no quorum. */
-export async function cluster({ etcd, access }: Context) {
+export async function cluster(context: Context) {
+  const { etcd, access } = context;
+  const readsMetrics = await maySeeMetrics(context);
   const seen = await seenMembers(etcd).catch(async (error: unknown) => {
     const isUnanswered =
       error instanceof EtcdError &&
       (error.code === Code.Unavailable || error.code === Code.DeadlineExceeded);
-    if (!isUnanswered) throw error;
+    if (!isUnanswered || !readsMetrics) throw error;
     // Members that wait for a quorum answer no call, but their metrics say why.
     const [wait] = (await checkAutopilot(etcd.endpoints, access)).findings;
     throw wait === undefined ? error : new Error(`${wait.what}: ${wait.advice}`);
@@ -63,7 +66,7 @@ export async function cluster({ etcd, access }: Context) {
   const implementations = await Promise.all(seen.map((each) => implementationOf(etcd, each)));
   const read = await Promise.all(
     seen.map(async ({ member, endpoint, isLeader }, at) => {
-      if (implementations[at] !== "Quorate") return undefined;
+      if (implementations[at] !== "Quorate" || !readsMetrics) return undefined;
       const page = await readMetrics({ name: nameOf(member), isLeader }, endpoint!, access);
       return typeof page === "string" ? undefined : page;
     }),
@@ -90,7 +93,9 @@ export async function cluster({ etcd, access }: Context) {
 }
 
 /** The doctor's comparison of revisions, hashes and users. Each member reads its whole database. */
-export async function compareMembers({ etcd, access }: Context) {
+export async function compareMembers(context: Context) {
+  const { etcd, access } = context;
+  await checkMaySeeMetrics(context);
   const skip = checkNames.filter((name) => name !== "data");
   const { checks, findings } = await examine(etcd, { access, skip });
   return { ...checks.find(({ name }) => name === "data")!, findings: [...findings] };

@@ -3,6 +3,7 @@ import { errorText } from "../../../base/index.ts";
 import { fetchMetrics, type Metrics } from "../../../operations/metrics/index.ts";
 import { nameOf, seenMembers } from "../../../operations/members/index.ts";
 import type { Context } from "../context.ts";
+import { checkMaySeeMetrics } from "./access.ts";
 
 const families = {
   puts: "etcd_mvcc_put_total",
@@ -27,7 +28,9 @@ function sampleOf(page: Metrics, timeMs: number): Sample {
   } as Sample;
 }
 
-export async function metrics({ etcd, access, clock }: Context) {
+export async function metrics(context: Context) {
+  const { etcd, access, clock } = context;
+  await checkMaySeeMetrics(context);
   const readings = (await seenMembers(etcd)).map(
     async ({
       member,

@@ -1,0 +1,160 @@
+// The gate of a console that a team shares. Everybody signs in as an etcd user, and the console adds no rights.
+import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { type BlockList, isIP } from "node:net";
+import { type Etcd, EtcdError } from "../../../client/index.ts";
+import { errors } from "../../../core/errors/index.ts";
+import type { Clock } from "../../../io/host/index.ts";
+import { type ClusterAccess, connectWith } from "../../../operations/connection/index.ts";
+import { type Sharing, subnetsOf } from "../../settings/index.ts";
+import { SignInNeeded } from "../failure.ts";
+import { callBytesMax, type Caller, type CallRequest, type Gate } from "../gate.ts";
+import { mayReadEverything } from "../reads/access.ts";
+import { Logins, type SharedLogin } from "./logins.ts";
+import { SignInDelays } from "./sign-in-delays.ts";
+
+const signInBytesMax = 16 * 1024;
+
+/** @throws Error if everybody who reaches the console would act with credentials of its own. */
+function checkHasNoRights({ login, tls }: ClusterAccess): void {
+  if (login.username !== "" || login.token !== "")
+    throw new Error("a shared console takes no user and no token, because each person signs in");
+  if (!tls?.cert) return;
+  const name = /(?:^|\+ )CN=(.*)$/m.exec(new X509Certificate(readFileSync(tls.cert)).subject ?? "");
+  if (name !== null)
+    throw new Error(
+      `a shared console needs a client certificate without a common name: with ${tls.cert}, ` +
+        `etcd would take it for the user "${name[1]}"`,
+    );
+}
+
+export class SharedGate implements Gate {
+  readonly basePath = "/";
+  readonly #url: URL;
+  readonly #proxies: BlockList | undefined;
+  readonly #anonymous: Etcd;
+  readonly #logins: Logins;
+  readonly #delays: SignInDelays;
+  /** Browsers do not keep the cookies of two ports apart. */
+  readonly #cookieName: string;
+
+  constructor(access: ClusterAccess, clock: Clock, { origin, trustedProxies }: Sharing) {
+    checkHasNoRights(access);
+    this.#url = new URL(origin);
+    this.#proxies = trustedProxies.length === 0 ? undefined : subnetsOf(trustedProxies);
+    this.#anonymous = connectWith(access);
+    this.#logins = new Logins(access, clock);
+    this.#delays = new SignInDelays(clock);
+    this.#cookieName = `__Host-quorate${this.#url.port}`;
+  }
+
+  refusalOf({ headers, method, socket }: IncomingMessage): string | undefined {
+    const { origin, host, hostname, port } = this.#url;
+    // A proxy may send any Host, so there its address counts instead.
+    if (this.#proxies === undefined) {
+      const hosts = [host, `${hostname}:${port || 443}`];
+      if (!hosts.includes(headers.host?.toLowerCase() ?? "")) return `The console is at ${origin}/`;
+    } else if (!this.#isProxy(socket.remoteAddress ?? ""))
+      return `The console answers only its proxy. Open ${origin}/`;
+    if ((method === "POST" || headers.origin !== undefined) && headers.origin !== origin)
+      return `The console answers only its own page, at ${origin}/`;
+    return undefined;
+  }
+
+  bytesMaxOf(name: string): number {
+    return name === "signIn" ? signInBytesMax : callBytesMax;
+  }
+
+  async admitCall(call: CallRequest): Promise<Caller> {
+    const held = this.#loginOf(call.request);
+    // Signing out must work while the cluster does not answer.
+    if (call.name === "signOut" && held !== undefined) return this.#callerOf(held);
+    await this.#checkAuthIsOn();
+    if (call.name === "signIn") return this.#callerOf(await this.#signIn(call));
+    if (held === undefined) throw new SignInNeeded();
+    await this.#logins.verify(held);
+    // Another tab may have signed in as somebody else. This tab must not act in that name unawares.
+    const { user = "" } = await call.body();
+    if (user !== "" && user !== held.user) throw new SignInNeeded();
+    return this.#callerOf(held);
+  }
+
+  async admitFile(request: IncomingMessage): Promise<Caller["downloads"] | undefined> {
+    await this.#checkAuthIsOn();
+    const login = this.#loginOf(request);
+    try {
+      if (login !== undefined) await this.#logins.verify(login);
+      return login?.downloads;
+    } catch (error) {
+      if (!(error instanceof SignInNeeded)) throw error;
+      return undefined;
+    }
+  }
+
+  close(): void {
+    this.#logins.endAll();
+    this.#anonymous.close();
+  }
+
+  #callerOf(login: SharedLogin): Caller {
+    const { etcd, user, downloads } = login;
+    const verify = async (): Promise<void> => {
+      await this.#checkAuthIsOn();
+      await this.#logins.verify(login);
+    };
+    return { etcd, user, downloads, login: { verify, end: () => this.#logins.end(login) } };
+  }
+
+  /**
+   * Asks etcd without a user, and expects a refusal: for the missing name, or with a nameless certificate for
+   * the missing permission. Unlike AuthStatus, this needs no quorum and writes nothing to the log.
+   */
+  async #checkAuthIsOn(): Promise<void> {
+    try {
+      if (!(await mayReadEverything(this.#anonymous))) return;
+    } catch (error) {
+      if (error instanceof EtcdError && error.message === errors.userEmpty().message) return;
+      throw error;
+    }
+    this.#logins.endAll();
+    throw new Error(
+      "A shared console serves nothing while the cluster answers calls without a user. " +
+        "Turn authentication on with `etcdctl auth enable`, and give the console a certificate without a common name.",
+    );
+  }
+
+  async #signIn({ request, response, body }: CallRequest): Promise<SharedLogin> {
+    const { name, password } = ((await body()).args ?? {}) as Record<string, unknown>;
+    if (typeof name !== "string" || typeof password !== "string" || name === "" || password === "")
+      throw new Error("Enter a user name and a password.");
+    await this.#delays.attempt(this.#addressOf(request), name, () =>
+      this.#anonymous.auth.authenticate(name, password),
+    );
+    const replaced = this.#loginOf(request);
+    if (replaced !== undefined) this.#logins.end(replaced);
+    const login = this.#logins.add(name, password);
+    response.setHeader(
+      "set-cookie",
+      `${this.#cookieName}=${login.id}; Path=/; Secure; HttpOnly; SameSite=Strict`,
+    );
+    return login;
+  }
+
+  #loginOf({ headers }: IncomingMessage): SharedLogin | undefined {
+    const start = `${this.#cookieName}=`;
+    const cookie = headers.cookie?.split(/;\s*/).find((each) => each.startsWith(start));
+    return this.#logins.get(cookie?.slice(start.length) ?? "");
+  }
+
+  #isProxy(address: string): boolean {
+    return this.#proxies?.check(address, isIP(address) === 6 ? "ipv6" : "ipv4") === true;
+  }
+
+  /** Each proxy appends the address that it saw. Whatever stands before the first stranger is that one's claim. */
+  #addressOf({ headers, socket }: IncomingMessage): string {
+    const forwarded = this.#proxies === undefined ? "" : String(headers["x-forwarded-for"] ?? "");
+    const hops = [...(forwarded.match(/[^\s,]+/g) ?? []), socket.remoteAddress ?? ""];
+    return hops.findLast((hop) => !this.#isProxy(hop)) ?? hops.at(-2) ?? hops[0]!;
+  }
+}

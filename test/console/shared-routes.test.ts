@@ -1,0 +1,248 @@
+// Every route of a shared console, from its tables of calls and actions, on our server and on Go's etcd.
+import assert from "node:assert/strict";
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { op } from "../../src/client/index.ts";
+import {
+  type ActionName,
+  actionNames,
+  callNames,
+  type Calls,
+} from "../../src/console/server/index.ts";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { addTeam, makeCertificates, startSharedConsole, Visitor } from "./team.ts";
+
+/** It is in a key, values, a user's name and a role's name that `dev` may not see. No request contains it. */
+const secret = "hush";
+const closedKey = "prod/db";
+
+interface Store {
+  readonly revision: number;
+  readonly lease: string;
+  readonly member: string;
+}
+
+const selections = [{ prefix: "" }, { prefix: "prod/" }, { prefix: "dev/" }, { key: closedKey }];
+const withSelections = (args: object): object[] =>
+  selections.map((selection) => ({ selection, ...args }));
+const draft = { encoding: "text", text: "mine" };
+
+/** A new action does not compile until it has arguments here. */
+function actionArguments({ revision, lease, member }: Store): Record<ActionName, object[]> {
+  const account = [
+    {
+      user: "dev",
+      role: "root",
+      password: "p",
+      access: "read",
+      covers: "prefix",
+      key: "",
+      from: "a",
+      to: "b",
+    },
+  ];
+  const ofMember = [{ id: member, alarm: "NOSPACE" }];
+  const history = [...withSelections({ revision }), ...withSelections({ revision, isWhole: true })];
+  const file = { name: "a.env", base64: btoa("db=mine") };
+  return {
+    put: [{ key: closedKey, ...draft, lease: "", modRevision: 1, opened: { ...draft, lease: "" } }],
+    remove: withSelections({}),
+    copy: [
+      ...withSelections({ target: "dev/copy/" }),
+      { selection: { prefix: "dev/" }, target: "prod/" },
+    ],
+    rename: withSelections({ target: "dev/moved/" }),
+    importFile: [{ file, prefix: "prod/", format: "automatic" }],
+    undo: history,
+    undelete: history,
+    revert: withSelections({ to: revision - 1 }),
+    grantLease: [{ seconds: "600" }],
+    renewLease: [{ id: lease }],
+    revokeLease: [{ id: lease }],
+    addUser: account,
+    changePassword: account,
+    deleteUser: account,
+    grantRole: account,
+    revokeRole: account,
+    addRole: account,
+    deleteRole: account,
+    allow: account,
+    disallow: account,
+    switchAuth: [{ to: "disable" }],
+    addLearner: [{ peerUrl: "http://127.0.0.1:1" }],
+    defragment: ofMember,
+    disarm: ofMember,
+    moveLeader: ofMember,
+    promote: ofMember,
+    removeMember: ofMember,
+    recover: [{ keep: "0" }],
+    snapshot: [{}],
+  };
+}
+
+/** A new call does not compile until it has arguments here. */
+function callArguments(store: Store): Record<keyof Calls, object[]> {
+  const { revision } = store;
+  const actions = actionNames.flatMap((action) =>
+    actionArguments(store)[action].map((args) => ({ action, args })),
+  );
+  return {
+    accounts: [{}],
+    authors: [{ revisions: [revision] }],
+    changes: [...withSelections({}), ...withSelections({ onlyDeletions: true })],
+    checkSyntax: [{ name: closedKey, text: "{}" }],
+    cluster: [{}],
+    compare: withSelections({ from: "1", to: "" }),
+    compareMembers: [{}],
+    convertDraft: [{ draft }],
+    exportKeys: withSelections({ format: "yaml" }),
+    identity: [{}],
+    largest: [{}],
+    layOut: [{ text: "{}", layout: "JSON" }],
+    leases: ["", "prod/"].map((text) => ({ text, page: 0 })),
+    metrics: [{}],
+    moment: [{ text: "1s ago" }],
+    oldestVersion: [{ key: closedKey, compactedAt: revision + 1 }],
+    preview: actions,
+    previewMore: actions.map((each) => ({ ...each, start: 0, isWhole: true })),
+    search: ["key", "value", "prefix"].map((mode) => ({ text: "pr", mode })),
+    traffic: [{ by: "all" }],
+    tree: ["", "prod/"].map((prefix) => ({ prefix, separator: "/" })),
+    value: [{ key: closedKey }],
+    valueAsFile: [{ key: closedKey }],
+    watch: withSelections({ after: 1 }),
+    whoMay: [{ access: "read", key: closedKey }],
+    // These come last, because they change something.
+    run: actions,
+    signIn: [{ name: "dev", password: "wrong" }],
+    signOut: [{}],
+  };
+}
+
+/** All that the requests of one call show, with the files behind their links. */
+async function shownBy(
+  visitor: Visitor,
+  name: string,
+  requests: object[],
+  more: object = {},
+): Promise<string> {
+  let shown = "";
+  for (const args of requests) {
+    const line = JSON.stringify(await visitor.first(name, args, more));
+    const link = /download\/[\w-]+/.exec(line)?.[0];
+    // The server breaks a download off if etcd refuses it.
+    shown += line + (link && (await visitor.get(link).then(({ text }) => text, String)));
+  }
+  return shown;
+}
+
+/** For root, these show the secret. That proves that their arguments reach it. */
+const revealing =
+  "accounts changes compare exportKeys leases oldestVersion preview previewMore search tree value valueAsFile watch whoMay".split(
+    " ",
+  );
+
+for (const kind of ["quorate", "etcd"] as const) {
+  test(`every route of a shared console, on ${kind}`, async (t) => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-console-"));
+    const auditLogs = kind === "quorate" ? [join(folder.path, "audit.log")] : [];
+    const flags = [
+      "--unsafe-no-fsync",
+      "--bcrypt-cost=4",
+      ...auditLogs.map((path) => `--quorate-audit-log=${path}`),
+    ];
+    await using server = await ServerProcess.start({ kind, flags });
+    using certificates = await makeCertificates();
+    const team = { dev: { "dev/": "readwrite" }, [secret]: { "prod/": "read" } } as const;
+    await using root = await addTeam({ endpoints: server.endpoint }, team);
+    const lease = await root.lease({ ttlSeconds: 600 });
+    await root
+      .txn()
+      .then(op.put(`prod/gone-${secret}`, secret), op.put("dev/gone", "open"))
+      .commit();
+    const { revision } = await root
+      .txn()
+      .then(
+        op.put(closedKey, secret),
+        op.put("dev/db", "open"),
+        op.put(`prod/${secret}/1`, secret, { lease }),
+      )
+      .then(op.delete(`prod/gone-${secret}`), op.delete("dev/gone"))
+      .commit();
+    await root.put("dev/last", "open");
+    const member = (await root.cluster.members())[0]!.id.toString(16);
+    const table = callArguments({ revision, lease: lease.id.toString(16), member });
+    assert.deepEqual(Object.keys(table).toSorted(), callNames.toSorted());
+    const routes = Object.entries(table);
+    using shared = await startSharedConsole(server.endpoint, certificates, { auditLogs });
+    const visitor = () => new Visitor(shared.url, certificates);
+
+    await t.test("without a login, every call asks for one", async () => {
+      const stranger = visitor();
+      stranger.headers = { authorization: await root.auth.authenticate("root", "root's password") };
+      for (const [name, [args]] of routes.filter(([each]) => each !== "signIn"))
+        assert.equal(
+          (await stranger.first(name, args, { user: "root" })).failure?.needsSignIn,
+          true,
+          name,
+        );
+    });
+
+    const admin = await visitor().signIn("root");
+    await t.test("root sees the secret", async () => {
+      for (const [name, requests] of routes.filter(([each]) => revealing.includes(each)))
+        assert.ok((await shownBy(admin, name, requests)).includes(secret), name);
+    });
+
+    await t.test(
+      "a user sees and changes nothing beyond their roles, whatever the page claims",
+      async () => {
+        const closed = async () => [
+          (await root.list({ prefix: "prod/" }).all()).map(({ key, modRevision }) => [
+            key,
+            modRevision,
+          ]),
+          await admin.ask("accounts"),
+          await root.cluster.members(),
+          (await root.get("dev/db", { revision }))?.text,
+        ];
+        const before = await closed();
+        const scopes = [undefined, { from: "dev/", to: "dev0" }, { from: "prod/", to: "prod0" }];
+        const users = await Promise.all(scopes.map(() => visitor().signIn("dev")));
+        const [dev] = users as [Visitor];
+        for (const name of ["metrics", "compareMembers", "authors", "largest"] as const)
+          assert.ok((await dev.first(name, table[name][0])).failure, name);
+        assert.deepEqual(
+          (await dev.ask<{ tables: [] }[]>("traffic", { by: "all" }))[0]!.tables,
+          [],
+        );
+        const link = await admin.ask<string>("valueAsFile", { key: closedKey });
+        assert.deepEqual(
+          [(await dev.get(link)).status, (await admin.get(link)).text],
+          [404, secret],
+        );
+        for (const [name, requests] of routes) {
+          const shown = users.map((user, at) =>
+            shownBy(user, name, requests, { scope: scopes[at] }),
+          );
+          assert.doesNotMatch((await Promise.all(shown)).join(), new RegExp(secret), name);
+        }
+        assert.deepEqual(await closed(), before);
+        assert.ok((await dev.first("identity")).failure?.needsSignIn, "the last route signed out");
+      },
+    );
+
+    await t.test("while authentication is off, nothing is served, and logins end", async () => {
+      await root.auth.disable();
+      for (const [name, [args]] of routes)
+        assert.match((await admin.first(name, args)).failure!.message, /serves nothing/, name);
+      for (const path of ["", "main.js", "playground/", "download/x"])
+        assert.equal((await admin.get(path)).status, 503);
+      await root.auth.enable();
+      assert.ok((await admin.first("identity")).failure?.needsSignIn);
+      assert.equal((await admin.get("")).status, 200);
+    });
+  });
+}

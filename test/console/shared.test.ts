@@ -1,0 +1,199 @@
+// A shared console: its logins, its live views, its proxy, and the programs that start it.
+import assert from "node:assert/strict";
+import { copyFileSync } from "node:fs";
+import { after, test } from "node:test";
+import type { TLSSocket } from "node:tls";
+import { freePorts, ServerProcess } from "../e2e/server-process.ts";
+import { ManualClock } from "../manual-clock.ts";
+import { until } from "../until.ts";
+import { addTeam, makeCertificates, startSharedConsole, Visitor } from "./team.ts";
+import { runQuorate } from "./test-console.ts";
+
+const certificates = await makeCertificates();
+after(() => certificates[Symbol.dispose]());
+const { ca, member, nameless } = certificates;
+const quickFlags = ["--unsafe-no-fsync", "--bcrypt-cost=4"];
+const jwt = `--auth-token=jwt,priv-key=${member.keyFile},sign-method=ES256`;
+const team = { ann: { "app/": "readwrite" }, bob: { "app/": "read" } } as const;
+const servers = [
+  ["quorate", "simple"],
+  ["quorate", "jwt"],
+  ["etcd", "simple"],
+  ["etcd", "jwt"],
+] as const;
+
+for (const [kind, tokens] of servers) {
+  test(`logins and live views follow passwords and roles, on ${kind} with ${tokens} tokens`, async () => {
+    await using server = await ServerProcess.start({
+      kind,
+      flags: [...quickFlags, ...(tokens === "jwt" ? [jwt] : [])],
+    });
+    await using root = await addTeam({ endpoints: server.endpoint }, team);
+    using shared = await startSharedConsole(server.endpoint, certificates);
+    const signIn = (name: string, password?: string) =>
+      new Visitor(shared.url, certificates).signIn(name, password);
+    const [ann, annElsewhere, bob] = [
+      await signIn("ann"),
+      await signIn("ann"),
+      await signIn("bob"),
+    ];
+    assert.partialDeepStrictEqual(await ann.ask("identity"), {
+      user: "ann",
+      rights: { isRoot: false, writable: [{ prefix: "app/" }] },
+    });
+    await root.put("app/a", "first");
+    const [annSees, bobSees] = [ann, bob].map((each) =>
+      each.lines("watch", { selection: { prefix: "app/" }, after: 1 }),
+    );
+    const next = async (lines: typeof annSees) => JSON.stringify((await lines!.next()).value);
+    assert.match((await next(annSees)) + (await next(bobSees)), /first.*first/);
+
+    await root.auth.revokeRole("bob", "bob");
+    await root.put("app/a", "second");
+    assert.match(await next(bobSees), /^{"failure".*roles do not allow/);
+    assert.match(await next(annSees), /second/, "somebody else's roles do not disturb a login");
+
+    await root.auth.changePassword("ann", "new");
+    await root.put("app/a", "third");
+    assert.match(await next(annSees), /^{"failure".*"needsSignIn":true/);
+    assert.ok((await annElsewhere.first("cluster")).failure?.needsSignIn);
+    await assert.rejects(signIn("ann"), /name or the password is wrong/);
+    await signIn("ann", "new");
+
+    await root.auth.deleteUser("bob");
+    assert.ok((await bob.first("cluster")).failure?.needsSignIn);
+  });
+}
+
+test("a login outlives a restart of the member, and ends after twelve hours", async (t) => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags: quickFlags });
+  await using _root = await addTeam({ endpoints: server.endpoint }, team);
+  const clock = new ManualClock();
+  const own = await certificates.issue("own");
+  using shared = await startSharedConsole(
+    server.endpoint,
+    { ...certificates, member: own },
+    { clock },
+  );
+  const ann = await new Visitor(shared.url, certificates).signIn("ann");
+  await server.end("SIGTERM");
+  await server.restart();
+  clock.advance(11 * 3_600_000);
+  await ann.ask("identity");
+  assert.ok(
+    (await ann.first("identity", {}, { user: "bob" })).failure?.needsSignIn,
+    "a tab of another user",
+  );
+  clock.advance(3_600_000);
+  assert.ok((await ann.first("identity")).failure?.needsSignIn);
+
+  await t.test("a renewed certificate is served, but not half of one", async () => {
+    const renewed = await certificates.issue("renewed");
+    const served = async () =>
+      ((await ann.send("")).resume().socket as TLSSocket).getPeerX509Certificate()!.toString();
+    copyFileSync(renewed.certFile, own.certFile);
+    clock.advance(60_000);
+    assert.equal(await served(), own.cert);
+    copyFileSync(renewed.keyFile, own.keyFile);
+    clock.advance(60_000);
+    assert.equal(await served(), renewed.cert);
+  });
+});
+
+test("other origins, other names and strangers to the proxy are refused", async () => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags: quickFlags });
+  await using _root = await addTeam({ endpoints: server.endpoint }, team);
+  using direct = await startSharedConsole(server.endpoint, certificates);
+  const ann = new Visitor(direct.url, certificates);
+  const signedIn = await ann.send("api/signIn", {
+    args: { name: "ann", password: "ann's password" },
+  });
+  assert.match(
+    signedIn.resume().headers["set-cookie"]![0]!,
+    /^__Host-.*Secure; HttpOnly; SameSite=Strict$/,
+  );
+  ann.headers = { origin: "https://other.example" };
+  await assert.rejects(ann.ask("identity"), /only its own page/);
+  ann.headers = { host: "127.0.0.1:1" };
+  await assert.rejects(ann.ask("identity"), /The console is at https:/);
+
+  using elsewhere = await startSharedConsole(server.endpoint, certificates, {
+    trustedProxies: ["127.0.0.2"],
+  });
+  assert.equal((await new Visitor(elsewhere.url, certificates).get("")).status, 403);
+
+  // This clock never ends the delay of a wrong password.
+  const clock = new ManualClock();
+  using proxied = await startSharedConsole(server.endpoint, certificates, {
+    trustedProxies: ["127.0.0.0/31"],
+    clock,
+  });
+  const from = (forwarded: string) =>
+    Object.assign(new Visitor(proxied.url, certificates), {
+      headers: { "x-forwarded-for": forwarded },
+    });
+  const guesses = [1, 2, 3, 4, 5].map((claim) =>
+    from(`127.0.1.${claim}, 127.0.0.7`).signIn("ann", "guess").catch(String),
+  );
+  assert.match((await Promise.race(guesses)) as string, /Too many sign-ins/);
+  await from("127.0.0.8").signIn("ann");
+  await from("127.0.0.7").signIn("bob");
+});
+
+test("a member and quorate console share a cluster that demands certificates, and take no rights", async () => {
+  const ports = await freePorts(2);
+  const [own, apart] = ports.map((port) => `127.0.0.1:${port}`) as [string, string];
+  const sharing = (address: string) => [
+    `public-url=https://${address}`,
+    `https-cert=${member.certFile}`,
+    `https-key=${member.keyFile}`,
+    `cert=${nameless.certFile}`,
+    `key=${nameless.keyFile}`,
+  ];
+  await using server = await ServerProcess.start({
+    kind: "quorate",
+    flags: [
+      ...quickFlags,
+      `--cert-file=${member.certFile}`,
+      `--key-file=${member.keyFile}`,
+      `--trusted-ca-file=${ca.certFile}`,
+      "--client-cert-auth",
+      `--quorate-console=${own}`,
+      ...sharing(own).map((flag) => `--quorate-console-${flag}`),
+    ],
+    flagsAt: (plain) =>
+      ["listen", "advertise"].map(
+        (kind) => `--${kind}-client-urls=${plain.replace("http", "https")}`,
+      ),
+  });
+  const tls = { caFile: ca.certFile, certFile: nameless.certFile, keyFile: nameless.keyFile };
+  await using root = await addTeam({ endpoints: server.endpoint, tls }, team);
+  await root.put("app/a", "1");
+  await until("the console", async () => /serving the console/.exec(server.log)?.[0]);
+  const flags = [
+    "console",
+    `--endpoints=${server.endpoint}`,
+    `--cacert=${ca.certFile}`,
+    "--command-timeout=60s",
+    `--listen=${apart}`,
+    ...sharing(apart).map((flag) => `--${flag}`),
+  ];
+  const printedUrl = /\n {2}(https:\S+)\n/;
+  await using served = await runQuorate(flags, printedUrl);
+  for (const url of [`https://${own}/`, served.url]) {
+    const bob = await new Visitor(url, certificates).signIn("bob");
+    const { text, commands } = await bob.ask<{ text: string; commands: { etcdctl: string } }>(
+      "value",
+      { key: "app/a" },
+    );
+    assert.equal(text, "1");
+    assert.match(commands.etcdctl, /--cacert ca.crt --cert client.crt --key client.key --user bob/);
+  }
+  const refusals = [
+    [["--user=root:secret"], /no user and no token/],
+    [["--auth-jwt-token=a.b.c"], /no user and no token/],
+    [[`--cert=${member.certFile}`, `--key=${member.keyFile}`], /for the user "member"/],
+  ] as const;
+  for (const [more, message] of refusals)
+    await assert.rejects(runQuorate([...flags, ...more], printedUrl), message);
+});
