@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { after, test } from "node:test";
 import type { TLSSocket } from "node:tls";
+import { startConsole } from "../../src/console/server/index.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { ManualClock } from "../manual-clock.ts";
 import { until } from "../until.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { addTeam, makeCertificates, startSharedConsole, Visitor } from "./team.ts";
 import { runQuorate } from "./test-console.ts";
 
@@ -138,6 +140,43 @@ test("other origins, other names and strangers to the proxy are refused", async 
   assert.match((await Promise.race(guesses)) as string, /Too many sign-ins/);
   await from("127.0.0.8").signIn("ann");
   await from("127.0.0.7").signIn("bob");
+});
+
+test("behind a proxy that does the TLS, a silent live view sends empty lines", async ({
+  signal,
+}) => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags: quickFlags });
+  await using _root = await addTeam({ endpoints: server.endpoint }, team);
+  const [clock, origin] = [new ManualClock(), "https://config.example"];
+  const address = { host: "127.0.0.1", port: (await freePorts(1))[0]! };
+  const login = { username: "", password: "", token: "" };
+  const access = {
+    endpoints: [server.endpoint],
+    tls: undefined,
+    login,
+    commandTimeoutMs: waitMsMax,
+  };
+  const sharing = { origin, tls: undefined, trustedProxies: ["127.0.0.1"] };
+  const running = await startConsole(access, clock, address, { sharing });
+  using _closing = { [Symbol.dispose]: () => running.close() };
+  const forward = (name: string, args: object, cookie = "") =>
+    fetch(`http://127.0.0.1:${address.port}/api/${name}`, {
+      method: "POST",
+      headers: { origin, cookie },
+      body: JSON.stringify({ args }),
+      signal,
+    });
+  const signedIn = await forward("signIn", { name: "ann", password: "ann's password" });
+  const cookie = signedIn.headers.get("set-cookie")!.split(";")[0];
+  let response: Response | undefined;
+  void forward("watch", { selection: { prefix: "app/" }, after: 1 }, cookie).then(
+    (got) => (response = got),
+  );
+  const { body } = await until("the first line", async () => {
+    clock.advance(5000);
+    return response;
+  });
+  assert.match(String(Buffer.from((await body!.getReader().read()).value)), /^\n+$/);
 });
 
 test("a member and quorate console share a cluster that demands certificates, and take no rights", async () => {

@@ -1,7 +1,7 @@
 // A cluster with users, and browsers' requests to a console that they share.
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
-import { request } from "node:https";
+import { type Agent, request } from "node:https";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { connect, type Etcd } from "../../src/client/index.ts";
@@ -78,6 +78,8 @@ export interface Line {
 /** Makes requests as the page does, and keeps the cookie. */
 export class Visitor {
   cookie = "";
+  /** Without one, each request has a new connection. */
+  agent: Agent | false = false;
   headers: Record<string, string> = {};
   readonly #url: string;
   readonly #ca: string;
@@ -95,7 +97,7 @@ export class Visitor {
       headers,
       ca: this.#ca,
       servername: "",
-      agent: false,
+      agent: this.agent,
     });
     const [response] = (await once(sent.end(JSON.stringify(body)), "response")) as [
       IncomingMessage,
@@ -113,9 +115,11 @@ export class Visitor {
     const response = await this.send(`api/${name}`, { args, ...more });
     try {
       if (response.statusCode !== 200) throw new Error(await text(response));
-      for await (const line of createInterface(response)) yield JSON.parse(line) as Line;
+      for await (const line of createInterface(response))
+        if (line !== "") yield JSON.parse(line) as Line;
     } finally {
-      response.destroy();
+      if (name === "watch" || name === "services") response.destroy();
+      else response.resume();
     }
   }
 

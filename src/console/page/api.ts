@@ -38,7 +38,7 @@ async function* linesOf(response: Response): AsyncGenerator<string> {
     const lines = read.value.split("\n");
     lines[0] = rest + lines[0]!;
     rest = lines.pop()!;
-    yield* lines;
+    yield* lines.filter((line) => line !== "");
   }
 }
 

@@ -7,33 +7,38 @@ import { ActionDialog } from "./components/action-dialog.tsx";
 import { counted, Icon, Pending } from "./components/basics.tsx";
 import { Toast } from "./components/toast.tsx";
 import { isRoot, rights } from "./rights.ts";
-import { viewName } from "./route.ts";
+import { changeSettings, setting, viewName } from "./route.ts";
 import { Access } from "./views/access.tsx";
 import { Changes, Deleted } from "./views/changes.tsx";
 import { Charts } from "./views/charts.tsx";
 import { Cluster } from "./views/cluster.tsx";
 import { Compare } from "./views/compare.tsx";
+import { Environments } from "./views/environments.tsx";
 import { Keys } from "./views/keys.tsx";
 import { Leases } from "./views/leases.tsx";
+import { Services } from "./views/services.tsx";
 import { Traffic } from "./views/traffic.tsx";
 import { Preferences } from "./sidebar-foot.tsx";
 import { SignIn } from "./sign-in.tsx";
 
 const views = [
-  { name: "changes", title: "Changes", View: Changes },
-  { name: "keys", title: "Keys", View: Keys },
-  { name: "deleted", title: "Deleted keys", View: Deleted },
-  { name: "compare", title: "Compare", View: Compare },
-  { name: "leases", title: "Leases", View: Leases },
-  { name: "access", title: "Access", View: Access },
-  { name: "cluster", title: "Cluster", View: Cluster },
-  { name: "charts", title: "Charts", View: Charts },
-  { name: "traffic", title: "Traffic", View: Traffic },
+  { name: "changes", title: "Changes", View: Changes, shortcut: "1" },
+  { name: "keys", title: "Keys", View: Keys, shortcut: "2" },
+  { name: "deleted", title: "Deleted keys", View: Deleted, shortcut: "3" },
+  { name: "compare", title: "Compare", View: Compare, shortcut: "4" },
+  { name: "environments", title: "Environments", View: Environments, shortcut: "v" },
+  { name: "services", title: "Services", View: Services, shortcut: "s" },
+  { name: "leases", title: "Leases", View: Leases, shortcut: "5" },
+  { name: "access", title: "Access", View: Access, shortcut: "6" },
+  { name: "cluster", title: "Cluster", View: Cluster, shortcut: "7" },
+  { name: "charts", title: "Charts", View: Charts, shortcut: "8" },
+  { name: "traffic", title: "Traffic", View: Traffic, shortcut: "9" },
 ] as const;
 
 function isOfferedView(name: string, shared: Answer<"identity">["shared"]): boolean {
   if (shared === undefined) return true;
-  if (name === "charts") return shared.showsMetrics;
+  // etcd lists leases only for a user who may read the keys of all of them.
+  if (name === "charts" || name === "leases") return shared.readsEverything;
   return isRoot() || (name !== "access" && name !== "traffic");
 }
 
@@ -64,7 +69,17 @@ function Frame() {
   const identity = useIdentity(cluster.error === undefined);
   const [chosenScope, chooseScope] = useState("");
   const { user = "", scopes = [] } = identity.data ?? {};
-  scope.value = scopes.find(({ label }) => label === chosenScope) ?? scopes[0];
+  // A link to a key or prefix opens the permission that holds it.
+  const named = setting("key") || setting("prefix");
+  const candidates = scopes.filter(({ from }) => named.startsWith(from));
+  const choices = candidates.length > 0 ? candidates : scopes;
+  const chosen = choices.find(({ label }) => label === chosenScope) ?? choices[0];
+  // Environments spans permissions. Within one of them, its Undo would take back only a part.
+  scope.value = viewName.value === "environments" ? undefined : chosen;
+  const choose = (label: string): void => {
+    chooseScope(label);
+    changeSettings({ key: "", prefix: "" });
+  };
   rights.value = identity.data?.rights;
   isReadOnly.value = identity.data?.isReadOnly ?? false;
   showsAuthors.value = identity.data?.showsAuthors ?? false;
@@ -93,7 +108,7 @@ function Frame() {
               The database is full and refuses writes. <a href="#cluster">Recover space</a>
             </p>
           )}
-        {scopes.length > 0 && <ScopeChoice scopes={scopes} onChoice={chooseScope} />}
+        {scope.peek() && <ScopeChoice scopes={scopes} onChoice={choose} />}
         {identity.data === undefined ? (
           <Pending {...identity} />
         ) : (
@@ -112,12 +127,8 @@ const Navigation = ({
   offered: (typeof views)[number][];
 }) => (
   <nav aria-label="Views">
-    {offered.map(({ name, title }, at) => (
-      <a
-        href={`#${name}`}
-        aria-current={name === current && "page"}
-        aria-keyshortcuts={String(at + 1)}
-      >
+    {offered.map(({ name, title, shortcut }) => (
+      <a href={`#${name}`} aria-current={name === current && "page"} aria-keyshortcuts={shortcut}>
         <Icon name={name} />
         {title}
       </a>

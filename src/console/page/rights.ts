@@ -26,10 +26,10 @@ function narrowed(selection: Selection): Selection {
     : selection;
 }
 
-const mayWrite = (selection: Selection): boolean =>
+export const mayWrite = (selection: Selection): boolean =>
   !isReadOnly.value && writable().some((grant) => covers(grant, selection));
 
-const mayWriteSome = (selection: Selection): boolean =>
+export const mayWriteSome = (selection: Selection): boolean =>
   mayWrite(selection) || writable().some((grant) => covers(selection, grant));
 
 /** `keys` are keys that the action is known to write. */
@@ -44,6 +44,7 @@ export function isOffered(action: ActionName, args: object, keys: readonly strin
 const keyActions: ReadonlySet<ActionName> = new Set([
   "put",
   "importFile",
+  "promoteKeys",
   "undo",
   "undelete",
   "revert",

@@ -18,6 +18,7 @@ const signOut = () => call("signOut", {}).then(() => location.reload(), announce
 
 const shortcuts = {
   "1 … 9": "Go to a view",
+  "v s": "Go to Environments or Services",
   "/": "Search",
   "j k ↓ ↑": "Move through a list",
   "→ ←": "Open or close a folder",

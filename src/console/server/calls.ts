@@ -6,10 +6,12 @@ import { changes, oldestVersion, watch } from "./reads/changes.ts";
 import { cluster, compareMembers, largest, traffic } from "./reads/cluster.ts";
 import { compare } from "./reads/compare.ts";
 import { draftCalls } from "./reads/edit.ts";
+import { environments } from "./reads/environments.ts";
 import { exportKeys, search, value, valueAsFile } from "./reads/keys.ts";
 import { tree } from "./reads/key-tree.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
+import { services } from "./reads/services.ts";
 import { moment } from "./reads/times.ts";
 import { authors } from "./authors.ts";
 import { failureOf } from "./failure.ts";
@@ -22,6 +24,7 @@ const calls = {
   cluster,
   compare,
   compareMembers,
+  environments,
   exportKeys,
   identity,
   largest,
@@ -33,6 +36,7 @@ const calls = {
   previewMore,
   run,
   search,
+  services,
   signIn,
   signOut,
   traffic,

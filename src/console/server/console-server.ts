@@ -19,6 +19,7 @@ import { createTlsServer } from "./shared/tls-server.ts";
 const usualPort = 2378;
 const connectionsMax = 128;
 const sharedConnectionsMax = 2048;
+const keepAliveMs = 20_000;
 
 interface ServerState extends ConsoleOptions, Pick<Context, "access" | "clock"> {
   readonly gate: Gate;
@@ -132,7 +133,19 @@ async function respondToCall(
     if (error instanceof NotJsonError) return refuse(response, 400, error.message);
     return void response.end(failureLine(error));
   }
+  if (state.sharing !== undefined) sendKeepAlives(response, state.clock);
   await pipeline(lines, response);
+}
+
+/** A proxy ends an answer that is silent for a minute, as a live view may be. The page skips empty lines. */
+function sendKeepAlives(response: ServerResponse, clock: Clock): void {
+  const send = (): void => {
+    if (response.writableEnded || response.destroyed) return;
+    response.write("\n");
+    cancel = clock.after(keepAliveMs, send);
+  };
+  let cancel = clock.after(keepAliveMs, send);
+  response.once("close", () => cancel());
 }
 
 /** Keeps other web sites, and other users of this machine, away from the console. */

@@ -12,7 +12,7 @@ import {
 import { textOf } from "../../operations/values/index.ts";
 
 /** `{ key: "text" }`, or `{ keyBase64: "…" }` for bytes that are not UTF-8. */
-export function bytesJson(name: "key" | "value", bytes: Uint8Array): object {
+export function bytesJson(name: "key" | "name" | "value", bytes: Uint8Array): object {
   const text = textOf(bytes);
   return text === undefined
     ? { [`${name}Base64`]: Buffer.from(bytes).toString("base64") }

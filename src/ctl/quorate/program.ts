@@ -41,16 +41,37 @@ const history: CommandSpec = {
 };
 
 const diff: CommandSpec = {
-  use: "diff [options] <prefix>",
-  short: "Show what changed between two revisions",
+  use: "diff [options] <prefix> [other prefix]",
+  short: "Show what differs between two revisions, or between two prefixes",
   flags: [
     string("from", "the older revision or time"),
     string("to", "the newer revision or time; now by default"),
+    string("at", "the revision or time at which two prefixes are compared; now by default"),
     full,
     json,
   ],
-  arguments: exactly(1),
-  run: async (call) => (await import("./run/revisions.ts")).diff(call),
+  arguments: between(1, 2),
+  run: async (call) =>
+    call.arguments.length === 2
+      ? (await import("./run/environments.ts")).diffPrefixes(call)
+      : (await import("./run/revisions.ts")).diff(call),
+};
+
+const promote: CommandSpec = {
+  use: "promote [options] <source prefix> <target prefix> [name]...",
+  short: "Copy chosen keys from one environment to another, in one transaction",
+  flags: [
+    bool("all", "every key of the source that differs; this deletes nothing"),
+    string(
+      "at",
+      "take the source as it was at this revision or time, and refuse if the target has changed since",
+    ),
+    dryRun,
+    full,
+    json,
+  ],
+  arguments: atLeast(2),
+  run: async (call) => (await import("./run/environments.ts")).promote(call),
 };
 
 const show: CommandSpec = {
@@ -296,6 +317,7 @@ const migrate: CommandSpec = {
 export const keyCommands = [
   history,
   diff,
+  promote,
   show,
   undelete,
   revert,

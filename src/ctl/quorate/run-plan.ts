@@ -129,7 +129,7 @@ function printNotes(call: Call, plan: Plan): void {
   if (plan.changes.length === 0) call.err("nothing to do\n");
 }
 
-function linesOf(
+export function linesOf(
   call: Call,
   changes: readonly Change[],
   { hasValues } = { hasValues: true },

@@ -23,7 +23,7 @@ interface ActionRequest {
   /** The fields do not say what will change, so the preview must be there before the action can run. */
   readonly needsPreview?: boolean;
   readonly isDangerous?: boolean;
-  readonly onDone?: (values: Values) => void;
+  readonly onDone?: (values: Values, last: Answer<"run">) => void;
 }
 
 const openAction = signal<ActionRequest | undefined>();
@@ -82,7 +82,7 @@ function useRun({ action, title, onDone }: ActionRequest) {
       if (last.report === undefined) {
         if (reported.length === 0) close();
         announce(`Done: ${title}`);
-        onDone?.(args);
+        onDone?.(args, last);
       }
     } catch (error) {
       if (last.doneCount === undefined) setFailure(errorText(error));

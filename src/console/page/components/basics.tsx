@@ -18,6 +18,9 @@ const icons = {
   keys: "M9 11a3.5 3.5 0 1 0 .01.01L17 3M14 6l3 3",
   deleted: "M3 6h14M8 6V3h4v3M5 6l1 11h8l1-11",
   compare: "M3 4h5v12H3zM12 4h5v12h-5z",
+  environments: "M2 6h5v8H2zM13 6h5v8h-5zM8 10h4l-1.5-1.5M12 10l-1.5 1.5",
+  services:
+    "M10 3a2 2 0 1 0 .01 0M4 13a2 2 0 1 0 .01 0M16 13a2 2 0 1 0 .01 0M9 7l-4 6M11 7l4 6M6 15h8",
   leases: "M10 3a7 7 0 1 0 .01 0M10 6v4l3 2",
   access: "M10 3a3 3 0 1 0 .01 0M4 17c0-7 12-7 12 0",
   cluster: "M3 3h14v6H3zM3 11h14v6H3zM6 6h1M6 14h1",

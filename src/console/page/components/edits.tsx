@@ -67,7 +67,14 @@ export const Edits = ({
   </div>
 );
 
-export function SideBySide({ lines }: { lines: readonly DiffLine[] }) {
+/** The added lines are on the right, unless `isMirrored`. */
+export function SideBySide({
+  lines,
+  isMirrored = false,
+}: {
+  lines: readonly DiffLine[];
+  isMirrored?: boolean;
+}) {
   if (lines.length === 0) return <div class="diff line gap">same value on both sides</div>;
   const left: (DiffLine | undefined)[] = [];
   const right: (DiffLine | undefined)[] = [];
@@ -82,8 +89,8 @@ export function SideBySide({ lines }: { lines: readonly DiffLine[] }) {
     <div class="diff halves">
       {Array.from(left, (line, at) => (
         <>
-          <Line line={line} />
-          <Line line={right[at]} />
+          <Line line={isMirrored ? right[at] : line} />
+          <Line line={isMirrored ? line : right[at]} />
         </>
       ))}
     </div>

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { humanSize } from "../../../base/index.ts";
 import type { Format } from "../../../operations/values/index.ts";
-import { type Answer, call, download } from "../api.ts";
+import { type Answer, call, download, scope } from "../api.ts";
 import { useCall } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { Choice, CopyCommand, Icon, More, Pending } from "../components/basics.tsx";
@@ -142,7 +142,11 @@ const ValueView = ({
       <span>Version {value.version}</span>
       <span>Created at rev {value.createRevision}</span>
       <span>Changed at rev {value.modRevision}</span>
-      {value.lease && <a href={linkTo("leases", { text: value.lease })}>Lease {value.lease}</a>}
+      {value.lease && (
+        <a href={scope.value ? undefined : linkTo("leases", { text: value.lease })}>
+          Lease {value.lease}
+        </a>
+      )}
       {isRoot() && <a href={linkTo("access", { key: name })}>Who may write?</a>}
     </div>
     <div class="row">

@@ -94,6 +94,9 @@ const FolderPanel = ({ prefix }: { prefix: string }) => (
       <a href={linkTo("changes", { prefix })}>Recent changes here</a>
       <a href={linkTo("deleted", { prefix })}>Deleted from here</a>
       <a href={linkTo("compare", { prefix })}>Compare revisions</a>
+      {prefix !== "" && (
+        <a href={linkTo("environments", { source: prefix })}>Compare with another prefix</a>
+      )}
       <ExportButtons selection={{ prefix }} />
     </div>
     <p class="empty">Select a key to see its value and its history.</p>

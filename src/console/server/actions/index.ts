@@ -3,6 +3,7 @@ import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
 import { accessActions } from "./access.ts";
 import { clusterActions } from "./cluster.ts";
+import { environmentActions } from "./environments.ts";
 import { historyActions } from "./history.ts";
 import { keyActions } from "./keys.ts";
 import { leaseActions } from "./leases.ts";
@@ -13,6 +14,7 @@ const actions = {
   ...keyActions,
   ...historyActions,
   ...transferActions,
+  ...environmentActions,
   ...leaseActions,
   ...accessActions,
   ...clusterActions,

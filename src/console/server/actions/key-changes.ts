@@ -53,7 +53,7 @@ const sentenceOf = ({ kind, text }: PlanNote): string =>
 const rankOf = ({ current, wanted }: Change): number =>
   current === undefined ? 2 : wanted === undefined ? 1 : 0;
 
-const editsOf =
+export const editsOf =
   (changes: readonly Change[]): NonNullable<Plan["edits"]> =>
   ({ start, end, size }) =>
     changes
@@ -65,7 +65,7 @@ const editsOf =
       }));
 
 /** The commands that make these changes in one transaction. */
-const recipeOf = (changes: readonly Change[]): Plan["recipe"] =>
+export const recipeOf = (changes: readonly Change[]): Plan["recipe"] =>
   writesRecipe(
     changes.map(({ key, current, wanted }) => ({
       key,

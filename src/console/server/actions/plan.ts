@@ -51,6 +51,8 @@ export interface Progress {
   readonly report?: { readonly summary: string; readonly notes: readonly string[] };
   /** A step that is done, with its result. */
   readonly stepResult?: string;
+  /** The revision that the action made, if it made exactly one. */
+  readonly revision?: number;
   /** A link for the page to download. */
   readonly link?: string;
 }

@@ -109,7 +109,7 @@ export async function identity(context: Context) {
     showsAuthors: readsEverything && auditLogs.length > 0,
     rights,
     areRolesUnknown,
-    ...(context.login && { shared: { showsMetrics: readsEverything } }),
+    ...(context.login && { shared: { readsEverything } }),
   };
 }
 

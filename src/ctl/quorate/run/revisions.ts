@@ -2,7 +2,7 @@
 import type { Pair } from "../../../client/index.ts";
 import { changesBetween, leaseText } from "../../../operations/history/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
-import type { Call } from "../../../io/command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { differenceLines, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, versionJson } from "../json.ts";
@@ -13,6 +13,8 @@ import { isJson, jsonLine } from "../../printing/index.ts";
 export const diff = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
     const [prefix = ""] = call.arguments;
+    if (call.flags.isChanged("at"))
+      throw new ExitError(128, "--at needs two prefixes; one is compared with --from and --to");
     const from = await neededRevisionOf(call, etcd, "from");
     const to = await revisionOf(call, etcd, "to");
     const show = valueFormatter(call);

@@ -1,0 +1,176 @@
+// Two prefixes side by side, and the promotion of chosen keys.
+import { useState } from "preact/hooks";
+import type { Edit } from "../../server/index.ts";
+import type { Answer } from "../api.ts";
+import { refresh, useCall, useSettled } from "../loading.ts";
+import { Action } from "../components/action-dialog.tsx";
+import { counted, Heading, Icon, More, Pending } from "../components/basics.tsx";
+import { SideBySide } from "../components/edits.tsx";
+import { mayWrite, mayWriteSome } from "../rights.ts";
+import { bound, changeSettings, linkTo, setting } from "../route.ts";
+
+type Page = Answer<"environments">;
+
+export function Environments() {
+  const { source, target } = useSettled({ source: setting("source"), target: setting("target") });
+  const isEnabled = source !== "" && target !== "";
+  const loaded = useCall("environments", { source, target, start: 0 }, { isEnabled });
+  const page = loaded.data;
+  return (
+    <>
+      <Heading
+        title="Environments"
+        hint="Compare two prefixes, and promote keys from one to the other."
+      >
+        <button onClick={() => changeSettings({ source: target, target: source })}>Swap</button>
+        <button onClick={refresh}>Refresh</button>
+      </Heading>
+      <div class="fields">
+        <label class="field">
+          Promote from
+          <input placeholder="staging/" aria-keyshortcuts="/" {...bound("source")} />
+        </label>
+        <label class="field">
+          Promote to
+          <input placeholder="prod/" {...bound("target")} />
+        </label>
+      </div>
+      {isEnabled ? <Pending {...loaded} /> : <p class="card empty">Enter two prefixes.</p>}
+      {isEnabled && source.endsWith("/") !== target.endsWith("/") && (
+        <p class="notice warn">Only one of the prefixes ends with a slash.</p>
+      )}
+      {page && (
+        <div class="stack" aria-busy={loaded.isLoading}>
+          <Comparison key={JSON.stringify([page.source, page.target])} page={page} />
+        </div>
+      )}
+    </>
+  );
+}
+
+function summaryOf({ counts: { same, different, leased } }: Page): string {
+  if (same + different + leased === 0) return "Neither prefix has a key.";
+  const leftOut = leased === 0 ? "" : ` Left out: ${counted(leased, "key")} with a lease.`;
+  return `${counted(different, "key")} different, ${same} the same.${leftOut}`;
+}
+
+function Comparison({ page }: { page: Page }) {
+  const { source, target, items } = page;
+  const [names, setNames] = useState<readonly string[]>([]);
+  const [revision, setRevision] = useState<number>();
+  const selection = { prefix: target };
+  // A key that only the target has is deleted only if somebody ticks that very key.
+  const copied = items.filter(
+    ({ kind, key }) => kind !== "deleted" && mayWrite({ key: target + key }),
+  );
+  return (
+    <>
+      {revision !== undefined && (
+        <p class="notice good row">
+          <span class="grow">Promoted in revision {revision}.</span>
+          <Action
+            action="undo"
+            args={{ selection, revision }}
+            title={`Undo revision ${revision}`}
+            onDone={() => setRevision(undefined)}
+          >
+            <Icon name="undo" />
+            Undo
+          </Action>
+        </p>
+      )}
+      <div class="row toolbar">
+        <p class="grow">{summaryOf(page)}</p>
+        {copied.length > 0 && (
+          <button onClick={() => setNames(names.length > 0 ? [] : copied.map(({ key }) => key))}>
+            {names.length > 0 ? "Choose none" : "Choose new and changed"}
+          </button>
+        )}
+        {names.length > 0 && (
+          <Action
+            action="promoteKeys"
+            args={{ source, target, names }}
+            title={`Promote from ${source} to ${target}`}
+            class="primary"
+            onDone={(_values, last) => {
+              setNames([]);
+              setRevision(last.revision);
+            }}
+          >
+            Promote {counted(names.length, "key")}
+          </Action>
+        )}
+        {!mayWriteSome(selection) && <span class="muted">You may not change {target}</span>}
+      </div>
+      {items.length > 0 && (
+        <div class="halves sides">
+          <h2>In {source}</h2>
+          <h2>Now in {target}</h2>
+        </div>
+      )}
+      <Differences page={page} start={0} names={names} onChoice={setNames} />
+    </>
+  );
+}
+
+interface ListProps {
+  readonly page: Page;
+  readonly start: number;
+  readonly names: readonly string[];
+  readonly onChoice: (names: readonly string[]) => void;
+}
+
+function Difference({ edit, page, names, onChoice }: ListProps & { edit: Edit }) {
+  const { key, kind, lines } = edit;
+  const [tone, text] = {
+    created: ["good", `only in ${page.source}`],
+    changed: ["accent", "differs"],
+    deleted: ["bad", `only in ${page.target}`],
+  }[kind];
+  const toggle = (): void =>
+    onChoice(names.includes(key) ? names.filter((name) => name !== key) : [...names, key]);
+  const isChosen = names.includes(key);
+  const existing = (kind === "created" ? page.source : page.target) + key;
+  return (
+    <article class="card edits" aria-label={key}>
+      <div class="row">
+        <label class="option">
+          {mayWrite({ key: page.target + key }) && (
+            <input type="checkbox" data-stop checked={isChosen} onChange={toggle} />
+          )}
+          <span class="key">{key || "(the prefix itself)"}</span>
+        </label>
+        <span class={`badge ${tone}`}>{text}</span>
+        <small class="grow">{kind === "deleted" && isChosen && "Promoting it deletes it."}</small>
+        <a href={linkTo("keys", { key: existing })}>Open</a>
+      </div>
+      <SideBySide lines={lines} isMirrored />
+    </article>
+  );
+}
+
+function Differences(props: ListProps) {
+  const { items, counts, at } = props.page;
+  const next = props.start + items.length;
+  return (
+    <>
+      {items.map((edit) => (
+        <Difference key={edit.key} {...props} edit={edit} />
+      ))}
+      {next < counts.different && (
+        <More
+          key={`after ${at}`}
+          label={`Show more: ${counted(counts.different - next, "key")} left`}
+        >
+          <NextPage {...props} start={next} />
+        </More>
+      )}
+    </>
+  );
+}
+
+function NextPage(props: ListProps) {
+  const { source, target, at } = props.page;
+  const next = useCall("environments", { source, target, at, start: props.start });
+  return next.data ? <Differences {...props} page={next.data} /> : <Pending {...next} />;
+}

@@ -1,0 +1,120 @@
+// Registered instances, leaders and lock holders, as they come and go.
+import { useState } from "preact/hooks";
+import { errorText } from "../../../base/index.ts";
+import { type Answer, stream } from "../api.ts";
+import { isVisible, refreshes, sleep, useSettled, useTask } from "../loading.ts";
+import { counted, Heading, Pending } from "../components/basics.tsx";
+import { DateAndTime } from "../components/time.tsx";
+import { bound, linkTo, setting } from "../route.ts";
+
+type Overview = Answer<"services">;
+type Group = Overview["services"]["groups"][number];
+
+const retryMs = 3000;
+
+const sections = {
+  services: { title: "Instances", noun: "instance", empty: "No instance is registered." },
+  elections: { title: "Elections", noun: "candidate", empty: "Nobody campaigns." },
+  locks: { title: "Locks", noun: "client", empty: "No lock is held." },
+};
+
+type Kind = keyof typeof sections;
+
+function useOverview(prefix: string) {
+  const [state, setState] = useState<{ data?: Overview; error?: string }>({});
+  const isLive = isVisible.value;
+  useTask(
+    async (abort) => {
+      if (!isLive) return;
+      while (!abort.aborted) {
+        try {
+          for await (const data of stream("services", { prefix }, abort)) setState({ data });
+        } catch (error) {
+          if (!abort.aborted) setState({ error: errorText(error) });
+        }
+        await sleep(retryMs);
+      }
+    },
+    [prefix, isLive, refreshes.value],
+  );
+  return state;
+}
+
+/** While the cluster does not answer, the watch waits without an error. So `cluster` tells whether this is live. */
+export function Services({ cluster }: { cluster: { error?: string | undefined } }) {
+  const loaded = useOverview(useSettled(setting("prefix")));
+  const { data } = loaded;
+  return (
+    <>
+      <Heading
+        title="Services"
+        hint="Who is registered, who leads, and who holds or waits for a lock."
+      >
+        {data && (
+          <span class={cluster.error === undefined ? "dot good" : "dot bad"}>
+            {cluster.error === undefined ? "Live" : "May be out of date"}
+          </span>
+        )}
+      </Heading>
+      <input
+        aria-label="Prefix"
+        placeholder="Prefix, such as /app/"
+        aria-keyshortcuts="/"
+        {...bound("prefix")}
+      />
+      <Pending {...loaded} />
+      {data &&
+        (Object.keys(sections) as Kind[]).map((kind) => <Section kind={kind} {...data[kind]} />)}
+    </>
+  );
+}
+
+const Section = ({ kind, groups, count }: Overview[Kind] & { kind: Kind }) => (
+  <section class="stack" aria-label={sections[kind].title}>
+    <h2>{sections[kind].title}</h2>
+    {count === 0 && <p class="muted">{sections[kind].empty}</p>}
+    <div class="cards wide">
+      {groups.map((group) => (
+        <GroupCard key={group.name} kind={kind} {...group} />
+      ))}
+    </div>
+    {count > groups.length && (
+      <p class="muted">and {count - groups.length} more. Enter a longer prefix to see them.</p>
+    )}
+  </section>
+);
+
+function Turn({ kind, position }: { kind: Kind; position: number }) {
+  if (kind === "services") return null;
+  if (position > 0) return <span class="badge warn">waiting {position}</span>;
+  return <span class="badge good">{kind === "locks" ? "holder" : "leader"}</span>;
+}
+
+const GroupCard = ({ kind, name, count, keys }: Group & { kind: Kind }) => (
+  <article class="card" aria-label={name}>
+    <div class="row spread">
+      <h3 class="key">{name}</h3>
+      <small>{counted(count, sections[kind].noun)}</small>
+    </div>
+    <ul>
+      {keys.map(({ key, id, value, metadata, lease, time }, position) => (
+        <li key={key} class="row service">
+          <Turn kind={kind} position={position} />
+          <a class="key" href={linkTo("keys", { key })}>
+            {(kind === "elections" && value) || id || key}
+          </a>
+          <span class="key muted detail">
+            {kind === "services" && value !== id && value} {metadata}
+          </span>
+          {lease === "" && <span class="badge warn">no lease</span>}
+          {time && (
+            <small>
+              since <DateAndTime {...time} />
+            </small>
+          )}
+        </li>
+      ))}
+      {count > keys.length && <li class="muted">and {count - keys.length} more</li>}
+    </ul>
+  </article>
+);

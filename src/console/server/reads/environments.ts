@@ -1,0 +1,40 @@
+// What differs between two prefixes.
+import { compareEnvironments, type Environments } from "../../../operations/environments/index.ts";
+import { rangeOf } from "../../../operations/history/index.ts";
+import { unescaped } from "../../../operations/values/index.ts";
+import { type Context, currentRevision } from "../context.ts";
+import { type Edit, editOf } from "./edit.ts";
+
+const listedKeysMax = 128;
+
+export interface Prefixes {
+  readonly source: string;
+  readonly target: string;
+  /** The revision of an earlier answer. */
+  readonly at?: number | undefined;
+}
+
+/** The two prefixes usually have a permission each, so the page's scope does not narrow them. */
+export async function readPrefixes(context: Context, asked: Prefixes) {
+  const prefixes: Environments = {
+    source: unescaped(asked.source),
+    target: unescaped(asked.target),
+  };
+  const revision =
+    asked.at ?? (await currentRevision(context, rangeOf({ prefix: prefixes.source })));
+  return { prefixes, options: { revision, signal: context.signal } };
+}
+
+/** Each item is what a promotion would do to the target, under the key's name without a prefix. */
+export async function environments(context: Context, asked: Prefixes & { start: number }) {
+  const { prefixes, options } = await readPrefixes(context, asked);
+  const counts = { same: 0, different: 0, leased: 0 };
+  const items: Edit[] = [];
+  for await (const compared of compareEnvironments(context.etcd, prefixes, options)) {
+    const { name, source, target, result } = compared;
+    const position = counts[result]++;
+    if (result === "different" && position >= asked.start && items.length < listedKeysMax)
+      items.push(editOf(name, [target?.bytes, source?.bytes], "full"));
+  }
+  return { source: asked.source, target: asked.target, at: options.revision, counts, items };
+}

@@ -1,0 +1,79 @@
+// Registered instances, locks and elections, live.
+import { latin1FromBytes } from "../../../base/index.ts";
+import type { Pair } from "../../../client/index.ts";
+import { type Context, currentRevision, rangeOf } from "../context.ts";
+import { liveAnswers } from "../live.ts";
+import { type ServiceKey, serviceKeyOf } from "./service-keys.ts";
+import { withTimes } from "./times.ts";
+
+const trackedKeysMax = 20_000;
+const groupsMax = 60;
+const groupKeysMax = 100;
+
+/** Node 20 has no `Map.groupBy`. */
+function groupsOf(keys: readonly ServiceKey[]): ServiceKey[][] {
+  const byName = new Map<string, ServiceKey[]>();
+  for (const key of keys) {
+    if (!byName.has(key.group)) byName.set(key.group, []);
+    byName.get(key.group)!.push(key);
+  }
+  return [...byName.keys()].toSorted().map((name) => byName.get(name)!);
+}
+
+async function overviewOf(context: Context, tracked: readonly ServiceKey[]) {
+  const all = tracked.toSorted((a, b) => a.revision - b.revision);
+  const claims = groupsOf(all.filter(({ isClaim }) => isClaim));
+  const isElection = (keys: ServiceKey[]): boolean => keys.some(({ value }) => value !== "");
+  async function sectionOf(groups: ServiceKey[][]) {
+    const shown = groups.slice(0, groupsMax);
+    const keys = await withTimes(
+      context,
+      shown.flatMap((group) => group.slice(0, groupKeysMax)),
+    );
+    return {
+      count: groups.length,
+      groups: shown.map((group) => ({
+        name: group[0]!.group,
+        count: group.length,
+        keys: keys.splice(0, Math.min(group.length, groupKeysMax)),
+      })),
+    };
+  }
+  return {
+    services: await sectionOf(groupsOf(all.filter(({ isClaim }) => !isClaim))),
+    elections: await sectionOf(claims.filter(isElection)),
+    locks: await sectionOf(claims.filter((keys) => !isElection(keys))),
+  };
+}
+
+/** Reads the prefix once, and then follows it. Each answer is the whole picture. */
+export async function* services(context: Context, { prefix }: { prefix: string }) {
+  const { etcd, signal } = context;
+  const range = rangeOf(context, { prefix });
+  const tracked = new Map<string, ServiceKey>();
+  let hasChanged = true;
+  function track(keyBytes: Uint8Array, pair: Pair | undefined): void {
+    const [name, found] = [latin1FromBytes(keyBytes), pair && serviceKeyOf(pair)];
+    if (found !== undefined) tracked.set(name, found);
+    else if (!tracked.delete(name)) return;
+    hasChanged = true;
+    if (tracked.size > trackedKeysMax)
+      throw new Error(`More than ${trackedKeysMax} keys here have a lease. Enter a longer prefix.`);
+  }
+  const revision = await currentRevision(context, range);
+  for await (const pair of etcd.list(range, { revision, signal })) track(pair.keyBytes, pair);
+  await using events = etcd.watch(range, { revision: revision + 1, signal });
+  yield* liveAnswers(context, {
+    range,
+    events,
+    async collect() {
+      for await (const event of events)
+        track(event.keyBytes, event.type === "put" ? event : undefined);
+    },
+    async take() {
+      if (!hasChanged) return undefined;
+      hasChanged = false;
+      return overviewOf(context, [...tracked.values()]);
+    },
+  });
+}

@@ -1,0 +1,107 @@
+// diff of two prefixes, and promote.
+import type { Etcd } from "../../../client/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import {
+  applyPromotion,
+  changeOf,
+  compareEnvironments,
+  type Environments,
+  planPromotion,
+  whyTooLarge,
+} from "../../../operations/environments/index.ts";
+import { type Change, keyCount } from "../../../operations/history/index.ts";
+import { escapeBytes, shellWord } from "../../../operations/values/index.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
+import { differenceLines, valueFormatter } from "../arguments.ts";
+import { withEtcd } from "../cluster.ts";
+import { bytesJson, versionJson } from "../json.ts";
+import { revisionOf } from "../moments.ts";
+import { linesOf } from "../run-plan.ts";
+
+function environmentsOf({ arguments: [source = "", target = ""], err }: Call): Environments {
+  if (source.endsWith("/") !== target.endsWith("/"))
+    err("only one of the prefixes ends with a slash\n");
+  return { source: Buffer.from(source), target: Buffer.from(target) };
+}
+
+const revisionFor = async (call: Call, etcd: Etcd, { source }: Environments): Promise<number> =>
+  (await revisionOf(call, etcd, "at")) ??
+  (await etcd.list({ prefix: source }, { keysOnly: true, limit: 1 }).first()).revision;
+
+/** Yields the keys that differ, and then says what was left out or could not be compared. */
+async function* differences(call: Call, etcd: Etcd, environments: Environments, revision: number) {
+  let [count, leased] = [0, 0];
+  for await (const compared of compareEnvironments(etcd, environments, { revision })) {
+    count++;
+    if (compared.result === "leased") leased++;
+    if (compared.result === "different") yield compared;
+  }
+  if (count === 0) throw new ExitError(2, "neither prefix has a key");
+  if (leased > 0) call.err(`${keyCount(leased)} with a lease left out\n`);
+}
+
+/** Exits with 1 where something differs, like diff(1). */
+export const diffPrefixes = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd) => {
+    if (call.flags.isChanged("from") || call.flags.isChanged("to"))
+      throw new ExitError(
+        128,
+        "two prefixes are compared at one revision: use --at, not --from or --to",
+      );
+    const environments = environmentsOf(call);
+    const revision = await revisionFor(call, etcd, environments);
+    const show = valueFormatter(call);
+    let status = 0;
+    for await (const { name, source, target } of differences(call, etcd, environments, revision)) {
+      status = 1;
+      if (isJson(call)) {
+        const sides = { first: versionJson(source), second: versionJson(target) };
+        call.out(jsonLine({ ...bytesJson("name", name), ...sides }));
+        continue;
+      }
+      if (source)
+        call.out(`- ${escapeBytes(source.keyBytes)}  ${show(source.bytes, target?.bytes)}\n`);
+      if (target)
+        call.out(`+ ${escapeBytes(target.keyBytes)}  ${show(target.bytes, source?.bytes)}\n`);
+      call.out(differenceLines(call, source?.bytes, target?.bytes));
+    }
+    return status;
+  });
+
+/** `--all` deletes nothing: a key that only the target has may be one that only production needs. */
+async function allChanges(call: Call, etcd: Etcd, environments: Environments, revision: number) {
+  const changes: Change[] = [];
+  for await (const compared of differences(call, etcd, environments, revision)) {
+    const change = changeOf(environments.target, compared);
+    if (change.wanted !== undefined) changes.push(change);
+    else call.err(`${escapeBytes(change.key)} stays; name it to delete it\n`);
+  }
+  return changes;
+}
+
+export const promote = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd) => {
+    const names = call.arguments.slice(2).map((name) => Buffer.from(name));
+    if (call.flags.bool("all") === names.length > 0)
+      throw new ExitError(128, "name the keys to promote, without their prefix, or give --all");
+    const environments = environmentsOf(call);
+    const at = await revisionFor(call, etcd, environments);
+    const changes = await (names.length === 0
+      ? allChanges(call, etcd, environments, at)
+      : planPromotion(etcd, environments, names, { revision: at }));
+    const tooLarge = whyTooLarge(changes);
+    if (tooLarge !== undefined) throw new ExitError(1, `nothing was promoted: ${tooLarge}`);
+    const writes = changes.length > 0 && !call.flags.bool("dry-run");
+    const revision = writes ? await applyPromotion(etcd, changes) : undefined;
+    const listed = changes.map(({ key, wanted }) => ({
+      type: wanted ? "put" : "delete",
+      ...bytesJson("key", key),
+    }));
+    call.out(isJson(call) ? jsonLine({ at, revision, changes: listed }) : linesOf(call, changes));
+    if (changes.length === 0) call.err("nothing to do\n");
+    else if (revision === undefined) call.err(`--at ${at} promotes exactly this\n`);
+    else
+      call.err(
+        `${keyCount(changes.length)} promoted; quorate undo ${revision} ${shellWord(call.arguments[1]!)} takes that back\n`,
+      );
+  });

@@ -1,0 +1,148 @@
+// Two prefixes are compared and promoted, in the console and with the commands.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { test } from "node:test";
+import { op } from "../../src/client/index.ts";
+import type { Edit } from "../../src/console/server/index.ts";
+import { longTimeouts, run } from "../e2e/command.ts";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { projectRoot } from "../project-root.ts";
+import { ask, startTestConsole } from "./test-console.ts";
+
+const staging = { changed: "new", added: "1", same: "s", own: "staging" };
+const production = { changed: "old", removed: "r", same: "s", own: "prod" };
+
+async function start(kind: "quorate" | "etcd", ...flags: string[]) {
+  const server = await ServerProcess.start({ kind, flags: ["--unsafe-no-fsync", ...flags] });
+  const testConsole = await startTestConsole([server.endpoint]);
+  const { url, etcd } = testConsole;
+  const putAll = async (prefix: string, values: Record<string, string>): Promise<void> => {
+    for (const [name, value] of Object.entries(values)) await etcd.put(prefix + name, value);
+  };
+  await putAll("staging/", staging);
+  await putAll("prod/", production);
+  const prefixes = { source: "staging/", target: "prod/" };
+  const call = <Answer>(name: string, args: object) =>
+    ask<Answer>(url, name, { action: "promoteKeys", args: { ...prefixes, ...args } });
+  return {
+    url,
+    etcd,
+    putAll,
+    compare: (args: object = {}) =>
+      ask<{ counts: object; items: Edit[] }>(url, "environments", {
+        ...prefixes,
+        start: 0,
+        ...args,
+      }),
+    preview: (args: object) =>
+      call<{ at: number; isRefused: boolean; warnings: string[] }>("preview", args),
+    promote: (args: object) => call<{ revision: number }>("run", args),
+    quorate: (...words: string[]) =>
+      run(join(projectRoot, "bin/quorate"), [
+        ...words,
+        `--endpoints=${server.endpoint}`,
+        ...longTimeouts,
+      ]),
+    state: async () =>
+      Object.fromEntries(
+        (await etcd.list({ prefix: "prod/" }).all()).map(({ key, text }) => [key.slice(5), text]),
+      ),
+    async [Symbol.asyncDispose]() {
+      testConsole[Symbol.dispose]();
+      await server.dispose();
+    },
+  };
+}
+
+for (const kind of ["quorate", "etcd"] as const) {
+  test(`a promotion writes what was previewed or nothing, and one undo takes it back, on ${kind}`, async () => {
+    await using cluster = await start(kind);
+    const { url, etcd, compare, preview, promote, state } = cluster;
+    await etcd.put("staging/leader", "a", { ttlSeconds: 600 });
+    const { counts, items } = await compare();
+    assert.deepEqual(counts, { same: 1, different: 4, leased: 1 });
+    assert.deepEqual(
+      items.map((edit) => `${edit.key} ${edit.kind}`),
+      ["added created", "changed changed", "own changed", "removed deleted"],
+    );
+    const names = ["added", "changed", "removed", "same"];
+    const early = await preview({ names });
+    await etcd.put("prod/changed", "old");
+    await assert.rejects(promote({ names, at: early.at }), /nothing was promoted.*prod\/changed/);
+    assert.deepEqual(await state(), production);
+    const { at } = await preview({ names });
+    await etcd.put("staging/changed", "not previewed");
+    const { revision } = await promote({ names, at });
+    assert.deepEqual([revision, await state()], [at + 2, { ...staging, own: "prod" }]);
+    await ask(url, "run", { action: "undo", args: { selection: { prefix: "prod/" }, revision } });
+    assert.deepEqual(await state(), production);
+    await assert.rejects(promote({ names: ["added", "leader"] }), /leader has a lease/);
+    await assert.rejects(
+      promote({ names: ["added", "typo"] }),
+      /neither staging\/typo nor prod\/typo/,
+    );
+    await assert.rejects(compare({ target: "staging/eu/" }), /begins with the other/);
+    assert.deepEqual(await state(), production);
+  });
+}
+
+test("128 keys are promoted, and more, or more bytes than one undo takes, are refused first", async () => {
+  await using cluster = await start("quorate");
+  const { etcd, putAll, compare, preview, promote, state } = cluster;
+  const names = Array.from({ length: 128 }, (_, at) => `many/${at}`);
+  await etcd
+    .txn()
+    .then(...names.map((name) => op.put(`staging/${name}`, "v")))
+    .commit();
+  assert.deepEqual(
+    [(await compare()).items.length, (await compare({ start: 128 })).items.length],
+    [128, 4],
+  );
+  const tooMany = { names: [...names, "added"] };
+  assert.match(
+    (await preview(tooMany)).warnings.join(),
+    /^129 keys are too much for one transaction/,
+  );
+  await assert.rejects(promote(tooMany), /nothing was promoted/);
+  assert.deepEqual(await state(), production);
+  await promote({ names });
+  assert.equal(await etcd.count({ prefix: "prod/many/" }), 128);
+  await putAll("prod/", { changed: "x".repeat(600_000), own: "x".repeat(600_000) });
+  assert.ok((await preview({ names: ["changed", "own"] })).isRefused);
+});
+
+test("a server with a lower limit refuses the whole promotion", async () => {
+  await using cluster = await start("quorate", "--max-txn-ops=2");
+  await assert.rejects(
+    cluster.promote({ names: ["added", "changed", "own"] }),
+    /too many operations/,
+  );
+  assert.deepEqual(await cluster.state(), production);
+});
+
+test("quorate diff compares two prefixes, and quorate promote names the undo", async () => {
+  await using cluster = await start("quorate");
+  const { quorate, state, etcd } = cluster;
+  assert.partialDeepStrictEqual(await quorate("diff", "staging/", "prod/"), {
+    code: 1,
+    stdout:
+      "- staging/added  1\n- staging/changed  new\n+ prod/changed  old\n" +
+      "- staging/own  staging\n+ prod/own  prod\n+ prod/removed  r\n",
+  });
+  assert.equal(
+    (await quorate("diff", "a/", "b/")).code,
+    2,
+    "two misspelt prefixes are not the same",
+  );
+  assert.match((await quorate("promote", "staging/", "prod/")).stderr, /name the keys/);
+  const dry = await quorate("promote", "staging/", "prod/", "--all", "--dry-run");
+  const at = /--at (\d+)/.exec(dry.stderr)![1]!;
+  await etcd.put("prod/own", "prod");
+  assert.equal((await quorate("promote", "staging/", "prod/", "--all", `--at=${at}`)).code, 1);
+  assert.deepEqual(await state(), production);
+  const { stderr } = await quorate("promote", "staging/", "prod/", "--all");
+  assert.match(stderr, /prod\/removed stays/);
+  assert.deepEqual(await state(), { ...staging, removed: "r" });
+  assert.equal((await quorate(.../quorate (undo \d+ \S+)/.exec(stderr)![1]!.split(" "))).code, 0);
+  assert.deepEqual(await state(), production);
+});
