@@ -19,14 +19,17 @@ const ttlSeconds = 10;
 const jobsMax = 100;
 const resultsKept = 1000;
 
-/** Starts an instance on a client or a namespace. It runs until `stop` is called. */
-export async function startService(etcd, { name, address, log = console.log }) {
+/** Starts an instance on a client or a namespace. It runs until `stop` is called. `settingsFrom` may be another namespace. */
+export async function startService(
+  etcd,
+  { name, address, settingsFrom = etcd, log = console.log },
+) {
   const stopping = new AbortController();
   const { signal } = stopping;
 
   // Views and registrations come through outages, rate limits and restores by themselves.
   const onInvalid = (error) => log(`${name} ignores ${error.key}: ${error.message}`);
-  const config = await etcd.keyspace("settings", Settings).view({}, { signal, onInvalid });
+  const config = await settingsFrom.keyspace("settings", Settings).view({}, { signal, onInvalid });
   const settings = () => config.get({})?.value ?? Settings.parse({});
   const jobs = await etcd.view("jobs/", { signal });
   const registry = etcd.registry("instances");
