@@ -78,7 +78,7 @@ function gatewayValue(this: Record<string, unknown>, name: string, value: unknow
 /** The words of a command, quoted for a shell. */
 export const shellLine = (words: Request["etcdctl"]): string => words.map(shellWord).join(" ");
 
-export function shellWord(word: string | Uint8Array): string {
+function shellWord(word: string | Uint8Array): string {
   const bytes = Buffer.from(word);
   const text = textOf(bytes);
   if (text === undefined || /\p{C}/u.test(text)) {

@@ -10,7 +10,7 @@ import {
   whyTooLarge,
 } from "../../../operations/environments/index.ts";
 import { type Change, keyCount } from "../../../operations/history/index.ts";
-import { escapeBytes, shellWord } from "../../../operations/values/index.ts";
+import { escapeBytes, shellLine } from "../../../operations/values/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { differenceLines, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
@@ -102,6 +102,6 @@ export const promote = (call: Call): Promise<number | void> =>
     else if (revision === undefined) call.err(`--at ${at} promotes exactly this\n`);
     else
       call.err(
-        `${keyCount(changes.length)} promoted; quorate undo ${revision} ${shellWord(call.arguments[1]!)} takes that back\n`,
+        `${keyCount(changes.length)} promoted; quorate undo ${revision} ${shellLine([call.arguments[1]!])} takes that back\n`,
       );
   });
