@@ -47,11 +47,15 @@ export class Holdings<Owner> {
     return [...new Set(own.map(({ object }) => object.run.timeline))];
   }
 
-  /** An upload after a time may hold a batch from before it, which says nothing about that time. */
+  /** Whether a writer that ran at the time has stored a batch that it closed afterwards. */
   hasBatchAfter(timeline: string, timeMs: number): boolean {
-    return this.#uploads.some(
+    const own = this.#uploads.filter(({ object }) => object.run.timeline === timeline);
+    const running = new Set(
+      own.filter(({ atMs }) => atMs <= timeMs).map(({ object }) => object.run.id),
+    );
+    return own.some(
       ({ object }) =>
-        object.kind === "changes" && object.run.timeline === timeline && object.timeMs > timeMs,
+        object.kind === "changes" && running.has(object.run.id) && object.timeMs > timeMs,
     );
   }
 

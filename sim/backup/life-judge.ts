@@ -72,9 +72,11 @@ async function judgeMoment(life: Life, moment: QuietMoment): Promise<void> {
   const isTroubled = life.troubles.some(
     ({ fromMs, untilMs }) => fromMs - troubleAheadMs <= timeMs && timeMs <= untilMs,
   );
+  // An idle writer stores a batch once a minute. If it is killed before that, nothing shows that it still ran.
+  const endsIdle = life.troubles.some(({ fromMs }) => timeMs < fromMs && fromMs < timeMs + 61_000);
   const isOrdinary = held.length > 0 && !isTroubled;
   const reasons: [name: string, pattern: RegExp, isTrue: boolean][] = [
-    ["backup lagged", /was not running/, isTroubled],
+    ["backup lagged", /was not running/, isTroubled || (held.length === 0 && endsIdle)],
     [
       "not stored",
       /^no backup holds|^the backup ends|no complete snapshot|no timeline/,

@@ -95,9 +95,11 @@ async function lagNear(
   const steps = stepsOf(span);
   const isNear = (at: number): boolean => {
     const [before, end] = [steps[at - 1]?.changes, steps[at]?.changes];
-    if (end === undefined || end.timeMs <= timeMs) return false;
-    if (before !== undefined && (before.timeMs > timeMs || before.revision > read.revision))
-      return false;
+    if (end === undefined || (before?.revision ?? 0) > read.revision) return false;
+    const beforeMs = before?.timeMs ?? -Infinity;
+    // At a jump of the clock, the names do not say which times an object holds.
+    const isAtJump = end.timeMs < beforeMs - jitterMs;
+    if (!isAtJump && (timeMs < beforeMs || end.timeMs <= timeMs)) return false;
     // A snapshot is ahead of a writer that is behind.
     return end.revision >= read.revision || read.revision === span.snapshot.revision;
   };
