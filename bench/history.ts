@@ -1,6 +1,7 @@
 // npm run bench -- history: how fast the console opens history on a store that keeps many revisions.
 //   npm run bench -- history [--revisions 1000000] [--keys 1000] [--runs 5]
-// The quiet key has only old versions, so the console must look through all revisions to find them.
+// The quiet key has only old versions. The deleted key is the worst case: only a search through all
+// revisions finds its versions.
 import { parseArgs } from "node:util";
 import { ask, startTestConsole } from "../test/console/test-console.ts";
 import { ServerProcess } from "../test/e2e/server-process.ts";
@@ -24,6 +25,8 @@ using opened = await startTestConsole([server.endpoint]);
 const { etcd, url } = opened;
 
 for (const text of ["1", "2", "3"]) await etcd.put("app/quiet", text);
+await etcd.put("app/deleted", "1");
+await etcd.delete("app/deleted");
 let written = 0;
 const write = async (): Promise<void> => {
   while (written < revisions) await etcd.put(`app/busy/${written++ % keys}`, value);
@@ -34,6 +37,7 @@ if ((await etcd.maintenance.oldestRevision()) > 1) throw new Error("history went
 const pages = {
   "history of a busy key": { selection: { key: "app/busy/0" } },
   "history of a quiet key": { selection: { key: "app/quiet" } },
+  "history of a deleted key": { selection: { key: "app/deleted" } },
   "newest page of changes": { selection: { prefix: "" } },
   "page of changes in the middle": { selection: { prefix: "" }, cursor: Math.ceil(revisions / 2) },
 };

@@ -67,3 +67,32 @@ test("the console says how far back undo reaches", async () => {
   const found = await reach();
   assert.deepEqual([found?.revision, found?.time?.ms], [revision, span!.latestMs]);
 });
+
+test("the console's history of a key equals that of its prefix, page by page and after compactions", async () => {
+  await using server = await startTestEtcd();
+  using opened = await startTestConsole([server.endpoint]);
+  const { etcd, url } = opened;
+  type Page = { items: unknown[]; next?: number; compactedAt?: number };
+  const pagesOf = async (selection: object): Promise<unknown[]> => {
+    const all: unknown[] = [];
+    let page: Partial<Page> = {};
+    do {
+      page = await ask<Page>(url, "changes", { selection, cursor: page.next });
+      all.push(...page.items!);
+    } while (page.next !== undefined);
+    return [...all, page.compactedAt];
+  };
+  const revisions: number[] = [];
+  for (let version = 0; version < 45; version++) {
+    await etcd.put("other", "");
+    revisions.push(
+      (await (version === 8 ? etcd.delete("k") : etcd.put("k", `${version}`))).revision,
+    );
+  }
+  assert.equal((await pagesOf({ key: "k" })).length, 46);
+  const { revision: end } = await etcd.put("other", "");
+  for (const revision of [0, revisions[3]!, revisions[20]! - 1, revisions[20]!, end]) {
+    if (revision > 0) await etcd.compact(revision, { physical: true });
+    assert.deepEqual(await pagesOf({ key: "k" }), await pagesOf({ prefix: "k" }));
+  }
+});

@@ -6,6 +6,7 @@ import { type Context, currentRevision, eventsBetween, rangeOf } from "../contex
 import { liveAnswers } from "../live.ts";
 import { commandsFor, watchRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
+import { lastVersions } from "./key-versions.ts";
 import { type RevisionTime, withTimes } from "./times.ts";
 import { isClaimKey } from "../../../operations/history/index.ts";
 
@@ -35,6 +36,8 @@ const revisionsMax = 30;
 const editsMax = 5;
 const readsAtOnce = 64;
 const lookBackMs = 3000;
+/** A page that has some versions of a key leaves a search through more revisions to the next page. */
+const searchedRevisionsMax = 100_000;
 const windowGrowth = 16;
 
 const kindOf = (event: WatchEvent): Edit["kind"] =>
@@ -101,6 +104,7 @@ async function readWindow(
   last: number,
 ): Promise<{ found: RevisionEvents[]; compactedAt?: number }> {
   const found: RevisionEvents[] = [];
+  if (first > last) return { found };
   try {
     for await (const event of eventsBetween(
       context,
@@ -154,7 +158,15 @@ export async function changes(
   let found: RevisionEvents[] = [];
   let compactedAt: number | undefined;
   let last = revision;
-  for (let span = 2 * revisionsMax; last > 1; span *= windowGrowth) {
+  const reach = cursor === undefined ? await reachOf(context, range.from) : undefined;
+  if ("key" in filter.selection) {
+    const versions = await lastVersions(context, range.from, { revision, countMax: revisionsMax });
+    for (const event of versions.events) if (passes(event, filter)) keep(found, event);
+    last = versions.last;
+  }
+  const isFar = last - (reach?.revision ?? 1) > searchedRevisionsMax;
+  const searches = found.length === 0 || (found.length < revisionsMax && !isFar);
+  for (let span = 2 * revisionsMax; searches && last > 1; span *= windowGrowth) {
     const first = Math.max(1, last - span);
     const window = await readWindow(context, filter, first, last);
     found = [...found, ...window.found].slice(0, revisionsMax);
@@ -174,7 +186,7 @@ export async function changes(
     next: last > 1 ? last : undefined,
     revision,
     compactedAt,
-    reach: cursor === undefined ? await reachOf(context, range.from) : undefined,
+    reach,
     commands,
   };
 }
