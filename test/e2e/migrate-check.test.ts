@@ -143,6 +143,8 @@ spec:
   );
   for (const flag of ["--force-new-cluster", "--discovery=http://a"])
     assertWay(await check(endpoints, "--settings", pod(flag)), "blocked", 2);
+  const open = fileBeside(server, `ETCD_DATA_DIR=${server.dataDirectory}\nETCD_ROOT_PASSWORD=x\n`);
+  assertWay(await check(endpoints, "--settings", open), "blocked", 2);
   const unit = `[Service]\nExecStart=/usr/bin/etcd --data-dir ${server.dataDirectory}\nMemoryDenyWriteExecute=yes\n`;
   assertWay(await check(endpoints, "--settings", fileBeside(server, unit)), "blocked", 2);
 

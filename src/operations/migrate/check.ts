@@ -53,6 +53,7 @@ export async function checkMigration(options: CheckOptions): Promise<MigrationRe
   const concerns = [
     ...[cluster, settings, directory].flatMap((seen) => seen?.concerns ?? []),
     ...crossConcerns(cluster, directory, minors),
+    ...passwordConcerns(options.settings, cluster),
   ].toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
   const has = (kind: Concern["kind"]): boolean => concerns.some((one) => one.kind === kind);
   const count = (isAsked ? cluster! : directory?.report)?.members.length;
@@ -132,4 +133,18 @@ function crossConcerns(
     add("unknown", what, "check --endpoints and --data-dir");
   }
   return concerns;
+}
+
+/** Go's etcd ignores Bitnami's variable, and Quorate's first start obeys it. */
+function passwordConcerns(
+  settings: MemberSettings | undefined,
+  cluster: SeenCluster | undefined,
+): Concern[] {
+  const name = ["ETCD_ROOT_PASSWORD", "ETCD_ROOT_PASSWORD_FILE"].find(
+    (one) => settings?.environment[one],
+  );
+  if (name === undefined || cluster?.hasAuth === true) return [];
+  const what = `if auth is off, ${name} enables it at Quorate's first start, and clients then need a login`;
+  const advice = "enable auth before the swap, or remove the variable";
+  return [{ kind: cluster?.hasAuth === false ? "blocker" : "note", what, advice }];
 }
