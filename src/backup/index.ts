@@ -47,5 +47,6 @@ export { readKeys, type StoredKey } from "./restore/read-keys.ts";
 export type { RestoreContext } from "./restore/rebuild.ts";
 export { findDamage, type Verified, verifyBackup } from "./restore/verify.ts";
 export { checkS3Keys } from "./s3-settings.ts";
+export { Scratch } from "./scratch.ts";
 export { openStore, readEncryptionKeys, readPolicy, readRetention } from "./settings.ts";
 export { TransientError } from "./store/object-store.ts";

@@ -1,9 +1,9 @@
 // The planned changes of docs/production.md, while the application writes.
 import assert from "node:assert/strict";
 import { block } from "./shell.ts";
-import type { Site } from "./site.ts";
+import type { Drills } from "./site.ts";
 
-export const changes: Readonly<Record<string, (site: Site) => Promise<void>>> = {
+export const newCa: Drills = {
   "a new CA, with a machine forgotten at each step": async (site) => {
     const [m1, m2, m3] = site.machines;
     const steps = block("Replace the CA 1").trim().split("\n");
@@ -26,16 +26,24 @@ export const changes: Readonly<Record<string, (site: Site) => Promise<void>>> = 
       assert.equal(machine.journal.split("systemd: exit").length, starts[at], "no restart");
     }
   },
+};
 
+export const growth: Drills = {
   "a fourth machine, which leaves again": async (site) => {
     const { machines, spare, workstation } = site;
     const [m1, m2] = machines;
     await m1.paste("echo ETCD_SNAPSHOT_COUNT=7777 >> /etc/etcd/etcd.conf; cp m1.setup old.setup");
+    // A machine that was set up by hand has no record of an install.
+    await m2.paste("rm /etc/etcd/installed.json");
     await site.admin(site.withAddresses(block("Add a machine, or change a setting 1")));
     await site.install(spare);
     await site.doctor(/^members +\w+ +4 of 4/m);
     site.copy(workstation, m2, "m1.setup");
     assert.match((await m2.attempt("quorate install m1.setup")).output, /this machine is m2/);
+    await spare.paste("systemctl stop etcd");
+    site.copy(workstation, m1, "m1.setup");
+    assert.match((await m1.attempt("quorate install m1.setup")).output, /no quorum without m1/);
+    await spare.paste("systemctl start etcd");
     for (const machine of machines) assert.match(await site.update(machine), /restart etcd/);
     assert.equal(await site.update(m1), "nothing to do\n");
     assert.match((await m1.attempt("quorate install old.setup")).output, /this file is older/);

@@ -2,17 +2,22 @@
 // After each, scenarios.ts checks the writer's record, the doctor and the alerts.
 import assert from "node:assert/strict";
 import { projectRoot } from "../project-root.ts";
-import { until, untilTrue } from "../until.ts";
+import { untilTrue } from "../until.ts";
 import { releases } from "./archives.ts";
 import type { Machine } from "./machine.ts";
 import { fires } from "./prometheus.ts";
+import {
+  agree,
+  backedUp,
+  follow,
+  powerOff,
+  powerOnEmpty,
+  refuses,
+  restoredBy,
+  withKills,
+} from "./recover.ts";
 import { block } from "./shell.ts";
-import type { Site } from "./site.ts";
-
-const powerOff = (machines: readonly Machine[]): Promise<unknown> => {
-  for (const machine of machines) machine.setLink("down");
-  return Promise.all(machines.map((machine) => machine.powerOff()));
-};
+import type { Drills, Site } from "./site.ts";
 
 const notRunning = (name: string): RegExp =>
   new RegExp(`^critical: ${name} does not answer: its machine is up, but nothing listens`, "m");
@@ -26,16 +31,6 @@ async function breakDisk(site: Site, machine: Machine): Promise<void> {
   await machine.paste("mount -o remount,rw /var/lib/etcd");
 }
 
-/** Returns the revision that the backup has reached. */
-async function backedUp(site: Site): Promise<number> {
-  const goal = [...site.writer.record.values()].at(-1)!;
-  return until("the backup has caught up", async () => {
-    const report = await site.doctor(/restores revision \d+/);
-    const revision = Number(/restores revision (\d+)/.exec(report)![1]);
-    return revision >= goal ? revision : undefined;
-  });
-}
-
 /** Returns the survivor's revision and the backup's, as the doctor prints them. */
 async function quorumIsLost(site: Site): Promise<{ survivor: number; backup: number }> {
   await fires("ClusterDown");
@@ -45,35 +40,26 @@ async function quorumIsLost(site: Site): Promise<{ survivor: number; backup: num
   return { survivor: Number(position.exec(report)![1]), backup: Number(stored.exec(report)![1]) };
 }
 
-interface Backup {
-  readonly timeline: string;
-  readonly revision: number;
-}
-
-async function loseAllDisks(site: Site): Promise<Backup> {
+/** Returns the revision that the backup had reported. */
+async function loseAllDisks(site: Site): Promise<number> {
   const revision = await backedUp(site);
   await powerOff(site.machines);
   await site.writer.stop();
   await fires("ClusterDown");
-  for (const machine of site.machines) {
-    machine.replaceDisk("rw");
-    await machine.powerOn();
-  }
+  await powerOnEmpty(site.machines);
   await fires("DataLoss");
-  const waits = /^critical: .*has lost data, and no empty one is bootstrapped.*?(\d{8}T\d+Z-\w+)/m;
-  const timeline = waits.exec(await site.doctor(waits))![1]!;
-  for (const machine of site.machines) await machine.paste(block("Restore the whole cluster 1"));
-  return { timeline, revision };
+  await site.doctor(/^critical: .*has lost data, and no empty one is bootstrapped/m);
+  return revision;
 }
 
-/** No more may be lost than the command prints, and that is no more than the backup had reported. */
-async function restoreOn(site: Site, machine: Machine, backup: Backup): Promise<void> {
-  const output = await machine.paste(
-    block("Restore the whole cluster 2", `timeline=${backup.timeline}`),
-  );
-  const revision = Number(/restored revision (\d+)/.exec(output)![1]);
-  assert.ok(revision >= backup.revision, output);
+/** No more may be lost than the command prints, and no revision may be used again. */
+async function loseAllAndRestore(site: Site, kills: readonly number[]): Promise<string> {
+  const backup = await loseAllDisks(site);
+  const output = await withKills(site.machines[0], block("Restore the whole cluster 2"), kills);
+  const { revision, begins } = restoredBy(output);
+  assert.ok(revision >= backup && begins > Math.max(...site.writer.record.values()), output);
   console.log(`the restore lost ${site.writer.forgetAfter(revision)} acknowledged writes`);
+  return output;
 }
 
 /** A script deletes all keys. Returns the line that sets `$before` to what the doctor names. */
@@ -125,10 +111,10 @@ async function failUpgrade(site: Site, machine: Machine): Promise<void> {
 const rollBack = (machine: Machine): Promise<string> =>
   machine.paste(block("A failed upgrade 1", `release=${releases.first}`));
 
-export const losses: Readonly<Record<string, (site: Site) => Promise<void>>> = {
+export const losses: Drills = {
   "a lost disk": async (site) => {
     await breakDisk(site, site.machines[2]);
-    await site.machines[2].paste(block("A lost disk 1"));
+    await agree(site.machines[2], block("A lost disk 1"));
   },
 
   "a lost disk, with etcd's member remove and member add out of habit": async (site) => {
@@ -143,36 +129,33 @@ export const losses: Readonly<Record<string, (site: Site) => Promise<void>>> = {
     }
     m2.replaceDisk("rw");
     await m2.powerOn();
-    await m2.paste(block("A lost disk 1"));
+    await agree(m2, block("A lost disk 1"));
   },
 
   "a lost quorum": async (site) => {
     const [m1, m2, m3] = site.machines;
+    const force = block("Lost quorum 1");
     await site.lead(m1);
+    await refuses(m1, force, /the cluster has a quorum/);
     await powerOff([m2, m3]);
     const { survivor, backup } = await quorumIsLost(site);
     assert.ok(backup <= survivor);
-    await m1.paste(block("Lost quorum 1"));
+    await refuses(m1, force.replace("m2,m3", "m2"), /m3 may have newer data/);
+    await agree(m1, force);
     await site.writer.more();
     for (const machine of [m2, m3]) await site.install(machine);
   },
 
-  "a lost quorum, with the forced start left in etcd.conf": async (site) => {
-    const [m1, m2, m3] = site.machines;
+  "a lost quorum again, with the command killed during the force": async (site) => {
+    const [m1, ...others] = site.machines;
     await site.lead(m1);
-    await powerOff([m2, m3]);
+    await powerOff(others);
     await quorumIsLost(site);
-    const [forcing = "", rest = ""] = block("Lost quorum 1").split(/^(?=sed)/m);
-    await m1.paste(forcing);
-    for (const machine of [m2, m3]) {
-      machine.replaceDisk("rw");
-      await machine.powerOn();
-    }
-    await site.doctor(/^warning: m1 runs with --force-new-cluster/m, /^members +ok +3 of 3/m);
-    await m1.powerOff();
-    await site.writer.more();
-    await m1.powerOn();
-    await m1.paste(rest);
+    const output = await withKills(m1, block("Lost quorum 1"), [3]);
+    assert.match(await agree(m1, block("Lost quorum 1")), /There is nothing to do here/);
+    await m1.paste("! grep -i force /etc/etcd/etcd.conf");
+    await powerOnEmpty(others);
+    await follow(site, output, others);
   },
 
   "a lost quorum, forced from a member that lagged, and the others return": async (site) => {
@@ -188,7 +171,8 @@ export const losses: Readonly<Record<string, (site: Site) => Promise<void>>> = {
     m1.setLink("up");
     const { survivor, backup } = await quorumIsLost(site);
     assert.ok(backup > survivor, "the page says to restore instead");
-    await m1.paste(block("Lost quorum 1"));
+    await refuses(m1, block("Lost quorum 1"), /The backup is newer/);
+    await agree(m1, `${block("Lost quorum 1").trim()} --accept-loss`);
     await fires("DataLoss");
     const advice = /has lost data[^]*?acknowledge ([^\s`]+)/;
     const timeline = advice.exec(await site.doctor(advice))![1];
@@ -197,27 +181,24 @@ export const losses: Readonly<Record<string, (site: Site) => Promise<void>>> = {
     await site.doctor(/^critical: .*m2 has stopped serving, because it may hold writes/m);
     for (const machine of [m2, m3]) await machine.paste(block("Restore the whole cluster 1"));
     await m2.paste(block("Members hold different data 1"));
-    for (const machine of [m2, m3]) await machine.paste("systemctl start etcd");
+    for (const machine of [m2, m3]) await withKills(machine, block("A lost disk 1"), [2]);
     site.copy(m2, workstation, "saved.ndjson");
     await site.admin(block("Members hold different data 2"));
     await site.admin(block("The cluster has lost data 1", `timeline=${timeline}`));
   },
 
   "the loss of all disks": async (site) => {
-    const [m1, ...others] = site.machines;
-    await restoreOn(site, m1, await loseAllDisks(site));
-    for (const machine of others) await machine.paste(block("Restore the whole cluster 3"));
+    await follow(site, await loseAllAndRestore(site, []), site.machines.slice(1));
   },
 
-  "the loss of all disks, restored on two machines": async (site) => {
+  "the loss of all disks again, with the command killed, and repeated on two machines": async (
+    site,
+  ) => {
     const [m1, m2, m3] = site.machines;
-    const backup = await loseAllDisks(site);
-    await restoreOn(site, m1, backup);
-    const again = block("Restore the whole cluster 2", `timeline=${backup.timeline}`);
-    await m2.paste(again.replace("systemctl start", "systemctl start --no-block"));
-    await site.doctor(/^critical: .*has stopped serving/m);
-    await m2.paste(block("A lost disk 1"));
-    await m3.paste(block("Restore the whole cluster 3"));
+    const output = await loseAllAndRestore(site, [2]);
+    assert.match(await agree(m1, block("Restore the whole cluster 2")), /This restore was done/);
+    await refuses(m2, block("Restore the whole cluster 2"), /m1 runs with a leader/);
+    await follow(site, output, [m2, m3]);
   },
 
   "a bad write": async (site) => {

@@ -1,16 +1,17 @@
-// Follows docs/production.md, and then docs/recovery.md through each loss. drills.test.ts starts this file in
-// new namespaces, with a folder to work in. Further arguments choose the losses that have one of these words.
+// Follows docs/production.md, and then docs/recovery.md through each loss. run.ts starts this file in new
+// namespaces, with a folder to work in, the set of drills, flags for `quorate init`, and words that choose drills.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { untilTrue } from "../until.ts";
 import { releases } from "./archives.ts";
-import { changes } from "./changes.ts";
+import { growth, newCa } from "./changes.ts";
 import { losses } from "./losses.ts";
 import { fires, startPrometheus, untilSeries } from "./prometheus.ts";
+import { sequences } from "./sequences.ts";
 import { block, unusedBlocks } from "./shell.ts";
 import { Site } from "./site.ts";
 
-const [folder = "", ...words] = process.argv.slice(2);
+const [folder = "", set, initFlags = "", ...words] = process.argv.slice(2);
 const site = new Site(folder);
 const { machines, workstation } = site;
 
@@ -23,7 +24,7 @@ async function drill(name: string, work: (site: Site) => Promise<void>): Promise
 }
 
 async function setUp(): Promise<void> {
-  await site.prepare();
+  await site.prepare(initFlags);
   for (const machine of machines) await site.install(machine);
   let output = "";
   // The doctor may warn about the disk of a busy machine, so its exit code is not judged.
@@ -42,6 +43,16 @@ async function setUp(): Promise<void> {
   await machines[2].paste(block("5. Turn on the alerts, and fire one 1"));
   await fires("MemberDown", machines[2].address);
   await machines[2].paste(block("5. Turn on the alerts, and fire one 2"));
+  const rehearsal = await site.admin(block("6. Rehearse a restore 1"));
+  assert.match(
+    rehearsal,
+    /: 1\d{3} keys, 0 leases, 2 users\nHashKV matches.*\na member served after/,
+  );
+  assert.equal(
+    (await site.admin("ls s3/data/etcd/production | grep -c Z-")).trim(),
+    "1",
+    "one timeline",
+  );
 }
 
 async function checkAccess(): Promise<void> {
@@ -75,11 +86,16 @@ async function upgrade(): Promise<void> {
 
 try {
   await drill("the setup", setUp);
-  for (const [name, loss] of Object.entries({ ...changes, ...losses })) {
+  const hasAutopilot = !initFlags.includes("autopilot");
+  const drills =
+    set === "slow" ? { ...sequences, ...(hasAutopilot && growth) } : { ...newCa, ...losses };
+  for (const [name, loss] of Object.entries(drills)) {
     if (words.length === 0 || words.some((word) => name.includes(word))) await drill(name, loss);
   }
-  await drill("an upgrade", upgrade);
-  if (words.length === 0) assert.deepEqual([...unusedBlocks], [], "every block has run");
+  if (set === "manual" && words.length === 0) {
+    await drill("an upgrade", upgrade);
+    assert.deepEqual([...unusedBlocks], [], "every block has run");
+  }
   for (const { journal } of machines) assert.doesNotMatch(journal, /exit status -31/, "no SIGSYS");
 } catch (error) {
   for (const { name, journal } of machines) console.log(`${name}: ${journal.slice(-3000)}`);

@@ -7,21 +7,24 @@ import { run } from "../e2e/command.ts";
 import { projectRoot } from "../project-root.ts";
 
 /** By the heading of their section and their place in it, such as "A full disk 2". */
-const blocks = new Map<string, string>(
+const blocks = new Map<string, ReturnType<typeof fencesOf>[number]>(
   ["production", "recovery"]
     .flatMap((page) => readFileSync(join(projectRoot, `docs/${page}.md`), "utf8").split(/^##? /m))
     .flatMap((section) =>
       fencesOf(section)
-        .filter(({ remark }) => remark.includes("test/drills"))
-        .map(({ body }, at) => [`${section.split("\n")[0]} ${at + 1}`, body] as const),
+        .filter(({ remark }) => /test\/(?:long\/)?drills/.test(remark))
+        .map((fence, at) => [`${section.split("\n")[0]} ${at + 1}`, fence] as const),
     ),
 );
 
-export const unusedBlocks = new Set(blocks.keys());
+/** Those that only the slow drills run do not count. */
+export const unusedBlocks = new Set(
+  [...blocks].filter(([, { remark }]) => remark.includes("test/drills")).map(([name]) => name),
+);
 
 /** `firstLine` replaces the line that the page tells its reader to change. */
 export function block(name: string, firstLine?: string): string {
-  const body = blocks.get(name);
+  const body = blocks.get(name)?.body;
   assert.ok(body !== undefined, `the manual has the block "${name}"`);
   unusedBlocks.delete(name);
   return firstLine === undefined ? body : body.replace(/^.*/, firstLine);

@@ -16,6 +16,8 @@ import { Writer } from "./writer.ts";
 
 const s3Address = `${bridgeAddress}:19000`;
 
+export type Drills = Readonly<Record<string, (site: Site) => Promise<void>>>;
+
 export class Site {
   readonly machines: readonly [Machine, Machine, Machine];
   /** It is on only while a drill needs a fourth machine. */
@@ -62,7 +64,7 @@ export class Site {
   }
 
   /** Step 1, for a store with a private CA. */
-  async prepare(): Promise<void> {
+  async prepare(initFlags: string): Promise<void> {
     const { workstation, folder } = this;
     await writeArchives(folder);
     const issue = join(projectRoot, "deploy/production/issue");
@@ -71,7 +73,7 @@ export class Site {
     const init = this.withAddresses(block("1. Prepare the files 1"))
       .replace("s3.example.com", `${s3Address} --s3-endpoint-ca s3/ca.crt`)
       .replace("ACCESS", "tester")
-      .replace("SECRET", "right");
+      .replace("SECRET", `right ${initFlags}`);
     await workstation.paste(init);
     const flags = [`--port=${s3Address}`, "--access=tester", "--secret=right", "--quiet"];
     const home = join(workstation.home, "s3");
@@ -97,6 +99,14 @@ export class Site {
     await machine.replace();
     this.copyArchive(releases.first, machine);
     await this.#installWith("2. Install on each machine 1", machine);
+  }
+
+  /** Makes it a bare machine with the unpacked archive and its file. */
+  async unpack(machine: Machine): Promise<void> {
+    await machine.replace();
+    this.copyArchive(releases.first, machine);
+    this.copy(this.workstation, machine, `${machine.name}.setup`);
+    await machine.paste("tar -xzf quorate-*.tar.gz");
   }
 
   /** Installs the machine's newest file. */

@@ -3,6 +3,7 @@
 import type { TimelineReport } from "../../backup/index.ts";
 import type { Call } from "../../io/command-line/index.ts";
 import type { StoredMoment } from "./named-store.ts";
+import type * as workspace from "./workspace.ts";
 
 export type { StoredMoment };
 export { commands, store as storeFlagSpecs } from "./program.ts";
@@ -16,3 +17,6 @@ export const readNamedStore = async (
   call: Call,
   isWanted: (key: Uint8Array) => boolean,
 ): Promise<StoredMoment> => (await import("./named-store.ts")).readNamedStore(call, isWanted);
+
+/** For commands that work with the store themselves. */
+export const loadWorkspace = (): Promise<typeof workspace> => import("./workspace.ts");

@@ -1,5 +1,12 @@
 // The arguments and flags of the commands.
-import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/command-line/index.ts";
+import {
+  atLeast,
+  between,
+  type CommandSpec,
+  exactly,
+  flags,
+  UsageError,
+} from "../../io/command-line/index.ts";
 import { storeFlagSpecs } from "../backup/index.ts";
 
 const { bool, string, strings } = flags;
@@ -85,4 +92,79 @@ const certs: CommandSpec = {
   ],
 };
 
-export const setupCommands = [init, install, certs];
+const recoverFlags = [
+  bool("yes", "do not ask; it overrides no refusal"),
+  bool("again", "plan anew, though the last plan is unfinished or its work is done"),
+  dryRun,
+];
+
+/** A member's own settings name its store. These flags override them. */
+const otherStore = storeFlagSpecs.map((flag) => ({
+  ...flag,
+  hidden: !["dir", "s3-bucket", "scratch-dir"].includes(flag.name),
+}));
+
+const backupFlags = [
+  string("at", 'a revision, or a time such as "10m ago"; the newest moment by default'),
+  string("timeline", "the timeline or cluster id, where the store has several"),
+  string("users", "where users changed at about that moment: before or after"),
+  bool("rehearse", "restore into a scratch cluster, check it, and leave production alone"),
+  ...otherStore,
+];
+
+const recover: CommandSpec = {
+  use: "recover [options]",
+  short: "Bring this machine's member back after a loss, or rehearse a restore",
+  long: `Brings this machine's member back, by its own settings. Run it as root.
+It shows what it found, what it will do and what is lost, and asks. It moves
+data aside and deletes none. After an interruption, run it again.
+The store flags of quorate restore override the member's.`,
+  flags: [...backupFlags, dryRun],
+  arguments: exactly(0),
+  inheritsFlags: false,
+  run: async (call) =>
+    call.flags.bool("rehearse")
+      ? (await import("./recover.ts")).rehearsal(call)
+      : Promise.reject(new UsageError("name the case: disk, quorum or restore")),
+  commands: [
+    {
+      use: "disk [options]",
+      short: "Give up this member's data, and get it from the others",
+      flags: recoverFlags,
+      arguments: exactly(0),
+      inheritsFlags: false,
+      run: async (call) => (await import("./recover.ts")).disk(call),
+    },
+    {
+      use: "quorum [options] --lost NAMES",
+      short: "Force a new cluster from this member, when most others are gone for good",
+      flags: [
+        strings("lost", "the members that are gone for good"),
+        bool("accept-loss", "force although the backup or a learner has more, or may have"),
+        ...recoverFlags,
+        ...storeFlagSpecs.map((flag) => ({ ...flag, hidden: true })),
+      ],
+      arguments: exactly(0),
+      inheritsFlags: false,
+      run: async (call) => (await import("./recover.ts")).quorum(call),
+    },
+    {
+      use: "restore [options]",
+      short: "Begin the cluster again from its backup, on this member",
+      flags: [
+        strings("lost", "the members whose machines are gone for good"),
+        flags.int64(
+          "bump-revision",
+          "without the autopilot: the first member's bump, as it prints it",
+        ),
+        ...backupFlags,
+        ...recoverFlags,
+      ],
+      arguments: exactly(0),
+      inheritsFlags: false,
+      run: async (call) => (await import("./recover.ts")).restoreCluster(call),
+    },
+  ],
+};
+
+export const setupCommands = [init, install, certs, recover];

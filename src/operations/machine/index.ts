@@ -1,5 +1,5 @@
-// operations/machine: the machine on which systemd runs a member: its unit, its user and its files. A file
-// is replaced whole or not at all, also after a power cut.
+// operations/machine: the machine on which systemd runs a member: its unit, its user, its files and its
+// peers. A file is replaced whole or not at all, also after a power cut.
 export {
   lockFolder,
   type Owner,
@@ -16,7 +16,19 @@ export {
   run,
   type Service,
   settingsFile,
+  stateFolder,
   unitFile,
   userOf,
 } from "./service.ts";
 export { variableOf, withVariables } from "./variables.ts";
+export { isWithin, ownershipSteps, type Step } from "./ownership.ts";
+export {
+  askPeers,
+  isRunning,
+  namesOf,
+  type Peer,
+  type Peers,
+  peerText,
+  type RunningPeer,
+  servingWithout,
+} from "./peers.ts";

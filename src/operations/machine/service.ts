@@ -17,6 +17,9 @@ const unitFolders = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map(
 export const unitFile = `${unitFolders[0]}/etcd.service`;
 export const settingsFile = "/etc/etcd/etcd.conf";
 
+/** The unit's StateDirectory, which systemd creates and gives to the member's user. */
+export const stateFolder = "/var/lib/etcd";
+
 export interface Service {
   readonly path: string;
   readonly program: string;

@@ -15,6 +15,7 @@ const answerBytesMax = 64 * 1024 * 1024;
 export interface Page {
   readonly status: number;
   readonly text: string;
+  readonly headers: IncomingMessage["headers"];
   /** The member's time from the Date header, in whole seconds. */
   readonly clockMs: number | undefined;
 }
@@ -77,6 +78,7 @@ export function fetchPage(
         resolve({
           status: response.statusCode ?? 0,
           text: Buffer.from(chunks.take()).toString(),
+          headers: response.headers,
           clockMs: Number.isNaN(clockMs) ? undefined : clockMs,
         });
       });

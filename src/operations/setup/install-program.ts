@@ -1,41 +1,35 @@
 // The steps that give a machine the programs, the user, the unit and the member's folders.
 import {
-  chownSync,
   existsSync,
   lstatSync,
   mkdirSync,
   readdirSync,
   realpathSync,
   rmSync,
-  statSync,
   symlinkSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Config } from "../../server/config/index.ts";
 import {
+  isWithin,
+  ownershipSteps,
   readIfExists,
   refuse,
   renameDurably,
   run,
   type Service,
+  stateFolder,
+  type Step,
   unitFile,
   userOf,
   writeDurably,
 } from "../machine/index.ts";
 import { releaseFolder, releaseName, shippedFile } from "./release.ts";
 
-export interface Step {
-  readonly text: string;
-  readonly run: () => unknown;
-}
-
 const current = "/opt/quorate";
-const stateFolder = "/var/lib/etcd";
 const dropInFile = `${unitFile}.d/quorate-folders.conf`;
 
 const isThere = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined;
-const isWithin = (path: string, folder: string): boolean =>
-  `${path}/`.startsWith(`${folder.replace(/\/$/, "")}/`);
 
 /** What is there already stays, so an install never upgrades. */
 export function programSteps({ path, user }: Service): Step[] {
@@ -102,33 +96,9 @@ export function folderSteps(config: Config, service: Service): Step[] {
   const folders = wanted.filter(
     (one): one is string => Boolean(one) && !isWithin(one!, stateFolder),
   );
-  const steps: Step[] = [];
-  for (const folder of new Set(folders)) {
-    const stat = statSync(folder, { throwIfNoEntry: false });
-    if (stat === undefined && folder === backup?.["dir"])
-      refuse(`${folder} does not exist. Mount the shared folder for the backups there`);
-    if (
-      stat !== undefined &&
-      (stat.uid !== 0 || service.user === "root" || (stat.mode & 0o022) !== 0)
-    )
-      continue;
-    const isInUse =
-      stat !== undefined &&
-      (dirname(folder) === "/" || readdirSync(folder).some((name) => name !== "lost+found"));
-    if (isInUse)
-      refuse(
-        `the member must write to ${folder}, which is root's. Give it to the user ${service.user}, or choose a folder further down`,
-      );
-    steps.push({
-      text: `give ${folder} to the user ${service.user}`,
-      run() {
-        const { uid, gid } = userOf(service.user)!;
-        mkdirSync(dirname(folder), { recursive: true });
-        mkdirSync(folder, { recursive: true, mode: 0o700 });
-        chownSync(folder, uid, gid);
-      },
-    });
-  }
+  if (backup?.["dir"] && !existsSync(backup["dir"]))
+    refuse(`${backup["dir"]} does not exist. Mount the shared folder for the backups there`);
+  const steps = ownershipSteps(folders, service);
   const closed = folders.filter(
     (folder) => !service.writablePaths.some((path) => isWithin(folder, path)),
   );

@@ -8,19 +8,24 @@ import { redactValue } from "../../io/host/index.ts";
 import { canonicalIp } from "../../io/x509/index.ts";
 import type { Config } from "../../server/config/index.ts";
 import {
+  askPeers,
+  isRunning,
+  peerText,
   readIfExists,
   readService,
   refuse,
   run,
   type Service,
+  servingWithout,
   settingsFile,
+  type Step,
   userOf,
   withVariables,
   writeDurably,
 } from "../machine/index.ts";
 import { checkSettings } from "./check-settings.ts";
 import { placeFiles, refuseOlder } from "./install-files.ts";
-import { folderSteps, programSteps, type Step, versionNotes } from "./install-program.ts";
+import { folderSteps, programSteps, versionNotes } from "./install-program.ts";
 import { type Baseline, digestsOf, type MachineFile, readMachineFile } from "./machine-file.ts";
 import {
   listText,
@@ -82,7 +87,7 @@ export async function planInstall(
     ...folders,
     ...[...placed.texts].flatMap(([target, text]) => fileStep(target, text, service.user)),
     ...(isChanged ? [settingsStep(file, own, changes)] : []),
-    ...serviceSteps(due),
+    ...(await serviceSteps(due, service)),
     { text: "", run: () => record(installed) },
   ];
   const notes = [
@@ -215,17 +220,26 @@ function settingsStep(file: MachineFile, own: string | undefined, changes: Varia
   };
 }
 
-function serviceSteps(due: Installed["due"]): Step[] {
+async function serviceSteps(due: Installed["due"], { settings }: Service): Promise<Step[]> {
   const systemctl = (...words: string[]): Step => ({
     text: `run systemctl ${words.join(" ")}`,
     run: () => run("systemctl", ...words),
   });
   if (due === undefined) return [];
+  const reload = systemctl("daemon-reload");
   // The first members cannot serve until the others run, so their start does not wait.
-  return [
-    systemctl("daemon-reload"),
-    due === "start"
-      ? systemctl("enable", "--now", "--no-block", "etcd")
-      : systemctl("restart", "etcd"),
-  ];
+  if (due === "start") return [reload, systemctl("enable", "--now", "--no-block", "etcd")];
+  const peers = await askPeers(await checkSettings(settings.environment, settings.argv));
+  const { self, others } = peers;
+  if (!isRunning(self) || !self.hasLeader)
+    return [reload, systemctl("restart", "--no-block", "etcd")];
+  // A cluster of one or two stops for every restart.
+  const voters = self.members.filter(({ isLearner }) => !isLearner);
+  if (voters.length > 2 && servingWithout(peers) === undefined)
+    refuse(
+      `the new settings need a restart, but the cluster has no quorum without ${self.name}:`,
+      ...others.map((peer) => `  ${peerText(peer)}`),
+      "Bring the others back first. Remove one that is gone for good with etcdctl member remove",
+    );
+  return [reload, systemctl("restart", "etcd")];
 }

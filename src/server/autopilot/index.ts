@@ -4,5 +4,5 @@
 export { type Admission, bootstrapOptionsOf } from "./admission.ts";
 export { Autopilot, type AutopilotStatus } from "./autopilot.ts";
 export type { AutopilotSettings } from "./options.ts";
-export { drainPath, reportPath } from "./report.ts";
+export { drainPath, parseReport, reportPath } from "./report.ts";
 export { type Objection, wait, type Wait } from "./waits.ts";

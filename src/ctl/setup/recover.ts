@@ -1,0 +1,142 @@
+// `quorate recover`.
+import { memberFlagPrefix, storeFlags } from "../../backup/flags/index.ts";
+import { type Call, ExitError, UsageError, variableOf } from "../../io/command-line/index.ts";
+import { lockSettings, refuse, requireRoot } from "../../operations/machine/index.ts";
+import {
+  type Case,
+  type LocalMember,
+  lostDisk,
+  lostQuorum,
+  readLocalMember,
+  recover,
+  rehearse,
+  restore,
+  type RestoreWish,
+  type WithStore,
+} from "../../operations/recovery/index.ts";
+import { loadWorkspace } from "../backup/index.ts";
+import { Progress } from "../printing/index.ts";
+import { linesOf, reportingFailure } from "./failures.ts";
+
+const sayTo = (call: Call) => (line: string) => call.out(linesOf([line]));
+
+function recoverWith<Details>(
+  call: Call,
+  caseOf: (member: LocalMember) => Case<Details> | Promise<Case<Details>>,
+): Promise<void> {
+  return reportingFailure(async () => {
+    requireRoot();
+    using _ = lockSettings();
+    const member =
+      (await readLocalMember()) ??
+      refuse(
+        "this machine has no etcd.service. Run this on a member's machine; set a new one up with quorate install",
+      );
+    const { flags } = call;
+    const confirm = flags.bool("yes") ? async () => {} : () => ask(call);
+    process.umask(0o022);
+    await recover(member, await caseOf(member), {
+      say: sayTo(call),
+      confirm: flags.bool("dry-run") ? undefined : confirm,
+      isAgain: flags.bool("again"),
+    });
+  });
+}
+
+async function ask({ out, input }: Call): Promise<void> {
+  out("Type yes to go on: ");
+  let answer = "";
+  for await (const chunk of input?.() ?? []) {
+    answer += Buffer.from(chunk).toString();
+    if (answer.includes("\n") || answer.length > 100) break;
+  }
+  if (!/^y(?:es)?$/i.test(answer.split("\n")[0]!.trim()))
+    throw new ExitError(1, "nothing was done. In a script, give --yes");
+}
+
+const namesStore = ({ flags }: Call): boolean =>
+  ["dir", "s3-bucket"].some((name) => flags.isChanged(name));
+
+/** The store is the member's own, and flags override its settings. Without one, the shell's variables count. */
+function storeOf(call: Call, member: LocalMember | undefined): WithStore {
+  const own = member?.config.backup;
+  const variables: Record<string, string | undefined> = {};
+  for (const { name } of storeFlags)
+    variables[variableOf("QUORATE_BACKUP", name)] =
+      name === "scratch-dir" ? undefined : own?.[name];
+  const environment =
+    own === undefined
+      ? call.environment
+      : { ...call.environment, ...member!.service.settings.environment, ...variables };
+  return async ({ scratchFolder }, work) => {
+    const { withWorkspace } = await loadWorkspace();
+    using progress = new Progress();
+    const scratch =
+      scratchFolder === undefined ? {} : { QUORATE_BACKUP_SCRATCH_DIR: scratchFolder };
+    return await withWorkspace(
+      { ...call, environment: { ...environment, ...scratch } },
+      "restore",
+      (workspace) => work({ ...workspace, progress: (text) => progress.show(text) }),
+    );
+  };
+}
+
+const hasStore = (call: Call, member: LocalMember | undefined): boolean =>
+  member?.config.backup !== undefined ||
+  namesStore(call) ||
+  Boolean(call.environment["QUORATE_BACKUP_DIR"] || call.environment["QUORATE_BACKUP_S3_BUCKET"]);
+
+async function wishOf(call: Call, member: LocalMember | undefined): Promise<RestoreWish> {
+  if (!hasStore(call, member))
+    refuse(
+      `no backup is named: give --dir or --s3-bucket, or run this where a member has --${memberFlagPrefix}* settings, or after . ./admin.env`,
+    );
+  const { momentOf, usersChoiceOf } = await loadWorkspace();
+  return {
+    at: momentOf(call),
+    users: usersChoiceOf(call),
+    timeline: call.flags.string("timeline"),
+    withStore: storeOf(call, member),
+    say: sayTo(call),
+  };
+}
+
+export const disk = (call: Call): Promise<void> => recoverWith(call, lostDisk);
+
+export function quorum(call: Call): Promise<void> {
+  const lost = [...new Set(call.flags.strings("lost"))];
+  if (lost.length === 0)
+    throw new UsageError("name the members that are gone for good, such as --lost m2,m3");
+  return recoverWith(call, (member) =>
+    lostQuorum({
+      lost,
+      acceptsLoss: call.flags.bool("accept-loss"),
+      withStore: hasStore(call, member) ? storeOf(call, member) : undefined,
+    }),
+  );
+}
+
+export function restoreCluster(call: Call): Promise<void> {
+  const { flags } = call;
+  if (flags.bool("rehearse")) return rehearsal(call);
+  const bump = flags.isChanged("bump-revision") ? flags.integer("bump-revision") : undefined;
+  if (bump !== undefined && (bump < 1 || !flags.isChanged("at") || !flags.isChanged("timeline")))
+    throw new UsageError(
+      "--bump-revision belongs to the command that the first member's restore prints",
+    );
+  const words = ["timeline", "at", "bump-revision", "users", "dir", "s3-bucket", "s3-folder"]
+    .filter((name) => flags.isChanged(name))
+    .map((name) => ` --${name} ${flags.get(name)!.text.replace(/^.*\s.*$/, '"$&"')}`);
+  const command = `quorate recover restore${words.join("")}`;
+  return recoverWith(call, async (member) =>
+    restore({ ...(await wishOf(call, member)), command, bump, lost: flags.strings("lost") }),
+  );
+}
+
+export const rehearsal = (call: Call): Promise<void> =>
+  reportingFailure(async () => {
+    // Only root may read a member's settings. A workstation has the store in its variables.
+    const isMachine = process.getuid?.() === 0 && !hasStore(call, undefined);
+    const member = isMachine ? await readLocalMember() : undefined;
+    await rehearse(await wishOf(call, member), { member, isDry: call.flags.bool("dry-run") });
+  });

@@ -1,0 +1,171 @@
+// Moves and copies a member's files. The data directory itself stays, because it may be a mount point: only
+// `member` in it moves. A separate log stays on its own disk.
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { id64Hex } from "../../base/index.ts";
+import { nodeDisk } from "../../io/host/node/index.ts";
+import { readIdentity } from "../../io/wal/index.ts";
+import { newestRevision } from "../../offline/index.ts";
+import {
+  ownershipSteps,
+  refuse,
+  renameDurably,
+  run,
+  stateFolder,
+  userOf,
+} from "../machine/index.ts";
+import type { LocalMember } from "./local-member.ts";
+
+/** A data directory, and the log that belongs to it. */
+export interface Directories {
+  readonly dataDirectory: string;
+  readonly walDirectory: string;
+}
+
+const memberOf = ({ dataDirectory }: Directories): string => join(dataDirectory, "member");
+
+/** Directories of this name on the member's disks, such as /var/lib/etcd/aside.1 and /mnt/wal/log.aside.1. */
+export function beside(member: LocalMember, name: string): Directories {
+  const { dataDirectory: own, walDirectory, isWalSeparate } = member;
+  const deviceOf = (path: string) => statSync(path, { throwIfNoEntry: false })?.dev;
+  const isShared =
+    dirname(own) === stateFolder && [undefined, deviceOf(stateFolder)].includes(deviceOf(own));
+  const dataDirectory = join(isShared ? stateFolder : own, name);
+  return {
+    dataDirectory,
+    walDirectory: isWalSeparate
+      ? `${walDirectory}.${name}`
+      : dataDirectory + walDirectory.slice(own.length),
+  };
+}
+
+/** The source and the target of each part: `member`, and a separate log. */
+const partsOf = (
+  { isWalSeparate }: LocalMember,
+  from: Directories,
+  to: Directories,
+): [string, string][] => [
+  [memberOf(from), memberOf(to)],
+  ...(isWalSeparate ? [[from.walDirectory, to.walDirectory] as [string, string]] : []),
+];
+
+export function asideText(member: LocalMember, name: string): string {
+  const { dataDirectory, walDirectory } = beside(member, name);
+  return member.isWalSeparate ? `${dataDirectory} and ${walDirectory}` : dataDirectory;
+}
+
+export const hasFiles = (member: LocalMember): boolean =>
+  partsOf(member, member, member).some(([path]) => existsSync(path));
+
+export function clusterIdIn({ walDirectory }: Directories): string | undefined {
+  const identity = readIdentity({ disk: nodeDisk, directory: walDirectory });
+  return identity && id64Hex(identity.clusterId);
+}
+
+/** What the files of a stopped member hold, as far as that can be read. */
+export async function dataText(member: LocalMember): Promise<string> {
+  const path = join(memberOf(member), "snap/db");
+  if (!existsSync(path)) return `${member.dataDirectory} holds no database`;
+  const revision = await newestRevision(nodeDisk, path).then(
+    (found) => `at revision ${found} or later`,
+    () => "that cannot be read now",
+  );
+  return `${member.dataDirectory} holds a database of cluster ${clusterIdIn(member) ?? "unknown"} ${revision}`;
+}
+
+/** Refuses while a process has the data directory open, such as a member that was started by hand. */
+function requireStopped({ dataDirectory }: LocalMember): void {
+  if (!existsSync(dataDirectory)) return;
+  (
+    nodeDisk.tryLock(dataDirectory) ??
+    refuse(`a process outside the unit uses ${dataDirectory}; stop it`)
+  ).release();
+}
+
+/** A part that finds its target taken, because the member was started in between, gets a number. */
+export function moveAside(member: LocalMember, name: string): void {
+  requireStopped(member);
+  for (const at of partsOf(member, member, member).keys()) {
+    const partAt = (count: number) =>
+      partsOf(member, member, beside(member, count === 1 ? name : `${name}.${count}`))[at]!;
+    let count = 1;
+    while (existsSync(partAt(count)[1])) count++;
+    const [from, to] = partAt(count);
+    if (!existsSync(from)) continue;
+    makeFolder(dirname(to));
+    renameDurably(from, to);
+  }
+}
+
+function makeFolder(path: string): void {
+  mkdirSync(path, { recursive: true, mode: 0o700 });
+  nodeDisk.syncDirectoryNow(dirname(path));
+}
+
+export async function copyAside(member: LocalMember, name: string): Promise<void> {
+  requireStopped(member);
+  for (const [from, to] of partsOf(member, member, beside(member, name))) {
+    if (existsSync(to)) continue;
+    const partial = `${to}.partial`;
+    makeFolder(dirname(to));
+    rmSync(partial, { recursive: true, force: true });
+    await run("cp", "-aH", from, partial).catch((error: unknown) => {
+      // Half a copy is of no use, and may have filled the disk.
+      rmSync(partial, { recursive: true, force: true });
+      throw error;
+    });
+    await run("sync", "-f", partial);
+    renameDurably(partial, to);
+  }
+}
+
+/** A new disk has none of the member's folders, or only root may write to them. */
+export async function prepareFolders({ config, service }: LocalMember): Promise<void> {
+  for (const step of ownershipSteps(
+    [config.dataDirectory, config.walDirectory && dirname(config.walDirectory)],
+    service,
+  ))
+    await step.run();
+}
+
+/** Where a restore builds the member before it is put in place. */
+export const stagingOf = (member: LocalMember): Directories => beside(member, "restored.tmp");
+
+export const isStaged = (member: LocalMember): boolean =>
+  clusterIdIn(stagingOf(member)) !== undefined && existsSync(memberOf(stagingOf(member)));
+
+/** The staged files are only a copy of the backup. */
+export function clearStaging(member: LocalMember): void {
+  const { dataDirectory, walDirectory } = stagingOf(member);
+  for (const path of [
+    dataDirectory,
+    walDirectory,
+    `${walDirectory}.restoring`,
+    beside(member, "scratch.tmp").dataDirectory,
+  ])
+    if (existsSync(path)) rmSync(path, { recursive: true });
+}
+
+export async function placeStaged(member: LocalMember): Promise<void> {
+  const staged = stagingOf(member);
+  const { uid, gid } =
+    userOf(member.service.user) ?? refuse(`this machine has no user ${member.service.user}`);
+  makeFolder(member.dataDirectory);
+  await run("chown", `${uid}:${gid}`, member.dataDirectory);
+  await run("chown", "-R", `${uid}:${gid}`, memberOf(staged), staged.walDirectory);
+  const segments = member.isWalSeparate
+    ? readdirSync(staged.walDirectory).filter((name) => name.endsWith(".wal"))
+    : [];
+  if (member.isWalSeparate) {
+    // Two directories cannot be renamed at once. Until both are, the log is one that no member starts on.
+    makeFolder(member.walDirectory);
+    await run("chown", `${uid}:${gid}`, member.walDirectory);
+    for (const name of segments)
+      writeFileSync(join(member.walDirectory, name), "", { flush: true });
+    nodeDisk.syncDirectoryNow(member.walDirectory);
+  }
+  renameDurably(memberOf(staged), memberOf(member));
+  for (const name of segments)
+    renameDurably(join(staged.walDirectory, name), join(member.walDirectory, name));
+  clearStaging(member);
+}

@@ -1,0 +1,116 @@
+// Restores the backup into a scratch member, and starts it in this process. That member has none of
+// production's settings: it lists only itself, has no store, listens on loopback and refuses every call.
+import { join } from "node:path";
+import {
+  chooseBump,
+  pointText,
+  resolveMoment,
+  restoreCluster,
+  Scratch,
+  verifyBackup,
+} from "../../backup/index.ts";
+import { errors } from "../../core/errors/index.ts";
+import { silentLog } from "../../io/host/index.ts";
+import { configFrom, loadStart, parseFlags } from "../../server/embed/index.ts";
+import { refuse } from "../machine/index.ts";
+import type { LocalMember } from "./local-member.ts";
+import { momentText, peerUrlsOf, type RestoreWish } from "./restore.ts";
+
+const [name, url] = ["rehearsal", "http://127.0.0.1:0"];
+
+/** `member` is that of this machine, if it has one. */
+export function rehearse(
+  { withStore, at, timeline, users, say }: RestoreWish,
+  { member, isDry }: { member: LocalMember | undefined; isDry: boolean },
+): Promise<void> {
+  return withStore({}, async (store) => {
+    const context = { ...store, users };
+    const beganMs = performance.now();
+    const stored = await context.archive.timelines();
+    const plan = await resolveMoment(context, stored, {
+      at,
+      timeline,
+      ...(member && { peerUrls: peerUrlsOf(member) }),
+    });
+    say(
+      `${isDry ? "would rehearse" : "rehearsing"} ${momentText(plan)}, in ${context.scratchStem}-*`,
+    );
+    if (isDry) return;
+    using scratch = new Scratch(context.host.disk, `${context.scratchStem}-${name}`);
+    try {
+      scratch.clear();
+      const dataDirectory = join(scratch.folder, "data");
+      const revisionBump = chooseBump(stored, plan.target.revision, context.host.clock.wallMs());
+      const members = [{ name, peerUrls: [url], dataDirectory }];
+      const restored = await restoreCluster(context, plan, {
+        initialCluster: `${name}=${url}`,
+        members,
+        revisionBump,
+        token: name,
+      });
+      const restoredMs = performance.now();
+      const served = await serve(dataDirectory);
+      const servedMs = performance.now();
+      scratch.clear();
+      const verified = await verifyBackup(context, plan);
+      // A lease may have ended in the scratch member, which makes a revision and takes keys away.
+      const isUntouched = served.revision === restored.revision + revisionBump;
+      if (
+        served.revision < restored.revision + revisionBump ||
+        (isUntouched && served.keys !== verified.keys)
+      )
+        refuse(
+          `the scratch member has ${served.keys} keys at revision ${served.revision}, but the backup has ${verified.keys} at ${restored.revision} + ${revisionBump}`,
+        );
+      const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+      say(
+        `restored ${pointText(restored)}: ${verified.keys} keys, ${verified.leases} leases, ${verified.users} users`,
+      );
+      if (restored.warning !== undefined) say(`warning: ${restored.warning}`);
+      const revisions = verified.matches.map(({ revision }) => revision);
+      say(
+        revisions.length === 0
+          ? "the backup has recorded no hash that could be compared"
+          : `HashKV matches what the cluster reported at revision ${revisions.join(", ")}`,
+      );
+      say(
+        `a member served after ${seconds(servedMs - beganMs)}: ${seconds(restoredMs - beganMs)} to restore, and ${seconds(servedMs - restoredMs)} to start`,
+      );
+    } finally {
+      scratch.clear();
+    }
+  });
+}
+
+/** A member is ready only when it has been elected, and has committed an entry. */
+async function serve(dataDirectory: string): Promise<{ revision: number; keys: number }> {
+  const flags = {
+    name,
+    "data-dir": dataDirectory,
+    "initial-cluster": `${name}=${url}`,
+    "listen-peer-urls": url,
+    "initial-advertise-peer-urls": url,
+    "listen-client-urls": url,
+    "advertise-client-urls": url,
+    "quota-backend-bytes": "-1",
+  };
+  const config = configFrom(
+    parseFlags(
+      Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`),
+      {},
+    ),
+  );
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
+  const hooks = {
+    fail,
+    removed: () => fail(new Error("the scratch member was removed")),
+    intercept: () => errors.notCapable(),
+  };
+  const running = await Promise.race([
+    (await loadStart()).startServer(config, silentLog, hooks),
+    failed,
+  ]);
+  const { currentRevision: revision, keyCount: keys } = running.member.store;
+  await running.stop("at once");
+  return { revision, keys };
+}

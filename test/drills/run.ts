@@ -1,0 +1,35 @@
+// Starts scenarios.ts in namespaces of its own. QUORATE_DRILLS=quorum,disks runs only the drills that have one
+// of these words in their name.
+import assert from "node:assert/strict";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { peer } from "../peers/peers.ts";
+
+const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
+const needs = "ip link set lo up && hash prometheus systemd-analyze pgrep curl /usr/bin/python3";
+
+export const skip =
+  (spawnSync("unshare", [...alone, "bash", "-c", needs]).status !== 0 ||
+    !existsSync("/usr/share/doc/libatomic1")) &&
+  "the drills need root, and Debian's iproute2, prometheus, systemd, procps, curl, python3 and libatomic1";
+
+/** `initFlags` are added to the manual's `quorate init`. */
+export async function runDrills(set: "manual" | "slow", initFlags = ""): Promise<void> {
+  peer("versitygw");
+  const folder = mkdtempSync(join(tmpdir(), "quorate-drills-"));
+  const words = process.env["QUORATE_DRILLS"]?.split(",") ?? [];
+  const command = [
+    process.execPath,
+    join(import.meta.dirname, "scenarios.ts"),
+    folder,
+    set,
+    initFlags,
+    ...words,
+  ];
+  const child = spawn("unshare", [...alone, ...command], { stdio: "inherit" });
+  const exit = await once(child, "exit").finally(() => rmSync(folder, { recursive: true }));
+  assert.deepEqual(exit, [0, null]);
+}

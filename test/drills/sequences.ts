@@ -1,0 +1,112 @@
+// The slow drills of test/long: each loss twice in a row, the second time with kills, on every layout.
+import assert from "node:assert/strict";
+import {
+  agree,
+  backedUp,
+  follow,
+  killAt,
+  powerOff,
+  powerOnEmpty,
+  refuses,
+  restoredBy,
+  withKills,
+} from "./recover.ts";
+import type { Drills, Site } from "./site.ts";
+
+const [disk, quorum, restore] = ["disk", "quorum --lost m2,m3", "restore"].map(
+  (words) => `quorate recover ${words}`,
+) as [string, string, string];
+
+/** The first round is whole. The second is killed in each step. */
+const rounds = (steps: number): number[][] => [
+  [],
+  [1, ...Array.from({ length: steps - 1 }, () => 2)],
+];
+
+const noLeader = (site: Site): Promise<string> => site.doctor(/^critical: there is no leader/m);
+
+export const sequences: Drills = {
+  "a lost disk, twice": async (site) => {
+    const [, m2, m3] = site.machines;
+    for (const kills of rounds(2)) {
+      await m3.paste("systemctl stop etcd");
+      await m2.paste("systemctl stop etcd");
+      await refuses(m3, disk, /no quorum of the other members serves/);
+      await m2.paste("systemctl start etcd");
+      await withKills(m3, disk, kills);
+      await site.writer.more();
+      assert.match(await agree(m3, disk), /there is nothing to do/);
+      await m3.paste("ls /var/lib/etcd/aside.*/member/snap/db");
+      await site.isRecovered();
+    }
+  },
+
+  "a lost quorum, twice": async (site) => {
+    const [m1, ...others] = site.machines;
+    for (const kills of rounds(4)) {
+      await site.lead(m1);
+      await powerOff(others);
+      await noLeader(site);
+      const output = await withKills(m1, quorum, kills);
+      await m1.paste(
+        "! grep -i force /etc/etcd/etcd.conf; ls /var/lib/etcd/aside.*/member/snap/db",
+      );
+      await site.writer.more();
+      assert.match(await agree(m1, quorum), /There is nothing to do here/);
+      await powerOnEmpty(others);
+      await follow(site, output, others);
+      await site.isRecovered();
+    }
+  },
+
+  "a force that is killed, and the lost members return": async (site) => {
+    const [m1, ...others] = site.machines;
+    await site.lead(m1);
+    await powerOff(others);
+    await noLeader(site);
+    await killAt(m1, `${quorum} --yes`, "\\[1/");
+    for (const machine of others) await machine.powerOn();
+    await site.writer.more();
+    await refuses(m1, quorum, /the cluster has a quorum/);
+    await m1.paste("systemctl stop etcd; systemctl start etcd");
+  },
+
+  "a restore to the wrong moment, and one to the right": async (site) => {
+    const { machines, writer } = site;
+    const [m1, ...others] = machines;
+    await writer.stop();
+    const right = await backedUp(site);
+    await writer.more();
+    await writer.stop();
+    const wrong = await backedUp(site);
+    const rehearsed = await m1.paste("quorate recover --rehearse");
+    assert.match(rehearsed, new RegExp(`^restored revision ${wrong} `, "m"));
+    for (const [round, kills] of rounds(2).entries()) {
+      const command = `${restore} --at ${[wrong, right][round]}`;
+      const highest = Math.max(...writer.record.values());
+      await refuses(m1, command, /first run systemctl stop etcd on m2, m3/);
+      for (const machine of others) await machine.paste("systemctl stop etcd");
+      const output = await withKills(m1, command, kills);
+      const { revision, begins } = restoredBy(output);
+      assert.deepEqual([revision, begins > highest], [[wrong, right][round], true]);
+      const given = [...writer.record].filter(([, own]) => own > revision).map(([key]) => key);
+      writer.forgetAfter(revision);
+      await follow(site, output, others);
+      await site.isRecovered();
+      await writer.stop();
+      assert.match(await agree(m1, command), /This restore was done/);
+      await using etcd = site.connect("root", machines);
+      for (const key of given) assert.equal(await etcd.count(key), 0);
+    }
+  },
+
+  "an install that is killed, on a new machine": async (site) => {
+    const [, , m3] = site.machines;
+    await site.unpack(m3);
+    const install = "quorate-*/bin/quorate install m3.setup";
+    for (const line of ["copy", "write /etc/etcd/ca.crt", "run systemctl daemon-reload"])
+      await killAt(m3, install, line);
+    await m3.paste(install);
+    await agree(m3, disk);
+  },
+};
