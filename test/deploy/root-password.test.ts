@@ -8,7 +8,7 @@ import { connect } from "../../src/client/index.ts";
 import { readRootPassword } from "../../src/server/embed/features/root-password.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
-import { until } from "../until.ts";
+import { until, untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-password-"));
@@ -68,6 +68,7 @@ test("the file replaces a root that was made while auth was off, and no other", 
   await restart("first");
   await restart("second");
   await assert.rejects(putAs(server, "second"), /authentication failed/);
+  await untilTrue("the member warns", () => server.log.includes("root's password is not that of"));
   {
     await using etcd = connect({
       endpoints,

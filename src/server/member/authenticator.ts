@@ -59,6 +59,17 @@ export class Authenticator {
     this.#attempt(owner, request, clock.nowMs() + loop.settings.requestTimeoutMs, settle, checked);
   }
 
+  /** Compares a password with the user's, without a login. Calls `done` with an error if it cannot. */
+  hasPassword(name: string, password: string, done: (matches: boolean | Error) => void): void {
+    const { auth, credentials } = this.#deps;
+    const stored = auth.passwordOf(name);
+    credentials.passwords.verify(
+      password,
+      stored?.isGiven === true ? stored.hash : undefined,
+      done,
+    );
+  }
+
   #attempt(
     owner: Owner,
     request: AuthenticateRequest,

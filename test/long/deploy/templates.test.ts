@@ -147,6 +147,7 @@ test(
     const spec = specOf(await render(everything), "PrometheusRule");
     const { groups } = spec as { groups: { rules: { expr: string }[] }[] };
     assert.equal(groups.length, 2);
+    assert.match(JSON.stringify(groups), /or label_replace\(count by \(job\) \(up\S+\) < 3,/);
     for (const { expr } of groups.flatMap(({ rules }) => rules)) {
       assert.match(expr, /\{job="shop\/db-quorate"[,}]/);
       assert.doesNotMatch(expr, /\b(?:etcd|quorate)_\w+\b(?!\{job=)/);

@@ -22,6 +22,11 @@ spec:
 {{- $scoped := printf "${0}{job=\"%s/%s\"}" .Release.Namespace $name }}
 {{- range $groups }}
 {{- range .rules }}
+{{- /* A pod that is Pending has no address, so Prometheus has no target for it. */}}
+{{- if eq (.alert | default "") "QuorateMemberDown" }}
+{{- $missing := printf "label_replace(count by (job) (up) < %d, \"instance\", \"A pod that is Pending or missing\", \"\", \"\")" (int $.Values.replicaCount) }}
+{{- $_ := set . "expr" (printf "%s or %s" .expr $missing) }}
+{{- end }}
 {{- $_ := set . "expr" (regexReplaceAll "\\b((job:)?quorate_\\w+|etcd_\\w+|up)\\b" .expr $scoped | replace "\"}{" "\",") }}
 {{- end }}
 {{- end }}

@@ -50,6 +50,7 @@ export function enableAuth(
   ready: () => void,
 ): void {
   if (password === undefined) return ready();
+  if (member.auth.isEnabled) warnUnlessRoots(member, password);
   const steps = stepsOf(member, password);
   const take = (at: number): void => {
     if (member.loop.isStopped) return;
@@ -63,6 +64,17 @@ export function enableAuth(
     });
   };
   take(0);
+}
+
+/** Somebody who has changed the file expects that root's password has changed too. */
+function warnUnlessRoots({ authenticator, log }: EtcdMember, password: string): void {
+  authenticator.hasPassword(root, password, (matches) => {
+    if (matches !== false) return;
+    log.warn("root's password is not that of --quorate-root-password-file", {
+      advice:
+        "the file counts only while auth is off; change the password with etcdctl user passwd root",
+    });
+  });
 }
 
 type Step = (settle: (outcome: Settled | Error | undefined) => void) => void;
