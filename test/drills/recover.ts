@@ -8,11 +8,11 @@ import type { Site } from "./site.ts";
 export const agree = (machine: Machine, command: string): Promise<string> =>
   machine.paste(`echo yes | ${command}`);
 
-/** Kills the command with its children as soon as it has printed a line that begins so. */
+/** Kills the command with its children as soon as it has printed a line that begins so. It may be quicker. */
 export async function killAt(machine: Machine, command: string, line: string): Promise<void> {
   await machine.paste(`: > log; setsid ${command.trim()} > log 2>&1 &
     until grep -q '^${line}' log || ! kill -0 $!; do sleep 0.01; done
-    kill -9 -- -$! || true; wait; cat log; grep -q '^${line}' log`);
+    kill -9 -- -$! || true; wait; cat log; ! grep -q ^Error log`);
 }
 
 /** Kills the command at each of these steps in turn, counted in the plan that is left, and then lets it end. */

@@ -28,10 +28,17 @@ export const lostDisk = (): Case<Details> => ({
 
   async propose({ member, interrupted, isAgain, ...peers }) {
     const { self, others } = peers;
-    const serving = servingWithout(peers) ?? awaiting(member, peers);
-    const isSound = isSoundMember(member, peers);
-    if (!isAgain && isSound && isRunning(self) && self.isReady && !self.isLearner)
+    const isSound = !isAgain && isSoundMember(member, peers);
+    if (isSound && isRunning(self) && self.isReady)
       return `${self.name} serves with its cluster's data, so there is nothing to do. To replace that data all the same, add --again.`;
+    const isAdmissible =
+      !isAgain &&
+      self.kind === "empty" &&
+      hasFiles(member) &&
+      others.some((one) => isRunning(one) && one.hasLeader);
+    if (isSound || isAdmissible)
+      return { details: { waitsForSide: false, isJoining: true }, lost: [] };
+    const serving = servingWithout(peers) ?? awaiting(member, peers);
     const opposed = others.filter(
       (one) => one.kind === "split" && one.otherSide.includes(self.name),
     );
@@ -43,15 +50,12 @@ export const lostDisk = (): Case<Details> => ({
       refuse(
         `${rival.name} and ${serving?.name} are of different clusters. First run systemctl stop etcd on every machine of the one that you give up`,
       );
-    const isJoining =
-      !isAgain && member.hasAutopilot && (self.kind === "empty" || isSound) && hasFiles(member);
     const initialCluster = member.hasAutopilot ? undefined : listFor(member, serving!);
-    const lost =
-      hasFiles(member) && !isJoining
-        ? `Writes that only ${self.name} has, if there are any. They stay in the files that are moved aside.`
-        : "Nothing.";
+    const lost = hasFiles(member)
+      ? `Writes that only ${self.name} has, if there are any. They stay in the files that are moved aside.`
+      : "Nothing.";
     return {
-      details: { initialCluster, waitsForSide: serving === undefined, isJoining },
+      details: { initialCluster, waitsForSide: serving === undefined, isJoining: false },
       lost: [lost],
       ...(interrupted && { done: [] }),
     };

@@ -2,7 +2,6 @@
 // production's settings: it lists only itself, has no store, listens on loopback and refuses every call.
 import { join } from "node:path";
 import {
-  chooseBump,
   pointText,
   resolveMoment,
   restoreCluster,
@@ -40,12 +39,10 @@ export function rehearse(
     try {
       scratch.clear();
       const dataDirectory = join(scratch.folder, "data");
-      const revisionBump = chooseBump(stored, plan.target.revision, context.host.clock.wallMs());
       const members = [{ name, peerUrls: [url], dataDirectory }];
       const restored = await restoreCluster(context, plan, {
         initialCluster: `${name}=${url}`,
         members,
-        revisionBump,
         token: name,
       });
       const restoredMs = performance.now();
@@ -54,13 +51,10 @@ export function rehearse(
       scratch.clear();
       const verified = await verifyBackup(context, plan);
       // A lease may have ended in the scratch member, which makes a revision and takes keys away.
-      const isUntouched = served.revision === restored.revision + revisionBump;
-      if (
-        served.revision < restored.revision + revisionBump ||
-        (isUntouched && served.keys !== verified.keys)
-      )
+      const isUntouched = served.revision === restored.revision;
+      if (served.revision < restored.revision || (isUntouched && served.keys !== verified.keys))
         refuse(
-          `the scratch member has ${served.keys} keys at revision ${served.revision}, but the backup has ${verified.keys} at ${restored.revision} + ${revisionBump}`,
+          `the scratch member has ${served.keys} keys at revision ${served.revision}, but the backup has ${verified.keys} at ${restored.revision}`,
         );
       const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
       say(
