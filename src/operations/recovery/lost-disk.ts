@@ -24,7 +24,6 @@ interface Details {
 
 export const lostDisk = (): Case<Details> => ({
   command: "quorate recover disk",
-  isCommitted: ({ done }) => done.includes("commit"),
 
   async propose({ member, interrupted, isAgain, ...peers }) {
     const { self, others } = peers;

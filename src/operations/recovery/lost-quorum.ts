@@ -31,9 +31,9 @@ interface Options {
 
 export const lostQuorum = (options: Options): Case<Survivor> => ({
   command: `quorate recover quorum --lost ${options.lost.toSorted().join()}`,
-  // The flag is added only while the member is stopped, so one that runs with it was forced.
-  isCommitted: ({ done }, member, { self }) =>
-    done.includes("commit") || (hasAddedFlags(member) && isRunning(self) && self.hasLeader),
+  // The flag is added only while the member is stopped, so one that runs with it is being forced.
+  commitState: (_survivor, member, { self }) =>
+    hasAddedFlags(member) && self.kind !== "stopped" ? "begun" : undefined,
 
   async propose(situation) {
     const { member, self, others, interrupted, finished } = situation;

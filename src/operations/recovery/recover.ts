@@ -56,8 +56,12 @@ export interface Proposal<Details> {
 
 export interface Case<Details> {
   readonly command: string;
-  /** Whether the step that must not be repeated is done. It may be, though the plan has not recorded it. */
-  readonly isCommitted: (plan: Plan<Details>, member: LocalMember, peers: Peers) => boolean;
+  /** How far the step that must not be repeated has come, though the plan has not recorded it. */
+  readonly commitState?: (
+    details: Details,
+    member: LocalMember,
+    peers: Peers,
+  ) => "begun" | "done" | undefined;
   /** Returns a sentence if there is nothing to do. @throws when the recovery would be wrong. */
   readonly propose: (situation: Situation<Details>) => Promise<Proposal<Details> | string>;
   /** The step that must not be repeated has the name "commit", and the last one "start". */
@@ -121,9 +125,13 @@ export async function recover<Details>(
     );
 
   let own = isSame ? (last as Plan<Details>) : undefined;
-  if (own?.isFinished === false && recovery.isCommitted(own, member, peers)) {
+  const state = own?.done.includes("commit")
+    ? "done"
+    : own && recovery.commitState?.(own.details, member, peers);
+  if (own?.isFinished === false && state !== undefined) {
     const names = recovery.steps(member, own).map(({ name }) => name);
-    own.done = [...new Set([...own.done, ...names.slice(0, names.indexOf("commit") + 1)])];
+    const past = names.slice(0, names.indexOf("commit") + Number(state === "done"));
+    own.done = [...new Set([...own.done, ...past])];
     // A member that runs needs no start, and its cluster may have met the next loss since.
     const isStarted =
       names.every((name) => name === "start" || own!.done.includes(name)) &&

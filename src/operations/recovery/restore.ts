@@ -5,12 +5,14 @@ import {
   bumpNote,
   chooseBump,
   collisionText,
+  inspectTimeline,
   type Moment,
   type Plan as MomentPlan,
   pointText,
   resolveMoment,
   restoreCluster,
   type RestoreContext,
+  timelineText,
   timeText,
   type UsersChoice,
 } from "../../backup/index.ts";
@@ -74,9 +76,8 @@ export function momentText({ timeline, target, at }: MomentPlan): string {
 
 export const restore = (options: Options): Case<Details> => ({
   command: options.command,
-  isCommitted: ({ done, details }, member) =>
-    done.includes("commit") ||
-    (details.clusterId !== undefined && clusterIdIn(member) === details.clusterId),
+  commitState: ({ clusterId }, member) =>
+    clusterId !== undefined && clusterIdIn(member) === clusterId ? "done" : undefined,
 
   async propose(situation) {
     const done = situation.finished && whyDone(situation, situation.finished);
@@ -190,6 +191,7 @@ function choose(
     if (recorded !== undefined && (recorded.revision !== revision || collision !== undefined))
       refuse("the backup has gone on since the unfinished plan was made. Add --again to plan anew");
     found(`the backup has ${momentText(plan)}`);
+    found(`that is of ${timelineText(await inspectTimeline(context.archive, plan.timeline))}`);
     const own =
       isRunning(self) && self.revision > revision
         ? [
