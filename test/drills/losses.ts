@@ -40,25 +40,29 @@ async function quorumIsLost(site: Site): Promise<{ survivor: number; backup: num
   return { survivor: Number(position.exec(report)![1]), backup: Number(stored.exec(report)![1]) };
 }
 
-/** Returns the revision that the backup had reported. */
-async function loseAllDisks(site: Site): Promise<number> {
+/** Returns the revision that the backup had reported, and the command for the timeline that the doctor names. */
+async function loseAllDisks(site: Site): Promise<{ backup: number; command: string }> {
   const revision = await backedUp(site);
   await powerOff(site.machines);
   await site.writer.stop();
   await fires("ClusterDown");
   await powerOnEmpty(site.machines);
   await fires("DataLoss");
-  await site.doctor(/^critical: .*has lost data, and no empty one is bootstrapped/m);
-  return revision;
+  const waits = /^critical: .*has lost data, and no empty one is bootstrapped.*?(\d{8}T\d+Z-\w+)/m;
+  const timeline = waits.exec(await site.doctor(waits))![1]!;
+  // An earlier drill has left a history that disagrees, so the command would ask.
+  const command = `${block("Restore the whole cluster 2").trim()} --timeline ${timeline}`;
+  return { backup: revision, command };
 }
 
 /** No more may be lost than the command prints, and no revision may be used again. */
 async function loseAllAndRestore(site: Site, kills: readonly number[]): Promise<string> {
-  const backup = await loseAllDisks(site);
-  const output = await withKills(site.machines[0], block("Restore the whole cluster 2"), kills);
+  const { backup, command } = await loseAllDisks(site);
+  const output = await withKills(site.machines[0], command, kills);
   const { revision, begins } = restoredBy(output);
   assert.ok(revision >= backup && begins > Math.max(...site.writer.record.values()), output);
   console.log(`the restore lost ${site.writer.forgetAfter(revision)} acknowledged writes`);
+  assert.match(await agree(site.machines[0], command), /This restore was done/);
   return output;
 }
 
@@ -194,9 +198,8 @@ export const losses: Drills = {
   "the loss of all disks again, with the command killed, and repeated on two machines": async (
     site,
   ) => {
-    const [m1, m2, m3] = site.machines;
+    const [, m2, m3] = site.machines;
     const output = await loseAllAndRestore(site, [2]);
-    assert.match(await agree(m1, block("Restore the whole cluster 2")), /This restore was done/);
     await refuses(m2, block("Restore the whole cluster 2"), /m1 runs with a leader/);
     await follow(site, output, [m2, m3]);
   },
