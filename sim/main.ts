@@ -19,6 +19,7 @@ const { values } = parseArgs({
     founding: { type: "boolean", default: false },
     autopilot: { type: "boolean", default: false },
     neighbours: { type: "boolean", default: false },
+    impatient: { type: "boolean", default: false },
     mutant: { type: "string" },
     hunt: { type: "string" },
     "crash-suite": { type: "boolean", default: false },
@@ -80,6 +81,12 @@ async function run(): Promise<boolean> {
       { from: Number(values.from), seeds: number(values.seeds) ?? 16 },
       print,
     );
+  }
+  if (values.impatient) {
+    const { runImpatientSeeds } = await import("./impatient/scenario.ts");
+    const from = number(values.seed) ?? Number(values.from);
+    const seeds = values.seed === undefined ? (number(values.seeds) ?? 20) : 1;
+    return runImpatientSeeds({ from, seeds }, print);
   }
   if (values.autopilot) {
     const { runAutopilotSeeds } = await import("./autopilot/scenario.ts");

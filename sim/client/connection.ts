@@ -34,7 +34,7 @@ const keepaliveMs = 20_000;
 
 const served = new WeakMap<EtcdMember, Services>();
 
-function servicesOf(server: EtcdMember): Services {
+export function servicesOf(server: EtcdMember): Services {
   let found = served.get(server);
   if (found === undefined) {
     const { maxRequestBytes } = server.options;

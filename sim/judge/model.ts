@@ -341,7 +341,11 @@ export class Model {
         (maxCreateRevision === 0 || create <= maxCreateRevision) &&
         (minCreateRevision === 0 || create >= minCreateRevision),
     );
-    assert(request.sortTarget === SortTarget.KEY, "other orders have ties that come in any order");
+    if (request.sortTarget !== SortTarget.KEY) {
+      const hasNoTies = new Set(kvs.map(({ create }) => create)).size === kvs.length;
+      assert(request.sortTarget === SortTarget.CREATE && hasNoTies, "ties come in any order");
+      kvs.sort((a, b) => a.create - b.create);
+    }
     if (request.sortOrder === SortOrder.DESCEND) kvs.reverse();
     const more = limit > 0 && kvs.length > limit;
     if (more) kvs.length = limit;

@@ -364,6 +364,7 @@ export class SimMember implements Endpoint {
       clock,
       random,
       log: silentLog,
+      sha1,
       connect: (port: RaftPort) => this.#connect({ port, booted, clock, process }),
       installDatabase: (index) => {
         this.installs++;

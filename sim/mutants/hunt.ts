@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Mutant } from "./mutant.ts";
 import { mutants } from "./mutants.ts";
 import { runAutopilotSeed } from "../autopilot/scenario.ts";
+import { runImpatientSeed } from "../impatient/scenario.ts";
 import { runNeighbourSeed } from "../neighbours/scenario.ts";
 import { runPlan } from "../run.ts";
 import { planFrom } from "../swarm.ts";
@@ -40,6 +41,7 @@ export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
   if (mutant.net === "foundings") args.push("--founding");
   if (mutant.net === "autopilot") args.push("--autopilot");
   if (mutant.net === "neighbours") args.push("--neighbours");
+  if (mutant.net === "impatient clients") args.push("--impatient");
   const transport = mutant.net === "byte streams" ? "rafthttp" : undefined;
   if (transport !== undefined) args.push("--transport", transport);
   const damage = mutant.net === "damage";
@@ -66,7 +68,9 @@ export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
         ? runAutopilotSeed(seeds)
         : mutant.net === "neighbours"
           ? runNeighbourSeed(seeds)
-          : runPlan(planFrom({ seed: seeds, members: mutant.members, transport, damage }));
+          : mutant.net === "impatient clients"
+            ? runImpatientSeed(seeds)
+            : runPlan(planFrom({ seed: seeds, members: mutant.members, transport, damage }));
     if (own !== undefined) throw new UnmutatedFailure(seeds, own.message, args);
   }
   return { mutant, seeds, invariant: violation[1]!, members };

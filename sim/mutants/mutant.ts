@@ -15,6 +15,7 @@ export interface Mutant {
     | "backup sequences"
     | "foundings"
     | "neighbours"
+    | "impatient clients"
     | "autopilot";
   /** The cluster size needed to expose it, if the size matters. */
   readonly members?: number;

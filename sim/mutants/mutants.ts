@@ -4,6 +4,7 @@ import type { Mutant } from "./mutant.ts";
 import { authMutants } from "./mutants-auth.ts";
 import { autopilotMutants } from "./mutants-autopilot.ts";
 import { backupMutants } from "./mutants-backup.ts";
+import { cancellationMutants } from "./mutants-cancellation.ts";
 import { foundingMutants, healingMutants } from "./mutants-healing.ts";
 import { leaseMutants } from "./mutants-leases.ts";
 import { loadMutants } from "./mutants-load.ts";
@@ -24,4 +25,5 @@ export const mutants: readonly Mutant[] = [
   ...backupMutants,
   ...autopilotMutants,
   ...loadMutants,
+  ...cancellationMutants,
 ];

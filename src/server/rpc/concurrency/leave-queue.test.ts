@@ -10,6 +10,7 @@ import { invoke } from "../call.fixture.ts";
 import { testServices } from "../services.fixture.ts";
 
 const reasons: readonly CancelReason[] = ["reset", "deadline", "connection"];
+const peer = { address: "", commonName: "root" };
 const name = encodeUtf8("q");
 const key = encodeUtf8("q/2");
 const leader = proto.makeLeaderKey({ name, key, rev: 2, lease: 2n });
@@ -30,7 +31,7 @@ const writes: readonly Request[] = [
 ];
 
 class Rig {
-  readonly member = followingServer();
+  readonly member = followingServer({ clientCertAuth: true });
   readonly served = testServices(this.member);
   readonly answers: string[] = [];
 
@@ -40,9 +41,21 @@ class Rig {
 
   /** The leader commits a write that came through another member. */
   apply(kind: proto.InternalRaftRequestRequestCase, value: Uint8Array): void {
-    const header = proto.makeRequestHeader({ ID: 1n });
+    const authRevision = this.member.server.auth.revision;
+    const header = proto.makeRequestHeader({ ID: 1n, username: "root", authRevision });
     const request = proto.makeInternalRaftRequest({ header, request: { case: kind, value } });
     this.member.commit(2, proto.encodeInternalRaftRequest(request));
+  }
+
+  enableAuth(): void {
+    const user = proto.makeAuthUserAddRequest({ name: "root", options: { noPassword: true } });
+    this.apply("authUserAdd", proto.encodeAuthUserAddRequest(user));
+    this.apply(
+      "authUserGrantRole",
+      proto.encodeAuthUserGrantRoleRequest({ user: "root", role: "root" }),
+    );
+    this.apply("authEnable", new Uint8Array(0));
+    assert.ok(this.member.server.auth.isEnabled);
   }
 
   put(text: string): void {
@@ -57,7 +70,7 @@ class Rig {
   call([path, bytes]: Request): InProcessCall {
     const call = new InProcessCall({
       path,
-      peer: { address: "", commonName: undefined },
+      peer,
       onMessage: () => true,
       onEnd: ({ message }) => this.answers.push(message || "ok"),
     });
@@ -100,7 +113,6 @@ class Rig {
         keys.push(decodeUtf8(proto.decodeKeyValue(kv).key)!);
       return true;
     };
-    const peer = { address: "", commonName: undefined };
     const call = new InProcessCall({ path, peer, onMessage, onEnd: () => {} });
     const request = proto.encodeRangeRequest(proto.makeRangeRequest(range));
     invoke(this.served.methods.get(path)!, call, request);
@@ -174,6 +186,18 @@ for (const request of [lock, campaign]) {
       const rig = new Rig();
       rig.put("q/1");
       rig.put("q/2");
+      rig.leave(rig.waiter(request), "reset");
+      if (isHeld) rig.remove("q/1");
+      rig.commitLast();
+      assert.deepEqual(rig.keys(), [isHeld ? "q/2" : "q/1"]);
+    }
+  });
+
+  test(`with auth on, a waiter of ${path} leaves the queue, unless it holds by then`, () => {
+    for (const isHeld of [false, true]) {
+      const rig = new Rig();
+      rig.enableAuth();
+      rig.put("q/1");
       rig.leave(rig.waiter(request), "reset");
       if (isHeld) rig.remove("q/1");
       rig.commitLast();
