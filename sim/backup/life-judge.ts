@@ -99,7 +99,11 @@ async function judgeMoment(life: Life, moment: QuietMoment): Promise<void> {
       return;
     }
     const [reason] = reasons.find(([, pattern, isTrue]) => isTrue && pattern.test(result)) ?? [];
-    const isQuestion = mayAsk && result.startsWith("several timelines fit");
+    // Without a name, any timeline whose clock has leapt across the time may hold it.
+    const isQuestion =
+      mayAsk &&
+      (result.startsWith("several timelines fit") ||
+        (life.hasLeapt && result.includes("clock was wrong")));
     hold(reason !== undefined || isQuestion, "a refusal is true", () => `${about()}: ${result}`);
     note(life, reason ?? "several clusters");
   };
