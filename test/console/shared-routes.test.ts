@@ -5,7 +5,7 @@ import { Agent } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { op } from "../../src/client/index.ts";
+import { type Etcd, op } from "../../src/client/index.ts";
 import {
   type ActionName,
   actionNames,
@@ -153,36 +153,37 @@ const revealing =
     " ",
   );
 
+const quickFlags = ["--unsafe-no-fsync", "--bcrypt-cost=4"];
+
+/** Writes open and closed keys with a past, and returns each route's arguments that point at them. */
+async function fill(root: Etcd) {
+  const lease = await root.lease({ ttlSeconds: 600 });
+  await root
+    .txn()
+    .then(op.put(`prod/gone-${secret}`, secret), op.put("dev/gone", "open"))
+    .commit();
+  const { revision } = await root
+    .txn()
+    .then(op.put(closedKey, secret), op.put("dev/db", "open"))
+    .then(op.put(`prod/${secret}/1`, secret, { lease }))
+    .then(op.delete(`prod/gone-${secret}`), op.delete("dev/gone"))
+    .commit();
+  await root.put("dev/last", "open");
+  const member = (await root.cluster.members())[0]!.id.toString(16);
+  const table = callArguments({ revision, lease: lease.id.toString(16), member });
+  return { revision, table };
+}
+
 for (const kind of ["quorate", "etcd"] as const) {
   test(`every route of a shared console, on ${kind}`, async (t) => {
     using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-console-"));
     const auditLogs = kind === "quorate" ? [join(folder.path, "audit.log")] : [];
-    const flags = [
-      "--unsafe-no-fsync",
-      "--bcrypt-cost=4",
-      ...auditLogs.map((path) => `--quorate-audit-log=${path}`),
-    ];
+    const flags = [...quickFlags, ...auditLogs.map((path) => `--quorate-audit-log=${path}`)];
     await using server = await ServerProcess.start({ kind, flags });
     using certificates = await makeCertificates();
     const team = { dev: { "dev/": "readwrite" }, [secret]: { "prod/": "read" } } as const;
     await using root = await addTeam({ endpoints: server.endpoint }, team);
-    const lease = await root.lease({ ttlSeconds: 600 });
-    await root
-      .txn()
-      .then(op.put(`prod/gone-${secret}`, secret), op.put("dev/gone", "open"))
-      .commit();
-    const { revision } = await root
-      .txn()
-      .then(
-        op.put(closedKey, secret),
-        op.put("dev/db", "open"),
-        op.put(`prod/${secret}/1`, secret, { lease }),
-      )
-      .then(op.delete(`prod/gone-${secret}`), op.delete("dev/gone"))
-      .commit();
-    await root.put("dev/last", "open");
-    const member = (await root.cluster.members())[0]!.id.toString(16);
-    const table = callArguments({ revision, lease: lease.id.toString(16), member });
+    const { revision, table } = await fill(root);
     assert.deepEqual(Object.keys(table).toSorted(), callNames.toSorted());
     const routes = Object.entries(table);
     using shared = await startSharedConsole(server.endpoint, certificates, { auditLogs });

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
+import type { Etcd } from "../../src/client/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
@@ -53,17 +54,38 @@ async function inspect(page: Page, picture: string): Promise<void> {
   await assertAccessible(page);
 }
 
+async function fill(root: Etcd): Promise<void> {
+  for (const environment of ["staging", "prod"]) {
+    await root.put(`${environment}/settings`, settings("hello"));
+    await root.put(`${environment}/db/host`, `db.${environment}.internal`);
+    await root.put(`${environment}/db/pool`, "10");
+  }
+}
+
+async function onlyReads(page: Page, url: string): Promise<void> {
+  await sees(card(page, "run/prod/instances"), "3 instances");
+  await sees(card(page, "run/prod/scheduler"), "waiting 2");
+  await inspect(page, "team-services");
+  await page.goto(`${url}?reloaded#keys?key=prod/settings`);
+  await sees(page.locator(".value"), "hello");
+  await card(page, "Revision 5").waitFor();
+  assert.equal(
+    await page.getByRole("button", { name: /Edit|Delete|Undo|New key|Import/ }).count(),
+    0,
+  );
+  assert.equal(await link(page, "Access").count(), 0);
+  await press(button(page, "Sign out"));
+  await sees(page, "This cluster needs an etcd user");
+  await page.close();
+}
+
 test("a team changes a setting, promotes it and rolls it back", async (t) => {
   await using server = await ServerProcess.start({
     kind: "quorate",
     flags: ["--unsafe-no-fsync", "--bcrypt-cost=4"],
   });
   await using root = await addTeam({ endpoints: server.endpoint }, team);
-  for (const environment of ["staging", "prod"]) {
-    await root.put(`${environment}/settings`, settings("hello"));
-    await root.put(`${environment}/db/host`, `db.${environment}.internal`);
-    await root.put(`${environment}/db/pool`, "10");
-  }
+  await fill(root);
   await using application = startApplication(server.endpoint);
   using certificates = await makeCertificates();
   using shared = await startSharedConsole(server.endpoint, certificates);
@@ -79,23 +101,7 @@ test("a team changes a setting, promotes it and rolls it back", async (t) => {
 
   await t.test(
     "a reader sees the instances and no button that writes, and stays signed in",
-    async () => {
-      const page = await signIn("support", "services");
-      await sees(card(page, "run/prod/instances"), "3 instances");
-      await sees(card(page, "run/prod/scheduler"), "waiting 2");
-      await inspect(page, "team-services");
-      await page.goto(`${shared.url}?reloaded#keys?key=prod/settings`);
-      await sees(page.locator(".value"), "hello");
-      await card(page, "Revision 5").waitFor();
-      assert.equal(
-        await page.getByRole("button", { name: /Edit|Delete|Undo|New key|Import/ }).count(),
-        0,
-      );
-      assert.equal(await link(page, "Access").count(), 0);
-      await press(button(page, "Sign out"));
-      await sees(page, "This cluster needs an etcd user");
-      await page.close();
-    },
+    async () => onlyReads(await signIn("support", "services"), shared.url),
   );
 
   await t.test(

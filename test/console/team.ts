@@ -4,7 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { type Agent, request } from "node:https";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
-import { connect, type Etcd } from "../../src/client/index.ts";
+import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
 import { type ConsoleOptions, type Failure, startConsole } from "../../src/console/server/index.ts";
 import type { Clock } from "../../src/io/host/index.ts";
 import { nodeClock } from "../../src/io/host/node/index.ts";
@@ -28,7 +28,7 @@ export const passwordOf = (user: string): string => `${user}'s password`;
 
 /** Each user has a role of the same name. Returns a client for root, once authentication is on. */
 export async function addTeam(
-  options: Parameters<typeof connect>[0] & object,
+  options: ConnectOptions,
   team: Record<string, Record<string, "read" | "readwrite">>,
 ): Promise<Etcd> {
   await using etcd = connect({ ...options, timeoutMs: waitMsMax });

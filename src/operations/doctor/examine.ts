@@ -154,8 +154,6 @@ async function clusterChecks(
     detail: listOf(pages),
     findings: [...findings, ...missing],
   });
-  const unless = (isAbsent: boolean, reason: string, outcome: Outcome): Outcome =>
-    isAbsent && outcome.findings.length === 0 ? notApplicable(reason) : outcome;
   return {
     members: () => ({
       detail: `${answering(members).length} of ${members.length} answer`,
@@ -201,15 +199,25 @@ async function clusterChecks(
         ? withoutStore(pages)
         : checkStore(etcd, members, { readStore, timeoutMs: access.commandTimeoutMs }),
     deletions: () => checkDeletions(members, access),
-    restart: () =>
-      restartOutcome(members, pages, [
-        ...reported.all,
-        ...limits,
-        ...configured.ofRestart,
-        ...freeSpace.findings.filter(({ severity }) => severity === "critical"),
-      ]),
+    restart: () => restartOutcome(members, pages, restartFindings(readings)),
   };
 }
+
+const unless = (isAbsent: boolean, reason: string, outcome: Outcome): Outcome =>
+  isAbsent && outcome.findings.length === 0 ? notApplicable(reason) : outcome;
+
+/** What could keep a member from starting again. */
+const restartFindings = ({
+  reported,
+  limits,
+  configured,
+  freeSpace,
+}: Awaited<ReturnType<typeof readMembers>>): Finding[] => [
+  ...reported.all,
+  ...limits,
+  ...configured.ofRestart,
+  ...freeSpace.findings.filter(({ severity }) => severity === "critical"),
+];
 
 function withoutStore(pages: readonly MemberMetrics[]): Outcome {
   const detail = "no store was named";

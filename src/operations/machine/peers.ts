@@ -157,12 +157,17 @@ async function stateAt(url: string, config: Config): Promise<State> {
       commitIndex: commitIndexOf(metrics),
     };
   } catch (error) {
-    const [{ code = "" }, reason] = [error as NodeJS.ErrnoException, errorText(error).trim()];
-    if (code === "ECONNREFUSED") return { kind: "stopped" };
-    const isSilent =
-      reason === "i/o timeout" || /UNREACH|TIMEDOUT|HOSTDOWN|ENOTFOUND|EAI_/.test(code);
-    return { kind: isSilent ? "silent" : "unknown", reason };
+    return stateAfter(error);
   }
+}
+
+/** What a failed question says about the member. */
+function stateAfter(error: unknown): State {
+  const [{ code = "" }, reason] = [error as NodeJS.ErrnoException, errorText(error).trim()];
+  if (code === "ECONNREFUSED") return { kind: "stopped" };
+  const isSilent =
+    reason === "i/o timeout" || /UNREACH|TIMEDOUT|HOSTDOWN|ENOTFOUND|EAI_/.test(code);
+  return { kind: isSilent ? "silent" : "unknown", reason };
 }
 
 export function peerText(peer: Peer): string {

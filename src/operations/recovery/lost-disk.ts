@@ -60,39 +60,7 @@ export const lostDisk = (): Case<Details> => ({
     };
   },
 
-  steps(member, { aside, details: { initialCluster, waitsForSide, isJoining } }) {
-    const start = waitsForSide
-      ? systemctl("start", "start the member", "start", "--no-block")
-      : systemctl("start", "start the member, and wait until it has the data and serves", "start");
-    if (isJoining) return [start];
-    const empty = [
-      systemctl("stop", "stop the member", "stop"),
-      {
-        name: "commit",
-        text: `move its files, if it has any, to ${asideText(member, aside)}`,
-        async run() {
-          moveAside(member, aside);
-          await prepareFolders(member);
-        },
-      },
-    ];
-    if (initialCluster === undefined) return [...empty, start];
-    const flags = { "initial-cluster-state": "existing", "initial-cluster": initialCluster };
-    const join = {
-      name: "join",
-      text: "start it once with --initial-cluster-state=existing, and wait until it serves",
-      run: () => addFlags(member, flags).then(() => run("systemctl", "start", "etcd")),
-    };
-    return [
-      ...empty,
-      join,
-      {
-        name: "unset",
-        text: `take that flag out of ${settingsFileOf(member)}`,
-        run: () => removeFlags(member),
-      },
-    ];
-  },
+  steps,
 
   next: ({ config }, { details }) => [
     details.waitsForSide
@@ -100,6 +68,43 @@ export const lostDisk = (): Case<Details> => ({
       : `${config.name} serves. Check the cluster with quorate doctor.`,
   ],
 });
+
+const steps: Case<Details>["steps"] = (
+  member,
+  { aside, details: { initialCluster, waitsForSide, isJoining } },
+) => {
+  const start = waitsForSide
+    ? systemctl("start", "start the member", "start", "--no-block")
+    : systemctl("start", "start the member, and wait until it has the data and serves", "start");
+  if (isJoining) return [start];
+  const empty = [
+    systemctl("stop", "stop the member", "stop"),
+    {
+      name: "commit",
+      text: `move its files, if it has any, to ${asideText(member, aside)}`,
+      async run() {
+        moveAside(member, aside);
+        await prepareFolders(member);
+      },
+    },
+  ];
+  if (initialCluster === undefined) return [...empty, start];
+  const flags = { "initial-cluster-state": "existing", "initial-cluster": initialCluster };
+  const join = {
+    name: "join",
+    text: "start it once with --initial-cluster-state=existing, and wait until it serves",
+    run: () => addFlags(member, flags).then(() => run("systemctl", "start", "etcd")),
+  };
+  return [
+    ...empty,
+    join,
+    {
+      name: "unset",
+      text: `take that flag out of ${settingsFileOf(member)}`,
+      run: () => removeFlags(member),
+    },
+  ];
+};
 
 /** The member has its files, and shares a leader with another member that lists it. */
 const isSoundMember = (member: LocalMember, { self, others }: Peers): boolean =>

@@ -84,44 +84,48 @@ export const lostQuorum = (options: Options): Case<Survivor> => ({
     };
   },
 
-  steps: (member, { aside }) => [
-    systemctl("stop", "stop the member", "stop"),
-    {
-      name: "copy",
-      text: `copy its files to ${asideText(member, aside)}`,
-      run: () => copyAside(member, aside),
-    },
-    {
-      name: "commit",
-      text: "start it once with --force-new-cluster, which removes all other members",
-      run: () =>
-        addFlags(member, { "force-new-cluster": "true" }).then(() =>
-          run("systemctl", "start", "etcd"),
-        ),
-    },
-    {
-      name: "unset",
-      text: `take that flag out of ${settingsFileOf(member)}`,
-      run: () => removeFlags(member),
-    },
-    systemctl("stop again", "stop it again", "stop"),
-    systemctl("start", "start it without the flag, and wait until it serves", "start"),
-  ],
+  steps,
 
-  next: ({ config, hasAutopilot }, _plan, { others }) => [
-    `${config.name} serves. A lost member that returns with its data may form a second cluster, so bring each back like this.`,
-    ...(hasAutopilot
-      ? [
-          `On ${namesOf(others)}, run:`,
-          "  quorate recover disk",
-          "On a new machine, run quorate install in its place.",
-        ]
-      : [
-          "For one member after the other, run its line on your workstation, and then quorate recover disk on its machine:",
-          ...others.map(({ name, url }) => `  etcdctl member add ${name} --peer-urls ${url}`),
-        ]),
-  ],
+  next,
 });
+
+const steps: Case<Survivor>["steps"] = (member, { aside }) => [
+  systemctl("stop", "stop the member", "stop"),
+  {
+    name: "copy",
+    text: `copy its files to ${asideText(member, aside)}`,
+    run: () => copyAside(member, aside),
+  },
+  {
+    name: "commit",
+    text: "start it once with --force-new-cluster, which removes all other members",
+    run: () =>
+      addFlags(member, { "force-new-cluster": "true" }).then(() =>
+        run("systemctl", "start", "etcd"),
+      ),
+  },
+  {
+    name: "unset",
+    text: `take that flag out of ${settingsFileOf(member)}`,
+    run: () => removeFlags(member),
+  },
+  systemctl("stop again", "stop it again", "stop"),
+  systemctl("start", "start it without the flag, and wait until it serves", "start"),
+];
+
+const next: Case<Survivor>["next"] = ({ config, hasAutopilot }, _plan, { others }) => [
+  `${config.name} serves. A lost member that returns with its data may form a second cluster, so bring each back like this.`,
+  ...(hasAutopilot
+    ? [
+        `On ${namesOf(others)}, run:`,
+        "  quorate recover disk",
+        "On a new machine, run quorate install in its place.",
+      ]
+    : [
+        "For one member after the other, run its line on your workstation, and then quorate recover disk on its machine:",
+        ...others.map(({ name, url }) => `  etcdctl member add ${name} --peer-urls ${url}`),
+      ]),
+];
 
 function survivorOf(self: Peer): Survivor {
   if (!isRunning(self)) {

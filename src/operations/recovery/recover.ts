@@ -95,6 +95,17 @@ function readPlan(): Plan<unknown> | undefined {
   }
 }
 
+const caseOf = (command: string): string => command.split(" --")[0]!;
+
+/** The same case with other flags must not silently drop a plan that is half done. */
+function refuseWhileUnfinished(last: ReturnType<typeof readPlan>, command: string): void {
+  if (last?.isFinished !== false || caseOf(last.command) !== caseOf(command)) return;
+  refuse(
+    `this is unfinished since ${last.begun}: ${last.command}`,
+    "Run that again, or add --again to drop it",
+  );
+}
+
 export async function recover<Details>(
   member: LocalMember,
   recovery: Case<Details>,
@@ -103,17 +114,7 @@ export async function recover<Details>(
   const { say, confirm, isAgain } = dialog;
   const last = readPlan();
   const isSame = last?.command === recovery.command && !isAgain;
-  const caseOf = (command: string) => command.split(" --")[0];
-  if (
-    last?.isFinished === false &&
-    !isSame &&
-    !isAgain &&
-    caseOf(last.command) === caseOf(recovery.command)
-  )
-    refuse(
-      `this is unfinished since ${last.begun}: ${last.command}`,
-      "Run that again, or add --again to drop it",
-    );
+  if (!isSame && !isAgain) refuseWhileUnfinished(last, recovery.command);
   const peers = await askPeers(member.config);
   const found = (line: string): void => say(`  ${line}`);
   say("Found:");

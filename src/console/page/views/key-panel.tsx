@@ -142,10 +142,9 @@ const ValueView = ({
       <span>Version {value.version}</span>
       <span>Created at rev {value.createRevision}</span>
       <span>Changed at rev {value.modRevision}</span>
-      {value.lease && (
-        <a href={scope.value ? undefined : linkTo("leases", { text: value.lease })}>
-          Lease {value.lease}
-        </a>
+      {value.lease && scope.value && <span>Lease {value.lease}</span>}
+      {value.lease && !scope.value && (
+        <a href={linkTo("leases", { text: value.lease })}>Lease {value.lease}</a>
       )}
       {isRoot() && <a href={linkTo("access", { key: name })}>Who may write?</a>}
     </div>
