@@ -74,7 +74,8 @@ test("directories whose voters 0.4.0 made learners keep opening, and the doctor'
   await cluster.stop(cluster.members);
   const released = await releasedServer(releases["0.4.0"]);
   await Promise.all(
-    cluster.members.map(({ server }) => {
+    cluster.members.map(({ server, settings }) => {
+      settings.program = "quorate";
       server.program = released;
       return server.restart();
     }),
