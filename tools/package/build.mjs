@@ -47,6 +47,12 @@ for (const name of programs) {
   executables.push(...(await bundle([[name, `src/cli/${name}/cached-main.ts`]])));
 }
 
+/** etcdctl has two commands of etcdutl. Their code would make its script a third larger, so it loads etcdutl's. */
+const snapshotWork = {
+  "etcdutl-restore": "src/ctl/etcdutl/work/restore.ts",
+  "etcdutl-inspect": "src/ctl/etcdutl/work/inspect.ts",
+};
+
 // The client is bundled separately, so that its users load no server code. The other bundles import
 // it, so that all share the same error classes.
 const [client] = await bundle([["client-script", libraries.client]], embeddable());
@@ -57,6 +63,7 @@ const shared = await bundle(
     "run-etcd": "src/cli/etcd/run-etcd.ts",
     "run-etcdutl": "src/cli/etcdutl/main.ts",
     "run-quorate": "src/cli/quorate/main.ts",
+    ...snapshotWork,
   }),
   builtSeparately(libraries.client, "./client.js"),
   embeddable(commit()),
@@ -65,7 +72,12 @@ const shared = await bundle(
 const inlined = await inlineWorkers();
 
 // Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0029).
-const etcdctlChunks = await bundle([["main", "src/cli/etcdctl/main.ts"]]);
+const etcdctlChunks = await bundle(
+  [["main", "src/cli/etcdctl/main.ts"]],
+  ...Object.entries(snapshotWork).map(([name, path]) => builtSeparately(path, `./${name}.js`)),
+  // A script that is run from cached bytecode cannot use `import()`.
+  { name: "no-import", outputOptions: (options) => ({ ...options, dynamicImportInCjs: false }) },
+);
 
 // Build in a temporary folder and swap it in, because a program may start during the build.
 const made = join(flags.into, `.dist-${process.pid}`);

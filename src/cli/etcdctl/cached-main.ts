@@ -38,7 +38,12 @@ function run(cacheFolder: string | undefined): void {
   if (extraRoots) process.env["NODE_EXTRA_CA_CERTS"] = extraRoots;
   const script = compile(cacheFolder);
   const modules = script.runInThisContext() as Modules;
-  loaderOf((name, members, load) => modules[name]!(members, load))("./main.js");
+  loaderOf((name, members, load) => {
+    if (Object.hasOwn(modules, name)) return modules[name]!(members, load);
+    // The commands that etcdctl shares with etcdutl are in files of their own.
+    const { createRequire } = process.getBuiltinModule("node:module");
+    Object.assign(members, createRequire(import.meta.filename)(name));
+  })("./main.js");
 }
 
 launch("etcdctl", import.meta.filename, run);

@@ -14,6 +14,10 @@ export class ExitError extends Error {
   }
 }
 
+/** It goes by the name, because the built etcdctl runs commands from another bundle, which has its own class. */
+export const isExitError = (error: unknown): error is ExitError =>
+  error instanceof Error && error.name === "ExitError";
+
 /** The command line is wrong. The command's usage is printed after the error. */
 export class UsageError extends Error {
   constructor(message: string) {

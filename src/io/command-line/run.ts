@@ -1,7 +1,7 @@
 // One run of a program: find the command, read its flags, check its arguments, do its work.
 import { quoteText } from "../../base/index.ts";
 import { type Call, Command, type CommandSpec, type ProcessIo } from "./command.ts";
-import { ExitError, UsageError } from "./exit-error.ts";
+import { isExitError, UsageError } from "./exit-error.ts";
 import { findCommand, argumentsAfter } from "./find-command.ts";
 import { parseArguments, type ParseOptions } from "./flag-set.ts";
 import { helpText, usageText } from "./help-text.ts";
@@ -60,7 +60,7 @@ export async function runProgram(
       surroundings.err(`${usageText(command)}\n`);
       return usageExitCode;
     }
-    if (!(failure instanceof ExitError)) throw failure;
+    if (!isExitError(failure)) throw failure;
     if (failure.message !== "") surroundings.err(`Error: ${failure.message}\n`);
     if (failure.hint !== undefined) surroundings.err(`hint: ${failure.hint}\n`);
     return failure.exitCode;
