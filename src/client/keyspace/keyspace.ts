@@ -110,7 +110,10 @@ export class Keyspace<Text extends string, Value, Input> {
     options: WatchOptions & InvalidValueOptions = {},
   ): KeyspaceWatch<Text, Value> {
     checkSomeOptions("watch", options, invalidValueRules);
-    const watch = this.#deps.kv.watch(this.#template.target(parameters), options);
+    const target = this.#template.target(parameters);
+    // A watch of one key refuses a stray option `prefix`. Here it loses nothing, so the key goes as a range.
+    const range = typeof target === "string" ? { from: target, to: `${target}\0` } : target;
+    const watch = this.#deps.kv.watch(range, options);
     const close = (): void => watch.close();
     const events = Object.assign(closing(this.#eventsOf(watch, parameters, options), close), {
       ready: watch.ready,
