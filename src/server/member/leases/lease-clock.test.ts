@@ -42,7 +42,9 @@ class FakeMember {
     ask(this.raft as unknown as RawNode);
   }
 
-  readonly propose = this.proposeAtOnce.bind(this);
+  propose(_owner: unknown, ...proposal: Parameters<typeof this.proposeAtOnce>): void {
+    this.proposeAtOnce(...proposal);
+  }
 
   proposeAtOnce(kind: string, request: Uint8Array, settle: (outcome: Settled) => void): void {
     this.proposed.push({ kind, request, settle });
