@@ -61,6 +61,7 @@ test("each variable that the source names is on a page", () => {
     "QUORATE_STILL_REFUSED",
     "QUORATE_IGNORED_OPTION",
     "QUORATE_IGNORED_FLAG",
+    "QUORATE_OLD_FLAG",
   ];
   const names = namedInSource("*", /\b(?:AWS|ETCD|GOFAIL|QUORATE|SSL_CERT|XDG)_[A-Z_0-9]+\b/g);
   assert.ok(names.includes("AWS_REGION"));
