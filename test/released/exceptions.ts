@@ -14,7 +14,7 @@ const forcedUndo =
   "History cannot tell two such imports from two transfers.";
 
 export const exceptions: readonly Exception[] = [
-  ...["etcd", "quorate"].map((kind) => ({
+  ...["etcd", "quorate", "etcd's proxy", "quorate's proxy"].map((kind) => ({
     file: "test/client/leases.test.ts",
     test: `puts with a TTL leave no empty leases behind, and end no other key (${kind})`,
     corrected: "The client revoked such a lease, also after the program had given it another key.",
