@@ -5,4 +5,4 @@ export {
   type RunningServer,
   type ServerOptions,
   startServer,
-} from "./server/in-process/index.ts";
+} from "./in-process/index.ts";

@@ -1,7 +1,7 @@
 import { setProcessTitle } from "../../io/host/node/index.ts";
-import { runServer } from "../../server/embed/index.ts";
 import { ignoreSignals } from "./ignored-signals.ts";
 import { tuneMemory } from "./memory-tuner.ts";
+import { runServer } from "./run-server.ts";
 
 /** The server under etcd's own name, flags and exit codes. Resolves once it has started. */
 export async function runEtcd(argv: readonly string[]): Promise<void> {

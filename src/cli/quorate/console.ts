@@ -2,7 +2,11 @@
 import { accessSync, constants } from "node:fs";
 import { errorText, parseLoopbackAddress } from "../../base/index.ts";
 import { startConsole } from "../../console/server/index.ts";
-import { type ConsoleAddress, readSharing, type Sharing } from "../../console/settings/index.ts";
+import {
+  type ConsoleAddress,
+  readSharing,
+  type Sharing,
+} from "../../server/console-settings/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { readSettings } from "../../ctl/etcdctl/cluster/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";

@@ -1,7 +1,6 @@
 import { realpathSync } from "node:fs";
 import { setV8Flags } from "../../io/node-internals/index.ts";
-import { runServer, type TerminalOutput } from "../../server/embed/index.ts";
-import { ignoreSignals, tuneMemory } from "../etcd/index.ts";
+import { ignoreSignals, runServer, type TerminalOutput, tuneMemory } from "../etcd/index.ts";
 import { TerminalLog } from "./terminal-log.ts";
 import { clientCommand, greeting } from "./greeting.ts";
 

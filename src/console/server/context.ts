@@ -13,7 +13,7 @@ import type { ClusterAccess } from "../../operations/connection/index.ts";
 import { contains, type KeyRange } from "../../operations/history/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { unescaped } from "../../operations/values/index.ts";
-import type { Sharing } from "../settings/index.ts";
+import type { Sharing } from "../../server/console-settings/index.ts";
 import type { Downloads } from "./downloads.ts";
 
 export type Selection = { readonly key: string } | { readonly prefix: string };

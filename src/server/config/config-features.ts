@@ -1,7 +1,7 @@
 // Reads the flags of auth, tracing, backups, the audit log and the console.
 import { memberFlagPrefix, backupMemberFlags } from "../../backup/flags/index.ts";
 import { errorText, parseLoopbackAddress } from "../../base/index.ts";
-import { type ConsoleAddress, readSharing, type Sharing } from "../../console/settings/index.ts";
+import { type ConsoleAddress, readSharing, type Sharing } from "../console-settings/index.ts";
 import type { AuditOptions } from "../audit/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
 import { UsageError } from "./flags.ts";

@@ -1,7 +1,7 @@
-import { nodeLog } from "../../io/host/node/index.ts";
-import type { Log, LogLevel } from "../../io/host/index.ts";
-import type { Config } from "../config/index.ts";
-import { embeddedConfig, loadConsole, loadStart, withMembersByDns } from "../embed/index.ts";
+import { nodeLog } from "../io/host/node/index.ts";
+import type { Log, LogLevel } from "../io/host/index.ts";
+import type { Config } from "../server/config/index.ts";
+import { embeddedConfig, loadStart, withMembersByDns } from "../server/embed/index.ts";
 
 const removedText = "the member has been permanently removed from the cluster";
 
@@ -110,7 +110,8 @@ async function startConsole(
 ): Promise<{ stop(): Promise<unknown> } | undefined> {
   if (typeof config.console !== "object") return undefined;
   try {
-    return await (await loadConsole()).serveConsole(config, log);
+    const { serveConsole } = await import("../console/thread/index.ts");
+    return await serveConsole(config, log);
   } catch (error) {
     log.error("the console failed; a bundle lacks its file console-worker.js", { error });
     return undefined;

@@ -20,12 +20,17 @@ import {
   UsageError,
   flagsText,
   usageText,
-} from "../config/index.ts";
-import { logDirectory, withFallbackDirectory } from "./start/data-directory.ts";
-import { withDefaultHost } from "./start/default-host.ts";
-import { DiscoveryError } from "./discovery/discovery.ts";
-import type { RunningServer } from "./start/supervisor.ts";
-import { versionText } from "./version.ts";
+} from "../../server/config/index.ts";
+import {
+  DiscoveryError,
+  loadStart,
+  logDirectory,
+  type RunningMember,
+  versionText,
+  withDefaultHost,
+  withFallbackDirectory,
+  withMembersByDns,
+} from "../../server/embed/index.ts";
 
 const logFlags = ["log-level", "log-format", "log-outputs", "config-file"] as const;
 
@@ -82,9 +87,8 @@ export async function runServer(
     warn(config, log);
     logDirectory(config.dataDirectory, nodeDisk, log);
     const shutdown = endOnSignal(log);
-    // Loaded lazily, because --version and a refused flag need none of it.
-    const { startServer } = await import("./start/start.ts");
-    const { serveProfileRequests } = await import("../debugging/index.ts");
+    const { startServer } = await loadStart();
+    const { serveProfileRequests } = await import("../../server/debugging/index.ts");
     serveProfileRequests(config.dataDirectory, nodeClock, log);
     let end = (): void => process.exit(0);
     const running = await startServer(await withMembersByDns(config, log), log, {
@@ -97,7 +101,7 @@ export async function runServer(
     notifyReady(log);
     const hasConsole = config.console === undefined ? offersConsole : config.console !== "off";
     const served = hasConsole
-      ? await (await import("./features/console.ts")).serveConsole(config, log)
+      ? await (await import("../../console/thread/index.ts")).serveConsole(config, log)
       : undefined;
     terminal?.ready(config, served?.url);
   } catch (error) {
@@ -113,20 +117,6 @@ function withPasswordVariable(config: Config): Config {
   if (name === undefined) return config;
   const settings = new Map(config.settings).set("root-password-variable", name);
   return { ...config, settings, rootPasswordVariable: { name, value: process.env[name]! } };
-}
-
-/** Runs DNS discovery, if the member has no log yet (embed.StartEtcd). */
-export async function withMembersByDns(config: Config, log: Log): Promise<Config> {
-  if (config.dns.domain === "") return config;
-  const { isInitialized } = await import("./start/cluster.ts");
-  if (isInitialized(config, nodeDisk)) return config;
-  const { membersByDns } = await import("./discovery/index.ts");
-  const initialCluster = await membersByDns(config, log);
-  const { peerTls } = config;
-  // Peer certificates must then name the domain (Config.PeerURLsMapAndToken).
-  const isDomains = initialCluster.includes("https://") && peerTls.trustedCaFile === "";
-  const serverName = isDomains ? config.dns.domain : peerTls.serverName;
-  return { ...config, initialCluster, peerTls: { ...peerTls, serverName } };
 }
 
 /** Exits because the discovery token's cluster is already full. */
@@ -243,7 +233,7 @@ function warn(config: Config, log: Log): void {
 }
 
 interface Shutdown {
-  running: RunningServer | undefined;
+  running: RunningMember | undefined;
 }
 
 /**

@@ -1,9 +1,9 @@
 // The thread of a member's console. It posts the console's URL once it listens.
 import { parentPort, workerData } from "node:worker_threads";
-import { type ConsoleOptions, startConsole } from "../../../console/server/index.ts";
-import type { ConsoleAddress } from "../../../console/settings/index.ts";
-import { nodeClock } from "../../../io/host/node/index.ts";
-import type { ClusterAccess } from "../../../operations/connection/index.ts";
+import { type ConsoleOptions, startConsole } from "../server/index.ts";
+import type { ConsoleAddress } from "../../server/console-settings/index.ts";
+import { nodeClock } from "../../io/host/node/index.ts";
+import type { ClusterAccess } from "../../operations/connection/index.ts";
 
 const { endpoint, tls, address, ...options } = workerData as ConsoleOptions & {
   endpoint: string;

@@ -1,8 +1,8 @@
 // A member's console. It runs in a thread of its own, so its work and its failures do not reach the member.
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import type { Log } from "../../../io/host/index.ts";
-import type { Config } from "../../config/index.ts";
+import type { Log } from "../../io/host/index.ts";
+import type { Config } from "../../server/config/index.ts";
 
 const consoleHeapMegabytesMax = 1024;
 
