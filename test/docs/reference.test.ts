@@ -4,13 +4,9 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parseFeatureGates } from "../../src/server/config/feature-gates.ts";
-import { flagTable } from "../../src/server/config/index.ts";
+import { flagGroups } from "../../src/server/config/flag-table.ts";
 import { root } from "../../tools/manual/site-tools.ts";
-import {
-  flagDescriptions,
-  gateDescriptions,
-  ignoredFlags,
-} from "../../tools/reference/flag-descriptions.ts";
+import { flagDescriptions, gateDescriptions } from "../../tools/reference/flag-descriptions.ts";
 import { regenerate } from "../../tools/reference/markdown.ts";
 import { referencePages } from "../../tools/reference/pages.ts";
 import { assertCompiles } from "../type-check.ts";
@@ -32,11 +28,12 @@ test("the generated pages are up to date", () => {
   assert.deepEqual(stale, [], `${stale.join(", ")} in docs/reference: run \`${regenerate}\``);
 });
 
-test("each description belongs to a flag, and each feature gate has one", () => {
-  const described = [...Object.keys(flagDescriptions), ...ignoredFlags];
+test("each flag and each feature gate has a description", () => {
+  const described = flagGroups.flatMap(({ flags }) => flags.map(({ name }) => name));
   assert.deepEqual(
-    described.filter((name) => !flagTable.has(name)),
+    described.filter((name) => !(name in flagDescriptions) && !name.startsWith("quorate-backup-")),
     [],
+    "give the declaration a doc comment",
   );
   assert.deepEqual(Object.keys(gateDescriptions), Object.keys(parseFeatureGates("")));
 });

@@ -15,7 +15,7 @@ import {
   flagTable,
 } from "../../src/server/config/flag-table.ts";
 import { replacements, type Successor, successors } from "../../src/server/config/index.ts";
-import { flagDescriptions, gateDescriptions, ignoredFlags } from "./flag-descriptions.ts";
+import { flagDescriptions, gateDescriptions } from "./flag-descriptions.ts";
 import { code, fenced, page, plain, table } from "./markdown.ts";
 
 const kindNames: Readonly<Record<FlagKind, string>> = {
@@ -28,8 +28,8 @@ const kindNames: Readonly<Record<FlagKind, string>> = {
   strings: "list",
 };
 
-function stateOf({ name }: FlagSpec): string {
-  if (ignoredFlags.includes(name)) return "**ignored**";
+function stateOf({ name, hasNoEffect }: FlagSpec): string {
+  if (hasNoEffect) return "**ignored**";
   return name.startsWith("quorate-") ? "honoured; Quorate only" : "honoured";
 }
 

@@ -71,6 +71,10 @@ export const policyFlags: readonly BackupFlag[] = [
 export const backupMemberFlags: readonly BackupFlag[] = [
   ...storeFlags,
   ...policyFlags,
+  /**
+   * Empty members that find a backup of their own names in the store bootstrap no cluster. They
+   * [wait](backup.md#the-bootstrap-guard) for a restore, or for `quorate backup acknowledge`.
+   */
   bool("guard-bootstrap", "Bootstrap no empty cluster over a backup of these members."),
 ];
 

@@ -1,18 +1,20 @@
 // The flags of the autopilot.
-import { parseDuration } from "../../base/index.ts";
 import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
 import type { AutopilotSettings } from "../autopilot/index.ts";
 import { namesFounders } from "./config-cluster.ts";
-import { flagTable } from "./flag-table.ts";
+import { type Flags, flagTable } from "./flag-table.ts";
 import type { FlagValues } from "./flags.ts";
 
 /** Undefined without --quorate-autopilot. Throws for flags with which it cannot work. */
-export function readAutopilot({ text, given }: FlagValues): AutopilotSettings | undefined {
-  if (text.get("quorate-autopilot") !== "true") return undefined;
+export function readAutopilot(
+  flags: Flags,
+  { text, given }: FlagValues,
+): AutopilotSettings | undefined {
+  if (!flags.autopilot) return undefined;
   // The default list names this member alone, which would remove all others.
   const isListed =
-    namesFounders(given, text) || (given.has("initial-cluster") && text.get("name") === "default");
-  const list = isListed ? (text.get("initial-cluster") ?? "") : "";
+    namesFounders(given, text) || (given.has("initial-cluster") && flags.name === "default");
+  const list = isListed ? flags.initialCluster : "";
   const members = parseInitialCluster(list);
   const urls = [...members.values()].flat();
   if (urls.length === 0) {
@@ -24,26 +26,23 @@ export function readAutopilot({ text, given }: FlagValues): AutopilotSettings | 
     throw new Error(`initial cluster ${list} has duplicate url`);
   // The cluster would take the default, localhost, for this member's new address.
   const advertise = "initial-advertise-peer-urls";
-  const isAdvertised = given.has(advertise) && text.get(advertise) !== "";
-  if (
-    !isAdvertised &&
-    String(members.get(text.get("name")!)) !== flagTable.get(advertise)!.initial
-  ) {
+  const isAdvertised = given.has(advertise) && flags.initialAdvertisePeerUrls !== "";
+  if (!isAdvertised && String(members.get(flags.name)) !== flagTable.get(advertise)!.initial) {
     throw new Error(`--quorate-autopilot needs --${advertise} at every start`);
   }
-  if (Number(text.get("max-learners")) < 1) {
+  if (flags.maxLearners < 1) {
     throw new Error(
       "--quorate-autopilot adds members as learners, so --max-learners must be at least 1",
     );
   }
-  const deadAfterMs = parseDuration(text.get("quorate-autopilot-dead-after") ?? "") ?? 0;
+  const deadAfterMs = flags.autopilotDeadAfterMs;
   if (deadAfterMs <= 0) throw new Error("--quorate-autopilot-dead-after must be >0");
-  const stopTimeoutMs = parseDuration(text.get("quorate-autopilot-stop-timeout") ?? "") ?? 0;
+  const stopTimeoutMs = flags.autopilotStopTimeoutMs;
   if (stopTimeoutMs < 0) throw new Error("--quorate-autopilot-stop-timeout must be >=0");
   return {
     stopTimeoutMs,
-    voters: Math.min(Number(text.get("quorate-autopilot-voters")), Number.MAX_SAFE_INTEGER),
+    voters: Math.min(flags.autopilotVoters, Number.MAX_SAFE_INTEGER),
     deadAfterMs,
-    rejoins: text.get("quorate-autopilot-rejoin") === "true",
+    rejoins: flags.autopilotRejoin,
   };
 }

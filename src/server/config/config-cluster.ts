@@ -1,20 +1,19 @@
 // The flags that say how a new member finds its cluster.
+import type { Flags } from "./flag-table.ts";
 import type { FlagValues } from "./flags.ts";
 import type { ListenUrl } from "./urls.ts";
 import { discovers, type DnsConfig, readDiscovery } from "./config-discovery.ts";
 
 /** Reads the initial members, or the way to discover them. */
-export function readFounding(values: FlagValues, peerUrls: readonly ListenUrl[]) {
-  const text = (name: string): string => values.text.get(name) ?? "";
-  const discovery = readDiscovery(text, values);
-  const dns = { domain: text("discovery-srv"), serviceName: text("discovery-srv-name") };
+export function readFounding(flags: Flags, values: FlagValues, peerUrls: readonly ListenUrl[]) {
+  const discovery = readDiscovery(flags, values);
+  const dns = { domain: flags.discoverySrv, serviceName: flags.discoverySrvName };
   const isFoundOut = discovers(discovery) || isByDns(dns);
   return {
     discovery,
     dns,
     initialCluster: initialCluster(values, peerUrls, isFoundOut),
-    initialClusterState: (text("initial-cluster-state") || "new") as "new" | "existing",
-    initialClusterToken: discovers(discovery) ? discovery.token : text("initial-cluster-token"),
+    initialClusterToken: discovers(discovery) ? discovery.token : flags.initialClusterToken,
   };
 }
 

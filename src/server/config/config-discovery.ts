@@ -1,5 +1,5 @@
 // The discovery flags, with which a cluster's first members find each other through another etcd.
-import { parseDuration } from "../../base/index.ts";
+import type { Flags } from "./flag-table.ts";
 import type { FlagValues } from "./flags.ts";
 
 export interface DiscoveryConfig {
@@ -28,31 +28,30 @@ export interface DnsConfig {
 /** grpc-go's time for a connection and for a ping's answer, where none is set. */
 const grpcTimeoutMs = 20_000;
 
-/** Reads flag values by name; a configuration file's order is kept. */
+/** A configuration file's order of endpoints is kept. */
 export function readDiscovery(
-  text: (name: string) => string,
+  flags: Flags,
   { isFile, given }: Pick<FlagValues, "isFile" | "given">,
 ): DiscoveryConfig {
-  const ms = (name: string): number => parseDuration(text(name)) ?? 0;
-  const timeoutMs = (name: string): number => (ms(name) > 0 ? ms(name) : grpcTimeoutMs);
+  const timeoutMs = (ms: number): number => (ms > 0 ? ms : grpcTimeoutMs);
   // An explicit flag always has at least one element, even if that is the empty string.
   const isGiven = !isFile && given.has("discovery-endpoints");
-  const list = text("discovery-endpoints");
+  const list = flags.discoveryEndpoints;
   const listed = list === "" && !isGiven ? [] : list.split(",");
   return {
-    token: text("discovery-token"),
+    token: flags.discoveryToken,
     endpoints: isFile ? listed : [...new Set(listed)].toSorted(),
-    dialTimeoutMs: timeoutMs("discovery-dial-timeout"),
-    requestTimeoutMs: ms("discovery-request-timeout"),
-    keepaliveTimeMs: ms("discovery-keepalive-time"),
-    keepaliveTimeoutMs: timeoutMs("discovery-keepalive-timeout"),
-    insecureTransport: text("discovery-insecure-transport") === "true",
-    insecureSkipVerify: text("discovery-insecure-skip-tls-verify") === "true",
-    certFile: text("discovery-cert"),
-    keyFile: text("discovery-key"),
-    caFile: text("discovery-cacert"),
-    user: text("discovery-user"),
-    password: text("discovery-password"),
+    dialTimeoutMs: timeoutMs(flags.discoveryDialTimeoutMs),
+    requestTimeoutMs: flags.discoveryRequestTimeoutMs,
+    keepaliveTimeMs: flags.discoveryKeepaliveTimeMs,
+    keepaliveTimeoutMs: timeoutMs(flags.discoveryKeepaliveTimeoutMs),
+    insecureTransport: flags.discoveryInsecureTransport,
+    insecureSkipVerify: flags.discoveryInsecureSkipTlsVerify,
+    certFile: flags.discoveryCert,
+    keyFile: flags.discoveryKey,
+    caFile: flags.discoveryCacert,
+    user: flags.discoveryUser,
+    password: flags.discoveryPassword,
   };
 }
 

@@ -1,36 +1,18 @@
-// Reads the flags of auth, tracing, backups, the audit log and the console.
+// Reads the flags of tracing, backups, the audit log and the console.
 import { memberFlagPrefix, backupMemberFlags } from "../../backup/flags/index.ts";
 import { errorText, parseLoopbackAddress } from "../../base/index.ts";
 import { type ConsoleAddress, readSharing, type Sharing } from "../console-settings/index.ts";
 import type { AuditOptions } from "../audit/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
-import { UsageError } from "./flags.ts";
-
-export interface AuthConfig {
-  /** `simple`, or `jwt,` and its options. */
-  readonly authToken: string;
-  readonly authTokenTtlMs: number;
-  readonly bcryptCost: number;
-  /** Whether the common name of a client's certificate is a user's name. */
-  readonly clientCertAuth: boolean;
-  /** Holds the password with which auth is enabled at the start. Empty or absent for none. */
-  readonly rootPasswordFile?: string;
-}
-
-export const readAuth = (text: (name: string) => string): AuthConfig => ({
-  authToken: text("auth-token"),
-  authTokenTtlMs: Number(text("auth-token-ttl")) * 1000,
-  bcryptCost: Number(text("bcrypt-cost")),
-  clientCertAuth: text("client-cert-auth") === "true",
-  rootPasswordFile: text("quorate-root-password-file"),
-});
+import { declared, type Flags } from "./flag-table.ts";
+import { type FlagValues, UsageError } from "./flags.ts";
 
 const samplesMax = 1_000_000;
 
 /** Reads --enable-distributed-tracing and its related flags. Throws with etcd's text. */
-export function readTracing(text: (name: string) => string): TracingOptions | undefined {
-  if (text("enable-distributed-tracing") !== "true") return undefined;
-  const samplesPerMillion = Number(text("distributed-tracing-sampling-rate"));
+export function readTracing(flags: Flags): TracingOptions | undefined {
+  if (!flags.enableDistributedTracing) return undefined;
+  const samplesPerMillion = flags.distributedTracingSamplingRate;
   const refuse = (why: string): never => {
     throw new Error(`distributed tracing configurition is not valid: (${why})`);
   };
@@ -39,34 +21,37 @@ export function readTracing(text: (name: string) => string): TracingOptions | un
     refuse(`tracing sampling rate must be less than ${samplesMax}`);
   }
   return {
-    address: text("distributed-tracing-address"),
-    serviceName: text("distributed-tracing-service-name"),
-    instanceId: text("distributed-tracing-instance-id"),
+    address: flags.distributedTracingAddress,
+    serviceName: flags.distributedTracingServiceName,
+    instanceId: flags.distributedTracingInstanceId,
     samplesPerMillion,
   };
 }
 
 /** Returns the backup flags without their prefix, or undefined if all are defaults. The backup checks them. */
-export function readBackup(text: (name: string) => string): Record<string, string> | undefined {
+export function readBackup({ text }: FlagValues): Record<string, string> | undefined {
   const values = Object.fromEntries(
-    backupMemberFlags.map(({ name, initial }) => [name, text(memberFlagPrefix + name) || initial]),
+    backupMemberFlags.map(({ name, initial }) => [
+      name,
+      text.get(memberFlagPrefix + name) || initial,
+    ]),
   );
   return backupMemberFlags.every(({ name, initial }) => values[name] === initial)
     ? undefined
     : values;
 }
 
-export function readAudit(text: (name: string) => string): AuditOptions | undefined {
-  const path = text("quorate-audit-log");
+export function readAudit(flags: Flags): AuditOptions | undefined {
+  const path = flags.auditLog;
   if (path === "") return undefined;
-  const positive = (name: string): number => {
-    if (Number(text(name)) < 1) throw new Error(`--${name} must be at least 1`);
-    return Number(text(name));
+  const positive = (key: "auditLogMaxsize" | "auditLogMaxbackup"): number => {
+    if (flags[key] < 1) throw new Error(`--${declared[key].name} must be at least 1`);
+    return flags[key];
   };
   return {
     path,
-    fileBytesMax: positive("quorate-audit-log-maxsize") * 1024 * 1024,
-    backupsMax: positive("quorate-audit-log-maxbackup"),
+    fileBytesMax: positive("auditLogMaxsize") * 1024 * 1024,
+    backupsMax: positive("auditLogMaxbackup"),
   };
 }
 
@@ -88,19 +73,18 @@ const sharingFlags = {
   proxies: "--quorate-console-trusted-proxy",
 };
 
-function readSharedConsole(text: (name: string) => string): ConsoleConfig | undefined {
-  const own = (name: string): string => text(`quorate-console-${name}`);
+function readSharedConsole(flags: Flags): ConsoleConfig | undefined {
   const given = {
-    listen: text("quorate-console"),
-    url: own("public-url"),
-    certFile: own("https-cert"),
-    keyFile: own("https-key"),
-    proxies: own("trusted-proxy"),
+    listen: flags.console,
+    url: flags.consolePublicUrl,
+    certFile: flags.consoleHttpsCert,
+    keyFile: flags.consoleHttpsKey,
+    proxies: flags.consoleTrustedProxy,
   };
   const files = {
-    cert: own("cert"),
-    key: own("key"),
-    cacert: own("cacert") || text("trusted-ca-file"),
+    cert: flags.consoleCert,
+    key: flags.consoleKey,
+    cacert: flags.consoleCacert || flags.trustedCaFile,
   };
   try {
     const shared = readSharing(given, sharingFlags);
@@ -110,11 +94,11 @@ function readSharedConsole(text: (name: string) => string): ConsoleConfig | unde
   }
 }
 
-export function readConsole(text: (name: string) => string): ConsoleConfig {
-  const listen = text("quorate-console");
+export function readConsole(flags: Flags): ConsoleConfig {
+  const listen = flags.console;
   // YAML reads a bare off as false.
   if (/^(off|false)$/i.test(listen)) return { console: "off" };
-  const shared = readSharedConsole(text);
+  const shared = readSharedConsole(flags);
   if (shared !== undefined) return shared;
   const address = parseLoopbackAddress(listen);
   if (listen === "" || address !== undefined) return { console: address };

@@ -1,6 +1,7 @@
+// The logging configuration (embed/config_logging.go).
 import { errorText } from "../../base/index.ts";
 import type { RotationOptions } from "../../io/host/node/index.ts";
-// The logging configuration (embed/config_logging.go).
+import type { Flags } from "./flag-table.ts";
 
 export interface LogConfig {
   readonly logLevel: string;
@@ -17,26 +18,24 @@ const journal = "systemd/journal";
 const megabyte = 1024 * 1024;
 const fileMegabytesDefault = 100;
 
-/** Reads and checks; throws with etcd's texts. `text` gives a flag's value. */
-export function readLog(text: (name: string) => string): LogConfig {
-  const logLevel = levelOf(text("log-level"));
-  const logFormat = text("log-format") || "json";
+/** Reads and checks; throws with etcd's texts. */
+export function readLog(flags: Flags): LogConfig {
+  const logLevel = levelOf(flags.logLevel);
+  const logFormat = flags.logFormat || "json";
   if (!levels.includes(logLevel)) {
-    throw new Error(`unrecognized level: ${JSON.stringify(text("log-level"))}`);
+    throw new Error(`unrecognized level: ${JSON.stringify(flags.logLevel)}`);
   }
   if (logFormat !== "json" && logFormat !== "console") {
     throw new Error(`unknown log format: ${logFormat}, supported values json, console`);
   }
-  const logger = text("logger");
+  const logger = flags.logger;
   if (logger === "capnslog") throw new Error("--logger=capnslog is removed in v3.5");
   if (logger !== "zap") throw new Error(`unknown logger option ${JSON.stringify(logger)}`);
-  const given = text("log-outputs") || "default";
+  const given = flags.logOutputs || "default";
   const logOutputs = [...new Set(given.split(","))].toSorted();
   checkOutputs(logOutputs);
-  const rotates = text("enable-log-rotation") === "true";
-  const logRotation = rotates
-    ? readRotation(logOutputs, text("log-rotation-config-json"))
-    : undefined;
+  const rotates = flags.enableLogRotation;
+  const logRotation = rotates ? readRotation(logOutputs, flags.logRotationConfigJson) : undefined;
   return { logLevel, logFormat, logOutputs, logRotation };
 }
 

@@ -11,21 +11,29 @@ interface GateSpec {
 const alpha: GateSpec = { initial: false, stage: "ALPHA" };
 const beta: GateSpec = { initial: true, stage: "BETA" };
 
-/**
- * The gates of etcd 3.7. TxnModeWriteWithSharedBuffer and FastLeaseKeepAlive only select between
- * implementations in etcd. Quorate has one implementation that suits both values.
- */
+/** The gates of etcd 3.7. Their doc comments are their texts in the reference. */
 const gateSpecs = {
+  /** Sets every alpha gate that is not named. */
   AllAlpha: alpha,
+  /** Sets every beta gate that is not named. */
   AllBeta: { initial: false, stage: "BETA" },
+  /** The gRPC health service reports "not serving" during a defragmentation. */
   StopGRPCServiceOnDefrag: alpha,
+  /** The member compares its data with its peers before it serves clients. */
   InitialCorruptCheck: alpha,
+  /** The leader compares the hashes of compactions with the other members. */
   CompactHashCheck: alpha,
+  /** Ignored. It chooses between two implementations in etcd. */
   TxnModeWriteWithSharedBuffer: beta,
+  /** The leader logs the time that leases have left, so that an election does not renew them. */
   LeaseCheckpoint: alpha,
+  /** That time is also stored in the database. It needs `LeaseCheckpoint`. */
   LeaseCheckpointPersist: alpha,
+  /** The member calls its peers from the address that it advertises to them. */
   SetMemberLocalAddr: alpha,
+  /** Ignored. It chooses between two implementations in etcd. */
   FastLeaseKeepAlive: beta,
+  /** Revocations of leases do not wait behind other writes. */
   PriorityRequest: alpha,
 } as const satisfies Record<string, GateSpec>;
 

@@ -1,23 +1,18 @@
 // Turns flag values into a checked Config, with etcd's defaults.
-import { errorText, parseDuration } from "../../base/index.ts";
+import { errorText } from "../../base/index.ts";
 import { readFounding } from "./config-cluster.ts";
-import { readAudit, readAuth, readBackup, readConsole, readTracing } from "./config-features.ts";
+import { readAudit, readBackup, readConsole, readTracing } from "./config-features.ts";
 import { readAutopilot } from "./config-autopilot.ts";
 import type { Config } from "./config.ts";
 import { readLog } from "./config-log.ts";
 import { readSecurity } from "./config-security.ts";
 import { type FeatureGates, gatesText, parseFeatureGates } from "./feature-gates.ts";
-import { flagTable } from "./flag-table.ts";
+import { declared, type Flags, type FlagSpec, readFlags } from "./flag-table.ts";
 import { type FlagValues, refused, UsageError } from "./flags.ts";
 import { withOldSettings } from "./old-names.ts";
 import { type ListenUrl, parseUrls } from "./urls.ts";
 import { refuseProxy, validate } from "./validate.ts";
 import { historyRetentionMs, retention } from "./config-compaction.ts";
-
-const quotaDefaultBytes = 2 * 1024 ** 3;
-const progressNotifyMsMin = 100;
-/** Peers send their link's heartbeats in time for this. */
-const raftTimeoutMsMin = 5000;
 
 /** Reads and checks; throws UsageError with exit code 1 and etcd's text. */
 export function configFrom(given: FlagValues): Config {
@@ -59,116 +54,56 @@ function readGates(values: FlagValues): FeatureGates {
   }
 }
 
-/** Returns the readers of each kind of flag. `zeroMs` stands in for a duration of zero. */
-function readersOf(values: FlagValues) {
-  const text = (name: string): string => values.text.get(name) ?? "";
+/** Reads the member's addresses, and how it finds its cluster. */
+function readAddresses(flags: Flags, values: FlagValues) {
+  const urls = ({ name, initial }: FlagSpec): ListenUrl[] =>
+    urlsOf(name, values.text.get(name) || initial, values);
+  const advertisePeerUrls = urls(declared.initialAdvertisePeerUrls);
   return {
-    text,
-    number: (name: string): number => Number(text(name)),
-    duration: (name: string, zeroMs = 0): number => parseDuration(text(name)) || zeroMs,
-    bool: (name: string): boolean => text(name) === "true",
-    urls: (name: string): ListenUrl[] =>
-      urlsOf(name, text(name) || flagTable.get(name)!.initial, values),
-  };
-}
-
-/** Reads what etcd's help calls the member, its cluster and its security. */
-function readMember(values: FlagValues) {
-  const { text, number, duration, bool, urls } = readersOf(values);
-  const advertisePeerUrls = urls("initial-advertise-peer-urls");
-  const mode = text("auto-compaction-mode") as Config["autoCompactionMode"];
-  const quota = number("quota-backend-bytes");
-  return {
-    name: text("name"),
-    dataDirectory: text("data-dir") || `${text("name")}.etcd`,
-    walDirectory: text("wal-dir"),
-    listenPeerUrls: urls("listen-peer-urls"),
-    ...readConsole(text),
-    listenClientUrls: urls("listen-client-urls"),
-    listenClientHttpUrls: urls("listen-client-http-urls"),
-    listenMetricsUrls: urls("listen-metrics-urls"),
-    ...readSecurity(text),
-    ...readAuth(text),
+    listenPeerUrls: urls(declared.listenPeerUrls),
+    ...readConsole(flags),
+    listenClientUrls: urls(declared.listenClientUrls),
+    listenClientHttpUrls: urls(declared.listenClientHttpUrls),
+    listenMetricsUrls: urls(declared.listenMetricsUrls),
     advertisePeerUrls,
-    advertiseClientUrls: urls("advertise-client-urls"),
-    ...readFounding(values, advertisePeerUrls),
-    initialElectionTickAdvance: bool("initial-election-tick-advance"),
-    forceNewCluster: bool("force-new-cluster"),
-    raftReadTimeoutMs: Math.max(duration("raft-read-timeout"), raftTimeoutMsMin),
-    raftWriteTimeoutMs: Math.max(duration("raft-write-timeout"), raftTimeoutMsMin),
-    heartbeatMs: number("heartbeat-interval"),
-    electionMs: number("election-timeout"),
-    preVote: bool("pre-vote"),
-    strictReconfigCheck: bool("strict-reconfig-check"),
-    snapshotCount: number("snapshot-count") || 10_000,
-    snapshotCatchUpEntries: number("snapshot-catchup-entries") || 5000,
-    maxSnapshotFiles: number("max-snapshots"),
-    maxWalFiles: number("max-wals"),
-    quotaBackendBytes: quota === 0 ? quotaDefaultBytes : quota,
-    bootstrapDefragMegabytes: number("bootstrap-defrag-threshold-megabytes"),
-    backendBatchMs: duration("backend-batch-interval", 100),
-    backendBatchLimit: number("backend-batch-limit") || 10_000,
-    maxTxnOps: number("max-txn-ops"),
-    maxRequestBytes: number("max-request-bytes"),
-    maxConcurrentStreams: number("max-concurrent-streams"),
-    keepaliveMinTimeMs: duration("grpc-keepalive-min-time"),
-    keepaliveIntervalMs: duration("grpc-keepalive-interval"),
-    keepaliveTimeoutMs: duration("grpc-keepalive-timeout"),
-    socketReusePort: bool("socket-reuse-port"),
-    socketReuseAddress: bool("socket-reuse-address"),
-    autoCompactionMode: mode,
-    autoCompactionRetention: retention(mode, text("auto-compaction-retention") || "0"),
+    advertiseClientUrls: urls(declared.advertiseClientUrls),
+    ...readFounding(flags, values, advertisePeerUrls),
   };
 }
 
 function read(values: FlagValues, gates: FeatureGates): Config {
-  const { text, number, duration, bool } = readersOf(values);
-  const progressMs = Math.max(0, duration("watch-progress-notify-interval")) || 600_000;
-  const recoversSpace = bool("quorate-recover-space");
-  const keepRevisions = number("quorate-recover-space-keep");
+  const { flags, fields } = readFlags(values.text);
   return {
-    ...readMember(values),
-    checksInitially: gates.InitialCorruptCheck,
-    corruptCheckMs: duration("corrupt-check-time"),
-    compactHashCheckMs: gates.CompactHashCheck ? duration("compact-hash-check-time") : 0,
-    compactionBatchLimit: Math.max(0, number("compaction-batch-limit")) || 1000,
-    compactionSleepMs: duration("compaction-sleep-interval", 10),
-    watchProgressNotifyMs: Math.max(progressMs, progressNotifyMsMin),
-    warningApplyMs: duration("warning-apply-duration", 100),
-    warningUnaryRequestMs: duration("warning-unary-request-duration", 300),
-    maxLearners: number("max-learners"),
+    ...fields,
+    dataDirectory: flags.dataDir || `${flags.name}.etcd`,
+    ...readAddresses(flags, values),
+    ...readSecurity(flags, values),
+    autoCompactionRetention: retention(
+      flags.autoCompactionMode,
+      flags.autoCompactionRetention || "0",
+    ),
     gates,
+    checksInitially: gates.InitialCorruptCheck,
+    compactHashCheckMs: gates.CompactHashCheck ? flags.compactHashCheckTimeMs : 0,
     stopsOnDefrag: gates.StopGRPCServiceOnDefrag,
     leaseCheckpoint: gates.LeaseCheckpoint,
     leaseCheckpointPersist: gates.LeaseCheckpointPersist,
     prioritizesRevokes: gates.PriorityRequest,
     setsLocalAddress: gates.SetMemberLocalAddr,
     onlyLogged: {
-      gates: gatesText(text("feature-gates")),
-      compactHashCheckMs: duration("compact-hash-check-time"),
-      downgradeCheckMs: duration("downgrade-check-time"),
+      gates: gatesText(flags.featureGates),
+      compactHashCheckMs: flags.compactHashCheckTimeMs,
+      downgradeCheckMs: flags.downgradeCheckTimeMs,
     },
-    unsafeNoFsync: bool("unsafe-no-fsync"),
-    pageCacheBytes: number("quorate-page-cache-bytes"),
-    requestMemoryBytes: number("quorate-request-memory-bytes"),
-    limitsFile: text("quorate-limits-file"),
-    heals: bool("quorate-heal"),
-    holdsClusterVersion: bool("quorate-hold-cluster-version"),
-    discardsV2Data: bool("quorate-discard-v2-data"),
-    historyRetentionMs: historyRetentionMs(text("quorate-history-retention") || "0"),
-    clearsNoSpaceAlarm: recoversSpace || bool("quorate-disarm-nospace"),
-    spaceRecovery: recoversSpace ? { keepRevisions } : undefined,
-    enablePprof: bool("enable-pprof"),
-    memoryMlock: bool("memory-mlock"),
-    tracing: readTracing(text),
-    audit: readAudit(text),
-    autopilot: readAutopilot(values),
-    backup: readBackup(text),
-    metrics: text("metrics") === "extensive" ? "extensive" : "basic",
-    enableGrpcGateway: bool("enable-grpc-gateway"),
-    cors: corsOf(text("cors"), values),
-    hostWhitelist: [...new Set(text("host-whitelist").split(","))].toSorted(),
-    ...readLog(text),
+    historyRetentionMs: historyRetentionMs(flags.historyRetention || "0"),
+    clearsNoSpaceAlarm: flags.recoverSpace || flags.disarmNospace,
+    spaceRecovery: flags.recoverSpace ? { keepRevisions: flags.recoverSpaceKeep } : undefined,
+    tracing: readTracing(flags),
+    audit: readAudit(flags),
+    autopilot: readAutopilot(flags, values),
+    backup: readBackup(values),
+    cors: corsOf(flags.cors, values),
+    ...readLog(flags),
     settings: values.text,
     given: values.given,
     oldSettings: [],

@@ -1,5 +1,5 @@
 // Refuses a bad configuration as etcd's embed.Config.Validate does, with the same messages.
-import { formatDuration, parseDuration } from "../../base/index.ts";
+import { formatDuration } from "../../base/index.ts";
 import { checkTlsVersions } from "../../io/http/index.ts";
 import type { Config } from "./config.ts";
 import { checkDiscovery } from "./config-discovery.ts";
@@ -52,9 +52,11 @@ export function validate(config: Config, values: FlagValues): void {
         : `unknown auto-compaction-mode ${JSON.stringify(mode)}`,
     );
   }
-  if ((parseDuration(values.text.get("compact-hash-check-time") ?? "") ?? 0) <= 0) {
-    const given = parseDuration(values.text.get("compact-hash-check-time") ?? "") ?? 0;
-    throw new Error(`--compact-hash-check-time must be >0 (set to ${formatDuration(given)})`);
+  const { compactHashCheckMs } = config.onlyLogged;
+  if (compactHashCheckMs <= 0) {
+    throw new Error(
+      `--compact-hash-check-time must be >0 (set to ${formatDuration(compactHashCheckMs)})`,
+    );
   }
   checkTlsVersions(config.clientTls);
 }

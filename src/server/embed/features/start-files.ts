@@ -105,7 +105,7 @@ async function otherReaders({ settings, rootPasswordFile, backup }: Config): Pro
   const isFile = path !== "" && statSync(path, { throwIfNoEntry: false })?.isFile() === true;
   const readConfig = isFile ? await configFileReader(path) : undefined;
   return [
-    ["quorate-root-password-file", () => readRootPassword(rootPasswordFile ?? "")],
+    ["quorate-root-password-file", () => readRootPassword(rootPasswordFile)],
     ["config-file", () => readConfig && configFrom(readConfig())],
     ...(backup === undefined ? [] : await backupReaders(backup)),
     ...opens("quorate-backup-s3-endpoint-ca"),

@@ -20,7 +20,7 @@ export interface RootLogin {
 
 /** Call this before the database is opened. @throws when a password is needed, and is unusable. */
 export function readRootLogin(config: Config, disk: Disk, log: Log): RootLogin {
-  const fromFlag = readRootPassword(config.rootPasswordFile ?? "");
+  const fromFlag = readRootPassword(config.rootPasswordFile);
   if (config.rootPasswordVariable === undefined || fromFlag !== undefined)
     return { remember: () => {}, enable: (member, ready) => enableAuth(member, fromFlag, ready) };
   const { name, value } = config.rootPasswordVariable;
