@@ -2,20 +2,13 @@
 // the CRC nor the carry-less multiply instruction, but the polynomial divides
 // x^209 + x^144 + x^54 + x^39 + x^14 + 1, and so also that sum with x^32 in place of x. A word can therefore
 // be removed by XORing it into five later ones (the method of Sam Russell's "Chorba").
-import {
-  constant,
-  op,
-  unsigned,
-  wasmModule,
-  type WasmExports,
-  wasmPageBytes,
-} from "./wasm-module.ts";
+import { wasmBytes } from "./crc32c-fold.wasm.ts";
+import { wasmModule, type WasmExports, wasmPageBytes } from "./wasm-module.ts";
 
 const wordBytes = 4;
 const vectorBytes = 16;
-/** The exponents below the highest, as byte offsets into the window of `spanBytes` before a vector. */
+/** A vector takes its XORs from a window of this many bytes before it. */
 const spanBytes = 209 * wordBytes;
-const offsets = [144, 54, 39, 14, 0].map((exponent) => exponent * wordBytes);
 
 // The memory holds zeros, the message and more zeros in its first page, and the result in its second.
 const messageAt = 1024;
@@ -24,39 +17,9 @@ export const foldBytesMax = wasmPageBytes - 2 * messageAt;
 /** A shorter message is summed faster by tables alone. */
 export const foldBytesMin = 2048;
 
-const simd = { prefix: 0xfd, load: 0x00, store: 0x0b, xor: 0x51 } as const;
-const [window, end, target] = [0, 1, 2];
-const load = (local: number, offset: number): number[] => [
-  op.localGet,
-  local,
-  simd.prefix,
-  simd.load,
-  0,
-  ...unsigned(offset),
-];
-const advance = (local: number): number[] => [
-  op.localGet,
-  local,
-  ...constant(vectorBytes),
-  op.add,
-  op.localSet,
-  local,
-];
-
-/** `do { *target ^= window[offset], for each offset; advance both } while (end > window)` */
-const code = [
-  [op.loop, op.empty, op.localGet, target],
-  load(target, 0),
-  ...offsets.map((offset) => [...load(window, offset), simd.prefix, simd.xor]),
-  [simd.prefix, simd.store, 0, 0],
-  advance(target),
-  advance(window),
-  [op.localGet, end, op.localGet, window, op.gtU, op.brIf, 0, op.end],
-].flat();
-
 function instantiate(): { run: WasmExports["run"]; memory: Uint8Array } | undefined {
   try {
-    const { run, memory } = wasmModule({ pages: 2, parameters: 3, results: 0, code });
+    const { run, memory } = wasmModule(wasmBytes);
     return { run, memory: new Uint8Array(memory.buffer) };
   } catch {
     // V8 has no vector instructions on this processor.

@@ -1,7 +1,8 @@
 // CRC-32/Castagnoli in the form Go's hash/crc32 `Update` has: continued across records, so that
 // crc32c(crc32c(0, a), b) is the sum of a followed by b. WAL records and HashKV use it.
 import { fold, foldBytesMax, foldBytesMin } from "./crc32c-fold.ts";
-import { constant, op, unsigned, wasmModule, wasmPageBytes } from "./wasm-module.ts";
+import { wasmBytes } from "./crc32c.wasm.ts";
+import { wasmModule, wasmPageBytes } from "./wasm-module.ts";
 
 const polynomial = 0x82f63b78;
 /** The number of lookup tables, which is also the number of bytes in one step. */
@@ -12,76 +13,7 @@ const wasmBytesMin = 200;
 /** Tables lie in the first page of the memory, the bytes to be summed in the second. */
 const bytesAt = wasmPageBytes;
 
-/** The indexes of the WebAssembly function's locals. */
-const [crc, at, end, word] = [0, 1, 2, 3];
-const concat = (...parts: readonly number[][]): number[] => parts.flat();
-const get = (local: number): number[] => [op.localGet, local];
-const set = (local: number): number[] => [op.localSet, local];
-const wordAlign = 2;
-
-/** Emits the table lookup for one byte of a word. The shift turns the byte directly into an offset. */
-const lookup = (byte: number, table: number): number[] =>
-  concat(
-    get(word),
-    constant(byte === 0 ? 2 : 8 * byte - 2),
-    [byte === 0 ? op.shl : op.shrU],
-    constant(0x3fc),
-    [op.and, op.load, wordAlign],
-    unsigned(table * tableBytes),
-  );
-
-/** Emits four lookups for the word at `at + offset`. The first word is XORed with the sum so far. */
-const wordLookups = (offset: number): number[] => {
-  const isFirst = offset === 0;
-  return concat(
-    get(at),
-    [op.load, 0],
-    unsigned(offset),
-    isFirst ? concat(get(crc), [op.xor]) : [],
-    set(word),
-    ...[0, 1, 2, 3].map((byte) =>
-      concat(lookup(byte, tableCount - 1 - offset - byte), isFirst && byte === 0 ? [] : [op.xor]),
-    ),
-  );
-};
-
-const advance = (bytes: number): number[] =>
-  concat(get(at), constant(bytes), [op.add], set(at), [op.br, 0, op.end, op.end]);
-const whileTrue = [op.block, op.empty, op.loop, op.empty];
-
-/**
- * Sums sixteen bytes a step, then single bytes. The result is not inverted. In the text format,
- * with LOOKUP and WORD for the code of `lookup` and `wordLookups`:
- *
- *     (func (param $crc i32) (param $at i32) (param $end i32) (param $word i32) (result i32)
- *       (block (loop
- *         (br_if 1 (i32.gt_u (i32.add (local.get $at) (i32.const 16)) (local.get $end)))
- *         WORD(0) WORD(4) WORD(8) WORD(12) (local.set $crc)
- *         (local.set $at (i32.add (local.get $at) (i32.const 16)))
- *         (br 0)))
- *       (block (loop
- *         (br_if 1 (i32.ge_u (local.get $at) (local.get $end)))
- *         (local.set $word (i32.xor (local.get $crc) (i32.load8_u (local.get $at))))
- *         (local.set $crc (i32.xor LOOKUP(0, 0) (i32.shr_u (local.get $crc) (i32.const 8))))
- *         (local.set $at (i32.add (local.get $at) (i32.const 1)))
- *         (br 0)))
- *       (local.get $crc))
- */
-const code = concat(
-  whileTrue,
-  concat(get(at), constant(tableCount), [op.add], get(end), [op.gtU, op.brIf, 1]),
-  ...[0, 4, 8, 12].map(wordLookups),
-  set(crc),
-  advance(tableCount),
-  whileTrue,
-  concat(get(at), get(end), [op.geU, op.brIf, 1]),
-  concat(get(crc), get(at), [op.load8u, 0, 0, op.xor], set(word)),
-  concat(lookup(0, 0), get(crc), constant(8), [op.shrU, op.xor], set(crc)),
-  advance(1),
-  get(crc),
-);
-
-const { memory, run } = wasmModule({ pages: 2, parameters: 4, results: 1, code });
+const { memory, run } = wasmModule(wasmBytes);
 const held = new Uint8Array(memory.buffer, bytesAt);
 fillTables(new Uint32Array(memory.buffer, 0, (tableCount * tableBytes) / 4));
 /** Copies a table out of WebAssembly memory, because V8 reads a detachable buffer more slowly. */

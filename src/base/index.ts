@@ -36,7 +36,7 @@ export { MinHeap } from "./min-heap.ts";
 export { type RandomSource, seededRandom } from "./random.ts";
 export { decodeUtf8, encodeUtf8, sizeUtf8, writeUtf8 } from "./utf8.ts";
 export { humanSize } from "./human-size.ts";
-export { op, type WasmExports, wasmModule, wasmPageBytes } from "./wasm-module.ts";
+export { type WasmExports, wasmModule, wasmPageBytes } from "./wasm-module.ts";
 export { escapeForTerminal, terminalSafeJson } from "./escape-for-terminal.ts";
 export { editDistance } from "./edit-distance.ts";
 export { enumName } from "./enum-name.ts";

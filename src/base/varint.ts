@@ -1,4 +1,4 @@
-// Varints (LEB128), as protobuf and WebAssembly use them. The readers here trust their input;
+// Varints (LEB128), as protobuf uses them. The readers here trust their input;
 // core/proto and io/wal check bytes that come from outside.
 const two32 = 4_294_967_296;
 

@@ -1,11 +1,7 @@
 // WebAssembly memory for copying short byte ranges without creating views. For 150 bytes at random
 // offsets, `set(subarray)` takes 70 ns, half of it for the view, and memory.copy takes 14 ns.
-import { op, type WasmExports, wasmModule, wasmPageBytes } from "../../../base/index.ts";
-
-// (func (param $to i32) (param $from i32) (param $length i32)
-//   (memory.copy (local.get $to) (local.get $from) (local.get $length)))
-const parameters = [op.localGet, 0, op.localGet, 1, op.localGet, 2];
-const code = [...parameters, op.memory, op.copy, 0, 0];
+import { type WasmExports, wasmModule, wasmPageBytes } from "../../../base/index.ts";
+import { wasmBytes } from "./copy-memory.wasm.ts";
 
 /** Memory that grows and never shrinks. */
 export class CopyMemory {
@@ -16,7 +12,7 @@ export class CopyMemory {
   bytes: Uint8Array;
 
   constructor() {
-    const { memory, run } = wasmModule({ pages: 1, parameters: 3, results: 0, code });
+    const { memory, run } = wasmModule(wasmBytes);
     this.#memory = memory;
     this.copy = run;
     this.bytes = new Uint8Array(memory.buffer);
