@@ -1,5 +1,6 @@
-// Plants faults in a copy of the built server. The log alone must lead to the line of the source.
+// Plants faults in a copy of the built programs. Their output alone must lead to the line of the source.
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,10 +10,37 @@ import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
 import { until } from "../until.ts";
 
-/** Every fault goes at the start of this function, on the same line, so that the source map still fits. */
-const site = { file: "src/server/rpc/kv/reads.ts", name: "readingInSteps" };
-const sourceLines = readFileSync(join(projectRoot, site.file), "utf8").split("\n");
-const line = 1 + sourceLines.findIndex((text) => text.includes(`function* ${site.name}(`));
+/** A function, named as it is declared. A fault goes on its first line, so that the source map still fits. */
+interface Site {
+  readonly file: string;
+  readonly declaration: string;
+}
+
+const inServer: Site = {
+  file: "src/server/rpc/kv/reads.ts",
+  declaration: "function* readingInSteps(",
+};
+const inCommands: Site = {
+  file: "src/io/command-line/run.ts",
+  declaration: "function addHelpCommand(",
+};
+
+function positionOf({ file, declaration }: Site): string {
+  const lines = readFileSync(join(projectRoot, file), "utf8").split("\n");
+  return `${file}:${1 + lines.findIndex((text) => text.includes(declaration))}`;
+}
+
+/** Copies dist/ into `folder`, with the statement at the site. */
+function plant(folder: string, { declaration }: Site, statement: string): void {
+  cpSync(join(projectRoot, "dist"), folder, { recursive: true });
+  for (const name of readdirSync(folder).filter((each) => each.endsWith(".js"))) {
+    const lines = readFileSync(join(folder, name), "utf8").split("\n");
+    const planted = lines.map((text) =>
+      text.includes(declaration) ? `${text} ${statement};` : text,
+    );
+    writeFileSync(join(folder, name), planted.join("\n"));
+  }
+}
 
 interface LogLine {
   readonly level: string;
@@ -25,12 +53,7 @@ interface LogLine {
 async function faultOf(statement: string, { ends }: { ends: boolean }): Promise<LogLine> {
   using folder = mkdtempDisposableSync(join(tmpdir(), "quorate (copy) "));
   const dist = join(folder.path, "dist");
-  cpSync(join(projectRoot, "dist"), dist, { recursive: true });
-  const head = new RegExp(String.raw`function\* ${site.name}\(.*\{`);
-  for (const name of readdirSync(dist).filter((each) => each.endsWith(".js"))) {
-    const code = readFileSync(join(dist, name), "utf8");
-    if (head.test(code)) writeFileSync(join(dist, name), code.replace(head, `$& ${statement};`));
-  }
+  plant(dist, inServer, statement);
   const program = join(dist, "etcd.js");
   await using server = await ServerProcess.start({
     kind: "quorate",
@@ -44,7 +67,7 @@ async function faultOf(statement: string, { ends }: { ends: boolean }): Promise<
   const lines = server.log.trimEnd().split("\n");
   const faults = lines.map((text) => JSON.parse(text) as LogLine).filter((each) => each.stacktrace);
   assert.equal(faults.length, 1, server.log);
-  assert.ok(faults[0]!.stacktrace!.includes(`${site.file}:${line}`), server.log);
+  assert.ok(faults[0]!.stacktrace!.includes(positionOf(inServer)), server.log);
   return faults[0]!;
 }
 
@@ -63,4 +86,20 @@ test("an exception that nothing catches ends the member with one line of JSON", 
 test("so does a rejection that nothing handles", async () => {
   const { error } = await faultOf('Promise.reject(new Error("planted"))', { ends: true });
   assert.equal(error, "planted");
+});
+
+test("an unexpected exception in a command is printed with its cause, in lines of the source", () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "quorate (copy) "));
+  const dist = join(folder.path, "dist");
+  plant(dist, inCommands, 'throw new Error("planted", { cause: new RangeError("the cause") })');
+  for (const program of ["etcdctl", "etcdutl", "quorate"]) {
+    const { status, stderr } = spawnSync(process.execPath, [join(dist, `${program}.js`), "help"], {
+      encoding: "utf8",
+    });
+    assert.equal(status, 1);
+    assert.ok(stderr.startsWith(`${program}: unexpected error: Error: planted\n`), stderr);
+    const lines = stderr.split("\n");
+    assert.ok(lines[1]!.includes(positionOf(inCommands)), stderr);
+    assert.ok(lines.includes("caused by: RangeError: the cause"), stderr);
+  }
 });

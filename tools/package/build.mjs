@@ -20,11 +20,10 @@ import { embeddable } from "./embeddable.mjs";
 import { inlineWorkerFallback, inlineWorkers } from "./inline-workers.mjs";
 import { oneScript } from "./one-script.mjs";
 import { replaceFolder } from "./replace-folder.mjs";
-import { logCallers } from "./log-callers.mjs";
 import { bundledLibraries, licenceTexts } from "./licences.mjs";
 import { writePages } from "./pages.mjs";
 import { npmComponent, sbomText } from "./sbom.mjs";
-import { sourceLines } from "./source-lines.mjs";
+import { logCallers, sourceLines } from "./source-lines.mjs";
 
 const { values: flags } = parseArgs({
   options: { types: { type: "boolean" }, into: { type: "string", default: root } },
@@ -113,9 +112,10 @@ function write(directory, chunks, pageChunks) {
   cpSync(join(root, "src/io/host/node/addon"), join(directory, "addon"), { recursive: true });
   for (const { fileName, code } of inlined) put(fileName, code);
   put("client.js", facadeOf(client));
-  put("etcdctl-script.js", oneScript(etcdctlChunks));
-  put("log-callers.json", JSON.stringify(logCallers(chunks)));
-  put("source-lines.json.br", sourceLines(chunks));
+  const etcdctlScript = oneScript("etcdctl-script.js", etcdctlChunks);
+  put(etcdctlScript.fileName, etcdctlScript.code);
+  put("log-callers.json", logCallers(chunks));
+  put("source-lines.json.br", sourceLines([...chunks, etcdctlScript]));
   const bundled = bundledLibraries([...executables, ...chunks, ...etcdctlChunks, ...pageChunks]);
   const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   put("third-party-licences.txt", licenceTexts(bundled));

@@ -1,5 +1,6 @@
 import { accessSync, constants, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { printCrashes } from "../../io/host/node/index.ts";
 
 /** Mirrors `engines` in package.json. */
 export function isSupportedNode(version: string): boolean {
@@ -17,6 +18,7 @@ export function launch(program: string, file: string, run: (cache?: string) => v
   }
   if (program === "etcd" || (program === "quorate" && process.argv[2] === "serve"))
     limitSemiSpaces();
+  printCrashes(program);
   exitOnSignalsAsProcessOne();
   disableDebuggerSignal();
   run(cacheFolder(dirname(dirname(file)), process.env));

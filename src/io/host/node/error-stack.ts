@@ -1,5 +1,5 @@
-// An error's stack and causes for the log, in lines of the source. The package runs bundled scripts, so its
-// frames are translated with a table that the build ships. It is read only when an error is logged.
+// An error's stack and causes, in lines of the source. The package runs bundled scripts, so its
+// frames are translated with a table that the build ships. It is read only when an error is reported.
 import { readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";

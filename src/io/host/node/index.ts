@@ -12,4 +12,4 @@ export { drainLogPipes, logPipe } from "./log-pipe.ts";
 export type { RotationOptions } from "./rotating-file.ts";
 export { setProcessTitle } from "./process-title.ts";
 export { memoryLimitBytes } from "./memory-limit.ts";
-export { logCrashes } from "./log-crashes.ts";
+export { logCrashes, printCrashes } from "./log-crashes.ts";

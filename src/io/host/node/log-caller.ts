@@ -1,5 +1,5 @@
 // Finds a log line's `folder/file.ts:line` on the stack. In the package, a table maps bundled lines to
-// their sources (tools/package/log-callers.mjs).
+// their sources (tools/package/source-lines.mjs).
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 

@@ -1,13 +1,24 @@
+// What our programs do with an exception that nothing catches. The libraries leave that to their host.
 import type { Log } from "../log.ts";
+import { errorStack } from "./error-stack.ts";
 
-/**
- * Makes an exception that nothing catches end the process with one log line and status 1. Node would print
- * plain text, which a collector of JSON lines splits or drops. Only a program of ours calls this.
- */
-export function logCrashes(log: Log): void {
+function exitOnCrash(report: (error: unknown, origin: string) => void): void {
   process.removeAllListeners("uncaughtException");
   process.on("uncaughtException", (error: unknown, origin) => {
-    log.fatal("unexpected error; exiting", { error, origin });
+    report(error, origin);
     process.exit(1);
+  });
+}
+
+/** A server logs one line. Node would print plain text, which a collector of JSON lines splits or drops. */
+export function logCrashes(log: Log): void {
+  exitOnCrash((error, origin) => log.fatal("unexpected error; exiting", { error, origin }));
+}
+
+/** A command prints the stack in lines of the source. Node would print those of the bundled scripts. */
+export function printCrashes(program: string): void {
+  exitOnCrash((error) => {
+    const text = error instanceof Error ? errorStack(error) : String(error);
+    process.stderr.write(`${program}: unexpected error: ${text}\n`);
   });
 }
