@@ -9,7 +9,7 @@ import { Archive } from "./archive/archive.ts";
 import { batchesOf, BatchWriter } from "./archive/batch.ts";
 import { nodeCodec } from "./archive/compression.ts";
 import { recordDataLoss } from "./archive/data-loss.ts";
-import { DamageError, KeyError, parseKeys, sealer, unseal } from "./archive/envelope.ts";
+import { DamagedObjectError, KeyError, parseKeys, sealer, unseal } from "./archive/envelope.ts";
 import { changesName, nameParser, partNames, type Run, snapshotName } from "./archive/names.ts";
 import { basesInUse, expiredOnDemand, prune, type Rules } from "./archive/retention.ts";
 import { stepsOf, type Timeline, timelinesOf } from "./archive/timeline.ts";
@@ -31,14 +31,14 @@ function sealed(key: Uint8Array | undefined): Buffer {
 
 test("an object with a changed byte, a missing end or another name is refused", () => {
   const isRefusal = (error: unknown): boolean =>
-    error instanceof DamageError || error instanceof KeyError;
+    error instanceof DamagedObjectError || error instanceof KeyError;
   for (const keys of [[], [oldKey]]) {
     const bytes = sealed(keys[0]);
     assert.equal(unseal("name", bytes, keys).content.toString(), "content");
-    assert.throws(() => unseal("other", bytes, keys), DamageError);
+    assert.throws(() => unseal("other", bytes, keys), DamagedObjectError);
     for (const [at, byte] of bytes.entries()) {
       assert.throws(() => unseal("name", bytes.with(at, byte ^ 1), keys), isRefusal);
-      assert.throws(() => unseal("name", bytes.subarray(0, at), keys), DamageError);
+      assert.throws(() => unseal("name", bytes.subarray(0, at), keys), DamagedObjectError);
     }
   }
 });

@@ -4,7 +4,7 @@ import type { Archive } from "./archive/archive.ts";
 import { readManifest } from "./archive/manifest.ts";
 import { heartbeatMs } from "./archive/batch.ts";
 import { readDataLosses } from "./archive/data-loss.ts";
-import { DamageError, KeyError } from "./archive/envelope.ts";
+import { DamagedObjectError, KeyError } from "./archive/envelope.ts";
 import { jitterMs, type Point } from "./archive/names.ts";
 import type { Hole, Timeline } from "./archive/timeline.ts";
 
@@ -97,7 +97,7 @@ export async function inspectTimeline(
     if (snapshot === undefined) return { ...listed, unreadable: "it has no complete snapshot" };
     return { ...listed, clusterId: (await archive.readMark(snapshot)).clusterId };
   } catch (error) {
-    if (!(error instanceof DamageError || error instanceof KeyError)) throw error;
+    if (!(error instanceof DamagedObjectError || error instanceof KeyError)) throw error;
     return { ...listed, unreadable: errorText(error) };
   }
 }

@@ -3,7 +3,7 @@ import { traceCall } from "./diagnostics.ts";
 import { LeaseKeeper } from "./lease/keeper.ts";
 import { type CallOptions, callRules, checkOptions } from "./options.ts";
 import type { Retries, RetryOptions } from "./retries.ts";
-import { WatchHub } from "./watch/hub.ts";
+import { ClientWatchHub } from "./watch/hub.ts";
 import {
   abortScope,
   type Host,
@@ -16,7 +16,7 @@ import {
 export class Session {
   readonly wire: Wire;
   readonly host: Host;
-  readonly watches: WatchHub;
+  readonly watches: ClientWatchHub;
   readonly leases: LeaseKeeper;
   /** The timeout of calls that set none. */
   readonly timeoutMs: number;
@@ -24,7 +24,7 @@ export class Session {
   constructor(wire: Wire, timeoutMs: number) {
     this.wire = wire;
     this.host = wire.host;
-    this.watches = new WatchHub(wire);
+    this.watches = new ClientWatchHub(wire);
     this.leases = new LeaseKeeper(wire);
     this.timeoutMs = timeoutMs;
   }

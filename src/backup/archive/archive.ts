@@ -6,7 +6,7 @@ import {
   UnreadableError,
 } from "../store/object-store.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
-import { DamageError, idOf, unseal } from "./envelope.ts";
+import { DamagedObjectError, idOf, unseal } from "./envelope.ts";
 import type { ListOptions } from "./listing.ts";
 import { type Changes, changesName, type Snapshot, snapshotName } from "./names.ts";
 import { type Timeline, timelinesOf } from "./timeline.ts";
@@ -82,7 +82,7 @@ export class Archive {
   /** Undefined when the object is gone. @throws DamageError, KeyError */
   async find(name: string, expectedBytes?: number): Promise<Buffer | undefined> {
     const stored = await this.store.call("get", name).catch((error: unknown) => {
-      throw error instanceof UnreadableError ? new DamageError(error.message) : error;
+      throw error instanceof UnreadableError ? new DamagedObjectError(error.message) : error;
     });
     if (stored === undefined) return undefined;
     const { content, isCompressed } = unseal(name, stored, this.#options.keys);
@@ -91,7 +91,7 @@ export class Archive {
 
   async read(name: string, expectedBytes?: number): Promise<Buffer> {
     const content = await this.find(name, expectedBytes);
-    if (content === undefined) throw new DamageError(`${name} is missing`);
+    if (content === undefined) throw new DamagedObjectError(`${name} is missing`);
     return content;
   }
 
@@ -101,7 +101,7 @@ export class Archive {
 
   /** Also finds batches that their writer has merged into a larger object since the listing. */
   async readBatches(changes: Changes): Promise<Batch[]> {
-    if (changes.isSummary) throw new DamageError("old changes are not read by a writer");
+    if (changes.isSummary) throw new DamagedObjectError("old changes are not read by a writer");
     const content = (await this.find(changesName(changes))) ?? (await this.#readMerged(changes));
     return [...batchesOf(content)].filter(
       ({ head }) => head.sequence >= changes.first && head.sequence <= changes.last,

@@ -16,7 +16,7 @@ const [keyBytes, keyIdBytes, saltBytes, tagBytes, digestBytes] = [32, 8, 32, 16,
 const nonce = Buffer.alloc(12);
 
 /** An object is missing, or differs from what was written. */
-export class DamageError extends Error {}
+export class DamagedObjectError extends Error {}
 /** The keys at hand do not fit an object. */
 export class KeyError extends Error {}
 /** An object is encrypted with a key that the key file lacks. */
@@ -95,7 +95,7 @@ export function unseal(
   const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.length);
   const [head, rest] = [bytes.toString("latin1", 0, headBytes), bytes.subarray(headBytes)];
   if (!headPattern.test(head))
-    throw new DamageError(`${name} is damaged, or a newer Quorate wrote it`);
+    throw new DamagedObjectError(`${name} is damaged, or a newer Quorate wrote it`);
   const [label, isCompressed] = [labelOf(head, name), /[PE]$/.test(head)];
   if (/e$/i.test(head)) return { content: decrypt({ name, label }, rest, keys), isCompressed };
   // An attacker with write access to the store could otherwise replace an encrypted backup with a plain
@@ -133,5 +133,5 @@ function decrypt(
   return content;
 }
 
-const mismatch = (name: string): DamageError =>
-  new DamageError(`${name} is damaged: its checksum does not match`);
+const mismatch = (name: string): DamagedObjectError =>
+  new DamagedObjectError(`${name} is damaged: its checksum does not match`);

@@ -3,7 +3,7 @@
 import { equalBytes } from "../../base/index.ts";
 import { eventsOf } from "./batch.ts";
 import { type Change, changeOf } from "./change.ts";
-import { DamageError } from "./envelope.ts";
+import { DamagedObjectError } from "./envelope.ts";
 import type { Changes, Run } from "./names.ts";
 import type { Timeline } from "./timeline.ts";
 import type { Archive } from "./archive.ts";
@@ -48,7 +48,7 @@ async function changesIn(archive: Archive, object: Changes): Promise<Change[]> {
     const batches = await archive.readBatches(object);
     return batches.flatMap((batch) => Array.from(eventsOf(batch), ({ event }) => changeOf(event)));
   } catch (error) {
-    if (error instanceof DamageError) return [];
+    if (error instanceof DamagedObjectError) return [];
     throw error;
   }
 }

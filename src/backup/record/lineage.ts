@@ -8,7 +8,7 @@ import { firstAuthVersion } from "../archive/auth-image.ts";
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
 import type { Change } from "../archive/change.ts";
 import { acknowledgeDataLoss, readDataLosses, recordDataLoss } from "../archive/data-loss.ts";
-import { DamageError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
+import { DamagedObjectError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
 import {
   manifestName,
   newTimeline,
@@ -334,7 +334,7 @@ async function compareTimeline(context: Context, timeline: Timeline, live: Mark)
   } catch (error) {
     // A forgotten key file must not turn an encrypted backup into a plain one.
     if (error instanceof KeyError && !archive.isEncrypted) return { is: "refused", error };
-    if (!(error instanceof DamageError || error instanceof KeyError)) throw error;
+    if (!(error instanceof DamagedObjectError || error instanceof KeyError)) throw error;
     if (error instanceof UnknownKeyError) {
       // The other writer has a newer key file. A second timeline would hide that.
       const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: undefined };
@@ -342,14 +342,14 @@ async function compareTimeline(context: Context, timeline: Timeline, live: Mark)
       reportFailure(context, error);
     }
     log.warn("backup cannot continue a timeline", { timeline: timeline.id, error });
-    return { is: error instanceof DamageError ? "damaged" : "locked" };
+    return { is: error instanceof DamagedObjectError ? "damaged" : "locked" };
   }
 }
 
 async function readStored({ archive }: Context, timeline: Timeline): Promise<Stored> {
   const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
   const unlessDamaged = (error: unknown): undefined => {
-    if (!(error instanceof DamageError)) throw error;
+    if (!(error instanceof DamagedObjectError)) throw error;
   };
   const manifest = await readManifest(archive, timeline).catch(unlessDamaged);
   const marks = [

@@ -1,5 +1,5 @@
 // Notices other clusters that back up into the same folder. It only reports them: the backup goes on.
-import { DamageError, KeyError } from "../archive/envelope.ts";
+import { DamagedObjectError, KeyError } from "../archive/envelope.ts";
 import type { Manifest } from "../archive/manifest.ts";
 import { folderOf, type Head, timelineStartMs } from "../archive/names.ts";
 import type { Context } from "./context.ts";
@@ -73,7 +73,7 @@ export class Neighbours {
       const content = name === undefined ? undefined : await archive.find(name);
       return content && (JSON.parse(content.toString()) as Manifest);
     } catch (error) {
-      if (error instanceof DamageError || error instanceof KeyError) return undefined;
+      if (error instanceof DamagedObjectError || error instanceof KeyError) return undefined;
       throw error;
     }
   }

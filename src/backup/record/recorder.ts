@@ -6,7 +6,7 @@ import { backoffMs, sleep } from "../waiting.ts";
 import { type BackupOptions, defaultSizes, type Policy } from "./context.ts";
 import { Journal } from "./journal.ts";
 import { type Beginning, findBeginning } from "./lineage.ts";
-import { Session } from "./session.ts";
+import { BackupSession } from "./backup-session.ts";
 import { Source } from "./source.ts";
 import { reportFailure } from "./status.ts";
 
@@ -18,7 +18,7 @@ export class Recorder {
   /** After it aborts, no request goes to the store. */
   readonly #stopped = new AbortController();
   #sessionEnd = new AbortController();
-  #session: Session | undefined;
+  #session: BackupSession | undefined;
   readonly #running: Promise<void>;
 
   /** Starts at once. Failures are logged, counted and retried without end. */
@@ -81,7 +81,7 @@ export class Recorder {
         { ...context, archive: this.#archiveUntil(this.#stopped.signal) },
         beginning,
       );
-      this.#session = new Session(context, this.#policy, { journal, beginning }, end);
+      this.#session = new BackupSession(context, this.#policy, { journal, beginning }, end);
       await this.#session.run();
       end.signal.throwIfAborted();
     } finally {

@@ -3,7 +3,7 @@
 import { findFork } from "../archive/forks.ts";
 import type { Manifest } from "../archive/manifest.ts";
 import { readDataLosses } from "../archive/data-loss.ts";
-import { DamageError } from "../archive/envelope.ts";
+import { DamagedObjectError } from "../archive/envelope.ts";
 import {
   byPoint,
   changesName,
@@ -128,7 +128,7 @@ export class SnapshotKeeper {
     if (base === undefined) return;
     const askedAtMs = host.clock.nowMs();
     const mark = await archive.find(snapshotName(base)).catch((error: unknown) => {
-      if (!(error instanceof DamageError)) throw error;
+      if (!(error instanceof DamagedObjectError)) throw error;
       this.#damaged.add(snapshotName(base));
     });
     if (base !== this.base) return;
@@ -240,7 +240,7 @@ export class SnapshotKeeper {
       if (last.run.id === this.#journal.run.id || this.#agreedPairs.has(changesName(last)))
         continue;
       const batches = await archive.readBatches(last).catch((error: unknown) => {
-        if (!(error instanceof DamageError)) throw error;
+        if (!(error instanceof DamagedObjectError)) throw error;
       });
       const stored = batches?.at(-1)?.head.authVersion ?? 0;
       if (stored > (await source.authStatus()).version) return true;

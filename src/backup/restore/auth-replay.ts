@@ -8,7 +8,7 @@ import {
   writeAuth,
 } from "../archive/auth-image.ts";
 import { type AuthChange, type BatchHead, heartbeatMs } from "../archive/batch.ts";
-import { DamageError } from "../archive/envelope.ts";
+import { DamagedObjectError } from "../archive/envelope.ts";
 import { jitterMs, type Point } from "../archive/names.ts";
 
 /** Which users to restore where they changed at about the restored moment. */
@@ -70,7 +70,9 @@ export class AuthReplay {
       this.#add({ after: this.#lastRevision, revision, timeMs, image }, true);
     }
     if (head.authVersion > this.#seenVersion)
-      throw new DamageError(`the backup lacks a change of users before revision ${head.revision}`);
+      throw new DamagedObjectError(
+        `the backup lacks a change of users before revision ${head.revision}`,
+      );
     const late = this.#late;
     if (late !== undefined && late.batchesLeft-- > 0 && head.timeMs < late.change.timeMs - jitterMs)
       this.#doubtful ??= { ...late.change, isOldFormat: false };

@@ -5,7 +5,7 @@ import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import { commitAll } from "../../offline/index.ts";
 import type { Batch } from "../archive/batch.ts";
-import { DamageError } from "../archive/envelope.ts";
+import { DamagedObjectError } from "../archive/envelope.ts";
 import { byPoint, type Point } from "../archive/names.ts";
 import type { Step } from "../archive/timeline.ts";
 import { mapConcurrently, parallelRequests } from "../waiting.ts";
@@ -40,7 +40,7 @@ export async function readOutlook(
   // The replay reports damage, if it matters.
   const readWhole = (step: Step): Promise<Batch[]> =>
     read(step).catch((error: unknown) => {
-      if (!(error instanceof DamageError)) throw error;
+      if (!(error instanceof DamagedObjectError)) throw error;
       return [];
     });
   for await (const batches of mapConcurrently(needed.toReversed(), parallelRequests, readWhole)) {

@@ -5,7 +5,7 @@ import { findFork } from "../archive/forks.ts";
 import { readManifest } from "../archive/manifest.ts";
 import { heartbeatMs } from "../archive/batch.ts";
 import { readDataLosses } from "../archive/data-loss.ts";
-import { DamageError } from "../archive/envelope.ts";
+import { DamagedObjectError } from "../archive/envelope.ts";
 import { byPoint, type Point, pointText, timeText } from "../archive/names.ts";
 import type { Span, Timeline } from "../archive/timeline.ts";
 import { candidatesOf } from "../candidates.ts";
@@ -204,7 +204,7 @@ async function headWarningOf(archive: Archive, { timeline }: Plan): Promise<stri
   const { run } = timeline.lastWrite;
   if (timeline.heads.some((head) => head.run.id === run.id)) return undefined;
   const manifest = await readManifest(archive, timeline).catch((error: unknown) => {
-    if (!(error instanceof DamageError)) throw error;
+    if (!(error instanceof DamagedObjectError)) throw error;
   });
   if (manifest?.keepsHead !== true) return undefined;
   return "the store has no head of the last writer, so it is not known whether that stored later changes";

@@ -10,7 +10,7 @@ import type { Archive } from "../archive/archive.ts";
 import { changesUpTo } from "../archive/forks.ts";
 import { storedAuthVersion } from "../archive/auth-image.ts";
 import type { Batch } from "../archive/batch.ts";
-import { DamageError } from "../archive/envelope.ts";
+import { DamagedObjectError } from "../archive/envelope.ts";
 import {
   byPoint,
   onDemand,
@@ -60,13 +60,13 @@ export interface Rebuilt extends Point {
 
 /** Falls back to older snapshots when an object is damaged. The file is not synced. */
 export async function rebuild(context: RestoreContext, plan: Plan, path: string): Promise<Rebuilt> {
-  let first: DamageError | undefined;
+  let first: DamagedObjectError | undefined;
   for (const span of plan.spans) {
     if (first !== undefined) context.log.warn("restore tries another snapshot", { error: first });
     try {
       return await rebuildFrom(context, plan, span, path);
     } catch (error) {
-      if (!(error instanceof DamageError)) throw error;
+      if (!(error instanceof DamagedObjectError)) throw error;
       // The attempt that came farthest says best what can still be restored.
       if (first === undefined || reachOf(error) > reachOf(first)) first = error;
     }
@@ -75,16 +75,17 @@ export async function rebuild(context: RestoreContext, plan: Plan, path: string)
 }
 
 /** A replay stopped at damage. */
-class ReplayError extends DamageError {
+class ReplayError extends DamagedObjectError {
   readonly revision: number;
 
-  constructor(cause: DamageError, reached: Point) {
+  constructor(cause: DamagedObjectError, reached: Point) {
     super(`${cause.message}; the backup is whole up to ${pointText(reached)}`);
     this.revision = reached.revision;
   }
 }
 
-const reachOf = (error: DamageError): number => (error instanceof ReplayError ? error.revision : 0);
+const reachOf = (error: DamagedObjectError): number =>
+  error instanceof ReplayError ? error.revision : 0;
 
 async function rebuildFrom(
   context: RestoreContext,
@@ -117,14 +118,14 @@ async function rebuildFrom(
       [mark.hash, replay.hash].filter((hash) => hash !== undefined);
     const objects = mapConcurrently(steps, parallelRequests, read);
     await replayAll(context, objects, replay, backend, outlook, hashes).catch((error: unknown) => {
-      if (!(error instanceof DamageError)) throw error;
+      if (!(error instanceof DamagedObjectError)) throw error;
       // Damage after the wanted moment does not matter.
       if (replay.isPast || replay.revision === plan.at.revision) return;
       throw new ReplayError(error, replay);
     });
     if (replay.revision !== plan.target.revision)
       throw new ReplayError(
-        new DamageError(`the backup lacks revision ${replay.revision + 1}`),
+        new DamagedObjectError(`the backup lacks revision ${replay.revision + 1}`),
         replay,
       );
     const warnings = [plan.warning, replay.auth.finish(context.users)];
@@ -165,7 +166,7 @@ async function checkSameHistory(
     [main, sub] = [revision, revision === main ? sub + 1 : 0];
     const held = backend.get("key", revisionKey(main, sub, isDeletion));
     if (held === undefined ? revision <= compacted : equalBytes(held, record)) continue;
-    throw new DamageError(
+    throw new DamagedObjectError(
       `${snapshotName(snapshot)} is of another cluster: it differs at revision ${revision}`,
     );
   }
@@ -198,7 +199,7 @@ async function readStep(
 ): Promise<Batch[]> {
   const batches = await archive.readBatches(changes).catch((error: unknown) => {
     // The snapshot holds all that was stored before it.
-    if (error instanceof DamageError && byPoint(changes, snapshot) <= 0) return [];
+    if (error instanceof DamagedObjectError && byPoint(changes, snapshot) <= 0) return [];
     throw error;
   });
   return batches.filter(({ head }) => head.sequence >= from && head.sequence <= to);

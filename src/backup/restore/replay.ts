@@ -6,7 +6,7 @@ import type { Backend, KeyValueHash } from "../../core/mvcc/index.ts";
 import { encodeLease, makeLease } from "../../core/proto/index.ts";
 import { type Batch, type BatchHead, eventsOf, type LeaseChange } from "../archive/batch.ts";
 import { changeOf } from "../archive/change.ts";
-import { DamageError } from "../archive/envelope.ts";
+import { DamagedObjectError } from "../archive/envelope.ts";
 import type { Point } from "../archive/names.ts";
 import { AuthReplay } from "./auth-replay.ts";
 
@@ -74,7 +74,7 @@ export class Replay {
         this.#applyLeases(leaseChanges[next++]!);
       if (revision !== this.revision) {
         if (revision !== this.revision + 1)
-          throw new DamageError(`the backup lacks revision ${this.revision + 1}`);
+          throw new DamagedObjectError(`the backup lacks revision ${this.revision + 1}`);
         this.revision = revision;
         this.timeMs = timeMs;
         this.#sub = 0;
@@ -84,7 +84,7 @@ export class Replay {
       if (lease !== zeroId) this.#usedLeases.add(lease);
     }
     if (this.revision < Math.min(head.revision, this.#target.revision))
-      throw new DamageError(`the backup lacks revision ${this.revision + 1}`);
+      throw new DamagedObjectError(`the backup lacks revision ${this.revision + 1}`);
     for (const change of leaseChanges.slice(next)) this.#applyLeases(change);
     this.#ensureLeases();
     if (this.#isWithin(head)) this.#applyHead(head);

@@ -3,7 +3,7 @@
 import type { Archive } from "../archive/archive.ts";
 import { type Batch, eventsOf, heartbeatMs, type Lag, takeOverMs } from "../archive/batch.ts";
 import { changeOf } from "../archive/change.ts";
-import { DamageError } from "../archive/envelope.ts";
+import { DamagedObjectError } from "../archive/envelope.ts";
 import { isFromFuture, jitterMs, type Point, pointText, timeText } from "../archive/names.ts";
 import { type Span, type Step, stepsOf, type Timeline } from "../archive/timeline.ts";
 import { isIdle, lagAt, lagError } from "./lags.ts";
@@ -135,7 +135,7 @@ async function batchesIn(
   isNeeded: boolean,
 ): Promise<Batch[]> {
   const batches = await archive.readBatches(changes).catch((error: unknown) => {
-    if (isNeeded || !(error instanceof DamageError)) throw error;
+    if (isNeeded || !(error instanceof DamagedObjectError)) throw error;
     return [];
   });
   return batches.filter(({ head }) => head.sequence >= from && head.sequence <= to);

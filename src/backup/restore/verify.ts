@@ -5,7 +5,7 @@ import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
 import { openBackend } from "../../offline/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import { storedAuthVersion } from "../archive/auth-image.ts";
-import { DamageError } from "../archive/envelope.ts";
+import { DamagedObjectError } from "../archive/envelope.ts";
 import { partNames } from "../archive/names.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { forEachConcurrently, parallelRequests } from "../waiting.ts";
@@ -97,7 +97,7 @@ export async function findDamage(archive: Archive, { objects }: Timeline): Promi
     .map((part) => `${part} is missing`);
   await forEachConcurrently(names, parallelRequests, (name) =>
     archive.find(name).catch((error: unknown) => {
-      if (!(error instanceof DamageError)) throw error;
+      if (!(error instanceof DamagedObjectError)) throw error;
       problems.push(error.message);
     }),
   );

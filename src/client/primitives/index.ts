@@ -3,4 +3,4 @@
 export { LeaseKeeper } from "../lease/keeper.ts";
 export { WaitQueue } from "../recipes/wait-queue.ts";
 export { Feed } from "../watch/feed.ts";
-export { WatchHub } from "../watch/hub.ts";
+export { ClientWatchHub } from "../watch/hub.ts";

@@ -22,13 +22,13 @@ import {
 } from "../../core/proto/codecs/index.ts";
 import type { KeyRange } from "../keys.ts";
 import type { Retries } from "../retries.ts";
-import type { WatchHub } from "../watch/hub.ts";
+import type { ClientWatchHub } from "../watch/hub.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
 
 /** What the queue needs of a client. Every transaction that it sends is safe to repeat. */
 export interface QueueClient {
   readonly txn: (request: Partial<TxnRequest>, signal?: AbortSignal) => Promise<TxnResponse>;
-  readonly watches: WatchHub;
+  readonly watches: ClientWatchHub;
   readonly retries?: Retries;
 }
 

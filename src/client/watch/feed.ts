@@ -12,7 +12,7 @@ import {
   onAbort,
   type Reader,
 } from "../wire/index.ts";
-import type { WatchHub } from "./hub.ts";
+import type { ClientWatchHub } from "./hub.ts";
 import type { Watcher } from "./watcher.ts";
 import { SeenHistory } from "./rollback.ts";
 
@@ -49,7 +49,7 @@ export class Feed implements Watcher, Disposable {
   readonly ready: Promise<number>;
   /** The server's last response, if it has canceled the watch. */
   cancelResponse: WatchResponse | undefined;
-  readonly #hub: WatchHub;
+  readonly #hub: ClientWatchHub;
   readonly #onInterruption: FeedOptions["onInterruption"];
   readonly #retries: Retries;
   readonly #outlastsRefusals: boolean;
@@ -68,7 +68,7 @@ export class Feed implements Watcher, Disposable {
   #isOver = false;
 
   /** Starts the watch. */
-  constructor(hub: WatchHub, request: Partial<WatchCreateRequest>, options: FeedOptions) {
+  constructor(hub: ClientWatchHub, request: Partial<WatchCreateRequest>, options: FeedOptions) {
     const { onInterruption, signal } = options;
     this.#hub = hub;
     this.request = request;

@@ -4,7 +4,7 @@ import type { Host, Wire } from "../wire/index.ts";
 import { WatchStream } from "./watch-stream.ts";
 import type { Watcher } from "./watcher.ts";
 
-export class WatchHub {
+export class ClientWatchHub {
   readonly host: Host;
   readonly wire: Wire;
   readonly #streams = new WeakMap<Watcher, WatchStream>();

@@ -2,7 +2,7 @@
 import type { WatchCreateRequest } from "../../core/proto/codecs/index.ts";
 import { abortedError, closedError, sleep } from "../wire/index.ts";
 import { Feed, type FeedOptions, needsReload } from "./feed.ts";
-import type { WatchHub } from "./hub.ts";
+import type { ClientWatchHub } from "./hub.ts";
 
 /** How long a member may be behind the caller's read before the caller reads again. */
 const lagMsMax = 1000;
@@ -13,7 +13,7 @@ const retryMs = 20;
  * been missed: after a broken stream the cluster may have been restored, so the watch is not resumed.
  */
 export async function waitForChange(
-  hub: WatchHub,
+  hub: ClientWatchHub,
   request: Partial<WatchCreateRequest>,
   {
     revision,

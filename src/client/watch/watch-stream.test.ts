@@ -6,7 +6,7 @@ import * as proto from "../../core/proto/index.ts";
 import type { CallEvents } from "../../io/grpc-client/index.ts";
 import { type ClientHost, methods, Wire } from "../wire/index.ts";
 import { Feed } from "./feed.ts";
-import { WatchHub } from "./hub.ts";
+import { ClientWatchHub } from "./hub.ts";
 
 const settled = (): Promise<void> => new Promise((done) => setImmediate(done));
 
@@ -57,7 +57,7 @@ function scripted(t: TestContext, credentials?: () => { token: string }) {
   };
   const wire = new Wire({ endpoints: ["a:1"], host, credentials });
   t.after(() => wire.close());
-  const hub = new WatchHub(wire);
+  const hub = new ClientWatchHub(wire);
   return {
     clock,
     wire,

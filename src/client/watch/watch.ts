@@ -6,7 +6,7 @@ import { checkOptions, is, oneOf, waitRules } from "../options.ts";
 import { CallError, closedError } from "../wire/index.ts";
 import { eventOf, type WatchEvent } from "./event.ts";
 import { Feed } from "./feed.ts";
-import type { WatchHub } from "./hub.ts";
+import type { ClientWatchHub } from "./hub.ts";
 
 /** The options of `watch`. */
 export interface WatchOptions {
@@ -51,7 +51,7 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   readonly #scope: Scope;
   #loops = 0;
 
-  constructor(hub: WatchHub, scope: Scope, target: Target, options: WatchOptions) {
+  constructor(hub: ClientWatchHub, scope: Scope, target: Target, options: WatchOptions) {
     checkOptions("watch", options, watchRules, target);
     const {
       only,

@@ -10,7 +10,7 @@ import {
 } from "../../backup/index.ts";
 import { errorText } from "../../base/index.ts";
 import type { Call } from "../../io/command-line/index.ts";
-import { Progress } from "../printing/index.ts";
+import { ProgressLine } from "../printing/index.ts";
 import { momentOf, withWorkspace } from "./workspace.ts";
 
 /** Reports on each timeline of the store. A failed request is not retried. */
@@ -43,7 +43,7 @@ export const readNamedStore = (
     // The cluster still has the writes that the backup lacks, and a revert would take them back too.
     if (plan.warning !== undefined)
       throw new Error(`${plan.warning}. To go back that far, use --to ${plan.target.revision}`);
-    const progress = new Progress();
+    const progress = new ProgressLine();
     const context = { ...workspace, progress: (text: string) => progress.show(text) };
     const read = await readKeys(context, plan, isWanted).finally(() => progress[Symbol.dispose]());
     const { clusterId, revision, keys } = read;

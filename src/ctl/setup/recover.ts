@@ -15,7 +15,7 @@ import {
   type WithStore,
 } from "../../operations/recovery/index.ts";
 import { loadWorkspace } from "../backup/index.ts";
-import { Progress } from "../printing/index.ts";
+import { ProgressLine } from "../printing/index.ts";
 import { linesOf, reportingFailure } from "./failures.ts";
 
 const sayTo = (call: Call) => (line: string) => call.out(linesOf([line]));
@@ -70,7 +70,7 @@ function storeOf(call: Call, member: LocalMember | undefined): WithStore {
       : { ...call.environment, ...member!.service.settings.environment, ...variables };
   return async ({ scratchFolder }, work) => {
     const { withWorkspace } = await loadWorkspace();
-    using progress = new Progress();
+    using progress = new ProgressLine();
     const scratch =
       scratchFolder === undefined ? {} : { QUORATE_BACKUP_SCRATCH_DIR: scratchFolder };
     return await withWorkspace(

@@ -1,13 +1,13 @@
 // Any bytes of a client make messages within the limit or a WebSocketError, however they are cut.
 import { assert, type RandomSource, seededRandom } from "../../base/index.ts";
-import { FrameReader, WebSocketError } from "./websocket-frames.ts";
+import { WebSocketFrameReader, WebSocketError } from "./websocket-frames.ts";
 
 export const fuzzedMessageBytesMax = 1000;
 
 /** What the reader makes of the bytes in these pieces; throws only when a promise was broken. */
 export function fuzzFrames(pieces: readonly Uint8Array[]): string {
   let transcript = "";
-  const reader = new FrameReader(
+  const reader = new WebSocketFrameReader(
     {
       message: (bytes) => {
         assert(bytes.length <= fuzzedMessageBytesMax, "a message keeps within the limit");

@@ -25,7 +25,7 @@ export interface FrameSink {
 const controlBytesMax = 125;
 
 /** Parses a client's frames, and delivers each message when its last fragment has arrived. */
-export class FrameReader {
+export class WebSocketFrameReader {
   readonly #sink: FrameSink;
   readonly #bytesMax: number;
   #held: Buffer = Buffer.alloc(0);

@@ -6,7 +6,7 @@ import {
   closeCode,
   frame,
   frameHead,
-  FrameReader,
+  WebSocketFrameReader,
   opcode,
   WebSocketError,
 } from "./websocket-frames.ts";
@@ -70,7 +70,7 @@ export class WebSocketConnection {
   start(events: WebSocketEvents, first: Uint8Array, { messageBytesMax }: WebSocketOptions): void {
     const stream = this.#stream;
     this.#events = events;
-    const frames = new FrameReader(
+    const frames = new WebSocketFrameReader(
       {
         message: (bytes) => events.message(bytes),
         ping: (bytes) => this.#answerPing(bytes),

@@ -16,7 +16,7 @@ import { isSameView, unstartedView, viewOf } from "./member-view.ts";
 import { changesOf } from "./notes.ts";
 import { type MemberView, Recording, Track } from "./recording.ts";
 import { simulatorPlan } from "./settings.ts";
-import { Watcher } from "./watcher.ts";
+import { ResumingWatch } from "./resuming-watch.ts";
 
 const waitMsMax = 30_000;
 /** These events only move bytes. The member changes in the turn that follows them. */
@@ -30,7 +30,7 @@ export class Run {
   readonly #checks = new RaftChecks();
   readonly #client = new ClientLink(this.#loop, this.recording);
   readonly #caller = new Caller(this.#client);
-  readonly #watcher = new Watcher(this.#client);
+  readonly #watcher = new ResumingWatch(this.#client);
   readonly #members: SimMember[] = [];
   readonly #faults: (readonly Fault[])[] = [];
   readonly #links: Links;

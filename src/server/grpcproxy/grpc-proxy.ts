@@ -17,7 +17,7 @@ import { forwardingMethods } from "./forwarding.ts";
 import type { ProxyMeters } from "./metrics.ts";
 import { coalescedRenewals, keepAlivePath } from "./renewals.ts";
 import type { Upstream } from "./upstream.ts";
-import { ClientStream } from "./watch/client-stream.ts";
+import { ProxyWatchStream } from "./watch/proxy-watch-stream.ts";
 import { WatchGroups } from "./watch/groups.ts";
 import { watchPath } from "./watch/upstream-stream.ts";
 import { proxyMembers, type Registration } from "./registry.ts";
@@ -75,7 +75,10 @@ export class GrpcProxy {
       blocked: new Set<object>(),
       groups: new WatchGroups(upstream, meters),
     };
-    methods.set(watchPath, { kind: "stream", open: (call) => new ClientStream(watching, call) });
+    methods.set(watchPath, {
+      kind: "stream",
+      open: (call) => new ProxyWatchStream(watching, call),
+    });
     methods.set(keepAlivePath, coalescedRenewals({ upstream, clock, meters }));
     const { registration, methodCounts, callLog } = options;
     // Clients that ask who the members are must continue talking to the proxy.

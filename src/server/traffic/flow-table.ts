@@ -2,7 +2,7 @@
 // beyond which calls are counted more coarsely.
 import { bytesFromLatin1, emptyBytes, latin1FromBytes } from "../../base/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import { Client, Flow } from "./flow.ts";
+import { TrafficClient, Flow } from "./flow.ts";
 import type { KeySpan } from "./request-key.ts";
 
 export const connectionsMax = 4096;
@@ -29,7 +29,7 @@ interface Connection {
   /** The flow of the last call, which the next one most likely shares. */
   last: Flow | undefined;
   /** Who made the last call, and the credentials that showed it. */
-  client: Client | undefined;
+  client: TrafficClient | undefined;
   token: string | undefined;
   commonName: string | undefined;
 }
@@ -49,7 +49,7 @@ export class FlowTable {
   newConnections = 0;
   readonly #identities: Identities;
   readonly #connections = new Map<string, Connection>();
-  readonly #clients = new Map<string, Client>();
+  readonly #clients = new Map<string, TrafficClient>();
   readonly #groups = new Map<string, object>();
   #clientIds = 0;
   /** Calls come in runs from one connection. */
@@ -76,7 +76,7 @@ export class FlowTable {
 
   #find(
     connection: Connection,
-    client: Client,
+    client: TrafficClient,
     method: Method,
     bytes: Uint8Array,
     key: KeySpan,
@@ -125,7 +125,7 @@ export class FlowTable {
   #add(
     connection: Connection,
     hash: number,
-    client: Client,
+    client: TrafficClient,
     method: Method,
     prefix: Uint8Array,
   ): Flow {
@@ -158,7 +158,7 @@ export class FlowTable {
     return connection;
   }
 
-  #clientOf(call: ServerCall, connection: Connection): Client {
+  #clientOf(call: ServerCall, connection: Connection): TrafficClient {
     const token = this.#identities.tokenOf(call);
     const { commonName } = call.peer;
     const isSame = token === connection.token && commonName === connection.commonName;
@@ -167,7 +167,8 @@ export class FlowTable {
     const name = user ?? commonName ?? "";
     const host = name === "" ? hostOf(connection.address) : "";
     const key = `${host} ${name}`;
-    const client = this.#clients.get(key) ?? new Client(name, host, this.#clientIds++ & 0x3fffff);
+    const client =
+      this.#clients.get(key) ?? new TrafficClient(name, host, this.#clientIds++ & 0x3fffff);
     this.#clients.set(key, client);
     // A token that is unknown now may become valid when this member has caught up.
     connection.token = user === undefined ? undefined : token;

@@ -37,7 +37,7 @@ export const costMsOf = ({ calls, receivedBytes, sentBytes, stepsMs }: Counts): 
   calls * msPerCall + receivedBytes * msPerReceivedByte + sentBytes * msPerSentByte + stepsMs;
 
 /** A user, or else a certificate, or else a host. */
-export class Client {
+export class TrafficClient {
   /** The user's name or the certificate's common name; empty for a client that is known by its host. */
   readonly name: string;
   readonly host: string;
@@ -53,7 +53,7 @@ export class Client {
 
 /** The calls of one client on one connection, to one method and key prefix. Counts only grow. */
 export class Flow implements CallUsage, Counts {
-  readonly client: Client;
+  readonly client: TrafficClient;
   readonly address: string;
   readonly method: string;
   readonly prefix: Uint8Array;
@@ -75,7 +75,7 @@ export class Flow implements CallUsage, Counts {
   #atHalf = noCounts();
 
   constructor(
-    client: Client,
+    client: TrafficClient,
     address: string,
     method: string,
     prefix: Uint8Array,

@@ -14,7 +14,7 @@ import { existsOn } from "../../../io/host/index.ts";
 import { nodeHost } from "../../../io/host/node/index.ts";
 import { parseInitialCluster } from "../../../io/initial-cluster/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine, Progress } from "../../printing/index.ts";
+import { isJson, jsonLine, ProgressLine } from "../../printing/index.ts";
 import { momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 const defaultPeerUrl = "http://localhost:2380";
@@ -49,7 +49,7 @@ export const restore = (call: Call): Promise<void> =>
     }
     const collision = revisionBump > 0 ? collisionText(stored, last + revisionBump) : undefined;
     if (collision !== undefined) call.err(`warning: ${collision}\n`);
-    const progress = new Progress();
+    const progress = new ProgressLine();
     const context = { ...workspace, users, progress: (text: string) => progress.show(text) };
     const restored = await restoreCluster(context, plan, cluster).finally(() =>
       progress[Symbol.dispose](),

@@ -30,7 +30,7 @@ import { hashTimeoutMs } from "../../../client/wire/index.ts";
 import { connectWith } from "../../../operations/connection/index.ts";
 import { nameOf, nextPoll, pollMs, seenMembers } from "../../../operations/members/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { isJson, Progress } from "../../printing/index.ts";
+import { isJson, ProgressLine } from "../../printing/index.ts";
 import { clusterOf, momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 export const verify = (call: Call): Promise<void> =>
@@ -75,7 +75,7 @@ export const verify = (call: Call): Promise<void> =>
     if (damage.length > 0) throw new Error(damage.join("\n"));
     await using etcd = cluster && connectWith(cluster.access);
     const running = etcd && { ...position!, members: await liveMembers(etcd, cluster!.timeoutMs) };
-    const progress = new Progress();
+    const progress = new ProgressLine();
     const context = { ...workspace, users, progress: (text: string) => progress.show(text) };
     const again = async (timeline: Timeline): Promise<Verified> =>
       await verifyBackup(context, await planRestore(workspace, [timeline], at), running);

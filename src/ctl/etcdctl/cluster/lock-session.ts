@@ -1,7 +1,7 @@
 // Acquires the lock or leadership of `lock` and `elect`, with the client's wait queue
 // (client/v3/concurrency).
 import { id64Hex } from "../../../base/index.ts";
-import { WaitQueue, WatchHub } from "../../../client/primitives/index.ts";
+import { WaitQueue, ClientWatchHub } from "../../../client/primitives/index.ts";
 import { CallError, methods, onAbort } from "../../../client/wire/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
@@ -37,7 +37,7 @@ export async function waitForTurn(client: Client, request: TurnRequest): Promise
       {
         txn: (txn, aborts) =>
           client.ask(methods.txn, txn, { ...limit, signal: aborts, idempotent: true }),
-        watches: new WatchHub(client.wire),
+        watches: new ClientWatchHub(client.wire),
       },
       bytesOf(`${name}/`),
     );

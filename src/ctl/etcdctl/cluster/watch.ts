@@ -1,5 +1,5 @@
 // The client's watch, with the responses that etcdctl prints.
-import { Feed, WatchHub } from "../../../client/primitives/index.ts";
+import { Feed, ClientWatchHub } from "../../../client/primitives/index.ts";
 import type { WatchCreateRequest, WatchResponse } from "../../../core/proto/index.ts";
 import { type Client, failureText } from "./client.ts";
 
@@ -9,12 +9,15 @@ export type WatchUpdate = Pick<
   "header" | "events" | "compactRevision" | "canceled" | "created" | "cancelReason"
 >;
 
-export class Watch {
+export class CommandWatch {
   readonly #feed: Feed;
 
   /** Starts the watch. Each has a stream of its own, so that one cannot hold up another's progress. */
   constructor(client: Client, request: Partial<WatchCreateRequest>, signal?: AbortSignal) {
-    this.#feed = new Feed(new WatchHub(client.wire), request, { onInterruption: "resume", signal });
+    this.#feed = new Feed(new ClientWatchHub(client.wire), request, {
+      onInterruption: "resume",
+      signal,
+    });
   }
 
   /** Requests a progress notification, which arrives as a response without events. */

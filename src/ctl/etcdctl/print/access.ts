@@ -10,7 +10,7 @@ import {
   type Permission,
   PermissionType,
 } from "../../../core/proto/index.ts";
-import { type Headed, headerFields, messageView, type Page, type View } from "./view.ts";
+import { type Headed, headerFields, messageView, type OutputPage, type View } from "./view.ts";
 
 /** An answer that only confirms the request. */
 export const doneView = (said: string): View<Headed> =>
@@ -31,7 +31,7 @@ export const authStatusView: View<AuthStatusResponse> = messageView(
 );
 
 /** The text after the bracket: `a`, `a, b)`, `a, <open ended>`. */
-function rangeText(page: Page, key: Uint8Array, rangeEnd: Uint8Array): void {
+function rangeText(page: OutputPage, key: Uint8Array, rangeEnd: Uint8Array): void {
   page.rawBytes(key);
   if (isOpenEnd(rangeEnd)) page.text(", <open ended>");
   else if (rangeEnd.length > 0) {
@@ -42,7 +42,7 @@ function rangeText(page: Page, key: Uint8Array, rangeEnd: Uint8Array): void {
 }
 
 /** `a`, `[a, b)`, `[a, <open ended>`; a range that is a prefix is named as one. */
-function permissionLine(page: Page, { key, rangeEnd }: Permission): void {
+function permissionLine(page: OutputPage, { key, rangeEnd }: Permission): void {
   page.text("\t");
   if (rangeEnd.length > 0) page.text("[");
   rangeText(page, key, rangeEnd);

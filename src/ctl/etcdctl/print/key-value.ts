@@ -16,7 +16,7 @@ import {
   messageBytes,
   messageJson,
   messageView,
-  type Page,
+  type OutputPage,
   type Style,
   type View,
 } from "./view.ts";
@@ -24,7 +24,7 @@ import {
 const escapedHex = (bytes: Uint8Array): string => hexOf(bytes).replaceAll(/../g, String.raw`\x$&`);
 
 /** The key on a line, the value on the next. */
-function pair(page: Page, encoded: Uint8Array, { isHex, isValueOnly }: Style): void {
+function pair(page: OutputPage, encoded: Uint8Array, { isHex, isValueOnly }: Style): void {
   const { key, value } = decodeKeyValue(encoded);
   for (const part of isValueOnly === true ? [value] : [key, value]) {
     if (isHex) page.text(escapedHex(part));
@@ -34,7 +34,7 @@ function pair(page: Page, encoded: Uint8Array, { isHex, isValueOnly }: Style): v
 }
 
 /** Prints a pair's fields. Those of a previous pair have a prefix: `"PrevKey" : …`. */
-function pairFields(page: Page, encoded: Uint8Array, { isHex }: Style, prefix = ""): void {
+function pairFields(page: OutputPage, encoded: Uint8Array, { isHex }: Style, prefix = ""): void {
   const pair = decodeKeyValue(encoded);
   const field = (name: string, value: unknown): void =>
     page.line(`"${prefix}${name}" : ${String(value)}`);
@@ -87,7 +87,7 @@ export const deleteView: View<DeleteRangeResponse> = messageView(
 
 /** Prints each response of a transaction as its own command would. */
 function printResponses(
-  page: Page,
+  page: OutputPage,
   { responses }: TxnResponse,
   style: Style,
   isSimple: boolean,

@@ -11,14 +11,21 @@ import {
   makeResponseHeader,
 } from "../../../core/proto/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
-import { type Headed, headerFields, headerJson, type Page, type Style, type View } from "./view.ts";
+import {
+  type Headed,
+  headerFields,
+  headerJson,
+  type OutputPage,
+  type Style,
+  type View,
+} from "./view.ts";
 
 export const leaseHex = (id: bigint): string => id64Hex(id).padStart(16, "0");
 
 const headerOnly = ({ header }: Headed): Uint8Array =>
   encodeResponseHeader(header ?? makeResponseHeader());
 
-const idField = (page: Page, id: bigint, { isHex }: Style): void =>
+const idField = (page: OutputPage, id: bigint, { isHex }: Style): void =>
   page.line(`"ID" : ${isHex ? leaseHex(id) : id64Signed(id)}`);
 
 export const grantView: View<LeaseGrantResponse> = {
@@ -96,7 +103,7 @@ export const leasesView: View<LeaseLeasesResponse> = {
   protobuf: headerOnly,
 };
 
-function leaseFields(page: Page, answer: LeaseKeepAliveResponse, style: Style): void {
+function leaseFields(page: OutputPage, answer: LeaseKeepAliveResponse, style: Style): void {
   headerFields(page, answer, style);
   idField(page, answer.ID, style);
   page.line(`"TTL" : ${answer.TTL}`);

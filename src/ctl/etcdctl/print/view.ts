@@ -23,8 +23,8 @@ export interface Table {
 
 /** A format that is missing here is refused, as etcdctl refuses it for the same answer. */
 export interface View<Answer> {
-  readonly simple: (page: Page, answer: Answer, style: Style) => void;
-  readonly fields?: (page: Page, answer: Answer, style: Style) => void;
+  readonly simple: (page: OutputPage, answer: Answer, style: Style) => void;
+  readonly fields?: (page: OutputPage, answer: Answer, style: Style) => void;
   readonly table?: (answer: Answer) => Table;
   readonly json: (answer: Answer, style: Style) => GoJson;
   readonly protobuf?: (answer: Answer) => Uint8Array;
@@ -42,7 +42,7 @@ export const messageView = <Name extends MessageName, Answer extends MessageType
 
 /** Throws an ExitError for a format that the answer does not have. */
 export function render<Answer>(view: View<Answer>, answer: Answer, style: Style): Uint8Array {
-  const page = new Page();
+  const page = new OutputPage();
   const { format } = style;
   if (format === "simple") view.simple(page, answer, style);
   else if (format === "json") {
@@ -58,7 +58,7 @@ export function render<Answer>(view: View<Answer>, answer: Answer, style: Style)
 }
 
 /** Buffers a command's output. It mixes text with the raw bytes of keys and values. */
-export class Page {
+export class OutputPage {
   /** Holds one character for each byte. Joining strings is far cheaper than joining many small buffers. */
   #latin1 = "";
   /** What came before `#latin1`. A string ends at 512 MiB. */
@@ -102,7 +102,7 @@ export const identity = (id: bigint, { isHex }: Style): string =>
   isHex ? id64Hex(id) : String(BigInt.asUintN(64, id));
 
 /** The revision is left out where an answer has none. */
-export function headerFields(page: Page, { header }: Headed, style: Style): void {
+export function headerFields(page: OutputPage, { header }: Headed, style: Style): void {
   page.line(`"ClusterID" : ${identity(header?.clusterId ?? 0n, style)}`);
   page.line(`"MemberID" : ${identity(header?.memberId ?? 0n, style)}`);
   if (header !== undefined && header.revision > 0) page.line(`"Revision" : ${header.revision}`);

@@ -4,7 +4,7 @@ import { methods } from "../../../client/wire/index.ts";
 import { fetchPage, Metrics, pageOptions, urlOf } from "../../../operations/metrics/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { readSettings, type Settings } from "../cluster/settings.ts";
-import { bar, Progress } from "../../printing/index.ts";
+import { bar, ProgressLine } from "../../printing/index.ts";
 import {
   belowPrefix,
   compactAt,
@@ -74,7 +74,7 @@ function countedWrites(keys: number): {
   readonly next: () => Promise<boolean>;
   readonly onWritten: () => void;
 } {
-  const progress = new Progress();
+  const progress = new ProgressLine();
   let begun = 0;
   let written = 0;
   return {

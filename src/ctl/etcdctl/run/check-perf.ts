@@ -4,7 +4,7 @@ import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
 import { pause } from "../cluster/pause.ts";
 import { readSettings } from "../cluster/settings.ts";
-import { bar, Progress } from "../../printing/index.ts";
+import { bar, ProgressLine } from "../../printing/index.ts";
 import {
   belowPrefix,
   compactAt,
@@ -53,7 +53,7 @@ export async function checkPerf(call: Call): Promise<number> {
 /** Paces the writes for a minute. */
 function pacedWrites(perSecond: number, signal: AbortSignal): () => Promise<boolean> {
   const startMs = performance.now();
-  const progress = new Progress();
+  const progress = new ProgressLine();
   let dueMs = startMs;
   return async () => {
     const nowMs = performance.now();

@@ -11,7 +11,7 @@ import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
 import { interruption, untilAborted } from "../cluster/pause.ts";
 import { waitForTurn } from "../cluster/lock-session.ts";
-import { Watch, type WatchUpdate } from "../cluster/watch.ts";
+import { CommandWatch, type WatchUpdate } from "../cluster/watch.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { rangeView } from "../print/key-value.ts";
 
@@ -67,7 +67,7 @@ async function observe(client: Client, name: string): Promise<void> {
     }
     client.show(rangeView, makeRangeResponse({ header: found.header, kvs: [leader] }));
     const { key } = decodeKeyValue(leader);
-    const watch = new Watch(client, { key, startRevision: revision + 1 }, interrupted);
+    const watch = new CommandWatch(client, { key, startRevision: revision + 1 }, interrupted);
     for await (const update of watch.updates()) if (!showLeader(client, update)) break;
   }
 }
@@ -89,7 +89,7 @@ async function firstPut(
   signal: AbortSignal,
 ): Promise<void> {
   const request = { key: prefix, rangeEnd: prefixEnd(prefix), startRevision: from };
-  for await (const { events, canceled } of new Watch(client, request, signal).updates()) {
+  for await (const { events, canceled } of new CommandWatch(client, request, signal).updates()) {
     if (canceled) throw new ExitError(1, "elect: observer lost");
     if (events.some((event) => decodeEvent(event).type === EventType.PUT)) return;
   }

@@ -13,7 +13,7 @@ import { type Call, ExitError, onlyArgument } from "../../../io/command-line/ind
 import { type Client, clientFor } from "../cluster/client.ts";
 import { pause } from "../cluster/pause.ts";
 import { readSettings, type Settings, userAndPassword } from "../cluster/settings.ts";
-import { Watch } from "../cluster/watch.ts";
+import { CommandWatch } from "../cluster/watch.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 
 const pageKeys = 1000;
@@ -92,7 +92,7 @@ class Mirror {
     const given = this.#source.call.flags.integer("rev") - 1;
     const copied = given > 0 ? given : await this.#copyAll();
     const request = { ...this.#range, startRevision: copied + 1 };
-    for await (const update of new Watch(this.#source, request).updates()) {
+    for await (const update of new CommandWatch(this.#source, request).updates()) {
       if (update.compactRevision !== 0) throw new ExitError(1, errors.compacted().message);
       if (update.canceled) throw new ExitError(1, update.cancelReason);
       await this.#apply(update.events);

@@ -10,7 +10,7 @@ import { logText } from "../client-log.ts";
 import { type Client, clientFor, failureText } from "../cluster/client.ts";
 import { readSettings } from "../cluster/settings.ts";
 import type { GoJson } from "../print/go-json.ts";
-import { Progress } from "../../printing/index.ts";
+import { ProgressLine } from "../../printing/index.ts";
 
 const checksumBytes = 32;
 const sectorBytes = 512;
@@ -77,7 +77,7 @@ async function fetch(
   let tail: Uint8Array = Buffer.alloc(0);
   let size = 0;
   let version = "";
-  using progress = new Progress();
+  using progress = new ProgressLine();
   const answers = stream[Symbol.asyncIterator]();
   for (;;) {
     const next = await answers.next().catch((error: unknown) => {

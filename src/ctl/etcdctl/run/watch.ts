@@ -17,7 +17,7 @@ import {
   UsageError,
 } from "../../../io/command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
-import { Watch, type WatchUpdate } from "../cluster/watch.ts";
+import { CommandWatch, type WatchUpdate } from "../cluster/watch.ts";
 import { watch as watchCommand } from "../commands/key-value.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 import { wordsOf } from "../input/quoted.ts";
@@ -30,11 +30,15 @@ export async function watch(call: Call): Promise<void> {
   if (call.flags.bool("interactive")) return await watchInteractively(call, range);
   const asked = parseWatchArguments(call, range);
   using client = await connect(call);
-  await follow(client, new Watch(client, asked.request), asked);
+  await follow(client, new CommandWatch(client, asked.request), asked);
   throw new ExitError(5, "watch is canceled by the server");
 }
 
-async function follow(client: Client, watch: Watch, { command }: WatchArguments): Promise<void> {
+async function follow(
+  client: Client,
+  watch: CommandWatch,
+  { command }: WatchArguments,
+): Promise<void> {
   const { call } = client;
   for await (const update of watch.updates()) {
     const { events, canceled, compactRevision, header } = update;
@@ -130,7 +134,7 @@ function parseWatchArguments(
 /** watch -i: starts a watch for each line of input, and prints the events of all. */
 async function watchInteractively(call: Call, environment: readonly string[]): Promise<never> {
   using client = await connect(call);
-  const watches: Watch[] = [];
+  const watches: CommandWatch[] = [];
   // If a watch's command fails, the program must end even while it waits for input.
   let fail: (error: unknown) => void = () => {};
   const failure = new Promise<never>((_, reject) => (fail = reject));
@@ -153,7 +157,7 @@ async function watchInteractively(call: Call, environment: readonly string[]): P
       call.err(`Invalid command ${text} (command type or key is not provided)\n`);
     } else {
       const asked = argumentsOf(watchCommand, words, environment);
-      const watch = new Watch(client, asked.request);
+      const watch = new CommandWatch(client, asked.request);
       follow(client, watch, asked).catch(fail);
       watches.push(watch);
     }

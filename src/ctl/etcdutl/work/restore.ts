@@ -2,7 +2,7 @@ import { humanSize } from "../../../base/index.ts";
 import { nodeClock, nodeDisk, nodeRandom } from "../../../io/host/node/index.ts";
 import { restoreSnapshot } from "../../../offline/restore/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
-import { Progress } from "../../printing/index.ts";
+import { ProgressLine } from "../../printing/index.ts";
 import { consoleLog } from "./console-log.ts";
 import { exitBadArguments, exitOnFailure } from "./output.ts";
 
@@ -14,7 +14,7 @@ export async function restore(call: Call): Promise<void> {
     throw new ExitError(exitBadArguments, "--mark-compacted required if --revision-bump > 0");
   }
   const name = flags.string("name");
-  using progress = new Progress();
+  using progress = new ProgressLine();
   const restored = restoreSnapshot({
     disk: nodeDisk,
     clock: nodeClock,

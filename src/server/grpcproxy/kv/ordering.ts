@@ -14,7 +14,7 @@ import {
   kvPaths,
   revisionOf,
   sleep,
-  type UnaryCall,
+  type ProxiedCall,
 } from "./unary.ts";
 
 /** A read fails after this many old answers for each endpoint. */
@@ -58,7 +58,7 @@ export class Ordering {
   /** The first read is linearizable, because an earlier run of the proxy may have answered. */
   async #range(
     message: proto.Encoded<"etcdserverpb.RangeRequest">,
-    call: UnaryCall,
+    call: ProxiedCall,
   ): Promise<proto.Encoded<"etcdserverpb.RangeResponse">> {
     if (this.revision === 0) return this.#linearizable(linearizableRange(message), call);
     const { serializable } = proto.decodeRangeRequest(message);
@@ -67,7 +67,7 @@ export class Ordering {
 
   async #txn(
     message: proto.Encoded<"etcdserverpb.TxnRequest">,
-    call: UnaryCall,
+    call: ProxiedCall,
   ): Promise<proto.Encoded<"etcdserverpb.TxnResponse">> {
     const txn = proto.decodeTxnRequest(message);
     const ops = branchesOf(txn);
@@ -80,7 +80,7 @@ export class Ordering {
     return this.#linearizable(proto.encodeTxnRequest(txn), call);
   }
 
-  async #linearizable(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+  async #linearizable(message: Uint8Array, call: ProxiedCall): Promise<Uint8Array> {
     const before = this.revision;
     const answer = await call.forward(message);
     const revision = revisionOf(answer);
@@ -89,7 +89,7 @@ export class Ordering {
     return answer;
   }
 
-  async #serializable(message: Uint8Array, call: UnaryCall): Promise<Uint8Array> {
+  async #serializable(message: Uint8Array, call: ProxiedCall): Promise<Uint8Array> {
     const before = this.revision;
     for (let left = attemptsPerEndpoint * this.#channel.endpoints.length; left > 0; left--) {
       const switches = this.#switches;

@@ -8,7 +8,14 @@ import { Lru } from "../lru.ts";
 import type { ProxyMeters } from "../metrics.ts";
 import { credentialsOf, type Upstream } from "../upstream.ts";
 import { type Interval, intervalOf, type KeyRange, overlap, writesOf } from "./key-ranges.ts";
-import { type AnyHandler, byPath, handling, kvPaths, revisionOf, type UnaryCall } from "./unary.ts";
+import {
+  type AnyHandler,
+  byPath,
+  handling,
+  kvPaths,
+  revisionOf,
+  type ProxiedCall,
+} from "./unary.ts";
 
 const cacheEntriesMax = 2048;
 const cacheBytesMax = 64 * 1024 * 1024;
@@ -48,7 +55,7 @@ export function cached(upstream: Upstream, deps: CacheDeps): Upstream {
   const cache = new RangeCache(deps);
   const writing =
     <Bytes extends Uint8Array>(rangesOf: (message: Bytes) => readonly KeyRange[]) =>
-    (message: Bytes, call: UnaryCall): Promise<Uint8Array | undefined> => {
+    (message: Bytes, call: ProxiedCall): Promise<Uint8Array | undefined> => {
       const ranges = rangesOf(message);
       const invalidate = (): void => cache.invalidate(ranges);
       // The write has been applied when its answer begins, and the client may take long to read that.
@@ -92,7 +99,7 @@ class RangeCache {
 
   async read(
     message: proto.Encoded<"etcdserverpb.RangeRequest">,
-    call: UnaryCall,
+    call: ProxiedCall,
   ): Promise<proto.Encoded<"etcdserverpb.RangeResponse"> | undefined> {
     const { clock, meters } = this.#deps;
     const request = proto.decodeRangeRequest(message);

@@ -30,7 +30,7 @@ export const sleep = (clock: Clock, ms: number): Promise<void> =>
   new Promise((resolve) => clock.after(ms, resolve));
 
 /** One call of a client. What is opened through it ends when the client stops waiting. */
-export class UnaryCall implements Upstream {
+export class ProxiedCall implements Upstream {
   readonly request: CallRequest;
   readonly #upstream: Upstream;
   readonly #open = new Set<ClientCall>();
@@ -102,11 +102,14 @@ export class UnaryCall implements Upstream {
 /** A handler owns `message`. It may throw an EtcdError or a MalformedError. See `pass` for undefined. */
 type UnaryHandler<Path extends MethodPath> = (
   message: RequestBytes<Path>,
-  call: UnaryCall,
+  call: ProxiedCall,
 ) => Promise<ResponseBytes<Path> | undefined>;
 
 /** A handler that treats the messages of all methods alike. */
-export type AnyHandler = (message: Uint8Array, call: UnaryCall) => Promise<Uint8Array | undefined>;
+export type AnyHandler = (
+  message: Uint8Array,
+  call: ProxiedCall,
+) => Promise<Uint8Array | undefined>;
 
 /** Returns a function that finds a handler by its path. */
 export function byPath(handlers: { readonly [Path in PathOfKind<"unary">]?: UnaryHandler<Path> }): (
@@ -124,7 +127,7 @@ export const handling = (
   open: (request, events) => {
     const handler = handlerOf(request.path);
     if (handler === undefined) return upstream.open(request, events);
-    const call = new UnaryCall(upstream, request, events.onPart);
+    const call = new ProxiedCall(upstream, request, events.onPart);
     let hasEnded = false;
     const end = (status: CallStatus, answer?: Uint8Array): void => {
       if (hasEnded) return;

@@ -2,7 +2,7 @@
 import { bytesFromLatin1, latin1FromBytes, openEnd } from "../../../base/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import { intervalOf, type KeyRange, overlap, writesOf, withPrefix } from "../kv/key-ranges.ts";
-import { kvPaths, sleep, type UnaryCall } from "../kv/unary.ts";
+import { kvPaths, sleep, type ProxiedCall } from "../kv/unary.ts";
 import { UpstreamStream } from "../watch/upstream-stream.ts";
 import { compareCreated, markerEvents, rangeAt, rangeOp, revokeTxn } from "./markers.ts";
 import type { LeasingDeps, OwnedKeys } from "./owned-keys.ts";
@@ -18,7 +18,7 @@ export async function guardedWrite(
   deps: LeasingDeps,
   keys: OwnedKeys,
   request: proto.RequestOpRequest,
-  call: UnaryCall,
+  call: ProxiedCall,
 ): Promise<proto.ResponseOpResponse> {
   const writes = writesOf(request);
   const isExact = writes.length + 1 + widthOf(request) <= txnOpsMax;
@@ -101,7 +101,7 @@ function covering(ranges: readonly KeyRange[]): KeyRange {
 }
 
 /** Asks the owners to give up their keys. Returns true once all markers are known to be gone. */
-async function revokeAll(markers: readonly proto.KeyValue[], call: UnaryCall): Promise<boolean> {
+async function revokeAll(markers: readonly proto.KeyValue[], call: ProxiedCall): Promise<boolean> {
   const distinct = [...new Map(markers.map((one) => [latin1FromBytes(one.key), one])).values()];
   const stream = new UpstreamStream(call, call.request.metadata ?? {});
   try {
@@ -118,7 +118,7 @@ async function revokeAll(markers: readonly proto.KeyValue[], call: UnaryCall): P
 
 async function revoke(
   marker: proto.KeyValue,
-  call: UnaryCall,
+  call: ProxiedCall,
   stream: UpstreamStream,
 ): Promise<boolean> {
   const answer = proto.decodeTxnResponse(await call.ask(kvPaths.txn, revokeTxn(marker)));

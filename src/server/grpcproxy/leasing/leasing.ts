@@ -5,12 +5,18 @@ import { EtcdError } from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import { writesOf } from "../kv/key-ranges.ts";
-import { byPath, handling, kvPaths, type UnaryCall } from "../kv/unary.ts";
+import { byPath, handling, kvPaths, type ProxiedCall } from "../kv/unary.ts";
 import { credentialsOf, type Upstream } from "../upstream.ts";
 import { guardedWrite } from "./guarded-write.ts";
 import { answerOf, isPlainRead, readTxn } from "./local-read.ts";
 import { acquireTxn, rangeAt } from "./markers.ts";
-import { isRefusal, type LeasingDeps, type OwnedKey, OwnedKeys, Session } from "./owned-keys.ts";
+import {
+  isRefusal,
+  type LeasingDeps,
+  type OwnedKey,
+  OwnedKeys,
+  LeasingSession,
+} from "./owned-keys.ts";
 
 interface LeasingOptions extends Omit<LeasingDeps, "session"> {
   readonly log: Log;
@@ -24,7 +30,7 @@ export class Leasing {
   readonly #keys: OwnedKeys;
 
   constructor(options: LeasingOptions) {
-    const session = new Session(options.upstream, options.clock, options.log, () =>
+    const session = new LeasingSession(options.upstream, options.clock, options.log, () =>
       this.#keys.clear(),
     );
     this.#deps = { ...options, session };
@@ -53,7 +59,7 @@ export class Leasing {
   }
 
   /** Only a member can tell what a token may read, so calls with one are never answered here. */
-  #mayAnswer(call: UnaryCall): boolean {
+  #mayAnswer(call: ProxiedCall): boolean {
     return this.#deps.session.isValid && credentialsOf(call.request.metadata) === "";
   }
 
@@ -67,7 +73,7 @@ export class Leasing {
 
   async #range(
     message: proto.Encoded<"etcdserverpb.RangeRequest">,
-    call: UnaryCall,
+    call: ProxiedCall,
   ): Promise<proto.Encoded<"etcdserverpb.RangeResponse"> | undefined> {
     const request = proto.decodeRangeRequest(message);
     if (!this.#mayAnswer(call) || !isPlainRead(request)) return call.pass(message);
@@ -79,7 +85,7 @@ export class Leasing {
   }
 
   /** Reads a key in order to keep it. Returns undefined if the key cannot be kept now. */
-  async #load(key: Uint8Array, call: UnaryCall): Promise<proto.RangeResponse | undefined> {
+  async #load(key: Uint8Array, call: ProxiedCall): Promise<proto.RangeResponse | undefined> {
     const owned = this.#keys.get(key);
     if (owned === undefined) {
       const reserved = this.#keys.reserve(key);
@@ -95,7 +101,7 @@ export class Leasing {
   async #acquire(
     owned: OwnedKey,
     key: Uint8Array,
-    call: UnaryCall,
+    call: ProxiedCall,
   ): Promise<proto.RangeResponse | undefined> {
     const { session } = this.#deps;
     let answer: proto.TxnResponse;
@@ -124,7 +130,7 @@ export class Leasing {
 
   async #txn(
     message: proto.Encoded<"etcdserverpb.TxnRequest">,
-    call: UnaryCall,
+    call: ProxiedCall,
   ): Promise<proto.Encoded<"etcdserverpb.TxnResponse"> | undefined> {
     const value = proto.decodeTxnRequest(message);
     const request = { case: "requestTxn", value } as const;
@@ -138,7 +144,7 @@ export class Leasing {
   async #write(
     request: proto.RequestOpRequest,
     message: Uint8Array,
-    call: UnaryCall,
+    call: ProxiedCall,
   ): Promise<Uint8Array> {
     // An empty key is an error. Inside a transaction, the namespace would turn it into a key.
     if (request.case !== "requestTxn" && request.value.key.length === 0) {

@@ -34,7 +34,7 @@ export interface OwnedKey {
 export interface LeasingDeps {
   readonly upstream: Upstream;
   readonly prefix: Uint8Array;
-  readonly session: Session;
+  readonly session: LeasingSession;
   readonly clock: Clock;
   readonly meters: ProxyMeters;
 }
@@ -235,7 +235,7 @@ const sessionRetryMs = 1000;
 const timeoutMs = 5000;
 
 /** The lease that this proxy's markers are attached to. The proxy has no token of its own. */
-export class Session {
+export class LeasingSession {
   /** Zero while there is none. */
   lease = 0n;
   readonly #upstream: Upstream;

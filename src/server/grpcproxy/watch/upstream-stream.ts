@@ -2,7 +2,7 @@ import { Code } from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { CallStatus, ClientCall } from "../../../io/grpc-client/index.ts";
 import { type Metadata, statusOf, type Upstream } from "../upstream.ts";
-import { Batch } from "./batch.ts";
+import { EventBatch } from "./event-batch.ts";
 
 export const watchPath: proto.MethodPath = "/etcdserverpb.Watch/Watch";
 /** The fragments of one response are collected up to this size. */
@@ -17,7 +17,7 @@ const refusedRequest = proto.makeWatchCreateRequest({
 
 export interface WatcherEvents {
   onCreated(header: proto.ResponseHeader): void;
-  onBatch(batch: Batch): void;
+  onBatch(batch: EventBatch): void;
   /** A periodic progress notification. */
   onNotify?(header: proto.ResponseHeader): void;
   /** The member refused the watcher, or cancelled it. No event follows. */
@@ -37,7 +37,7 @@ export interface UpstreamWatcher {
   createdRevision: number | undefined;
   /** All events up to this revision were delivered. Zero until the member says so. */
   through: number;
-  fragments: Batch | undefined;
+  fragments: EventBatch | undefined;
 }
 
 /** A Watch stream to a member. It is open only while it has watchers. */
@@ -181,7 +181,7 @@ export class UpstreamStream {
   }
 
   #collect(watcher: UpstreamWatcher, response: proto.WatchResponse): void {
-    const batch = watcher.fragments ?? new Batch();
+    const batch = watcher.fragments ?? new EventBatch();
     batch.add(response);
     watcher.fragments = response.fragment ? batch : undefined;
     if (batch.bytes > batchBytesMax) {

@@ -1,7 +1,7 @@
 import { latin1FromBytes, ownBytes } from "../../../base/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import { leaderRequirementOf, type Metadata } from "../upstream.ts";
-import type { Batch } from "./batch.ts";
+import type { EventBatch } from "./event-batch.ts";
 import type { UpstreamWatcher } from "./upstream-stream.ts";
 
 /** Where a watcher's events come from. */
@@ -16,7 +16,7 @@ type WatcherSource =
 /** What a group needs from a watcher's client stream. */
 export interface WatcherOwner {
   readonly metadata: Metadata;
-  deliver(watcher: Watcher, batch: Batch): void;
+  deliver(watcher: Watcher, batch: EventBatch): void;
   notify(watcher: Watcher, header: proto.ResponseHeader): void;
   /** The watcher may now be able to join a shared one. */
   tryJoin(watcher: Watcher): void;

@@ -20,7 +20,7 @@ const catchUpPollMs = 10;
 const hashMs = 3_600_000;
 const failedTaskPauseMs = 5000;
 
-export class Session {
+export class BackupSession {
   readonly #context: Context;
   readonly #policy: Policy;
   readonly #journal: Journal;

@@ -2,7 +2,7 @@
 
 const leastBetweenMs = 100;
 
-export class Progress {
+export class ProgressLine {
   readonly #isShown = process.stderr.isTTY;
   #lastMs = -Infinity;
   #width = 0;

@@ -5,7 +5,7 @@ import { type RequestSink, type ServerCall, whenCancelled } from "../../../io/gr
 import type { CallStatus } from "../../../io/grpc-client/index.ts";
 import type { Cancel, Clock } from "../../../io/host/index.ts";
 import { isMemberLost, type Metadata, metadataOf, statusOf, type Upstream } from "../upstream.ts";
-import type { Batch } from "./batch.ts";
+import type { EventBatch } from "./event-batch.ts";
 import type { WatchGroups } from "./groups.ts";
 import { Outbox } from "./outbox.ts";
 import { UpstreamStream } from "./upstream-stream.ts";
@@ -42,7 +42,7 @@ export interface WatchDeps {
  * it and sends its history. It then joins a shared watcher if there is one. It returns to the own stream
  * when its client falls behind or the member is lost. Requests are handled one at a time.
  */
-export class ClientStream implements RequestSink, WatcherOwner {
+export class ProxyWatchStream implements RequestSink, WatcherOwner {
   readonly metadata: Metadata;
   readonly #call: ServerCall;
   readonly #groups: WatchGroups;
@@ -92,7 +92,7 @@ export class ClientStream implements RequestSink, WatcherOwner {
   /** The watchers live on until the call ends. */
   halfClose(): void {}
 
-  deliver(watcher: Watcher, batch: Batch): void {
+  deliver(watcher: Watcher, batch: EventBatch): void {
     const fragments = batch.from(watcher.nextRevision);
     if (!this.#outbox.hasRoomFor(fragments)) {
       watcher.nextRevision = Math.max(watcher.nextRevision, batch.firstRevision);

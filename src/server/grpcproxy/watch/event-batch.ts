@@ -11,7 +11,7 @@ const revisionOf = (event: Uint8Array): number =>
   decodeKeyValue(decodeEvent(event).kv ?? emptyBytes).modRevision;
 
 /** One response with events, in all its fragments. It always holds whole revisions. */
-export class Batch {
+export class EventBatch {
   /** Encoded responses without a watch id, so that all watchers can share them. */
   readonly fragments: Uint8Array[] = [];
   bytes = 0;

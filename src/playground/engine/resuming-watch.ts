@@ -22,7 +22,7 @@ const singleKey = {
   fragment: false,
 };
 
-export class Watcher {
+export class ResumingWatch {
   readonly #link: ClientLink;
   #connection: Connection | undefined;
 
