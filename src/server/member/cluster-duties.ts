@@ -8,7 +8,7 @@ import { HungDisk } from "./cluster/hung-disk.ts";
 import type { Cancel } from "../../io/host/index.ts";
 import type { Sha1 } from "../../io/initial-cluster/index.ts";
 import { forwardingOf } from "./cluster/leader-forwarding.ts";
-import { Leadership } from "./cluster/leadership.ts";
+import { LeadershipTransfer } from "./cluster/leadership.ts";
 import { LostLeader } from "./cluster/lost-leader.ts";
 import { MembershipChanges } from "./cluster/membership-changes.ts";
 import { PromotionForwarding } from "./cluster/promotion-forwarding.ts";
@@ -26,7 +26,7 @@ const checkpointIntervalMs = 5000;
 const trimIntervalMs = 5000;
 
 export class ClusterDuties {
-  readonly leadership: Leadership;
+  readonly leadership: LeadershipTransfer;
   readonly membership: MembershipChanges;
   readonly versions: VersionMonitor;
   readonly corruption: CorruptionDuty;
@@ -45,7 +45,15 @@ export class ClusterDuties {
     const forwarding = forwardingOf(state, ask);
     const { preVote } = options;
     this.lostLeader = new LostLeader({ loop, raft, clock, log, electionMs, heartbeatMs, preVote });
-    this.leadership = new Leadership({ loop, raft, cluster, peers, clock, log, electionMs });
+    this.leadership = new LeadershipTransfer({
+      loop,
+      raft,
+      cluster,
+      peers,
+      clock,
+      log,
+      electionMs,
+    });
     const { leadership } = this;
     this.#hungDisk = new HungDisk({ memberId, raft, leadership, clock, log, electionMs });
     const promotions =

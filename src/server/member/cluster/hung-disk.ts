@@ -4,12 +4,12 @@
 import type { Id64 } from "../../../base/index.ts";
 import type { RawNode } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
-import type { Leadership } from "./leadership.ts";
+import type { LeadershipTransfer } from "./leadership.ts";
 
 export interface HungDiskDeps {
   readonly memberId: Id64;
   readonly raft: Pick<RawNode, "status">;
-  readonly leadership: Pick<Leadership, "move">;
+  readonly leadership: Pick<LeadershipTransfer, "move">;
   readonly clock: Clock;
   readonly log: Log;
   readonly electionMs: number;

@@ -20,7 +20,7 @@ export interface LeadershipDeps {
 
 export type Moved = (error: EtcdError | undefined) => void;
 
-export class Leadership {
+export class LeadershipTransfer {
   readonly #deps: LeadershipDeps;
 
   constructor(deps: LeadershipDeps) {
