@@ -1,5 +1,5 @@
 // What a database should hold, as plain maps: bucket → key → value, in latin1 text.
-import type { View } from "../../src/io/bbolt/index.ts";
+import type { DatabaseView } from "../../src/io/bbolt/index.ts";
 
 export type Model = Map<string, Map<string, string>>;
 
@@ -8,7 +8,7 @@ export function modelOf(model: Model): Model {
 }
 
 /** Reads a whole view with its cursor, and checks the result against its scan. */
-export function readModel(view: View): Model {
+export function readModel(view: DatabaseView): Model {
   const model: Model = new Map();
   for (const name of view.bucketNames()) {
     // A damaged file may hold a key twice, so compare lists of elements and not maps.

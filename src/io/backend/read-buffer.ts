@@ -7,7 +7,7 @@ import {
   deleted,
   type Operations,
   type Page,
-  type View,
+  type DatabaseView,
 } from "../bbolt/index.ts";
 
 /**
@@ -18,7 +18,7 @@ import {
 export interface ReadBuffer {
   active: Batch;
   committing: Batch | undefined;
-  view: View;
+  view: DatabaseView;
   /** Changes whenever a layer is replaced, which invalidates cursor positions. */
   epoch: number;
 }

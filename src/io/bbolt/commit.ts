@@ -8,7 +8,7 @@ import type { PageSums } from "./pages/page-sums.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Operations } from "./tree/operations.ts";
 import { type NewRoot, TreeUpdate } from "./tree/tree.ts";
-import type { View } from "./view.ts";
+import type { DatabaseView } from "./view.ts";
 import type { Prefetch, Work } from "./tree/work.ts";
 
 export interface CommitOptions {
@@ -27,7 +27,7 @@ export interface CommitBase {
   readonly pager: Pager;
   readonly freelist: Freelist;
   /** The last committed state. */
-  readonly view: View;
+  readonly view: DatabaseView;
   /** Transaction ids that readers hold. */
   readonly readers: readonly number[];
   readonly sums: PageSums | undefined;

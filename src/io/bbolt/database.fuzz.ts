@@ -2,7 +2,13 @@
 import { ManualDisk } from "../../../test/manual-disk.ts";
 import { readModel } from "../../../test/bbolt/model.ts";
 import { assert, type RandomSource, seededRandom } from "../../base/index.ts";
-import { Batch, CorruptFileError, Database, InvalidDatabaseError, type View } from "./index.ts";
+import {
+  Batch,
+  CorruptFileError,
+  Database,
+  InvalidDatabaseError,
+  type DatabaseView,
+} from "./index.ts";
 
 const path = "db";
 const pageBytes = 1024;
@@ -42,7 +48,7 @@ function damage(random: RandomSource, bytes: Uint8Array): void {
 }
 
 /** Reads the elements by cursor, by scan and by key. */
-function readAll(view: View): void {
+function readAll(view: DatabaseView): void {
   for (const name of view.bucketNames()) {
     const bucket = view.bucket(name);
     if (bucket === undefined) continue;

@@ -13,7 +13,7 @@ import { PageLoader, type PageRequest } from "./pages/page-loader.ts";
 import { PageSums } from "./pages/page-sums.ts";
 import { Pager } from "./pages/pager.ts";
 import { type MoveOptions, type MovePlan, planMoves } from "./tree/move-plan.ts";
-import { ReadTransaction, View } from "./view.ts";
+import { ReadTransaction, DatabaseView } from "./view.ts";
 import type { Prefetch, Work } from "./tree/work.ts";
 
 /**
@@ -48,7 +48,7 @@ export class Database {
   #hasTrustedSums = false;
   #isStamped = false;
   readonly #options: DatabaseOptions;
-  #view: View;
+  #view: DatabaseView;
   /** Until the walk of `#unlisted` has ended, it knows only the pages that our commits have freed. */
   readonly #freelist: Freelist;
   /**
@@ -81,7 +81,7 @@ export class Database {
     const pagerOptions = { cacheBytesMax, sums: this.#sums, onDamage };
     this.#pager = new Pager(file, options.path, meta.pageBytes, pagerOptions);
     this.#loader = new PageLoader(this.#pager, () => this.prefetches);
-    this.#view = new View(this.#pager, meta);
+    this.#view = new DatabaseView(this.#pager, meta);
     this.#previousHighWater = meta.highWater;
     const needed = meta.highWater * meta.pageBytes;
     if (this.#pager.fileBytes < needed) {
@@ -124,7 +124,7 @@ export class Database {
   }
 
   /** The last committed state. Each commit replaces it, so a read over several turns must pin a view. */
-  get view(): View {
+  get view(): DatabaseView {
     return this.#view;
   }
   get meta(): Meta {
@@ -492,6 +492,6 @@ export class Database {
     this.#addedPages += commit.addedPages;
     this.#isStamped = this.#sums !== undefined;
     this.#previousHighWater = this.meta.highWater;
-    this.#view = new View(this.#pager, commit.meta);
+    this.#view = new DatabaseView(this.#pager, commit.meta);
   }
 }

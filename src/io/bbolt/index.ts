@@ -13,7 +13,7 @@ export { compareKeyAt } from "./format/inode.ts";
 export type { Page } from "./format/page.ts";
 export type { PageRequest } from "./pages/page-loader.ts";
 export type { FileImage } from "./image.ts";
-export { type ReadTransaction, View } from "./view.ts";
+export { type ReadTransaction, DatabaseView } from "./view.ts";
 export type { Cursor } from "./tree/cursor.ts";
 export type { MovePlan, MovePosition } from "./tree/move-plan.ts";
 export { deleted, Operations } from "./tree/operations.ts";

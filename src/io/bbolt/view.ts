@@ -21,7 +21,7 @@ export type ElementVisitor = (
 ) => boolean | void;
 
 /** The database as one meta page describes it. Valid while its pages are not written over. */
-export class View {
+export class DatabaseView {
   readonly meta: Meta;
   readonly #pager: Pager;
   readonly #root: Bucket;
@@ -111,7 +111,7 @@ function visitLeaf(page: Page, visit: ElementVisitor): boolean {
  * A view that later commits do not change: the pages it can see are not written over until it is
  * closed. Long-lived ones make the file grow.
  */
-export class ReadTransaction extends View {
+export class ReadTransaction extends DatabaseView {
   readonly #pager: Pager;
   readonly #seen: SeenPages;
   readonly #end: () => void;

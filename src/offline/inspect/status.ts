@@ -16,7 +16,7 @@ import {
   tombstoneKeyLength,
   TreeIndex,
 } from "../../core/mvcc/index.ts";
-import type { Database, View } from "../../io/bbolt/index.ts";
+import type { Database, DatabaseView } from "../../io/bbolt/index.ts";
 import type { Disk } from "../../io/host/index.ts";
 import { type LockOptions, openDatabase, withFileName } from "../database-file.ts";
 import { checkPages } from "../soundness.ts";
@@ -70,7 +70,7 @@ function statusOf(database: Database, path: string): SnapshotStatus {
   };
 }
 
-function storageVersionOf(view: View): string {
+function storageVersionOf(view: DatabaseView): string {
   const text = view.get(view.bucket("meta")!, bytesFromLatin1("storageVersion"))?.toString() ?? "";
   return parseVersion(text) === undefined ? "" : text;
 }

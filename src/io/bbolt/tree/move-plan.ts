@@ -3,7 +3,7 @@ import { ownBytes } from "../../../base/index.ts";
 import { isLong } from "../format/lone.ts";
 import { headerBytes, type Page } from "../format/page.ts";
 import type { Pager } from "../pages/pager.ts";
-import type { View } from "../view.ts";
+import type { DatabaseView } from "../view.ts";
 import { Operations } from "./operations.ts";
 import { keysPerPageMin } from "./split.ts";
 import { walkTree } from "./walk.ts";
@@ -47,7 +47,7 @@ interface Leaf {
 /** Plans a bounded number of moves. The view must stay valid until it returns. */
 export function* planMoves(
   pager: Pager,
-  view: View,
+  view: DatabaseView,
   options: MoveOptions,
   work: Work,
 ): Generator<void, MovePlan> {
