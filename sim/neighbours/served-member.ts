@@ -8,13 +8,18 @@ import { KeptRequests } from "../../src/io/grpc/kept-requests.ts";
 import type { Scheduler } from "../../src/server/load/index.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";
 import { services } from "../../src/server/rpc/index.ts";
-import { Traffic } from "../../src/server/traffic/index.ts";
+import { TrafficAccounts } from "../../src/server/traffic/index.ts";
 import type { Served } from "./link.ts";
 
 export function serve(server: EtcdMember, budgetBytes: number): Served & { scheduler: Scheduler } {
   const { clock, options } = server;
   const account = new ByteAccount({ clock, budgetBytes });
-  const traffic = new Traffic({ member: server, account, cpuMs: () => 0, activeMs: () => 0 });
+  const traffic = new TrafficAccounts({
+    member: server,
+    account,
+    cpuMs: () => 0,
+    activeMs: () => 0,
+  });
   const { methods, scheduler } = services(server, {
     maxTxnOps: 128,
     maxRequestBytes: options.maxRequestBytes,

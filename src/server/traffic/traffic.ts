@@ -55,7 +55,7 @@ interface Mark {
 }
 
 /** Accounts for the calls of a member's clients. */
-export class Traffic {
+export class TrafficAccounts {
   readonly quotas: PrefixQuotas;
   /** Time that calls have waited, in all. */
   waitMs = 0;

@@ -14,7 +14,7 @@ import { memoryLimitBytes, threadCpuMs } from "../../../io/host/node/index.ts";
 import { type Config, UsageError } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { counter, gauge } from "../../metrics/index.ts";
-import { parseLimits, Traffic, trafficTickMs } from "../../traffic/index.ts";
+import { parseLimits, TrafficAccounts, trafficTickMs } from "../../traffic/index.ts";
 import type { MemberRun } from "../start/member-run.ts";
 import type { ServerMetrics } from "./metrics.ts";
 
@@ -38,8 +38,8 @@ export async function openTraffic(
   deps: TrafficHost,
   member: EtcdMember,
   account: ByteAccount,
-): Promise<{ readonly traffic: Traffic; readonly close: () => void }> {
-  const traffic = new Traffic({
+): Promise<{ readonly traffic: TrafficAccounts; readonly close: () => void }> {
+  const traffic = new TrafficAccounts({
     member,
     cpuMs: threadCpuMs,
     activeMs: () => performance.eventLoopUtilization().active,
@@ -72,7 +72,11 @@ function addMemoryMetrics({ registry }: ServerMetrics, account: ByteAccount): vo
   registry.addValue(resets, () => account.evictedCalls);
 }
 
-function addMetrics({ registry }: ServerMetrics, traffic: Traffic, member: EtcdMember): void {
+function addMetrics(
+  { registry }: ServerMetrics,
+  traffic: TrafficAccounts,
+  member: EtcdMember,
+): void {
   const overloaded = gauge("quorate_traffic_overloaded", "Whether clients overload this member.");
   const waits = counter("quorate_traffic_wait_seconds_total", "Time that calls waited their turn.");
   registry.addValue(overloaded, () => traffic.isOverloaded);
@@ -101,7 +105,7 @@ function addMetrics({ registry }: ServerMetrics, traffic: Traffic, member: EtcdM
 /** Reads the file now, and again whenever it has changed. A bad change leaves the limits as they are. */
 async function followLimits(
   { config, host, log }: TrafficHost,
-  traffic: Traffic,
+  traffic: TrafficAccounts,
 ): Promise<{ readonly stop: Cancel; isRejected(): boolean }> {
   const { parse } = await import("yaml");
   const path = config.limitsFile;
