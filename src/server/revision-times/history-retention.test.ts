@@ -6,7 +6,7 @@ import { after, test } from "node:test";
 import { silentLog } from "../../io/host/index.ts";
 import { nodeHost } from "../../io/host/node/index.ts";
 import { HistoryRetention, type RetainedStore } from "./history-retention.ts";
-import { Timeline } from "./timeline.ts";
+import { RevisionTimeline } from "./timeline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-retention-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -24,7 +24,7 @@ class Member implements RetainedStore {
   /** The share of the quota that live keys take. */
   liveShare = 0;
   wallMs = Date.UTC(2026, 0, 1);
-  timeline = new Timeline();
+  timeline = new RevisionTimeline();
   readonly path = join(folder, String(members++));
   /** The share of the quota that each revision takes. */
   readonly #shares = [0, 0];
@@ -118,7 +118,7 @@ const mishaps: Record<string, (member: Member) => unknown> = {
   },
   "the clock is set back": (member) => (member.wallMs -= 5 * dayMs),
   "the times of revisions are lost": (member) =>
-    member.restart(() => void (member.timeline = new Timeline())),
+    member.restart(() => void (member.timeline = new RevisionTimeline())),
   "the file of the running time is damaged": (member) =>
     member.restart(() => writeFileSync(member.path, "x".repeat(1000))),
 };

@@ -11,7 +11,7 @@
 import { formatDuration, type Id64, id64Low } from "../../base/index.ts";
 import type { Clock, Disk, Log } from "../../io/host/index.ts";
 import { RunningAges } from "./running-ages.ts";
-import { emptyRevision, type Timeline } from "./timeline.ts";
+import { emptyRevision, type RevisionTimeline } from "./timeline.ts";
 import { TimesFile } from "./times-file.ts";
 
 /** What the rule reads of a member, and does to it. */
@@ -33,7 +33,7 @@ export interface RetainedStore {
 interface Deps {
   readonly retentionMs: number;
   readonly store: RetainedStore;
-  readonly timeline: Timeline;
+  readonly timeline: RevisionTimeline;
   /** The file of the running time. */
   readonly path: string;
   readonly clusterId: Id64;

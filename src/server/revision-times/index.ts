@@ -3,5 +3,5 @@
 // The record is bounded, lives outside etcd's files, and never delays or stops the member.
 export { HistoryRetention, type RetainedStore } from "./history-retention.ts";
 export { RevisionTimes } from "./revision-times.ts";
-export { isExact, type Timeline } from "./timeline.ts";
+export { isExact, type RevisionTimeline } from "./timeline.ts";
 export { recordSum } from "./anchors.ts";

@@ -9,7 +9,7 @@ import {
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import type { Cancel, Clock, Disk, Log } from "../../io/host/index.ts";
 import { type Anchor, confirmedAnchors, withAnchor } from "./anchors.ts";
-import { emptyRevision, Timeline } from "./timeline.ts";
+import { emptyRevision, RevisionTimeline } from "./timeline.ts";
 import { TimesFile } from "./times-file.ts";
 import { CommitObservations } from "./commit-observations.ts";
 
@@ -40,7 +40,7 @@ const saveAfterMs = 1000;
 const spansPerWrite = 4096;
 
 export class RevisionTimes {
-  readonly timeline: Timeline;
+  readonly timeline: RevisionTimeline;
   readonly #deps: Deps;
   readonly #file: TimesFile;
   readonly #observations = new CommitObservations();
@@ -115,17 +115,17 @@ export class RevisionTimes {
     this.#file.close();
   }
 
-  #load(): Timeline {
+  #load(): RevisionTimeline {
     try {
       const { spans, anchors } = this.#file.read();
-      const timeline = new Timeline(spans);
+      const timeline = new RevisionTimeline(spans);
       this.#anchors = confirmedAnchors(anchors, this.#deps.recordSum);
       // A file of an earlier version has no anchors, and is kept.
       if (anchors.length > 0) timeline.forgetAfter(this.#anchors.at(-1)?.revision ?? emptyRevision);
       return timeline;
     } catch (error) {
       this.#warn(error);
-      return new Timeline();
+      return new RevisionTimeline();
     }
   }
 

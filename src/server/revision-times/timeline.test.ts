@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isExact, spansMax, Timeline } from "./timeline.ts";
+import { isExact, spansMax, RevisionTimeline } from "./timeline.ts";
 import { fc } from "../../../test/fast-check.ts";
 
 const startMs = Date.UTC(2026, 0, 1);
 
 test("changes of one second share a span, and a whole second names one revision", () => {
-  const timeline = new Timeline();
+  const timeline = new RevisionTimeline();
   for (const [at, ms] of [10, 999, 1000, 5500].entries()) {
     timeline.add(2 + at, startMs + ms - 3, startMs + ms);
   }
@@ -23,7 +23,7 @@ test("the true revision of any second lies within the answer", () => {
     replayedAfterMs: fc.option(fc.nat(5000), { freq: 2 }),
   });
   const holds = fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
-    const timeline = new Timeline();
+    const timeline = new RevisionTimeline();
     const madeMs: number[] = [];
     let nowMs = startMs;
     for (const { afterMs, replayedAfterMs } of changes) {
@@ -42,7 +42,7 @@ test("the true revision of any second lies within the answer", () => {
 
 test("a change that is learnt late gets no time, and those around it keep theirs", () => {
   for (const sightedMs of [0, startMs + 1250]) {
-    const timeline = new Timeline();
+    const timeline = new RevisionTimeline();
     timeline.add(2, startMs + 1200, startMs + 1201);
     timeline.add(3, sightedMs, startMs + 2300);
     timeline.add(4, startMs + 3400, startMs + 3401);
@@ -59,7 +59,7 @@ test("a change that is learnt late gets no time, and those around it keep theirs
 });
 
 test("a change keeps its time after a slow commit, or if one before it was in the same second", () => {
-  const timeline = new Timeline();
+  const timeline = new RevisionTimeline();
   timeline.add(2, startMs + 200, startMs + 1200);
   timeline.add(3, 0, startMs + 1900);
   assert.deepEqual(timeline.spans.map(isExact), [true]);
@@ -67,13 +67,13 @@ test("a change keeps its time after a slow commit, or if one before it was in th
 });
 
 test("late changes of one second share a span too", () => {
-  const timeline = new Timeline();
+  const timeline = new RevisionTimeline();
   for (let at = 0; at < 1000; at++) timeline.add(2 + at, startMs + at - 1500, startMs + at);
   assert.deepEqual(timeline.spans.map(isExact), [false]);
 });
 
 test("a full timeline keeps recent seconds and widens old ones", () => {
-  const timeline = new Timeline();
+  const timeline = new RevisionTimeline();
   const timeOf = (revision: number): number => startMs + revision * 1000 + 500;
   const last = 2 * spansMax;
   for (let at = 2; at <= last; at++) timeline.add(at, timeOf(at) - 1, timeOf(at));
@@ -84,7 +84,7 @@ test("a full timeline keeps recent seconds and widens old ones", () => {
 });
 
 test("a clock that is set back leaves no time in the future", () => {
-  const timeline = new Timeline();
+  const timeline = new RevisionTimeline();
   for (const [at, ms] of [0, 86_400_000, 60_000].entries()) {
     timeline.add(2 + at, startMs + ms, startMs + ms);
   }

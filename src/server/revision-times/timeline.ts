@@ -33,7 +33,7 @@ const sharePeriod = (a: Span, b: Span, periodMs: number): boolean =>
   Math.floor(a.latestMs / periodMs) === Math.floor(b.latestMs / periodMs);
 
 /** Revisions and both bounds never decrease from one span to the next. */
-export class Timeline {
+export class RevisionTimeline {
   #spans: Span[];
   #changedFrom = Infinity;
 

@@ -4,7 +4,7 @@ import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { LoginQueue, Scheduler } from "../load/index.ts";
 import type { Digest, EtcdMember } from "../member/index.ts";
-import type { Timeline } from "../revision-times/index.ts";
+import type { RevisionTimeline } from "../revision-times/index.ts";
 import { authHandlers } from "./auth/auth.ts";
 import { backendHandlers } from "./maintenance/backend-methods.ts";
 import { HealthService } from "./maintenance/health.ts";
@@ -54,7 +54,7 @@ export interface ServiceOptions extends KvOptions {
   readonly watcherUsage?: WatchServiceOptions["usageOf"];
   readonly watchFailpoints?: WatchFailpoints | undefined;
   /** The times of revisions, where the member records them. */
-  readonly timeline?: Timeline;
+  readonly timeline?: RevisionTimeline;
   /** Wraps each method, also where locks and elections call it. */
   readonly wrap?: (path: string, handler: MethodHandler) => MethodHandler;
 }

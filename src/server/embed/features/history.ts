@@ -11,7 +11,11 @@ import { memoryLimitBytes } from "../../../io/host/node/index.ts";
 import type { Config } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { addHistoryMetrics, type MetricsRegistry } from "../../metrics/index.ts";
-import { HistoryRetention, type RetainedStore, type Timeline } from "../../revision-times/index.ts";
+import {
+  HistoryRetention,
+  type RetainedStore,
+  type RevisionTimeline,
+} from "../../revision-times/index.ts";
 
 const checkMs = 100;
 /** The index may take this share of the memory limit. Calls, caches and the heap need the rest. */
@@ -23,7 +27,7 @@ const indexEntryBytes = 32;
 interface Deps {
   readonly config: Config;
   readonly member: EtcdMember;
-  readonly timeline: Timeline;
+  readonly timeline: RevisionTimeline;
   readonly booted: { readonly clusterId: bigint };
   readonly host: { readonly disk: Disk };
   readonly metrics: { readonly registry: MetricsRegistry };

@@ -7,7 +7,7 @@ import {
   type ResponseBytes,
   type ResponseHeader,
 } from "../../../core/proto/index.ts";
-import { isExact, type Timeline } from "../../revision-times/index.ts";
+import { isExact, type RevisionTimeline } from "../../revision-times/index.ts";
 import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireUser } from "../auth/identity.ts";
 import type { Handlers, RequestHandler } from "../service.ts";
@@ -16,7 +16,7 @@ const spansPerAnswer = 4096;
 
 export const historyHandlers = (
   context: RpcContext,
-  timeline: Timeline,
+  timeline: RevisionTimeline,
 ): Handlers<"quoratepb.History"> => ({
   RevisionTimes: linearizable(context, ({ firstRevision, lastRevision }, header) => {
     const last = Math.min(lastRevision || Infinity, header.revision);
