@@ -18,7 +18,7 @@ const renewalsMax = 1000;
 const renewalsPerStep = 100;
 
 /** A queued request. `answer` is set when its renewal has completed. */
-interface Turn {
+interface Renewal {
   answer: (() => void) | undefined;
 }
 
@@ -26,7 +26,7 @@ export class KeepAliveStream implements RequestSink {
   readonly #context: ServerContext;
   readonly #call: ServerCall;
   readonly #ended: () => void;
-  #turns: Turn[] = [];
+  #renewals: Renewal[] = [];
   /** Whether the client has stopped reading. */
   #isUnread = false;
   #stepRenewals = 0;
@@ -42,11 +42,11 @@ export class KeepAliveStream implements RequestSink {
   }
 
   message(bytes: Uint8Array): void {
-    const turn = this.#newTurn();
+    const renewal = this.#enqueue();
     try {
-      this.#renew(turn, decodeLeaseKeepAliveRequest(bytes).ID);
+      this.#renew(renewal, decodeLeaseKeepAliveRequest(bytes).ID);
     } catch (error) {
-      this.#failIn(turn, error);
+      this.#failIn(renewal, error);
     }
     if (++this.#stepRenewals === renewalsPerStep) {
       this.#context.member.clock.later(() => {
@@ -63,31 +63,32 @@ export class KeepAliveStream implements RequestSink {
 
   /** Ends the stream when the renewals that it has brought so far are answered. */
   endAfterAnswers(status: { code: number; message: string }): void {
-    this.#settle(this.#newTurn(), () => this.#end(status));
+    this.#settle(this.#enqueue(), () => this.#end(status));
   }
 
-  #newTurn(): Turn {
-    const turn: Turn = { answer: undefined };
-    this.#turns.push(turn);
-    return turn;
+  #enqueue(): Renewal {
+    const renewal: Renewal = { answer: undefined };
+    this.#renewals.push(renewal);
+    return renewal;
   }
 
   /** An unknown or expired lease is answered with TTL 0, and the stream stays open. */
-  #renew(turn: Turn, ID: Id64): void {
+  #renew(renewal: Renewal, ID: Id64): void {
     // Made before the renewal: a client must not see that a lease lived at a later revision.
     const header = headerOf(this.#context);
     this.#check(ID);
     this.#context.member.leases.renew(
       ID,
       (outcome) => {
-        if (outcome instanceof EtcdError) return this.#failIn(turn, outcome);
+        if (outcome instanceof EtcdError) return this.#failIn(renewal, outcome);
         const response = { header, ID, TTL: outcome };
-        this.#settle(turn, () => {
+        this.#settle(renewal, () => {
           this.#isUnread = !this.#call.send(encodeLeaseKeepAliveResponse(response));
         });
         this.#pace();
       },
-      () => this.#call.ended || turn.answer !== undefined || !this.#isStillPermitted(turn, ID),
+      () =>
+        this.#call.ended || renewal.answer !== undefined || !this.#isStillPermitted(renewal, ID),
     );
   }
 
@@ -98,18 +99,18 @@ export class KeepAliveStream implements RequestSink {
   }
 
   /** Checked while a renewal waits, because the lease's keys and the permissions may change. */
-  #isStillPermitted(turn: Turn, id: Id64): boolean {
+  #isStillPermitted(renewal: Renewal, id: Id64): boolean {
     try {
       this.#check(id);
       return true;
     } catch (error) {
-      this.#failIn(turn, error);
+      this.#failIn(renewal, error);
       return false;
     }
   }
 
-  #failIn(turn: Turn, error: unknown): void {
-    this.#settle(turn, () => {
+  #failIn(renewal: Renewal, error: unknown): void {
+    this.#settle(renewal, () => {
       this.#ended();
       fail(this.#context, this.#call, error);
     });
@@ -121,15 +122,15 @@ export class KeepAliveStream implements RequestSink {
   }
 
   /** Records an answer, and sends all that are ready in order. */
-  #settle(turn: Turn, answer: () => void): void {
-    turn.answer = answer;
-    while (this.#turns[0]?.answer !== undefined && !this.#call.ended)
-      this.#turns.shift()!.answer!();
-    if (this.#call.ended) this.#turns = [];
+  #settle(renewal: Renewal, answer: () => void): void {
+    renewal.answer = answer;
+    while (this.#renewals[0]?.answer !== undefined && !this.#call.ended)
+      this.#renewals.shift()!.answer!();
+    if (this.#call.ended) this.#renewals = [];
   }
 
   #pace(): void {
-    const isBusy = this.#turns.length >= renewalsMax || this.#stepRenewals >= renewalsPerStep;
+    const isBusy = this.#renewals.length >= renewalsMax || this.#stepRenewals >= renewalsPerStep;
     if (this.#isUnread || isBusy) this.#call.pause();
     else this.#call.resume();
   }

@@ -48,7 +48,7 @@ class WatchCall implements WatchSink {
   readonly #outbox: WatchOutbox;
   #accounts: WatcherAccounts | undefined;
   /** What its watchers wait for. They catch up from history afterwards. */
-  #waitsFor: "client" | "turn" | "memory" | undefined;
+  #waitsFor: "client" | "scheduler" | "memory" | undefined;
   #requestsLeft = turnRequests;
   #closed = false;
   readonly #resume = (): void => {
@@ -76,7 +76,7 @@ class WatchCall implements WatchSink {
   }
 
   get awaitsTurn(): boolean {
-    return this.#waitsFor === "turn";
+    return this.#waitsFor === "scheduler";
   }
 
   takes(run: EventRun): boolean {
@@ -86,7 +86,7 @@ class WatchCall implements WatchSink {
     else if (fits(this.#options, call, run.byteLength) || call.holder!.fits(run.byteLength, run))
       return true;
     else call.holder!.wait(run.byteLength, this.#resume);
-    this.#waitsFor = scheduler.hasEventBudget ? "memory" : "turn";
+    this.#waitsFor = scheduler.hasEventBudget ? "memory" : "scheduler";
     return false;
   }
 
