@@ -1,5 +1,5 @@
 // Declares every metric of an etcd server, with etcd's name, type, labels and buckets, so that dashboards
-// and alerts find them. `server-metrics.ts` supplies their values.
+// and alerts find them. `feedServer` and the meters supply their values.
 import { counter, type Family, gauge, histogram } from "./family.ts";
 
 /** A histogram with etcd's usual buckets, from 1 ms to 8 s. */

@@ -16,4 +16,5 @@ export { addProcessMetrics } from "./process-metrics.ts";
 export { MetricsRegistry } from "./registry.ts";
 export { addRepairMetrics } from "./own-metrics.ts";
 export { addRestartMetrics, type FileProblem, type StartFiles } from "./restart-metrics.ts";
-export { DiskMeters, feedServer } from "./server-metrics.ts";
+export { DiskMeters } from "./disk-meters.ts";
+export { feedServer } from "./server-metrics.ts";
