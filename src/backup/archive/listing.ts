@@ -12,7 +12,7 @@ import {
   timelineStartMs,
 } from "./names.ts";
 
-/** This many objects of changes are recent. A member goes through them in one turn. */
+/** This many objects of changes are recent. A member goes through them without a pause. */
 const recentChanges = 1500;
 /** This many scheduled snapshots are recent, and as many saved ones. */
 const recentSnapshots = 16;

@@ -24,7 +24,7 @@ export class Balancer {
   #waiting = new Set<() => void>();
   #subchannels: Subchannel[];
   #next: number;
-  /** Streams of renewals have a turn of their own. Other calls could otherwise make them all miss one member. */
+  /** Streams of renewals rotate by a counter of their own. Other calls could otherwise make them all miss one member. */
   #nextUnrefused: number;
   #isChangeQueued = false;
   #isClosed = false;
@@ -84,8 +84,8 @@ export class Balancer {
   pick(requirement: Requirement, timeoutMs?: number): Health | undefined {
     let fallback: Health | undefined;
     for (let tries = this.size; tries > 0; tries--) {
-      const turn = requirement === "unrefused" ? this.#nextUnrefused++ : this.#next++;
-      const subchannel = this.#subchannels[turn % this.size]!;
+      const position = requirement === "unrefused" ? this.#nextUnrefused++ : this.#next++;
+      const subchannel = this.#subchannels[position % this.size]!;
       const { health } = subchannel;
       if (health?.state === "ready") {
         if (requirement !== "proven" || health.isProven) return health;

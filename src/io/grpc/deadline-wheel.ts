@@ -18,7 +18,7 @@ export interface Deadlined {
 export class DeadlineWheel {
   readonly #clock: Clock;
   readonly #heads: (Deadlined | undefined)[] = Array.from({ length: slots }, () => undefined);
-  readonly #onTimer = (): void => this.#turn();
+  readonly #onTimer = (): void => this.#advance();
   /** Every slot before this one has been looked at. Slots are counted since the clock's start. */
   #nextSlot = 0;
   #timerSlot = Infinity;
@@ -63,7 +63,7 @@ export class DeadlineWheel {
     this.#cancelTimer = this.#clock.after(Math.ceil(afterMs), this.#onTimer);
   }
 
-  #turn(): void {
+  #advance(): void {
     this.#timerSlot = Infinity;
     this.#cancelTimer = undefined;
     const nowMs = this.#clock.nowMs();

@@ -301,7 +301,7 @@ class CallRecord {
       try {
         slowCalls.report(call, stats);
       } catch {
-        // An exception would end the connection's turn, and with it the member.
+        // Nothing above would catch an exception, so it would crash the member.
       }
     }
     this.release();

@@ -26,8 +26,8 @@ const outputBytesLow = 16 * 1024;
 const blockedBytesHigh = 16 * 1024 * 1024;
 /** What the streams of a connection should queue together while memory is scarce. */
 const scarceRoomBytes = 32 * 1024;
-/** The bytes that one stream may send before the next one's turn. */
-const turnBytes = 2 * framePayloadBytesMax;
+/** The bytes that one stream may send before the next stream sends. */
+const quantumBytes = 2 * framePayloadBytesMax;
 
 type Fields = FieldList | readonly FieldToSend[];
 
@@ -177,13 +177,13 @@ export class Sender {
     this.#events.wake();
   }
 
-  /** Writes queued payloads, stream by stream in turns, until windows or `outputBytesMax` end it. */
+  /** Writes queued payloads, one stream after the other, until windows or `outputBytesMax` end it. */
   pump(): void {
     while (this.hasReady && this.output.bytes < this.outputBytesMax) {
       const stream = this.#ready[this.#readyAt]!;
       this.#readyAt++;
       stream.isReady = false;
-      if (stream.firstBlock !== undefined) this.#turn(stream);
+      if (stream.firstBlock !== undefined) this.#sendQuantum(stream);
       if (this.#readyAt > 64 && this.#readyAt * 2 > this.#ready.length) {
         this.#ready = this.#ready.slice(this.#readyAt);
         this.#readyAt = 0;
@@ -291,8 +291,8 @@ export class Sender {
     this.#pings.forgiven = true;
   }
 
-  #turn(stream: Http2Stream): void {
-    let budget = Math.max(0, Math.min(turnBytes, stream.sendWindow, this.window));
+  #sendQuantum(stream: Http2Stream): void {
+    let budget = Math.max(0, Math.min(quantumBytes, stream.sendWindow, this.window));
     const before = stream.queuedBytes;
     let block = stream.firstBlock;
     while (block !== undefined && (budget > 0 || block.left === 0)) {

@@ -30,7 +30,7 @@ export interface GatewayOptions extends Pick<
   readonly counts?: ReadonlyMap<string, MethodCounts>;
   /** --max-txn-ops. Each operation makes JSON longer than its protobuf. */
   readonly maxTxnOps?: number;
-  /** Runs one step of a long request at its turn. By default that is the next round of the event loop. */
+  /** Runs one step of a long request when the scheduler allows it. By default that is the next round of the event loop. */
   readonly later?: (step: () => void) => void;
 }
 
@@ -38,7 +38,7 @@ export interface GatewayOptions extends Pick<
 const operationBytes = 512;
 /** The allowance for them covers at least etcd's default number of operations, and at most 64 MiB. */
 const [operationsMin, operationsMax] = [128, 128 * 1024];
-/** A request this long is carried out in a turn of its own. */
+/** A request this long is carried out in a step of its own. */
 const longRequestBytes = 1024 * 1024;
 /** Base64 turns three bytes into four. */
 const base64Growth = 4 / 3;
@@ -94,7 +94,7 @@ export class Gateway {
     });
   }
 
-  /** Parses a request's JSON. Long requests continue in later turns. */
+  /** Parses a request's JSON. Long requests continue in later steps. */
   #parse(
     exchange: Exchange,
     upload: Upload | undefined,
@@ -139,7 +139,7 @@ export class Gateway {
     const counts = this.#options.counts?.get(route.method);
     if (counts !== undefined) counts.received++;
     const serve = (): void => this.#guarded(call, () => this.#handle(handler, call, request));
-    // Parsing a long request has used up this turn, so let waiting work run first.
+    // Parsing a long request has used up this step, so let waiting work run first.
     if (request.length < longRequestBytes) serve();
     else this.#uploadHost.later(() => call.ended || serve());
   }

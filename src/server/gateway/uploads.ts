@@ -10,7 +10,7 @@ const shortUploadBytes = 64 * 1024;
 
 export interface UploadHost {
   readonly account: ByteAccount;
-  /** Runs one step of a long request at its turn. */
+  /** Runs one step of a long request when the scheduler allows it. */
   readonly later: (step: () => void) => void;
 }
 
@@ -23,7 +23,7 @@ export class Upload implements HolderOwner {
   readonly #holder: Holder;
   #heldBytes = 0;
   #missingBytes = 0;
-  /** It waits for memory or for its turn. */
+  /** It waits for memory or for the scheduler. */
   #isWaiting = false;
   #isHeldBack = false;
 

@@ -36,7 +36,7 @@ export class FairQueue<Item> {
   #root = new Share<Item>(this, 0, 0);
   #numbers = 0;
 
-  /** A share keeps its turn until its items have cost `quantum`. */
+  /** A share stays at the head of the queue until its items have cost `quantum`. */
   constructor(quantum: number) {
     this.#quantum = quantum;
   }
@@ -64,7 +64,7 @@ export class FairQueue<Item> {
     share.last = link;
   }
 
-  /** Runs items of the share whose turn it is. `run` returns an item's cost, and may push items. */
+  /** Runs items of the share at the head. `run` returns an item's cost, and may push items. */
   runNext(run: (item: Item) => number): void {
     this.#runBelow([this.#root], run);
     if (this.size > 0) return;
@@ -84,7 +84,7 @@ export class FairQueue<Item> {
     const { children } = parent;
     if (children === undefined) return this.#runItems(path, run);
     let child = children.pop()!;
-    // An empty share keeps its place until its turn, so that a client with one costly call at a time pays.
+    // An empty share stays queued until it reaches the head, so that a client with one costly call at a time pays.
     for (; child.size === 0; child = children.pop()!) this.#forget(child);
     parent.virtualTime = child.tag;
     path.push(child);

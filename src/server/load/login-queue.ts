@@ -3,7 +3,7 @@ import { errors } from "../../core/errors/index.ts";
 import { Permit, type Step } from "./gate.ts";
 import type { Job } from "./task.ts";
 
-/** How long one client's giving up, or its turn, affects the order. */
+/** How long one client's giving up, or its last admission, affects the order. */
 const recentMs = 1000;
 
 export interface LoginQueueDeps {
@@ -24,10 +24,10 @@ interface Login {
 
 /**
  * The oldest login goes first. But while clients give up waiting, the oldest is about to give up too, and its check
- * would be wasted. The newest then goes first (adaptive LIFO). A client that has just had a turn yields to others.
+ * would be wasted. The newest then goes first (adaptive LIFO). A client that was just admitted yields to others.
  *
  * A client that is logged in already goes before a new one. clientv3 logs in again before it opens a stream, so its
- * lease is not renewed while it waits here. A whole fleet may share that user, so it still gets every second turn.
+ * lease is not renewed while it waits here. A whole fleet may share that user, so it still gets every second admission.
  */
 export class LoginQueue {
   readonly #deps: LoginQueueDeps;

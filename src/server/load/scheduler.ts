@@ -98,7 +98,7 @@ export class Scheduler {
     return this.#eventsMs < eventsMsMax;
   }
 
-  /** Runs a job's first step now, or at its turn. The job is closed when its call ends. */
+  /** Runs a job's first step now, or queues it. The job is closed when its call ends. */
   start(call: ServerCall, job: Job, isUrgent = false): void {
     const task = this.#begin(new Task(this.#host, call, job), isUrgent);
     if (task !== undefined) call.onEnd(() => task.close());

@@ -8,7 +8,7 @@ import type { Step } from "./gate.ts";
  */
 export type Job<Result = void> = Generator<Suspension | void, Result, void>;
 
-/** Arranges for the job to go on: by `resume` at its next turn, or by `run` at once. */
+/** Arranges for the job to go on: by `resume` through the queue, or by `run` at once. */
 export type Suspension = (task: Step & { resume(): void }) => void;
 
 export interface TaskHost {

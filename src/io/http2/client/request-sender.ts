@@ -19,8 +19,8 @@ import type { ClientStream } from "./client-stream.ts";
 
 /** The high-water mark of the output buffer. Further payload stays queued in its stream. */
 const outputBytesHigh = 256 * 1024;
-/** The bytes that one stream may send before the next one's turn. */
-const turnBytes = 2 * framePayloadBytesMax;
+/** The bytes that one stream may send before the next stream sends. */
+const quantumBytes = 2 * framePayloadBytesMax;
 
 /** Header fields that a connection sends repeatedly, with their cached HPACK block. */
 export class RequestFields {
@@ -129,7 +129,7 @@ export class RequestSender {
       if (this.output.bytes >= outputBytesHigh) return;
       const blocks = stream.blocks!;
       const block = blocks[0]!;
-      const allowed = Math.min(this.#window, stream.sendWindow, turnBytes);
+      const allowed = Math.min(this.#window, stream.sendWindow, quantumBytes);
       if (allowed <= 0 && block.left > 0) {
         // A stream's own WINDOW_UPDATE requeues it. Only streams blocked by the connection stay queued.
         if (stream.sendWindow <= 0) this.#waiting.delete(stream);

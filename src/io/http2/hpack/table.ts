@@ -40,7 +40,7 @@ export class HeaderTable {
   /** The current capacity. It never exceeds the size in SETTINGS. */
   #capacity = defaultTableBytes;
   #size = 0;
-  // A ring: the newest field is at #newest, older ones behind it. It grows during its first turn.
+  // A ring: the newest field is at #newest, older ones behind it. It grows until it first wraps around.
   readonly #ring: (HeaderField | undefined)[] = [];
   #newest = -1;
   #count = 0;
