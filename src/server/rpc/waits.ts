@@ -1,4 +1,4 @@
-// What a call's job can wait for beside its turn: the disk, memory, its client, or a gate.
+// What a call's job can wait for beside the scheduler: the disk, memory, its client, or a gate.
 import { type Operation, visitRecordsRead } from "../../core/apply/index.ts";
 import { ReadAttempts, type Store, whenLoaded } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";

@@ -5,7 +5,7 @@
 // taken again. So a proposal that raft has not taken ends with its call. Three kinds outlive their call:
 //
 // - A write whose connection has closed, for a second, because a program may send its last write and exit.
-// - The revoke of a lease, for the same reason. Others may be waiting for its keys, so it keeps its turn.
+// - The revoke of a lease, for the same reason. Others may be waiting for its keys, so it stays queued.
 // - The clean-up of a waiter that has left the queue of a lock or an election.
 //
 // All three are dropped as soon as the member has no leader, and raft takes them only in the current term.

@@ -107,7 +107,10 @@ export class Proposal {
     else (this.#held ??= []).push(resource);
   }
 
-  /** Gives it its entry. The entry carries the proposal as raft's `tag`. */
+  /**
+   * Attaches the encoded Raft entry, and moves the proposal from queued to waiting. The entry carries the
+   * proposal as raft's `tag`.
+   */
   wait(type: EntryType, data: Uint8Array): void {
     this.#move("queued", "waiting");
     this.#entry = newEntry(type, data, this);

@@ -15,7 +15,7 @@ import type { Handlers } from "../service.ts";
 import { identify, tokenOf, userNameOf } from "./identity.ts";
 import { replying } from "../large-answer.ts";
 
-/** A name is a key of bbolt. An entry with a longer one would end every member that applies it, also Go's. */
+/** A name is a key of bbolt. An entry with a longer one would crash every member that applies it, also Go's. */
 const nameBytesMax = 32_768;
 
 export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth"> {

@@ -30,14 +30,14 @@ export interface WriteKind<Request> {
     /** Whether applying it takes many steps, for which later writes wait. */
     isSlow?(store: Store, request: Request): boolean;
   };
-  /** For a write that is checked once more at its turn. It throws, or submits or finishes the proposal. */
+  /** For a write that is checked once more when the scheduler runs it. It throws, or submits or finishes the proposal. */
   submit?(write: Write<Request>, proposal: Proposal): void;
 }
 
 /** A write takes as much time in the log as this many bytes more would. */
 const entryBytes = 2048;
 
-/** Proposes a checked write at its turn, and answers its call. */
+/** Proposes a checked write when the scheduler allows it, and answers its call. */
 export function propose<Request>(
   context: RpcContext,
   call: ServerCall,

@@ -74,7 +74,7 @@ const moveLeader =
     });
   };
 
-/** Runs a hash at its turn. */
+/** Runs a hash when the scheduler allows it. */
 function* hashing<Hash>(
   { scheduler }: RpcContext,
   call: ServerCall,
