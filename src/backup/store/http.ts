@@ -65,7 +65,7 @@ function writeBody(request: http.ClientRequest, body: readonly Uint8Array[]): vo
   writeFrom(0);
 }
 
-/** The error for a request without an answer. A refused certificate does not pass by itself. */
+/** The error for a request without an answer. Certificate errors are permanent, so they are not retried. */
 export function requestFailure(what: string, error: NodeJS.ErrnoException): Error {
   const Failure = /CERT|UNABLE_TO_VERIFY|EPROTO/.test(error.code ?? "") ? Error : TransientError;
   return new Failure(`${what}: ${errorText(error) || error.code}`);

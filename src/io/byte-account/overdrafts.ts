@@ -1,10 +1,14 @@
-// Lets waiting calls go on although their messages do not fit. Otherwise half-sent uploads could block each
-// other for ever, and a message that is too long would never pass. The rules:
+// An overdraft lets a waiting call receive its message although the memory budget has no room for it.
+// Without overdrafts, two half-sent uploads could each wait for the other's memory for ever, and a message
+// that is longer than the budget would never pass. Three rules bound the memory that this costs:
 //
-// 1. One call overdraws at a time. The longest wait, the newest call and the shortest message take turns.
-// 2. A call whose client is slow does not count as that one. Once the budget is used up, or will be by what
-//    the slow clients still send, only one whose client has stopped does not.
-// 3. Beside 16 slow ones, only a call that is newer than all of them overdraws. Beside 32, none does.
+// 1. Only one call overdraws at a time. The grants rotate between the call that has waited longest, the
+//    newest call, and the call with the shortest message.
+// 2. A call that is found waiting for its client is slow. It keeps its overdraft, but another call may get
+//    one too, so a slow client does not hold up the others. If the slow clients' remaining bytes would use
+//    up the budget, a further overdraft is given only when all of them have stopped sending.
+// 3. Once 16 slow calls have overdrafts, only a call that began after all of them gets another. At 32, no
+//    call gets one.
 import type { Holder } from "./holder.ts";
 
 /** An upload that overdraws is charged only as it arrives, so their number needs a limit. */
@@ -50,8 +54,9 @@ export class Overdrafts {
     if (open.size >= 2 * slowCallsMax) return undefined;
     const isCrowded = open.size >= slowCallsMax;
     const [oldest] = waiters;
-    const turn = this.#grants % 3;
-    const next = isCrowded || turn === 1 ? newestOf(waiters) : turn === 0 ? oldest! : shortest;
+    const rotation = this.#grants % 3;
+    const next =
+      isCrowded || rotation === 1 ? newestOf(waiters) : rotation === 0 ? oldest! : shortest;
     if (isCrowded && [...open.keys()].some(({ serial }) => serial >= next.holder.serial))
       return undefined;
     this.#grants++;

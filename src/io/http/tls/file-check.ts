@@ -61,7 +61,7 @@ export function unusableTlsFiles(info: TlsInfo): TlsFileProblem[] {
   return reason === undefined ? problems : [...problems, { file: "crl-file", reason }];
 }
 
-/** When each readable file expires. A chain ends with its first certificate to end. */
+/** When each readable file expires. A chain expires at the earliest expiry date of its certificates. */
 export function tlsFileEnds(info: TlsInfo, nowMs = Date.now()): { file: TlsFile; endMs: number }[] {
   const read = (path: string): CertificatePool => {
     try {
