@@ -1,6 +1,8 @@
 // Sees that a peer reads while our socket is full. The system takes more only when a third of the socket's
 // buffer is free, which can take half a minute on a narrow link, and Node cannot ask how full that is.
-// Linux lists it for each socket in /proc/net.
+// Linux lists it for each socket in /proc/net. With 10,000 sockets, one read of those lists takes about 40 ms
+// of processor time, 7 ms of it on the main thread. The addon could ask a single socket (SIOCOUTQ), but a
+// bundled server and other processors have no addon, so the lists would have to stay as a second way.
 import { fstatSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import type { Duplex } from "node:stream";
