@@ -1,12 +1,15 @@
 // npm run test:long: test/long, and the other tiers with a new seed, at a larger scale and on each Node.
 // `npm run test:long -- WORD…` runs only the stages whose name has one of the words.
-import { hash, randomInt } from "node:crypto";
+// docs/testing.md describes the record of results, and the options --status, --minutes, --record and --again.
+import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
 import { nodeVersions } from "../../test/package/nodes.ts";
 import { seedOr } from "../../test/seed.ts";
+import { readCode } from "./code.ts";
 import { dependentsOf, projectImports } from "./import-graph.ts";
-import { runResumably } from "./resumable.ts";
+import { type Code, readRecord, runRecorded, statusLines, statusOf } from "./record.ts";
 import { conclude, root, type Stage } from "./stages.ts";
 import {
   basicTests,
@@ -49,7 +52,8 @@ const socketTests =
   /^(src\/io\/http\/|test\/integration\/(tls|http2\/grpc-interop)|test\/e2e\/(tls|gateway)\.)/;
 
 const files = [...basicTests(), ...e2eTests()];
-const searches = dependentsOf(["test/scale.ts", "test/e2e/etcd-verdicts.ts"], projectImports());
+const imports = projectImports();
+const searches = dependentsOf(["test/scale.ts", "test/e2e/etcd-verdicts.ts"], imports);
 for (const file of Object.keys(scales)) {
   if (!searches.has(file)) throw new Error(`${file} has a scale, but is not a test that uses one`);
 }
@@ -80,11 +84,51 @@ const all: Stage[] = [
   ...nodeVersions.flatMap((version) => e2eTests().map((file) => onNode(version, file))),
 ].map((stage) => ({ ...stage, minutesMax: 120 }));
 
-const stages = selected(all, process.argv.slice(2));
-// Only a run of the same stages on the same sources goes on.
-const sources = filesMatching("{src,sim,test,tools}/**/*.{ts,tsx,mjs,go}").map((file) =>
-  hash("sha256", readFileSync(join(root, file))),
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    status: { type: "boolean", default: false },
+    again: { type: "boolean", default: false },
+    minutes: { type: "string" },
+    record: { type: "string", default: join(root, ".cache/long.jsonl") },
+  },
+});
+const minutesMax = values.minutes === undefined ? undefined : Number(values.minutes);
+if (minutesMax !== undefined && !(minutesMax > 0 && minutesMax <= 10_000)) {
+  console.error(`--minutes is "${values.minutes}", not a number above 0 and up to 10000`);
+  process.exit(2);
+}
+
+/** The tests that name a page or pack the manual, themselves or through a file that they import. */
+const pageReaders = dependentsOf(
+  filesMatching("{test,tools/manual,tools/test}/**/*.ts").filter((file) =>
+    /\.md["`]|(pack|release)\.mjs/.test(readFileSync(join(root, file), "utf8")),
+  ),
+  imports,
 );
-const run = hash("sha256", JSON.stringify([stages, sources, process.env["QUORATE_SEED"]]));
-const progress = join(root, `.cache/long-${run.slice(0, 12)}.json`);
-conclude(await runResumably(stages, progress, seedOr(randomInt(2 ** 30))));
+const file = resolve(values.record);
+const presentCode = (): Code =>
+  readCode(root, file, (stage) => pageReaders.has(stage.split(" ").at(-1)!));
+const stages = selected(all, positionals);
+
+if (values.status) {
+  const [record, code] = [readRecord(file), presentCode()];
+  console.log(statusLines(stages, record, code).join("\n"));
+  if (stages.some(({ name }) => statusOf(name, record, code).state !== "passed"))
+    process.exitCode = 1;
+} else {
+  const newSeed = randomInt(2 ** 30);
+  const { outcomes, left } = await runRecorded(stages, {
+    file,
+    readCode: presentCode,
+    chooseSeed: (ofFailure) => seedOr(ofFailure ?? newSeed),
+    repeatsPassed: values.again,
+    minutesMax,
+  });
+  conclude(outcomes);
+  console.log(statusLines(stages, readRecord(file), presentCode()).at(-1));
+  if (left.length > 0) {
+    console.log(`${left.length} stages are left for another run, beginning with ${left[0]}`);
+    process.exitCode = 1;
+  }
+}

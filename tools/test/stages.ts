@@ -23,6 +23,8 @@ export interface Stage {
 export interface Outcome {
   readonly name: string;
   readonly hasPassed: boolean;
+  /** The caller's signal ended the stage before any test had failed. */
+  readonly wasStopped?: boolean;
   /** The reason of each skipped test. */
   readonly skips: readonly string[];
   /** The output of a stage that failed. */
@@ -60,7 +62,7 @@ process.on("exit", () => children.forEach(killGroup));
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(130));
 
 /** Runs the stage. Prints a failed test's name at once, and the stage's output if it fails. */
-export async function runStage(stage: Stage): Promise<Outcome> {
+export async function runStage(stage: Stage, signal?: AbortSignal): Promise<Outcome> {
   const { name, environment, isLive = false, minutesMax = 20, maySkip = false } = stage;
   const [program = "", ...args] = stage.command;
   const startedMs = performance.now();
@@ -75,6 +77,7 @@ export async function runStage(stage: Stage): Promise<Outcome> {
   const output: string[] = [];
   const skips: string[] = [];
   let isInterrupted = false;
+  let wasStopped = false;
   let silence: NodeJS.Timeout | undefined;
   const interrupt = (why: string): void => {
     output.push(`${name} ${why}`);
@@ -99,11 +102,18 @@ export async function runStage(stage: Stage): Promise<Outcome> {
   };
   for (const input of [child.stdout, child.stderr]) createInterface({ input }).on("line", take);
   const limit = setTimeout(interrupt, minutesMax * 60_000, `did not end in ${minutesMax} minutes`);
+  const stop = (): void => {
+    wasStopped = silence === undefined && !isInterrupted;
+    interrupt("was stopped");
+  };
+  signal?.addEventListener("abort", stop);
   child.once("error", (error) => output.push(error.message));
   child.once("exit", () => killGroup(child));
   const code = await new Promise((resolve) => child.once("close", resolve));
   for (const timer of [limit, silence]) clearTimeout(timer);
   children.delete(child);
+  signal?.removeEventListener("abort", stop);
+  if (wasStopped) return { name, hasPassed: false, wasStopped, skips };
   const isSkipRefused = skips.length > 0 && !maySkip;
   if (isSkipRefused) output.push("No test may be skipped in this run.");
   const hasPassed = code === 0 && !isInterrupted && !isSkipRefused;
