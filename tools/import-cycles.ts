@@ -7,13 +7,6 @@ import { cyclesIn, type Import } from "./imports.ts";
  */
 const knownCycles = [
   {
-    folder: "src/core/mvcc/",
-    owners: ["store"],
-    parts: ["historic-event", "index-checkpoint", "write-tx", "range/"],
-    reason:
-      "Readers and the writer reuse the store's cursors. An interface would repeat the whole class.",
-  },
-  {
     folder: "src/core/mvcc/watch/",
     owners: ["stream", "watcher-index", "event-run"],
     parts: ["watcher"],

@@ -20,6 +20,7 @@ import {
   makeTxnRequest,
   type RangeRequest,
 } from "../../src/core/proto/index.ts";
+import { beginHash, compactStep } from "../../test/jobs.ts";
 
 const keys = Number(argv[2] ?? 1_000_000);
 const valueBytes = Number(argv[3] ?? 256);
@@ -141,7 +142,7 @@ function ranges(store: Store): void {
 }
 
 function maintenance(store: Store): void {
-  const hash = store.hashByRevision(0);
+  const hash = beginHash(store, 0);
   const hashed = nanosecondsEach(1, () => {
     while (hash.step(1000) === undefined) continue;
   });
@@ -152,7 +153,7 @@ function maintenance(store: Store): void {
   const compacted = nanosecondsEach(1, () => {
     for (let done = false; !done; steps++) {
       const start = hrtime.bigint();
-      done = store.compactStep(1000);
+      done = compactStep(store, 1000);
       longest = Math.max(longest, Number(hrtime.bigint() - start));
     }
   });

@@ -178,13 +178,11 @@ export class Machine {
   }
 
   #run(life: Life, host: Host, admission: Admission | undefined): void {
-    const { clock } = host;
     const autopilot = life.autopilot!;
     const fail = this.#failureOf(life);
     const snapshotter = new Snapshotter({ ...host, log: silentLog, directory: snapDirectory });
     const database = new SimDatabase({
       disk: this.#disk,
-      clock,
       path: databasePath,
       snapshotter,
       wake: () => life.server?.loop.wake(),

@@ -3,6 +3,7 @@ import { emptyBytes } from "../../src/base/index.ts";
 import type { KeyValueHash } from "../../src/core/mvcc/index.ts";
 import type { SimMember } from "../member/member.ts";
 import { hold } from "./violation.ts";
+import { beginHash } from "../../test/jobs.ts";
 
 /** Compares all members that are up at one revision all of them have. Returns the pairs compared. */
 export function checkHashes(members: readonly SimMember[]): number {
@@ -47,7 +48,7 @@ const isAmbiguous = (up: readonly SimMember[], revision: number): boolean =>
   });
 
 function hashAt(member: SimMember, revision: number): KeyValueHash {
-  const job = member.server!.store.hashByRevision(revision);
+  const job = beginHash(member.server!.store, revision);
   for (;;) {
     const hash = job.step(1_000_000);
     if (hash !== undefined) return hash;

@@ -2,7 +2,7 @@
 // replaces it with a received snapshot, and finishes an interrupted replacement at startup.
 import { ClusterRecords } from "../../src/core/apply/index.ts";
 import { FileBackend } from "../../src/io/backend/index.ts";
-import { type Clock, writeWholeFile } from "../../src/io/host/index.ts";
+import { writeWholeFile } from "../../src/io/host/index.ts";
 import { SnapError, type Snapshotter } from "../../src/io/snap/index.ts";
 import {
   type BackendHost,
@@ -13,7 +13,6 @@ import type { SimDisk } from "../disk/disk.ts";
 
 export interface SimDatabaseOptions {
   readonly disk: SimDisk;
-  readonly clock: Clock;
   readonly path: string;
   readonly snapshotter: Snapshotter;
   readonly wake: () => void;
@@ -21,7 +20,6 @@ export interface SimDatabaseOptions {
 }
 
 const batchLimit = 1000;
-const retireStepMs = 50;
 
 export class SimDatabase {
   readonly #options: SimDatabaseOptions;
@@ -86,14 +84,6 @@ export class SimDatabase {
     this.#file = this.#open();
     this.#file.setBeforeCommit(this.#beforeCommit);
     old.setBeforeCommit(() => {});
-    this.#retire(old);
     return this.host;
-  }
-
-  #retire(old: FileBackend): void {
-    const { clock } = this.#options;
-    if (old.maybeCommit(clock.nowMs())) clock.later(() => this.#retire(old));
-    else if (old.openReaders > 0) clock.after(retireStepMs, () => this.#retire(old));
-    else old.close();
   }
 }

@@ -331,7 +331,6 @@ export class SimMember implements Endpoint {
     this.#snapshotter = new Snapshotter({ disk, clock, random, log: silentLog, directory });
     return new SimDatabase({
       disk,
-      clock,
       path: databasePath,
       snapshotter: this.#snapshotter,
       wake: () => this.server?.loop.wake(),

@@ -107,8 +107,8 @@ const mvccMutants = mutantsOf("seeds", [
     "tombstone-dropped-at-compaction",
     "etcd 18089, 19179: compaction drops the tombstone at its own revision",
     "core/mvcc/compaction/compactor.ts",
-    "while (left > 0 && tombstones.headMain() < revision) {",
-    "while (left > 0 && tombstones.headMain() <= revision) {",
+    "tombstones.headMain() < revision; budget",
+    "tombstones.headMain() <= revision; budget",
   ],
   [
     "compacted-is-readable",
@@ -142,8 +142,8 @@ const mvccMutants = mutantsOf("seeds", [
     "half-a-transaction",
     "etcd 18799: a transaction's later operations are checked after the first has run",
     "core/apply/txn.ts",
-    "  checkTxn(store, request, leases, steps);\n  steps.rewind();",
-    "  steps.rewind();",
+    "  checkTxn(store, request, leases, path);\n  path.rewind();",
+    "  path.rewind();",
   ],
   [
     "lease-keeps-its-keys",

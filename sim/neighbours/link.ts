@@ -53,6 +53,7 @@ export class Call {
   /** The gRPC status, or "reset". */
   outcome: number | "reset" | undefined;
   onChange = (): void => {};
+  onData: ((bytes: Uint8Array) => void) | undefined;
 
   constructor(path: string, message: Uint8Array, pace: Pace) {
     this.path = path;
@@ -216,6 +217,7 @@ export class Link {
     } else if (type === frameType.rstStream) {
       if (call !== undefined) call.outcome ??= "reset";
     } else if (type === frameType.data && payload.length > 0) {
+      call?.onData?.(payload);
       if (call !== undefined) call.receivedBytes += payload.length;
       if (call !== undefined) call.unreadBytes += payload.length;
       return [frame(frameType.windowUpdate, 0, 0, uint32(payload.length))];

@@ -56,6 +56,7 @@ export function coolPages({ store, clock }: EtcdMember, random: RandomSource): v
   };
   const loader: RecordLoader = {
     isLoaded,
+    prefetcher: () => ({ whenLoaded: (_next, go) => void clock.after(random.below(4), go) }),
     attempt: (read) => !(hasMissed = !isLoaded(read)),
     whenLoaded(go) {
       const mustLoad = hasMissed;

@@ -65,5 +65,5 @@ export { parseVersion, type Version } from "./version.ts";
 export { ProtobufFields } from "./protobuf-fields.ts";
 export { MessageReader, type MessageSink, prefixBytes } from "./message-reader.ts";
 export { readUint32BE, readUint64BE, writeUint32BE, writeUint64BE } from "./big-endian.ts";
-export { runToEnd } from "./steps.ts";
+export { Budget, type Job, runToEnd, stepWhen, type Suspension } from "./job.ts";
 export { firstIndex } from "./binary-search.ts";

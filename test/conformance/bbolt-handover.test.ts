@@ -6,11 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { bytesFromLatin1, seededRandom, zeroId } from "../../src/base/index.ts";
-import { BackendHash, type Backend, Store } from "../../src/core/mvcc/index.ts";
+import { backendHash, type Backend, Store } from "../../src/core/mvcc/index.ts";
 import { FileBackend } from "../../src/io/backend/index.ts";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
 import { peer } from "../peers/peers.ts";
 import { withEtcd } from "./go-etcd.ts";
+import { beginHash, compactStep, Stepper } from "../jobs.ts";
 
 function run(program: string, ...words: string[]): string {
   return execFileSync(peer(program), words, {
@@ -53,7 +54,7 @@ interface KeyHash {
 }
 
 function hashOf(store: Store): KeyHash {
-  const job = store.hashByRevision(0);
+  const job = beginHash(store, 0);
   for (;;) {
     const result = job.step(1_000_000);
     if (result === undefined) continue;
@@ -66,7 +67,7 @@ const goHash = (path: string): KeyHash => JSON.parse(run("etcdutl", "hashkv", pa
 
 /** etcdutl hashes all keys of the file, including those that a member's hash skips. */
 function statusHash(backend: Backend): number {
-  const hash = new BackendHash(backend, new Map());
+  const hash = new Stepper((own) => backendHash(backend, new Map(), own));
   for (;;) {
     const result = hash.step(1_000_000);
     if (result !== undefined) return result;
@@ -105,7 +106,7 @@ test("what Go wrote hashes alike in our store, and what our store adds hashes al
     assert.deepEqual(hashOf(store), written);
     write(store, 1);
     store.compact(store.currentRevision - 900);
-    while (!store.compactStep(500)) await drive(backend, (done) => backend.commit(() => done()));
+    while (!compactStep(store, 500)) await drive(backend, (done) => backend.commit(() => done()));
     const ours = hashOf(store);
     await drive(backend, (done) => backend.defragment(() => done()));
     write(store, 2);

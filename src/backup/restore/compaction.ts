@@ -1,6 +1,6 @@
 // Repeats the cluster's compaction while changes are replayed, so that a restore needs room for its result,
 // and not for all the history since the snapshot.
-import { humanSize } from "../../base/index.ts";
+import { Budget, humanSize } from "../../base/index.ts";
 import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
 import { commitAll } from "../../offline/index.ts";
@@ -67,7 +67,8 @@ export async function compact(
   const store = new Store(backend);
   before?.(store);
   if (revision > store.compactedRevision) store.compact(revision);
-  while (!store.compactStep(compactionBudget)) await commitAll(backend);
+  for (const _step of store.compacting(new Budget(() => compactionBudget)))
+    await commitAll(backend);
   await commitAll(backend);
 }
 

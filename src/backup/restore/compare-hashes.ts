@@ -1,5 +1,5 @@
 // Compares the HashKV of a restored store with those that a cluster gave, earlier or just now.
-import { errorText } from "../../base/index.ts";
+import { errorText, runToEnd } from "../../base/index.ts";
 import type { KeyValueHash, Store } from "../../core/mvcc/index.ts";
 
 export interface Comparison extends KeyValueHash {
@@ -94,10 +94,7 @@ function hashesOf(store: Store, wanted: readonly KeyValueHash[]): Map<string, nu
     const { revision, compactRevision } = point;
     if (compactRevision < store.compactedRevision || hashes.has(pointOf(point))) continue;
     if (compactRevision > store.compactedRevision) store.compact(compactRevision);
-    const job = store.hashByRevision(revision);
-    let restored: KeyValueHash | undefined;
-    while (restored === undefined) restored = job.step(Infinity);
-    hashes.set(pointOf(point), restored.hash);
+    hashes.set(pointOf(point), runToEnd(store.hashByRevision(revision)).hash);
   }
   return hashes;
 }

@@ -54,7 +54,8 @@ import { publishChanges, type Machine } from "./machine.ts";
 import { applyPut } from "./put.ts";
 import { mayReadRecords, type Operation, readRecordsOf, visitRecordsRead } from "./records-read.ts";
 import type { KvResponse } from "./response.ts";
-import { applyTxn, largeTxn } from "./txn.ts";
+import { applyTxn } from "./txn.ts";
+import { largeTxn } from "./txn-in-steps.ts";
 
 export interface EntryOutcome {
   /** Id of the request in the entry; 0 when it has none. */

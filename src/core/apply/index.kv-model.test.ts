@@ -46,6 +46,7 @@ import {
 } from "./kv-model.fixture.ts";
 import { leases, RandomRequests } from "./random-requests.fixture.ts";
 import { scaled } from "../../../test/scale.ts";
+import { beginHash, compactStep } from "../../../test/jobs.ts";
 
 const header = new HeaderTemplate(id64(0xcdf81818, 0xe32a0f2a), id64(0x8e9e05c5, 0x2164694d), 7);
 const leaseTable = { leaseExists: (lease: bigint): boolean => leases.includes(lease) };
@@ -130,17 +131,15 @@ class History extends RandomRequests {
     if (failureOfCheck(request)) return;
     const first = this.model.records.length;
     const expected = this.model.txn(request);
-    const answered = this.withPercent(90);
     if (typeof expected === "string") {
-      const run = (): unknown => applyTxn(this.store, request, leaseTable, answered);
+      const run = (): unknown => applyTxn(this.store, request, leaseTable);
       assert.equal(failureOf(run), expected);
       assert.equal(this.store.currentRevision, this.model.revision);
       return;
     }
-    const { response, changes } = applyTxn(this.store, request, leaseTable, answered);
+    const { response, changes } = applyTxn(this.store, request, leaseTable);
     this.checkChanges(changes, this.model.records.slice(first));
     assert.equal(response.revision, this.model.revision);
-    if (!answered) return;
     const decoded = decodeTxnResponse(encodeResponse(response, header));
     this.checkHeader(decoded.header, this.model.revision, true);
     this.checkTxn(decoded, expected, request);
@@ -209,7 +208,7 @@ class History extends RandomRequests {
   }
 
   compactStep(budget: number): void {
-    const done = this.store.compactStep(budget);
+    const done = compactStep(this.store, budget);
     while (this.pending.length > this.store.pendingCompactions) {
       const { revision, previous, hashed } = this.pending.shift()!;
       if (hashed) {
@@ -260,7 +259,7 @@ class History extends RandomRequests {
       if (revision < compactRevision || revision > this.model.revision) {
         const failure = revision < compactRevision ? "compacted" : "futureRev";
         assert.equal(
-          failureOf(() => this.store.hashByRevision(revision)),
+          failureOf(() => beginHash(this.store, revision)),
           failure,
         );
         return;
@@ -269,12 +268,12 @@ class History extends RandomRequests {
     const clean = new KvModel(leases);
     clean.records = [...this.model.records];
     for (const { revision: pending } of this.pending) clean.deleteCompacted(pending);
-    const job = this.store.hashByRevision(revision);
+    const job = beginHash(this.store, revision);
     let result = job.step(1 + this.random.below(4));
     for (; result === undefined; result = job.step(1 + this.random.below(4))) {
       if (this.withPercent(30)) this.put();
       if (this.withPercent(10)) this.compact();
-      if (this.withPercent(10)) this.store.compactStep(1);
+      if (this.withPercent(10)) compactStep(this.store, 1);
     }
     assert.deepEqual(result, {
       hash: storedHash?.hash ?? clean.hash(compactRevision, at, false),

@@ -13,7 +13,7 @@ export type { Machine } from "./machine.ts";
 export { applyDeleteRange } from "./delete-range.ts";
 export { applyPut } from "./put.ts";
 export { mayReadRecords, type Operation, readRecordsOf, visitRecordsRead } from "./records-read.ts";
-export { readRange, readShortRange } from "./range.ts";
+export { readRange, readRangeInSteps, readShortRange } from "./range.ts";
 export {
   checkDeleteRangeRequest,
   checkPutRequest,
@@ -29,6 +29,6 @@ export {
   HeaderTemplate,
   type KvResponse,
 } from "./response.ts";
-export { SlicedTxn } from "./sliced-txn.ts";
 export { applyTxn, readShortTxn } from "./txn.ts";
+export { readTxnInSteps } from "./txn-in-steps.ts";
 export { isReadOnlyTxn, isSerializableTxn } from "./txn-kind.ts";

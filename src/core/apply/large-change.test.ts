@@ -3,12 +3,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testBackend } from "../../../test/test-backend.ts";
-import { bytesFromLatin1, compareBytes, hexOf, latin1FromBytes } from "../../base/index.ts";
+import {
+  Budget,
+  runToEnd,
+  bytesFromLatin1,
+  compareBytes,
+  hexOf,
+  latin1FromBytes,
+} from "../../base/index.ts";
 import { AuthStore, SimpleTokens } from "../auth/index.ts";
 import { EtcdError } from "../errors/index.ts";
 import { Lessor } from "../lease/index.ts";
 import { Cluster } from "../membership/index.ts";
-import { BackendHash, Store } from "../mvcc/index.ts";
+import { backendHash, Store } from "../mvcc/index.ts";
 import {
   encodeDeleteRangeRequest,
   encodeInternalRaftRequest,
@@ -48,6 +55,7 @@ import type { KeyRange } from "./machine.ts";
 import { leases, RandomRequests } from "./random-requests.fixture.ts";
 import { scaled } from "../../../test/scale.ts";
 import { seedOf } from "../../../test/seed.ts";
+import { compactStep } from "../../../test/jobs.ts";
 
 const seed = seedOf();
 const silent = (): void => {};
@@ -138,7 +146,7 @@ class TestMachine {
   }
 
   hash(): number {
-    return new BackendHash(this.backend, new Map()).step(Infinity)!;
+    return runToEnd(backendHash(this.backend, new Map(), new Budget()));
   }
 
   keysOfLeases(): string[] {
@@ -198,7 +206,7 @@ function looks(requests: Requests): (store: Store) => string {
       }
     });
     const { response } = applyTxn(store, txn, { leaseExists: () => false });
-    const hash = store.hashByRevision(0).step(Infinity)!;
+    const hash = runToEnd(store.hashByRevision(0));
     return [...answers, textOf(response), hash.hash, store.currentRevision, store.keyCount].join();
   };
 }
@@ -216,7 +224,7 @@ test("what is applied in steps answers and leaves the same as at once, and is no
       const expected = whole.apply(kind, value);
       const between = (): void => {
         assert.equal(look(stepped.store), before, `QUORATE_SEED=${seed + life}`);
-        stepped.store.compactStep(3);
+        compactStep(stepped.store, 3);
       };
       assert.equal(stepped.apply(kind, value, between), expected, `QUORATE_SEED=${seed + life}`);
       assert.deepEqual(stepped.keysOfLeases(), whole.keysOfLeases());
@@ -226,10 +234,10 @@ test("what is applied in steps answers and leaves the same as at once, and is no
         for (const { store } of [whole, stepped]) {
           if (revision > store.compactedRevision) store.compact(revision);
         }
-        while (!whole.store.compactStep(1000));
+        while (!compactStep(whole.store, 1000));
       }
     }
-    while (!stepped.store.compactStep(1000));
+    while (!compactStep(stepped.store, 1000));
     assert.equal(stepped.hash(), whole.hash());
     assert.deepEqual(stepped.published, whole.published);
     assert.ok(stepped.large > 0, "some of it took steps");
@@ -246,11 +254,11 @@ test("a deletion in steps counts as one, and keeps compaction waiting", () => {
   const seen: string[] = [];
   const request = makeDeleteRangeRequest({ key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) });
   target.apply("deleteRange", encodeDeleteRangeRequest(request), () => {
-    seen.push(`${target.store.compactStep(1000)} ${target.store.keyCount}`);
+    seen.push(`${compactStep(target.store, 1000)} ${target.store.keyCount}`);
   });
   assert.deepEqual(seen, ["false 6", "false 6", "false 6"]);
   assert.equal(target.store.counts.deletes, 1);
-  assert.equal(target.store.compactStep(1000), true);
+  assert.equal(compactStep(target.store, 1000), true);
   assert.equal(target.store.keyCount, 0);
 });
 
@@ -345,7 +353,7 @@ test("a transaction's ranges are read after it is applied, as they were between 
     stepped.beforeAnswer = undefined;
     stepped.apply("deleteRange", encodeDeleteRangeRequest(makeDeleteRangeRequest(all)));
     stepped.store.compact(stepped.store.currentRevision);
-    stepped.store.compactStep(Infinity);
+    compactStep(stepped.store, Infinity);
   };
   const request = encodeTxnRequest(makeTxnRequest({ success }));
   assert.equal(stepped.apply("txn", request), whole.apply("txn", request));

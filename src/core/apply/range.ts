@@ -1,6 +1,7 @@
+import type { Job } from "../../base/index.ts";
 import { ByteWriter, SlicedRange, type Store } from "../mvcc/index.ts";
 import type { RangeRequest } from "../proto/index.ts";
-import type { KvResponse } from "./response.ts";
+import type { KvResponse, ReadInSteps } from "./response.ts";
 
 /** Most answers are small; a large range asks for more when it has seen two keys. */
 const bytesExpected = 512;
@@ -32,4 +33,23 @@ export function readShortRange(
   if (!isCut && body.length <= lengthMax) return { revision: store.readRevision, body };
   body.release();
   return undefined;
+}
+
+/**
+ * Plans a long range at the present revision. Its steps also end at `isSliceOver`.
+ * @throws futureRev, compacted
+ */
+export function readRangeInSteps(
+  store: Store,
+  request: RangeRequest,
+  isSliceOver?: () => boolean,
+): ReadInSteps {
+  const range = SlicedRange.of(store, request);
+  const counts: number[] = [];
+  function* rest(): Job {
+    yield* range.reading(isSliceOver);
+    counts.push(range.written);
+  }
+  const { headerRevision: revision, body, ranges } = range;
+  return { revision, body, ranges, counts, rest: rest() };
 }

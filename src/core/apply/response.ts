@@ -1,6 +1,14 @@
 // Encodes responses. The constant part of the header is encoded once, and a body has free space in front,
 // so the header is added without a copy.
-import { assert, copyFew, emptyBytes, type Id64, sizeCount, writeCount } from "../../base/index.ts";
+import {
+  assert,
+  copyFew,
+  emptyBytes,
+  type Id64,
+  type Job,
+  sizeCount,
+  writeCount,
+} from "../../base/index.ts";
 import {
   type ByteWriter,
   headroomBytes,
@@ -82,10 +90,18 @@ export function encodeResponse(response: KvResponse, header: HeaderTemplate): Ui
 export interface PiecedResponse {
   readonly revision: number;
   readonly body: PiecedWriter;
-  /** Steps that complete `body` from history, until `return`. */
-  readonly rest?: Iterator<void, void> | undefined;
+  /** Steps that complete `body` from history. */
+  readonly rest?: Job | undefined;
   /** What `rest` and deferred pieces read. The receiver pins it before a compaction takes another step. */
   readonly ranges?: readonly PinnedRange[];
+}
+
+/** The answer to a read that has yet to run. */
+export interface ReadInSteps extends PiecedResponse {
+  readonly rest: Job;
+  readonly ranges: readonly PinnedRange[];
+  /** The number of keys in each range that `rest` has completed. */
+  readonly counts: readonly number[];
 }
 
 /** The header of a response, which goes before its body. */

@@ -1,14 +1,15 @@
+import type { Job } from "../../base/index.ts";
 import { PiecedWriter } from "../mvcc/index.ts";
 import { stepBytes } from "./large-change.ts";
 
 /** Steps that append one response to `target`. */
-type Deferred = (target: PiecedWriter) => Generator<void, void>;
+type Deferred = (target: PiecedWriter) => Job<unknown>;
 
 /** Short responses that are made in one step. */
 const stepResponsesMax = 16;
 
 /**
- * The answer of a large transaction. Its ranges are read from history after it is applied, so later
+ * The answer of a transaction that runs in steps. Its ranges are read from history after it is applied, so later
  * entries do not wait for them. A member with no waiting client does not read them at all.
  */
 export class TxnAnswer {
@@ -29,11 +30,11 @@ export class TxnAnswer {
   }
 
   /** The steps that complete the body; undefined if it is whole. */
-  rest(): Generator<void, void> | undefined {
+  rest(): Job | undefined {
     return this.#parts.length === 0 ? undefined : this.#complete();
   }
 
-  *#complete(): Generator<void, void> {
+  *#complete(): Job {
     const body = this.#body;
     let pauseAt = body.length + stepBytes;
     for (const [at, { deferred, after }] of this.#parts.entries()) {

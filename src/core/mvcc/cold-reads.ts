@@ -1,11 +1,14 @@
 // Reads of records that may be cold, meaning not in memory (docs/adr/0031-prefetch.md). Such a read stops
 // at the first cold page. Its caller has the pages loaded, and runs it again.
+import type { Budget, Job } from "../../base/index.ts";
 
 /** The revision of a record, such as the one at which a scan continues. */
 export interface ScanPosition {
   readonly main: number;
   readonly sub: number;
 }
+
+export const firstPosition: ScanPosition = { main: 0, sub: 0 };
 
 /** Records loaded after a read's first miss. Its next three misses each multiply that by four. */
 const firstRecords = 256;
@@ -38,6 +41,14 @@ export interface RecordLoader {
   isLoaded(read: () => void): boolean;
   /** Loads what the last attempt lacked, then calls `go`. If nothing was missing, it calls `go` at once. */
   whenLoaded(go: () => void): void;
+  /** Each long scan needs its own. */
+  prefetcher(): Prefetcher;
+}
+
+/** Loads records ahead of one long scan. */
+export interface Prefetcher {
+  /** Calls `go` once the records from this revision on are in the system's cache, which may be at once. */
+  whenLoaded(next: ScanPosition | undefined, go: () => void): void;
 }
 
 export interface RecordSource {
@@ -49,6 +60,24 @@ export interface RecordSource {
 export function whenLoaded({ loader }: RecordSource, go: () => void): void {
   if (loader === undefined) go();
   else loader.whenLoaded(go);
+}
+
+/**
+ * Scans records in the order of revisions, and has them loaded ahead. `read` goes on from a position until the
+ * budget is used up. It returns the next position, or undefined at the end.
+ */
+export function* scanning(
+  { loader }: RecordSource,
+  from: ScanPosition | undefined,
+  budget: Budget,
+  read: (from: ScanPosition) => ScanPosition | undefined,
+): Job {
+  const prefetcher = loader?.prefetcher();
+  for (let next = from; next !== undefined; next = read(next)) {
+    if (prefetcher !== undefined) {
+      yield* budget.pause((task) => prefetcher.whenLoaded(next, () => task.resume()));
+    } else if (budget.left <= 0) yield* budget.pause();
+  }
 }
 
 /** The attempts of one job. A driver that never calls `whenLoaded` still gets the right result. */

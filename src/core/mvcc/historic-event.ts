@@ -1,8 +1,11 @@
 import { concatBytes, sizeCount, writeCount } from "../../base/index.ts";
 import type { RecordCursor } from "./backend.ts";
 import { KeyValueView } from "./record/key-value.ts";
-import type { Store } from "./store.ts";
 import type { StoreEvent } from "./store-event.ts";
+
+interface History {
+  previousOf(key: Uint8Array, main: number, sub: number): { main: number; sub: number };
+}
 
 const modTag = 0x18;
 const view = new KeyValueView();
@@ -18,10 +21,10 @@ export class HistoricEvent implements StoreEvent {
   readonly mainRevision: number;
   readonly subRevision: number;
   readonly created: boolean;
-  readonly #store: Store;
+  readonly #store: History;
   #previous: { main: number; sub: number } | undefined;
 
-  constructor(store: Store, cursor: RecordCursor) {
+  constructor(store: History, cursor: RecordCursor) {
     const { buffer, start, end } = cursor;
     view.read(buffer, start, end);
     const stored = buffer.subarray(start, end);

@@ -1,11 +1,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testBackend } from "../../../test/test-backend.ts";
-import { bytesFromLatin1, type Id64, type RandomSource, seededRandom } from "../../base/index.ts";
-import { CheckpointJob, type IndexCheckpoint, Store } from "./index.ts";
+import {
+  Budget,
+  runToEnd,
+  bytesFromLatin1,
+  type Id64,
+  type RandomSource,
+  seededRandom,
+} from "../../base/index.ts";
+import { checkpointing, finishedCompaction, type IndexCheckpoint, Store } from "./index.ts";
 import { imageBlockBytes } from "./tree/index-image.ts";
 import { KeyState } from "./tree/index.ts";
 import { seedOr } from "../../../test/seed.ts";
+import { compactStep } from "../../../test/jobs.ts";
 
 /** Everything the index says: keys, their kept revisions, and what compaction will remove. */
 function dumpOf({ index, compactedRevision, currentRevision, keyCount }: Store): string[] {
@@ -78,27 +86,21 @@ class Load {
     if (revision <= Math.max(compactedRevision, 0)) return;
     for (const store of stores) {
       store.compact(revision);
-      while (!store.compactStep(1000));
+      while (!compactStep(store, 1000));
     }
   }
 }
 
 /** Makes a checkpoint while the load goes on. */
-function checkpointOf(
-  store: Store,
-  load: () => void,
-  job = CheckpointJob.begin(store),
-): IndexCheckpoint {
-  assert.ok(job !== undefined);
+function checkpointOf(store: Store, load: () => void): IndexCheckpoint {
+  const [revision, compacted] = [store.currentRevision, finishedCompaction(store.backend)];
   const blocks: Uint8Array[] = [];
-  for (;;) {
-    const state = job.step(50);
-    blocks.push(...job.takeBlocks());
-    if (state === "done") break;
-    assert.equal(state, "again");
-    load();
-  }
-  return { revision: job.revision, compacted: job.compacted, blocks };
+  const job = checkpointing(store, { append: (block) => blocks.push(block) }, new Budget(() => 50));
+  job.next();
+  let step = job.next();
+  for (; step.done !== true; step = job.next()) load();
+  assert.ok(step.value);
+  return { revision, compacted, blocks };
 }
 
 for (const keys of [1, 40, 700, 4000]) {
@@ -124,7 +126,7 @@ for (const keys of [1, 40, 700, 4000]) {
         const target = checkpoint.revision - random.below(30);
         for (const store of round > 0 && target > stores[0]!.compactedRevision ? stores : []) {
           store.compact(target);
-          while (!store.compactStep(1000));
+          while (!compactStep(store, 1000));
         }
         stores = [new Store(backends[0], checkpoint), new Store(backends[1])];
         assert.equal(stores[0]!.checkpointRevision, checkpoint.revision);
@@ -132,7 +134,7 @@ for (const keys of [1, 40, 700, 4000]) {
       }
       for (let step = 0; step < Math.min(500, 30 * keys); step++) load.step(stores);
       assert.deepEqual(dumpOf(stores[0]!), dumpOf(stores[1]!));
-      const [one, other] = stores.map((store) => store.hashByRevision(0).step(Infinity));
+      const [one, other] = stores.map((store) => runToEnd(store.hashByRevision(0)));
       assert.deepEqual(one, other);
     } catch (error) {
       throw new Error(`QUORATE_SEED=${seed - keys}`, { cause: error });
@@ -157,9 +159,8 @@ test("a checkpoint is ignored after a later compaction, or without its newest re
   assert.equal(new Store(backend, checkpoint).checkpointRevision, 11);
   put("0");
   store.compact(12);
-  assert.equal(CheckpointJob.begin(store), undefined);
   assert.equal(new Store(backend, checkpoint).checkpointRevision, 0);
-  while (!store.compactStep(100));
+  while (!compactStep(store, 100));
   const again = new Store(backend, checkpoint);
   assert.equal(again.checkpointRevision, 0);
   assert.deepEqual(dumpOf(again), dumpOf(new Store(backend)));
@@ -175,11 +176,11 @@ test("a checkpoint made before a compaction's first step holds wherever that is 
     const load = new Load(seededRandom(5), 20);
     for (let step = 0; step < 80; step++) load.step([store]);
     store.compact(store.currentRevision);
-    const checkpoint = checkpointOf(store, () => {}, CheckpointJob.beforeCompaction(store));
-    for (let step = 0; step < steps; step++) isDone = store.compactStep(10);
+    const checkpoint = checkpointOf(store, () => {});
+    for (let step = 0; step < steps; step++) isDone = compactStep(store, 10);
     const restored = new Store(backend, checkpoint);
     assert.equal(restored.checkpointRevision, checkpoint.revision);
-    while (!restored.compactStep(1000));
+    while (!compactStep(restored, 1000));
     assert.deepEqual(dumpOf(restored), dumpOf(new Store(backend)));
   }
 });

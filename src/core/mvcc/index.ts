@@ -11,13 +11,14 @@ export {
   type ScanPosition,
 } from "./backend.ts";
 export {
+  type Prefetcher,
   ReadAttempts,
   type RecordLoader,
   type RecordSource,
   WantedRecords,
   whenLoaded,
 } from "./cold-reads.ts";
-export { BackendHash, memberHashIgnores } from "./hash/backend-hash.ts";
+export { backendHash, memberHashIgnores } from "./hash/backend-hash.ts";
 export { ByteWriter, dropSpareBuffers, headroomBytes } from "./record/byte-writer.ts";
 export { pieceBytes, PiecedWriter } from "./record/pieced-writer.ts";
 export {
@@ -26,7 +27,8 @@ export {
   setScheduledCompaction,
 } from "./compaction/compact-marks.ts";
 export { type PinnedRange, pinnedRange } from "./compaction/pins.ts";
-export { CheckpointJob, type IndexCheckpoint } from "./index-checkpoint.ts";
+export { checkpointing } from "./checkpointing.ts";
+export type { IndexCheckpoint } from "./index-checkpoint.ts";
 export { type RangeEnd, rangeEndOf } from "./key.ts";
 export { KeyValueView, sizeKeyValue, writeKeyValue } from "./record/key-value.ts";
 export {

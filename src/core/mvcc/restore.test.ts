@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testBackend } from "../../../test/test-backend.ts";
-import { bytesFromLatin1, zeroId } from "../../base/index.ts";
+import { Budget, bytesFromLatin1, zeroId } from "../../base/index.ts";
 import { IndexRestore, Store } from "./index.ts";
 
 test("a large record is a step of its own, so that several never come in one piece", () => {
@@ -15,10 +15,8 @@ test("a large record is a step of its own, so that several never come in one pie
   }
   const restore = new IndexRestore(backend);
   const seen: number[] = [];
-  for (let isWhole = false; !isWhole;) {
-    isWhole = restore.step(2000);
-    seen.push(restore.newest);
-  }
+  for (const _step of restore.reading(new Budget(() => 2000))) seen.push(restore.newest);
+  seen.push(restore.newest);
   assert.deepEqual(seen, [11, 21, 31]);
   assert.equal(new Store(backend, restore).keyCount, 7);
 });

@@ -1,5 +1,13 @@
-import { bytesFromLatin1, type Id64, latin1FromBytes, zeroId } from "../../base/index.ts";
+import {
+  type Budget,
+  bytesFromLatin1,
+  type Id64,
+  type Job,
+  latin1FromBytes,
+  zeroId,
+} from "../../base/index.ts";
 import type { Backend, RecordCursor, ScanPosition } from "./backend.ts";
+import { scanning } from "./cold-reads.ts";
 import { KeyValueView } from "./record/key-value.ts";
 import { KeyState, TreeIndex } from "./tree/index.ts";
 
@@ -13,35 +21,30 @@ export class IndexRestore {
   newest = 0;
   /** The last lease that a record named, by latin1 key. A later record may have no lease. */
   readonly #leases = new Map<string, Id64>();
-  readonly #cursor: RecordCursor;
+  readonly #backend: Backend;
   readonly #view = new KeyValueView();
   readonly #change = { main: 0, sub: 0, leased: false };
-  #more: boolean;
 
-  /** Nothing may be written to the backend meanwhile. With `from`, only what is newer is read. */
-  constructor(backend: Backend, index = new TreeIndex(), from = 0) {
+  constructor(backend: Backend, index = new TreeIndex()) {
     this.index = index;
-    this.#cursor = backend.records.cursor();
-    this.#more = this.#cursor.seekFrom(from + 1, 0);
+    this.#backend = backend;
   }
 
-  /** The revision that `step` reads next; undefined at the end. */
-  get position(): ScanPosition | undefined {
-    return this.#more ? { main: this.#cursor.main, sub: this.#cursor.sub } : undefined;
+  /** Reads the records above revision `after`. Nothing may be written to the backend meanwhile. */
+  *reading(budget: Budget, after = 0): Job {
+    const cursor = this.#backend.records.cursor();
+    yield* scanning(this.#backend, { main: after + 1, sub: 0 }, budget, (from) =>
+      this.#read(cursor, from, budget),
+    );
   }
 
-  /**
-   * Reads up to `recordsMax` records, about a microsecond each, or fewer large ones; true when all are
-   * read.
-   */
-  step(recordsMax: number): boolean {
-    const cursor = this.#cursor;
-    for (let left = recordsMax; this.#more && left > 0; left--) {
+  #read(cursor: RecordCursor, from: ScanPosition, budget: Budget): ScanPosition | undefined {
+    for (let more = cursor.seekFrom(from.main, from.sub); more; more = cursor.next()) {
+      if (budget.left <= 0) return { main: cursor.main, sub: cursor.sub };
       this.#take(cursor);
-      left -= (cursor.end - cursor.start) >>> pageShift;
-      this.#more = cursor.next();
+      budget.left -= 1 + ((cursor.end - cursor.start) >>> pageShift);
     }
-    return !this.#more;
+    return undefined;
   }
 
   /** Yields every key that exists and has had a lease, with its current lease or 0. Call it after the last step. */

@@ -11,6 +11,7 @@ import {
 import { testBackend } from "../../../test/test-backend.ts";
 import { bytesFromLatin1, zeroId } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
+import { beginHash, compactStep } from "../../../test/jobs.ts";
 
 const text = bytesFromLatin1;
 
@@ -80,8 +81,8 @@ test("revisions at the edges of what is readable are refused with etcd's errors"
     [4, 6, 0, -3].map((asked) => store.revisionToRead(asked)),
     [4, 6, 6, 6],
   );
-  refused(() => store.hashByRevision(3), errors.compacted());
-  refused(() => store.hashByRevision(7), errors.futureRev());
+  refused(() => beginHash(store, 3), errors.compacted());
+  refused(() => beginHash(store, 7), errors.futureRev());
 });
 
 // etcd's worked example: put 2, put 3, delete 4, put 5, delete 6.
@@ -103,7 +104,7 @@ test("compaction keeps the newest record of each key, and a tombstone at its own
     remove(store, "k");
     if (revision === 7) put(store, "other");
     store.compact(revision);
-    assert.ok(store.compactStep(Infinity));
+    assert.ok(compactStep(store, Infinity));
     assert.deepEqual(keysIn(backend), records);
     assert.equal(finishedCompaction(backend), revision);
   }
@@ -121,7 +122,7 @@ test("wherever a compaction is cut off, the restarted store has the same keys an
     put(store, "d");
     remove(store, "d");
     store.compact(12);
-    for (let step = 0; step < steps; step++) store.compactStep(1);
+    for (let step = 0; step < steps; step++) compactStep(store, 1);
     const restarted = new Store(backend);
     assert.deepEqual([restarted.currentRevision, restarted.compactedRevision], [12, 12]);
     assert.equal(restarted.keyCount, 1, `after ${steps} steps`);
@@ -129,7 +130,7 @@ test("wherever a compaction is cut off, the restarted store has the same keys an
     const record = restarted.recordAt(text("a"), 12)!;
     view.read(record, 0, record.length);
     assert.deepEqual([view.createRevision, view.modRevision, view.version], [8, 9, 2]);
-    while (!restarted.compactStep(1)) continue;
+    while (!compactStep(restarted, 1)) continue;
     assert.deepEqual(keysIn(backend), ["9.0", "12.0t"]);
     assert.equal(finishedCompaction(backend), scheduledCompaction(backend));
   }
@@ -143,7 +144,7 @@ test("the revision does not go down when compaction took the last record", () =>
   put(store, "k");
   remove(store, "k");
   store.compact(5);
-  store.compactStep(Infinity);
+  compactStep(store, Infinity);
   backend.records.remove(5, 0, true);
   assert.equal(new Store(backend).currentRevision, 5);
 });
@@ -165,7 +166,7 @@ test("a compaction deletes no more in a step than it is given", () => {
   for (let round = 0; round < 500; round++) put(store, "k", String(round));
   store.compact(501);
   let before = keysIn(backend).length;
-  while (!store.compactStep(10)) {
+  while (!compactStep(store, 10)) {
     assert.ok(before - keysIn(backend).length <= 10);
     before = keysIn(backend).length;
   }
@@ -183,7 +184,7 @@ test("memory of deleted and compacted keys is used again", () => {
     tx.end();
     put(store, "last");
     store.compact(store.currentRevision);
-    while (!store.compactStep(100)) continue;
+    while (!compactStep(store, 100)) continue;
     if (round === 0) first = store.index.memoryBytes;
     assert.ok(store.index.memoryBytes <= first + 1000);
     assert.equal(store.index.size, 1);

@@ -1,8 +1,8 @@
 // The multi-version store: each change is a record in the backend, and each key is in the index
 // (storage/mvcc/kvstore.go).
-import { assert, type Id64, ownBytes } from "../../base/index.ts";
+import { assert, Budget, type Id64, type Job, ownBytes, runToEnd } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
-import type { Backend, RecordCursor, ScanPosition } from "./backend.ts";
+import type { Backend, RecordCursor } from "./backend.ts";
 import type { RecordLoader } from "./cold-reads.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
 import { Compactor } from "./compaction/compactor.ts";
@@ -11,16 +11,13 @@ import { RecordSums, type StoredRecord } from "./hash/record-sums.ts";
 import { HistoricEvent } from "./historic-event.ts";
 import { firstRevision, leastKey, type Moment, neverCompacted } from "./key.ts";
 import { KeyValueView } from "./record/key-value.ts";
-import { RangeWriter } from "./range/index.ts";
+import { RangeWriter } from "./range/range-writer.ts";
 import { type IndexCheckpoint, isUsable } from "./index-checkpoint.ts";
 import { IndexRestore } from "./restore.ts";
 import { HashStorage, type KeyValueHash, RevisionHash } from "./hash/revision-hash.ts";
 import type { StoreEvent } from "./store-event.ts";
 import { KeyState, orderOf, type TreeCursor, TreeIndex } from "./tree/index.ts";
 import { WriteScratch, WriteTx } from "./write-tx.ts";
-
-/** Deletions sort before the records of a paused transaction in the batch, so each would shift them all. */
-const shiftedRecordsMax = 1024;
 
 export class Store {
   readonly backend: Backend;
@@ -52,7 +49,7 @@ export class Store {
 
   /**
    * Builds the index from the backend. With a matching checkpoint it reads only newer records, and with
-   * a finished `IndexRestore` none. `compactStep` resumes an unfinished compaction.
+   * a finished `IndexRestore` none. `compacting` resumes an unfinished compaction.
    */
   constructor(backend: Backend, known?: IndexCheckpoint | IndexRestore) {
     this.backend = backend;
@@ -223,7 +220,7 @@ export class Store {
   }
 
   /**
-   * Makes everything below `revision` unreadable at once; `compactStep` deletes it.
+   * Makes everything below `revision` unreadable at once; `compacting` deletes it.
    * @throws compacted, futureRev
    */
   compact(revision: number): void {
@@ -234,15 +231,9 @@ export class Store {
     this.#compactor.accept(revision, previous);
   }
 
-  /** Continues the compaction for about `budget` µs. Returns true when nothing is left to delete. */
-  compactStep(budget: number): boolean {
-    if ((this.#paused?.changes ?? 0) > shiftedRecordsMax) return this.#compactor.pending === 0;
-    return this.#compactor.step(budget);
-  }
-
-  /** The revision that `compactStep` reads next; undefined if it reads nothing. */
-  get compactionPosition(): ScanPosition | undefined {
-    return this.#compactor.position;
+  /** Deletes what the accepted compactions have made unreadable. Only one such job runs at a time. */
+  compacting(budget: Budget): Job {
+    return this.#compactor.compacting(budget);
   }
 
   /** Compactions accepted and not done. */
@@ -301,15 +292,15 @@ export class Store {
   }
 
   /**
-   * Begins HashKV at a revision, 0 being the current one. A revision that was compacted lately is
+   * HashKV at a revision, 0 being the current one. A revision that was compacted lately is
    * answered with the hash of that compaction, as etcd does. Later compactions wait until the
-   * job is done or cancelled.
+   * job has ended.
    * @throws compacted, futureRev
    */
-  hashByRevision(revision: number): HashJob {
+  *hashByRevision(revision: number, budget = new Budget()): Job<KeyValueHash> {
     // Revision 0 may itself have been compacted; etcd then answers with that compaction's hash.
     const stored = this.#hashes.get(revision);
-    if (stored !== undefined) return new HashJob(undefined, stored, () => {});
+    if (stored !== undefined) return stored;
     if (revision > 0 && revision < this.#compacted) throw errors.compacted();
     if (revision > this.#current) throw errors.futureRev();
     const at = revision === 0 ? this.#current : revision;
@@ -318,7 +309,14 @@ export class Store {
       revision: at,
       keepsNothing: at < 0 || this.index.count(leastKey, undefined, at, this.liveRevision) === 0,
     });
-    return new HashJob(hash, undefined, this.delayCompactions());
+    const release = this.delayCompactions();
+    try {
+      // The first step only fixes what is hashed, so it may run within any other work.
+      yield* budget.pause();
+      return yield* hash.computing(budget);
+    } finally {
+      release();
+    }
   }
 
   /** Calls `visit` for every live key with a lease, to rebuild the lease table. */
@@ -351,8 +349,8 @@ export class Store {
       this.index.dropCompacted(finishedCompaction(this.backend));
     }
     this.checkpointRevision = known?.revision ?? 0;
-    const rest = new IndexRestore(this.backend, this.index, known?.revision);
-    rest.step(Infinity);
+    const rest = new IndexRestore(this.backend, this.index);
+    runToEnd(rest.reading(new Budget(), known?.revision));
     return Math.max(rest.newest, known?.revision ?? 0);
   }
 
@@ -365,42 +363,5 @@ export class Store {
     // record alone would let the revision go down (etcd issue 17780).
     this.#current = Math.max(firstRevision, last, finished, scheduled);
     if (scheduled > finished) this.compact(scheduled);
-  }
-}
-
-/** A HashKV under way. */
-export class HashJob {
-  readonly #release: () => void;
-  #running: RevisionHash | undefined;
-  #result: KeyValueHash | undefined;
-
-  constructor(
-    running: RevisionHash | undefined,
-    result: KeyValueHash | undefined,
-    release: () => void,
-  ) {
-    this.#release = release;
-    this.#running = running;
-    this.#result = result;
-  }
-
-  /** The revision that `step` reads next; undefined at the end. */
-  get position(): ScanPosition | undefined {
-    return this.#running?.position;
-  }
-
-  /** Continues for about `budget` µs. Returns the hash once it is complete. */
-  step(budget: number): KeyValueHash | undefined {
-    if (this.#running !== undefined && this.#running.step(budget) > 0) {
-      this.#result = this.#running.result();
-      this.cancel();
-    }
-    return this.#result;
-  }
-
-  /** Abandons the hash, and lets compaction continue. */
-  cancel(): void {
-    this.#running = undefined;
-    this.#release();
   }
 }

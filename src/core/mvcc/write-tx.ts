@@ -1,7 +1,7 @@
 import { compareBytes, type Id64, sizeCount, writeCount, zeroId } from "../../base/index.ts";
+import type { StoredRecord } from "./hash/record-sums.ts";
 import type { RangeEnd } from "./key.ts";
 import { sizeKeyValue, writeKeyValue } from "./record/key-value.ts";
-import type { Store } from "./store.ts";
 import {
   type Changes,
   CommittedEvent,
@@ -10,10 +10,19 @@ import {
   type LeaseChange,
   type StoreEvent,
 } from "./store-event.ts";
-import { KeyState } from "./tree/index.ts";
+import { KeyState, type TreeIndex } from "./tree/index.ts";
 
 const keyTag = 0x0a;
 const modTag = 0x18;
+
+/** What a transaction changes in its store. */
+interface WriteView {
+  readonly index: TreeIndex;
+  readonly currentRevision: number;
+  readonly counts: Record<"puts" | "deletes" | "ranges" | "txns" | "putBytes", number>;
+  appendRecord(record: StoredRecord): void;
+  endWrite(revision: number): void;
+}
 
 /** What the transactions of one store share, so that a put allocates only its event. */
 export class WriteScratch {
@@ -37,7 +46,7 @@ export class WriteScratch {
  * changes so far. There is no rollback, so the caller must check the whole request first.
  */
 export class WriteTx {
-  readonly #store: Store;
+  readonly #store: WriteView;
   readonly #scratch: WriteScratch;
   readonly #main: number;
   readonly #countsBefore: number;
@@ -51,7 +60,7 @@ export class WriteTx {
   #leaseChanges: LeaseChange[] | undefined;
 
   /** A large transaction keeps no events, because a million of them take 250 MB. */
-  constructor(store: Store, scratch: WriteScratch, isLarge: boolean) {
+  constructor(store: WriteView, scratch: WriteScratch, isLarge: boolean) {
     this.#store = store;
     this.#scratch = scratch;
     this.#isLarge = isLarge;

@@ -51,7 +51,7 @@ function assertWarm({ cache: { waitedPages } }: ColdDisk, branches = 0): void {
 for (const recordBytes of [900, 20_000, 300_000]) {
   test(`a scan of records of ${recordBytes} bytes finds them loaded`, () => {
     const { disk, backend, count } = coldBackend(recordBytes);
-    const prefetcher = backend.prefetcher();
+    const prefetcher = backend.loader!.prefetcher();
     const cursor = backend.records.borrowingCursor();
     let main = 1;
     const step = (): void => {
@@ -145,7 +145,7 @@ test("a copy of the file finds its bytes loaded", () => {
 test("a scan goes on when its backend closes during a prefetch", () => {
   const { disk, backend } = coldBackend(900);
   let steps = 0;
-  backend.prefetcher().whenLoaded({ main: 1, sub: 0 }, () => steps++);
+  backend.loader!.prefetcher().whenLoaded({ main: 1, sub: 0 }, () => steps++);
   assert.equal(steps, 0);
   backend.close();
   while (disk.settle());

@@ -22,7 +22,7 @@ import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer, valueOf } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
-import { FileRecordLoader, RecordPrefetcher } from "./record-loader.ts";
+import { FileRecordLoader } from "./record-loader.ts";
 import { fillOf, packedFillOf } from "./size-fields.ts";
 
 /** Called when the work is durable, or with the error that prevents it. */
@@ -316,11 +316,6 @@ export class FileBackend implements Backend {
   trimCaches(): void {
     this.#database.trimCache();
     this.#spareChunks.length = 0;
-  }
-
-  /** Creates a prefetcher. Each long scan of the records needs its own. */
-  prefetcher(): RecordPrefetcher {
-    return new RecordPrefetcher(this.#database);
   }
 
   /** Shrinks the file while it stays in use. A call during a defragmentation joins the running one. */

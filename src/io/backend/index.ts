@@ -5,6 +5,7 @@
 export type { FileImage } from "../bbolt/index.ts";
 export type { BackendOptions } from "./backend-options.ts";
 export { FileBackend } from "./backend.ts";
+export { committingAll, committingUntil } from "./committing.ts";
 export { defragmentNow } from "./defrag.ts";
 export { IndexFile } from "./index-file.ts";
 export { type DatabaseSize, logDefragmenting, packedFillOf, sizeFields } from "./size-fields.ts";

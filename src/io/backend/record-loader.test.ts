@@ -5,11 +5,13 @@ import { ManualDisk } from "../../../test/manual-disk.ts";
 import { seedOf } from "../../../test/seed.ts";
 import { SystemCache } from "../../../test/system-cache.ts";
 import { bytesFromLatin1, seededRandom, zeroId } from "../../base/index.ts";
-import { SlicedRange, Store, whenLoaded } from "../../core/mvcc/index.ts";
+import { Store, whenLoaded } from "../../core/mvcc/index.ts";
 import { WatchHub } from "../../core/mvcc/watch/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../core/proto/index.ts";
 import type { DiskFile, OpenOptions } from "../host/index.ts";
 import { FileBackend } from "./backend.ts";
+import { pinned } from "../../../test/jobs.ts";
+import { readRangeInSteps } from "../../core/apply/index.ts";
 
 const seed = seedOf();
 const keys = 3000;
@@ -77,7 +79,7 @@ class Member {
   }
 
   read(request: RangeRequest, between: () => void): Buffer {
-    const range = SlicedRange.of(this.store, request);
+    const range = pinned(this.store, readRangeInSteps(this.store, request));
     while (!range.step()) {
       whenLoaded(this.store, between);
       while (this.load());

@@ -1,4 +1,5 @@
 import {
+  type Prefetcher,
   type RecordLoader,
   revisionKey,
   revisionKeyLength,
@@ -54,6 +55,10 @@ export class FileRecordLoader implements RecordLoader {
     for (const load of loads) load(() => --left === 0 && go());
   }
 
+  prefetcher(): Prefetcher {
+    return new RecordPrefetcher(this.#database);
+  }
+
   #withoutWaiting(read: () => void): Load | undefined {
     const loadMissed = this.#database.withoutWaiting(read);
     // The interrupted cursor has no valid position. A new epoch makes all cursors seek again.
@@ -101,7 +106,7 @@ function loadPages(
 const keyMax = Uint8Array.of(0xff);
 
 /** Loads pages ahead of one scan of bucket `key`, so that the scan's steps need not wait for the disk. */
-export class RecordPrefetcher {
+class RecordPrefetcher implements Prefetcher {
   readonly #database: Database;
   /** The range of keys that was loaded last. */
   #from: Uint8Array = new Uint8Array(0);
@@ -111,7 +116,6 @@ export class RecordPrefetcher {
     this.#database = database;
   }
 
-  /** Calls `go` when the records from this revision on are loaded, which may be at once. */
   whenLoaded(next: ScanPosition | undefined, go: () => void): void {
     if (next === undefined || !this.#database.prefetches) return go();
     const key = new Uint8Array(revisionKeyLength);

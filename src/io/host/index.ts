@@ -18,6 +18,7 @@ export {
   writeWholeFile,
 } from "./disk.ts";
 export { DiskError, isOutOfSpace, isDiskError } from "./disk-error.ts";
+export { drive, finished, sleep } from "./drive.ts";
 export { behind, type Failpoint } from "./failpoint.ts";
 export { Fence } from "./fence.ts";
 export type { Host } from "./host.ts";

@@ -1,4 +1,5 @@
 // HashKV of a database file, as its members would answer it (etcdutl's hashkv).
+import { runToEnd } from "../../base/index.ts";
 import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
 import type { Disk } from "../../io/host/index.ts";
 import { type LockOptions, withFileName, openBackend } from "../database-file.ts";
@@ -12,13 +13,9 @@ export async function hashFile(
 ): Promise<KeyValueHash> {
   const backend = await openBackend({ ...file, readOnly: true });
   try {
-    return withFileName(file.path, () => {
-      const job = new Store(backend).hashByRevision(file.revision);
-      for (;;) {
-        const hash = job.step(Number.POSITIVE_INFINITY);
-        if (hash !== undefined) return hash;
-      }
-    });
+    return withFileName(file.path, () =>
+      runToEnd(new Store(backend).hashByRevision(file.revision)),
+    );
   } finally {
     backend.close();
   }

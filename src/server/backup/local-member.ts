@@ -1,6 +1,8 @@
 // What a backup inside a member reads directly, without an RPC.
 import { authVersionOf, type LocalMember } from "../../backup/index.ts";
 import { abortable } from "../../client/wire/index.ts";
+import type { KeyValueHash } from "../../core/mvcc/index.ts";
+import type { Cancel } from "../../io/host/index.ts";
 import { type EtcdMember, hashAt } from "../member/index.ts";
 
 /** Roughly how long one step of a hash takes. A put may have to wait for several steps. */
@@ -29,17 +31,20 @@ function pacedHash(
 ): ReturnType<LocalMember["hash"]> {
   const { clock } = member;
   const pausesUntilMs = clock.nowMs() + pausingMsMax;
+  const pace = {
+    stepUs: () => (pauseMs() === 0 ? stepUs.idle : stepUs.besideWrites),
+    pauseMs: () => (clock.nowMs() < pausesUntilMs ? pauseMs() : 0),
+  };
   return new Promise((resolve, reject) => {
-    hashAt(member, revision, (hash) => (hash instanceof Error ? reject(hash) : resolve(hash)), {
-      get ended() {
-        return signal.aborted;
-      },
-      pace(step) {
-        const ms = pauseMs();
-        const next = (): void => step(ms === 0 ? stepUs.idle : stepUs.besideWrites);
-        if (ms > 0 && clock.nowMs() < pausesUntilMs) clock.after(ms, next);
-        else clock.later(next);
-      },
-    });
+    signal.throwIfAborted();
+    let cancel: Cancel | undefined;
+    const abort = (): void => cancel?.();
+    const done = (hash: KeyValueHash | Error): void => {
+      signal.removeEventListener("abort", abort);
+      if (hash instanceof Error) reject(hash);
+      else resolve(hash);
+    };
+    signal.addEventListener("abort", abort);
+    cancel = hashAt(member, revision, done, pace);
   });
 }

@@ -1,5 +1,5 @@
 // The member's interface to its database.
-import type { Backend, IndexCheckpoint, ScanPosition } from "../../core/mvcc/index.ts";
+import type { Backend, IndexCheckpoint } from "../../core/mvcc/index.ts";
 import type { FileImage } from "../../io/backend/index.ts";
 
 export type BackendDone = (error: Error | undefined) => void;
@@ -13,30 +13,24 @@ export interface Digest {
   digest(): Uint8Array;
 }
 
-/** Loads records ahead of one long scan. */
-export interface Prefetcher {
-  /** Calls `go` once the records from this revision on are in the system's cache, which may be at once. */
-  whenLoaded(next: ScanPosition | undefined, go: () => void): void;
-}
-
-/** For a scan that does not load ahead. */
-export const noPrefetcher: Prefetcher = { whenLoaded: (_next, go) => go() };
-
 /** The commits, copies and defragmentation of the database file. */
 export interface DurableBackend {
   /** Whether so many changes wait for a commit that the member must accept no more writes. */
   readonly isBacklogged: boolean;
   /** Whether the backlog is close to that limit. */
-  readonly isNearBacklog?: boolean;
+  readonly isNearBacklog: boolean;
+  /** The open copies and prefetches. Each keeps a version of the database from being freed. */
+  readonly openReaders: number;
   /** Call this once in each turn. Returns true if it has more work and should be called again at once. */
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;
   snapshot(done: (copy: BackendCopy | Error) => void): void;
   /** Frees cached pages that were not used since the last call. */
-  trimCaches?(): void;
-  prefetcher(): Prefetcher;
+  trimCaches(): void;
   defragment(done: BackendDone): void;
+  /** Commits, then closes. */
   stop(done: BackendDone): void;
+  close(): void;
 }
 
 /** Writes a checkpoint's blocks in order. The previous checkpoint stays until `finish` returns true. */
@@ -62,8 +56,6 @@ export interface BackendHost {
   inUseBytes(): number;
   /** Whether the database's disk is full or nearly full. */
   isDiskFull?(): boolean;
-  /** Counts the versions of the database that open readers keep from being freed. */
-  readonly openReaders?: () => number;
   readonly durable: DurableBackend;
   readonly checkpoints?: CheckpointFile | undefined;
 }

@@ -106,7 +106,7 @@ export class ClusterDuties {
   }
 
   #trimCaches(): void {
-    this.#state.backend.durable.trimCaches?.();
+    this.#state.backend.durable.trimCaches();
     dropSpareBuffers();
   }
 

@@ -21,7 +21,8 @@ import {
   makeCompactionRequest,
 } from "../../core/proto/index.ts";
 import { type Message, type RawNode, type Snapshot, snapshotIndex } from "../../core/raft/index.ts";
-import type { Cancel, Clock, Log } from "../../io/host/index.ts";
+import { committingUntil } from "../../io/backend/index.ts";
+import { type Cancel, type Clock, drive, type Log } from "../../io/host/index.ts";
 import { Authenticator } from "./authenticator.ts";
 import type { BackendDone, BackendHost, DurableBackend } from "./backend-host.ts";
 import { checkDatabaseReaches, checkLogReaches } from "./snapshot/committed-state.ts";
@@ -37,6 +38,7 @@ import { type Credentials, noCredentials } from "./credentials.ts";
 import { FullDiskPolicy } from "./upkeep/full-disk.ts";
 import { GuardedWrites } from "./guarded-writes.ts";
 import { lessorFor } from "./leases/lease-clock.ts";
+import { LongReads } from "./long-reads.ts";
 import { RaftLoop } from "./turn/raft-loop.ts";
 import { endRemoved, logMemberChange, membersConfState } from "./cluster/membership-log.ts";
 import { Peers } from "./cluster/peers.ts";
@@ -59,6 +61,7 @@ export class EtcdMember implements MemberState {
   readonly clusterId: Id64;
   store: Store;
   backend: BackendHost;
+  longReads: LongReads;
   readonly lessor: Lessor;
   readonly cluster: Cluster;
   readonly alarms = new Alarms();
@@ -108,6 +111,7 @@ export class EtcdMember implements MemberState {
     this.cluster = new Cluster({ learnersMax: options.maxLearners });
     this.lessor = lessorFor(options);
     this.store = new Store(backend.backend, backend.checkpoints?.load());
+    this.longReads = this.#makeLongReads();
     this.#restoreLeases();
     this.credentials = deps.credentials ?? noCredentials;
     const { tokens } = this.credentials;
@@ -132,7 +136,6 @@ export class EtcdMember implements MemberState {
       ...deps,
       sleepMs: options.compactionSleepMs,
       batchLimit: options.compactionBatchLimit,
-      prefetcher: () => this.backend.durable.prefetcher(),
     });
     checkLogReaches(booted, this.cluster.members(), this.#records.consistentIndex());
     this.raft = startRaft(deps);
@@ -145,6 +148,15 @@ export class EtcdMember implements MemberState {
     this.leases = new LeaseService(this, deps);
     this.authenticator = new Authenticator(this, deps.random);
     this.duties = new ClusterDuties(this, deps);
+  }
+
+  #makeLongReads(): LongReads {
+    const { store, backend, clock, log } = this;
+    return new LongReads(store, backend.durable, {
+      clock,
+      log,
+      isStopped: () => this.loop.isStopped,
+    });
   }
 
   #restoreCluster(): void {
@@ -340,6 +352,8 @@ export class EtcdMember implements MemberState {
     this.#consistentTerm = this.#records.term();
     log.info("restoring mvcc store");
     this.store = new Store(this.backend.backend, prepared?.restore);
+    this.longReads.closeWhenUnused();
+    this.longReads = this.#makeLongReads();
     log.info("restored mvcc store", { "consistent-index": held });
     log.info("restoring lease store");
     if (prepared === undefined) this.#restoreLeases();
@@ -348,6 +362,7 @@ export class EtcdMember implements MemberState {
     this.#machine.store = this.store;
     this.#machine.records = this.#records;
     this.#applier.restored();
+    this.duties.checkpoints.storeReplaced();
     this.compactions.storeReplaced(this.store);
     log.info("restoring alarm store");
     this.alarms.restore(this.#records.alarms());
@@ -394,7 +409,7 @@ export class EtcdMember implements MemberState {
 
   /** Whether a few more megabytes would make all writes wait for the database's commit. */
   get isNearBacklog(): boolean {
-    return this.backend.durable.isNearBacklog === true && !this.#fullDisk.refusesWrites();
+    return this.backend.durable.isNearBacklog && !this.#fullDisk.refusesWrites();
   }
 
   /** A member that refuses writes for lack of space must still take the entries that raise the alarm. */
@@ -424,12 +439,10 @@ function stopBackend(durable: DurableBackend, clock: Clock, done: BackendDone): 
     isStopped = true;
     done(error);
   });
-  const step = (): void => {
-    if (isStopped) return;
-    if (durable.maybeCommit(clock.nowMs())) clock.later(step);
-    else clock.after(1, step);
-  };
-  step();
+  drive(
+    clock,
+    committingUntil(() => isStopped, durable, { clock, idleMs: 1 }),
+  );
 }
 
 function logAlarm(log: Log, { alarm, memberID }: AlarmMember, raised: boolean): void {

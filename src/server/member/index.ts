@@ -10,7 +10,7 @@ export {
 } from "./backend-host.ts";
 export { type Booted, bootstrap, type BootstrapOptions } from "./start/bootstrap.ts";
 export { logDefragmenting, sizeFields } from "../../io/backend/index.ts";
-export { hashAt, hashBackend } from "./upkeep/hashing.ts";
+export { hashAt, hashingAt, hashingBackend } from "./upkeep/hashing.ts";
 export { type Credentials, noTokens, type PasswordDone } from "./credentials.ts";
 export {
   checkAdvertised,
@@ -29,6 +29,7 @@ export {
 export { isLessMinor, isOneMinorBelow, minorOf, minorText } from "./cluster/cluster-version.ts";
 export type { ResolveHost } from "../../io/initial-cluster/index.ts";
 export { SnapshotPace } from "./snapshot/snapshot-pace.ts";
+export { LongReads } from "./long-reads.ts";
 export { probeRead } from "./probe-read.ts";
 export type { PeerTransport } from "./cluster/peers.ts";
 export { type Settled } from "./turn/raft-loop.ts";

@@ -8,6 +8,7 @@ import type { Store } from "../../core/mvcc/index.ts";
 import type { RawNode } from "../../core/raft/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
 import type { BackendHost } from "./backend-host.ts";
+import type { LongReads } from "./long-reads.ts";
 import type { RaftLoop } from "./turn/raft-loop.ts";
 import type { Peers } from "./cluster/peers.ts";
 import type { ServerOptions } from "./member-deps.ts";
@@ -21,6 +22,8 @@ export interface MemberState {
   /** Installing a snapshot replaces the store and the backend, so read them at each use. */
   readonly store: Store;
   readonly backend: BackendHost;
+  /** A read that takes several steps gets its store here. */
+  readonly longReads: LongReads;
   readonly lessor: Lessor;
   readonly cluster: Cluster;
   readonly alarms: Alarms;

@@ -20,7 +20,7 @@ export function feedStore(registry: MetricsRegistry, member: EtcdMember): void {
     etcd_debugging_mvcc_events_total: () => member.hub.counts.events,
     etcd_mvcc_db_total_size_in_bytes: () => member.backend.sizeBytes(),
     etcd_mvcc_db_total_size_in_use_in_bytes: () => member.backend.inUseBytes(),
-    etcd_mvcc_db_open_read_transactions: () => member.backend.openReaders?.() ?? 0,
+    etcd_mvcc_db_open_read_transactions: () => member.backend.durable.openReaders,
     etcd_debugging_lease_granted_total: () => member.lessor.counts.granted,
     etcd_debugging_lease_renewed_total: () => member.lessor.counts.renewed,
     etcd_debugging_lease_revoked_total: () => member.lessor.counts.revoked,

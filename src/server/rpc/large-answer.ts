@@ -13,14 +13,12 @@ import { headerOf, type RpcContext } from "./context.ts";
 import type { MethodCall } from "./service.ts";
 
 export interface LargeAnswer {
-  /** Where `step` and the body read. */
-  readonly source: ReadStore;
   readonly body: PiecedWriter;
   /** What goes before the body, once that is complete. */
   head(): Uint8Array;
-  /** Continues the body, and returns true when it is complete. */
-  step?(): boolean;
-  /** What `step` and the body read. It must be readable when the job begins. */
+  /** The steps that complete the body. */
+  readonly rest?: Job | undefined;
+  /** What `rest` and the body read. It must be readable when the job begins. */
   readonly ranges?: readonly PinnedRange[] | undefined;
   /** Memory that it holds beside the body. */
   readonly extraBytes?: number;
@@ -31,64 +29,37 @@ export const wholeBytesMax = 256 * 1024;
 /** This much is sent even if the client's window is closed. The transport says when it has left. */
 export const partBytesMin = 1024;
 
-/** A database that a snapshot has replaced stays open for a minute. */
-const replacedMsMax = 50_000;
-
-/**
- * The store that one long read uses from its first byte to its last. A snapshot may replace the member's
- * store meanwhile, so nothing in that read may ask the member for it again.
- */
-export class ReadStore {
-  readonly store: Store;
-  readonly #member: RpcContext["member"];
-  /** When it was last seen to be the member's store. */
-  #currentMs: number;
-
-  constructor({ member }: RpcContext) {
-    this.store = member.store;
-    this.#member = member;
-    this.#currentMs = member.clock.nowMs();
-  }
-
-  /** Throws Unavailable if its database may be closed by now, so that the client reads again. */
-  check(): void {
-    const nowMs = this.#member.clock.nowMs();
-    if (this.store === this.#member.store) this.#currentMs = nowMs;
-    else if (nowMs - this.#currentMs > replacedMsMax) {
-      throw new EtcdError(
-        Code.Unavailable,
-        "quorate: a snapshot replaced the database during this answer",
-      );
-    }
-  }
-}
-
 /** The longest answer that may be made and sent at once. */
 export const wholeBytes = ({ account }: RpcContext, call: ServerCall): number =>
   account.isScarce ? Math.min(wholeBytesMax, Math.max(partBytesMin, call.room)) : wholeBytesMax;
 
-/** Completes and sends the answer of a unary call. */
-export function* replyLarge(context: RpcContext, call: ServerCall, answer: LargeAnswer): Job {
-  yield* sendLarge(context, call, answer, (whole) => (call.reply(whole), true));
+/** Completes and sends the answer of a unary call, which `begin` makes of the member's store. */
+export function* replyLarge(
+  context: RpcContext,
+  call: ServerCall,
+  begin: (store: Store) => LargeAnswer,
+): Job {
+  yield* context.member.longReads.hold((store) =>
+    sendLarge(context, call, { store, answer: begin(store) }, (whole) => (call.reply(whole), true)),
+  );
   call.end({ code: Code.OK, message: "" });
 }
 
 /**
- * Completes and sends one message. A short one goes to `sendWhole`. Returns false if `onDrain` will
- * follow.
+ * Completes and sends one message, within a long read of `store`. A short one goes to `sendWhole`. Returns
+ * false if `onDrain` will follow.
  */
 export function* sendLarge(
   context: RpcContext,
   call: ServerCall,
-  answer: LargeAnswer,
+  { store, answer }: { readonly store: Store; readonly answer: LargeAnswer },
   sendWhole: (message: Uint8Array) => boolean,
 ): Job<boolean> {
-  const held = new HeldAnswer(context, call, answer);
+  const held = new HeldAnswer(context, call, store, answer);
   try {
-    while (answer.step?.() === false) {
+    for (const wait of answer.rest ?? []) {
       held.charge();
-      yield loaded(held.store);
-      answer.source.check();
+      yield wait ?? loaded(store);
     }
     const head = answer.head();
     const isShort = head.length + answer.body.length <= wholeBytes(context, call);
@@ -146,7 +117,6 @@ function* sendParts(call: ServerCall, held: HeldAnswer, head: Uint8Array): Job<b
 class HeldAnswer {
   readonly store: Store;
   readonly body: PiecedWriter;
-  readonly #source: ReadStore;
   readonly #holder: ServerCall["holder"];
   readonly #extraBytes: number;
   readonly #attempts = new ReadAttempts();
@@ -154,10 +124,9 @@ class HeldAnswer {
   readonly #kept: object[] = [];
   readonly #unpin: () => void;
 
-  constructor(context: RpcContext, { holder }: ServerCall, answer: LargeAnswer) {
-    this.store = answer.source.store;
+  constructor(context: RpcContext, { holder }: ServerCall, store: Store, answer: LargeAnswer) {
+    this.store = store;
     this.body = answer.body;
-    this.#source = answer.source;
     this.#holder = holder;
     this.#extraBytes = answer.extraBytes ?? 0;
     if (holder !== undefined) holder.dropCache = () => answer.body.cache.drop();
@@ -177,7 +146,6 @@ class HeldAnswer {
   /** Has a piece in memory. Returns false if one of its records is cold. */
   read(at: number): boolean {
     const { body } = this;
-    this.#source.check();
     const read = (): unknown => body.piece(at);
     return this.#attempts.run(this.store, read, (wanted) => body.want(at, wanted));
   }
@@ -201,8 +169,11 @@ export function replyBytes<Path extends MethodPath>(
   if (length <= wholeBytesMax) return call.reply(message);
   const body = new PiecedWriter();
   body.writerFor(length).bytes(message, 0, length);
-  const answer = { source: new ReadStore(context), body, head: () => emptyBytes };
-  context.scheduler.startNow(call, replyLarge(context, call, answer));
+  const answer = { body, head: () => emptyBytes };
+  context.scheduler.startNow(
+    call,
+    replyLarge(context, call, () => answer),
+  );
 }
 
 /** Answers a call with the result of applying its entry. */
@@ -217,24 +188,12 @@ function replyOutcome(context: RpcContext, call: ServerCall, outcome: Settled): 
     call.reply(encodeResponse(outcome, header));
     return outcome.body?.release();
   }
-  const { revision, body, rest, ranges } = outcome;
-  const source = new ReadStore(context);
-  function* reply(): Job {
-    try {
-      const step = (): boolean => rest?.next().done !== false;
-      yield* replyLarge(context, call, {
-        source,
-        body,
-        ranges,
-        step,
-        head: () => encodeHead(revision, header),
-      });
-    } finally {
-      rest?.return?.();
-    }
-  }
+  const answer = { ...outcome, head: () => encodeHead(outcome.revision, header) };
   // The history must be pinned before a compaction takes another step.
-  context.scheduler.startNow(call, reply());
+  context.scheduler.startNow(
+    call,
+    replyLarge(context, call, () => answer),
+  );
 }
 
 export const replying =

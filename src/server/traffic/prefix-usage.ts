@@ -1,7 +1,7 @@
 // The keys and bytes below one prefix: counted once in steps, then kept current by a watcher.
 import { errors } from "../../core/errors/index.ts";
-import { emptyBytes, prefixEnd, varintEnd } from "../../base/index.ts";
-import { RangeStream } from "../../core/mvcc/index.ts";
+import { emptyBytes, type Job, prefixEnd, varintEnd } from "../../base/index.ts";
+import { RangeStream, type Store } from "../../core/mvcc/index.ts";
 import type { EventRun, WatchId, WatchSink, WatchStream } from "../../core/mvcc/watch/index.ts";
 import {
   decodeEvent,
@@ -9,10 +9,11 @@ import {
   decodeRangeResponse,
   makeRangeRequest,
 } from "../../core/proto/index.ts";
+import { type Cancel, drive } from "../../io/host/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { PendingGrowth } from "./pending-growth.ts";
 
-export type UsageDeps = Pick<EtcdMember, "store" | "hub" | "clock" | "log">;
+export type UsageDeps = Pick<EtcdMember, "store" | "longReads" | "hub" | "clock" | "log">;
 
 const stepBytes = 512 * 1024;
 
@@ -32,7 +33,7 @@ export class PrefixUsage implements WatchSink {
   /** Growth that proposed writes may bring. */
   readonly pending = new PendingGrowth();
   readonly #member: UsageDeps;
-  #scan: RangeStream | undefined;
+  #cancelCount: Cancel = () => {};
   #watchers: WatchStream | undefined;
   #isClosed = false;
 
@@ -44,7 +45,7 @@ export class PrefixUsage implements WatchSink {
 
   close(): void {
     this.#isClosed = true;
-    this.#scan = undefined;
+    this.#cancelCount();
     this.#watchers?.close();
     this.#watchers = undefined;
   }
@@ -79,32 +80,38 @@ export class PrefixUsage implements WatchSink {
     if (this.#isClosed) return;
     this.#watchers?.close();
     this.#watchers = undefined;
-    this.keys = 0;
-    this.bytes = 0;
-    const { store } = this.#member;
-    const request = makeRangeRequest({ key: this.prefix, rangeEnd: prefixEnd(this.prefix) });
-    this.#scan = new RangeStream(store, request, stepBytes);
-    this.#step(this.#scan, store);
+    this.#cancelCount = drive(this.#member.clock, this.#counting());
   }
 
-  #step(scan: RangeStream, store: UsageDeps["store"]): void {
-    if (scan !== this.#scan) return;
-    if (store !== this.#member.store) return this.#count();
-    try {
+  /** Starts over whenever a compaction has passed the revision that it counts. */
+  *#counting(): Job {
+    for (;;) {
+      try {
+        const revision = yield* this.#member.longReads.hold((store) => this.#scanning(store));
+        return this.#watchFrom(revision + 1);
+      } catch (error) {
+        if (error === errors.compacted()) continue;
+        if (error === errors.stopped()) return;
+        return this.#member.log.error("failed to count the keys of a limited prefix", { error });
+      }
+    }
+  }
+
+  /** Returns the revision that it has counted. */
+  *#scanning(store: Store): Job<number> {
+    this.keys = 0;
+    this.bytes = 0;
+    const request = makeRangeRequest({ key: this.prefix, rangeEnd: prefixEnd(this.prefix) });
+    for (const scan = new RangeStream(store, request, stepBytes); ; yield) {
       const { body, headerRevision } = scan.next()!;
       const { kvs } = decodeRangeResponse(body.whole(emptyBytes));
       for (const record of kvs) this.#add(1, sizeOfRecord(record));
       body.release();
-      if (headerRevision !== undefined) return this.#watchFrom(headerRevision + 1);
-      this.#member.clock.later(() => this.#step(scan, store));
-    } catch (error) {
-      if (error === errors.compacted()) return this.#count();
-      this.#member.log.error("failed to count the keys of a limited prefix", { error });
+      if (headerRevision !== undefined) return headerRevision;
     }
   }
 
   #watchFrom(startRevision: number): void {
-    this.#scan = undefined;
     this.isCounted = true;
     this.#watchers = this.#member.hub.openStream(this);
     this.#watchers.create({

@@ -1,4 +1,5 @@
-import type { Backend, ScanPosition } from "../backend.ts";
+import { assert, type Budget, type Job, stepWhen } from "../../../base/index.ts";
+import type { Backend } from "../backend.ts";
 import {
   finishedCompaction,
   scheduledCompaction,
@@ -17,12 +18,10 @@ const sortedPerUnit = 16;
 const rangesPerUnit = 16;
 const copiedBytesPerUnit = 1024;
 
-interface Job {
+interface Compaction {
   readonly revision: number;
   readonly previous: number;
   readonly hashed: boolean;
-  /** How many of the superseded records have been offered to the pins; undefined after the last. */
-  offered: number | undefined;
 }
 
 /**
@@ -32,18 +31,16 @@ interface Job {
  */
 export class Compactor {
   readonly pins: Pins;
-  /** Whether the last step ended because the pins had no room for a record. */
+  /** Whether the running compaction waits, because the pins have no room for a record. */
   isWaitingForReads = false;
   readonly #backend: Backend;
   readonly #index: TreeIndex;
   readonly #hashes: HashStorage;
-  readonly #jobs: Job[] = [];
-  #hash: RevisionHash | undefined;
   readonly #sums: RecordSums;
-  /** The first positions of the queue of superseded records, by revision, and how many are deleted. */
-  #sorted: { readonly order: ArrayLike<number>; deleted: number } | undefined;
+  readonly #accepted: Compaction[] = [];
   readonly #delays = new Set<{ readonly after: number }>();
   #deleted = 0;
+  #isRunning = false;
 
   constructor(backend: Backend, index: TreeIndex, hashes: HashStorage, sums: RecordSums) {
     this.pins = new Pins(index, backend.records.borrowingCursor());
@@ -59,13 +56,7 @@ export class Compactor {
   }
 
   get pending(): number {
-    return this.#jobs.length;
-  }
-
-  /** The revision that the next step reads; undefined if it reads nothing. */
-  get position(): ScanPosition | undefined {
-    if (this.#jobs[0]?.hashed !== true) return undefined;
-    return this.#hash === undefined ? this.#sums.end : this.#hash.position;
+    return this.#accepted.length;
   }
 
   /** Notes in the backend that `revision` is compacted, and queues the deletion. */
@@ -73,7 +64,7 @@ export class Compactor {
     // As in etcd, a compaction has no hash if the previous one was unfinished.
     const hashed = scheduledCompaction(this.#backend) === finishedCompaction(this.#backend);
     setScheduledCompaction(this.#backend, revision);
-    this.#jobs.push({ revision, previous, hashed, offered: 0 });
+    this.#accepted.push({ revision, previous, hashed });
   }
 
   /** Makes compactions above revision `after` wait, until the returned function is called. */
@@ -89,73 +80,54 @@ export class Compactor {
 
   /** Whether the next compaction waits for a `delay`. */
   get isDelayed(): boolean {
-    const revision = this.#jobs[0]?.revision ?? -Infinity;
+    const revision = this.#accepted[0]?.revision ?? -Infinity;
     return [...this.#delays].some(({ after }) => after < revision);
   }
 
-  /** Continues for about `budget` µs. Returns true when nothing is left to do. */
-  step(budget: number): boolean {
-    let left = budget;
-    this.isWaitingForReads = false;
-    while (this.#jobs.length > 0 && !this.isDelayed) {
-      left = this.#advance(this.#jobs[0]!, left);
-      if (left <= 0) return false;
-      this.#jobs.shift();
+  /** Runs until no compaction is left. A job that is canceled halfway cannot be started again. */
+  *compacting(budget: Budget): Job {
+    assert(!this.#isRunning, "one job does all compactions of a store");
+    this.#isRunning = true;
+    for (; this.#accepted.length > 0; this.#accepted.shift()) {
+      yield* stepWhen(() => !this.isDelayed, this.#compact(this.#accepted[0]!, budget));
     }
-    return this.#jobs.length === 0;
+    this.#isRunning = false;
   }
 
-  #advance(job: Job, budget: number): number {
-    let left = budget;
-    if (job.hashed) left = this.#hashRecords(job, left);
+  *#compact({ revision, previous, hashed }: Compaction, budget: Budget): Job {
+    const hash = hashed ? yield* this.#hash(revision, previous).computing(budget) : undefined;
     // As in etcd, a pause follows a full batch, even if that has the last record.
-    if (left < 1) return 0;
-    left = this.#keepPinned(job, left);
-    if (left > 0) left = this.#deleteSuperseded(job.revision, left);
-    if (left > 0) left = this.#deleteTombstones(job.revision, left);
-    if (left <= 0) return 0;
-    setFinishedCompaction(this.#backend, job.revision);
-    if (this.#hash !== undefined) this.#hashes.store(this.#hash.result());
-    this.#hash = undefined;
-    return left;
+    if (budget.left < 1) yield* budget.pause();
+    yield* this.#keepPinned(revision, budget);
+    yield* this.#deleteSuperseded(revision, budget);
+    while (!this.#deleteTombstones(revision, budget)) yield* budget.pause();
+    setFinishedCompaction(this.#backend, revision);
+    if (hash !== undefined) this.#hashes.store(hash);
   }
 
-  #hashRecords(job: Job, budget: number): number {
-    this.#hash ??= new RevisionHash(
-      this.#backend,
-      this.#index,
-      {
-        compactRevision: job.previous,
-        revision: job.revision,
-        keepsNothing: this.#keepsNothing(job.revision),
-      },
-      this.#sums,
-    );
-    return this.#hash.step(budget);
+  #hash(revision: number, compactRevision: number): RevisionHash {
+    const about = { compactRevision, revision, keepsNothing: this.#keepsNothing(revision) };
+    return new RevisionHash(this.#backend, this.#index, about, this.#sums);
   }
 
-  /** Offers the pins every record that the job will delete. Later pins are above its revision. */
-  #keepPinned(job: Job, budget: number): number {
-    if (job.offered === undefined) return budget;
+  /** Offers the pins every record that will be deleted. Later pins are above the revision. */
+  *#keepPinned(revision: number, budget: Budget): Job {
     const { superseded, keys } = this.#index;
     const { pins } = this;
-    const ranges = pins.rangesUpTo(job.revision);
-    let left = budget;
-    for (; ranges > 0 && job.offered < superseded.size; job.offered++) {
-      const at = job.offered;
-      if (superseded.mainAt(at) > job.revision) break;
-      if (left <= 0) return 0;
+    let ranges = pins.rangesUpTo(revision);
+    for (let at = 0; ranges > 0 && at < superseded.size && superseded.mainAt(at) <= revision;) {
       const before = pins.keptBytes;
-      if (!pins.keep(superseded.subAt(at), superseded.refAt(at), superseded.mainAt(at))) {
-        this.isWaitingForReads = true;
-        return 0;
-      }
-      left -=
+      const isKept = pins.keep(superseded.subAt(at), superseded.refAt(at), superseded.mainAt(at));
+      if (isKept) at++;
+      budget.left -=
         1 + (ranges + pins.count) / rangesPerUnit + (pins.keptBytes - before) / copiedBytesPerUnit;
+      if (isKept && budget.left > 0) continue;
+      this.isWaitingForReads = !isKept;
+      yield* budget.pause();
+      this.isWaitingForReads = false;
+      ranges = pins.rangesUpTo(revision);
     }
-    job.offered = undefined;
-    keys.compacted = job.revision;
-    return left;
+    keys.compacted = revision;
   }
 
   /** Whether a compaction at `revision` keeps no revision at or below it. */
@@ -176,31 +148,23 @@ export class Compactor {
    * Deletes in revision order, so that a commit rewrites each page once. The records stay queued until all
    * sorted ones are deleted, because a HashKV in between must skip the others.
    */
-  #deleteSuperseded(revision: number, budget: number): number {
+  *#deleteSuperseded(revision: number, budget: Budget): Job {
     const { superseded, keys } = this.#index;
-    let left = budget;
-    while (left > 0 && superseded.headMain() <= revision) {
-      if (this.#sorted === undefined) {
-        this.#sorted = { order: this.#sortSuperseded(revision), deleted: 0 };
-        left -= Math.floor(this.#sorted.order.length / sortedPerUnit);
-      }
-      const sorted = this.#sorted;
-      for (; left > 0 && sorted.deleted < sorted.order.length; left--) {
-        const node = superseded.refAt(sorted.order[sorted.deleted++]!);
+    while (superseded.headMain() <= revision) {
+      const order = this.#sortSuperseded(revision);
+      budget.left -= Math.floor(order.length / sortedPerUnit);
+      for (let at = 0; at < order.length; at++) {
+        if (budget.left <= 0) yield* budget.pause();
+        budget.left--;
+        const node = superseded.refAt(order[at]!);
         // A tombstone's record is deleted through the queue of tombstones.
-        if (keys.isDead(node)) continue;
-        this.#backend.records.remove(keys.main(node), keys.sub(node), false);
-        this.#sums.remove(keys.main(node), keys.sub(node));
-        this.#deleted++;
+        if (!keys.isDead(node)) this.#delete(keys.main(node), keys.sub(node), false);
       }
-      if (sorted.deleted < sorted.order.length) break;
-      for (let count = 0; count < sorted.deleted; count++) {
+      for (let count = 0; count < order.length; count++) {
         keys.releaseNode(superseded.refAt(0));
         superseded.dropHead();
       }
-      this.#sorted = undefined;
     }
-    return left;
   }
 
   #sortSuperseded(revision: number): ArrayLike<number> {
@@ -213,22 +177,25 @@ export class Compactor {
     return orderOf(mains);
   }
 
-  #deleteTombstones(revision: number, budget: number): number {
+  /** Returns false if the budget was used up. */
+  #deleteTombstones(revision: number, budget: Budget): boolean {
     const { tombstones, released } = this.#index;
-    let left = budget;
     // These come first, because a later tombstone of the same key would free their entry.
-    for (; left > 0 && released.size > 0; left--, released.dropHead()) {
+    for (; budget.left > 0 && released.size > 0; budget.left--, released.dropHead()) {
       this.#index.forget(released.refAt(0), released.mainAt(0), released.subAt(0));
     }
-    while (left > 0 && tombstones.headMain() < revision) {
+    for (; budget.left > 0 && tombstones.headMain() < revision; budget.left--) {
       const [main, sub, entry] = [tombstones.mainAt(0), tombstones.subAt(0), tombstones.refAt(0)];
       tombstones.dropHead();
-      this.#backend.records.remove(main, sub, true);
-      this.#sums.remove(main, sub);
-      this.#deleted++;
+      this.#delete(main, sub, true);
       this.#index.forget(entry, main, sub);
-      left--;
     }
-    return left;
+    return budget.left > 0;
+  }
+
+  #delete(main: number, sub: number, tombstone: boolean): void {
+    this.#backend.records.remove(main, sub, tombstone);
+    this.#sums.remove(main, sub);
+    this.#deleted++;
   }
 }

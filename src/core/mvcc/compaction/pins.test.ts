@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testBackend } from "../../../../test/test-backend.ts";
-import { bytesFromLatin1, latin1FromBytes, zeroId } from "../../../base/index.ts";
-import { BackendHash, ByteWriter, pinnedRange, Store } from "../index.ts";
+import { Budget, runToEnd, bytesFromLatin1, latin1FromBytes, zeroId } from "../../../base/index.ts";
+import { backendHash, ByteWriter, pinnedRange, Store } from "../index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
 import { scaled } from "../../../../test/scale.ts";
+import { beginHash, compactStep } from "../../../../test/jobs.ts";
 
 const keyOf = (at: number): Uint8Array => bytesFromLatin1(`k${String(at).padStart(4, "0")}`);
 const keysOf = (from: number, to: number): RangeRequest =>
@@ -24,7 +25,7 @@ function remove(store: Store, from: number, to: number): void {
 
 function compact(store: Store): boolean {
   store.compact(store.currentRevision);
-  return store.compactStep(Infinity);
+  return compactStep(store, Infinity);
 }
 
 /** Pins a range now. `check` reads it again. */
@@ -80,19 +81,19 @@ test("a compaction waits for reads only while their records do not fit", () => {
   first.check();
   second.check();
   first.release();
-  assert.deepEqual([store.compactStep(Infinity), store.compactionWaitsFor], [true, undefined]);
+  assert.deepEqual([compactStep(store, Infinity), store.compactionWaitsFor], [true, undefined]);
   second.check();
 });
 
 test("hashes that overlap delay only the compactions that come after them", () => {
   const store = new Store(testBackend());
-  let earlier = store.hashByRevision(0);
+  let earlier = beginHash(store, 0);
   for (let round = 0; round < 5; round++) {
     put(store, 0, "v");
     assert.deepEqual([compact(store), store.compactionWaitsFor], [false, "maintenance"]);
-    const later = store.hashByRevision(0);
+    const later = beginHash(store, 0);
     earlier.cancel();
-    assert.ok(store.compactStep(Infinity));
+    assert.ok(compactStep(store, Infinity));
     earlier = later;
   }
 });
@@ -111,23 +112,23 @@ test("pins change neither what their readers see, nor the database and its hashe
       else if (choice < 76) for (const one of stores) remove(one, at, at + (length % 5));
       else if (choice < 79) readers.push(reader(store, keysOf(at >> 2, at + length)));
       else if (choice < 81) readers.splice(below(readers.length + 1), 1)[0]?.release();
-      else if (choice < 92) store.compactStep(1 + below(40));
+      else if (choice < 92) compactStep(store, 1 + below(40));
       else if (choice < 97) readers[below(readers.length + 1)]?.check();
       else if (store.compactedRevision < store.currentRevision) {
-        assert.ok(store.compactStep(Infinity), `seed ${seed}`);
+        assert.ok(compactStep(store, Infinity), `seed ${seed}`);
         compact(plain);
         store.compact(store.currentRevision);
         if (choice < 99) continue;
         // A HashKV runs beside the compaction that came before it.
-        const job = store.hashByRevision(0);
-        while (job.step(3) === undefined) store.compactStep(below(30));
-        assert.deepEqual(job.step(1), plain.hashByRevision(0).step(Infinity), `seed ${seed}`);
+        const job = beginHash(store, 0);
+        while (job.step(3) === undefined) compactStep(store, below(30));
+        assert.deepEqual(job.step(1), runToEnd(plain.hashByRevision(0)), `seed ${seed}`);
       }
     }
     for (const one of readers) one.check();
     const [hash, expected] = stores.map((one) => {
-      one.compactStep(Infinity);
-      return new BackendHash(one.backend, new Map()).step(Infinity);
+      compactStep(one, Infinity);
+      return runToEnd(backendHash(one.backend, new Map(), new Budget()));
     });
     assert.equal(hash, expected, `seed ${seed}`);
     assert.deepEqual(store.compactionHashes(), plain.compactionHashes());

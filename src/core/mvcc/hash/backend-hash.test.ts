@@ -1,8 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testBackend } from "../../../../test/test-backend.ts";
-import { bytesFromLatin1, concatBytes, crc32c, zeroId } from "../../../base/index.ts";
-import { BackendHash, memberHashIgnores, revisionKey, Store } from "../index.ts";
+import {
+  Budget,
+  runToEnd,
+  bytesFromLatin1,
+  concatBytes,
+  crc32c,
+  zeroId,
+} from "../../../base/index.ts";
+import { backendHash, memberHashIgnores, revisionKey, Store } from "../index.ts";
+import { Stepper } from "../../../../test/jobs.ts";
 
 const text = bytesFromLatin1;
 
@@ -34,11 +42,11 @@ test("Hash covers every bucket in name order, without what members differ in", (
   ];
   const expected = crc32c(0, concatBytes(parts));
   for (const budget of [1, 2, 100]) {
-    const hash = new BackendHash(backend, memberHashIgnores);
+    const hash = new Stepper((own) => backendHash(backend, memberHashIgnores, own));
     let result = hash.step(budget);
     while (result === undefined) result = hash.step(budget);
     assert.equal(result, expected);
   }
-  const all = new BackendHash(backend, new Map()).step(100);
+  const all = runToEnd(backendHash(backend, new Map(), new Budget()));
   assert.notEqual(all, expected);
 });

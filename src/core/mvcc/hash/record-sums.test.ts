@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { testBackend } from "../../../../test/test-backend.ts";
 import { bytesFromLatin1, seededRandom, zeroId } from "../../../base/index.ts";
 import { Store } from "../index.ts";
+import { compactStep } from "../../../../test/jobs.ts";
 
 /** A store that counts the records that its hashes read, and notes the order of its deletions. */
 class Counted {
@@ -37,7 +38,7 @@ class Counted {
 
   compact(revision = this.store.currentRevision, budget = 50): number | undefined {
     this.store.compact(revision);
-    while (!this.store.compactStep(budget)) continue;
+    while (!compactStep(this.store, budget)) continue;
     return this.store.compactionHashes().find((one) => one.revision === revision)?.hash;
   }
 }

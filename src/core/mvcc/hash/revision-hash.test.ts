@@ -4,6 +4,7 @@ import { testBackend } from "../../../../test/test-backend.ts";
 import { bytesFromLatin1, zeroId } from "../../../base/index.ts";
 import { type KeyValueHash, Store } from "../index.ts";
 import { rangeEndOf } from "../key.ts";
+import { beginHash, compactStep } from "../../../../test/jobs.ts";
 
 const text = bytesFromLatin1;
 
@@ -20,7 +21,7 @@ function remove(store: Store, key: string, end = ""): void {
 }
 
 function hashOf(store: Store, revision: number): KeyValueHash {
-  const job = store.hashByRevision(revision);
+  const job = beginHash(store, revision);
   for (;;) {
     const result = job.step(3);
     if (result !== undefined) return result;
@@ -29,7 +30,7 @@ function hashOf(store: Store, revision: number): KeyValueHash {
 
 function compact(store: Store, revision: number): void {
   store.compact(revision);
-  while (!store.compactStep(7)) continue;
+  while (!compactStep(store, 7)) continue;
 }
 
 // The literals were read from etcd 3.7.3 with `etcdctl endpoint hashkv` after the same commands.
@@ -124,7 +125,7 @@ test("HashKV between compactions has the values etcd guards, deleted already or 
       }
       assert.deepEqual(hashOf(store, revision), { hash, compactRevision, revision });
       store.compact(revision);
-      if (deletes) while (!store.compactStep(1000)) continue;
+      if (deletes) while (!compactStep(store, 1000)) continue;
     }
   }
 });
@@ -133,14 +134,14 @@ test("a compaction under way waits for a hash, and a cancelled hash lets it go o
   const store = new Store(testBackend());
   for (let number = 0; number < 100; number++) put(store, "k", String(number));
   const expected = hashOf(store, 50);
-  const [first, second] = [store.hashByRevision(50), store.hashByRevision(50)];
+  const [first, second] = [beginHash(store, 50), beginHash(store, 50)];
   assert.equal(first.step(5), undefined);
   store.compact(90);
-  assert.equal(store.compactStep(1000), false);
+  assert.equal(compactStep(store, 1000), false);
   assert.deepEqual(first.step(1000), expected);
-  assert.equal(store.compactStep(1000), false);
+  assert.equal(compactStep(store, 1000), false);
   second.cancel();
-  assert.equal(store.compactStep(1000), true);
+  assert.equal(compactStep(store, 1000), true);
 });
 
 // The literals are etcd 3.7.3's own, before and after `compact --physical 4`: it leaves out what the

@@ -1,8 +1,15 @@
-import { bytesFromLatin1, crc32c, crc32cCombine } from "../../../base/index.ts";
+import {
+  type Budget,
+  bytesFromLatin1,
+  crc32c,
+  crc32cCombine,
+  type Job,
+} from "../../../base/index.ts";
 import type { Backend, RecordCursor, ScanPosition } from "../backend.ts";
+import { firstPosition, scanning } from "../cold-reads.ts";
 import { neverCompacted } from "../key.ts";
 import type { TreeIndex } from "../tree/index.ts";
-import { type RecordSums, summedBytes, sumRecord } from "./record-sums.ts";
+import { type RecordSums, summedBytes, sumRecord, type SumVisitor } from "./record-sums.ts";
 
 /** A hash of the key space, and the revisions that it covers. */
 export interface KeyValueHash {
@@ -25,20 +32,14 @@ const skippedSets = 16;
  * queues, so no key is looked up.
  */
 export class RevisionHash {
-  readonly #cursor: RecordCursor;
+  readonly #backend: Backend;
   readonly #index: TreeIndex;
   readonly #compactRevision: number;
   readonly #revision: number;
   /** If the compaction keeps no revision, etcd's hash skips only tombstones. */
   readonly #keepsNothing: boolean;
   readonly #skipped = Array.from({ length: skippedSets }, () => new Set<number | string>());
-  #collected = 0;
-  #collecting = true;
   #crc = crc32c(0, bucketName);
-  /** The next record to read; undefined after the last. */
-  #next: ScanPosition | undefined = { main: 0, sub: 0 };
-  /** The known sums, until they are all combined. */
-  #sumsToCombine: RecordSums | undefined;
   /** Takes the sums of the records that are read, until it is full. */
   #sums: RecordSums | undefined;
 
@@ -49,94 +50,66 @@ export class RevisionHash {
     about: { compactRevision: number; revision: number; keepsNothing: boolean },
     sums?: RecordSums,
   ) {
-    // No record is kept between steps, so the cursor need not copy.
-    this.#cursor = backend.records.borrowingCursor();
+    this.#backend = backend;
     this.#index = index;
     this.#compactRevision = about.compactRevision;
     this.#revision = about.revision;
     this.#keepsNothing = about.keepsNothing;
-    this.#sumsToCombine = sums;
     this.#sums = sums;
   }
 
-  /** The revision that the next step reads; undefined if it reads nothing. */
-  get position(): ScanPosition | undefined {
-    return this.#sumsToCombine === undefined ? this.#next : this.#sumsToCombine.end;
-  }
-
-  /** Continues for about `budget` µs. Returns the unused budget, which is positive only at the end. */
-  step(budget: number): number {
-    let left = budget;
-    if (this.#collecting) left = this.#collect(left);
-    if (left > 0 && this.#sumsToCombine !== undefined)
-      left = this.#combine(this.#sumsToCombine, left);
-    if (left <= 0) return 0;
-    return this.#next === undefined ? left : this.#hash(this.#next, left);
-  }
-
-  result(): KeyValueHash {
-    return {
-      hash: this.#crc,
-      compactRevision: this.#compactRevision,
-      revision: this.#revision,
-    };
+  *computing(budget: Budget): Job<KeyValueHash> {
+    if (this.#compactRevision !== neverCompacted) yield* this.#collectSkipped(budget);
+    const sums = this.#sums;
+    if (sums !== undefined) yield* this.#combine(sums, budget);
+    const from = sums === undefined ? firstPosition : sums.end;
+    yield* scanning(this.#backend, from, budget, (next) => this.#hash(next, budget));
+    return { hash: this.#crc, compactRevision: this.#compactRevision, revision: this.#revision };
   }
 
   /** Gathers the superseded records that etcd's index would not keep. */
-  #collect(budget: number): number {
+  *#collectSkipped(budget: Budget): Job {
     const { superseded, keys } = this.#index;
-    let left = budget;
     // If no key is kept, etcd's hash skips nothing. Records awaiting deletion count as deleted.
     const upTo = this.#keepsNothing ? this.#compactRevision : this.#revision;
-    const needed = this.#compactRevision !== neverCompacted;
-    // An earlier compaction may have deleted records since the last step.
-    let at = Math.max(0, this.#collected - superseded.droppedCount);
-    while (needed && left > 0 && at < superseded.size && superseded.mainAt(at) <= upTo) {
-      const node = superseded.refAt(at++);
-      const [main, sub] = [keys.main(node), keys.sub(node)];
-      if (main <= this.#compactRevision) this.#skippedOf(main, sub).add(revisionKeyOf(main, sub));
-      left--;
+    for (let collected = 0; ; yield* budget.pause()) {
+      // An earlier compaction may have deleted records since the last step.
+      let at = Math.max(0, collected - superseded.droppedCount);
+      for (; budget.left > 0; budget.left--) {
+        if (at >= superseded.size || superseded.mainAt(at) > upTo) return;
+        const node = superseded.refAt(at++);
+        const [main, sub] = [keys.main(node), keys.sub(node)];
+        if (main <= this.#compactRevision) this.#skippedOf(main, sub).add(revisionKeyOf(main, sub));
+      }
+      collected = superseded.droppedCount + at;
     }
-    this.#collected = superseded.droppedCount + at;
-    if (left > 0) this.#collecting = false;
-    return left;
   }
 
-  #combine(sums: RecordSums, budget: number): number {
-    const isDone = sums.visit(
-      Math.ceil(budget * sumsPerUnit),
-      (main, sub, tombstone, crc, length) => {
-        if (!this.#isSkipped(main, sub, tombstone))
-          this.#crc = crc32cCombine(this.#crc, crc, length);
-      },
-    );
-    if (!isDone) return 0;
-    this.#next = sums.end;
-    this.#sumsToCombine = undefined;
-    return budget;
+  /** Adds the records whose sums are known, without reading them. */
+  *#combine(sums: RecordSums, budget: Budget): Job {
+    const add: SumVisitor = (main, sub, tombstone, crc, length) => {
+      if (!this.#isSkipped(main, sub, tombstone)) this.#crc = crc32cCombine(this.#crc, crc, length);
+    };
+    while (!sums.visit(Math.ceil(budget.left * sumsPerUnit), add)) yield* budget.pause();
   }
 
   /** Hashes records up to the revision. While `#sums` has space, it reads on to store later records' sums. */
-  #hash(from: ScanPosition, budget: number): number {
-    const cursor = this.#cursor;
-    let left = budget;
+  #hash(from: ScanPosition, budget: Budget): ScanPosition | undefined {
+    // No record is kept between steps, so the cursor need not copy.
+    const cursor = this.#backend.records.borrowingCursor();
     let more = cursor.seekFrom(from.main, from.sub);
-    for (; more && left > 0; more = cursor.next()) {
+    for (; more && budget.left > 0; more = cursor.next()) {
       if (this.#sums?.isFull === true) {
         this.#sums.end = { main: cursor.main, sub: cursor.sub };
         this.#sums = undefined;
       }
-      if (cursor.main > this.#revision && this.#sums === undefined) {
-        more = false;
-        break;
-      }
-      left -= 1 + (cursor.end - cursor.start) / bytesPerUnit;
+      if (cursor.main > this.#revision && this.#sums === undefined) return undefined;
+      budget.left -= 1 + (cursor.end - cursor.start) / bytesPerUnit;
       this.#addRecord(cursor);
     }
-    this.#next = more ? { main: cursor.main, sub: cursor.sub } : undefined;
-    if (this.#sums !== undefined) this.#sums.end = this.#next;
-    // A positive result signals the end, even if the last record used up the budget.
-    return more ? 0 : Math.max(left, Number.MIN_VALUE);
+    const next = more ? { main: cursor.main, sub: cursor.sub } : undefined;
+    if (this.#sums !== undefined) this.#sums.end = next;
+    return next;
   }
 
   #addRecord(record: RecordCursor): void {

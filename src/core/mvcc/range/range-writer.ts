@@ -7,7 +7,7 @@ import type { RecordBytes } from "../compaction/pins.ts";
 import type { ByteWriter } from "../record/byte-writer.ts";
 import { type Moment, type RangeEnd, rangeEndOf } from "../key.ts";
 import { KeyValueView } from "../record/key-value.ts";
-import type { Store } from "../store.ts";
+import type { ReadView } from "./read-view.ts";
 import { KeyState, type Ref } from "../tree/index.ts";
 import { gatherKeysMax, gatherKeysMin, RecordGather } from "./record-gather.ts";
 import { numberBy, type RangeItem, rangeItem, sortItems } from "./sorted-range.ts";
@@ -64,7 +64,7 @@ export interface RangeOutcome {
 
 /** Writes ranges of one store. */
 export class RangeWriter {
-  readonly #store: Store;
+  readonly #store: ReadView;
   /** Each record is used before the next read. */
   readonly #record: RecordCursor;
   readonly #state = new KeyState();
@@ -75,7 +75,7 @@ export class RangeWriter {
   /** Allocated by the first range that needs it. */
   #gathered: RecordGather | undefined;
 
-  constructor(store: Store) {
+  constructor(store: ReadView) {
     this.#store = store;
     this.#record = store.backend.records.borrowingCursor();
   }

@@ -5,7 +5,7 @@ import { type RecordCursor, RecordRun } from "../backend.ts";
 import type { Pins, RecordBytes } from "../compaction/pins.ts";
 import type { ByteWriter } from "../record/byte-writer.ts";
 import { assertKeyOf } from "../record/record-key.ts";
-import type { Store } from "../store.ts";
+import type { ReadView } from "./read-view.ts";
 import type { Ref, TreeIndex } from "../tree/index.ts";
 import { CopyMemory } from "./copy-memory.ts";
 import { HotWriter } from "./hot-writer.ts";
@@ -69,7 +69,7 @@ export class RecordGather {
   #ascends = true;
   readonly #hot: HotWriter;
 
-  constructor({ backend, pins, index }: Store, tag: number) {
+  constructor({ backend, pins, index }: ReadView, tag: number) {
     this.#record = this.#cursor = backend.records.borrowingCursor();
     this.#pins = pins;
     this.#index = index;

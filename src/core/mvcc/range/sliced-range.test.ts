@@ -9,14 +9,9 @@ import {
   SortOrder,
   SortTarget,
 } from "../../proto/index.ts";
-import {
-  ByteWriter,
-  type PiecedWriter,
-  RangeStream,
-  SlicedRange,
-  type SlicedSort,
-  Store,
-} from "../index.ts";
+import { ByteWriter, type PiecedWriter, RangeStream, SlicedRange, Store } from "../index.ts";
+import { compactStep, pinned } from "../../../../test/jobs.ts";
+import { readRangeInSteps } from "../../apply/index.ts";
 
 const text = bytesFromLatin1;
 const keyOf = (at: number): Uint8Array => text(`k/${String(at).padStart(6, "0")}`);
@@ -77,7 +72,7 @@ function inEveryOrder(): RangeRequest[] {
 
 /** Reads to the end, doing something between the steps; returns the answer and the steps it took. */
 function inSteps(
-  sliced: SlicedRange | SlicedSort,
+  sliced: { readonly body: PiecedWriter; step(): boolean },
   between: () => void,
 ): { answer: Uint8Array; steps: number } {
   let steps = 1;
@@ -99,7 +94,7 @@ test("a range read in steps is answered as one read at once, whatever is asked o
     ...inEveryOrder(),
   ]) {
     const expected = atOnce(store, request);
-    const sliced = SlicedRange.of(store, request);
+    const sliced = pinned(store, readRangeInSteps(store, request));
     assert.ok(SlicedRange.isNeeded(store, request));
     assert.ok(equalBytes(inSteps(sliced, () => {}).answer, expected));
   }
@@ -125,23 +120,23 @@ test("writes and a compaction between the steps change nothing in the answer", (
   const store = filled(21_000);
   const revision = store.currentRevision;
   const expected = atOnce(store, all());
-  const sliced = SlicedRange.of(store, all());
+  const sliced = pinned(store, readRangeInSteps(store, all()));
   let next = 21_000;
   const { answer, steps } = inSteps(sliced, () => {
     for (const at of [1, 15_000, 20_999, next++]) put(store, at, "late");
     if (next === 21_001) store.compact(store.currentRevision);
-    store.compactStep(1_000_000);
+    compactStep(store, 1_000_000);
   });
   assert.ok(steps >= 2, `${steps} steps`);
   assert.ok(equalBytes(answer, expected));
-  assert.equal(sliced.headerRevision, revision);
-  assert.ok(store.compactStep(1_000_000), "the compaction goes on when the range is read");
+  assert.equal(sliced.revision, revision);
+  assert.ok(compactStep(store, 1_000_000), "the compaction goes on when the range is read");
 });
 
 test("an answer is held in pieces of about 256 KiB: no memory of it grows or is copied as one", () => {
   const store = filled(9000, "x".repeat(2000));
   for (const request of [all(), all({ sortTarget: SortTarget.VERSION })]) {
-    const sliced = SlicedRange.of(store, request);
+    const sliced = pinned(store, readRangeInSteps(store, request));
     while (!sliced.step()) continue;
     const { length } = sliced.body;
     const pieces = piecesOf(sliced.body);
@@ -160,7 +155,7 @@ test("what is not held is read once more, as it was, although it has been compac
   for (const request of [all(), all({ sortTarget: SortTarget.VALUE }), all({ limit: 8999 })]) {
     const store = filled(21_000, "x".repeat(100));
     const expected = atOnce(store, request);
-    const sliced = SlicedRange.of(store, request);
+    const sliced = pinned(store, readRangeInSteps(store, request));
     sliced.body.cache.bytesMax = 500_000;
     while (!sliced.step()) put(store, 1, "late");
     const { cache, length } = sliced.body;
@@ -168,7 +163,7 @@ test("what is not held is read once more, as it was, although it has been compac
     assert.ok(heldBytes < 2_500_000 && heldBytes < length / 1.5, `${heldBytes} of ${length}`);
     for (const at of [1, 15_000, 30_000]) put(store, at, "later");
     store.compact(store.currentRevision);
-    assert.ok(store.compactStep(1_000_000));
+    assert.ok(compactStep(store, 1_000_000));
     assert.ok(equalBytes(bytesOf(sliced.body), expected));
     cache.drop();
     assert.ok(equalBytes(bytesOf(sliced.body), expected), "also what was held at first");
@@ -179,7 +174,7 @@ test("what is not held is read once more, as it was, although it has been compac
 
 test("a step reads about two megabytes, however large the values are", () => {
   const store = filled(1500, "x".repeat(20_000));
-  const sliced = SlicedRange.of(store, all());
+  const sliced = pinned(store, readRangeInSteps(store, all()));
   let before = 0;
   while (!sliced.step()) {
     const bytes = sliced.body.length - before;
@@ -193,12 +188,12 @@ test("a sorted range read in steps sees no write and no compaction that comes be
   for (const sortTarget of [SortTarget.VALUE, SortTarget.MOD]) {
     const request = all({ sortTarget, sortOrder: SortOrder.DESCEND });
     const expected = atOnce(store, request);
-    const sliced = SlicedRange.of(store, request);
+    const sliced = pinned(store, readRangeInSteps(store, request));
     let next = 30_000;
     const { answer, steps } = inSteps(sliced, () => {
       for (const at of [1, 7, 15_000, 20_999, next++]) put(store, at, "late");
       if (next === 30_002) store.compact(store.currentRevision);
-      store.compactStep(1_000_000);
+      compactStep(store, 1_000_000);
     });
     assert.ok(steps >= 8, `${steps} steps`);
     assert.ok(equalBytes(answer, expected));
@@ -215,7 +210,7 @@ test("small ranges, single keys and counts are not sliced", () => {
     makeRangeRequest({ key: keyOf(0), rangeEnd: keyOf(400) }),
   ]) {
     assert.equal(SlicedRange.isNeeded(store, request), false);
-    const { answer } = inSteps(SlicedRange.of(store, request), () => {});
+    const { answer } = inSteps(pinned(store, readRangeInSteps(store, request)), () => {});
     assert.ok(equalBytes(answer, atOnce(store, request)));
   }
 });
@@ -223,13 +218,13 @@ test("small ranges, single keys and counts are not sliced", () => {
 test("a range given up lets a compaction go on that had no room for its records", () => {
   const store = filled(2000);
   store.pins.keptBytesMax = 0;
-  const sliced = SlicedRange.of(store, all());
+  const sliced = pinned(store, readRangeInSteps(store, all()));
   put(store, 1, "late");
   store.compact(store.currentRevision);
-  assert.equal(store.compactStep(1_000_000), false);
+  assert.equal(compactStep(store, 1_000_000), false);
   sliced.close();
   sliced.close();
-  assert.ok(store.compactStep(1_000_000));
+  assert.ok(compactStep(store, 1_000_000));
 });
 
 test("a sort that drops all but its first keys on the way gives the same answer", () => {
@@ -237,7 +232,7 @@ test("a sort that drops all but its first keys on the way gives the same answer"
   const { KEY, VERSION, MOD, VALUE } = SortTarget;
   for (const sortTarget of [KEY, VERSION, MOD, VALUE]) {
     const request = all({ sortTarget, sortOrder: SortOrder.DESCEND, limit: 4000 });
-    const { answer } = inSteps(SlicedRange.of(store, request), () => {});
+    const { answer } = inSteps(pinned(store, readRangeInSteps(store, request)), () => {});
     assert.ok(equalBytes(answer, atOnce(store, request)), `target ${sortTarget}`);
   }
 });
@@ -248,7 +243,7 @@ test("values that differ only far behind their start are merged in order, also w
   for (const length of [255, 256, 257]) put(store, 1000 - length, "v".repeat(length));
   for (const sortOrder of [SortOrder.ASCEND, SortOrder.DESCEND]) {
     const request = all({ sortTarget: SortTarget.VALUE, sortOrder });
-    const sliced = SlicedRange.of(store, request);
+    const sliced = pinned(store, readRangeInSteps(store, request));
     sliced.body.cache.drop();
     assert.ok(equalBytes(inSteps(sliced, () => {}).answer, atOnce(store, request)));
   }

@@ -1,4 +1,4 @@
-import { keyAfter, ownBytes } from "../../../base/index.ts";
+import { type Job, keyAfter, ownBytes } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
 import { ReadAttempts, type WantedRecords } from "../cold-reads.ts";
 import { type PinnedRange, pinnedRange } from "../compaction/pins.ts";
@@ -23,11 +23,11 @@ const firstKeys = 256;
 
 /**
  * A large range, read in steps between which the store may change, and answered as if it had been read
- * at once: all steps read the revision of the first, which is pinned until `close`. The body reads its
- * pieces again under that pin, or under another of the same `ranges`.
+ * at once: all steps read one revision. The caller must pin `ranges` before a compaction takes another step,
+ * and until the body has been sent, because the body may read its pieces again.
  */
 export class SlicedRange {
-  /** The answer's body, whole when `step` has returned true. */
+  /** The answer's body, whole when `reading` has ended. */
   readonly body = new PiecedWriter();
   /** For the header: the store's revision when the range began. */
   readonly headerRevision: number;
@@ -37,11 +37,9 @@ export class SlicedRange {
   readonly #moment: Moment;
   readonly #count: number;
   readonly #attempts = new ReadAttempts();
-  readonly #release: () => void;
   #left: number;
   #written = 0;
   #isRead = false;
-  #isClosed = false;
 
   /**
    * Whether a range has too many keys to be read at once.
@@ -91,36 +89,28 @@ export class SlicedRange {
     this.#count = found.count;
     this.#left = request.limit > 0 ? request.limit : Infinity;
     this.ranges = [pinnedRange(request, found.moment)];
-    this.#release = store.pin(this.ranges);
   }
 
-  /** The number of keys written, as a list with one element. */
-  get counts(): readonly number[] {
-    return [this.#written];
+  /** The number of keys in the body. */
+  get written(): number {
+    return this.#written;
   }
 
-  /**
-   * Continues reading until a limit, a cold record or `isSliceOver`. Returns true when the answer is
-   * complete.
-   */
-  step(isSliceOver?: () => boolean): boolean {
+  /** Each step reads until a limit, a cold record or `isSliceOver`. */
+  *reading(isSliceOver?: () => boolean): Job {
+    for (this.#step(isSliceOver); !this.#isRead; this.#step(isSliceOver)) yield;
+  }
+
+  #step(isSliceOver: (() => boolean) | undefined): void {
     let keysLeft = stepKeysMax;
     let bytesLeft = stepBytesMax;
-    while (!this.#isRead && !this.#isClosed && keysLeft > 0 && bytesLeft > 0) {
+    while (!this.#isRead && keysLeft > 0 && bytesLeft > 0) {
       const before = this.body.length;
       const keys = this.#readSome(Math.min(keysLeft, partKeysMax), Math.min(bytesLeft, pieceBytes));
-      if (keys === undefined) break;
+      if (keys === undefined || isSliceOver?.() === true) return;
       keysLeft -= keys;
       bytesLeft -= this.body.length - before;
-      if (isSliceOver?.() === true) break;
     }
-    return this.#isRead || this.#isClosed;
-  }
-
-  /** Releases the range, whether or not it has finished. */
-  close(): void {
-    this.#isClosed = true;
-    this.#release();
   }
 
   /** Reads up to either limit, and returns the number of keys; undefined if a record is cold. */

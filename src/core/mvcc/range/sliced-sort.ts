@@ -1,4 +1,4 @@
-import { assert } from "../../../base/index.ts";
+import { assert, type Job } from "../../../base/index.ts";
 import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
 import { ReadAttempts, type WantedRecords } from "../cold-reads.ts";
 import { type PinnedRange, pinnedRange } from "../compaction/pins.ts";
@@ -37,22 +37,16 @@ export class SlicedSort {
   readonly headerRevision: number;
   readonly ranges: readonly PinnedRange[];
   readonly #store: Store;
-  readonly #release: () => void;
   readonly #request: RangeRequest;
   readonly #end: Uint8Array | undefined;
   readonly #moment: Moment;
   readonly #count: number;
   readonly #merger: RunMerger;
-  /** The first items of all runs, while they are being picked. */
-  #kept: ItemList | undefined;
-  #next: Uint8Array | undefined;
   readonly #attempts = new ReadAttempts();
   /** The next items to be written, last first. */
   #ahead: RangeItem[] = [];
   #gathered = 0;
   #written = 0;
-  #isRead = false;
-  #isClosed = false;
 
   /** Estimates the memory that sorting takes, beside the answer. It is 0 for a range in key order. */
   static bytesNeeded(store: Store, request: RangeRequest): number {
@@ -74,36 +68,36 @@ export class SlicedSort {
     this.#end = end;
     this.#moment = found.moment;
     this.#count = found.count;
-    this.#next = this.#request.key;
     this.#merger = new RunMerger(request, (item) => store.ranges.valueAt(item));
     this.ranges = [pinnedRange(request, found.moment)];
-    this.#release = store.pin(this.ranges);
   }
 
-  /** The number of keys written, as a list with one element. */
-  get counts(): readonly number[] {
-    return [this.#written];
+  /** The number of keys in the body. */
+  get written(): number {
+    return this.#written;
   }
 
-  /** Continues reading, and returns true when the answer is complete. Merging also stops at `isSliceOver`. */
-  step(isSliceOver?: () => boolean): boolean {
-    if (this.#isRead || this.#isClosed) return true;
-    if (this.#kept !== undefined) this.#prune(this.#kept, isSliceOver);
-    else if (this.#next !== undefined) this.#gather(this.#next);
-    else this.#merge(isSliceOver);
-    return this.#isRead;
-  }
-
-  /** Releases the range, whether or not it has finished. */
-  close(): void {
-    this.#isClosed = true;
+  /** Sorts one run in each step, and then merges the runs. A step of merging also ends at `isSliceOver`. */
+  *reading(isSliceOver?: () => boolean): Job {
+    const { key, limit } = this.#request;
+    for (let from: Uint8Array | undefined = key; from !== undefined;) {
+      from = this.#gather(from);
+      yield;
+      if (limit > 0 && this.#merger.size > 2 * limit + surplusItemsMax) {
+        yield* this.#prune(isSliceOver);
+      }
+    }
+    while (!this.#merge(isSliceOver)) yield;
     this.#merger.clear();
-    this.#ahead = [];
-    this.#release();
+    const more = this.#gathered > this.#written;
+    writeRangeEnd(this.body.writerFor(rangeEndBytes), more, this.#count);
   }
 
-  /** Sorts the next run of keys, the first of which is `from` or behind it. */
-  #gather(from: Uint8Array): void {
+  /**
+   * Sorts the run of keys that begins at `from`. Returns where the next run begins, which is the same key
+   * after a cold record, and undefined after the last run.
+   */
+  #gather(from: Uint8Array): Uint8Array | undefined {
     const request = this.#request;
     const wanted = sortedItemsMax(request) - this.#gathered;
     const range = { from, end: this.#end, ...this.#moment };
@@ -115,25 +109,25 @@ export class SlicedSort {
     this.#attempts.run(this.#store, read, ({ add }) =>
       visitRecordsOf(this.#store, { ...request, key: from }, add, this.#moment),
     );
-    if (gathered === undefined) return;
+    if (gathered === undefined) return from;
     const { items, found, next } = gathered;
     sortItems(items, request.sortTarget, request.sortOrder === SortOrder.DESCEND);
     this.#gathered += found;
     const { limit } = request;
     this.#merger.add(ItemList.of(limit > 0 ? items.slice(0, limit) : items));
-    const hasSurplus = limit > 0 && this.#merger.size > 2 * limit + surplusItemsMax;
-    if (hasSurplus) this.#kept = new ItemList(limit);
-    this.#next = found === wanted ? undefined : next;
+    return found === wanted ? undefined : next;
   }
 
-  #merge(isSliceOver: (() => boolean) | undefined): void {
+  /** Writes one piece of the answer, and returns true if it was the last. */
+  #merge(isSliceOver: (() => boolean) | undefined): boolean {
     const writer = new ByteWriter(Math.min(pieceBytes, itemBytes * this.#merger.size));
     const items: RangeItem[] = [];
-    for (let left = mergedItemsMax; left > 0 && !this.#isRead; left--) {
+    let isRead = false;
+    for (let left = mergedItemsMax; left > 0 && !isRead; left--) {
       if (writer.length >= pieceBytes) break;
       if (this.#ahead.length === 0 && !this.#takeAhead(isSliceOver)) break;
       const item = this.#ahead.at(-1);
-      if (item === undefined) this.#isRead = true;
+      if (item === undefined) isRead = true;
       else {
         if (!this.#write(item, writer)) break;
         this.#ahead.pop();
@@ -143,21 +137,22 @@ export class SlicedSort {
       if (this.#isTimed(this.#written) && isSliceOver?.() === true) break;
     }
     this.#addDeferred(ItemList.of(items), writer);
-    if (this.#isRead) this.#finish();
+    return isRead;
   }
 
   /** Moves the first `limit` items into one run, and drops the others. */
-  #prune(kept: ItemList, isSliceOver: (() => boolean) | undefined): void {
+  *#prune(isSliceOver: (() => boolean) | undefined): Job {
     const { limit } = this.#request;
-    for (let left = mergedItemsMax; left > 0 && kept.length < limit; left--) {
-      if (!this.#canTake()) return;
+    const kept = new ItemList(limit);
+    while (kept.length < limit) {
+      while (!this.#canTake()) yield;
       kept.push(this.#merger.take()!);
-      if (this.#isTimed(kept.length) && isSliceOver?.() === true) break;
+      const isOver = this.#isTimed(kept.length) && isSliceOver?.() === true;
+      if (isOver || kept.length % mergedItemsMax === 0) yield;
     }
-    if (kept.length < limit) return;
     this.#merger.clear();
     this.#merger.add(kept);
-    this.#kept = undefined;
+    yield;
   }
 
   /** Long equal values take long to compare, so a sort by value checks the time after each. */
@@ -206,12 +201,5 @@ export class SlicedSort {
       for (let at = 0; at < items.length && add(items.at(at).main, items.at(at).sub);) at++;
     };
     this.body.addDeferred(written, { write, want });
-  }
-
-  #finish(): void {
-    const { body } = this;
-    this.#merger.clear();
-    const more = this.#gathered > this.#written;
-    writeRangeEnd(body.writerFor(rangeEndBytes), more, this.#count);
   }
 }

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testBackend } from "../../../../test/test-backend.ts";
-import { bytesFromLatin1, zeroId } from "../../../base/index.ts";
+import { Budget, bytesFromLatin1, runToEnd, zeroId } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest, SortTarget } from "../../proto/index.ts";
-import { ByteWriter, CheckpointJob, Store } from "../index.ts";
+import { ByteWriter, checkpointing, Store } from "../index.ts";
 
 function storeOf(keys: readonly string[], spread: number): Store {
   const store = new Store(testBackend());
@@ -26,11 +26,11 @@ test("no read returns the record of another key, whichever way it takes", () => 
   ];
   for (const keys of [ascending, ascending.toReversed()]) {
     for (const spread of [1, 3]) {
-      const job = CheckpointJob.begin(storeOf(keys, spread))!;
-      job.step(Infinity);
+      const [original, blocks] = [storeOf(keys, spread), [] as Uint8Array[]];
+      runToEnd(checkpointing(original, { append: (block) => blocks.push(block) }, new Budget()));
       const { backend } = storeOf(keys.with(keys.indexOf("k150"), "x150"), spread);
-      const { revision, compacted } = job;
-      const store = new Store(backend, { revision, compacted, blocks: job.takeBlocks() });
+      const revision = original.currentRevision;
+      const store = new Store(backend, { revision, compacted: -1, blocks });
       assert.throws(() => store.recordAt(key, revision), /key that was asked for/);
       for (const request of requests) {
         const read = (): unknown =>

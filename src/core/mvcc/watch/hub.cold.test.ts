@@ -15,6 +15,7 @@ class ColdHistory extends MemoryHistory {
   #wanted = new WantedRecords(0);
 
   readonly loader: RecordLoader = {
+    prefetcher: () => assert.fail("nothing is hashed"),
     isLoaded: (read) => {
       try {
         read();

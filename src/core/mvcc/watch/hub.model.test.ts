@@ -10,6 +10,7 @@ import type { WatchSpec, WatchStream } from "./stream.ts";
 import { type RecordingSink, type Seen, type SeenEvent, specOf, World } from "./hub.fixture.ts";
 import { scaled } from "../../../../test/scale.ts";
 import { seedOf } from "../../../../test/seed.ts";
+import { compactStep } from "../../../../test/jobs.ts";
 
 const seed = seedOf();
 const keys = ["a", "ab", "b", "ba", "bb", "c", "d", "\xff"];
@@ -294,7 +295,7 @@ class StoreHistory extends MemoryHistory {
     super.compact(revision);
     this.#store.compact(revision);
     // Sometimes the records of earlier compactions are still there.
-    if (revision % 3 > 0) while (!this.#store.compactStep(1000));
+    if (revision % 3 > 0) while (!compactStep(this.#store, 1000));
   }
 
   override eventsBetween(

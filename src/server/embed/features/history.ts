@@ -91,7 +91,7 @@ function storeOf(member: EtcdMember): RetainedStore {
     get usedShare() {
       const { backend, store } = member;
       // A snapshot that is being read keeps old pages in use, however much is compacted.
-      if ((backend.openReaders?.() ?? 0) > 0) return undefined;
+      if (backend.durable.openReaders > 0) return undefined;
       return Math.max(backend.inUseBytes() / quotaBytes, store.index.memoryBytes / indexBytes);
     },
     get writtenShare() {

@@ -1,6 +1,7 @@
 // --bootstrap-defrag-threshold-megabytes: a database with much free space is defragmented at start.
 import { humanSize } from "../../../base/index.ts";
-import type { Clock, Log } from "../../../io/host/index.ts";
+import { committingUntil } from "../../../io/backend/index.ts";
+import { type Clock, finished, type Log } from "../../../io/host/index.ts";
 import { logDefragmenting, sizeFields } from "../../member/index.ts";
 import type { OpenedBackend } from "./open-backend.ts";
 
@@ -17,12 +18,8 @@ export async function defragmentAtStart(
 ): Promise<void> {
   if (thresholdMegabytes === 0) return;
   const { host } = backend;
-  const workUntil = async (isDone: () => boolean): Promise<void> => {
-    while (!isDone()) {
-      const hasMore = host.durable.maybeCommit(clock.nowMs());
-      await new Promise<void>((goOn) => (hasMore ? clock.later(goOn) : void clock.after(1, goOn)));
-    }
-  };
+  const workUntil = (isDone: () => boolean): Promise<void> =>
+    finished(clock, committingUntil(isDone, host.durable, { clock, idleMs: 1 }));
   await workUntil(() => backend.knowsInUseBytes);
   const threshold = thresholdMegabytes * bytesPerMegabyte;
   if (host.sizeBytes() - host.inUseBytes() < threshold) {

@@ -5,6 +5,8 @@ import { ManualClock } from "../../../../test/manual-clock.ts";
 import { FileBackend } from "../../../io/backend/index.ts";
 import { repeatableRandom, silentLog } from "../../../io/host/index.ts";
 import { OpenedBackend } from "./open-backend.ts";
+import { Store } from "../../../core/mvcc/index.ts";
+import { LongReads } from "../../member/index.ts";
 
 const path = "/member/snap/db";
 const received = "/member/snap/7.snap.db";
@@ -31,12 +33,23 @@ test("a database that is replaced at any step of a commit stays readable, and le
     other.close();
     commit(old, "a");
     const random = repeatableRandom(1);
-    const opened = new OpenedBackend(path, { disk, clock, random }, silentLog, open, old);
+    const opened = new OpenedBackend(path, { disk, clock, random }, open, old);
     old.put("lease", key, Buffer.alloc(9000, "b"));
     old.commit(() => (isCommitted = true));
     for (let left = steps; left > 0; left--) if (!old.maybeCommit(0)) host.step();
     const wasCommitted: boolean = isCommitted;
     const current = opened.replace(received).backend as FileBackend;
+    const reads = new LongReads(new Store(old), old, {
+      clock,
+      log: silentLog,
+      isStopped: () => false,
+    });
+    reads
+      .hold(function* () {
+        yield;
+      })
+      .next();
+    reads.closeWhenUnused();
     assert.equal(valueIn(current), "r");
     commit(current, "n");
     for (let turns = 0; turns < 10; turns++) {

@@ -2,12 +2,18 @@
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { formatDuration } from "../../../base/index.ts";
-import { type BackendOptions, FileBackend, IndexFile } from "../../../io/backend/index.ts";
+import {
+  type BackendOptions,
+  committingAll,
+  FileBackend,
+  IndexFile,
+} from "../../../io/backend/index.ts";
 import {
   type Clock,
   type Disk,
   DiskError,
   type DiskLock,
+  finished,
   type Host,
   isDiskError,
   type Log,
@@ -18,9 +24,6 @@ import type { Config } from "../../config/index.ts";
 // etcd retries the lock every 50 ms, and logs the wait after ten seconds (etcdserver/storage OpenBackend).
 const lockRetryMs = 50;
 const lockWarningMs = 10_000;
-// How long a replaced database stays open for ranges that still read from it.
-const retireMs = 60_000;
-const retireStepMs = 50;
 
 /** Opens a database. One received with a snapshot gets its checksums when it is installed. */
 type Open = (origin: "own" | "received", path?: string) => FileBackend;
@@ -30,17 +33,15 @@ export class OpenedBackend {
   readonly #path: string;
   readonly #disk: Disk;
   readonly #clock: Clock;
-  readonly #log: Log;
   readonly #open: Open;
   #file: FileBackend;
   #host: BackendHost;
   #beforeCommit: () => void = () => {};
 
-  constructor(path: string, { disk, clock }: Host, log: Log, open: Open, file: FileBackend) {
+  constructor(path: string, { disk, clock }: Host, open: Open, file: FileBackend) {
     this.#path = path;
     this.#disk = disk;
     this.#clock = clock;
-    this.#log = log;
     this.#open = open;
     this.#file = file;
     this.#host = this.#hostOf(file);
@@ -66,10 +67,10 @@ export class OpenedBackend {
   /** Opens the file `received` at its temporary path. It must be closed before it is installed. */
   openReceived(received: string): ReceivedReader {
     const backend = this.#open("received", received);
-    return { backend, prefetcher: backend.prefetcher(), close: () => backend.close() };
+    return { backend, close: () => backend.close() };
   }
 
-  /** Replaces the database with the file `received`. The old one closes when its readers are done. */
+  /** Replaces the database with the file `received`. The member closes the old one. */
   replace(received: string): BackendHost {
     const old = this.#file;
     this.#indexFileOf(old).remove();
@@ -79,22 +80,7 @@ export class OpenedBackend {
     this.#file.setBeforeCommit(this.#beforeCommit);
     this.#host = this.#hostOf(this.#file);
     old.setBeforeCommit(() => {});
-    this.#retire(old, this.#clock.nowMs());
     return this.#host;
-  }
-
-  #retire(old: FileBackend, sinceMs: number): void {
-    const nowMs = this.#clock.nowMs();
-    const again = (): void => this.#retire(old, sinceMs);
-    // The last commit may have megabytes, so run it in steps.
-    if (old.maybeCommit(nowMs)) return this.#clock.later(again);
-    if (old.openReaders > 0 || nowMs - sinceMs < retireMs) {
-      this.#clock.after(retireStepMs, again);
-      return;
-    }
-    this.#log.info("closing old backend file");
-    old.close();
-    this.#log.info("closed old backend file");
   }
 
   #indexFileOf(file: FileBackend): IndexFile {
@@ -109,7 +95,6 @@ export class OpenedBackend {
       sizeBytes: () => file.sizeBytes(),
       inUseBytes: () => file.inUseBytes(),
       isDiskFull: diskFullCheck(file, path, { disk: this.#disk, clock: this.#clock }),
-      openReaders: () => file.openReaders,
       durable: file,
       checkpoints: this.#indexFileOf(file),
     };
@@ -140,27 +125,10 @@ export async function openBackend(
       ...hooks,
     });
   const file = await whenUnlocked(() => open("own"), path, log);
-  if (file.pendingOperations > 0) await commitBuckets(file, clock);
+  // The empty buckets are committed first, so that no tool finds a database without them (etcd's mvcc.NewStore).
+  if (file.pendingOperations > 0) await finished(clock, committingAll(file, clock));
   log.info("opened backend db", { path, took: formatDuration(clock.nowMs() - startedMs) });
-  return new OpenedBackend(path, host, log, open, file);
-}
-
-/**
- * Commits the empty buckets first, so that no tool finds a database without them (etcd's mvcc.NewStore).
- */
-async function commitBuckets(file: FileBackend, clock: Clock): Promise<void> {
-  let isDone = false;
-  let failure: Error | undefined;
-  file.commit((error) => {
-    isDone = true;
-    failure = error;
-  });
-  for (;;) {
-    while (file.maybeCommit(clock.nowMs()));
-    if (isDone) break;
-    await pause(1);
-  }
-  if (failure !== undefined) throw failure;
+  return new OpenedBackend(path, host, open, file);
 }
 
 /** Writes are refused below this free space. It is reserved for the member's own records. */

@@ -8,11 +8,11 @@ import {
   makeLeaseCheckpointRequest,
   makeLeaseRevokeRequest,
 } from "../../../core/proto/index.ts";
-import { id64Hex } from "../../../base/index.ts";
+import { id64Hex, type Job } from "../../../base/index.ts";
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import type { AuthStore } from "../../../core/auth/index.ts";
 import { Lessor } from "../../../core/lease/index.ts";
-import type { Cancel, Clock, Log } from "../../../io/host/index.ts";
+import { drive, type Cancel, type Clock, type Log } from "../../../io/host/index.ts";
 import type { LeaseOptions } from "../member-deps.ts";
 import { LeaseRenewals } from "./lease-renewals.ts";
 import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
@@ -103,7 +103,7 @@ export class LeaseClock {
     this.#isRefused = false;
     if (standstillMs > lateMs) this.#lessor.stoodStill(standstillMs);
     if (!this.#lessor.isPrimary || this.#loop.isStopped) return;
-    this.#promoteMore();
+    if (this.#lessor.isPromoting) drive(this.#clock, this.#promoting());
     if (!this.#lessor.hasDue(nowMs)) return;
     // Another member may lead by now. A linearizable read confirms our leadership first.
     this.#loop.readIndex((error) => {
@@ -128,10 +128,11 @@ export class LeaseClock {
     });
   }
 
-  #promoteMore(): void {
-    if (!this.#lessor.isPromoting) return;
-    this.#lessor.promoteMore(promotedAtOnce);
-    this.#clock.later(() => this.#promoteMore());
+  *#promoting(): Job {
+    while (this.#lessor.isPromoting) {
+      this.#lessor.promoteMore(promotedAtOnce);
+      yield;
+    }
   }
 
   #revokeExpired(): void {

@@ -7,6 +7,7 @@ import { Store } from "../../../core/mvcc/index.ts";
 import { every, silentLog } from "../../../io/host/index.ts";
 import { testBackendHost } from "../member.fixture.ts";
 import { Checkpoints } from "./checkpoints.ts";
+import { compactStep } from "../../../../test/jobs.ts";
 
 function busyMember() {
   const clock = new ManualClock();
@@ -39,13 +40,13 @@ test("a compaction beyond the checkpoint deletes nothing until there is a new on
   const { state, clock, checkpoints, saved } = busyMember();
   state.store.compact(2);
   checkpoints.compactionAccepted();
-  assert.equal(state.store.compactStep(1e6), true);
+  assert.equal(compactStep(state.store, 1e6), true);
   state.store.compact(4);
   checkpoints.compactionAccepted();
-  assert.equal(state.store.compactStep(1e6), false);
+  assert.equal(compactStep(state.store, 1e6), false);
   clock.settle();
   assert.deepEqual(saved, [[5, 2]]);
-  assert.equal(state.store.compactStep(1e6), true);
+  assert.equal(compactStep(state.store, 1e6), true);
 });
 
 test("a checkpoint is due after 256 MiB of puts", () => {
@@ -56,8 +57,9 @@ test("a checkpoint is due after 256 MiB of puts", () => {
 });
 
 test("a checkpoint is due for the store of a received snapshot", () => {
-  const { state, saved, writeFor } = busyMember();
+  const { state, checkpoints, saved, writeFor } = busyMember();
   state.store = new Store(state.backend.backend);
+  checkpoints.storeReplaced();
   writeFor(3);
   assert.deepEqual(saved, [[6, -1]]);
 });

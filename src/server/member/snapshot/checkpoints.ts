@@ -1,7 +1,8 @@
 // Keeps a checkpoint of the index beside the database, so that the next start need not read every record.
 // One is written at a stop, when the member is idle, and often enough to keep a start after a kill short.
-import { CheckpointJob } from "../../../core/mvcc/index.ts";
-import type { CheckpointWriter } from "../backend-host.ts";
+import { Budget, type Job, runToEnd } from "../../../base/index.ts";
+import { checkpointing, finishedCompaction } from "../../../core/mvcc/index.ts";
+import { type Cancel, drive } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
 
 const MiB = 1024 * 1024;
@@ -27,17 +28,11 @@ const keysPerStepAtStop = 10_000;
 
 type Deps = Pick<MemberState, "store" | "backend" | "clock" | "log">;
 
-interface Running {
-  readonly job: CheckpointJob;
-  readonly writer: CheckpointWriter;
-  readonly putBytes: number;
-}
-
 export class Checkpoints {
   readonly #deps: Deps;
-  #running: Running | undefined;
-  /** The store that the fields below describe. A received snapshot replaces it. */
-  #store: Deps["store"];
+  /** The revision of the checkpoint that is being written. */
+  #writing: number | undefined;
+  #cancel: Cancel = () => {};
   #lastPutBytes = 0;
   #lastRevision: number;
   #lastCompacted: number;
@@ -46,7 +41,6 @@ export class Checkpoints {
 
   constructor(deps: Deps) {
     this.#deps = deps;
-    this.#store = deps.store;
     this.#lastRevision = deps.store.checkpointRevision;
     this.#lastCompacted = deps.store.compactedRevision;
     this.#lastMs = deps.clock.nowMs();
@@ -56,25 +50,21 @@ export class Checkpoints {
 
   /** Writes a last checkpoint synchronously, if the existing one is outdated. */
   stop(): void {
-    this.#abandon();
-    if (!this.#isWanted()) return;
-    const running = this.#begin(CheckpointJob.begin(this.#deps.store));
-    if (running === undefined) return;
-    while (!this.#step(running, keysPerStepAtStop));
+    this.#cancel();
+    if (this.#isWanted()) runToEnd(this.#saving(keysPerStepAtStop));
   }
 
   /** Makes a compaction that would outdate the checkpoint wait for a new one. Call it before any step. */
   compactionAccepted(): void {
     const { store } = this.#deps;
-    if (!this.#isOvertaken() || (this.#running?.job.revision ?? 0) >= store.compactedRevision)
-      return;
-    this.#abandon();
-    this.#run(CheckpointJob.beforeCompaction(store));
+    if (!this.#isOvertaken() || (this.#writing ?? 0) >= store.compactedRevision) return;
+    this.#cancel();
+    if (store.pendingCompactions === 1) this.#start();
   }
 
-  #followStore(): void {
-    if (this.#store === this.#deps.store) return;
-    this.#store = this.#deps.store;
+  /** A received snapshot has replaced the store, and has no checkpoint yet. */
+  storeReplaced(): void {
+    this.#cancel();
     this.#lastRevision = 0;
     this.#lastPutBytes = 0;
   }
@@ -82,15 +72,14 @@ export class Checkpoints {
   /** Whether a start after a kill would have to read all of a large database. */
   #isOvertaken(): boolean {
     const { store, backend } = this.#deps;
-    this.#followStore();
     if (backend.checkpoints === undefined || backend.sizeBytes() < largeBytesMin) return false;
     return this.#lastRevision === 0 || store.compactedRevision > this.#lastRevision;
   }
 
   #isWanted(): boolean {
     const { store, backend } = this.#deps;
-    this.#followStore();
-    if (backend.checkpoints === undefined) return false;
+    // During a compaction, the index is partly updated.
+    if (backend.checkpoints === undefined || store.pendingCompactions > 0) return false;
     if (store.index.size < keysMin && backend.sizeBytes() < databaseBytesMin) return false;
     return (
       this.#lastRevision === 0 ||
@@ -105,58 +94,39 @@ export class Checkpoints {
     const { store, clock } = this.#deps;
     const isQuiet = store.currentRevision === this.#seenRevision;
     this.#seenRevision = store.currentRevision;
-    if (this.#running !== undefined || !this.#isWanted()) return;
+    if (this.#writing !== undefined || !this.#isWanted()) return;
     const bytesMax = Math.max(putBytesMax, putBytesPerIndexByte * store.index.memoryBytes);
     const isBehind = store.counts.putBytes - this.#lastPutBytes > bytesMax || this.#isOvertaken();
     if (!isQuiet && !isBehind && clock.nowMs() - this.#lastMs < busyIntervalMs) return;
-    this.#run(CheckpointJob.begin(store));
+    this.#start();
   }
 
-  #run(job: CheckpointJob | undefined): void {
+  #start(): void {
     const { store, clock } = this.#deps;
     const keys = Math.max(keysPerStep, Math.ceil(store.index.size / stepsMax));
-    const running = this.#begin(job);
-    if (running === undefined) return;
-    this.#running = running;
-    const step = (): void => {
-      if (this.#running !== running) return;
-      if (store !== this.#deps.store) return this.#abandon();
-      if (!this.#step(running, keys)) return clock.later(step);
-      this.#running = undefined;
-    };
-    clock.later(step);
+    this.#cancel = drive(clock, this.#saving(keys));
   }
 
-  #begin(job: CheckpointJob | undefined): Running | undefined {
-    const { store, backend } = this.#deps;
-    if (job === undefined) return undefined;
+  *#saving(stepKeys: number): Job {
+    const { store, backend, clock, log } = this.#deps;
     const writer = backend.checkpoints!.begin();
-    if (writer !== undefined) return { job, writer, putBytes: store.counts.putBytes };
-    job.cancel();
-    return undefined;
-  }
-
-  /** True when it is over. */
-  #step({ job, writer, putBytes }: Running, keys: number): boolean {
-    const state = job.step(keys);
-    for (const block of job.takeBlocks()) writer.append(block);
-    if (state === "again") return false;
-    if (state === "failed") writer.abandon();
-    else if (writer.finish(job.revision, job.compacted)) {
-      this.#deps.log.debug("saved a checkpoint of the index", { revision: job.revision });
+    if (writer === undefined) return;
+    const [revision, putBytes] = [store.currentRevision, store.counts.putBytes];
+    const compacted = finishedCompaction(store.backend);
+    let isWhole = false;
+    this.#writing = revision;
+    try {
+      isWhole = yield* checkpointing(store, writer, new Budget(() => stepKeys));
+    } finally {
+      this.#writing = undefined;
+      if (!isWhole) writer.abandon();
     }
-    this.#lastRevision = job.revision;
+    if (isWhole && writer.finish(revision, compacted)) {
+      log.debug("saved a checkpoint of the index", { revision });
+    }
+    this.#lastRevision = revision;
     this.#lastPutBytes = putBytes;
-    this.#lastCompacted = job.compacted;
-    this.#lastMs = this.#deps.clock.nowMs();
-    return true;
-  }
-
-  #abandon(): void {
-    const running = this.#running;
-    if (running === undefined) return;
-    this.#running = undefined;
-    running.job.cancel();
-    running.writer.abandon();
+    this.#lastCompacted = compacted;
+    this.#lastMs = clock.nowMs();
   }
 }

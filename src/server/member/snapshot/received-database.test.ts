@@ -8,6 +8,7 @@ import { Lessor } from "../../../core/lease/index.ts";
 import { encodeLease, makeLease, makeRangeRequest } from "../../../core/proto/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { ReceivedDatabase, type ReceivedReader } from "./received-database.ts";
+import { compactStep } from "../../../../test/jobs.ts";
 
 const text = bytesFromLatin1;
 
@@ -37,7 +38,7 @@ function filled(keys: number): Backend {
     tx.end();
   }
   store.compact(store.currentRevision >> 1);
-  while (!store.compactStep(100_000));
+  while (!compactStep(store, 100_000));
   return backend;
 }
 

@@ -1,12 +1,12 @@
 // Builds the key index and leases of a received database in steps, while the member serves its old
 // state. Doing it at once would block heartbeats: one second per million keys, or per 100,000 keys with
 // leases.
+import { Budget, type Job } from "../../../base/index.ts";
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Lessor } from "../../../core/lease/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
-import { type Backend, IndexRestore, type ScanPosition } from "../../../core/mvcc/index.ts";
-import type { Clock } from "../../../io/host/index.ts";
-import { noPrefetcher, type Prefetcher } from "../backend-host.ts";
+import { type Backend, IndexRestore } from "../../../core/mvcc/index.ts";
+import { type Cancel, type Clock, drive } from "../../../io/host/index.ts";
 
 /** Records per step. Each takes about 2 µs. */
 const stepRecords = 2048;
@@ -14,7 +14,6 @@ const stepRecords = 2048;
 /** A received database that is opened for reading and not yet installed. */
 export interface ReceivedReader {
   readonly backend: Backend;
-  readonly prefetcher?: Prefetcher;
   close(): void;
 }
 
@@ -34,13 +33,10 @@ export interface Prepared {
   readonly members: readonly Member[];
 }
 
-/** A step may yield the revision that the next one reads. */
-type Steps = Generator<ScanPosition | undefined, void>;
-
 export class ReceivedDatabase {
   readonly #deps: ReceivedDeps;
   #ready: Prepared | undefined;
-  #isStopped = false;
+  #cancel: Cancel = () => {};
 
   constructor(deps: ReceivedDeps) {
     this.#deps = deps;
@@ -48,25 +44,8 @@ export class ReceivedDatabase {
 
   /** Reads the database received for the snapshot at `index`, then calls `done`. */
   prepare(index: number, done: () => void): void {
-    const { openReceived, newLessor } = this.#deps;
     this.#ready = undefined;
-    if (openReceived === undefined) return done();
-    let reader: ReceivedReader | undefined;
-    try {
-      reader = openReceived(index);
-      const members = new ClusterRecords(reader.backend).members();
-      const ready = {
-        index,
-        restore: new IndexRestore(reader.backend),
-        lessor: newLessor(),
-        members,
-      };
-      this.#scheduleStep(reader, this.#read(reader.backend, ready), done);
-    } catch {
-      // Installing the database will report the error.
-      reader?.close();
-      done();
-    }
+    this.#cancel = drive(this.#deps.clock, this.#preparing(index, done));
   }
 
   /** The members in the database that was prepared last; undefined if it could not be read. */
@@ -83,30 +62,28 @@ export class ReceivedDatabase {
 
   /** Stops reading. A pending `done` is not called. */
   stop(): void {
-    this.#isStopped = true;
+    this.#cancel();
   }
 
-  #scheduleStep(reader: ReceivedReader, steps: Steps, done: () => void): void {
-    this.#deps.clock.later(() => {
-      let step: ReturnType<Steps["next"]> | undefined;
-      try {
-        if (!this.#isStopped) step = steps.next();
-      } catch {
-        // Installing the database will report the error.
-      }
-      if (step?.done === false) {
-        const resume = (): void => this.#scheduleStep(reader, steps, done);
-        return (reader.prefetcher ?? noPrefetcher).whenLoaded(step.value, resume);
-      }
-      reader.close();
-      if (!this.#isStopped) done();
-    });
+  *#preparing(index: number, done: () => void): Job {
+    let reader: ReceivedReader | undefined;
+    try {
+      reader = this.#deps.openReceived?.(index);
+      if (reader !== undefined) this.#ready = yield* this.#reading(reader.backend, index);
+    } catch {
+      // Installing the database will report the error.
+    } finally {
+      reader?.close();
+    }
+    done();
   }
 
   /** Reads the keys and the leases, and then attaches the keys to their leases. */
-  *#read(backend: Backend, ready: Prepared): Steps {
-    const { restore, lessor } = ready;
-    while (!restore.step(stepRecords)) yield restore.position;
+  *#reading(backend: Backend, index: number): Job<Prepared> {
+    // The first step runs within a turn.
+    yield;
+    const [restore, lessor] = [new IndexRestore(backend), this.#deps.newLessor()];
+    yield* restore.reading(new Budget(() => stepRecords));
     const records = new ClusterRecords(backend);
     let leases = records.leases(stepRecords);
     while (leases.length > 0) {
@@ -119,6 +96,6 @@ export class ReceivedDatabase {
       lessor.setLease(key, lease);
       if (++attached % stepRecords === 0) yield;
     }
-    this.#ready = ready;
+    return { index, restore, lessor, members: records.members() };
   }
 }

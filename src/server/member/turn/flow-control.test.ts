@@ -28,7 +28,7 @@ const foreignPut = encodeInternalRaftRequest(
 
 /** A database whose backlog the test sets, and the answers to proposals. */
 function fixture() {
-  const durable = { isBacklogged: false, maybeCommit: () => false };
+  const durable = { isBacklogged: false, maybeCommit: () => false, trimCaches: () => {} };
   const backend: BackendHost = {
     ...testBackendHost(),
     durable: durable as unknown as DurableBackend,

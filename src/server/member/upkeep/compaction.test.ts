@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { leadingServer, type Line, recordingLog, testBackendHost } from "../member.fixture.ts";
 import { ManualClock } from "../../../../test/manual-clock.ts";
-import { encodeUtf8, zeroId } from "../../../base/index.ts";
+import { type Budget, encodeUtf8, type Job, zeroId } from "../../../base/index.ts";
 import { finishedCompaction, Store } from "../../../core/mvcc/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
 import { type AutoCompactionOptions, CompactionRunner, startAutoCompaction } from "./compaction.ts";
@@ -10,7 +10,7 @@ import { type AutoCompactionOptions, CompactionRunner, startAutoCompaction } fro
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
-type SlicedStore = Store & { left: number };
+type SlicedStore = Store & { left: number; budgets: number[] };
 
 /** A fake store whose compaction takes `slices` steps. */
 function sliced(slices: number): SlicedStore {
@@ -24,7 +24,13 @@ function sliced(slices: number): SlicedStore {
     get compactedRecords(): number {
       return 10 * (slices - store.left);
     },
-    compactStep: (): boolean => --store.left <= 0,
+    budgets: [] as number[],
+    *compacting(budget: Budget): Job {
+      for (; ; yield* budget.pause()) {
+        store.budgets.push(budget.left);
+        if (--store.left <= 0) return;
+      }
+    },
     compactionHashes: () => [
       { revision: 5, compactRevision: -1, hash: 1 },
       { revision: 7, compactRevision: 5, hash: 99 },
@@ -46,20 +52,16 @@ test("compaction deletes slice by slice, with the pause asked for between them",
   assert.equal(store.left, 0);
 });
 
-test("a slice grows with the writes since the last one, up to four times", (context) => {
+test("a slice grows with the writes since the last one, up to four times", () => {
   const clock = new ManualClock();
   const store = sliced(9);
-  const step = context.mock.method(store, "compactStep");
   new CompactionRunner(store, clock, silentLog, { sleepMs: 10 }).run();
   for (const puts of [100, 0, 10_000]) {
     store.counts.puts += puts;
     store.counts.putBytes += puts * 9 * 1024;
     clock.advance(10);
   }
-  assert.deepEqual(
-    step.mock.calls.map((call) => call.arguments[0]),
-    [2000, 5000, 2000, 8000],
-  );
+  assert.deepEqual(store.budgets, [2000, 5000, 2000, 8000]);
 });
 
 test("a compaction logs the same lines as in etcd", () => {

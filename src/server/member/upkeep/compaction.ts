@@ -1,9 +1,21 @@
 // Deleting compacted revisions in slices, and compacting by itself (--auto-compaction-*; etcd's
 // api/v3compactor).
-import { assert, exponentialBounds, formatDuration, Histogram } from "../../../base/index.ts";
+import {
+  assert,
+  Budget,
+  exponentialBounds,
+  formatDuration,
+  Histogram,
+  type Job,
+} from "../../../base/index.ts";
 import type { Store } from "../../../core/mvcc/index.ts";
-import type { Cancel, Clock, Failpoint, Log } from "../../../io/host/index.ts";
-import { noPrefetcher, type Prefetcher } from "../backend-host.ts";
+import {
+  type Cancel,
+  type Clock,
+  drive,
+  type Failpoint,
+  type Log,
+} from "../../../io/host/index.ts";
 import { type DatabaseSize, sizeFields } from "../../../io/backend/index.ts";
 
 /** The time, in about µs, that one slice may spend for each record of `batchLimit`. */
@@ -19,8 +31,6 @@ export interface CompactionOptions {
   /** etcd's `--compaction-batch-limit`: records looked at between two pauses. */
   readonly batchLimit?: number | undefined;
   readonly backend?: DatabaseSize;
-  /** Creates a prefetcher for the current database. */
-  readonly prefetcher?: () => Prefetcher;
   readonly failpoint?: Failpoint | undefined;
 }
 
@@ -31,11 +41,9 @@ export class CompactionRunner {
   readonly #log: Log;
   readonly #waiting: (() => void)[] = [];
   readonly #options: CompactionOptions;
-  #prefetcher = noPrefetcher;
+  #cancel: Cancel = () => {};
   #running = false;
   #stopped = false;
-  #startedMs = 0;
-  #recordsBefore = 0;
   /** The puts and their KiB up to the last slice. */
   #written = 0;
   /** Milliseconds of one slice, and from the start to the end of a compaction. */
@@ -54,16 +62,7 @@ export class CompactionRunner {
   /** Continues until nothing is left to delete. */
   run(): void {
     if (this.#running || this.#stopped) return;
-    this.#running = true;
-    this.#startedMs = this.#clock.nowMs();
-    this.#recordsBefore = this.#store.compactedRecords;
-    this.#takeWritten();
-    this.#log.info("compact tree index", { revision: this.#store.compactedRevision });
-    // The applied entry has scheduled it: the mark is in the batch that the next commit writes.
-    this.#options.failpoint?.("compactBeforeCommitScheduledCompact");
-    this.#options.failpoint?.("compactAfterCommitScheduledCompact");
-    this.#prefetcher = this.#options.prefetcher?.() ?? noPrefetcher;
-    this.#resume();
+    this.#cancel = drive(this.#clock, this.#compacting(), () => this.#options.sleepMs);
   }
 
   /** Calls back when every compaction accepted so far has deleted what it could. */
@@ -75,46 +74,62 @@ export class CompactionRunner {
 
   /** A snapshot brought another store, and perhaps a compaction begun elsewhere. */
   storeReplaced(store: Store): void {
+    this.#cancel();
     this.#store = store;
-    this.#prefetcher = this.#options.prefetcher?.() ?? noPrefetcher;
     if (store.pendingCompactions > 0 || this.#waiting.length > 0) this.run();
   }
 
   /** Leaves the rest to the next start: the backend is about to close. Waiters are not called. */
   stop(): void {
     this.#stopped = true;
+    this.#cancel();
     this.#waiting.length = 0;
   }
 
-  #resume(): void {
-    this.#prefetcher.whenLoaded(this.#store.compactionPosition, () => this.#slice());
-  }
-
-  #slice(): void {
-    if (this.#stopped) return;
+  *#compacting(): Job {
     const { failpoint } = this.#options;
-    failpoint?.("compactBeforeCommitBatch");
-    const { batchLimit = batchLimitDefault } = this.#options;
-    const fromMs = this.#clock.nowMs();
-    failpoint?.("compactAfterAcquiredBatchTxLock");
-    // An operator who lowers the limit wants short slices, and gets no more records than in etcd.
-    const least = batchLimit < batchLimitDefault ? batchLimit : recordBudget * batchLimit;
-    const budget = Math.min(least + putBudget * this.#takeWritten(), sliceFactorMax * least);
-    const isDone = this.#store.compactStep(budget);
-    this.pauses.observe(this.#clock.nowMs() - fromMs);
-    failpoint?.("compactAfterCommitBatch");
-    if (!isDone) {
-      this.#clock.after(this.#options.sleepMs, () => this.#resume());
-      return;
+    const [startedMs, recordsBefore] = [this.#clock.nowMs(), this.#store.compactedRecords];
+    this.#log.info("compact tree index", { revision: this.#store.compactedRevision });
+    // The applied entry has scheduled it: the mark is in the batch that the next commit writes.
+    failpoint?.("compactBeforeCommitScheduledCompact");
+    failpoint?.("compactAfterCommitScheduledCompact");
+    this.#running = true;
+    try {
+      yield* this.#slices();
+    } finally {
+      this.#running = false;
     }
-    this.#running = false;
     failpoint?.("compactBeforeSetFinishedCompact");
     failpoint?.("compactAfterSetFinishedCompact");
-    const tookMs = this.#clock.nowMs() - this.#startedMs;
+    const tookMs = this.#clock.nowMs() - startedMs;
     this.totals.observe(tookMs);
     this.lastSeconds = Math.trunc(this.#clock.wallMs() / 1000);
-    this.#logFinished(tookMs);
+    this.#logFinished(tookMs, this.#store.compactedRecords - recordsBefore);
     for (const done of this.#waiting.splice(0)) done();
+  }
+
+  /** The store's steps, each with etcd's failpoints and metric around it. */
+  *#slices(): Job {
+    const { failpoint } = this.#options;
+    this.#takeWritten();
+    const job = this.#store.compacting(new Budget(() => this.#nextBudget()));
+    for (;;) {
+      failpoint?.("compactBeforeCommitBatch");
+      const fromMs = this.#clock.nowMs();
+      failpoint?.("compactAfterAcquiredBatchTxLock");
+      const step = job.next();
+      this.pauses.observe(this.#clock.nowMs() - fromMs);
+      failpoint?.("compactAfterCommitBatch");
+      if (step.done === true) return;
+      yield step.value;
+    }
+  }
+
+  #nextBudget(): number {
+    const { batchLimit = batchLimitDefault } = this.#options;
+    // An operator who lowers the limit wants short slices, and gets no more records than in etcd.
+    const least = batchLimit < batchLimitDefault ? batchLimit : recordBudget * batchLimit;
+    return Math.min(least + putBudget * this.#takeWritten(), sliceFactorMax * least);
   }
 
   /** Returns the number of puts since the last call, plus their KiB. */
@@ -126,14 +141,14 @@ export class CompactionRunner {
     return Math.max(0, this.#written - before);
   }
 
-  #logFinished(tookMs: number): void {
+  #logFinished(tookMs: number, records: number): void {
     const revision = this.#store.compactedRevision;
     const made = this.#store.compactionHashes().find((hash) => hash.revision === revision);
     const { backend } = this.#options;
     this.#log.info("finished scheduled compaction", {
       "compact-revision": revision,
       took: formatDuration(tookMs),
-      "number-of-keys-compacted": this.#store.compactedRecords - this.#recordsBefore,
+      "number-of-keys-compacted": records,
       ...(made && { hash: made.hash }),
       ...(backend && sizeFields(backend)),
     });

@@ -16,7 +16,7 @@ import type { MemberState } from "../member-state.ts";
 
 type Deps = Pick<
   MemberState,
-  "store" | "backend" | "cluster" | "clusterId" | "memberId" | "loop" | "clock" | "log"
+  "store" | "longReads" | "cluster" | "clusterId" | "memberId" | "loop" | "clock" | "log"
 >;
 
 export class CorruptionDuty {

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testBackendHost } from "../member.fixture.ts";
 import { ManualClock } from "../../../../test/manual-clock.ts";
-import { encodeUtf8, zeroId } from "../../../base/index.ts";
+import { Budget, encodeUtf8, runToEnd, zeroId } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import { type KeyValueHash, Store } from "../../../core/mvcc/index.ts";
-import { DiskError } from "../../../io/host/index.ts";
-import type { RaftLoop } from "../turn/raft-loop.ts";
-import { hashAt, hashBackend } from "./hashing.ts";
+import { DiskError, silentLog } from "../../../io/host/index.ts";
+import { LongReads } from "../long-reads.ts";
+import { hashAt, hashingBackend } from "./hashing.ts";
 
 function database(puts: number) {
   const backend = testBackendHost();
@@ -22,7 +22,9 @@ function database(puts: number) {
 
 function hashing() {
   const loop = { isStopped: false };
-  const state = { ...database(5), clock: new ManualClock(), loop: loop as RaftLoop };
+  const [{ backend, store }, clock] = [database(5), new ManualClock()];
+  const deps = { clock, log: silentLog, isStopped: () => loop.isStopped };
+  const state = { backend, store, clock, longReads: new LongReads(store, backend.durable, deps) };
   const answers: (KeyValueHash | number | Error)[] = [];
   return { state, loop, answers, keep: (hash: (typeof answers)[0]) => void answers.push(hash) };
 }
@@ -38,24 +40,25 @@ test("a read error is the answer of both hashes, and compaction may go on", () =
   });
   records.borrowingCursor = () => cursor;
   hashAt(state, 0, keep);
-  hashBackend(state, keep, { ended: false });
+  assert.throws(() => runToEnd(hashingBackend(state, new Budget())), error);
   state.clock.advance(1);
-  assert.deepEqual(answers, [error, error]);
+  assert.deepEqual(answers, [error]);
   assert.equal(state.store.isPinned, false);
 });
 
-test("a hash starts over when a snapshot replaces the database", () => {
+test("a hash goes on in the old database when a snapshot replaces it", () => {
   const { state, answers, keep } = hashing();
+  const expected = runToEnd(state.store.hashByRevision(6));
   hashAt(state, 0, keep);
-  Object.assign(state, database(9));
+  state.longReads.closeWhenUnused();
   state.clock.advance(1);
-  assert.deepEqual(answers, [state.store.hashByRevision(10).step(Infinity)]);
+  assert.deepEqual(answers, [expected]);
 });
 
 test("a hash ends with its member, and silently with its caller", () => {
   const { state, loop, answers, keep } = hashing();
   hashAt(state, 0, keep);
-  hashAt(state, 0, keep, { ended: true });
+  hashAt(state, 0, keep)();
   loop.isStopped = true;
   state.clock.advance(1);
   assert.deepEqual(answers, [errors.stopped()]);

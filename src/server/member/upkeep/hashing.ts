@@ -1,74 +1,44 @@
-// Hashes of the whole database. They run in steps, and wait for the disk off the main thread.
-import { InvariantError } from "../../../base/index.ts";
-import { errors } from "../../../core/errors/index.ts";
-import {
-  BackendHash,
-  type KeyValueHash,
-  memberHashIgnores,
-  type ScanPosition,
-} from "../../../core/mvcc/index.ts";
+// Hashes of the whole database, as long reads.
+import { Budget, InvariantError, type Job } from "../../../base/index.ts";
+import { backendHash, type KeyValueHash, memberHashIgnores } from "../../../core/mvcc/index.ts";
+import { type Cancel, drive } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
 
 /** The time, in about µs, that hashing takes in one round of the event loop. */
 const stepBudget = 2000;
 
-type Hashed = Pick<MemberState, "store" | "backend" | "clock" | "loop">;
+type Hashed = Pick<MemberState, "longReads" | "clock">;
 
-/** A hash fails with an EtcdError, or with an error of the database. */
-type Done<Hash> = (hash: Hash | Error) => void;
-
-/** A hash ends without an answer once its caller has `ended`. */
-interface Caller {
-  readonly ended: boolean;
-  /** Lets the caller decide when each step runs, and for how many µs. */
-  pace?(step: (budget: number) => void): void;
-}
-
-interface Job<Hash> {
-  readonly position: ScanPosition | undefined;
-  step(budget: number): Hash | undefined;
-  cancel?(): void;
+export interface HashPace {
+  /** The length of the next step, in about µs. */
+  readonly stepUs?: () => number;
+  readonly pauseMs?: () => number;
 }
 
 /** HashKV at a revision, 0 being the newest. */
+export const hashingAt = (state: Hashed, revision: number, budget: Budget): Job<KeyValueHash> =>
+  state.longReads.hold((store) => store.hashByRevision(revision, budget));
+
+/** Maintenance.Hash, over all buckets. */
+export const hashingBackend = (state: Hashed, budget: Budget): Job<number> =>
+  state.longReads.hold(({ backend }) => backendHash(backend, memberHashIgnores, budget));
+
+/** Runs `hashingAt` outside a client's call. It fails with an EtcdError, or with an error of the database. */
 export function hashAt(
   state: Hashed,
   revision: number,
-  done: Done<KeyValueHash>,
-  caller?: Caller,
-): void {
-  run(state, () => state.store.hashByRevision(revision), done, caller);
+  done: (hash: KeyValueHash | Error) => void,
+  { stepUs = () => stepBudget, pauseMs }: HashPace = {},
+): Cancel {
+  function* answering(): Job {
+    done(yield* orError(hashingAt(state, revision, new Budget(stepUs))));
+  }
+  return drive(state.clock, answering(), pauseMs);
 }
 
-/** Maintenance.Hash, over all buckets. */
-export function hashBackend(state: Hashed, done: Done<number>, caller: Caller): void {
-  run(state, () => new BackendHash(state.backend.backend, memberHashIgnores), done, caller);
-}
-
-function run<Hash>(state: Hashed, begin: () => Job<Hash>, done: Done<Hash>, caller?: Caller): void {
-  const { backend, clock } = state;
-  const job = orError(begin);
-  if (job instanceof Error) return done(job);
-  const prefetcher = backend.durable.prefetcher();
-  const resume = (): void => {
-    if (caller?.pace === undefined) clock.later(() => prefetcher.whenLoaded(job.position, step));
-    else prefetcher.whenLoaded(job.position, () => caller.pace!(step));
-  };
-  const step = (budget = stepBudget): void => {
-    if (caller?.ended === true) return job.cancel?.();
-    // A database that a snapshot has replaced is closed soon, so the hash starts over on the new one.
-    if (state.backend !== backend) return run(state, begin, done, caller);
-    const hash = state.loop.isStopped ? errors.stopped() : orError(() => job.step(budget));
-    if (hash === undefined) return resume();
-    job.cancel?.();
-    done(hash);
-  };
-  resume();
-}
-
-function orError<Result>(act: () => Result): Result | Error {
+function* orError<Result>(job: Job<Result>): Job<Result | Error> {
   try {
-    return act();
+    return yield* job;
   } catch (error) {
     if (error instanceof InvariantError) throw error;
     return error as Error;

@@ -46,7 +46,7 @@ class SpaceRecovery {
     const { alarms, store, backend } = this.#member;
     if (this.#isBusy || store.pendingCompactions > 0 || alarms.isRaised(AlarmType.CORRUPT)) return;
     // A snapshot that is being read keeps old pages in use, however much is compacted.
-    if ((backend.openReaders?.() ?? 0) > 0) this.#measuredRevision = undefined;
+    if (backend.durable.openReaders > 0) this.#measuredRevision = undefined;
     else if (store.compactedRevision !== this.#measuredRevision) this.#measure();
     else if (alarms.isRaised(AlarmType.NOSPACE)) this.#endNoSpace();
     else this.#defragmentIfWasteful();

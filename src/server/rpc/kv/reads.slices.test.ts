@@ -33,6 +33,7 @@ import type { ServerCall } from "../../../io/grpc/index.ts";
 import { anonymousUsage } from "../../load/index.ts";
 import { invoke } from "../call.fixture.ts";
 import { MiB, span, Turns } from "./slices.fixture.ts";
+import { compactStep } from "../../../../test/jobs.ts";
 
 const everything = (more: Partial<RangeRequest> = {}): RangeRequest =>
   makeRangeRequest({ ...span, ...more });
@@ -99,26 +100,28 @@ for (const { method, request, kvsOf } of slowlyRead) {
       if (!fits) store.pins.keptBytesMax = MiB;
       turns.put(60, 10);
       store.compact(store.currentRevision);
-      assert.equal(store.compactStep(Infinity), fits);
+      assert.equal(compactStep(store, Infinity), fits);
       const lengths = kvsOf(readOn()).map((kv) => decodeKeyValue(kv).value.length);
-      assert.ok(store.compactStep(Infinity));
+      assert.ok(compactStep(store, Infinity));
       assert.deepEqual([lengths, store.pins.keptBytes], [Array(60).fill(MiB), 0]);
     }
   });
 }
 
-test("an answer outlives a snapshot until the replaced database is closed", (context) => {
-  for (const isClosed of [false, true]) {
+test("an answer outlives a snapshot, unless its client then takes nothing for a minute", (context) => {
+  for (const pauseMs of [59_000, 61_000]) {
     const { turns, call, readOn } = unread("Range", encodeRangeRequest(everything()));
     const { clock, server } = turns.test;
     const end = context.mock.method(call, "end", () => {});
     const parts = context.mock.method(call as Required<ServerCall>, "sendPart", () => false);
-    server.store = new Turns().test.server.store;
-    call.onDrain!();
-    clock.advance(isClosed ? 60_000 : 30_000);
+    server.longReads.closeWhenUnused();
+    for (let round = 0; round < 3 && end.mock.callCount() === 0; round++) {
+      call.onDrain!();
+      clock.advance(pauseMs);
+    }
     parts.mock.restore();
-    readOn();
-    assert.equal(end.mock.calls[0]?.arguments[0]?.code, isClosed ? 14 : 0);
+    if (end.mock.callCount() === 0) readOn();
+    assert.equal(end.mock.calls[0]?.arguments[0]?.code, pauseMs > 60_000 ? 14 : 0);
   }
 });
 
@@ -248,7 +251,7 @@ for (const leaves of [false, true]) {
     server.loop.propose("upkeep", "deleteRange", request, () => {
       turns.put(30, 10);
       server.store.compact(server.store.currentRevision);
-      seen.push(parts.length, server.store.compactStep(Infinity));
+      seen.push(parts.length, compactStep(server.store, Infinity));
       Object.assign(call, { ended: leaves });
     });
     clock.settle();

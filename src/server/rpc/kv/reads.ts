@@ -4,13 +4,14 @@ import {
   encodeHead,
   encodeResponse,
   type KvResponse,
+  readRangeInSteps,
   readShortRange,
   readShortTxn,
-  SlicedTxn,
+  readTxnInSteps,
 } from "../../../core/apply/index.ts";
 import type { AuthStore } from "../../../core/auth/index.ts";
 import { Code, errors, EtcdError } from "../../../core/errors/index.ts";
-import { RangeStream, SlicedRange, SlicedSort, type Store } from "../../../core/mvcc/index.ts";
+import { RangeStream, SlicedSort, type Store } from "../../../core/mvcc/index.ts";
 import type { RangeRequest, TxnRequest } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import { type Job, stepMs } from "../../load/index.ts";
@@ -19,7 +20,7 @@ import { charge, drained, loaded, withRecords } from "../waits.ts";
 import type { RpcContext } from "../context.ts";
 import { requireRange, requireReadTxn } from "../auth/identity.ts";
 import { sortBytesOf } from "./answer-size.ts";
-import { ReadStore, replyLarge, sendLarge, wholeBytes } from "../large-answer.ts";
+import { replyLarge, sendLarge, wholeBytes } from "../large-answer.ts";
 
 /** A range, or a transaction that only reads. It owns its bytes. */
 export interface Read {
@@ -72,24 +73,29 @@ function* readingInSteps(context: RpcContext, call: ServerCall, read: Read): Job
   yield* charge(context, call, extraBytes);
   authorize(context, call, read);
   const { auth, clock, header } = member;
-  const source = new ReadStore(context);
-  const { store } = source;
   const authRevision = auth.revision;
-  const sliced = isRange ? SlicedRange.of(store, value) : new SlicedTxn(store, value);
-  const { headerRevision: revision, body, ranges } = sliced;
-  const step = (): boolean => {
-    const endMs = clock.nowMs() + stepMs;
-    if (!sliced.step(() => clock.nowMs() > endMs)) return false;
-    checkUnchanged(auth, authRevision);
-    report(context, read, { revision, bytes: body.length, counts: sliced.counts });
-    return true;
-  };
-  const head = (): Uint8Array => encodeHead(revision, header);
-  try {
-    yield* replyLarge(context, call, { source, body, ranges, extraBytes, step, head });
-  } finally {
-    sliced.close();
-  }
+  let endMs = clock.nowMs() + stepMs;
+  const isSliceOver = (): boolean => clock.nowMs() > endMs;
+  yield* replyLarge(context, call, (store) => {
+    const { revision, body, ranges, rest, counts } = isRange
+      ? readRangeInSteps(store, value, isSliceOver)
+      : readTxnInSteps(store, value, isSliceOver);
+    function* completing(): Job {
+      for (const wait of rest) {
+        yield wait;
+        endMs = clock.nowMs() + stepMs;
+      }
+      checkUnchanged(auth, authRevision);
+      report(context, read, { revision, bytes: body.length, counts });
+    }
+    return {
+      body,
+      ranges,
+      extraBytes,
+      rest: completing(),
+      head: () => encodeHead(revision, header),
+    };
+  });
 }
 
 /** Sends one chunk at a time, as fast as the client reads. */
@@ -100,23 +106,23 @@ export function* streaming(
   chunkBytes: number,
 ): Job {
   requireRange(context, call, request.key, request.rangeEnd);
-  const { auth, header } = context.member;
-  const source = new ReadStore(context);
-  const { store } = source;
+  const { auth, header, longReads } = context.member;
   const authRevision = auth.revision;
-  const stream = new RangeStream(store, request, chunkBytes);
-  for (;;) {
-    checkUnchanged(auth, authRevision);
-    source.check();
-    const chunk = stream.nextLoaded();
-    if (chunk === undefined) return call.end({ code: Code.OK, message: "" });
-    if (chunk === "cold") yield loaded(store);
-    else {
-      const answer = { ...chunk, source, head: () => encodeChunkHead(chunk, header) };
-      const takesMore = yield* sendLarge(context, call, answer, (whole) => call.send(whole));
-      yield takesMore ? undefined : drained(call);
+  yield* longReads.hold(function* (store): Job {
+    const stream = new RangeStream(store, request, chunkBytes);
+    for (;;) {
+      checkUnchanged(auth, authRevision);
+      const chunk = stream.nextLoaded();
+      if (chunk === undefined) return call.end({ code: Code.OK, message: "" });
+      if (chunk === "cold") yield loaded(store);
+      else {
+        const answer = { ...chunk, head: () => encodeChunkHead(chunk, header) };
+        const send = (whole: Uint8Array): boolean => call.send(whole);
+        const takesMore = yield* sendLarge(context, call, { store, answer }, send);
+        yield takesMore ? undefined : drained(call);
+      }
     }
-  }
+  });
 }
 
 function authorize(context: RpcContext, call: ServerCall, { operation }: Read): void {

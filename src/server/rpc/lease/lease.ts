@@ -26,7 +26,7 @@ import { awaited, charge } from "../waits.ts";
 import type { RpcContext } from "../context.ts";
 import { requireUser } from "../auth/identity.ts";
 import type { LeaderStreams } from "../cluster/leader-streams.ts";
-import { ReadStore, replyLarge } from "../large-answer.ts";
+import { replyLarge } from "../large-answer.ts";
 import { propose, type WriteKind } from "../kv/proposals.ts";
 import type { Handlers } from "../service.ts";
 import { KeepAliveStream } from "./keep-alive.ts";
@@ -119,28 +119,21 @@ function* tellingTime(
 function replyList(
   context: RpcContext,
   call: ServerCall,
-  parts: Iterator<Uint8Array, void>,
+  parts: Iterable<Uint8Array>,
   extraBytes: number,
 ): Job {
   const { store, header } = context.member;
   const { currentRevision } = store;
   const body = new PiecedWriter();
-  const step = (): boolean => {
-    for (let left = stepParts; left > 0; left--) {
-      const { value } = parts.next();
-      if (value === undefined) return true;
-      body.writerFor(value.length).bytes(value, 0, value.length);
+  function* rest(): Job {
+    let count = 0;
+    for (const part of parts) {
+      body.writerFor(part.length).bytes(part, 0, part.length);
+      if (++count % stepParts === 0) yield;
     }
-    return false;
-  };
+  }
   const head = (): Uint8Array => encodeHead(currentRevision, header);
-  return replyLarge(context, call, {
-    source: new ReadStore(context),
-    body,
-    step,
-    head,
-    extraBytes,
-  });
+  return replyLarge(context, call, () => ({ body, rest: rest(), head, extraBytes }));
 }
 
 /** The memory that listing one key of a lease, or one lease, takes, about. */

@@ -35,7 +35,10 @@ function defragmenting(stopsOnDefrag: boolean) {
     maybeCommit: () => false,
     commit: (done) => done(undefined),
     snapshot: (done) => done(new Error("none")),
-    prefetcher: () => assert.fail("nothing is scanned"),
+    isNearBacklog: false,
+    openReaders: 0,
+    trimCaches: () => {},
+    close: () => {},
     defragment: (done) => void begun.push(done),
     stop: (done) => done(undefined),
   };

@@ -1,4 +1,5 @@
 // etcdserverpb.Maintenance: status, alarms, hashes and leadership transfer.
+import { Budget, type Histogram } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import type { KeyValueHash } from "../../../core/mvcc/index.ts";
 import {
@@ -12,8 +13,7 @@ import {
 } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import { type Job, stepMs } from "../../load/index.ts";
-import { hashAt, hashBackend } from "../../member/index.ts";
-import { awaited } from "../waits.ts";
+import { hashingAt, hashingBackend } from "../../member/index.ts";
 import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireAdmin, requireUser } from "../auth/identity.ts";
 import { replying } from "../large-answer.ts";
@@ -74,22 +74,19 @@ const moveLeader =
     });
   };
 
-/** Runs a hash when the scheduler allows it. */
+/** Runs a hash when the scheduler allows it, and replies with what `encode` makes of it. */
 function* hashing<Hash>(
-  { scheduler }: RpcContext,
+  { scheduler, member: { clock } }: RpcContext,
   call: ServerCall,
-  answer: (hash: Hash) => void,
-  run: (done: (hash: Hash) => void, caller: Parameters<typeof hashBackend>[2]) => void,
+  { seconds, begin }: { seconds: Histogram; begin: (budget: Budget) => Job<Hash> },
+  encode: (hash: Hash) => Uint8Array,
 ): Job {
+  const startMs = clock.nowMs();
   const permit = yield* scheduler.hashes.acquire(call, 1);
-  const caller = {
-    get ended() {
-      return call.ended;
-    },
-    pace: (step: (budgetUs: number) => void) => scheduler.later(call, () => step(1000 * stepMs)),
-  };
   try {
-    answer(yield* awaited<Hash>((done) => run(done, caller)));
+    const hash = yield* begin(new Budget(() => 1000 * stepMs));
+    seconds.observe((clock.nowMs() - startMs) / 1000);
+    call.reply(encode(hash));
   } finally {
     permit.release();
   }
@@ -100,13 +97,11 @@ const hash =
   (call) => {
     requireAdmin(context, call);
     const { member } = context;
-    const startMs = member.clock.nowMs();
-    const answer = (sum: number | Error): void => {
-      if (sum instanceof Error) return fail(context, call, sum);
-      member.loop.meters.hashSeconds.observe((member.clock.nowMs() - startMs) / 1000);
-      call.reply(encodeHashResponse({ header: headerOf(context), hash: sum }));
-    };
-    const job = hashing(context, call, answer, (done, caller) => hashBackend(member, done, caller));
+    const seconds = member.loop.meters.hashSeconds;
+    const begin = (budget: Budget): Job<number> => hashingBackend(member, budget);
+    const job = hashing(context, call, { seconds, begin }, (sum) =>
+      encodeHashResponse({ header: headerOf(context), hash: sum }),
+    );
     context.scheduler.start(call, job);
   };
 
@@ -115,20 +110,15 @@ const hashKv =
   (call, { revision }) => {
     requireAdmin(context, call);
     const { member } = context;
-    const startMs = member.clock.nowMs();
-    const answer = (done: KeyValueHash | Error): void => {
-      if (done instanceof Error) return fail(context, call, done);
-      member.loop.meters.hashRevisionSeconds.observe((member.clock.nowMs() - startMs) / 1000);
-      const response = {
+    const seconds = member.loop.meters.hashRevisionSeconds;
+    const begin = (budget: Budget): Job<KeyValueHash> => hashingAt(member, revision, budget);
+    const job = hashing(context, call, { seconds, begin }, (done) =>
+      encodeHashKVResponse({
         header: headerOf(context),
         hash: done.hash,
         compactRevision: done.compactRevision,
         hashRevision: done.revision,
-      };
-      call.reply(encodeHashKVResponse(response));
-    };
-    const job = hashing(context, call, answer, (done, caller) =>
-      hashAt(member, revision, done, caller),
+      }),
     );
     context.scheduler.start(call, job);
   };

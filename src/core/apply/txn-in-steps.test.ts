@@ -16,8 +16,9 @@ import {
   SortTarget,
 } from "../proto/index.ts";
 import { errors } from "../errors/index.ts";
-import { SlicedTxn } from "./sliced-txn.ts";
+import { readTxnInSteps } from "./txn-in-steps.ts";
 import { applyTxn, readShortTxn } from "./txn.ts";
+import { compactStep, pinned } from "../../../test/jobs.ts";
 
 const text = bytesFromLatin1;
 const keys = 9000;
@@ -58,18 +59,18 @@ test("a transaction of large ranges is answered in steps as it is at once, whate
     const store = filled();
     const expected = atOnce(store, success);
     const { readRevision } = store;
-    const sliced = new SlicedTxn(store, makeTxnRequest({ success }));
+    const sliced = pinned(store, readTxnInSteps(store, makeTxnRequest({ success })));
     let steps = 1;
     for (; !sliced.step(); steps++) {
       put(store, "k/00007", `later ${steps}`);
       if (steps === 1) store.compact(store.currentRevision);
-      store.compactStep(Infinity);
+      compactStep(store, Infinity);
     }
     assert.ok(steps > 1);
-    assert.equal(sliced.headerRevision, readRevision);
+    assert.equal(sliced.revision, readRevision);
     assert.ok(equalBytes(bytesOf(sliced.body), expected));
     // Nothing is pinned any more.
-    assert.ok(store.compactStep(Infinity));
+    assert.ok(compactStep(store, Infinity));
   }
 });
 
@@ -86,25 +87,27 @@ test("the arm that the comparisons choose is read", () => {
   const request = makeTxnRequest({ compare, success: [single], failure: [range()] });
   const { body } = applyTxn(store, request, noLeases).response;
   const expected = ownBytes(body!.buffer.subarray(body!.start, body!.at));
-  const sliced = new SlicedTxn(store, request);
+  const sliced = pinned(store, readTxnInSteps(store, request));
   while (!sliced.step()) continue;
   assert.ok(equalBytes(bytesOf(sliced.body), expected));
 });
 
 test("small reads and refusals are not sliced; one given up holds nothing", () => {
   const store = filled();
-  const of = (...success: RequestOp[]): SlicedTxn =>
-    new SlicedTxn(store, makeTxnRequest({ success }));
+  const of = (...success: RequestOp[]) =>
+    pinned(store, readTxnInSteps(store, makeTxnRequest({ success })));
   const short = (...success: RequestOp[]): unknown =>
     readShortTxn(store, makeTxnRequest({ success }), Infinity);
   assert.equal(short(single, range()), undefined);
   assert.ok(short(single, range({ limit: 10 })));
-  assert.throws(() => of(range(), range({ revision: keys + 100 })), errors.futureRev());
+  const refused = of(range(), range({ revision: keys + 100 }));
+  assert.throws(refused.step, errors.futureRev());
+  refused.close();
   const given = of(range(), range());
   given.step();
   store.compact(100);
   given.close();
-  assert.ok(store.compactStep(Infinity));
+  assert.ok(compactStep(store, Infinity));
 });
 
 test("long comparisons take steps, and see the revision of the first", () => {
@@ -131,12 +134,12 @@ test("long comparisons take steps, and see the revision of the first", () => {
     const { body } = applyTxn(store, request, noLeases).response;
     const expected = ownBytes(body!.buffer.subarray(body!.start, body!.at));
     assert.equal(readShortTxn(store, request, Infinity), undefined);
-    const sliced = new SlicedTxn(store, request);
+    const sliced = pinned(store, readTxnInSteps(store, request));
     let steps = 0;
     for (; !sliced.step(); steps++) {
       for (const key of ["k/00007", "k/08999", `k/04000-${steps}`]) put(store, key, "changed");
       store.compact(store.currentRevision);
-      store.compactStep(Infinity);
+      compactStep(store, Infinity);
     }
     assert.ok(steps > 5, `${steps} steps`);
     assert.ok(equalBytes(bytesOf(sliced.body), expected));
@@ -144,7 +147,10 @@ test("long comparisons take steps, and see the revision of the first", () => {
   const store = filled();
   const future = [range({ revision: store.currentRevision + 1 })];
   const finish = (success: RequestOp[], failure: RequestOp[]): void => {
-    const sliced = new SlicedTxn(store, makeTxnRequest({ compare: holding, success, failure }));
+    const sliced = pinned(
+      store,
+      readTxnInSteps(store, makeTxnRequest({ compare: holding, success, failure })),
+    );
     while (!sliced.step()) put(store, "other", "v");
   };
   assert.throws(() => finish(future, []), errors.futureRev());

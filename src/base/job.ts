@@ -1,0 +1,56 @@
+// The form of all long work: a generator that yields after each short step. Whoever runs it decides when the
+// next step begins: `drive` (io/host) for a member's own work, the scheduler (server/load) for a client's call,
+// and `runToEnd` for a tool that has nothing else to do.
+
+/**
+ * A bare `yield` ends a step. A job that yields a `Suspension` also waits for that. A job is canceled with
+ * `return`, so its `finally` blocks release what it holds.
+ */
+export type Job<Result = void> = Generator<Suspension | void, Result, void>;
+
+/** Arranges for the job to be resumed, for example when pages have been loaded. */
+export type Suspension = (task: { resume(): void }) => void;
+
+/** Limits the steps of a job. The job subtracts what it does from `left`, and pauses when that is used up. */
+export class Budget {
+  /** In units of about a microsecond. */
+  left: number;
+  readonly #perStep: () => number;
+
+  /** `perStep` is asked before each step. */
+  constructor(perStep: () => number = () => Infinity) {
+    this.#perStep = perStep;
+    this.left = perStep();
+  }
+
+  /** Ends the step. The next one has a new budget. */
+  *pause(wait?: Suspension): Job {
+    yield wait;
+    this.left = this.#perStep();
+  }
+}
+
+/** Runs a job without pauses. It skips suspensions, so the job's result must not depend on them. */
+export function runToEnd<Result>(job: Generator<unknown, Result, void>): Result {
+  for (;;) {
+    const step = job.next();
+    if (step.done === true) return step.value;
+  }
+}
+
+/** Runs `job`, but asks `mayStep` before each of its steps. Until that returns true, the steps are empty. */
+export function* stepWhen<Wait, Result>(
+  mayStep: () => boolean,
+  job: Generator<Wait, Result, void>,
+): Generator<Wait | void, Result, void> {
+  try {
+    for (;;) {
+      while (!mayStep()) yield;
+      const step = job.next();
+      if (step.done === true) return step.value;
+      yield step.value;
+    }
+  } finally {
+    job.return(undefined as never);
+  }
+}

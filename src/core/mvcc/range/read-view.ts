@@ -1,0 +1,16 @@
+import type { Backend } from "../backend.ts";
+import type { Pins } from "../compaction/pins.ts";
+import type { TreeCursor, TreeIndex } from "../tree/index.ts";
+
+/** What a range reads of a store. `Store` describes each member. */
+export interface ReadView {
+  readonly backend: Backend;
+  readonly index: TreeIndex;
+  readonly keyCursor: TreeCursor;
+  readonly pins: Pins;
+  readonly isPinned: boolean;
+  readonly readRevision: number;
+  readonly liveRevision: number;
+  revisionToRead(asked: number): number;
+  deletedMeanwhile(key: Uint8Array, end: Uint8Array | undefined, at: number): number | undefined;
+}

@@ -1,0 +1,58 @@
+// Runs a job that belongs to no client's call, such as a compaction or a checkpoint.
+import type { Job, Suspension } from "../../base/index.ts";
+import type { Cancel, Clock } from "./clock.ts";
+
+/**
+ * Runs the first step at once. Each further one waits for `pauseMs`, or for the next round of the event loop if
+ * that is 0. An exception of the job is not caught, so it ends the process.
+ */
+export function drive(
+  clock: Pick<Clock, "after" | "later">,
+  job: Job,
+  pauseMs: () => number = () => 0,
+): Cancel {
+  let isCanceled = false;
+  let isStepping = false;
+  const resume = (): void => {
+    if (isCanceled) return;
+    const ms = pauseMs();
+    if (ms > 0) clock.after(ms, step);
+    else clock.later(step);
+  };
+  const step = (): void => {
+    if (isCanceled) return;
+    isStepping = true;
+    const { done, value: wait } = job.next();
+    isStepping = false;
+    // A job that has canceled itself is closed here, because a running generator cannot be.
+    if (isCanceled) job.return();
+    else if (done !== true) void (wait === undefined ? resume() : wait({ resume }));
+  };
+  step();
+  return () => {
+    isCanceled = true;
+    if (!isStepping) job.return();
+  };
+}
+
+/** Like `drive`, for a caller that awaits the job's result or its exception. */
+export function finished<Result>(
+  clock: Pick<Clock, "after" | "later">,
+  job: Job<Result>,
+): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    function* settling(): Job {
+      try {
+        resolve(yield* job);
+      } catch (error) {
+        reject(error as Error);
+      }
+    }
+    drive(clock, settling());
+  });
+}
+
+export const sleep =
+  (clock: Pick<Clock, "after">, ms: number): Suspension =>
+  (task) =>
+    void clock.after(ms, () => task.resume());

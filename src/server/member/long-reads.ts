@@ -1,0 +1,90 @@
+// A long read takes many steps, and a snapshot from the leader can replace the member's database between two of
+// them. For example, a follower streams a list to a slow client, falls behind, and installs a snapshot. The rest
+// of the list must still come from the old database.
+//
+// So every long read runs inside `hold`, which hands it the store once, and keeps that store's file open. The
+// read's pins are in that store too. A replaced file has no name any more, but takes disk space until it is
+// closed. That happens when its last read has ended, or has taken no step for a minute.
+import { type Job, stepWhen } from "../../base/index.ts";
+import { Code, errors, EtcdError } from "../../core/errors/index.ts";
+import type { Store } from "../../core/mvcc/index.ts";
+import { committingUntil } from "../../io/backend/index.ts";
+import { type Clock, drive, type Log } from "../../io/host/index.ts";
+import type { DurableBackend } from "./backend-host.ts";
+
+/** A read of a replaced database fails if it takes no step for this long. */
+const stalledMsMax = 60_000;
+const closeCheckMs = 50;
+
+export interface LongReadDeps {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly isStopped: () => boolean;
+}
+
+/** The long reads of one database. */
+export class LongReads {
+  readonly #store: Store;
+  readonly #file: DurableBackend;
+  readonly #deps: LongReadDeps;
+  #count = 0;
+  /** When any of the reads last took a step. */
+  #stepMs = 0;
+  #isClosed = false;
+
+  constructor(store: Store, file: DurableBackend, deps: LongReadDeps) {
+    this.#store = store;
+    this.#file = file;
+    this.#deps = deps;
+  }
+
+  /**
+   * Runs the job that `read` makes of the store. The job must not ask the member for its store again.
+   * @throws stopped, and Unavailable if the file has been closed
+   */
+  *hold<Wait, Result>(
+    read: (store: Store) => Generator<Wait, Result, void>,
+  ): Generator<Wait | void, Result, void> {
+    this.#count++;
+    try {
+      return yield* stepWhen(this.#mayStep, read(this.#store));
+    } finally {
+      this.#count--;
+    }
+  }
+
+  readonly #mayStep = (): true => {
+    if (this.#deps.isStopped()) throw errors.stopped();
+    if (this.#isClosed) {
+      throw new EtcdError(
+        Code.Unavailable,
+        "quorate: a snapshot replaced the database during this answer",
+      );
+    }
+    this.#stepMs = this.#deps.clock.nowMs();
+    return true;
+  };
+
+  /** Call it when a snapshot has replaced the database. */
+  closeWhenUnused(): void {
+    drive(this.#deps.clock, this.#closing());
+  }
+
+  *#closing(): Job {
+    const { clock, log, isStopped } = this.#deps;
+    const file = this.#file;
+    this.#stepMs = clock.nowMs();
+    // Callers may wait for the last commit, and for the copy of the file that follows it.
+    let isCommitted = false;
+    file.commit(() => (isCommitted = true));
+    const isUnused = (): boolean => {
+      const isStalled = clock.nowMs() - this.#stepMs > stalledMsMax;
+      return file.openReaders === 0 && (isStalled || (isCommitted && this.#count === 0));
+    };
+    yield* committingUntil(() => isStopped() || isUnused(), file, { clock, idleMs: closeCheckMs });
+    log.info("closing old backend file");
+    this.#isClosed = true;
+    file.close();
+    log.info("closed old backend file");
+  }
+}
