@@ -15,6 +15,13 @@ interface Queued {
   readonly sinceMs: number;
 }
 
+interface GateLimits {
+  /** Queued steps run until this much is used. */
+  readonly limit: number;
+  /** Nothing is queued before this much is used. */
+  readonly burstLimit: number;
+}
+
 export interface GateHost {
   nowMs(): number;
   /** Asks for a call of `drain`. */
@@ -60,9 +67,7 @@ export class Permit {
  * only after it is used, so its gate has `admits` or `enqueue`, then `spend`, and `reset` in each round.
  */
 export class Gate {
-  /** Queued steps run until this much is used. */
   #limit: number;
-  /** Nothing is queued before this much is used. */
   #burstLimit: number;
   /** What the admitted steps have taken, and not given back. */
   #used = 0;
@@ -73,9 +78,9 @@ export class Gate {
   /** Grows with each `spend`, to find what a step has cost. */
   #taken = 0;
 
-  constructor(limit: number, host: GateHost) {
+  constructor({ limit, burstLimit }: GateLimits, host: GateHost) {
     this.#limit = limit;
-    this.#burstLimit = 2 * limit;
+    this.#burstLimit = burstLimit;
     this.#host = host;
     this.#queue = new FairQueue(limit * quantumShare);
   }
@@ -94,7 +99,7 @@ export class Gate {
     return this.#queue.size;
   }
 
-  resize({ limit, burstLimit }: { limit: number; burstLimit: number }): void {
+  resize({ limit, burstLimit }: GateLimits): void {
     this.#limit = limit;
     this.#burstLimit = burstLimit;
   }

@@ -5,6 +5,11 @@ import { type Job, Task, type TaskHost } from "./task.ts";
 
 /** The time that queued steps get in one round of the event loop. */
 const roundMs = 2;
+/**
+ * A light call that arrived during a round needs one iteration of the event loop for raft's turn, and
+ * one to write its answer. Both are left free. An empty iteration takes a few microseconds.
+ */
+const freeIterations = 2;
 /** A job should end its step after this long. */
 export const stepMs = 0.5;
 /**
@@ -28,8 +33,8 @@ const rateMs = 100;
 const aloneAfterMs = 10_000;
 const aloneFactor = 4;
 const abandonedBytesMax = 16 * 1024 * 1024;
-/** Hashes delay compaction, so at most two run at a time: a gate admits a burst of twice its limit. */
-const hashesMax = 1;
+/** Hashes delay compaction, so only this many run at a time. */
+const hashesMax = 2;
 /** Parsing a request and writing its answer happen outside its steps, so they are estimated. */
 const msPerStep = 0.003;
 const msPerSentByte = 1e-6;
@@ -74,12 +79,15 @@ export class Scheduler {
     const { clock } = deps;
     this.#deps = deps;
     const host = { nowMs: () => clock.nowMs(), wake: () => this.#askForRound() };
-    const time = new Gate(roundMs, host);
+    const time = new Gate({ limit: roundMs, burstLimit: 2 * roundMs }, host);
     this.#time = time;
-    this.writes = new Gate(writeBytesMax, host);
+    this.writes = new Gate({ limit: writeBytesMax, burstLimit: 2 * writeBytesMax }, host);
     this.#setLimits(aloneFactor);
-    this.abandonedWrites = new Gate(abandonedBytesMax / 2, host);
-    this.hashes = new Gate(hashesMax, host);
+    this.abandonedWrites = new Gate(
+      { limit: abandonedBytesMax, burstLimit: abandonedBytesMax },
+      host,
+    );
+    this.hashes = new Gate({ limit: hashesMax, burstLimit: hashesMax }, host);
     this.#host = {
       enqueue: time.enqueue,
       beginStep: (call) => this.#costSoFarMs(call),
@@ -176,15 +184,17 @@ export class Scheduler {
     if (time.used >= time.limit) this.#askForRound();
   }
 
-  /**
-   * A light call that arrived during a round needs one iteration of the event loop for raft's turn, and
-   * one to write its answer. Both are left free. An empty iteration takes a few microseconds.
-   */
   #askForRound(): void {
     if (this.#isRoundDue) return;
     this.#isRoundDue = true;
-    const { clock } = this.#deps;
-    clock.later(() => clock.later(() => clock.later(() => this.#runRound())));
+    this.#runRoundAfter(freeIterations);
+  }
+
+  #runRoundAfter(iterations: number): void {
+    this.#deps.clock.later(() => {
+      if (iterations > 0) this.#runRoundAfter(iterations - 1);
+      else this.#runRound();
+    });
   }
 
   #runRound(): void {
