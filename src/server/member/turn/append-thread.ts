@@ -3,7 +3,6 @@ import type { Message, Snapshot } from "../../../core/raft/index.ts";
 import type { ApplyThread } from "./apply-thread.ts";
 import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 import type { TermGuard } from "./term-guard.ts";
-import { RepeatedAcks } from "./repeated-acks.ts";
 
 interface Loop {
   readonly state: { readonly isStopped: boolean; readonly isLeader: boolean; turn(): void };
@@ -19,7 +18,6 @@ interface Loop {
 export class AppendThread {
   readonly #deps: RaftLoopDeps;
   readonly #loop: Loop;
-  readonly #acks = new RepeatedAcks();
   /** Appends that wait for a snapshot to be installed. */
   #behindSnapshot: Message[] | undefined;
 
@@ -66,7 +64,7 @@ export class AppendThread {
         if (snapshot !== undefined) this.#loop.install(snapshot);
         storage.append(message.entries);
         if (isNew) this.#loop.terms.saved();
-        this.#loop.deliver(this.#acks.worthSending(message.responses, isCommitOnly));
+        this.#loop.deliver(message.responses);
         if (snapshot === undefined) return;
         const behind = this.#behindSnapshot ?? [];
         this.#behindSnapshot = undefined;
