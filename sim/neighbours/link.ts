@@ -95,7 +95,6 @@ export class Link {
         longHeads: { bytes: 0 },
         openStream: (...stream) => new GrpcCall(host, ...stream),
         wake,
-        wakeSoon: wake,
       },
       defaultConnectionOptions,
       clock.nowMs(),

@@ -42,7 +42,6 @@ class Conversation {
       openStream: (...args: [Http2Connection, number, never, boolean]) =>
         new GrpcCall(host, ...args),
       wake: () => {},
-      wakeSoon: () => {},
     };
     this.connection = new Http2Connection(sockets, defaultConnectionOptions, 0);
     this.connection.owner = {};
@@ -137,7 +136,6 @@ test("a call whose short deadline passes before its turn is not begun", () => {
       openStream: (...args: [Http2Connection, number, never, boolean]) =>
         new GrpcCall({ ...host, deadlines: new DeadlineWheel(clock) }, ...args),
       wake: () => {},
-      wakeSoon: () => {},
     };
     const connection = new Http2Connection(sockets, defaultConnectionOptions, 0);
     connection.owner = {};
@@ -170,7 +168,7 @@ function unaryConnection() {
     call.onEnd(({ code }) => void ended.push([call.id, code]));
     return call;
   };
-  const sockets = { ...shared, openStream, wake: () => {}, wakeSoon: () => {} };
+  const sockets = { ...shared, openStream, wake: () => {} };
   const connection = new Http2Connection(sockets, defaultConnectionOptions, 0);
   connection.owner = {};
   const client = new TestClient();

@@ -32,8 +32,6 @@ export interface SocketOwner extends Pick<ConnectionHost, "account" | "longHeads
   readonly openStream: ConnectionHost["openStream"];
   /** Calls `flush` once this round's work is done. */
   enqueue(socket: ConnectionSocket): void;
-  /** Calls `flushSoon` within some milliseconds. */
-  enqueueSoon(socket: ConnectionSocket): void;
   onClosed(socket: ConnectionSocket): void;
 }
 
@@ -47,7 +45,6 @@ export class ConnectionSocket implements ConnectionHost {
   readonly #recycles: boolean;
   readonly #onWritten = (): void => this.#written();
   #isQueued = false;
-  #isQueuedSoon = false;
   #isPaused = false;
   #isClosed = false;
   /** The time that input has taken since the last flush. */
@@ -90,18 +87,6 @@ export class ConnectionSocket implements ConnectionHost {
     if (this.#isQueued) return;
     this.#isQueued = true;
     this.#owner.enqueue(this);
-  }
-
-  wakeSoon(): void {
-    if (this.#isQueued || this.#isQueuedSoon) return;
-    this.#isQueuedSoon = true;
-    this.#owner.enqueueSoon(this);
-  }
-
-  /** Flushes delayed output, unless another write has carried it. */
-  flushSoon(): void {
-    this.#isQueuedSoon = false;
-    if (!this.#isQueued) this.flush();
   }
 
   flush(): void {

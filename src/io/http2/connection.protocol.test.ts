@@ -309,32 +309,17 @@ test("without a keepalive policy, pings that follow no traffic are still a flood
   assert.equal(goAway(peer), errorCode.enhanceYourCalm);
 });
 
-test("the ack of a ping after traffic may be delayed, but not that of an idle or second ping", () => {
+test("the ack of a ping is sent at once, also after traffic", () => {
   const { peer, client } = opened();
-  const wakesOf = (act: () => void): [wakes: number, soon: number] => {
-    const [wakes, soon] = [peer.wakes, peer.wakesSoon];
-    act();
-    return [peer.wakes - wakes, peer.wakesSoon - soon];
-  };
   peer.receive(client.headers(1, false));
   peer.streams[0]!.sendHead(new FieldList([[":status", "200"]]), false);
   peer.written();
-  assert.deepEqual(
-    wakesOf(() => peer.receive(ping)),
-    [0, 1],
-  );
-  assert.deepEqual(
-    wakesOf(() => peer.receive(ping)),
-    [1, 0],
-  );
+  const { wakes } = peer;
+  peer.receive(ping);
+  assert.equal(peer.wakes, wakes + 1);
   assert.deepEqual(
     peer.written().map(({ type }) => type),
-    [frameType.ping, frameType.ping],
-  );
-  peer.nowMs += 60_000;
-  assert.deepEqual(
-    wakesOf(() => peer.receive(ping)),
-    [1, 0],
+    [frameType.ping],
   );
 });
 

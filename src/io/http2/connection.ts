@@ -53,8 +53,6 @@ export interface ConnectionHost {
   ): Http2Stream;
   /** There is output to take, now or after `sender.pump()`. */
   wake(connection: Http2Connection): void;
-  /** There is output that may wait a few milliseconds, to share a write. */
-  wakeSoon(connection: Http2Connection): void;
   /** A count that changes when the peer takes bytes from a full socket. */
   readonly sendProgress?: number;
 }
@@ -101,7 +99,6 @@ export class Http2Connection {
     const guard = new FloodGuard(options.flood);
     const events = {
       wake: () => host.wake(this),
-      wakeSoon: () => host.wakeSoon(this),
       onLocalEnd: (stream: Http2Stream) => this.#onLocalEnd(stream),
     };
     this.sender = new Sender(events, this.#pings, guard);

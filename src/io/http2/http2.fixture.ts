@@ -125,7 +125,6 @@ export class TestConnection implements ConnectionHost {
   readonly connection: Http2Connection;
   nowMs = 0;
   wakes = 0;
-  wakesSoon = 0;
 
   readonly account: ByteAccount;
   readonly longHeads: Shared["longHeads"];
@@ -144,10 +143,6 @@ export class TestConnection implements ConnectionHost {
 
   wake(): void {
     this.wakes++;
-  }
-
-  wakeSoon(): void {
-    this.wakesSoon++;
   }
 
   receive(...parts: readonly Uint8Array[]): void {

@@ -90,7 +90,7 @@ class Link {
     this.#shared = shared;
     const ignore = (): void => {};
     this.server = new Http2Connection(
-      { ...shared, openStream: (...all) => new Served(...all), wake: ignore, wakeSoon: ignore },
+      { ...shared, openStream: (...all) => new Served(...all), wake: ignore },
       defaultConnectionOptions,
       0,
     );

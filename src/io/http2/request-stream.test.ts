@@ -29,7 +29,7 @@ function serve(listener?: RequestListener) {
     listener ?? ((request, response) => void exchanges.push({ request, response })),
     new Duplex(),
   );
-  const host = { ...sharedBy(), openStream, wake: () => {}, wakeSoon: () => {} };
+  const host = { ...sharedBy(), openStream, wake: () => {} };
   const connection = new Http2Connection(host, defaultConnectionOptions, 0);
   const client = new TestClient();
   const receive = (...parts: readonly Uint8Array[]): void => {

@@ -35,8 +35,6 @@ type Fields = FieldList | readonly FieldToSend[];
 export interface SenderEvents {
   /** There are bytes to write, or there will be when `pump` is called. */
   wake(): void;
-  /** There are bytes that may wait briefly, to share a write. */
-  wakeSoon(): void;
   /** END_STREAM has been written. */
   onLocalEnd(stream: Http2Stream): void;
 }
@@ -220,15 +218,9 @@ export class Sender {
     this.#events.wake();
   }
 
-  /**
-   * grpc-go pings after nearly every response, to estimate the bandwidth-delay product. Sent alone, the
-   * acks were two in five of all writes. So one ack at a time may wait briefly for the next response.
-   */
   writePingAck(data: Uint8Array, start: number): void {
-    const isAlone = this.output.bytes === 0;
     this.#addPing(frameFlag.ack, data, start);
-    if (isAlone && this.#pings.forgiven) this.#events.wakeSoon();
-    else this.#events.wake();
+    this.#events.wake();
   }
 
   #addPing(flags: number, data: Uint8Array, start: number): void {

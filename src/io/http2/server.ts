@@ -8,8 +8,6 @@ import { ConnectionSocket, type SocketOwner } from "./connection-socket.ts";
 export type DuplexStream = Duplex;
 
 const tickMs = 1_000;
-/** Longer than most requests take, and far shorter than a client's ping timeout. */
-const soonMs = 50;
 /**
  * The most connections that one flush writes to. An event or a GOAWAY for thousands takes several rounds of the event
  * loop, between which the member serves its peers.
@@ -35,7 +33,6 @@ export class Http2Server {
   readonly #sockets = new Set<ConnectionSocket>();
   #isDraining = false;
   #dirty: ConnectionSocket[] = [];
-  #dirtySoon: ConnectionSocket[] = [];
   #cancelTick: Cancel | undefined;
   #whenEmpty: (() => void)[] = [];
   #closedSent = 0;
@@ -43,11 +40,6 @@ export class Http2Server {
   readonly #onFlushDue = (): void => {
     this.#isFlushDue = false;
     this.flush();
-  };
-  readonly #flushSoon = (): void => {
-    const sockets = this.#dirtySoon;
-    this.#dirtySoon = [];
-    for (const socket of sockets) socket.flushSoon();
   };
 
   constructor(
@@ -67,9 +59,6 @@ export class Http2Server {
       enqueue: (socket) => {
         this.#dirty.push(socket);
         this.#flushLater();
-      },
-      enqueueSoon: (socket) => {
-        if (this.#dirtySoon.push(socket) === 1) clock.after(soonMs, this.#flushSoon);
       },
       onClosed: (socket) => this.#onClosed(socket),
     };
