@@ -1,7 +1,6 @@
 // What a backup inside a member reads directly, without an RPC.
 import { authVersionOf, type LocalMember } from "../../backup/index.ts";
 import { abortable } from "../../client/wire/index.ts";
-import type { KeyValueHash } from "../../core/mvcc/index.ts";
 import type { Cancel } from "../../io/host/index.ts";
 import { type EtcdMember, hashAt } from "../member/index.ts";
 
@@ -39,7 +38,7 @@ function pacedHash(
     signal.throwIfAborted();
     let cancel: Cancel | undefined;
     const abort = (): void => cancel?.();
-    const done = (hash: KeyValueHash | Error): void => {
+    const done = (hash: Awaited<ReturnType<LocalMember["hash"]>> | Error): void => {
       signal.removeEventListener("abort", abort);
       if (hash instanceof Error) reject(hash);
       else resolve(hash);
