@@ -1,9 +1,8 @@
 // HashKV: members that hold the same revisions have the same bytes (guarantee K10).
-import { emptyBytes } from "../../src/base/index.ts";
+import { emptyBytes, runToEnd } from "../../src/base/index.ts";
 import type { KeyValueHash } from "../../src/core/mvcc/index.ts";
 import type { SimMember } from "../member/member.ts";
 import { hold } from "./violation.ts";
-import { beginHash } from "../../test/jobs.ts";
 
 /** Compares all members that are up at one revision all of them have. Returns the pairs compared. */
 export function checkHashes(members: readonly SimMember[]): number {
@@ -17,7 +16,7 @@ export function checkHashes(members: readonly SimMember[]): number {
   for (const member of up) {
     const { store } = member.server!;
     if (revision < store.compactedRevision) continue;
-    const hash = hashAt(member, revision);
+    const hash = runToEnd(store.hashByRevision(revision));
     const first = known.get(hash.compactRevision);
     if (first === undefined) {
       known.set(hash.compactRevision, { hash, name: member.name });
@@ -46,11 +45,3 @@ const isAmbiguous = (up: readonly SimMember[], revision: number): boolean =>
     if (compactedRevision > revision) return false;
     return index.count(emptyBytes, undefined, revision, currentRevision) === 0;
   });
-
-function hashAt(member: SimMember, revision: number): KeyValueHash {
-  const job = beginHash(member.server!.store, revision);
-  for (;;) {
-    const hash = job.step(1_000_000);
-    if (hash !== undefined) return hash;
-  }
-}

@@ -339,8 +339,11 @@ function replyOf(server: EtcdMember, outcome: Settled): Reply {
     });
     return { bytes: outcome.encode(header) };
   }
-  if (isPieced(outcome)) return { bytes: encodeWhole(outcome, server.header) };
-  return { bytes: encodeResponse(outcome, server.header) };
+  if (!isPieced(outcome)) return { bytes: encodeResponse(outcome, server.header) };
+  const unpin = server.store.pin(outcome.ranges ?? []);
+  const bytes = encodeWhole(outcome, server.header);
+  unpin();
+  return { bytes };
 }
 
 const isAnswer = (response: Response): response is Answer => "encode" in response;

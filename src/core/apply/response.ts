@@ -108,7 +108,7 @@ export interface ReadInSteps extends PiecedResponse {
 export const encodeHead = (revision: number, header: HeaderTemplate): Uint8Array =>
   encodeResponse({ revision, body: undefined }, header);
 
-/** The whole response message in one piece of memory. */
+/** The whole response message in one piece of memory. Its `ranges` must be pinned. */
 export function encodeWhole(response: PiecedResponse, header: HeaderTemplate): Uint8Array {
   while (response.rest?.next().done === false);
   return response.body.whole(encodeHead(response.revision, header));
