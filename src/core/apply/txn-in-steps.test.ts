@@ -101,7 +101,7 @@ test("small reads and refusals are not sliced; one given up holds nothing", () =
   assert.equal(short(single, range()), undefined);
   assert.ok(short(single, range({ limit: 10 })));
   const refused = of(range(), range({ revision: keys + 100 }));
-  assert.throws(refused.step, errors.futureRev());
+  assert.throws(() => refused.step(), errors.futureRev());
   refused.close();
   const given = of(range(), range());
   given.step();

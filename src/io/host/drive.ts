@@ -25,8 +25,9 @@ export function drive(
     const { done, value: wait } = job.next();
     isStepping = false;
     // A job that has canceled itself is closed here, because a running generator cannot be.
-    if (isCanceled) job.return();
-    else if (done !== true) void (wait === undefined ? resume() : wait({ resume }));
+    if (isCanceled || done === true) job.return();
+    else if (wait === undefined) resume();
+    else wait({ resume });
   };
   step();
   return () => {

@@ -2,7 +2,7 @@ import { assert } from "../../base/index.ts";
 import type { CallUsage, ServerCall } from "../../io/grpc/index.ts";
 import { FairQueue } from "./fair-queue.ts";
 
-/** Something of a call that waits for its turn. */
+/** Something of a call that waits in a queue. */
 export interface Step {
   readonly call: Pick<ServerCall, "usage">;
   /** Whether its call has had a step before. It then queues by itself, and not behind its connection. */
@@ -41,7 +41,7 @@ export const anonymousUsage = (): CallUsage => ({
 
 /** The member's own calls, such as the transactions of a lock, count as one client. */
 const own = anonymousUsage();
-/** A share keeps its turn for this part of the limit, so that its answers leave in one write. */
+/** A share stays at the front of the queue for this part of the limit, so that its answers leave in one write. */
 const quantumShare = 1 / 8;
 
 /** A share of a gate's limit. Its owner releases it exactly once. */
@@ -113,7 +113,7 @@ export class Gate {
     return this.#passed < this.#limit && !this.#queue.has(usage.group);
   }
 
-  /** Waits for the call's turn, and takes `weight`. */
+  /** Waits until the queue reaches the call, and takes `weight`. */
   *acquire(call: Step["call"], weight: number): Generator<(step: Step) => void, Permit, void> {
     if (!this.admits(call)) yield this.enqueue;
     return this.#permit(weight);
@@ -145,7 +145,7 @@ export class Gate {
     if (this.#queue.size > 0 && this.#used < this.#limit) this.#host.wake();
   };
 
-  /** Runs the step at its turn. It then takes what it needs. */
+  /** Runs the step when the queue reaches it. It then takes what it needs. */
   readonly enqueue = (step: Step): void => {
     const { usage = own } = step.call;
     const queued = { step, sinceMs: this.#host.nowMs() };

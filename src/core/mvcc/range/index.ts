@@ -1,6 +1,5 @@
 // core/mvcc/range: reads many keys at one revision, straight into response bytes. Orders, limits and
 // filters match etcd's Range.
-export { RangeWriter } from "./range-writer.ts";
 export { type RangeChunk, RangeStream } from "./range-stream.ts";
 export { SlicedRange } from "./sliced-range.ts";
 export { SlicedSort } from "./sliced-sort.ts";
