@@ -130,7 +130,8 @@ export class Maintenance {
     const answer = await this.#session.call(methods.hashKV, { revision }, options);
     return {
       hash: answer.hash,
-      revision: answer.hashRevision,
+      // etcd 3.5 does not say which revision it has hashed.
+      revision: answer.hashRevision || revision || (answer.header?.revision ?? 0),
       compactRevision: answer.compactRevision,
     };
   }

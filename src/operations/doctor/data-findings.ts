@@ -187,10 +187,7 @@ const hashAll = (
       const { endpoint, status, member } = seen;
       const options = { endpoint, timeoutMs: hashTimeoutMs(status.databaseBytes, timeoutMs) };
       try {
-        const hashed = await etcd.maintenance.hashKv(revision, options);
-        // etcd 3.5 does not say which revision it has hashed.
-        if (hashed.revision === 0 && revision === 0) throw new Error("it names no revision");
-        return { ...seen, ...hashed, revision: hashed.revision || revision };
+        return { ...seen, ...(await etcd.maintenance.hashKv(revision, options)) };
       } catch (error) {
         throw new Error(`${nameOf(member)}: ${errorText(error)}`, { cause: error });
       }
