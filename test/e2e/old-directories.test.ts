@@ -7,8 +7,18 @@ import { cpSync, globSync, readFileSync, rmSync, statSync } from "node:fs";
 import { test } from "node:test";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
 import { type DirectoryReport, inspectDataDirectory } from "../../src/offline/index.ts";
-import { AgedCluster, type AgedMember, base64, freePeerUrl } from "../past/aged-cluster.ts";
+import {
+  AgedCluster,
+  type AgedMember,
+  base64,
+  freePeerUrl,
+  holdFlag,
+} from "../past/aged-cluster.ts";
 import { served } from "../past/served.ts";
+import { oldEtcd } from "../peers/old-etcd.ts";
+import { untilTrue } from "../until.ts";
+import { etcdctl } from "./command.ts";
+import { executable, freePorts, ServerProcess } from "./server-process.ts";
 
 const old = "3.5.16";
 const discard = "--quorate-discard-v2-data";
@@ -151,4 +161,29 @@ test("a learner that etcd 3.5 lists as a voter is refused, until it is removed",
   const before = await served(cluster);
   await cluster.swap([member], "quorate");
   assert.deepEqual(await served(cluster), before);
+});
+
+test("a cluster version that etcd 3.5 has not decided yet cannot be held", async () => {
+  const ports = await freePorts(5);
+  const initialCluster = [0, 1, 2].map((at) => `m${at}=http://127.0.0.1:${ports[at]}`).join(",");
+  const start = (at: number): Promise<ServerProcess> =>
+    ServerProcess.start({
+      kind: "etcd",
+      program: oldEtcd(old),
+      address: { name: `m${at}`, ports: [ports[3 + at]!, ports[at]!], initialCluster },
+    });
+  // The third founder never starts.
+  const [starting, startingOther] = [start(0), start(1)];
+  await using server = await starting;
+  await using other = await startingOther;
+  await untilTrue("the cluster has its first version", () =>
+    /"cluster-version":"3\.0"/.test(server.log),
+  );
+  await etcdctl(other.endpoint, ["put", "k", "v"]);
+  await server.end("SIGTERM");
+  server.program = executable("quorate");
+  await assert.rejects(
+    server.restart(holdFlag),
+    /version is 3\.0\.0.*run the old etcd on all members/,
+  );
 });

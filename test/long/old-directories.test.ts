@@ -47,25 +47,27 @@ test("our own snapshot starts after etcdctl 3.4 has restored it with a new token
   assert.deepEqual({ ...(await served(cluster)), members: [] }, { ...before, members: [] });
 });
 
-test("a dead member that came back in etcd 3.6 is refused, until it is removed", async () => {
+test("a dead member that came back in etcd 3.6 is refused, and a restore mends that", async () => {
   await using cluster = await clusterWith("3.5.16", "write", "restoreBy34", "write");
-  const [{ ID }] = (await cluster.list()) as [{ ID: string; peerURLs: string[] }];
   await cluster.swap(cluster.members, "3.6.8");
   await cluster.reaches("3.6.0");
   await untilTrue("it has a storage version", () =>
     /updated storage version/.test(cluster.members[0]!.server.log),
   );
-  const dead = (await cluster.list()).find((member) => member.ID !== ID)!;
-  const remedy = `member remove ${BigInt(dead.ID).toString(16)}`;
   await assert.rejects(
     cluster.swap(cluster.members, "quorate"),
-    new RegExp(`no member in the log.*${remedy}`),
+    /no member in the log.*To go on, save a snapshot.*Do not run member remove/,
   );
   await cluster.start(cluster.members, { program: "3.6.8" });
-  await cluster.call("cluster/member/remove", { ID: dead.ID });
-  const before = await served(cluster);
-  await cluster.swap(cluster.members, "quorate");
-  assert.deepEqual(await served(cluster), before);
+  assert.equal((await cluster.list()).length, 2);
+  const keys = async (): Promise<unknown> =>
+    (await cluster.call<{ kvs: unknown }>("kv/range", { key: "AA==", range_end: "AA==" })).kvs;
+  const before = await keys();
+  // The members start from the restored files as Quorate.
+  cluster.members[0]!.settings.program = "quorate";
+  await events.restore(sceneOf(cluster, "quorate"));
+  await served(cluster);
+  assert.deepEqual(await keys(), before);
 });
 
 test("directories whose voters 0.4.0 made learners keep opening, and the doctor's advice mends them", async () => {
@@ -89,3 +91,20 @@ test("directories whose voters 0.4.0 made learners keep opening, and the doctor'
   for (const learner of cluster.members.slice(1)) await cluster.promote(learner);
   assert.deepEqual(await served(cluster), before);
 });
+
+for (const version of ["3.5.16", "3.6.18"] as const) {
+  test(`a cluster that is restored and forced while it holds its version returns to ${version}`, async () => {
+    await using cluster = await clusterWith(version, "write", "grow", "lease");
+    const held = version.replace(/\d+$/, "0");
+    await cluster.reaches(held);
+    await cluster.swap(cluster.members, "quorate", holdFlag);
+    for (const name of ["restore", "force"] as const) {
+      await events[name](sceneOf(cluster, "quorate"));
+      const before = await served(cluster);
+      await cluster.swap(cluster.members, version);
+      assert.deepEqual(await served(cluster), before, name);
+      await cluster.reaches(held);
+      await cluster.swap(cluster.members, "quorate", holdFlag);
+    }
+  });
+}

@@ -50,6 +50,8 @@ export interface DirectoryReport {
   readonly clusterVersion: string | undefined;
   /** Undefined before 3.6. */
   readonly storageVersion: string | undefined;
+  /** Whether a member of Quorate made the last commit. */
+  readonly isOurs: boolean;
   /** The members as the version that wrote the directory reads them. */
   readonly members: readonly Member[];
   readonly databaseMembers: readonly Member[];
@@ -65,7 +67,6 @@ export interface DirectoryReport {
 interface Stored extends StoredMembership {
   readonly storageVersion: string | undefined;
   readonly consistentIndex: number;
-  /** Whether a member of Quorate made the last commit. */
   readonly isOurs: boolean;
 }
 
@@ -105,6 +106,7 @@ export function inspectDataDirectory(options: DirectoryOptions): DirectoryReport
     clusterId: identity.clusterId,
     clusterVersion: correction?.clusterVersion ?? stored.clusterVersion,
     storageVersion: stored.storageVersion,
+    isOurs: stored.isOurs,
     members: (correction ?? stored).members,
     databaseMembers: stored.members,
     correction,
@@ -250,6 +252,11 @@ function disagreements(listed: readonly Member[], counted: readonly Member[]): R
     const [inDatabase, inLog] = [roleIn(listed, id), roleIn(counted, id)];
     if (inDatabase === inLog) return [];
     const cause = `${id64Hex(id)} is ${inDatabase} in the database, but ${inLog} in the log`;
+    // etcd 3.6 panics when it applies the removal of a member that its v2 store lacks.
+    if (inLog === "no member")
+      return [
+        { cause, remedy: `${restoreRemedy}. Do not run member remove, which crashes etcd 3.6` },
+      ];
     return [{ cause, remedy: inDatabase === "no member" ? restoreRemedy : removalRemedy(id) }];
   });
 }

@@ -4,7 +4,11 @@ import { CorruptFileError, InvalidDatabaseError } from "../../../io/bbolt/index.
 import type { Disk, Log } from "../../../io/host/index.ts";
 import type { StoredMembership } from "../../../io/snap/index.ts";
 import { readIdentity, WalError } from "../../../io/wal/index.ts";
-import { inspectDataDirectory, type Refusal } from "../../../offline/inspect/index.ts";
+import {
+  type DirectoryReport,
+  inspectDataDirectory,
+  type Refusal,
+} from "../../../offline/inspect/index.ts";
 import { minClusterVersion } from "../../../release/index.ts";
 import { isLessMinor, oldestHeldVersion } from "../../member/index.ts";
 import type { Config } from "../../config/index.ts";
@@ -28,7 +32,7 @@ export async function checkOldDirectory(
       return undefined;
     const report = inspectDataDirectory({ disk, dataDirectory, walDirectory });
     const refusals = report.refusals.filter(({ flag }) => !(flag && config.discardsV2Data));
-    if (config.holdsClusterVersion) refusals.push(...holdRefusals(report.clusterVersion));
+    if (config.holdsClusterVersion) refusals.push(...holdRefusals(report));
     if (refusals.length > 0) {
       const causes = refusals.map(({ cause }) => cause).join(", and ");
       const remedies = [...new Set(refusals.map(({ remedy }) => remedy))].join("; ");
@@ -52,8 +56,11 @@ export async function checkOldDirectory(
 }
 
 /** The flag must not promise a way back that does not exist. A new cluster has 3.0 until all members answer. */
-function holdRefusals(version = minClusterVersion): Refusal[] {
-  if (version === minClusterVersion || !isLessMinor(version, oldestHeldVersion)) return [];
+function holdRefusals({ clusterVersion: version, isOurs }: DirectoryReport): Refusal[] {
+  if (version === undefined || !isLessMinor(version, oldestHeldVersion)) return [];
   const cause = `its cluster version is ${version}, and only 3.5 or 3.6 can be held`;
-  return [{ cause, remedy: "upgrade the cluster to etcd 3.5 first" }];
+  if (version !== minClusterVersion)
+    return [{ cause, remedy: "upgrade the cluster to etcd 3.5 first" }];
+  const remedy = "run the old etcd on all members, until /version shows its cluster version";
+  return isOurs ? [] : [{ cause, remedy }];
 }
