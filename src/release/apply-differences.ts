@@ -12,12 +12,14 @@ export interface ApplyDifference {
   readonly request: string;
   readonly fixedIn: FirstPatches;
   readonly needsAuth?: true;
-  /**
-   * The old version's members disagree with each other about it too. A cluster whose data is equal
-   * has therefore not met it, and one of our members adds no risk.
-   */
-  readonly splitsOldCluster?: true;
+  /** Set if a swap of one member at a time is safe all the same. It says what to do instead of an upgrade. */
+  readonly precaution?: string;
 }
+
+/** A cluster whose data is equal has not met such a request, and one of our members adds no risk. */
+const splitsOldCluster =
+  "etcd's own members disagree on it too, so it is unlikely that your clients send it; " +
+  "if they may, stop all members for the swap";
 
 const applyDifferences: readonly ApplyDifference[] = [
   {
@@ -40,14 +42,22 @@ const applyDifferences: readonly ApplyDifference[] = [
       "a transaction that writes, and also reads a compacted or future revision " +
       "or a key that its user may not read",
     fixedIn: { "3.5": "none", "3.6": "none" },
-    splitsOldCluster: true,
+    precaution: splitsOldCluster,
   },
   {
     name: "two-alarms",
     request:
       "a write after the alarms NOSPACE and CORRUPT were both raised, until both are disarmed",
     fixedIn: { "3.5": "none" },
-    splitsOldCluster: true,
+    precaution: splitsOldCluster,
+  },
+  {
+    // An old member then takes the learner for a voter, and refuses the promotion that ours applies.
+    name: "learner-update",
+    request: "a change of a learner's peer URLs",
+    fixedIn: { "3.5": 31, "3.6": 12 },
+    precaution:
+      "until you have confirmed the swap, remove the learner and add it again instead of `member update`",
   },
   {
     name: "compaction-at-delete",
@@ -62,7 +72,7 @@ const applyDifferences: readonly ApplyDifference[] = [
 ];
 
 export interface MixedRisk {
-  /** The differences that a client can reach. */
+  /** The differences that a client or an operator can reach. */
   readonly differences: readonly ApplyDifference[];
   /** The patch release to run before a swap of one member at a time. Undefined if this one will do. */
   readonly safePatch: string | undefined;
@@ -74,8 +84,8 @@ export function mixedRiskOf(version: string, { hasAuth }: { hasAuth: boolean }):
   const differences = applyDifferences.filter(
     ({ fixedIn, needsAuth }) => isBefore(version, fixedIn) && (hasAuth || !needsAuth),
   );
-  const patches = differences.flatMap(({ fixedIn, splitsOldCluster }) =>
-    splitsOldCluster ? [] : Number(fixedIn[minor]),
+  const patches = differences.flatMap(({ fixedIn, precaution }) =>
+    precaution === undefined ? Number(fixedIn[minor]) : [],
   );
   const safePatch = patches.length === 0 ? undefined : `${minor}.${Math.max(...patches)}`;
   return { differences, safePatch };

@@ -37,6 +37,10 @@ const clientChanges: readonly ClientChange[] = [
   },
   { text: "the v2 API (/v2/keys, /v2/members) is gone", since: { "3.5": "none" } },
   {
+    text: 'an error of the JSON gateway has no field "error"; its text is in "message"',
+    since: { "3.5": "none" },
+  },
+  {
     text: "a read with keys_only does not give the keys' leases",
     since: { "3.5": "none", "3.6": "none" },
   },

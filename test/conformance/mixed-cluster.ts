@@ -26,7 +26,12 @@ export class MixedCluster {
   static async start(version: OldVersion): Promise<MixedCluster> {
     const cluster = await TestCluster.start(["etcd", "etcd", "etcd"], {
       process: { program: oldEtcd(version) },
-      flags: [steadyLeader, "--unsafe-no-fsync", "--bcrypt-cost=4"],
+      flags: [
+        steadyLeader,
+        "--unsafe-no-fsync",
+        "--bcrypt-cost=4",
+        "--strict-reconfig-check=false",
+      ],
     });
     const mixed = new MixedCluster(cluster);
     try {

@@ -12,6 +12,7 @@ import {
   type RequestOp,
 } from "../../src/core/proto/index.ts";
 import { mixedRiskOf } from "../../src/release/index.ts";
+import { freePorts } from "../e2e/server-process.ts";
 import { fetchedOldVersions, type OldVersion } from "../peers/old-etcd.ts";
 import { sampled, scaled } from "../scale.ts";
 import { seedOf } from "../seed.ts";
@@ -113,6 +114,24 @@ async function deleteWithEmptyRangeEnd(mixed: MixedCluster): Promise<void> {
   assert.deepEqual(await mixed.having("b"), [true, true, true]);
 }
 
+/** Returns whether each member lists a learner as one, after it got a new peer URL. */
+async function updateLearner(mixed: MixedCluster): Promise<unknown[]> {
+  const [first, second] = (await freePorts(2)).map((port) => [`http://127.0.0.1:${port}`]);
+  const { member } = await mixed.call(root, methods.memberAdd, {
+    peerURLs: first!,
+    isLearner: true,
+  });
+  await mixed.call(root, methods.memberUpdate, { ID: member!.ID, peerURLs: second! });
+  return Promise.all(
+    [old, ours].map(async (at) => {
+      const { members } = await mixed.call([at, "root"], methods.memberList, {
+        linearizable: true,
+      });
+      return members.find(({ ID }) => ID === member!.ID)?.isLearner;
+    }),
+  );
+}
+
 for (const version of sampled(fetchedOldVersions, versions)) {
   test(`beside etcd ${version}, only the known requests make the members differ`, async (t) => {
     await using mixed = await MixedCluster.start(version);
@@ -131,5 +150,6 @@ for (const version of sampled(fetchedOldVersions, versions)) {
       for (const key of await witness(mixed))
         assert.equal(new Set(await mixed.having(key)).size > 1, known.includes(name), key);
     }
+    assert.deepEqual(await updateLearner(mixed), [!known.includes("learner-update"), true]);
   });
 }

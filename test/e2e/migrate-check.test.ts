@@ -7,8 +7,8 @@ import { test } from "node:test";
 import type { MigrationReport } from "../../src/operations/migrate/index.ts";
 import { oldEtcd } from "../peers/old-etcd.ts";
 import { projectRoot } from "../project-root.ts";
-import { until } from "../until.ts";
-import { type Finished, run } from "./command.ts";
+import { until, untilTrue } from "../until.ts";
+import { etcdctl, type Finished, run } from "./command.ts";
 import { freePorts, ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
@@ -58,6 +58,10 @@ test("three members of 3.5.16 may swap one at a time, but not with auth or a mem
   const [first, , last] = cluster.members as [ServerProcess, ServerProcess, ServerProcess];
   await hasClusterVersion(first, "3.5.0");
   await cluster.ctl("put", "k", "v");
+  // After a compaction at the newest revision, only some members have a stored hash for it.
+  await cluster.ctl("compact", "2", "--physical");
+  await last.end("SIGTERM");
+  await last.restart();
   const endpoints = `--endpoints=${first.endpoint}`;
   const file = fileBeside(
     first,
@@ -70,6 +74,7 @@ test("three members of 3.5.16 may swap one at a time, but not with auth or a mem
   assert.deepEqual(tidy.versions, ["3.5.16"]);
   assert.match(tidy.steps.join("\n"), /HOLD_CLUSTER_VERSION=true.*quorate migrate confirm/s);
   assert.doesNotMatch(tidy.text, /Patroni/);
+  assert.match(tidy.clientChanges.join("\n"), /JSON gateway has no field "error"/);
   const withoutDirectory = await check(endpoints);
   assertWay(withoutDirectory, "unknown", 3);
   assert.equal(withoutDirectory.likelyWay, "rolling");
@@ -80,7 +85,16 @@ test("three members of 3.5.16 may swap one at a time, but not with auth or a mem
   assertWay(await check(...whole, "--command-timeout=5s"), "blocked", 2);
   last.program = undefined;
   await last.handOver("quorate");
-  assertWay(await check(...whole), "rolling", 0);
+  const midway = await check(...whole);
+  assertWay(midway, "rolling", 0);
+  assert.match(midway.text, /no member is seen to hold the cluster version/);
+  const twoLearners = await check(
+    endpoints,
+    "--",
+    `--data-dir=${first.dataDirectory}`,
+    "--max-learners=2",
+  );
+  assertWay(twoLearners, "blocked", 2);
 
   await cluster.ask(first, "user", "add", "root:secret");
   await cluster.ask(first, "user", "grant-role", "root", "root");
@@ -103,6 +117,9 @@ test("v2 keys and a refused flag block the swap, and the check leaves every file
   const running = await check(`--endpoints=${server.endpoint}`);
   assertWay(running, "blocked", 2);
   assert.match(running.text, /flags that Quorate refuses.*enable-v2/);
+  const variables = fileBeside(server, `ETCD_DATA_DIR=${server.dataDirectory}\n`);
+  const { concerns } = await check(`--endpoints=${server.endpoint}`, "--settings", variables);
+  assert.equal(concerns.find(({ what }) => what.includes("enable-v2"))?.kind, "blocker");
   assert.match(running.text, /has served 1 writes and 0 reads of the v2 API/);
   await server.end("SIGTERM");
   const before = digestOf(server.dataDirectory);
@@ -111,6 +128,12 @@ test("v2 keys and a refused flag block the swap, and the check leaves every file
   assertWay(stopped, "blocked", 2);
   assert.match(stopped.text, /would refuse the data directory.*flannel.*--quorate-discard-v2-data/);
   assertWay(await check(...flags, "--quorate-discard-v2-data"), "single", 0);
+  assertWay(
+    await check("--", "/usr/local/bin/etcd", flags[1]!, "--quorate-discard-v2-data"),
+    "single",
+    0,
+  );
+  assert.equal((await quorate("migrate", "check", "--", "sh", "-c", "etcd")).code, 128);
   assert.deepEqual(digestOf(server.dataDirectory), before);
 });
 
@@ -147,6 +170,9 @@ spec:
   assertWay(await check(endpoints, "--settings", open), "blocked", 2);
   const unit = `[Service]\nExecStart=/usr/bin/etcd --data-dir ${server.dataDirectory}\nMemoryDenyWriteExecute=yes\n`;
   assertWay(await check(endpoints, "--settings", fileBeside(server, unit)), "blocked", 2);
+  const file = `--config-file=${fileBeside(server, `data-dir: ${server.dataDirectory}\n`)}`;
+  assert.doesNotMatch((await check(endpoints, "--", file)).steps.join(), /ETCD_QUORATE/);
+  assertWay(await check(endpoints, "--", file, "--quorate-hold-cluster-version"), "blocked", 2);
 
   const [port] = await freePorts(1);
   const folder = `--data-dir=${join(dirname(server.dataDirectory), "trial")}`;
@@ -158,6 +184,21 @@ spec:
     "--dry-run",
   );
   assert.match(trial.stderr, /warning: after a swap, a read with keys_only/);
+});
+
+test("a forced start and a downgrade under way block the swap", async () => {
+  await using server = await ServerProcess.start({ kind: "etcd", program: oldEtcd("3.6.18") });
+  await hasClusterVersion(server, "3.6.0");
+  const both = [`--endpoints=${server.endpoint}`, `--data-dir=${server.dataDirectory}`];
+  await server.end("SIGTERM");
+  await server.restart("--force-new-cluster");
+  const forced = await check(...both);
+  assertWay(forced, "blocked", 2);
+  assert.match(forced.text, /runs with --force-new-cluster/);
+  await etcdctl(server.endpoint, ["downgrade", "enable", "3.5"]);
+  await untilTrue("the check sees the downgrade", async () =>
+    /cluster version is 3\.5, but the members run etcd 3\.6/.test((await check(...both)).text),
+  );
 });
 
 test("what cannot be seen is never called safe", async () => {

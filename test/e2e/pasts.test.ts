@@ -39,6 +39,11 @@ test("a leader without the flag keeps the hold, and migrate confirm ends it", as
   await cluster.reaches("3.5.0");
   const [holder, other] = cluster.members as [AgedMember, AgedMember];
   await cluster.swap([holder], "quorate", holdFlag);
+  const flags = ["--", `--data-dir=${other.server.dataDirectory}`];
+  const midway = await quorate(cluster, "migrate", "check", ...flags);
+  assert.equal(midway.code, 0, midway.stdout);
+  assert.match(midway.stdout, /fewer than three voters/);
+  assert.doesNotMatch(midway.stdout, /no member is seen to hold/);
   const early = await quorate(cluster, "migrate", "confirm");
   assert.equal(early.code, 1);
   assert.match(early.stderr, /m1 still runs etcd 3\.5\.16/);
@@ -53,6 +58,7 @@ test("a leader without the flag keeps the hold, and migrate confirm ends it", as
   for (const leader of [holder, other]) await cluster.lead(leader);
   const reminder = /cluster version is still 3\.5[^]*quorate migrate confirm/;
   assert.match((await quorate(cluster, "doctor")).stdout, reminder);
+  assert.match((await quorate(cluster, "migrate", "check")).stdout, reminder);
   assert.equal(await cluster.clusterVersion(other), "3.5.0");
 
   for (const time of ["first", "second"]) {

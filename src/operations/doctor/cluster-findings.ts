@@ -130,6 +130,8 @@ export const endpointFindings = (others: readonly EndpointAnswer[]): Finding[] =
         },
   );
 
+export const twoVotersAdvice = "add a third member";
+
 export const noLeader: Finding = {
   severity: "critical",
   what: "there is no leader: nothing can be written",
@@ -187,7 +189,7 @@ export function leaderFindings(members: readonly SeenMember[]): Finding[] {
       what: `${alive} of ${voters.length} voters run: one more loss stops all writes`,
       advice:
         alive === voters.length
-          ? "add a third member"
+          ? twoVotersAdvice
           : "bring the missing members back before anything else",
     });
   }

@@ -9,7 +9,7 @@ import { goVersionsOf, minorOf, type SeenCluster, seeCluster } from "./cluster.t
 import type { Concern } from "./concern.ts";
 import { type SeenDirectory, seeDirectory } from "./directory.ts";
 import { seeSettings } from "./settings.ts";
-import { lastSteps, stepsOf, type Swap } from "./steps.ts";
+import { stepsOf, type Swap } from "./steps.ts";
 
 export interface CheckOptions {
   /** Undefined if the cluster is not to be asked. */
@@ -41,10 +41,10 @@ const supported = ["3.5", "3.6", "3.7"];
 export async function checkMigration(options: CheckOptions): Promise<MigrationReport> {
   const settings = options.settings && (await seeSettings(options.settings));
   const directory = directoryOf(options, settings?.config);
-  const hasSettings = settings !== undefined;
+  const hasNextFlags = options.settings !== undefined && hasCommandLine(options.settings);
   const cluster =
     options.cluster &&
-    (await seeCluster(options.cluster.etcd, { access: options.cluster.access, hasSettings }));
+    (await seeCluster(options.cluster.etcd, { access: options.cluster.access, hasNextFlags }));
   const running = goVersionsOf(cluster?.members ?? []);
   const stored = directory?.report?.clusterVersion;
   const isAsked = (cluster?.members.length ?? 0) > 0;
@@ -53,6 +53,8 @@ export async function checkMigration(options: CheckOptions): Promise<MigrationRe
   const concerns = [
     ...[cluster, settings, directory].flatMap((seen) => seen?.concerns ?? []),
     ...crossConcerns(cluster, directory, minors),
+    ...clusterVersionConcerns(cluster, stored),
+    ...learnerLimitConcerns(settings?.config, minors),
     ...passwordConcerns(options.settings, cluster),
   ].toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
   const has = (kind: Concern["kind"]): boolean => concerns.some((one) => one.kind === kind);
@@ -69,8 +71,8 @@ export async function checkMigration(options: CheckOptions): Promise<MigrationRe
     versions,
     concerns,
     ...(minor === undefined
-      ? { steps: way === "done" ? lastSteps : [], wayBack: [] }
-      : stepsOf(swap, minor)),
+      ? { steps: [], wayBack: [] }
+      : stepsOf(swap, minor, settings?.usesFile)),
     clientChanges: clientChangesSince(since, { hasAuth: cluster?.hasAuth ?? true }),
     unseen: [
       ...(cluster?.unseen ?? [
@@ -84,6 +86,12 @@ export async function checkMigration(options: CheckOptions): Promise<MigrationRe
       "which clients you run, and whether the member's memory limit suffices (docs/migration.md)",
     ],
   };
+}
+
+/** An environment file or a configuration file leaves open which flags the member is started with. */
+function hasCommandLine({ kind, argv }: MemberSettings): boolean {
+  if (kind === "configuration file") return argv.length > 1;
+  return kind !== "environment file" || argv.length > 0;
 }
 
 /** A relative or default directory of the settings depends on where the member starts, so it is not guessed. */
@@ -133,6 +141,28 @@ function crossConcerns(
     add("unknown", what, "check --endpoints and --data-dir");
   }
   return concerns;
+}
+
+/** What is held is the cluster version, so it must be the one that the members run. */
+function clusterVersionConcerns(
+  cluster: SeenCluster | undefined,
+  stored: string | undefined,
+): Concern[] {
+  const members = cluster?.members ?? [];
+  const minors = goVersionsOf(members).map(minorOf);
+  if (stored === undefined || minors.length === 0 || minors.includes(minorOf(stored))) return [];
+  if (members.some(({ isQuorate }) => isQuorate)) return [];
+  const what = `the cluster version is ${minorOf(stored)}, but the members run etcd ${minors[0]}`;
+  const advice =
+    "finish or cancel the downgrade, if there is one; otherwise check again in a few seconds";
+  return [{ kind: "blocker", what, advice }];
+}
+
+/** etcd 3.5 ignores this variable or key, and each of its members refuses a second learner. */
+function learnerLimitConcerns(config: Config | undefined, minors: readonly string[]): Concern[] {
+  if (config === undefined || config.maxLearners <= 1 || !minors.includes("3.5")) return [];
+  const what = `max-learners is ${config.maxLearners}, but etcd 3.5 admits one, so the members could differ`;
+  return [{ kind: "blocker", what, advice: "remove it until you have confirmed the swap" }];
 }
 
 /** Go's etcd ignores Bitnami's variable, and Quorate's first start obeys it. */

@@ -3,10 +3,11 @@ import { errorText } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { mixedRiskOf } from "../../release/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
-import { checkNames, examine, readMetrics, releaseOf } from "../doctor/index.ts";
+import { checkNames, examine, readMetrics, releaseOf, twoVotersAdvice } from "../doctor/index.ts";
 import { nameOf, type SeenMember, seenMembers } from "../members/index.ts";
-import { checkFlags, isAuthEnabled } from "../trial/index.ts";
+import { isAuthEnabled } from "../trial/index.ts";
 import type { Concern, Seen } from "./concern.ts";
+import { type FlagOptions, seeRunningFlags } from "./running-flags.ts";
 
 export interface RunningMember {
   readonly id: bigint;
@@ -22,16 +23,17 @@ export interface SeenCluster extends Seen {
   readonly hasAuth: boolean | undefined;
 }
 
-interface ClusterOptions {
-  readonly access: ClusterAccess;
-  /** The settings of the next start are checked too, so those that run now matter less. */
-  readonly hasSettings: boolean;
-}
-
-const healthChecks: readonly string[] = ["members", "leader", "progress", "data", "space"];
+const healthChecks: readonly string[] = [
+  "members",
+  "leader",
+  "progress",
+  "data",
+  "space",
+  "versions",
+];
 const accessAdvice = "check --endpoints and the TLS flags; with auth on, give --user root";
 
-export async function seeCluster(etcd: Etcd, options: ClusterOptions): Promise<SeenCluster> {
+export async function seeCluster(etcd: Etcd, options: FlagOptions): Promise<SeenCluster> {
   const { access } = options;
   let seen: SeenMember[];
   let hasAuth: boolean | undefined;
@@ -50,12 +52,14 @@ export async function seeCluster(etcd: Etcd, options: ClusterOptions): Promise<S
   }
   const read = await Promise.all(seen.map((one) => readMember(one, access)));
   const members = read.map(({ member }) => member);
-  const theirs = seen.filter(({ status }, at) => status !== undefined && !members[at]!.isQuorate);
-  const flags = await flagConcerns(theirs, options);
+  const answering = (isQuorate: boolean): SeenMember[] =>
+    seen.filter(({ status }, at) => status !== undefined && members[at]!.isQuorate === isQuorate);
+  const flags = await seeRunningFlags({ theirs: answering(false), ours: answering(true) }, options);
   const concerns = [
     ...health,
     ...read.flatMap((one) => one.concerns),
     ...versionConcerns(members, { hasAuth }),
+    ...sizeConcerns(members),
     ...flags.concerns,
   ];
   return { members, hasAuth, concerns, unseen: flags.unseen };
@@ -65,7 +69,7 @@ async function healthConcerns(etcd: Etcd, access: ClusterAccess): Promise<Concer
   const skip = checkNames.filter((name) => !healthChecks.includes(name));
   const { findings } = await examine(etcd, { access, skip });
   return findings.flatMap(({ severity, isUnchecked, member, what, advice }): Concern[] => {
-    if (severity === "note") return [];
+    if (severity === "note" || advice === twoVotersAdvice) return [];
     const kind = isUnchecked ? "unknown" : severity === "critical" ? "blocker" : "note";
     return [{ kind, what: member === undefined ? what : `${member} ${what}`, advice }];
   });
@@ -101,29 +105,34 @@ async function readMember(
   return { member: running, concerns: writes + reads > 0 ? [{ kind, what, advice }] : [] };
 }
 
+function sizeConcerns(members: readonly RunningMember[]): Concern[] {
+  if (members.length === 1 || goVersionsOf(members).length === 0) return [];
+  if (members.filter(({ isLearner }) => !isLearner).length >= 3) return [];
+  const what = "with fewer than three voters, the cluster does not serve while a voter restarts";
+  return [{ kind: "note", what, advice: "plan for that pause, or add voters first" }];
+}
+
 function versionConcerns(
   members: readonly RunningMember[],
   { hasAuth }: { hasAuth: boolean },
 ): Concern[] {
   const versions = goVersionsOf(members);
   if (members.length === 1) return [];
-  const concerns = new Map<string, Concern>();
+  const concerns: Concern[] = [];
   if (new Set(versions.map(minorOf)).size > 1) {
     const what = `the members run several minor versions of etcd: ${versions.join(", ")}`;
-    concerns.set(what, { kind: "not-rolling", what, advice: "finish that upgrade first" });
+    concerns.push({ kind: "not-rolling", what, advice: "finish that upgrade first" });
   }
   for (const version of versions) {
     const { differences, safePatch } = mixedRiskOf(version, { hasAuth });
-    for (const { request, splitsOldCluster } of differences) {
-      const what = `etcd ${splitsOldCluster ? minorOf(version) : version} and Quorate disagree on ${request}`;
-      const advice = splitsOldCluster
-        ? "etcd's own members disagree on it too, so it is unlikely that your clients send it; " +
-          "if they may, stop all members for the swap"
-        : `to swap one member at a time, first upgrade to ${safePatch} or later`;
-      concerns.set(what, { kind: splitsOldCluster ? "note" : "not-rolling", what, advice });
+    for (const { request, precaution } of differences) {
+      const what = `etcd ${version} and Quorate disagree on ${request}`;
+      const advice =
+        precaution ?? `to swap one member at a time, first upgrade to ${safePatch} or later`;
+      concerns.push({ kind: precaution === undefined ? "not-rolling" : "note", what, advice });
     }
   }
-  return [...concerns.values()];
+  return concerns;
 }
 
 /** The versions of the members that still run Go's etcd. */
@@ -132,21 +141,3 @@ export const goVersionsOf = (members: readonly RunningMember[]): string[] => [
 ];
 
 export const minorOf = (version: string): string => version.split(".", 2).join(".");
-
-async function flagConcerns(
-  members: readonly SeenMember[],
-  { access, hasSettings }: ClusterOptions,
-): Promise<Seen> {
-  const reports = await checkFlags(members, access);
-  const having = (result: string) => reports.filter((report) => report.result === result);
-  return {
-    concerns: having("refused").map(({ member, detail }) => ({
-      kind: hasSettings ? "note" : "blocker",
-      what: `${member} runs with flags that Quorate refuses: ${detail}`,
-      advice: "change them before its swap, and check the new ones with --settings",
-    })),
-    unseen: having("unknown").map(
-      ({ member, detail }) => `the flags that ${member} runs with: ${detail}`,
-    ),
-  };
-}

@@ -8,7 +8,12 @@ import type { Concern, Seen } from "./concern.ts";
 export interface SeenSettings extends Seen {
   /** Undefined if a start would refuse the settings. */
   readonly config: Config | undefined;
+  /** Whether a configuration file replaces the flags and variables. Undefined if `config` is. */
+  readonly usesFile?: boolean;
 }
+
+const v2Advice =
+  "make sure that no client uses the v2 API: a v2 write to an old member stops those that run Quorate";
 
 export async function seeSettings(settings: MemberSettings): Promise<SeenSettings> {
   const concerns: Concern[] = (settings.restrictions ?? []).map((line) => ({
@@ -19,13 +24,14 @@ export async function seeSettings(settings: MemberSettings): Promise<SeenSetting
   const unseen = settings.unknown;
   try {
     const config = await configOf(settings);
-    const { unknownVariables } = await flagValuesOf(settings);
+    const { unknownVariables, isFile: usesFile } = await flagValuesOf(settings);
     const names = unknownVariables.map((variable) => variable.split("=", 1)[0]!);
     if (names.length > 0) {
       const what = `Quorate ignores the variables ${names.join(", ")}`;
       concerns.push({ kind: "note", what, advice: "make sure that you do not rely on them" });
     }
-    return { config, concerns: [...concerns, ...configConcerns(config)], unseen };
+    if (usesFile && !config.holdsClusterVersion) concerns.push(...ignoredHold(settings));
+    return { config, usesFile, concerns: [...concerns, ...configConcerns(config)], unseen };
   } catch (error) {
     const ofFlags = refusalsOf(settings.argv);
     for (const why of ofFlags.length > 0 ? ofFlags : [errorText(error)]) {
@@ -34,6 +40,18 @@ export async function seeSettings(settings: MemberSettings): Promise<SeenSetting
     }
     return { config: undefined, concerns, unseen };
   }
+}
+
+function ignoredHold({ argv, environment }: MemberSettings): Concern[] {
+  const isAsked =
+    Boolean(environment["ETCD_QUORATE_HOLD_CLUSTER_VERSION"]) ||
+    argv.some((word) => /^--?quorate-hold-cluster-version/.test(word));
+  if (!isAsked) return [];
+  const what =
+    "the cluster version would not be held, because a member with a configuration file ignores flags and variables";
+  return [
+    { kind: "blocker", what, advice: "put `quorate-hold-cluster-version: true` into that file" },
+  ];
 }
 
 function configConcerns({ oldSettings, forceNewCluster }: Config): Concern[] {
@@ -46,8 +64,7 @@ function configConcerns({ oldSettings, forceNewCluster }: Config): Concern[] {
         advice: "keep it as it is until you no longer need the way back",
       };
     // Many set this and have no v2 client. The cluster and the directory show whether there is one.
-    if (/enable.v2/i.test(setting))
-      return { kind: "note", what, advice: "make sure that no client uses the v2 API" };
+    if (/enable.v2/i.test(setting)) return { kind: "note", what, advice: v2Advice };
     return { kind: "blocker", what, advice: "replace or remove it at the swap" };
   });
   if (!forceNewCluster) return concerns;

@@ -2,17 +2,26 @@
 
 export type Swap = "rolling" | "stopped" | "single";
 
-const hold =
-  "ETCD_QUORATE_HOLD_CLUSTER_VERSION=true (in a configuration file, quorate-hold-cluster-version: true)";
+/** Beside a configuration file, flags and variables are ignored. */
+function holdOf(usesFile: boolean | undefined): string {
+  const variable = "the variable ETCD_QUORATE_HOLD_CLUSTER_VERSION=true";
+  const key = "`quorate-hold-cluster-version: true` in its configuration file";
+  if (usesFile === undefined) return `${variable}, or with ${key} if it has one`;
+  return usesFile ? key : variable;
+}
 
 /** `minor` is the version that runs. From 3.7 there is no version to hold. */
-export function stepsOf(swap: Swap, minor: string): { steps: string[]; wayBack: string[] } {
+export function stepsOf(
+  swap: Swap,
+  minor: string,
+  usesFile: boolean | undefined,
+): { steps: string[]; wayBack: string[] } {
   const isOld = minor !== "3.7";
-  const start = `start Quorate's etcd with the same user and settings${isOld ? `, and with ${hold}` : ""}`;
+  const start = `start Quorate's etcd with the same user and settings${isOld ? `, and with ${holdOf(usesFile)}` : ""}`;
   const swapping = {
     rolling: [
       `on one member, followers first: stop etcd, and ${start}`,
-      "wait until `etcdctl endpoint health --cluster` succeeds, and go on with the next member",
+      "wait until `etcdctl endpoint health --cluster` shows every voter as healthy, and go on with the next member",
     ],
     stopped: ["stop the clients, and then all members", `on every member, ${start}`],
     single: [`stop etcd, and ${start}`],
@@ -35,12 +44,8 @@ export function stepsOf(swap: Swap, minor: string): { steps: string[]; wayBack: 
           `until you confirm: ${back}`,
           minor === "3.6"
             ? "afterwards: first run `etcdctl downgrade enable 3.6`"
-            : "afterwards: restore the snapshot, which loses later writes",
+            : "afterwards: go back to 3.6 with `etcdctl downgrade enable 3.6`, and from there to 3.5 (docs/migration.md)",
         ]
       : [back],
   };
 }
-
-export const lastSteps = [
-  "run `quorate doctor`, which says whether the cluster version is still held",
-];

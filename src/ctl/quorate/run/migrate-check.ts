@@ -2,6 +2,7 @@ import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import { type Call, ExitError, variableOf } from "../../../io/command-line/index.ts";
 import { OperationError } from "../../../operations/connection/index.ts";
 import {
+  argumentsOf,
   type MemberSettings,
   readMemberSettings,
   settingsOfFlags,
@@ -46,11 +47,13 @@ export async function check(call: Call): Promise<number | void> {
 }
 
 async function settingsOf(call: Call): Promise<MemberSettings | undefined> {
-  const [path, argv] = [call.flags.string("settings"), call.arguments];
-  if (argv.length !== 0 && call.countAtDash !== 0)
+  const [path, words] = [call.flags.string("settings"), call.arguments];
+  if (words.length !== 0 && call.countAtDash !== 0)
     throw new ExitError(128, "name a file with --settings, and put etcd's own flags after --");
-  if (path === "") return argv.length === 0 ? undefined : settingsOfFlags(argv);
   try {
+    // A container's command begins with the program.
+    const argv = words[0]?.startsWith("-") === false ? argumentsOf(words, "the command") : words;
+    if (path === "") return words.length === 0 ? undefined : settingsOfFlags(argv);
     const settings = await readMemberSettings(path);
     return { ...settings, argv: [...settings.argv, ...argv] };
   } catch (error) {

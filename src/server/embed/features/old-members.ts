@@ -19,7 +19,7 @@ export function warnOfOldMembers(member: EtcdMember, ask: AskPeer | undefined): 
         requests: differences.map(({ request }) => request),
         advice:
           safePatch === undefined
-            ? `such requests also split a cluster of that version alone; if clients send them, ${stopped}`
+            ? `avoid such requests; if clients send them, ${stopped}`
             : `upgrade it to ${safePatch} or later, or ${stopped}`,
       });
     });
