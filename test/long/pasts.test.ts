@@ -13,6 +13,53 @@ for (const seed of seedsFrom(1, { count: 30 })) {
   test(`seed ${seed}: ${JSON.stringify(story)}`, () => tell(story));
 }
 
+const plain = {
+  seed: seedOr(1),
+  founders: 3,
+  snapshotCount: 20,
+  way: "rolling",
+  mixed: [],
+  held: [],
+} as const;
+
+for (const version of ["3.5.16", "3.6.8"] as const) {
+  test(`etcd's corruption checks raise no alarm beside ${version}`, () =>
+    tell({
+      ...plain,
+      version,
+      flags: [
+        "--experimental-initial-corrupt-check",
+        "--experimental-corrupt-check-time=1s",
+        "--experimental-compact-hash-check-enabled",
+        "--experimental-compact-hash-check-time=1s",
+      ],
+      past: ["write", "lease", "compactAtDelete", "kill"],
+      mixed: ["write", "compactAtDelete", "kill", "write", "compact"],
+      held: ["compactAtDelete", "defragment"],
+      end: "back",
+    }));
+
+  test(`a confirmed cluster returns to ${version} by downgrades`, () =>
+    tell({
+      ...plain,
+      version,
+      past: ["write", "lease", "auth"],
+      held: ["write"],
+      end: "downgrade",
+    }));
+}
+
+test("the first release of 3.5 is swapped while it is stopped, and returns", () =>
+  tell({
+    ...plain,
+    version: "3.5.0",
+    founders: 1,
+    past: ["write", "grow", "lease", "grow", "auth", "move", "compactAtDelete", "probe", "kill"],
+    way: "stopped",
+    held: ["write", "remove", "grow", "compact"],
+    end: "back",
+  }));
+
 test("kube-apiserver loses no object and no event while a cluster that kubeadm grew rolls over and back", async () => {
   const story: Story = {
     seed: seedOr(1),

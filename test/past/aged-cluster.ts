@@ -55,10 +55,13 @@ export class AgedCluster {
   readonly members: AgedMember[] = [];
   hasAuth = false;
   readonly #snapshotCount: number;
+  readonly #flags: readonly string[];
   #token: string | undefined;
   #named = 0;
 
-  constructor(snapshotCount = 20) {
+  /** Every member gets `flags`, whatever its program. */
+  constructor(snapshotCount = 20, flags: readonly string[] = []) {
+    this.#flags = flags;
     this.#snapshotCount = snapshotCount;
   }
 
@@ -123,6 +126,7 @@ export class AgedCluster {
       // With the v2 API, each request for /health is an entry in the log.
       ...(/^3\.[45]\./.test(program) ? ["--enable-v2"] : []),
       ...(program === "quorate" ? ["--snapshot-catchup-entries=10"] : []),
+      ...this.#flags,
       ...flags,
     ];
   }

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { etcdctl } from "../e2e/command.ts";
 import { oldRestoreTool } from "../peers/old-etcd.ts";
 import { peer } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
 import {
   type AgedCluster,
   type AgedMember,
@@ -80,6 +81,22 @@ export const events = {
       /has been compacted/,
     );
   },
+  /** The newest revision is a deletion, and nothing older is left. */
+  async compactAtDelete({ cluster }): Promise<void> {
+    const key = base64("data/deleted");
+    await cluster.call("kv/put", { key });
+    const { header } = await cluster.call<{ header: { revision: string } }>("kv/deleterange", {
+      key,
+    });
+    await cluster.change(
+      "kv/compaction",
+      { revision: header.revision, physical: true },
+      /has been compacted/,
+    );
+  },
+  async defragment({ cluster }): Promise<void> {
+    for (const voter of cluster.voters) await cluster.call("maintenance/defragment", {}, voter);
+  },
   async lease({ cluster, below }): Promise<void> {
     const [kept, revoked] = [1 + below(1e9), 1 + below(1e9)];
     for (const ID of [kept, revoked]) {
@@ -143,6 +160,7 @@ export const events = {
   /** Restores all members from a snapshot, with the tool of their version and a new token. */
   restore(scene): Promise<void> {
     const { program } = scene.cluster.voters[0]!.settings;
+    if (program === "quorate") return restoreFiles(scene, join(projectRoot, "bin/etcdutl"));
     if (program.startsWith("3.6")) return restoreFiles(scene, peer("etcdutl"));
     return restoreFiles(scene, oldRestoreTool(program === "3.4.13" ? program : "3.5.16"));
   },

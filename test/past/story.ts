@@ -5,6 +5,7 @@ import { seededRandom } from "../../src/base/index.ts";
 import { type Finished, longTimeouts, run } from "../e2e/command.ts";
 import type { OldVersion } from "../peers/old-etcd.ts";
 import { projectRoot } from "../project-root.ts";
+import { until, untilTrue } from "../until.ts";
 import { AgedCluster, holdFlag, type Program, rootPassword } from "./aged-cluster.ts";
 import { type EventName, events, type Scene } from "./events.ts";
 import { Load, served } from "./served.ts";
@@ -23,7 +24,10 @@ export interface Story {
   readonly mixed: readonly EventName[];
   /** What happens when all members run Quorate and hold the cluster version. */
   readonly held: readonly EventName[];
-  readonly end: "back" | "confirm";
+  /** "downgrade" confirms, and then goes back all the same. */
+  readonly end: "back" | "confirm" | "downgrade";
+  /** Flags of every member, whatever its program. */
+  readonly flags?: readonly string[];
 }
 
 const anyTime: readonly EventName[] = [
@@ -76,11 +80,42 @@ export function quorate(cluster: AgedCluster, ...args: string[]): Promise<Finish
   const endpoints = cluster.voters.map(({ server }) => server.endpoint).join(",");
   const login = cluster.hasAuth ? [`--user=root:${rootPassword}`] : [];
   return run(join(projectRoot, "bin/quorate"), [
-    ...args,
     `--endpoints=${endpoints}`,
     ...login,
     ...longTimeouts,
+    ...args,
   ]);
+}
+
+/** Asserts that `quorate migrate check` names the way that the table of docs/migration.md does. */
+async function assertChecked(cluster: AgedCluster, { version, seed }: Story): Promise<void> {
+  const { members, hasAuth } = cluster;
+  const flags = ["--", `--data-dir=${members[seed % members.length]!.server.dataDirectory}`];
+  const { stdout, stderr } = await quorate(cluster, "migrate", "check", "--json", ...flags);
+  assert.notEqual(stdout, "", stderr);
+  const mayDiffer = version === "3.5.0" || (hasAuth && ["3.5.16", "3.6.8"].includes(version));
+  const way = members.length === 1 ? "single" : mayDiffer ? "stopped" : "rolling";
+  assert.equal((JSON.parse(stdout) as { way: string }).way, way, stdout);
+}
+
+/** Lowers the cluster version by one step, as docs/migration.md says. */
+async function downgrade(cluster: AgedCluster, minor: string): Promise<void> {
+  const request = { action: "ENABLE", version: minor };
+  await until("the last downgrade is over", () =>
+    cluster.call("maintenance/downgrade", request).catch((error: Error) => {
+      assert.match(error.message, /downgrade job in progress/);
+    }),
+  );
+  for (const voter of cluster.voters) {
+    await untilTrue(`${voter.name} has storage version ${minor}`, async () => {
+      const status = await cluster.call<{ storageVersion?: string }>(
+        "maintenance/status",
+        {},
+        voter,
+      );
+      return status.storageVersion === `${minor}.0`;
+    });
+  }
 }
 
 const clusterVersionOf = (version: string): string => version.replace(/\d+$/, "0");
@@ -120,6 +155,7 @@ export async function swapAndReturn(cluster: AgedCluster, story: Story): Promise
   const ours = { program: "quorate", flags: [holdFlag] } as const;
   const either = (): ReturnType<Scene["newcomer"]> =>
     below(2) === 0 ? ours : { program: version, flags: [] };
+  await assertChecked(cluster, story);
   await using load = new Load(cluster);
 
   /** Every member that does not run `program` gets it. What is served must not change. */
@@ -156,12 +192,18 @@ export async function swapAndReturn(cluster: AgedCluster, story: Story): Promise
     await cluster.swap(cluster.members, "quorate");
     assert.deepEqual(await served(cluster), before);
   }
+  if (story.end === "downgrade") {
+    for (const program of version.startsWith("3.5") ? (["3.6.18", version] as const) : [version]) {
+      await downgrade(cluster, program.slice(0, 3));
+      await swapTo(program, []);
+    }
+  }
   await load.more();
   await load.check();
 }
 
 export async function tell(story: Story): Promise<void> {
-  await using cluster = new AgedCluster(story.snapshotCount);
+  await using cluster = new AgedCluster(story.snapshotCount, story.flags);
   await livePast(cluster, story);
   await swapAndReturn(cluster, story);
 }

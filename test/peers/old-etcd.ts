@@ -8,6 +8,7 @@ import { peersFolder } from "./peers.ts";
 /** The folder of test/peers whose go.mod pins each version. */
 const folders = {
   "3.4.13": "etcd-3.4.13",
+  "3.5.0": "etcd-3.5.0",
   "3.5.16": "etcd-3.5.16",
   "3.5.37": "olderrelease",
   "3.6.8": "lastrelease",
