@@ -1,4 +1,4 @@
-// The real kubeadm moves a control plane from Go's etcd to Quorate, and upgrades it. This file takes the
+// The real kubeadm moves a control plane from etcd 3.5 to Quorate and back, and upgrades it. This file takes the
 // kubelet's place, and needs a network namespace of its own: running.test.ts starts it in one.
 import assert from "node:assert/strict";
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
@@ -10,8 +10,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { parse, stringify } from "yaml";
-import { run } from "../../e2e/command.ts";
+import { longTimeouts, run } from "../../e2e/command.ts";
 import { executable } from "../../e2e/server-process.ts";
+import { oldEtcd } from "../../peers/old-etcd.ts";
 import { projectRoot } from "../../project-root.ts";
 import { untilTrue } from "../../until.ts";
 import { condaProgram } from "../conda.ts";
@@ -29,8 +30,33 @@ interface StaticPod {
   spec: { containers: [{ image: string; command: string[] }] };
 }
 
-const manifestOf = (name: string): string =>
-  readFileSync(join(root, `etc/kubernetes/manifests/${name}.yaml`), "utf8");
+const manifestPathOf = (name: string): string =>
+  join(root, `etc/kubernetes/manifests/${name}.yaml`);
+const manifestOf = (name: string): string => readFileSync(manifestPathOf(name), "utf8");
+
+/** Runs `quorate migrate` with the TLS flags of the manual, and returns what it prints. */
+async function migrate(...words: string[]): Promise<string> {
+  const access = [...page.matchAll(/ETCDCTL_(\w+)=(\S+)/g)].map(
+    ([, name, value]) => `--${name!.toLowerCase()}=${value!.replace(/^\//, `${root}/`)}`,
+  );
+  const program = join(projectRoot, "bin/quorate");
+  const { code, stdout, stderr } = await run(program, [
+    ...access,
+    ...longTimeouts,
+    "migrate",
+    ...words,
+  ]);
+  assert.equal(code, 0, stdout + stderr);
+  return stdout;
+}
+
+const metrics = async (): Promise<string> => (await fetch("http://127.0.0.1:2381/metrics")).text();
+
+const hasNode = (): Promise<void> =>
+  untilTrue(
+    "the node is still there",
+    async () => (await kubectl(undefined, "get", "node", "node")).code === 0,
+  );
 
 async function kubeadm(...words: string[]): Promise<void> {
   const { code, stdout, stderr } = await run(condaProgram("kubeadm")!, [
@@ -104,7 +130,7 @@ class Kubelet implements AsyncDisposable {
     if (name !== "etcd" && name !== "kube-apiserver") return;
     await this.#stop(name, name === "etcd" ? "SIGTERM" : "SIGKILL");
     const [{ image, command }] = (parse(text) as StaticPod).spec.containers;
-    const store = executable(image.includes("quorate") ? "quorate" : "etcd");
+    const store = image.includes("quorate") ? executable("quorate") : oldEtcd("3.5.16");
     const flags = command.slice(1).map((flag) => flag.replace(/=\/(?=etc|var)/, `=${root}/`));
     const log = openSync(join(root, `${name}.log`), "a");
     const program = name === "etcd" ? store : condaProgram(name)!;
@@ -126,7 +152,7 @@ class Kubelet implements AsyncDisposable {
   }
 }
 
-void test("kubeadm upgrade installs Quorate as the manual says, and then keeps it", async () => {
+void test("kubeadm upgrade installs Quorate as the manual says, the old manifest is the way back, and upgrades keep Quorate", async () => {
   assert.deepEqual(networkInterfaces(), {}, "this process needs a new network namespace");
   for (const line of ["link set lo up", `address add ${address}/32 dev lo`])
     execFileSync("ip", line.split(" "));
@@ -137,7 +163,7 @@ void test("kubeadm upgrade installs Quorate as the manual says, and then keeps i
   execFileSync("cp", ["--parents", "--dereference", "/usr/bin/cp", ...libraries, root]);
   const phase = (words: string): Promise<void> =>
     kubeadm("init", "phase", ...words.split(" "), "--config=/config.yaml");
-  configure("v1.34.2");
+  configure("v1.34.2", { etcd: { local: { imageTag: "3.5.16-0" } } });
   for (const words of ["certs all", "kubeconfig all", "etcd local", "control-plane all"])
     await phase(words);
   await using kubelet = new Kubelet();
@@ -146,16 +172,31 @@ void test("kubeadm upgrade installs Quorate as the manual says, and then keeps i
   const node = { apiVersion: "v1", kind: "Node", metadata: { name: "node", annotations } };
   assert.equal((await kubectl(node, "create", "--filename=-")).code, 0);
 
+  const original = manifestOf("etcd");
+  const files = [`--settings=${manifestPathOf("etcd")}`, `--data-dir=${root}/var/lib/etcd`];
+  assert.match(await migrate("check", ...files), /^etcd: 3\.5\.16\nsafe way: stop the only member/);
+
   const { imageRepository, imageTag } = documented.etcd.local;
-  for (const version of ["v1.34.2", "v1.34.3"]) {
-    configure(version, documented);
+  const extraArgs = [{ name: "quorate-hold-cluster-version", value: "true" }];
+  const upgradeTo = async (version: string): Promise<void> => {
+    configure(version, { etcd: { local: { ...documented.etcd.local, extraArgs } } });
     await phase("upload-config all");
     await kubeadm("upgrade", "node", "phase", "control-plane");
     assert.ok(manifestOf("kube-apiserver").includes(`kube-apiserver:${version}`));
     assert.ok(manifestOf("etcd").includes(`image: ${imageRepository}/etcd:${imageTag}`));
-    await untilTrue("the node is still there", async () => {
-      return (await kubectl(undefined, "get", "node", "node")).code === 0;
-    });
-    assert.match(await (await fetch("http://127.0.0.1:2381/metrics")).text(), /^quorate_/m);
-  }
+    await hasNode();
+    assert.match(await metrics(), /^quorate_/m);
+    assert.match(await metrics(), /^etcd_cluster_version\{cluster_version="3\.5"\} 1/m);
+  };
+  await upgradeTo("v1.34.2");
+
+  // kubeadm has changed the flags too, and etcd 3.5 refuses the new ones.
+  assert.match(manifestOf("etcd"), /--feature-gates/);
+  writeFileSync(manifestPathOf("etcd"), original);
+  await untilTrue("the old etcd runs", () => kubelet.isSettled);
+  await hasNode();
+  assert.match(await metrics(), /server_version="3\.5\.16"/);
+
+  for (const version of ["v1.34.2", "v1.34.3"]) await upgradeTo(version);
+  assert.match(await migrate("confirm"), /The cluster version is 3\.7/);
 });
