@@ -29,6 +29,10 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   proto: ["parts/proto.ts", "the protobuf codec alone"],
   raft: ["parts/raft.ts", "raft alone"],
   restarts: ["cluster/restarts.ts", "failed calls and waits in rolling restarts and transfers"],
+  "slow-calls": [
+    "slow-calls/main.ts",
+    "the p99 at ordinary loads, and what the members did during the slowest calls",
+  ],
   tools: ["tools.ts", "etcdctl, etcdutl and the start of the installed package"],
   trial: ["trial.ts", "p99 of a Go cluster during a trial, and beside a Go learner"],
   wal: ["parts/wal.ts", "durable appends alone"],

@@ -5,6 +5,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { peer } from "../../test/peers/peers.ts";
 import type { Members } from "../kubernetes/run.ts";
+import type { Summary } from "../../test/peers/slowcalls/summary.ts";
 
 /** What the Go program prints. */
 interface Counts {
@@ -14,6 +15,7 @@ interface Counts {
   readonly leasesLost: number;
   readonly events: number;
   readonly renewalGapMs: number;
+  readonly changes?: Summary;
 }
 
 interface Shape {
@@ -52,7 +54,7 @@ export class Services implements AsyncDisposable {
   }
 
   /** Throws if a process has ended, because its counts would be stale. */
-  total(name: Exclude<keyof Counts, "renewalGapMs">): number {
+  total(name: Exclude<keyof Counts, "renewalGapMs" | "changes">): number {
     let sum = 0;
     for (const [child, counts] of this.#processes) {
       if (hasEnded(child)) throw new Error("a process of the fleet has ended");
@@ -73,6 +75,16 @@ export class Services implements AsyncDisposable {
       await pause(50);
     }
     return seconds();
+  }
+
+  /** Waits until the first process has timed the changes of the setting, which its flag -measured asks for. */
+  async changes(): Promise<Summary> {
+    for (; ; await pause(250)) {
+      // This throws if a process has ended.
+      this.total("events");
+      const [counts] = this.#processes.values();
+      if (counts?.changes !== undefined) return counts.changes;
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -9,6 +9,7 @@ import { peer } from "../../test/peers/peers.ts";
 import { tlsListenFlags } from "../load/operator-rows.ts";
 import { startSecondClient } from "../load/second-client.ts";
 import { workFolder } from "../results.ts";
+import type { Summary } from "../../test/peers/slowcalls/summary.ts";
 
 /** What kubeload prints. */
 interface Report {
@@ -20,6 +21,7 @@ interface Report {
   readonly watchLagMilliseconds: number;
   /** Counts by the error's text. */
   readonly failures: Readonly<Record<string, number>>;
+  readonly calls: Summary;
 }
 
 export interface Outcome extends Report {

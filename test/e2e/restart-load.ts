@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { peer } from "../peers/peers.ts";
 import { waitMsMax } from "../wait-limit.ts";
+import type { Summary } from "../peers/slowcalls/summary.ts";
 
 /** What the client has noticed. */
 export interface Noticed {
@@ -17,6 +18,7 @@ export interface Noticed {
   readonly lost: number;
   /** Writes that were applied twice, and events that came twice. */
   readonly twice: number;
+  readonly calls: Summary;
   readonly errors: Readonly<Record<string, number>>;
 }
 

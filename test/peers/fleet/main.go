@@ -22,6 +22,7 @@ var (
 	user      = flag.String("user", "", "the user that all services log in as")
 	ownUsers  = flag.Bool("own-users", false, "each service logs in under its own name")
 	password  = flag.String("password", "", "the password of either kind of user")
+	measured  = flag.Duration("measured", 0, "times the changes of the setting for this long, after a warm-up of half as long")
 )
 
 const (

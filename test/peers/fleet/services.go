@@ -13,6 +13,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
+
+	"quorate.dev/test/peers/slowcalls"
 )
 
 const (
@@ -33,12 +35,15 @@ type counts struct {
 	Events     int `json:"events"`
 	// The longest time between two renewals of a lease, since the last report.
 	RenewalGapMs int64 `json:"renewalGapMs"`
+	// How long changes of the setting took to reach the services, once -measured has passed.
+	Changes *slowcalls.Summary `json:"changes,omitempty"`
 }
 
 type fleet struct {
 	configs []*tls.Config
 	mutex   sync.Mutex
 	counts  counts
+	changes slowcalls.Recorder
 }
 
 func newFleet() (*fleet, error) {
@@ -73,6 +78,12 @@ func (f *fleet) start() {
 	for at, config := range f.configs {
 		places <- struct{}{}
 		go f.serve(*first+at, config, sync.OnceFunc(func() { <-places }))
+	}
+	if *measured > 0 {
+		time.Sleep(*measured / 2)
+		f.changes.Take()
+		time.Sleep(*measured)
+		f.count(func(c *counts) { c.Changes = f.changes.Take() })
 	}
 }
 
@@ -139,6 +150,11 @@ func (f *fleet) watch(client *clientv3.Client) {
 	f.retry(func() error {
 		for answer := range client.Watch(context.Background(), settingKey) {
 			f.count(func(c *counts) { c.Events += len(answer.Events) })
+			for _, event := range answer.Events {
+				if put, err := time.Parse(time.RFC3339Nano, string(event.Kv.Value)); err == nil && *measured > 0 {
+					f.changes.Ended(put)
+				}
+			}
 		}
 		return fmt.Errorf("the watch has ended")
 	})
@@ -148,7 +164,7 @@ func changeSetting(client *clientv3.Client) {
 	for now := range time.Tick(settingEvery) {
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		// A change that fails shows in the count of events.
-		_, _ = client.Put(ctx, settingKey, now.String())
+		_, _ = client.Put(ctx, settingKey, now.Format(time.RFC3339Nano))
 		cancel()
 	}
 }

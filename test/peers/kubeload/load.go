@@ -9,6 +9,8 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"quorate.dev/test/peers/slowcalls"
 )
 
 const (
@@ -31,6 +33,7 @@ type load struct {
 	written, completed, events atomic.Int64
 	revision                   atomic.Int64
 	failures                   failures
+	calls                      slowcalls.Recorder
 }
 
 func (l *load) fill() error {
@@ -121,6 +124,7 @@ func (l *load) count(k *kind, due time.Time) {
 	}
 	if due.After(l.from) {
 		k.waits.add(now.Sub(due))
+		l.calls.Ended(due)
 	}
 }
 

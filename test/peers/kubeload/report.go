@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"quorate.dev/test/peers/slowcalls"
 )
 
 type report struct {
@@ -20,7 +22,8 @@ type report struct {
 	P99Milliseconds      map[string]float64 `json:"p99Milliseconds"`
 	WatchLagMilliseconds float64            `json:"watchLagMilliseconds"`
 	// Failures counts errors by their text.
-	Failures map[string]int `json:"failures"`
+	Failures map[string]int     `json:"failures"`
+	Calls    *slowcalls.Summary `json:"calls"`
 }
 
 func (l *load) report(used, watchLag time.Duration) *report {
@@ -31,6 +34,7 @@ func (l *load) report(used, watchLag time.Duration) *report {
 		P99Milliseconds:      map[string]float64{},
 		WatchLagMilliseconds: watchLag.Seconds() * 1000,
 		Failures:             map[string]int{},
+		Calls:                l.calls.Take(),
 	}
 	var all []time.Duration
 	for _, k := range l.kinds {

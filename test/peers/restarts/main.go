@@ -19,6 +19,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
 	"go.uber.org/zap"
+
+	"quorate.dev/test/peers/slowcalls"
 )
 
 const (
@@ -29,14 +31,15 @@ const (
 var deadline = flag.Duration("deadline", 5*time.Second, "of each call")
 
 type report struct {
-	Puts       int            `json:"puts"`
-	FailedPuts int            `json:"failedPuts"`
-	FailedGets int            `json:"failedGets"`
-	MedianMs   float64        `json:"medianMs"`
-	LongestMs  float64        `json:"longestMs"`
-	Lost       int            `json:"lost"`
-	Twice      int            `json:"twice"`
-	Errors     map[string]int `json:"errors"`
+	Puts       int                `json:"puts"`
+	FailedPuts int                `json:"failedPuts"`
+	FailedGets int                `json:"failedGets"`
+	MedianMs   float64            `json:"medianMs"`
+	LongestMs  float64            `json:"longestMs"`
+	Lost       int                `json:"lost"`
+	Twice      int                `json:"twice"`
+	Errors     map[string]int     `json:"errors"`
+	Calls      *slowcalls.Summary `json:"calls"`
 }
 
 type load struct {
@@ -44,6 +47,7 @@ type load struct {
 	mu     sync.Mutex
 	report report
 	waits  []time.Duration
+	calls  slowcalls.Recorder
 	// Only one put writes each key.
 	acknowledged []string
 	events       map[string]int
@@ -116,6 +120,7 @@ func (l *load) call(failures *int, run func(context.Context) error) {
 	start := time.Now()
 	err := run(ctx)
 	wait := time.Since(start)
+	l.calls.Ended(start)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.waits = append(l.waits, wait)
@@ -170,6 +175,7 @@ func (l *load) verify(lock *concurrency.Mutex) {
 			l.report.Twice++
 		}
 	}
+	l.report.Calls = l.calls.Take()
 	slices.Sort(l.waits)
 	l.report.MedianMs = l.waits[len(l.waits)/2].Seconds() * 1000
 	l.report.LongestMs = l.waits[len(l.waits)-1].Seconds() * 1000
