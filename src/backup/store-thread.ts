@@ -1,6 +1,7 @@
 // A store that is used through a thread of its own. Listings, compression, encryption and the requests then
 // cost a member's thread one message, and their buffers stay out of its heap.
 import { Worker } from "node:worker_threads";
+import { mayBlockExit } from "../io/host/node/index.ts";
 import { withSmallYoungGeneration } from "../io/node-internals/index.ts";
 import type { StoreMethod } from "./archive/store-calls.ts";
 import { lengthOf } from "./archive/compression.ts";
@@ -78,6 +79,7 @@ export class StoreThread {
   #start(): Worker {
     const url = new URL("store-worker.ts", import.meta.url);
     let failure = new Error(`the thread for ${this.location} has ended`);
+    const forget = mayBlockExit(() => this.#waiting.size > 0);
     // A long listing makes much garbage, for which V8 would take 30 MiB more.
     return withSmallYoungGeneration(() => new Worker(url, { workerData: this.#data }))
       .on("message", (answer: StoreAnswer) => {
@@ -88,6 +90,7 @@ export class StoreThread {
       })
       .on("error", (error: Error) => (failure = error))
       .on("exit", () => {
+        forget();
         this.#worker = undefined;
         for (const waiting of this.#waiting.values()) waiting.reject(failure);
         this.#waiting.clear();

@@ -1,6 +1,7 @@
 // The process: flags, log, signals and exit codes, as etcdmain has them.
 import {
   drainLogPipes,
+  exitDespiteBlockedThreads,
   logCrashes,
   nodeClock,
   nodeDisk,
@@ -56,6 +57,7 @@ export async function runServer(
   setProcessTitle(argv);
   const stderr = nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
   logCrashes(stderr);
+  exitDespiteBlockedThreads();
   const early = terminal?.log ?? stderr;
   const values = readFlags(argv, early);
   if (values === undefined) return;
