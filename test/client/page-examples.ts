@@ -11,6 +11,9 @@ import { projectRoot } from "../project-root.ts";
 const example = /^```ts\n([\s\S]*?)^```$(?:\n\n```text\n([\s\S]*?)^```$)?/gm;
 const importLine = /^import .* from "[^"]+";\n/gm;
 
+/** Each example with its output, without the text between them. */
+export const examplesOf = (page: string): string[] => page.match(example) ?? [];
+
 /** Joins all examples into one program, which prints a marker line before each. */
 export function programOf(page: string): string {
   const examples = [...page.matchAll(example)].map(([, code = ""]) => code);

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
-import { configFrom, parseFlags, quorateVersion } from "../../src/server/embed/index.ts";
+import { configFrom, parseFlags } from "../../src/server/embed/index.ts";
 import { projectRoot } from "../project-root.ts";
 
 const read = (path: string): string => readFileSync(join(projectRoot, "deploy", path), "utf8");
@@ -13,16 +13,6 @@ const read = (path: string): string => readFileSync(join(projectRoot, "deploy", 
 test("the chart has the same alerts as deploy/, because helm reads no file outside a chart", () => {
   for (const file of ["cluster-alerts.yml", "backup-alerts.yml"])
     assert.equal(read(`helm/quorate/alerts/${file}`), read(file), `copy deploy/${file}`);
-});
-
-test("the chart and the Compose file name this version", () => {
-  const { version, appVersion } = parse(read("helm/quorate/Chart.yaml")) as Record<string, string>;
-  assert.deepEqual([version, appVersion], [quorateVersion(), quorateVersion()]);
-  assert.ok(read("compose.yaml").includes(`localhost/quorate:${quorateVersion()}}`));
-});
-
-test("the manual's tag for kubeadm names this version", () => {
-  assert.ok(read("../docs/kubernetes.md").includes(`-quorate.${quorateVersion().split("-")[0]}\n`));
 });
 
 test("the server accepts the flags and variables of each Compose service", () => {

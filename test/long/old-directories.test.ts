@@ -7,7 +7,8 @@ import { served } from "../past/served.ts";
 import { quorate } from "../past/story.ts";
 import { oldRestoreTool } from "../peers/old-etcd.ts";
 import { untilTrue } from "../until.ts";
-import { releasedServer, releases } from "./released-build.ts";
+import { releases } from "../released/releases.ts";
+import { releasedServer } from "./released-build.ts";
 
 const sceneOf = (cluster: AgedCluster, program: Program): Parameters<typeof events.write>[0] => ({
   cluster,

@@ -5,13 +5,6 @@ import { join } from "node:path";
 import { run } from "../e2e/command.ts";
 import { projectRoot } from "../project-root.ts";
 
-export const releases = {
-  "0.2.0": "141207b599260fa5b370ce0d28af6879c47d1f74",
-  "0.3.0": "c63661a3d23e2ed04ed5706d689c6c62939513dc",
-  "0.4.0": "6a72aba465d4aa487b98aeb12cd3d0d438929741",
-};
-export const lastRelease = releases["0.4.0"];
-
 /** Returns the path of its `etcd`. A shallow clone lacks the commit: `git fetch --unshallow`. */
 export async function releasedServer(commit: string): Promise<string> {
   const folder = join(projectRoot, ".cache/released", commit.slice(0, 8));

@@ -10,7 +10,8 @@ import type { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { releasedServer, releases } from "./released-build.ts";
+import { releases } from "../released/releases.ts";
+import { releasedServer } from "./released-build.ts";
 
 /** From 20,000 keys on a member writes `member/db.index`, which each version must use or rebuild. */
 const oldKeyCount = 21_000;

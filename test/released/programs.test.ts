@@ -1,6 +1,6 @@
 // The client programs that released versions documented still compile and run, and their exports import.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parseImport } from "../../src/operations/transfer/index.ts";
@@ -10,18 +10,10 @@ import { withAutopilot } from "./released-data.ts";
 
 const read = (file: string): Buffer => readFileSync(join(import.meta.dirname, file));
 
-const pages = [
-  "f5d0398/client",
-  "f5d0398/from-etcd3",
-  "f5d0398/calls",
-  "141207b5/client",
-  "141207b5/from-etcd3",
-  "c63661a3/client",
-  "c63661a3/from-etcd3",
-  "6a72aba4/client",
-  "6a72aba4/reference-client",
-  "6a72aba4/from-etcd3",
-].map((name) => ({ name, text: String(read(`${name}.examples.txt`)) }));
+const pages = globSync("*/*.examples.txt", { cwd: import.meta.dirname })
+  .toSorted()
+  .map((name) => ({ name, text: String(read(name)) }));
+assert.ok(pages.length >= 10);
 
 for (const { name, text } of pages)
   test(`the examples of ${name} print what they printed`, () => checkExamples(text));

@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { etcdctl, run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
+import { folderOf, releases } from "./releases.ts";
 
 /** The files that one release wrote. */
 export class Release {
@@ -29,9 +30,7 @@ export class Release {
 /** The first release with revision times, backups and exports. */
 export const withFirstBackups = new Release("f5d0398");
 /** The releases with the autopilot, limits and backups of format 2. Their folders have the same files. */
-export const withAutopilot = ["141207b5", "c63661a3", "6a72aba4"].map(
-  (commit) => new Release(commit),
-);
+export const withAutopilot = Object.values(releases).map((commit) => new Release(folderOf(commit)));
 
 /** Unpacks the contents of an archive's one folder, or of the folder `only`. */
 export async function unpack(archive: string, folder: string, only?: string): Promise<void> {

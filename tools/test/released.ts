@@ -15,8 +15,8 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { lastRelease } from "../../test/long/released-build.ts";
 import { exceptions } from "../../test/released/exceptions.ts";
+import { lastRelease } from "../../test/released/releases.ts";
 import { conclude, root, runStages, type Stage } from "./stages.ts";
 import { e2eStage, patternOf, selected } from "./test-files.ts";
 

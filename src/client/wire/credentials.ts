@@ -1,6 +1,7 @@
 // The token that calls carry. It is given, or obtained with a user's name and password.
 import { errorText } from "../../base/index.ts";
 import { Code, errors } from "../../core/errors/index.ts";
+import { apiVersion } from "../../release/index.ts";
 import { CallError } from "./call-error.ts";
 import { requireLeader } from "./health.ts";
 import type { Cancel, Host } from "./host.ts";
@@ -20,9 +21,6 @@ export interface CredentialOptions {
 
 type Metadata = Readonly<Record<string, string>>;
 type Authenticate = (name: string, password: string) => Promise<string>;
-
-/** clientv3's minor version. Servers count calls by it. */
-const apiVersion = "3.7";
 
 /** How long callers wait for one call of the credentials function. */
 const loginWaitMs = 10_000;

@@ -1,7 +1,7 @@
 // Puts together what was seen of the cluster, the settings and the directory, and chooses the way.
 import { isAbsolute } from "node:path";
 import type { Etcd } from "../../client/index.ts";
-import { clientChangesSince } from "../../release/index.ts";
+import { apiVersion, clientChangesSince } from "../../release/index.ts";
 import type { Config } from "../../server/config/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import type { MemberSettings } from "../member-settings/index.ts";
@@ -120,7 +120,10 @@ function crossConcerns(
     const advice = "Quorate takes over from 3.5, 3.6 and 3.7, so go to one of those first";
     add("blocker", `the cluster runs etcd ${minor}`, advice);
   }
-  if (directory === undefined && (cluster === undefined || minors.some((one) => one !== "3.7"))) {
+  if (
+    directory === undefined &&
+    (cluster === undefined || minors.some((one) => one !== apiVersion))
+  ) {
     const what = "no data directory was examined, and an old one can hold v2 keys or wrong members";
     add("unknown", what, "run the check on each member's machine, with --data-dir");
   }

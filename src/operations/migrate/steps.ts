@@ -1,4 +1,5 @@
 // The steps of each way, and of its way back.
+import { apiVersion } from "../../release/index.ts";
 
 export type Swap = "rolling" | "stopped" | "single";
 
@@ -16,7 +17,7 @@ export function stepsOf(
   minor: string,
   usesFile: boolean | undefined,
 ): { steps: string[]; wayBack: string[] } {
-  const isOld = minor !== "3.7";
+  const isOld = minor !== apiVersion;
   const start = `start Quorate's etcd with the same user and settings${isOld ? `, and with ${holdOf(usesFile)}` : ""}`;
   const swapping = {
     rolling: [

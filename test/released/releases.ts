@@ -1,0 +1,11 @@
+// The commit of each release that has the autopilot, oldest first. `npm run release:make` adds a line.
+export const releases = {
+  "0.2.0": "141207b599260fa5b370ce0d28af6879c47d1f74",
+  "0.3.0": "c63661a3d23e2ed04ed5706d689c6c62939513dc",
+  "0.4.0": "6a72aba465d4aa487b98aeb12cd3d0d438929741",
+};
+
+export const lastRelease = Object.values(releases).at(-1)!;
+
+/** The name of the folder with a release's fixtures. */
+export const folderOf = (commit: string): string => commit.slice(0, 8);

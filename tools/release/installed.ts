@@ -1,0 +1,57 @@
+// Checks the files of a release as a user gets them.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { connect } from "../../src/client/index.ts";
+import { ServerProcess } from "../../test/e2e/server-process.ts";
+
+export interface Built {
+  /** The folder that `npm run release` wrote. */
+  readonly files: string;
+  readonly version: string;
+  readonly commit: string;
+}
+
+export const output = (program: string, args: readonly string[], cwd?: string): string =>
+  execFileSync(program, args, { cwd, encoding: "utf8", env: { ...process.env, TZ: "UTC" } });
+
+async function checkPrograms(bin: string, { version, commit }: Built): Promise<void> {
+  const reported = JSON.parse(output(join(bin, "quorate"), ["version", "--json"])) as {
+    quorate: string;
+    commit: string;
+  };
+  assert.equal(reported.quorate, version, `the version of ${bin}`);
+  assert.ok(commit.startsWith(reported.commit), `${bin} was built from ${reported.commit}`);
+  await using server = await ServerProcess.start({ kind: "quorate", program: join(bin, "etcd") });
+  output(join(bin, "etcdctl"), [
+    `--endpoints=${server.endpoint}`,
+    "--command-timeout=60s",
+    "put",
+    "a",
+    "1",
+  ]);
+  await using etcd = connect(server.endpoint);
+  assert.equal((await etcd.get("a"))?.text, "1");
+}
+
+/** Installs the package into `scratch`, and returns its folder. Prints what it checked. */
+export async function checkRelease(built: Built, scratch: string): Promise<string> {
+  const { files, version } = built;
+  output("sha256sum", ["--check", "--quiet", "SHA256SUMS"], files);
+  console.log("checked: the checksums");
+  const prefix = join(scratch, "project");
+  mkdirSync(prefix);
+  const archive = join(files, `quorate-${version}.tgz`);
+  output("npm", ["install", "--offline", "--no-audit", "--no-fund", "--prefix", prefix, archive]);
+  await checkPrograms(join(prefix, "node_modules/.bin"), built);
+  console.log("checked: the package installs, names this commit, and serves");
+  const name = `quorate-${version}-${process.platform}-${process.arch}`;
+  if (existsSync(join(files, `${name}.tar.gz`))) {
+    output("tar", ["-xzf", join(files, `${name}.tar.gz`)], scratch);
+    await checkPrograms(join(scratch, name), built);
+    console.log(`checked: ${name}.tar.gz names this commit, and serves`);
+  }
+  console.log("not started: the images, and archives of other systems; the long tier tries those");
+  return join(prefix, "node_modules/quorate");
+}
