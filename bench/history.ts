@@ -1,9 +1,9 @@
 // npm run bench -- history: how fast the console opens history on a store that keeps many revisions.
 //   npm run bench -- history [--revisions 1000000] [--keys 1000] [--runs 5]
-// The quiet key has only old versions. The deleted key is the worst case: only a search through all
-// revisions finds its versions.
+// The quiet key has only old versions. The deleted key and the quiet prefix are the worst cases: only a
+// search through all revisions finds their changes, so the first answer is not yet the whole page.
 import { parseArgs } from "node:util";
-import { ask, startTestConsole } from "../test/console/test-console.ts";
+import { answers, startTestConsole } from "../test/console/test-console.ts";
 import { ServerProcess } from "../test/e2e/server-process.ts";
 import { median } from "./report.ts";
 import { machineText } from "./results.ts";
@@ -38,19 +38,26 @@ const pages = {
   "history of a busy key": { selection: { key: "app/busy/0" } },
   "history of a quiet key": { selection: { key: "app/quiet" } },
   "history of a deleted key": { selection: { key: "app/deleted" } },
+  "changes of a quiet prefix": { selection: { prefix: "app/q" } },
   "newest page of changes": { selection: { prefix: "" } },
   "page of changes in the middle": { selection: { prefix: "" }, cursor: Math.ceil(revisions / 2) },
 };
 
 console.log(`${machineText()}\n${revisions} revisions of ${keys} keys\n`);
-console.log("| page | changes shown | median ms | slowest ms |\n| --- | --- | --- | --- |");
+console.log("| page | changes shown | first answer, ms | slowest | whole page, ms | slowest |");
+console.log("| --- | --- | --- | --- | --- | --- |");
 for (const [name, args] of Object.entries(pages)) {
-  const timesMs: number[] = [];
+  const firstMs: number[] = [];
+  const wholeMs: number[] = [];
   let shown = 0;
   for (let run = 0; run < Number(options.runs); run++) {
     const startMs = performance.now();
-    shown = (await ask<{ items: unknown[] }>(url, "changes", args)).items.length;
-    timesMs.push(Math.round(performance.now() - startMs));
+    for await (const { items } of answers<{ items: unknown[] }>(url, "changes", args)) {
+      wholeMs[run] = Math.round(performance.now() - startMs);
+      firstMs[run] ??= wholeMs[run]!;
+      shown = items.length;
+    }
   }
-  console.log(`| ${name} | ${shown} | ${median(timesMs)} | ${Math.max(...timesMs)} |`);
+  const figures = [firstMs, wholeMs].flatMap((times) => [median(times), Math.max(...times)]);
+  console.log(`| ${[name, shown, ...figures].join(" | ")} |`);
 }

@@ -139,7 +139,12 @@ async function shownBy(
   let shown = "";
   for (const args of requests) {
     if (shown.includes(secret)) break;
-    const line = JSON.stringify(await visitor.first(name, args, more));
+    // A slow search answers several times.
+    const line = JSON.stringify(
+      await (name === "changes"
+        ? Array.fromAsync(visitor.lines(name, args, more))
+        : visitor.first(name, args, more)),
+    );
     const link = /download\/[\w-]+/.exec(line)?.[0];
     // The server breaks a download off if etcd refuses it.
     shown += line + (link && (await visitor.get(link).then(({ text }) => text, String)));

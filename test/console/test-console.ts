@@ -6,7 +6,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Locator, Page } from "playwright-core";
 import { connect, type Etcd } from "../../src/client/index.ts";
-import { type ConsoleOptions, startConsole } from "../../src/console/server/index.ts";
+import { type ConsoleOptions, type Failure, startConsole } from "../../src/console/server/index.ts";
+import type { Clock } from "../../src/io/host/index.ts";
 import { nodeClock } from "../../src/io/host/node/index.ts";
 import { openPage } from "../browser.ts";
 import { waitMsMax } from "../wait-limit.ts";
@@ -22,6 +23,7 @@ export async function startTestConsole(
   endpoints: string[],
   options?: ConsoleOptions,
   commandTimeoutMs = waitMsMax,
+  clock: Clock = nodeClock,
 ): Promise<TestConsole> {
   const access = {
     endpoints,
@@ -29,7 +31,7 @@ export async function startTestConsole(
     login: { username: "", password: "", token: "" },
     commandTimeoutMs,
   };
-  const running = await startConsole(access, nodeClock, { host: "127.0.0.1", port: 0 }, options);
+  const running = await startConsole(access, clock, { host: "127.0.0.1", port: 0 }, options);
   const etcd = connect({ endpoints, timeoutMs: waitMsMax });
   return {
     url: running.url,
@@ -64,23 +66,39 @@ export async function runQuorate(
   };
 }
 
-/** Makes a call as the page does, and returns its last answer. */
-export async function ask<Answer>(
+interface CallOptions {
+  readonly timeZone?: string;
+  readonly token?: string | undefined;
+}
+
+/** Makes a call as the page does, and yields each answer as it comes. */
+export async function* answers<Answer>(
   url: string,
   name: string,
   args: object = {},
-  { timeZone, token = "" }: { timeZone?: string; token?: string | undefined } = {},
-): Promise<Answer> {
+  { timeZone, token = "" }: CallOptions = {},
+): AsyncGenerator<Answer> {
   const response = await fetch(`${url}api/${name}`, {
     method: "POST",
     headers: { origin: new URL(url).origin, authorization: token },
     body: JSON.stringify({ args, timeZone }),
   });
-  const last = (await response.text()).trim().split("\n").at(-1) || "{}";
-  const { answer, failure } = JSON.parse(last) as { answer: Answer; failure?: { message: string } };
-  if (failure !== undefined) throw new Error(failure.message);
-  return answer;
+  // Unlike readline, this does not take U+2028 in a value for the end of a line.
+  let rest = "";
+  for await (const text of response.body!.pipeThrough(new TextDecoderStream())) {
+    const lines = (rest + text).split("\n");
+    rest = lines.pop()!;
+    for (const line of lines) {
+      const { answer, failure } = JSON.parse(line) as { answer: Answer; failure?: Failure };
+      if (failure !== undefined) throw new Error(failure.message);
+      yield answer;
+    }
+  }
 }
+
+/** Returns the last answer of a call. */
+export const ask = async <Answer>(...call: Parameters<typeof answers>): Promise<Answer> =>
+  (await Array.fromAsync(answers<Answer>(...call))).at(-1)!;
 
 /**
  * Runs `body` in a new tab, which must log no error. A failure includes the page's text. The tab's time

@@ -3,11 +3,11 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { Author, ChangeFilter, ChangeSet } from "../../server/index.ts";
-import { type Answer, call, showsAuthors, stream } from "../api.ts";
+import { type Answer, showsAuthors, stream } from "../api.ts";
 import { isVisible, refreshes, sleep, useCall, useTask } from "../loading.ts";
 import { Icon, More, Pending } from "./basics.tsx";
 import { Edits } from "./edits.tsx";
-import { ChangeTime } from "./time.tsx";
+import { ChangeTime, DateAndTime } from "./time.tsx";
 
 type Page = Answer<"changes">;
 
@@ -42,9 +42,10 @@ export function useFeed(filter: ChangeFilter, until?: number) {
   const isLive = !isPaused && isVisible.value && until === undefined;
   const asked = JSON.stringify([filter, until, refreshes.value]);
   const follow = async (abort: AbortSignal): Promise<void> => {
-    let data = await call("changes", { ...filter, cursor: until }, abort);
-    setState({ data, asked });
-    if (!isLive) return;
+    let data: Page | undefined;
+    for await (data of stream("changes", { ...filter, cursor: until }, abort))
+      setState({ data, asked });
+    if (!isLive || data === undefined) return;
     let drawing: Promise<void> | undefined;
     for await (const newer of stream("watch", { ...filter, after: data.revision }, abort)) {
       data = withNewer(data, newer);
@@ -56,7 +57,7 @@ export function useFeed(filter: ChangeFilter, until?: number) {
   };
   useTask(
     async (abort) => {
-      if (!isLive && state.asked === asked) return;
+      if (!isLive && state.asked === asked && state.data?.searchedTo === undefined) return;
       do {
         await follow(abort).catch(
           (error: unknown) => abort.aborted || setState({ error: errorText(error) }),
@@ -86,7 +87,7 @@ export function Feed(props: FeedProps) {
       aria-busy={isLoading}
       onPointerMove={() => (pointerMovedMs = performance.now())}
     >
-      {data.items.length === 0 && data.next === undefined && (
+      {data.items.length === 0 && (data.next ?? data.searchedTo) === undefined && (
         <p class="card empty">{props.empty}</p>
       )}
       <FeedPage {...props} page={data} />
@@ -171,9 +172,20 @@ function ChangeCards({ items, buttons }: Pick<FeedProps, "buttons"> & Pick<Page,
   );
 }
 
-const FeedPage = ({ page: { items, next, compactedAt }, ...props }: FeedProps & { page: Page }) => (
+const FeedPage = ({ page: { items, next, compactedAt, searchedTo }, ...props }: FeedProps & { page: Page }) => (
   <>
     <ChangeCards items={items} buttons={props.buttons} />
+    {searchedTo && (
+      <p class="empty" role="status">
+        Searched back to revision {searchedTo.revision}
+        {searchedTo.time && (
+          <>
+            , <DateAndTime {...searchedTo.time} />
+          </>
+        )}
+        . Looking for older changes…
+      </p>
+    )}
     {next !== undefined && (
       <More key={`before ${next}`} label="Show older changes">
         <OlderPage {...props} cursor={next} />
@@ -189,7 +201,18 @@ const FeedPage = ({ page: { items, next, compactedAt }, ...props }: FeedProps & 
 );
 
 function OlderPage({ cursor, ...props }: FeedProps & { cursor: number }) {
-  const older = useCall("changes", { ...props.feed.filter, cursor });
+  const [older, setOlder] = useState<{ data?: Page; error?: string }>({});
+  const asked = { ...props.feed.filter, cursor };
+  useTask(
+    async (abort) => {
+      try {
+        for await (const data of stream("changes", asked, abort)) setOlder({ data });
+      } catch (error) {
+        if (!abort.aborted) setOlder({ error: errorText(error) });
+      }
+    },
+    [asked, refreshes.value],
+  );
   // New changes would push the older pages away.
   useTask(async () => props.feed.setPaused(true), []);
   return older.data === undefined ? (

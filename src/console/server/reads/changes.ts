@@ -1,5 +1,6 @@
 // Changes by revision, newest first, from history and as they happen.
 import { isCompacted, type WatchEvent } from "../../../client/index.ts";
+import type { Clock } from "../../../io/host/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type ChangeFilter, passes } from "../change-filter.ts";
 import { type Context, currentRevision, eventsBetween, rangeOf } from "../context.ts";
@@ -35,6 +36,8 @@ interface RevisionEvents {
 const revisionsMax = 30;
 const editsMax = 5;
 const readsAtOnce = 64;
+const firstAnswerMs = 500;
+/** A page that has some changes begins no further window after this time. */
 const lookBackMs = 3000;
 /** A page that has some versions of a key leaves a search through more revisions to the next page. */
 const searchedRevisionsMax = 100_000;
@@ -144,51 +147,90 @@ async function isStillDeleted(
   return lacksOne(batch);
 }
 
+interface Search {
+  readonly found: readonly RevisionEvents[];
+  /** The newest revision that has not been searched. */
+  readonly last: number;
+  readonly compactedAt?: number | undefined;
+  readonly isRunning: boolean;
+}
+
 /**
- * Returns changes up to revision `cursor`. etcd reads history only forwards, so this reads ever larger
- * windows further back.
+ * Searches back from `revision` until a page is full. etcd reads history only forwards and up to the
+ * present, so this reads ever larger windows further back. For a deleted key or a quiet prefix, the server
+ * goes through the changes of all keys, which takes seconds in a long history. So from `firstAnswerMs` on,
+ * this yields its state before each wait for a window.
  */
-export async function changes(
+async function* searchBack(
+  context: Context,
+  filter: ChangeFilter,
+  { revision, oldest }: { readonly revision: number; readonly oldest: number },
+): AsyncGenerator<Search> {
+  const { clock } = context;
+  const startedMs = clock.nowMs();
+  let found: RevisionEvents[] = [];
+  let compactedAt: number | undefined;
+  let last = revision;
+  if ("key" in filter.selection) {
+    const { from: key } = rangeOf(context, filter.selection);
+    const versions = await lastVersions(context, key, { revision, countMax: revisionsMax });
+    for (const event of versions.events) if (passes(event, filter)) keep(found, event);
+    last = versions.last;
+  }
+  const isFar = last - oldest > searchedRevisionsMax;
+  const searches = found.length === 0 || (found.length < revisionsMax && !isFar);
+  for (let span = 2 * revisionsMax; searches && last > 1; span *= windowGrowth) {
+    const first = Math.max(1, last - span);
+    const reading = readWindow(context, filter, first, last);
+    if (!(await endsBefore(clock, startedMs + firstAnswerMs, reading)))
+      yield { found, last, isRunning: true };
+    const window = await reading;
+    found = [...found, ...window.found].slice(0, revisionsMax);
+    compactedAt = window.compactedAt;
+    last = compactedAt === undefined ? first - 1 : 0;
+    if (found.length === revisionsMax) break;
+    if (found.length > 0 && clock.nowMs() > startedMs + lookBackMs) break;
+  }
+  if (found.length === revisionsMax) last = found.at(-1)!.revision - 1;
+  yield { found, last, compactedAt, isRunning: false };
+}
+
+function endsBefore(clock: Clock, endMs: number, work: Promise<unknown>): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const cancel = clock.after(Math.max(0, endMs - clock.nowMs()), () => resolve(false));
+    work.finally(cancel).then(() => resolve(true), reject);
+  });
+}
+
+/**
+ * Yields a page of changes up to revision `cursor`. An answer with `searchedTo` is complete only back to that
+ * revision, and the next answer replaces it.
+ */
+export async function* changes(
   context: Context,
   { cursor, ...filter }: ChangeFilter & { cursor?: number | undefined },
 ) {
   const range = rangeOf(context, filter.selection);
   const revision = Math.min(cursor ?? Infinity, await currentRevision(context, range));
-  const untilMs = context.clock.nowMs() + lookBackMs;
-  let found: RevisionEvents[] = [];
-  let compactedAt: number | undefined;
-  let last = revision;
   const reach = cursor === undefined ? await reachOf(context, range.from) : undefined;
-  if ("key" in filter.selection) {
-    const versions = await lastVersions(context, range.from, { revision, countMax: revisionsMax });
-    for (const event of versions.events) if (passes(event, filter)) keep(found, event);
-    last = versions.last;
-  }
-  const isFar = last - (reach?.revision ?? 1) > searchedRevisionsMax;
-  const searches = found.length === 0 || (found.length < revisionsMax && !isFar);
-  for (let span = 2 * revisionsMax; searches && last > 1; span *= windowGrowth) {
-    const first = Math.max(1, last - span);
-    const window = await readWindow(context, filter, first, last);
-    found = [...found, ...window.found].slice(0, revisionsMax);
-    compactedAt = window.compactedAt;
-    last = compactedAt === undefined ? first - 1 : 0;
-    if (found.length === revisionsMax || (found.length > 0 && context.clock.nowMs() > untilMs))
-      break;
-  }
-  if (found.length === revisionsMax) last = found.at(-1)!.revision - 1;
-  if (filter.onlyDeletions === true) {
-    const verdicts = await Promise.all(found.map((each) => isStillDeleted(context, filter, each)));
-    found = found.filter((_, at) => verdicts[at]);
-  }
   const commands = commandsFor(context, watchRecipe(range));
-  return {
-    items: await changeSets(context, found),
-    next: last > 1 ? last : undefined,
-    revision,
-    compactedAt,
-    reach,
-    commands,
-  };
+  const bounds = { revision, oldest: reach?.revision ?? 1 };
+  for await (const { found, last, compactedAt, isRunning } of searchBack(context, filter, bounds)) {
+    const verdicts = await Promise.all(
+      found.map(async (each) => filter.onlyDeletions !== true || isStillDeleted(context, filter, each)),
+    );
+    const searched = isRunning ? [{ revision: Math.min(last + 1, revision) }] : [];
+    const [searchedTo] = await withTimes(context, searched);
+    yield {
+      items: await changeSets(context, found.filter((_, at) => verdicts[at])),
+      next: last > 1 && !isRunning ? last : undefined,
+      searchedTo,
+      revision,
+      compactedAt,
+      reach,
+      commands,
+    };
+  }
 }
 
 /** How far back undo reaches. Undefined if nothing is compacted. */
