@@ -1,29 +1,12 @@
 // Undo, restore, copy, rename and import through the console's server, among leases and other writers.
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { test } from "node:test";
 import { op } from "../../src/client/index.ts";
 import type { Edit } from "../../src/console/server/index.ts";
-import { ServerProcess } from "../e2e/server-process.ts";
-import { ask, startTestConsole } from "./test-console.ts";
+import { startFileConsole } from "./file-console.ts";
+import { ask } from "./test-console.ts";
 
-const server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
-const testConsole = await startTestConsole([server.endpoint]);
-const { url, etcd } = testConsole;
-after(async () => {
-  testConsole[Symbol.dispose]();
-  await server.dispose();
-});
-
-interface Preview {
-  readonly at: number;
-  readonly count: number;
-  readonly isRefused: boolean;
-  readonly edits: Edit[];
-  readonly warnings: string[];
-  readonly options: { name: string; warning?: string }[];
-}
-
-const preview = (action: string, args: object) => ask<Preview>(url, "preview", { action, args });
+const { url, etcd, preview } = await startFileConsole();
 
 /** Returns the report of work that was not finished. */
 const run = async (action: string, args: object) =>

@@ -1,28 +1,13 @@
 // Previews hide nothing, and an edit that conflicts loses neither person's change.
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { test } from "node:test";
 import { op } from "../../src/client/index.ts";
 import type { Edit } from "../../src/console/server/index.ts";
-import { ServerProcess } from "../e2e/server-process.ts";
-import { ask, startTestConsole } from "./test-console.ts";
+import { startFileConsole } from "./file-console.ts";
+import { ask } from "./test-console.ts";
 
-const server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
-const testConsole = await startTestConsole([server.endpoint]);
-const { url, etcd } = testConsole;
-after(async () => {
-  testConsole[Symbol.dispose]();
-  await server.dispose();
-});
+const { url, etcd, preview } = await startFileConsole();
 
-interface Preview {
-  readonly at: number;
-  readonly count: number;
-  readonly isRefused: boolean;
-  readonly edits: Edit[];
-  readonly conflict?: { message: string; theirs: Edit; merge?: { text: string } };
-}
-
-const preview = (action: string, args: object) => ask<Preview>(url, "preview", { action, args });
 const more = (action: string, args: object, start: number, isWhole = false) =>
   ask<Edit[]>(url, "previewMore", { action, args, start, isWhole });
 const linesOf = ({ lines }: Edit, wanted: string): string[] =>

@@ -35,7 +35,8 @@ for (const kind of bothKinds) {
       { selection: { prefix: "app/" }, recent: [104] },
     ];
     for (const { selection, recent } of cases) {
-      const pagesAt = (url: string) => Array.fromAsync(answers<Page>(url, "changes", { selection }));
+      const pagesAt = (url: string) =>
+        Array.fromAsync(answers<Page>(url, "changes", { selection }));
       const summaryOf = ({ items, searchedTo, next }: Page) => [
         items.map(({ revision }) => revision),
         searchedTo?.revision,
