@@ -93,6 +93,8 @@ async function merge(context: StepContext): Promise<void> {
   await inspect("console-merge");
   await press(button(page, "Merge both changes"));
   await sees(field(page, "Value"), "password: new");
+  await button(page, "Merge both changes").waitFor({ state: "detached" });
+  assert.doesNotMatch(await dialog(page).innerText(), /was not saved/);
   await confirm(page, "Save");
   assert.equal((await etcd.get("/billing/db.yaml"))!.text, yaml(2, "new"));
 }

@@ -89,6 +89,24 @@ export function checkSyntax(
   return { syntax, problem, note: problem === undefined ? `Valid ${syntax}` : "" };
 }
 
+/**
+ * The data of JSON or YAML, by the number of its document, with every scalar as text. Undefined for other
+ * text, for a repeated key, and for a value that is too long to check.
+ */
+export function settingsOf(text: string): Record<string, unknown> | undefined {
+  if (text.length > checkedYamlCharactersMax) return undefined;
+  const documents = yamlDocuments(text);
+  if (!isCollection(documents[0]?.contents) || yamlProblem(documents) !== undefined)
+    return undefined;
+  try {
+    const data = documents.map((document) => document.toJS({ maxAliasCount: 10_000 }) as unknown);
+    return Object.fromEntries((JSON.parse(JSON.stringify(data)) as unknown[]).entries());
+  } catch {
+    // An alias is unknown, is used too often, or contains itself.
+    return undefined;
+  }
+}
+
 /** Moves only white space. Throws if the text is not valid, or if its meaning would change. */
 export function layOut(text: string, layout: Layout): string {
   const { syntax, problem } = checkSyntax("", text, layout === "YAML" ? "YAML" : "JSON");

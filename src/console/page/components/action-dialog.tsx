@@ -95,7 +95,8 @@ function useRun({ action, title, onDone }: ActionRequest) {
     }
     refresh();
   };
-  return { stage, results, failure, report, doneCount, run };
+  const forgetFailure = (): void => setFailure(undefined);
+  return { stage, results, failure, report, doneCount, run, forgetFailure };
 }
 
 const reveal = (element: HTMLElement | null): void => element?.scrollIntoView({ block: "center" });
@@ -115,10 +116,13 @@ const ReportView = ({ summary, notes }: Report) => (
 function OpenDialog(props: ActionRequest) {
   const { action, title, verb = title.split(" ")[0], fields = [], isDangerous = false } = props;
   const [values, setValues] = useState(props.args as Values);
-  const change = (changed: object): void => setValues((before) => ({ ...before, ...changed }));
   const settled = useSettled(values);
   const preview = useCall("preview", { action, args: { ...settled, password: undefined } });
-  const { stage, results, failure, report, doneCount, run } = useRun(props);
+  const { stage, results, failure, report, doneCount, run, forgetFailure } = useRun(props);
+  const change = (changed: object): void => {
+    setValues((before) => ({ ...before, ...changed }));
+    forgetFailure();
+  };
   const plan = preview.data;
   const isCurrent =
     !preview.isLoading && Object.keys(values).every((name) => values[name] === settled[name]);

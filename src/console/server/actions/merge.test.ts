@@ -34,3 +34,55 @@ test("a long file is merged, and one of thousands of equal lines is not", () => 
   const same = "}\n".repeat(5000);
   assert.equal(mergeTexts({ base: same, ours: `a\n${same}`, theirs: `${same}z` }), undefined);
 });
+
+test("JSON on one line keeps its spaces", () => {
+  const text = (a: number, b: string) => `{"a": ${a}, "s": [ "x,}", "${b}" ], "b": 2}\n`;
+  assert.deepEqual(mergeTexts({ base: text(1, "y"), ours: text(3, "y"), theirs: text(1, "z") }), {
+    text: text(3, "z"),
+    hasConflicts: false,
+  });
+});
+
+test("an edit does not move to another element of a list that the other person reordered", () => {
+  const json = (...servers: [string, number][]) =>
+    JSON.stringify({ s: servers.map(([h, p]) => ({ h, p })) });
+  const yaml = (...servers: [string, number][]) =>
+    servers.map(([h, p]) => `- h: ${h}\n  p: ${p}\n`).join("");
+  for (const text of [json, yaml]) {
+    const [base, ours] = [text(["a", 1], ["b", 1]), text(["a", 2], ["b", 1])];
+    assert.equal(mergeTexts({ base, ours, theirs: text(["b", 1], ["a", 1]) })?.hasConflicts, true);
+    assert.deepEqual(mergeTexts({ base, ours, theirs: text(["a", 1], ["b", 3]) }), {
+      text: text(["a", 2], ["b", 3]),
+      hasConflicts: false,
+    });
+  }
+});
+
+test("a name that both people add in different places is a conflict, and two names are none", () => {
+  const formats = [
+    (...names: string[]) => `{${names.map((name) => `"${name[0]}":"${name}"`).join()}}`,
+    (...names: string[]) => names.map((name) => `${name[0]}: ${name}\n`).join(""),
+    (...names: string[]) => names.map((name) => `${name[0]}=${name}\n`).join(""),
+  ];
+  for (const text of formats) {
+    const [base, ours] = [text("a", "b"), text("x1", "a", "b")];
+    const merged = mergeTexts({ base, ours, theirs: text("a", "b", "x2") })!;
+    assert.match(merged.text, /<<<<<<< yours\n.*x1[^]*=======\n[^>]*x2.*\n>>>>>>> theirs/);
+    assert.deepEqual(mergeTexts({ base, ours, theirs: text("a", "b", "y") }), {
+      text: text("x1", "a", "b", "y"),
+      hasConflicts: false,
+    });
+  }
+});
+
+test("YAML with several documents, comments and a block of text is merged", () => {
+  const text = (a: number, b: number, c: number) =>
+    `# note ${a}\nscript: |\n  one ${a}\n  two\n  three ${b}\n---\nc: ${c}\n`;
+  assert.deepEqual(
+    mergeTexts({ base: text(1, 1, 1), ours: text(2, 1, 1), theirs: text(1, 3, 4) }),
+    {
+      text: text(2, 3, 4),
+      hasConflicts: false,
+    },
+  );
+});

@@ -1,13 +1,15 @@
 // Merges two edits of one text, line by line.
-import { diff3Merge } from "node-diff3";
 import { isJson } from "../../../operations/values/index.ts";
 import { layOut } from "../syntax.ts";
-
-interface Versions<Text> {
-  readonly ours: Text;
-  readonly base: Text;
-  readonly theirs: Text;
-}
+import { keepsBothChanges } from "./merge-check.ts";
+import {
+  cleanMergeOf,
+  compareLines,
+  mapVersions,
+  mergeLines,
+  type Region,
+  type Versions,
+} from "./merge-lines.ts";
 
 interface Merged {
   readonly text: string;
@@ -15,59 +17,54 @@ interface Merged {
   readonly hasConflicts: boolean;
 }
 
-/** The library's time grows with the pairs of equal lines, and it would hold up everybody's calls. */
-const equalPairsMax = 4_000_000;
-const linesMax = 20_000;
-
 export const hasConflictMarkers = (value: Uint8Array): boolean =>
   /^(<{7} yours|>{7} theirs)\r?$/m.test(String(Buffer.from(value)));
 
-const mapVersions = <From, To>(
-  { ours, base, theirs }: Versions<From>,
-  change: (text: From) => To,
-): Versions<To> => ({ ours: change(ours), base: change(base), theirs: change(theirs) });
-
 const isOneLine = (text: string): boolean => !text.trim().includes("\n");
+
+/** A field, an element or a bracket of JSON, with the white space before it and the comma after it. */
+const jsonPiece = /(?:"[^"\\]*(?:\\.[^"\\]*)*"|[^"{}[\],])+,?|[^],?/g;
 
 /** Undefined if the texts are too long. JSON on one line is merged as if it were indented. */
 export function mergeTexts(versions: Versions<string>): Merged | undefined {
   const texts = [versions.ours, versions.base, versions.theirs];
   if (!texts.some(isOneLine) || !texts.every((text) => isJson(Buffer.from(text))))
-    return mergeLines(versions);
-  const merged = mergeLines(mapVersions(versions, (text) => layOut(text, "JSON")));
+    return mergeByLine(versions);
+  if (texts.every(isOneLine)) {
+    const text = cleanMergeOf(mapVersions(versions, (each) => [...each.match(jsonPiece)!]))?.join(
+      "",
+    );
+    if (text !== undefined && isJson(Buffer.from(text)) && keepsBothChanges(versions, text))
+      return { text, hasConflicts: false };
+  }
+  const merged = mergeByLine(mapVersions(versions, (text) => layOut(text, "JSON")));
   if (merged === undefined || !isOneLine(versions.ours) || !isJson(Buffer.from(merged.text)))
     return merged;
   return { ...merged, text: layOut(merged.text, "compact JSON") };
 }
 
-function isTooLong({ ours, base, theirs }: Versions<string[]>): boolean {
-  if (Math.max(ours.length, base.length, theirs.length) > linesMax) return true;
-  const counts = new Map<string, number>();
-  for (const line of base) counts.set(line, (counts.get(line) ?? 0) + 1);
-  const pairs = [...ours, ...theirs].reduce((sum, line) => sum + (counts.get(line) ?? 0), 0);
-  return pairs > equalPairsMax;
-}
-
-function mergeLines(versions: Versions<string>): Merged | undefined {
+function mergeByLine(versions: Versions<string>): Merged | undefined {
   // A line keeps its carriage return, so that joining the lines changes no byte.
   const lines = mapVersions(versions, (text) => text.split("\n"));
-  if (isTooLong(lines)) return undefined;
   const end = versions.ours.includes("\r\n") ? "\r" : "";
-  let hasConflicts = false;
-  const merged = diff3Merge(lines.ours, lines.base, lines.theirs).flatMap(({ ok, conflict }) => {
-    if (conflict === undefined) return ok;
-    const { a: ours, o: base, b: theirs } = conflict;
-    const neighbours = mergeNeighbours({ ours, base, theirs });
-    if (neighbours !== undefined) return neighbours;
-    hasConflicts = true;
-    return [`<<<<<<< yours${end}`, ...ours, `=======${end}`, ...theirs, `>>>>>>> theirs${end}`];
-  });
-  return { text: merged.join("\n"), hasConflicts };
+  const merged = textOf(mergeLines(lines), end);
+  if (merged === undefined || merged.hasConflicts || keepsBothChanges(versions, merged.text))
+    return merged;
+  return textOf(compareLines(lines), end);
 }
 
-/** diff3 calls changes of neighbouring lines a conflict. In settings, they are two separate settings. */
-function mergeNeighbours({ ours, base, theirs }: Versions<string[]>): string[] | undefined {
-  if (ours.length !== base.length || theirs.length !== base.length) return undefined;
-  if (base.some((line, at) => ours[at] !== line && theirs[at] !== line)) return undefined;
-  return base.map((line, at) => (ours[at] === line ? theirs[at]! : ours[at]!));
+function textOf(regions: readonly Region[] | undefined, end: string): Merged | undefined {
+  if (regions === undefined) return undefined;
+  const lines = regions.flatMap((region) =>
+    Array.isArray(region)
+      ? region
+      : [
+          `<<<<<<< yours${end}`,
+          ...region.ours,
+          `=======${end}`,
+          ...region.theirs,
+          `>>>>>>> theirs${end}`,
+        ],
+  );
+  return { text: lines.join("\n"), hasConflicts: !regions.every((each) => Array.isArray(each)) };
 }
