@@ -146,3 +146,35 @@ test("quorate diff compares two prefixes, and quorate promote names the undo", a
   assert.equal((await quorate(.../quorate (undo \d+ \S+)/.exec(stderr)![1]!.split(" "))).code, 0);
   assert.deepEqual(await state(), production);
 });
+
+test("a misspelt source prefix promotes nothing, and a deletion needs --delete", async () => {
+  await using cluster = await start("quorate");
+  const { quorate, state } = cluster;
+  const mistakes = [
+    ["stagin/", "prod/", "changed"],
+    ["staging", "prod/", "changed"],
+    ["stagin/", "prod/", "--all"],
+    ["staging/", "prod/", "changed", "removed"],
+  ];
+  for (const words of mistakes) {
+    const { code, stderr } = await quorate("promote", ...words);
+    assert.deepEqual([code, stderr.includes("nothing was promoted")], [1, true], stderr);
+  }
+  assert.deepEqual(await state(), production);
+  assert.equal((await quorate("promote", "staging/", "prod/", "removed", "--delete")).code, 0);
+  assert.deepEqual(await state(), { changed: "old", same: "s", own: "prod" });
+});
+
+test("values that differ only in a no-break space show it", async () => {
+  await using cluster = await start("quorate");
+  await cluster.etcd.put("one/title", "a\u00a0b");
+  await cluster.etcd.put("two/title", "a b");
+  const { stdout } = await cluster.quorate("diff", "one/", "two/");
+  assert.match(stdout, /^ {4}- a\\+u\{a0\}b\n {4}\+ a b$/m);
+  const asked = { source: "one/", target: "two/", start: 0 };
+  const { items } = await ask<{ items: Edit[] }>(cluster.url, "environments", asked);
+  assert.deepEqual(
+    items[0]!.lines.map(({ parts }) => parts.join("")),
+    ["a b", String.raw`a\u{a0}b`],
+  );
+});

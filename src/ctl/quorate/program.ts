@@ -62,6 +62,7 @@ const promote: CommandSpec = {
   short: "Copy chosen keys from one environment to another, in one transaction",
   flags: [
     bool("all", "every key of the source that differs; this deletes nothing"),
+    bool("delete", "delete the named keys that only the target has"),
     string(
       "at",
       "take the source as it was at this revision or time, and refuse if the target has changed since",

@@ -67,11 +67,22 @@ function comparableLines(before: Side, after: Side): [string[], string[]] {
     const [older, newer] = [before, after].map((side) =>
       side === undefined ? null : render(side, format),
     );
-    if (older !== undefined && newer !== undefined && older !== newer)
-      return [linesOf(older, newer), linesOf(newer, older)];
+    if (older === undefined || newer === undefined || older === newer) continue;
+    const lines: [string[], string[]] = [linesOf(older, newer), linesOf(newer, older)];
+    if (older === null || newer === null || !differOnlyInSpaces(older, newer)) return lines;
+    return [lines[0].map(withSpacesEscaped), lines[1].map(withSpacesEscaped)];
   }
   return [[], []];
 }
+
+/** Such as the no-break space, which a paste from a web page brings. */
+const unusualSpace = /(?! )\p{Zs}/gu;
+
+export const differOnlyInSpaces = (one: string, other: string): boolean =>
+  one !== other && one.replaceAll(unusualSpace, " ") === other.replaceAll(unusualSpace, " ");
+
+const withSpacesEscaped = (line: string): string =>
+  line.replaceAll(unusualSpace, (space) => `\\u{${space.charCodeAt(0).toString(16)}}`);
 
 /** A final line feed ends the last line. It is written as an escape if only this side has one. */
 function linesOf(text: string | null, other: string | null): string[] {

@@ -1,6 +1,6 @@
 // A value as one short line for a terminal, chosen so that it shows how the value differs from another.
 import { equalBytes, escapeForTerminal, latin1FromBytes } from "../../base/index.ts";
-import { difference } from "./difference.ts";
+import { difference, differOnlyInSpaces } from "./difference.ts";
 import { escapeBytes, textOf } from "./escape.ts";
 import { decodeKubernetes, type KubernetesObject } from "./kubernetes.ts";
 
@@ -45,7 +45,8 @@ export function furtherDifferences(
   { isFull }: { isFull: boolean },
 ): string {
   if (before === undefined || after === undefined) return "";
-  if (!hidesDifference(before, after) && !hidesDifference(after, before)) return "";
+  const lookAlike = differOnlyInSpaces(textOf(before) ?? "", textOf(after) ?? "");
+  if (!lookAlike && !hidesDifference(before, after) && !hidesDifference(after, before)) return "";
   // The summary of a Kubernetes object names or counts all fields that differ.
   if (decodeKubernetes(before) !== undefined && decodeKubernetes(after) !== undefined) return "";
   return difference(before, after, isFull ? "whole" : "terminal")

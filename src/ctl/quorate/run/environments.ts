@@ -9,7 +9,7 @@ import {
   planPromotion,
   whyTooLarge,
 } from "../../../operations/environments/index.ts";
-import { type Change, keyCount } from "../../../operations/history/index.ts";
+import { type Change, keyCount, keyList } from "../../../operations/history/index.ts";
 import { escapeBytes, shellLine } from "../../../operations/values/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { differenceLines, valueFormatter } from "../arguments.ts";
@@ -74,9 +74,31 @@ async function allChanges(call: Call, etcd: Etcd, environments: Environments, re
   for await (const compared of differences(call, etcd, environments, revision)) {
     const change = changeOf(environments.target, compared);
     if (change.wanted !== undefined) changes.push(change);
-    else call.err(`${escapeBytes(change.key)} stays; name it to delete it\n`);
+    else call.err(`${escapeBytes(change.key)} stays; to delete it, name it and add --delete\n`);
   }
   return changes;
+}
+
+/** After a typo in the source prefix, every name would be one that only the target has. */
+async function checkSource(
+  call: Call,
+  etcd: Etcd,
+  { source }: Environments,
+  at: number,
+  changes: readonly Change[],
+): Promise<void> {
+  const deleted = changes.filter(({ wanted }) => wanted === undefined);
+  if (deleted.length > 0 && !call.flags.bool("delete"))
+    throw new ExitError(
+      1,
+      `nothing was promoted, because ${escapeBytes(source)} has no counterpart of ${keyList(deleted)}`,
+      "check the source prefix. --delete deletes what only the target has",
+    );
+  if (call.flags.bool("all") && (await etcd.count({ prefix: source }, { revision: at })) === 0)
+    throw new ExitError(
+      1,
+      `nothing was promoted, because no key begins with ${escapeBytes(source)}`,
+    );
 }
 
 export const promote = (call: Call): Promise<number | void> =>
@@ -84,11 +106,14 @@ export const promote = (call: Call): Promise<number | void> =>
     const names = call.arguments.slice(2).map((name) => Buffer.from(name));
     if (call.flags.bool("all") === names.length > 0)
       throw new ExitError(128, "name the keys to promote, without their prefix, or give --all");
+    if (call.flags.bool("all") && call.flags.bool("delete"))
+      throw new ExitError(128, "--delete takes only keys that you name, not --all");
     const environments = environmentsOf(call);
     const at = await revisionFor(call, etcd, environments);
     const changes = await (names.length === 0
       ? allChanges(call, etcd, environments, at)
       : planPromotion(etcd, environments, names, { revision: at }));
+    await checkSource(call, etcd, environments, at, changes);
     const tooLarge = whyTooLarge(changes);
     if (tooLarge !== undefined) throw new ExitError(1, `nothing was promoted: ${tooLarge}`);
     const writes = changes.length > 0 && !call.flags.bool("dry-run");
