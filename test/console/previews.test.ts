@@ -101,3 +101,11 @@ test("a binary or deleted value is not merged", async () => {
   const { theirs, merge } = (await preview("put", args)).conflict!;
   assert.deepEqual([theirs.kind, merge], ["deleted", undefined]);
 });
+
+test("an import names every key that it skips", async () => {
+  const names = Array.from({ length: 8 }, (_, at) => `run/instance-${at}`);
+  const lines = names.map((key) => JSON.stringify({ key, value: "up", lease: "00000000000000ab" }));
+  const file = { name: "keys.ndjson", base64: btoa(lines.join("\n")) };
+  const { count, leftOut } = await preview("importFile", { file, prefix: "", format: "automatic" });
+  assert.deepEqual({ count, leftOut }, { count: 0, leftOut: names });
+});

@@ -166,6 +166,24 @@ test("CSV keeps its columns, and both its export and its import warn of a lock",
   assert.ok(preview.err.includes(`the file marks no lease: copy/${lock.key}`), preview.err);
 });
 
+test("an import's preview names what it overwrites, and --full every key that it skips", async () => {
+  const names = ["a", "b", "c", "d", "e", "f", "z"];
+  const load = [
+    "import",
+    fileOf("shop.env", names.map((name) => `${name}=1\n`).join("")),
+    "--prefix",
+    "shop/",
+  ];
+  await etcd.put("shop/z", "0");
+  assert.match(
+    (await quorate(etcd, ...load, "--dry-run")).err,
+    /^this would overwrite 1 key: shop\/z$/m,
+  );
+  for (const name of names) await etcd.put(`shop/${name}`, "0");
+  const { err } = await quorate(etcd, ...load, "--if-absent", "--full");
+  assert.deepEqual(err.match(/(?<=^skipped shop\/).*/gm), names);
+});
+
 test("a misspelt profile is refused, but one that another file names is not", async () => {
   const main = fileOf("app.yml", "a: 1\n---\nspring.config.activate.on-profile: prod\na: 2\n");
   const other = fileOf("more.yml", "b: 1\n---\nspring.config.activate.on-profile: eu\nb: 2\n");

@@ -13,6 +13,7 @@ export {
   keyList,
   leaseNote,
   leaseText,
+  namedKeysMax,
   partialText,
   type PlanNote,
   planNotes,

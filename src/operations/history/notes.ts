@@ -5,7 +5,7 @@ import { kubernetesMetadata, escapeBytes } from "../values/index.ts";
 import type { Change, LeftOutReason, Plan, Report } from "./plan.ts";
 import { batchesOf } from "./batches.ts";
 
-const namedKeysMax = 5;
+export const namedKeysMax = 5;
 
 export const unreadHistory = "the history of all keys is too long, or not yours to read";
 

@@ -94,7 +94,7 @@ function ConflictView({ plan: { conflict }, isCurrent, onChange }: PlanProps) {
 
 export function PlanView(props: PlanProps) {
   const { plan, request, values, onChange } = props;
-  const { prompt, warnings = [], options = [], count, edits, steps, commands } = plan;
+  const { prompt, warnings = [], options = [], count, edits, leftOut, steps, commands } = plan;
   return (
     <>
       {prompt && <p class="muted">{prompt}</p>}
@@ -115,6 +115,13 @@ export function PlanView(props: PlanProps) {
       {warnings.map((warning) => (
         <p class="notice warn">{warning}</p>
       ))}
+      {leftOut && (
+        <More label={`Show the ${counted(leftOut.length, "key")} left out`}>
+          <pre class="value" tabIndex={0} role="group" aria-label="Keys left out">
+            {leftOut.join("\n")}
+          </pre>
+        </More>
+      )}
       {count !== undefined && edits && (
         <p>
           {count === 0

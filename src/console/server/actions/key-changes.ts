@@ -7,6 +7,7 @@ import {
   checkLimits,
   keyCount,
   leaseNote,
+  namedKeysMax,
   type Plan as KeyPlan,
   type PlanNote,
   planNotes,
@@ -16,6 +17,7 @@ import {
   reportNotes,
   splitText,
 } from "../../../operations/history/index.ts";
+import { escapeBytes } from "../../../operations/values/index.ts";
 import type { Context } from "../context.ts";
 import { editOf } from "../reads/edit.ts";
 import { writesRecipe } from "../recipes.ts";
@@ -112,7 +114,7 @@ export async function actionPlanOf(
       label: "Go on without the keys that are left out",
       warning: split && `This option ${partialText(plan)}.`,
     });
-  const { changes } = plan;
+  const { changes, leftOut } = plan;
   return {
     at: plan.revision,
     warnings: [
@@ -124,6 +126,7 @@ export async function actionPlanOf(
     isRefused: split !== undefined,
     count: changes.length,
     edits: editsOf(changes),
+    leftOut: leftOut.length > namedKeysMax ? leftOut.map(({ key }) => escapeBytes(key)) : undefined,
     recipe:
       split === undefined && [...batchesOf(changes)].length === 1 ? recipeOf(changes) : undefined,
     run: () => applyWithProgress(context, plan, onConflict),

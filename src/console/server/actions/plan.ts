@@ -16,6 +16,8 @@ export interface Plan {
   readonly count?: number;
   /** Lists the changes, with overwrites and deletions before new keys. */
   readonly edits?: (page: EditPage) => readonly Edit[] | Promise<readonly Edit[]>;
+  /** The keys that stay as they are, if the warnings do not name them all. */
+  readonly leftOut?: readonly string[] | undefined;
   readonly steps?: readonly string[];
   readonly warnings?: readonly string[];
   /** Arguments that the user may switch on, each with the warning that is the reason to offer it. */

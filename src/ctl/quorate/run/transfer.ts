@@ -5,6 +5,7 @@ import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import {
   isLeaseReason,
   keyCount,
+  keyList,
   planWrites,
   type Report,
 } from "../../../operations/history/index.ts";
@@ -47,6 +48,9 @@ export const importKeys = (call: Call): Promise<number | void> =>
       (existing + appeared > 0 ? `, ${existing + appeared} were there and are left alone` : "") +
       (leased.length > 0 ? `, ${leased.length} were skipped for their leases` : "") +
       (plan.unchanged > 0 ? `, ${plan.unchanged} had their values already` : "");
+    const overwritten = plan.changes.filter(({ current }) => current !== undefined);
+    if (call.flags.bool("dry-run") && overwritten.length > 0)
+      call.err(`this would overwrite ${keyCount(overwritten.length)}: ${keyList(overwritten)}\n`);
     const status = await runPlan(call, etcd, plan, {
       // An import sets the file's values, even if a key has changed meanwhile.
       onConflict: ifAbsent ? "skip" : "overwrite",
@@ -55,7 +59,7 @@ export const importKeys = (call: Call): Promise<number | void> =>
       summary: ({ done, conflicts }: Report) => summaryOf(done.length, "put", conflicts.length),
     });
     if (call.flags.bool("full"))
-      for (const { key } of leased) call.err(`skipped ${escapeBytes(key)}\n`);
+      for (const { key } of plan.leftOut) call.err(`skipped ${escapeBytes(key)}\n`);
     if (plan.leftOut.some(({ reason }) => reason === "expired"))
       call.err("hint: --leased imports keys whose lease this cluster lacks. They never expire\n");
     if (call.flags.bool("dry-run")) call.err(`${summaryOf(plan.changes.length, "would be put")}\n`);
