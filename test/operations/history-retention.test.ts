@@ -1,7 +1,7 @@
 // Tests --quorate-history-retention on real members.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { connect } from "../../src/client/index.ts";
+import { connect, op } from "../../src/client/index.ts";
 import { startTestCluster, startTestEtcd } from "../../src/testing/index.ts";
 import { enableAuth } from "../client/servers.ts";
 import { ask, startTestConsole } from "../console/test-console.ts";
@@ -46,6 +46,29 @@ test("a busy cluster with auth writes twice its quota, and no write fails", asyn
   assert.deepEqual(await etcd.maintenance.alarms(), []);
   const { out } = await quorate(etcd, "doctor", `--user=${login.username}:${login.password}`);
   assert.match(out, /not the 30 days of --quorate-history-retention[^]*lack of room/);
+});
+
+test("with little memory, history goes early and frees the index, and no write fails", async (t) => {
+  // A quarter of this holds the index of about 45,000 changes. The quota is far away.
+  t.mock.method(process, "constrainedMemory", () => 4 << 20);
+  await using server = await startTestEtcd({ flags: { "quorate-history-retention": "720h" } });
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs });
+  const puts = Array.from({ length: 100 }, (_, at) => op.put(`key/${at}`, ""));
+  /** The most revisions that were kept, by the oldest of them. */
+  const kept = new Map<number, number>();
+  for (let round = 0; round < 1300; round++) {
+    const { revision } = await etcd
+      .txn()
+      .then(...puts)
+      .commit();
+    const oldest = await etcd.maintenance.oldestRevision();
+    kept.set(oldest, revision - oldest);
+  }
+  const [first = 0, ...later] = kept.values();
+  const figures = JSON.stringify([...kept]);
+  assert.ok(first > 200 && Math.max(first, ...later) < 900, figures);
+  assert.ok(Math.max(...later) > 200, `history grows back in the freed memory: ${figures}`);
+  assert.match((await quorate(etcd, "doctor")).out, /lack of room/);
 });
 
 test("a retention without a unit is refused with an example", async () => {
