@@ -38,7 +38,7 @@ jobs:
           apt-get install -y --no-install-recommends chromium iproute2 maven default-jdk-headless \
             nghttp2-client postgresql protobuf-compiler libprotobuf-dev python3-pip python3-pytest python3-venv strace wine wine64 \
             clang lld musl qemu-user libc6-arm64-cross libstdc++6-arm64-cross \
-            fonts-dejavu-core prometheus umoci runc
+            fonts-dejavu-core nginx prometheus umoci runc
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm run test:long -- ${{ matrix.stages }}
       # The long tier runs one round of the life test, which is too short to show growth. This job is the shortest.

@@ -14,6 +14,7 @@ import {
 } from "../../src/console/server/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { addTeam, makeCertificates, startSharedConsole, Visitor } from "./team.ts";
+import { allOf } from "./test-console.ts";
 
 /** It is in a key, values, a user's name and a role's name that `dev` may not see. No request contains it. */
 const secret = "hush";
@@ -142,7 +143,7 @@ async function shownBy(
     // A slow search answers several times.
     const line = JSON.stringify(
       await (name === "changes"
-        ? Array.fromAsync(visitor.lines(name, args, more))
+        ? allOf(visitor.lines(name, args, more))
         : visitor.first(name, args, more)),
     );
     const link = /download\/[\w-]+/.exec(line)?.[0];

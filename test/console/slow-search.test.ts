@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { ChangeSet } from "../../src/console/server/index.ts";
 import { bothKinds, ServerProcess } from "../e2e/server-process.ts";
 import { ManualClock } from "../manual-clock.ts";
-import { answers, startTestConsole } from "./test-console.ts";
+import { allOf, answers, startTestConsole } from "./test-console.ts";
 
 interface Page {
   readonly items: ChangeSet[];
@@ -35,8 +35,7 @@ for (const kind of bothKinds) {
       { selection: { prefix: "app/" }, recent: [104] },
     ];
     for (const { selection, recent } of cases) {
-      const pagesAt = (url: string) =>
-        Array.fromAsync(answers<Page>(url, "changes", { selection }));
+      const pagesAt = (url: string) => allOf(answers<Page>(url, "changes", { selection }));
       const summaryOf = ({ items, searchedTo, next }: Page) => [
         items.map(({ revision }) => revision),
         searchedTo?.revision,

@@ -54,20 +54,29 @@ export async function startSharedConsole(
   {
     clock = nodeClock,
     trustedProxies = [],
+    proxyOrigin,
     ...options
-  }: ConsoleOptions & { clock?: Clock; trustedProxies?: string[] } = {},
+  }: ConsoleOptions & {
+    clock?: Clock;
+    trustedProxies?: string[];
+    /** The address of a proxy that does the TLS. */
+    proxyOrigin?: string;
+  } = {},
 ) {
   const port = (await freePorts(1))[0]!;
   const login = { username: "", password: "", token: "" };
   const access = { endpoints: [endpoint], tls: undefined, login, commandTimeoutMs: waitMsMax };
-  const sharing = { origin: `https://127.0.0.1:${port}`, tls: member, trustedProxies };
+  const sharing =
+    proxyOrigin === undefined
+      ? { origin: `https://127.0.0.1:${port}`, tls: member, trustedProxies }
+      : { origin: proxyOrigin, tls: undefined, trustedProxies: ["127.0.0.1"] };
   const running = await startConsole(
     access,
     clock,
     { host: "127.0.0.1", port },
     { ...options, sharing },
   );
-  return { url: running.url, [Symbol.dispose]: () => running.close() };
+  return { url: running.url, port, [Symbol.dispose]: () => running.close() };
 }
 
 export interface Line {

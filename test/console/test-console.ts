@@ -96,9 +96,15 @@ export async function* answers<Answer>(
   }
 }
 
+export async function allOf<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const all: Item[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
+
 /** Returns the last answer of a call. */
 export const ask = async <Answer>(...call: Parameters<typeof answers>): Promise<Answer> =>
-  (await Array.fromAsync(answers<Answer>(...call))).at(-1)!;
+  (await allOf(answers<Answer>(...call))).at(-1)!;
 
 /**
  * Runs `body` in a new tab, which must log no error. A failure includes the page's text. The tab's time

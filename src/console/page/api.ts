@@ -21,8 +21,15 @@ async function post(name: CallName, args: unknown, signal: AbortSignal | null): 
   }).catch(() => {
     throw new Error("The console's server does not answer. Is it still running?");
   });
-  if (!response.ok) throw new Error(await response.text());
-  return response;
+  if (response.ok) return response;
+  // The console refuses in plain text. A proxy sends a web page.
+  if (response.headers.get("content-type")?.startsWith("text/html") !== true)
+    throw new Error(await response.text());
+  const hint =
+    response.status === 413 ? "It must accept bodies of 16 MiB." : "Is the console running?";
+  throw new Error(
+    `The proxy in front of the console answered with status ${response.status}. ${hint}`,
+  );
 }
 
 async function* linesOf(response: Response): AsyncGenerator<string> {

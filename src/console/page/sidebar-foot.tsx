@@ -14,7 +14,15 @@ function switchTheme(): void {
   localStorage.setItem("theme", dataset["theme"]);
 }
 
-const signOut = () => call("signOut", {}).then(() => location.reload(), announceError);
+/** The tabs of a shared console have one login, so a sign-out clears them all. */
+const signOuts = new BroadcastChannel("sign-out");
+signOuts.addEventListener("message", () => location.reload());
+
+async function signOut(): Promise<void> {
+  await call("signOut", {});
+  if (login.value?.token === "") signOuts.postMessage("");
+  location.reload();
+}
 
 const shortcuts = {
   "1 … 9": "Go to a view",
@@ -41,7 +49,7 @@ export function Preferences({ user }: { user: string }) {
         </small>
       )}
       {login.value && (
-        <button class="quiet" onClick={signOut}>
+        <button class="quiet" onClick={() => signOut().catch(announceError)}>
           Sign out
         </button>
       )}

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { errorText } from "../../base/index.ts";
 import { call, login, signInRequest } from "./api.ts";
 import { Dialog } from "./components/basics.tsx";
+import { hasDraft, mayDiscardDraft } from "./draft.ts";
 
 export function SignIn() {
   const [problem, setProblem] = useState<string>();
@@ -11,8 +12,17 @@ export function SignIn() {
   const submit = async (form: FormData): Promise<void> => {
     const [name, password] = [form.get("name") as string, form.get("password") as string];
     setProblem(undefined);
+    // A shared console's login has no token. Another person must neither see the open dialog, nor have its
+    // waiting calls made in their name.
+    const startsAnew = login.value?.token === "" && login.value.user !== name;
+    if (startsAnew && !mayDiscardDraft()) return;
     try {
-      login.value = { user: name, token: await call("signIn", { name, password }) };
+      const token = await call("signIn", { name, password });
+      if (startsAnew) {
+        hasDraft.value = false;
+        return location.reload();
+      }
+      login.value = { user: name, token };
       signInRequest.value = undefined;
       request.resolve();
     } catch (error) {

@@ -90,6 +90,7 @@ async function respond(
   if (download !== undefined) {
     response.setHeader("content-type", "application/octet-stream");
     response.setHeader("content-disposition", `attachment; filename="${download.fileName}"`);
+    if (state.sharing !== undefined) markEnd(response);
     return pipeline(download.contents(), response);
   }
   if (!(await sendPageFile(path, request, response)))
@@ -133,9 +134,16 @@ async function respondToCall(
     if (error instanceof NotJsonError) return refuse(response, 400, error.message);
     return void response.end(failureLine(error));
   }
-  if (state.sharing !== undefined) sendKeepAlives(response, state.clock);
+  if (state.sharing !== undefined) sendKeepAlives(markEnd(response), state.clock);
   await pipeline(lines, response);
 }
+
+/**
+ * nginx asks in HTTP/1.0 by default, where only the connection's end ends an answer. Half an export would then
+ * look complete. nginx understands chunks all the same, and passes on that the last one is missing.
+ */
+const markEnd = (response: ServerResponse): ServerResponse =>
+  response.setHeader("transfer-encoding", "chunked");
 
 /** A proxy ends an answer that is silent for a minute, as a live view may be. The page skips empty lines. */
 function sendKeepAlives(response: ServerResponse, clock: Clock): void {

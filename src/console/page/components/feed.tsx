@@ -37,7 +37,9 @@ function withNewer(page: Page, { items, isFull }: Answer<"watch">): Page {
 
 /** With `until`, the list ends at that revision and does not follow the cluster. */
 export function useFeed(filter: ChangeFilter, until?: number) {
-  const [state, setState] = useState<{ data?: Page; error?: string; asked?: string }>({});
+  const [state, setState] = useState<{ data?: Page | undefined; error?: string; asked?: string }>(
+    {},
+  );
   const [isPaused, setPaused] = useState(false);
   const isLive = !isPaused && isVisible.value && until === undefined;
   const asked = JSON.stringify([filter, until, refreshes.value]);
@@ -172,7 +174,10 @@ function ChangeCards({ items, buttons }: Pick<FeedProps, "buttons"> & Pick<Page,
   );
 }
 
-const FeedPage = ({ page: { items, next, compactedAt, searchedTo }, ...props }: FeedProps & { page: Page }) => (
+const FeedPage = ({
+  page: { items, next, compactedAt, searchedTo },
+  ...props
+}: FeedProps & { page: Page }) => (
   <>
     <ChangeCards items={items} buttons={props.buttons} />
     {searchedTo && (

@@ -73,6 +73,9 @@ const Section = ({ kind, groups, count }: Overview[Kind] & { kind: Kind }) => (
   <section class="stack" aria-label={sections[kind].title}>
     <h2>{sections[kind].title}</h2>
     {count === 0 && <p class="muted">{sections[kind].empty}</p>}
+    {kind === "locks" && groups.some((group) => group.count > 1) && (
+      <p class="muted">A semaphore looks like a lock, but its first waiters hold permits too.</p>
+    )}
     <div class="cards wide">
       {groups.map((group) => (
         <GroupCard key={group.name} kind={kind} {...group} />

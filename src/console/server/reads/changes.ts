@@ -217,12 +217,17 @@ export async function* changes(
   const bounds = { revision, oldest: reach?.revision ?? 1 };
   for await (const { found, last, compactedAt, isRunning } of searchBack(context, filter, bounds)) {
     const verdicts = await Promise.all(
-      found.map(async (each) => filter.onlyDeletions !== true || isStillDeleted(context, filter, each)),
+      found.map(
+        async (each) => filter.onlyDeletions !== true || isStillDeleted(context, filter, each),
+      ),
     );
     const searched = isRunning ? [{ revision: Math.min(last + 1, revision) }] : [];
     const [searchedTo] = await withTimes(context, searched);
     yield {
-      items: await changeSets(context, found.filter((_, at) => verdicts[at])),
+      items: await changeSets(
+        context,
+        found.filter((_, at) => verdicts[at]),
+      ),
       next: last > 1 && !isRunning ? last : undefined,
       searchedTo,
       revision,

@@ -1,0 +1,200 @@
+// The guide docs/configuration.md in Chromium: three people with different roles, and the example application.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import type { TestContext } from "node:test";
+import type { Page } from "playwright-core";
+import type { Etcd } from "../../src/client/index.ts";
+import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { projectRoot } from "../project-root.ts";
+import { until } from "../until.ts";
+import { addTeam, passwordOf } from "./team.ts";
+import { button, card, confirm, dialog, field, link, press, retype, sees } from "./test-console.ts";
+
+const team = {
+  developer: { "staging/": "readwrite", "prod/": "read" },
+  releaser: { "staging/": "readwrite", "prod/": "readwrite" },
+  support: { "": "read" },
+} as const;
+
+const settings = (greeting: string): string => `{"greeting":"${greeting}","intervalMs":1000}`;
+
+function startApplication(endpoint: string) {
+  const env = {
+    JOBS_ENVIRONMENT: "prod",
+    ETCD_ENDPOINTS: endpoint,
+    ETCD_USER: "root",
+    ETCD_PASSWORD: passwordOf("root"),
+  };
+  const main = join(projectRoot, "examples/jobs/main.mjs");
+  const child = spawn(process.execPath, [main, "one", "two", "three"], { env });
+  const ended = once(child, "close");
+  let output = "";
+  child.stdout.on("data", (chunk) => (output += String(chunk)));
+  return {
+    async greets(greeting: string): Promise<void> {
+      const address = await until("an instance", async () => /one is at (\S+),/.exec(output)?.[1]);
+      await until(
+        greeting,
+        async () => (await (await fetch(address)).text()).includes(`"${greeting}"`) || undefined,
+      );
+    },
+    async [Symbol.asyncDispose]() {
+      child.kill("SIGKILL");
+      await ended;
+    },
+  };
+}
+
+async function inspect(page: Page, picture: string): Promise<void> {
+  await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
+  await screenshot(page, picture);
+  await assertAccessible(page);
+}
+
+async function fill(root: Etcd): Promise<void> {
+  for (const environment of ["staging", "prod"]) {
+    await root.put(`${environment}/settings`, settings("hello"));
+    await root.put(`${environment}/db/host`, `db.${environment}.internal`);
+    await root.put(`${environment}/db/pool`, "10");
+  }
+}
+
+async function onlyReads(page: Page, url: string): Promise<void> {
+  await sees(card(page, "run/prod/instances"), "3 instances");
+  await sees(card(page, "run/prod/scheduler"), "waiting 2");
+  await inspect(page, "team-services");
+  await page.goto(`${url}?reloaded#keys?key=prod/settings`);
+  await sees(page.locator(".value"), "hello");
+  await card(page, "Revision 5").waitFor();
+  assert.equal(
+    await page.getByRole("button", { name: /Edit|Delete|Undo|New key|Import/ }).count(),
+    0,
+  );
+  assert.equal(await link(page, "Access").count(), 0);
+  const opened = page.waitForEvent("popup");
+  await page.evaluate("void open(location.href)");
+  const otherTab = await opened;
+  await sees(otherTab.locator(".value"), "hello");
+  await press(button(page, "Sign out"));
+  for (const tab of [page, otherTab]) {
+    await sees(tab, "This cluster needs an etcd user");
+    assert.doesNotMatch(await tab.content(), /hello/);
+  }
+  await page.close();
+}
+
+async function handsOver(page: Page, root: Etcd): Promise<void> {
+  await root.put("closed", "hush");
+  await press(button(page, "Edit"));
+  await retype(page, "hush, changed");
+  await sees(dialog(page).locator(".added"), "changed");
+  await page.context().clearCookies();
+  await sees(page, "Your session has expired");
+  const questions: string[] = [];
+  page.on("dialog", (question) => {
+    questions.push(question.message());
+    void question.accept();
+  });
+  await field(page, "User").fill("releaser");
+  await field(page, "Password").fill(passwordOf("releaser"));
+  await press(button(page, "Sign in"));
+  await sees(page, "Signed in as releaser");
+  await sees(page, "Your roles do not allow this");
+  assert.doesNotMatch(await page.content(), /hush/);
+  assert.deepEqual(questions, ["Discard what you typed?"]);
+  await page.close();
+}
+
+async function leavesWriteWaiting(page: Page, root: Etcd): Promise<void> {
+  await press(button(page, "Delete"));
+  await sees(dialog(page), "This will change 1 key");
+  // The login ends between the click and its call.
+  await page.route(
+    "**/api/run",
+    (route) =>
+      page
+        .context()
+        .clearCookies()
+        .then(() => route.fulfill({ body: '{"failure":{"message":"","needsSignIn":true}}\n' })),
+    { times: 1 },
+  );
+  await press(button(dialog(page), "Delete"));
+  await field(page, "User").fill("root");
+  await field(page, "Password").fill(passwordOf("root"));
+  await press(button(page, "Sign in"));
+  await sees(page, "Signed in as root");
+  await sees(page.locator(".value"), "10");
+  assert.equal(await page.locator("dialog").count(), 0);
+  assert.equal((await root.get("prod/db/pool"))?.text, "10");
+}
+
+/** `url` is a shared console of the empty cluster at `endpoint`. */
+export async function teamSteps(t: TestContext, endpoint: string, url: string): Promise<void> {
+  await using root = await addTeam({ endpoints: endpoint }, team);
+  await fill(root);
+  await using application = startApplication(endpoint);
+  await using browser = await launchBrowser();
+  const problems: string[][] = [];
+  async function signIn(user: string, view: string): Promise<Page> {
+    const tab = await openPage(browser, `${url}#${view}`, { ignoreHTTPSErrors: true });
+    problems.push(tab.problems);
+    await confirm(tab.page, "Sign in", { User: user, Password: passwordOf(user) });
+    return tab.page;
+  }
+  const environments = "environments?source=staging/&target=prod/";
+
+  await t.test(
+    "a reader sees the instances and no button that writes, and stays signed in",
+    async () => onlyReads(await signIn("support", "services"), url),
+  );
+
+  await t.test(
+    "a developer edits staging, keeps the draft over a new password, and cannot promote",
+    async () => {
+      const page = await signIn("developer", "keys?key=staging/settings");
+      await press(button(page, "Edit"));
+      await retype(page, settings("hi"));
+      await sees(dialog(page).locator(".added"), "hi");
+      await inspect(page, "team-edit");
+      await root.auth.changePassword("developer", "new");
+      await sees(page, "Your session has expired");
+      await field(page, "Password").fill("new");
+      await press(button(page, "Sign in"));
+      await confirm(page, "Save");
+      await page.goto(`${url}#${environments}`);
+      await sees(page, "You may not change prod/");
+      await card(page, "settings").waitFor();
+      assert.equal(await page.getByRole("checkbox").count(), 0);
+      await page.close();
+    },
+  );
+
+  await t.test(
+    "a releaser promotes one key and undoes that, and the application follows",
+    async () => {
+      const page = await signIn("releaser", environments);
+      await application.greets("hello");
+      await field(page, "settings").and(page.getByRole("checkbox")).press("Space");
+      await inspect(page, "team-environments");
+      await press(button(page, "Promote 1 key"));
+      await confirm(page, "Promote");
+      await application.greets("hi");
+      assert.equal((await root.get("prod/db/host"))!.text, "db.prod.internal");
+      await press(button(page, "Undo"));
+      await sees(dialog(page).locator(".added"), "hello");
+      await inspect(page, "team-rollback");
+      await confirm(page, "Undo");
+      await application.greets("hello");
+    },
+  );
+
+  await t.test("the next person at a tab sees nothing of the dialog that was open", async () =>
+    handsOver(await signIn("root", "keys?key=closed"), root),
+  );
+  await t.test("a write that waits for a sign-in is not made in the next person's name", async () =>
+    leavesWriteWaiting(await signIn("releaser", "keys?key=prod/db/pool"), root),
+  );
+  assert.deepEqual(problems.flat(), []);
+}
