@@ -21,6 +21,7 @@ import { type Interceptor, listenForPeers, type PeerListeners } from "../listen/
 import type { MemberRun } from "./member-run.ts";
 import { lockDataDirectory } from "./open-backend.ts";
 import { linkOfRun, prepareRepair, probesDuringRefill, servingProbes } from "./repair.ts";
+import { checkRestoredLog } from "./restored-log.ts";
 
 /** The optional fields are the autopilot's. */
 export interface Admitted {
@@ -61,6 +62,7 @@ export async function awaitCluster(
   const autopilot = makeAutopilot(run, listening, link, objection);
   makeDirectories(config.dataDirectory, run.host.disk, log);
   const lock = await lockDataDirectory(config.dataDirectory, run.host.disk, log);
+  checkRestoredLog(config, run.host.disk);
   if (!autopilot.open()) {
     run.restart();
     throw new Error("the member starts again on its emptied data directory");

@@ -15,8 +15,10 @@ import { ClusterRecords } from "../../../core/apply/index.ts";
 import { FileBackend } from "../../../io/backend/index.ts";
 import { type Disk, existsOn } from "../../../io/host/index.ts";
 import { readIdentity, readWal, validSnapshotEntries, walExists } from "../../../io/wal/index.ts";
+import type { Config } from "../../config/index.ts";
+import { walDirectoryOf } from "./cluster.ts";
 
-export interface MemberFiles {
+interface MemberFiles {
   readonly disk: Disk;
   readonly dataDirectory: string;
   readonly walDirectory: string;
@@ -30,9 +32,13 @@ interface Database {
   readonly isJustRestored: boolean;
 }
 
-/** Throws if the log is proved not to be the database's. */
-export function checkRestoredLog(files: MemberFiles): void {
-  const { disk, dataDirectory, walDirectory } = files;
+/**
+ * Throws if the log is proved not to be the database's. The caller holds the lock of the data directory, because a
+ * restore that is still running has not put its database there yet.
+ */
+export function checkRestoredLog(config: Config, disk: Disk): void {
+  const [{ dataDirectory }, walDirectory] = [config, walDirectoryOf(config)];
+  const files = { disk, dataDirectory, walDirectory, hasAutopilot: config.autopilot !== undefined };
   let problem: string | undefined;
   try {
     // A repair replaces both, one after the other.

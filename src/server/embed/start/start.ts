@@ -23,14 +23,7 @@ import { makeDirectories } from "./data-directory.ts";
 import { defragmentAtStart } from "./bootstrap-defrag.ts";
 import { ClientDrain } from "../stop/client-drain.ts";
 import { openClientPorts } from "../listen/client-ports.ts";
-import {
-  type BootDeps,
-  bootMember,
-  sha1,
-  type TransportDeps,
-  transportOf,
-  walDirectoryOf,
-} from "./cluster.ts";
+import { type BootDeps, bootMember, sha1, type TransportDeps, transportOf } from "./cluster.ts";
 import type { MemberBackup } from "../../backup/index.ts";
 import type { Config } from "../../config/index.ts";
 import { type Failpoints, loadFailpoints, type MemberHold } from "../../debugging/index.ts";
@@ -83,12 +76,6 @@ export async function startServer(
 ): Promise<Supervisor> {
   const { fail, signal, host = nodeHost } = options;
   logStarting(config, log, host.disk);
-  checkRestoredLog({
-    disk: host.disk,
-    dataDirectory: config.dataDirectory,
-    walDirectory: walDirectoryOf(config),
-    hasAutopilot: config.autopilot !== undefined,
-  });
   const failpoints = await loadFailpoints(process.env, host.clock);
   const supervisor = new Supervisor({ config, log, host, fail }, (run) =>
     startRun(run, { config, log, ...options, ...failpoints }),
@@ -189,6 +176,8 @@ async function openFiles(deps: FileDeps): Promise<Files> {
   const { config, host, log, meter, wake, fail, failpoint } = deps;
   makeDirectories(config.dataDirectory, host.disk, log);
   const directoryLock = await lockDataDirectory(config.dataDirectory, host.disk, log);
+  // The autopilot has checked this, before it could set the database aside.
+  if (config.autopilot === undefined) checkRestoredLog(config, host.disk);
   const correction = await checkOldDirectory(config, host.disk, log);
   const directory = join(config.dataDirectory, "member", "snap");
   const hooks = { meter, wake, onFailure: fail, failpoint };
