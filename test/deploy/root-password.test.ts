@@ -8,6 +8,7 @@ import { connect } from "../../src/client/index.ts";
 import { readRootPassword } from "../../src/server/embed/features/root-password.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
+import { quorate } from "../operations/quorate.ts";
 import { until, untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
@@ -80,6 +81,27 @@ test("the file replaces a root that was made while auth was off, and no other", 
   }
   await restart("second");
   await putAs(server, "second");
+});
+
+test("the doctor notes a file that differs from root's password, whichever has changed", async () => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags: flagsWith("first") });
+  const isNoted = async (password: string): Promise<boolean> => {
+    const user = `--user=root:${password}`;
+    const { out } = await quorate({ endpoints: [server.endpoint] }, "doctor", user);
+    assert.match(out, /^members +ok/m);
+    return out.includes("note: root's password is not the one in --quorate-root-password-file");
+  };
+  const change = async (password: string, next: string): Promise<void> => {
+    await using etcd = connect({ endpoints: server.endpoint, username: "root", password });
+    await etcd.auth.changePassword("root", next);
+  };
+  assert.equal(await isNoted("first"), false);
+  fileWith("second");
+  assert.equal(await isNoted("first"), true);
+  await change("first", "second");
+  assert.equal(await isNoted("second"), false);
+  await change("second", "third");
+  assert.equal(await isNoted("third"), true);
 });
 
 test("a file that does not hold one password is refused", () => {

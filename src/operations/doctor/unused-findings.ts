@@ -21,6 +21,15 @@ export async function unusedFindings(
       "if keys are missing, they may be there: save a snapshot, and restart with ETCD_DATA_DIR " +
       "set to the directory that you want (docs/bitnami.md)",
   }));
+  const stale = having("root-password-stale").map(([name]) => name);
+  if (stale.length > 0)
+    findings.push({
+      severity: "note",
+      what: `root's password is not the one in --quorate-root-password-file of ${stale.join(", ")}`,
+      advice:
+        "the file counts only while auth is off; put the present password into it, " +
+        "or change root's with `etcdctl user passwd root`",
+    });
   const [member] = having("root-password-variable")[0] ?? [];
   if (member === undefined) return findings;
   try {

@@ -8,6 +8,8 @@ export interface ProcessVariables {
   readonly commandLine: readonly string[];
   /** Every flag's effective value, without secrets. */
   readonly settings: Readonly<Record<string, string>>;
+  /** Whether root's password differs from that of --quorate-root-password-file. */
+  isRootPasswordStale(member: EtcdMember): Promise<boolean>;
   fileLimit(): number;
   /** Under the names of Go's runtime.MemStats. */
   memory(): Readonly<Record<string, number>>;
@@ -15,17 +17,19 @@ export interface ProcessVariables {
 
 export const debugVars =
   (member: EtcdMember, variables: ProcessVariables): Handler =>
-  (_request, response) => {
-    const lines = [
-      `"cmdline": ${JSON.stringify(variables.commandLine)}`,
-      `"file_descriptor_limit": ${variables.fileLimit()}`,
-      `"memstats": ${JSON.stringify(variables.memory())}`,
-      `"quorate.settings": ${JSON.stringify(variables.settings)}`,
-      `"raft.status": ${raftStatus(member)}`,
-    ];
-    response.setHeader("Content-Type", "application/json; charset=utf-8");
-    response.end(`{\n${lines.join(",\n")}\n}\n`);
-  };
+  (_request, response) =>
+    void variables.isRootPasswordStale(member).then((isStale) => {
+      const settings = { ...variables.settings, ...(isStale && { "root-password-stale": "true" }) };
+      const lines = [
+        `"cmdline": ${JSON.stringify(variables.commandLine)}`,
+        `"file_descriptor_limit": ${variables.fileLimit()}`,
+        `"memstats": ${JSON.stringify(variables.memory())}`,
+        `"quorate.settings": ${JSON.stringify(settings)}`,
+        `"raft.status": ${raftStatus(member)}`,
+      ];
+      response.setHeader("Content-Type", "application/json; charset=utf-8");
+      response.end(`{\n${lines.join(",\n")}\n}\n`);
+    });
 
 /** Formats raft's Status as Go does, with ids in hexadecimal (raft/status.go). */
 function raftStatus({ raft }: EtcdMember): string {

@@ -43,6 +43,7 @@ const options: HttpOptions = {
   variables: {
     commandLine: ["etcd"],
     settings: {},
+    isRootPasswordStale: async () => false,
     fileLimit: () => 1024,
     memory: () => ({ Alloc: 5 }),
   },
@@ -192,8 +193,10 @@ test("peers get the members with bare 64-bit ids, and the cluster's id", () => {
   assert.equal(headers.get("content-type"), "application/json");
 });
 
-test("/debug/vars tells the process and raft, under etcd's names", () => {
-  const { body, headers } = ask(leadingServer(), "/debug/vars");
+test("/debug/vars tells the process and raft, under etcd's names", async () => {
+  const answer = ask(leadingServer(), "/debug/vars");
+  await new Promise(setImmediate);
+  const { body, headers } = answer;
   assert.equal(headers.get("content-type"), "application/json; charset=utf-8");
   const variables = JSON.parse(body!) as Record<string, unknown>;
   assert.deepEqual(variables["cmdline"], ["etcd"]);

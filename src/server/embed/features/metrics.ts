@@ -33,6 +33,7 @@ import {
 import { type Config, type FeatureGates, type GateName, gateStage } from "../../config/index.ts";
 import type { ListenContext } from "../listen/listen-context.ts";
 import { gitSha, quorateVersion } from "../version.ts";
+import { watchRootPassword } from "./root-password.ts";
 
 /** Clients choose this label, so further versions count as unknown. */
 const clientVersionsMax = 32;
@@ -74,6 +75,7 @@ export class ServerMetrics {
       settings: Object.fromEntries(
         Array.from(config.settings, ([name, value]) => [name, redactValue(name, value)]),
       ),
+      isRootPasswordStale: watchRootPassword(config.rootPasswordFile ?? ""),
       fileLimit: () => stats().fileLimit,
       memory: () => {
         const { heapUsedBytes, heapBytes, residentBytes, allocatedBytes, externalBytes } = stats();

@@ -77,6 +77,34 @@ function warnUnlessRoots({ authenticator, log }: EtcdMember, password: string): 
   });
 }
 
+/**
+ * Returns a function that tells whether auth is on, and root's password is not the one in the file now. Anybody may
+ * call it, so it runs bcrypt only when either has changed.
+ */
+export function watchRootPassword(path: string): (member: EtcdMember) => Promise<boolean> {
+  let last: { key: string; differs: Promise<boolean> } | undefined;
+  return async ({ auth, authenticator }) => {
+    let password: string | undefined;
+    try {
+      password = readRootPassword(path);
+    } catch {
+      // start-files.ts reports a file that cannot be read.
+    }
+    if (password === undefined || !auth.isEnabled) return false;
+    const key = `${auth.revision} ${password}`;
+    if (last?.key !== key) {
+      const { promise: differs, resolve } = Promise.withResolvers<boolean>();
+      last = { key, differs };
+      authenticator.hasPassword(root, password, (matches) => {
+        if (matches instanceof Error) last = undefined;
+        resolve(matches === false);
+      });
+      return await differs;
+    }
+    return await last.differs;
+  };
+}
+
 type Step = (settle: (outcome: Settled | Error | undefined) => void) => void;
 
 function stepsOf({ auth, authenticator, loop }: EtcdMember, password: string): Step[] {
