@@ -59,6 +59,47 @@ export class Holdings<Owner> {
     );
   }
 
+  /** When the timeline's last changes before the time were stored, and its first ones after it. */
+  uploadsAround(timeline: string, timeMs: number): [beforeMs: number, afterMs: number] {
+    const times = this.#changesOf(timeline).map(({ atMs }) => atMs);
+    return [
+      times.findLast((atMs) => atMs <= timeMs) ?? -Infinity,
+      times.find((atMs) => atMs > timeMs) ?? Infinity,
+    ];
+  }
+
+  /** Whether the last batch of a writer has a stamp that is wrong by more than any outage lasts. */
+  endsMisdated(timeline: string): boolean {
+    const ends = new Map(this.#changesOf(timeline).map((upload) => [upload.object.run.id, upload]));
+    return [...ends.values()].some(
+      ({ object, atMs }) => Math.abs(object.timeMs - atMs) > 1_800_000,
+    );
+  }
+
+  /** Whether the timeline has a whole snapshot at or before the revision, and has reached that revision. */
+  holdsRevision(timeline: string, revision: number, stored: ReadonlySet<string>): boolean {
+    const objects = this.#uploads
+      .map(({ object }) => object)
+      .filter(({ run, name }) => run.timeline === timeline && stored.has(name));
+    const bases = objects.filter(
+      (object) =>
+        object.kind === "snapshot" &&
+        object.ending === "" &&
+        partNames(object).every((name) => stored.has(name)),
+    );
+    const ends = [...bases, ...objects.filter(({ kind }) => kind === "changes")];
+    return (
+      bases.some((base) => base.revision <= revision) &&
+      ends.some((end) => end.revision >= revision)
+    );
+  }
+
+  #changesOf(timeline: string): Upload<Owner>[] {
+    return this.#uploads.filter(
+      ({ object }) => object.run.timeline === timeline && object.kind === "changes",
+    );
+  }
+
   /** Whether several clusters have written to the timeline. */
   isShared(timeline: string): boolean {
     const own = this.#uploads.filter(({ object }) => object.run.timeline === timeline);

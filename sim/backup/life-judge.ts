@@ -10,9 +10,14 @@ import type { Life } from "./life.ts";
 import { restoreContext } from "./restore-checks.ts";
 import { tryResolve, tryRestore } from "./restored-state.ts";
 import type { QuietMoment } from "./script.ts";
+import type { Cluster } from "./site.ts";
 
 /** A writer that is killed loses what it has not uploaded, and a probe before an outage may end within it. */
 const troubleAheadMs = 2000;
+/** The writers probe every 500 ms. */
+const probeMs = 600;
+/** Three snapshots are kept, which are 40 s apart. */
+const keptMs = 75_000;
 
 const text = (value: unknown): string => JSON.stringify(value).replaceAll(/\.{9,}/g, "…");
 
@@ -41,7 +46,7 @@ async function judgeChoice(life: Life): Promise<void> {
   const { awaited } = await findPredecessors(archive, { names: ["m0"], peerUrls });
   const named = awaited.map(({ id }) => id);
   hold(
-    named.includes(own!) && (named.length === 1 || life.hasLeapt),
+    named.includes(own!) && (named.length === 1 || endsMisdated(life)),
     "the guard names production's timeline",
     () => `${own} is not ${text(named)}`,
   );
@@ -56,67 +61,144 @@ async function judgeChoice(life: Life): Promise<void> {
   const isQuestion = found.startsWith("several timelines fit");
   hold(
     isQuestion
-      ? (life.copies.length > 0 || life.hasLeapt) && found.includes(own!)
-      : found.includes("has no complete snapshot"),
+      ? (life.copies.length > 0 || endsMisdated(life)) && found.includes(own!)
+      : found.includes("has no complete snapshot") &&
+          own !== life.holdings.timelinesOf(life.production).at(-1),
     "a succession of restores needs no question",
     () => found,
   );
-  note(life, isQuestion ? "several clusters" : "not stored");
+  const question =
+    life.copies.length > 0 ? "a copy had begun" : "a writer ended with a wrong stamp";
+  note(life, `the newest moment: ${isQuestion ? question : "no snapshot yet"}`);
 }
+
+/** A kind of refusal, its message, and whether it is true and could not be avoided. */
+type Reason = readonly [name: string, pattern: RegExp, isTrue: boolean];
+
+const notStored = /^no backup holds|^the backup ends|no complete snapshot|no timeline/;
+
+/** Whether the store was down, or the cluster's writer missing, at some time in the stretch. */
+const isTroubled = ({ troubles }: Life, own: Cluster, fromMs: number, untilMs = fromMs): boolean =>
+  troubles.some(
+    (trouble) =>
+      (trouble.cluster ?? own) === own &&
+      trouble.fromMs - troubleAheadMs <= untilMs &&
+      fromMs <= trouble.untilMs,
+  );
+
+/** The stamps then say that a cluster went on beside its successor, and nothing else in the store says otherwise. */
+const endsMisdated = ({ clusters, holdings }: Life): boolean =>
+  clusters.some((cluster) => holdings.timelinesOf(cluster).some((id) => holdings.endsMisdated(id)));
 
 async function judgeMoment(life: Life, moment: QuietMoment): Promise<void> {
   const { cluster, timeMs, state } = moment;
-  const held = life.holdings
-    .timelinesWith(moment, new Set(await listAll(life.store, "")))
-    .filter((id) => life.holdings.hasBatchAfter(id, timeMs));
-  const isTroubled = life.troubles.some(
-    ({ fromMs, untilMs }) => fromMs - troubleAheadMs <= timeMs && timeMs <= untilMs,
-  );
-  // An idle writer stores a batch once a minute. If it is killed before that, nothing shows that it still ran.
-  const endsIdle = life.troubles.some(({ fromMs }) => timeMs < fromMs && fromMs < timeMs + 61_000);
-  const isOrdinary = held.length > 0 && !isTroubled;
-  const reasons: [name: string, pattern: RegExp, isTrue: boolean][] = [
-    ["backup lagged", /was not running/, isTroubled || (held.length === 0 && endsIdle)],
-    [
-      "not stored",
-      /^no backup holds|^the backup ends|no complete snapshot|no timeline/,
-      !isOrdinary,
-    ],
-    [
-      "wrong clock",
-      /clock was wrong/,
-      life.hasLeapt && (!isOrdinary || life.isBeforeLeap(moment) || life.isAfterLeap(moment)),
-    ],
-    ["users changed", /^users or roles changed/, changesUsersNear(moment, isOrdinary)],
-  ];
-  const judge = (what: string, result: Partial<State> | string, mayAsk = false): void => {
-    const about = (): string => `${what} of ${text(state)} at ${new Date(timeMs).toISOString()}`;
-    if (typeof result !== "string") {
-      const isRight = isDeepStrictEqual({ ...state, ...result }, state);
-      hold(isRight, "a restore gives the state of its moment", () => `${about()}: ${text(result)}`);
-      life.tally.restored++;
-      life.tally.ordinary += Number(isOrdinary);
-      return;
+  const { holdings } = life;
+  const stored = new Set(await listAll(life.store, ""));
+  const held = holdings
+    .timelinesWith(moment, stored)
+    .filter((id) => holdings.hasBatchAfter(id, timeMs));
+  const isOrdinary = held.length > 0 && !isTroubled(life, cluster, timeMs);
+  const ids = holdings.timelinesOf(cluster);
+  const holding = ids.filter((id) => holdings.holdsRevision(id, state.revision, stored));
+  const about = `${text(state)} at ${new Date(timeMs).toISOString()}`;
+  const ageMs = life.clock.wallMs() - timeMs;
+  const isKept = ageMs > troubleAheadMs && ageMs < keptMs && !isTroubled(life, cluster, timeMs);
+  hold(!isKept || holding.length > 0, "retention keeps a recent moment", () => about);
+
+  const judge = (
+    what: string,
+    result: Partial<State> | string,
+    reasons: readonly Reason[],
+  ): void => {
+    if (typeof result === "string") {
+      const [reason] = reasons.find(([, pattern, isTrue]) => isTrue && pattern.test(result)) ?? [];
+      hold(reason !== undefined, "a refusal is true", () => `${what} of ${about}: ${result}`);
+      return note(life, isOrdinary ? `${reason}, at an ordinary moment` : reason!);
     }
-    const [reason] = reasons.find(([, pattern, isTrue]) => isTrue && pattern.test(result)) ?? [];
-    // Without a name, any timeline whose clock has leapt across the time may hold it.
-    const isQuestion =
-      mayAsk &&
-      (result.startsWith("several timelines fit") ||
-        (life.hasLeapt && result.includes("clock was wrong")));
-    hold(reason !== undefined || isQuestion, "a refusal is true", () => `${about()}: ${result}`);
-    note(life, reason ?? "several clusters");
+    const isRight = isDeepStrictEqual({ ...state, ...result }, state);
+    hold(
+      isRight,
+      "a restore gives the state of its moment",
+      () => `${what} of ${about}: ${text(result)}`,
+    );
+    life.tally.restored++;
+    life.tally.ordinary += Number(isOrdinary);
   };
-  const ids = life.holdings.timelinesOf(cluster);
+  const byTime = (timeline: string): Reason[] =>
+    reasonsOf(life, moment, { timeline, held, holding, isOrdinary });
   for (const timeline of isOrdinary ? held : ids) {
-    judge(`a restore by time from ${timeline}`, await restored(life, { timeMs }, timeline));
-    const at = { revision: state.revision };
-    judge(`a revert by revision from ${timeline}`, await reverted(life, at, timeline));
+    judge(
+      `a restore by time from ${timeline}`,
+      await restored(life, { timeMs }, timeline),
+      byTime(timeline),
+    );
+    const result = await reverted(life, { revision: state.revision }, timeline);
+    judge(`a revert by revision from ${timeline}`, result, byTime(timeline).slice(0, 1));
   }
   if (!life.productions.includes(cluster) || !isOrdinary) return;
-  const mayAsk = life.copies.length > 0 || life.hasLeapt;
-  judge("a revert by time", await reverted(life, { timeMs }, ""), mayAsk);
+  judge("a revert by time", await reverted(life, { timeMs }, ""), [
+    ...byTime(held.at(-1)!),
+    ["a copy had begun", /^several timelines fit/, life.copiedMs <= timeMs + 1000],
+    [
+      "a writer ended with a wrong stamp",
+      /^several timelines fit|run backwards or leap/,
+      endsMisdated(life),
+    ],
+  ]);
 }
+
+/** `held` are the timelines that must give the moment's time, and `holding` those that must give its revision. */
+const reasonsOf = (
+  life: Life,
+  moment: QuietMoment,
+  {
+    timeline,
+    held,
+    holding,
+    isOrdinary,
+  }: { timeline: string; held: string[]; holding: string[]; isOrdinary: boolean },
+): Reason[] => [
+  ["no object holds the revision", notStored, !holding.includes(timeline)],
+  ["no snapshot before the time, or no upload after it", notStored, !held.includes(timeline)],
+  [
+    "the cluster wrote while the backup lagged",
+    /was not running/,
+    hasLagged(life, moment, timeline),
+  ],
+  ["the next write has a wrong stamp", /run backwards or leap/, life.isBeforeLeap(moment)],
+  [
+    "users changed beside a wrong stamp",
+    /^users or roles changed while/,
+    changesUsersAtLeap(life, moment),
+  ],
+  [
+    "users changed",
+    /^users or roles changed (?:between|after)/,
+    changesUsersNear(moment, isOrdinary),
+  ],
+];
+
+/**
+ * Whether the cluster wrote so near the time that the backup cannot order the two. A writer that ran knows the
+ * revision at each of its probes. Otherwise nothing is known between two uploads.
+ */
+function hasLagged(life: Life, { cluster, timeMs }: QuietMoment, timeline: string): boolean {
+  if (life.holdings.hasBatchAfter(timeline, timeMs))
+    return (
+      isTroubled(life, cluster, timeMs) &&
+      life.hasWritten(cluster, timeMs - probeMs, timeMs + probeMs)
+    );
+  const [beforeMs, afterMs] = life.holdings.uploadsAround(timeline, timeMs);
+  return life.hasWritten(cluster, beforeMs - probeMs, afterMs);
+}
+
+/** Only their stamps order a change of users and a time at one revision, and one of that revision's is wrong. */
+const changesUsersAtLeap = (life: Life, moment: QuietMoment): boolean =>
+  (life.isBeforeLeap(moment) || life.isAfterLeap(moment)) &&
+  moment.cluster.history.some(
+    ({ revision, users }, at, all) =>
+      revision === moment.state.revision && users.length !== all[at - 1]?.users.length,
+  );
 
 /** The users of a revision are in doubt if they changed next to it, unless the writer was polling then. */
 function changesUsersNear({ cluster: { history }, state }: QuietMoment, isOrdinary: boolean) {

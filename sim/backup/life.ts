@@ -20,6 +20,8 @@ export interface Tally {
 }
 
 interface Stretch {
+  /** The cluster whose writer is missing. Undefined for an outage of the store. */
+  readonly cluster?: Cluster | undefined;
   readonly fromMs: number;
   untilMs: number;
 }
@@ -33,7 +35,8 @@ export class Life extends Script {
   /** When the store was down, or a writer was missing. */
   readonly troubles: Stretch[] = [];
   readonly tally: Tally = { restored: 0, ordinary: 0, refused: {} };
-  hasLeapt = false;
+  /** When the first copy began to write. */
+  copiedMs = Infinity;
   #outage: Stretch | undefined;
 
   get production(): Cluster {
@@ -83,12 +86,18 @@ export class Life extends Script {
 
   /** The writer is killed, and the cluster goes on without one for a while. */
   async changeWriter(cluster: Cluster, writes: number): Promise<void> {
-    const trouble = this.#fromNow(Infinity);
+    const trouble = this.#fromNow(Infinity, cluster);
     this.troubles.push(trouble);
     this.killWriters(cluster);
     await this.write(cluster, writes, 6000);
     await this.#backUp(cluster);
     trouble.untilMs = this.clock.wallMs();
+  }
+
+  /** The cluster's backup ends for good. */
+  lose(cluster: Cluster): void {
+    this.troubles.push(this.#fromNow(Infinity, cluster));
+    this.killWriters(cluster);
   }
 
   /** Production loses its disks, and comes back as it was at a moment, or as late as the store allows. */
@@ -97,8 +106,7 @@ export class Life extends Script {
     const at = moment === undefined ? {} : { revision: moment.state.revision };
     const source = moment?.cluster ?? lost;
     if ((await this.#planOf(source, at)) === undefined) return;
-    this.troubles.push(this.#fromNow(0));
-    this.killWriters(lost);
+    this.lose(lost);
     await this.run(5000);
     const next = await this.#restored(source, at, clusterNames(1, 0).peerUrls[0]!);
     const used = Math.max(...this.productions.map(({ history }) => history.at(-1)!.revision));
@@ -119,6 +127,7 @@ export class Life extends Script {
       `http://spare${this.copies.length}:2380`,
     );
     this.copies.push(copy);
+    this.copiedMs = Math.min(this.copiedMs, this.clock.wallMs());
     this.startWriter(copy, { wallOffsetMs });
     await this.run(3000);
     for (const cluster of [this.production, copy]) await this.put(cluster);
@@ -127,13 +136,13 @@ export class Life extends Script {
 
   /** A writer has stored the first snapshot of a timeline within this time, if the store is up. */
   async #backUp(cluster: Cluster): Promise<void> {
-    this.troubles.push(this.#fromNow(3000));
+    this.troubles.push(this.#fromNow(3000, cluster));
     this.startWriter(cluster, { isCommand: this.random.below(3) === 0 });
     await this.run(3000);
   }
 
-  #fromNow(ms: number): Stretch {
-    return { fromMs: this.clock.wallMs(), untilMs: this.clock.wallMs() + ms };
+  #fromNow(ms: number, cluster?: Cluster): Stretch {
+    return { cluster, fromMs: this.clock.wallMs(), untilMs: this.clock.wallMs() + ms };
   }
 
   /** The operator knows which cluster they mean, and tries its timelines from the last one back. */

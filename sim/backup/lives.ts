@@ -17,12 +17,10 @@ export const lives: Readonly<Record<string, Story>> = {
     const [{ status }] = life.production.writers as [Cluster["writers"][number]];
     await life.write(life.copies[0]!, 3, 45_000);
     hold(status.otherClusters === 1, "a writer reports a copy", () => life.lines.join("\n"));
-    life.troubles.push({ fromMs: life.clock.wallMs(), untilMs: Infinity });
-    life.killWriters(life.production);
+    life.lose(life.production);
     await life.write(life.copies[0]!, 3, 30_000);
   },
   "a copy whose clock is an hour ahead seems to follow production": async (life) => {
-    life.hasLeapt = true;
     await life.copy(hourMs);
     await life.write(life.production, 4, 50_000);
   },
@@ -53,10 +51,17 @@ export const lives: Readonly<Record<string, Story>> = {
     await life.endOutage();
   },
   "a user is added just after the clock has leapt ahead and back": async (life) => {
-    life.hasLeapt = true;
     await life.leap(life.production, hourMs);
     await life.addUser(life.production).then(() => life.note(life.production, 1500));
     await life.run(1500).then(() => life.write(life.production, 2, 1000));
+  },
+  "the clock of a cluster has leapt across the times of the one that is restored from it": async (
+    life,
+  ) => {
+    await life.leap(life.production, hourMs);
+    await life.write(life.production, 3, 1000);
+    await life.recover();
+    await life.write(life.production, 6, 3000);
   },
   "the first restore went to the wrong minute": async (life) => {
     await life.write(life.production, 6);
@@ -104,13 +109,10 @@ async function randomLife(life: Life): Promise<void> {
     () => life.recover(earlier()),
     async () => life.copies.length < 2 && random.below(2) === 0 && life.copy(),
     async (cluster) => {
-      if (cluster === life.production) return;
-      life.troubles.push({ fromMs: life.clock.wallMs(), untilMs: life.clock.wallMs() });
-      life.killWriters(cluster);
+      if (cluster !== life.production) life.lose(cluster);
     },
     async (cluster) => {
       if (random.below(2) === 0) return;
-      life.hasLeapt = true;
       await life.leap(cluster, pick([hourMs, -hourMs]));
     },
   ];

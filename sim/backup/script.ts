@@ -27,6 +27,8 @@ export class Script extends Site {
   readonly quietMoments: QuietMoment[] = [];
   /** When the clocks of a cluster's writers leapt. */
   readonly #leaps: { cluster: Cluster; timeMs: number; revision: number }[] = [];
+  /** When each write that made a revision was acknowledged. */
+  readonly #writes: { cluster: Cluster; timeMs: number }[] = [];
   /** How many restores the judge required to succeed. */
   requiredRestores = 0;
   #count = 0;
@@ -43,6 +45,12 @@ export class Script extends Site {
   isAfterLeap({ cluster, state }: QuietMoment): boolean {
     return this.#leaps.some(
       (leap) => leap.cluster === cluster && leap.revision + 1 === state.revision,
+    );
+  }
+
+  hasWritten(cluster: Cluster, fromMs: number, untilMs: number): boolean {
+    return this.#writes.some(
+      (write) => write.cluster === cluster && fromMs <= write.timeMs && write.timeMs <= untilMs,
     );
   }
 
@@ -178,6 +186,8 @@ export class Script extends Site {
   }
 
   #record(cluster: Cluster, change: Partial<State>): void {
+    if ((change.revision ?? 0) > stateOf(cluster).revision)
+      this.#writes.push({ cluster, timeMs: this.clock.wallMs() });
     cluster.history.push({ ...stateOf(cluster), ...change });
   }
 }

@@ -180,6 +180,9 @@ function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pai
   // The last pair is the slack after the end, which no clock has stamped.
   const sound = crossings.filter((pair) => pair[1] === before || !isLeap(pair));
   if (crossings.length === 0 || revisionsOf(sound).length === 1) return sound[0];
+  // A leap that was undone does not make a timeline hold the times before its beginning or after its end.
+  if (sound.length === 0 && (timeMs < stamps[0]!.timeMs || timeMs >= before.timeMs))
+    return undefined;
   throw backwards(timeMs, revisionsOf(crossings));
 }
 
