@@ -86,6 +86,7 @@ test("a cluster that has lost its data is told so, until that is acknowledged", 
   await site.refuses(/records no data loss/, "backup", "acknowledge", timeline);
   await losses(0);
   assert.deepEqual(await doctor(`--dir=${site.folder}`), []);
+  assert.match(await site.run("restore", `--data-dir=${site.home}/new`), /^restored revision 31 /);
   assert.match(
     await site.run("restore", `--data-dir=${site.home}/r`, `--timeline=${timeline}`),
     /revision 21 /,

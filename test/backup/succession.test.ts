@@ -94,3 +94,18 @@ test("a copy with another key does not stop production's backup, and a restore a
   );
   assert.match(await site.run("backup", "list"), /must choose among these with --timeline/);
 });
+
+test("a restore at production's address asks, if a copy was tried elsewhere after production had died", async () => {
+  await using site = new Site();
+  await using production = await ServerProcess.start({ kind: "quorate", flags: quick });
+  await backUp(site, production, 2);
+  await using copy = await site.restored("quorate", "--auto-bump");
+  await backUp(site, copy, 1);
+  const at = ({ peerUrl }: ServerProcess): string[] => [
+    "restore",
+    `--data-dir=${site.home}/r`,
+    `--initial-cluster=default=${peerUrl}`,
+  ];
+  await site.refuses(/several timelines fit.*\n.*match this cluster's\n/, ...at(production));
+  assert.match(await site.run(...at(copy)), /^restored revision 1\d{9} /);
+});

@@ -8,7 +8,7 @@ import { readDataLosses } from "../archive/data-loss.ts";
 import { DamagedObjectError } from "../archive/envelope.ts";
 import { byPoint, type Point, pointText, timeText } from "../archive/names.ts";
 import type { Span, Timeline } from "../archive/timeline.ts";
-import { candidatesOf } from "../candidates.ts";
+import { candidatesOf, hasPeerUrl } from "../candidates.ts";
 import {
   follows,
   inspectTimeline,
@@ -182,13 +182,30 @@ async function planAmong(
 const isOneHistory = (reports: readonly TimelineReport[]): boolean =>
   reports.every((report, at) => at === 0 || follows(report, reports[at - 1]!));
 
-/** Whether the last timeline has taken the place of all others: it continues them, or was restored after them. */
+/** Whether the last timeline has taken the place of all others, through gaps, restores and acknowledged losses. */
 async function isLastCurrent(archive: Archive, timelines: readonly Timeline[]): Promise<boolean> {
   const reports = await inspectTimelines(archive, timelines);
   const [only, ...others] = candidatesOf(reports);
-  const isSuccessor = others.length === 0 && only === reports.at(-1) && only?.isRestored === true;
-  return isSuccessor || isOneHistory(reports);
+  if (others.length > 0 || only !== reports.at(-1)) return isOneHistory(reports);
+  const since = reports.slice(
+    Math.max(
+      0,
+      reports.findLastIndex(({ isRestored }) => isRestored),
+    ),
+  );
+  return since
+    .slice(1)
+    .every((next, at) => follows(next, since[at]!) || replaces(next, since[at]!));
 }
+
+/**
+ * Whether the same cluster, or one on its machines, has gone on without the earlier writes, and an operator has
+ * acknowledged that. A writer that records peer URLs also records such a loss, and only `acknowledge` removes it.
+ */
+const replaces = (later: TimelineReport, earlier: TimelineReport): boolean =>
+  earlier.lostBy === undefined &&
+  later.peerUrls !== undefined &&
+  (earlier.clusterId === later.clusterId || hasPeerUrl(earlier, later.peerUrls));
 
 function warningOf({ timeline, at, target }: Plan, isExact: boolean): string | undefined {
   if (!isExact) {

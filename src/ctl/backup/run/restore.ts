@@ -30,7 +30,17 @@ export const restore = (call: Call): Promise<void> =>
     const token = flags.string("initial-cluster-token") || undefined;
     const [founders, at, users] = [membersOf(call), momentOf(call), usersChoiceOf(call)];
     const stored = await workspace.archive.timelines();
-    const plan = await resolveMoment(workspace, stored, { at, timeline: flags.string("timeline") });
+    const hasUrls = ["initial-cluster", "initial-advertise-peer-urls"].some((name) =>
+      flags.isChanged(name),
+    );
+    const peerUrls = hasUrls
+      ? [...parseInitialCluster(founders.initialCluster).values()].flat()
+      : [];
+    const plan = await resolveMoment(workspace, stored, {
+      at,
+      timeline: flags.string("timeline"),
+      peerUrls,
+    });
     const { revision: last } = plan.target;
     const revisionBump = isAutoBump
       ? chooseBump(stored, last, workspace.host.clock.wallMs())
