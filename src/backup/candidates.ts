@@ -56,7 +56,10 @@ export const findCandidates = async (
   peerUrls?: readonly string[],
 ): Promise<TimelineReport[]> => candidatesOf(await inspectTimelines(archive, stored), peerUrls);
 
-function peerUrlsText(report: TimelineReport, ownUrls: readonly string[] | undefined): string {
+export function peerUrlsText(
+  report: TimelineReport,
+  ownUrls: readonly string[] | undefined,
+): string {
   if (report.peerUrls === undefined) return "peer URLs unknown";
   const match = hasPeerUrl(report, ownUrls) ? ", which match this cluster's" : "";
   return `peer URLs ${report.peerUrls.map(printable).join(" ")}${match}`;

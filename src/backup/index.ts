@@ -21,6 +21,7 @@ export {
   candidatesOf,
   candidateText,
   findCandidates,
+  peerUrlsText,
   identityText,
 } from "./candidates.ts";
 export { findPredecessors, type Predecessors } from "./predecessors.ts";

@@ -100,13 +100,50 @@ export const sequences: Drills = {
     }
   },
 
+  "a restore that is killed during its start and forgotten, and then another loss": async (
+    site,
+  ) => {
+    const { machines, writer } = site;
+    const [m1, ...others] = machines;
+    await writer.stop();
+    await backedUp(site);
+    for (const machine of machines) await machine.paste("systemctl stop etcd");
+    await killAt(m1, `${restore} --yes`, "\\[3/");
+    // The command may have been quicker than the kill.
+    await m1.paste(`sed -i 's/"isFinished": true/"isFinished": false/; s/"start"$/"build"/' /etc/etcd/recovery.json
+      systemctl stop etcd; rm -r /var/lib/etcd/*`);
+    const output = await agree(m1, restore);
+    assert.match(output, /^restored revision/m);
+    await follow(site, output, others);
+  },
+
+  "a restore from a spare snapshot, whose store has not seen the cluster's revisions": async (
+    site,
+  ) => {
+    const { machines, writer } = site;
+    const [m1, ...others] = machines;
+    await writer.stop();
+    await site.admin(`(unset \${!QUORATE_BACKUP_S3*}; quorate backup save --dir spare)`);
+    const spare = `${restore} --dir ${site.workstation.home}/spare`;
+    let highest = 0;
+    for (const command of [`${restore} --again`, spare]) {
+      await backedUp(site);
+      for (const machine of machines) await machine.paste("systemctl stop etcd");
+      const output = await agree(m1, command);
+      const { begins } = restoredBy(output);
+      assert.ok(begins > highest + 1e9, output);
+      highest = begins;
+      await follow(site, output, others);
+    }
+  },
+
   "an install that is killed, on a new machine": async (site) => {
     const [, , m3] = site.machines;
     await site.unpack(m3);
     const install = "quorate-*/bin/quorate install m3.setup";
     for (const line of ["copy", "write /etc/etcd/ca.crt", "run systemctl daemon-reload"])
       await killAt(m3, install, line);
-    await m3.paste(install);
+    await m3.paste(`${install}; test -e /etc/systemd/etcd.enabled`);
     await agree(m3, disk);
   },
 };

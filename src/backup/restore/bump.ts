@@ -15,12 +15,21 @@ const elapsedMsMax = 10 * 365 * 86_400_000;
 export const highestRevision = (stored: readonly Timeline[]): number =>
   stored.reduce((highest, { newest }) => Math.max(highest, newest.revision), 0);
 
-/** The amount to add to the restored `revision`. It depends on the clock, so choose it once for all members. */
-export function chooseBump(stored: readonly Timeline[], revision: number, nowMs: number): number {
+/**
+ * The amount to add to the restored `revision`. It depends on the clock, so choose it once for all members.
+ * `seenRevision` is the highest that is known from elsewhere, such as from a member's own files.
+ */
+export function chooseBump(
+  stored: readonly Timeline[],
+  revision: number,
+  nowMs: number,
+  seenRevision = 0,
+): number {
   // The timeline that has been silent longest gives a start that no running writer moves.
   const sinceMs = stored.reduce((min, { lastWrite }) => Math.min(min, lastWrite.timeMs), nowMs);
   const elapsedMs = Math.floor(Math.min(nowMs - sinceMs, elapsedMsMax));
-  return highestRevision(stored) + marginRevisions + revisionsPerMs * elapsedMs - revision;
+  const highest = Math.max(highestRevision(stored), seenRevision);
+  return highest + marginRevisions + revisionsPerMs * elapsedMs - revision;
 }
 
 /** Says so if a cluster that begins at `bumped` would use revisions that the store has seen. */

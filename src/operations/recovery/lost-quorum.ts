@@ -29,6 +29,9 @@ interface Options {
   readonly withStore: WithStore | undefined;
 }
 
+const reused =
+  "Their revisions are used again, so restart the programs that watch keys or hold locks.";
+
 export const lostQuorum = (options: Options): Case<Survivor> => ({
   command: `quorate recover quorum --lost ${options.lost.toSorted().join()}`,
   // The flag is added only while the member is stopped, so one that runs with it is being forced.
@@ -79,7 +82,7 @@ export const lostQuorum = (options: Options): Case<Survivor> => ({
     const lost = `Writes after revision ${survivor.revision}, if there were any. As in etcd, that includes those which are in the log of ${self.name}, but which it did not know to be committed.`;
     return {
       details: survivor,
-      lost: [lost, ...doubts],
+      lost: [lost, reused, ...doubts],
       ...(isResumed && { done: interrupted.done }),
     };
   },

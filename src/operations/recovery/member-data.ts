@@ -62,14 +62,17 @@ export function clusterIdIn({ walDirectory }: Directories): string | undefined {
   return identity && id64Hex(identity.clusterId);
 }
 
+/** The revision in the database of a stopped member. Undefined if there is none that can be read. */
+export const revisionIn = (member: LocalMember): Promise<number | undefined> =>
+  newestRevision(nodeDisk, join(memberOf(member), "snap/db")).catch(() => undefined);
+
 /** What the files of a stopped member hold, as far as that can be read. */
 export async function dataText(member: LocalMember): Promise<string> {
   const path = join(memberOf(member), "snap/db");
   if (!existsSync(path)) return `${member.dataDirectory} holds no database`;
-  const revision = await newestRevision(nodeDisk, path).then(
-    (found) => `at revision ${found} or later`,
-    () => "that cannot be read now",
-  );
+  const found = await revisionIn(member);
+  const revision =
+    found === undefined ? "that cannot be read now" : `at revision ${found} or later`;
   return `${member.dataDirectory} holds a database of cluster ${clusterIdIn(member) ?? "unknown"} ${revision}`;
 }
 

@@ -60,6 +60,6 @@ export async function addFlags(
   if (entries.every(([flag, value]) => settings?.get(flag) === value)) return;
   removeFlags(member);
   refuse(
-    `${path} cannot give the member --${Object.keys(flags).join(" and --")}. Follow "Without the autopilot" in docs/recovery.md`,
+    `${path} cannot give the member --${Object.keys(flags).join(" and --")}. Follow docs/recovery-by-hand.md`,
   );
 }

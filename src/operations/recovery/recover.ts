@@ -15,7 +15,7 @@ import {
   type Step,
   writeDurably,
 } from "../machine/index.ts";
-import type { LocalMember } from "./local-member.ts";
+import { type LocalMember, readLocalMember } from "./local-member.ts";
 import { clearStaging, dataText } from "./member-data.ts";
 import { hasAddedFlags, removeFlags } from "./one-start.ts";
 
@@ -62,6 +62,8 @@ export interface Case<Details> {
     member: LocalMember,
     peers: Peers,
   ) => "begun" | "done" | undefined;
+  /** Whether a later loss has taken away what that step did. */
+  readonly isUndone?: (details: Details, member: LocalMember) => boolean;
   /** Returns a sentence if there is nothing to do. @throws when the recovery would be wrong. */
   readonly propose: (situation: Situation<Details>) => Promise<Proposal<Details> | string>;
   /** The step that must not be repeated has the name "commit", and the last one "start". */
@@ -106,13 +108,26 @@ function refuseWhileUnfinished(last: ReturnType<typeof readPlan>, command: strin
   );
 }
 
-export async function recover<Details>(
+/** systemd finishes the start of an interrupted run, so that plan may still be open at the next loss. */
+function lastPlan<Details>(
   member: LocalMember,
+  recovery: Case<Details>,
+): Plan<unknown> | undefined {
+  const last = readPlan();
+  if (last === undefined || caseOf(last.command) !== caseOf(recovery.command)) return last;
+  const isUndone =
+    last.done.includes("commit") && recovery.isUndone?.(last.details as Details, member);
+  return isUndone ? undefined : last;
+}
+
+export async function recover<Details>(
+  given: LocalMember,
   recovery: Case<Details>,
   dialog: Dialog,
 ): Promise<void> {
   const { say, confirm, isAgain } = dialog;
-  const last = readPlan();
+  let member = given;
+  const last = lastPlan(member, recovery);
   const isSame = last?.command === recovery.command && !isAgain;
   if (!isSame && !isAgain) refuseWhileUnfinished(last, recovery.command);
   const peers = await askPeers(member.config);
@@ -142,7 +157,10 @@ export async function recover<Details>(
     if (confirm !== undefined) save(own);
   }
   // The member must not be forced by a reboot, if this run refuses to force it.
-  if (confirm !== undefined && hasAddedFlags(member)) removeFlags(member);
+  if (confirm !== undefined && hasAddedFlags(member)) {
+    removeFlags(member);
+    member = (await readLocalMember())!;
+  }
   const [interrupted, finished] = own?.isFinished ? [undefined, own] : [own, undefined];
   const proposal = await recovery.propose({
     ...peers,
@@ -157,19 +175,17 @@ export async function recover<Details>(
       say(line);
     return;
   }
-  const begun = new Date().toISOString().replace(/\.\d+/, "");
-  const fresh = {
-    command: recovery.command,
-    begun,
-    aside: `aside.${begun.replaceAll(/[-:]/g, "")}`,
-    isFinished: false,
-  };
   const plan = {
-    ...(proposal.done ? interrupted! : fresh),
+    ...(proposal.done ? interrupted! : newPlan(recovery.command)),
     details: proposal.details,
     done: [...(proposal.done ?? [])],
   };
   await carryOut(member, recovery, plan, { dialog, peers, lost: proposal.lost });
+}
+
+function newPlan(command: string): Omit<Plan<unknown>, "details" | "done"> {
+  const begun = new Date().toISOString().replace(/\.\d+/, "");
+  return { command, begun, aside: `aside.${begun.replaceAll(/[-:]/g, "")}`, isFinished: false };
 }
 
 async function carryOut<Details>(

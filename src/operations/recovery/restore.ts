@@ -8,6 +8,7 @@ import {
   inspectTimeline,
   type Moment,
   type Plan as MomentPlan,
+  peerUrlsText,
   pointText,
   resolveMoment,
   restoreCluster,
@@ -28,6 +29,7 @@ import {
   moveAside,
   placeStaged,
   prepareFolders,
+  revisionIn,
   stagingOf,
 } from "./member-data.ts";
 import { type Case, type Plan, type Proposal, type Situation, systemctl } from "./recover.ts";
@@ -78,6 +80,7 @@ export const restore = (options: Options): Case<Details> => ({
   command: options.command,
   commitState: ({ clusterId }, member) =>
     clusterId !== undefined && clusterIdIn(member) === clusterId ? "done" : undefined,
+  isUndone: ({ clusterId }, member) => clusterIdIn(member) !== clusterId,
 
   async propose(situation) {
     const done = situation.finished && whyDone(situation, situation.finished);
@@ -184,18 +187,23 @@ function choose(
       peerUrls: peerUrlsOf(member),
     });
     const { revision } = plan.target;
+    // The store may be a spare one, which has not seen the revisions of an earlier restore.
+    const seen = isRunning(self) ? self.revision : await revisionIn(member);
     const bump =
-      recorded?.bump ?? options.bump ?? chooseBump(stored, revision, context.host.clock.wallMs());
+      recorded?.bump ??
+      options.bump ??
+      chooseBump(stored, revision, context.host.clock.wallMs(), seen);
     const collision =
       options.bump === undefined ? collisionText(stored, revision + bump) : undefined;
     if (recorded !== undefined && (recorded.revision !== revision || collision !== undefined))
       refuse("the backup has gone on since the unfinished plan was made. Add --again to plan anew");
     found(`the backup has ${momentText(plan)}`);
-    found(`that is of ${timelineText(await inspectTimeline(context.archive, plan.timeline))}`);
+    const report = await inspectTimeline(context.archive, plan.timeline);
+    found(`that is of ${timelineText(report)}, ${peerUrlsText(report, peerUrlsOf(member))}`);
     const own =
-      isRunning(self) && self.revision > revision
+      seen !== undefined && seen > revision
         ? [
-            `${self.name} itself has revision ${self.revision}, which stays in the files that are moved aside.`,
+            `${self.name} itself has revision ${seen}, which stays in the files that are moved aside.`,
           ]
         : [];
     const details = recorded ?? {
