@@ -1,5 +1,7 @@
 // The planned changes of docs/production.md, while the application writes.
 import assert from "node:assert/strict";
+import { untilTrue } from "../until.ts";
+import type { Machine } from "./machine.ts";
 import { block } from "./shell.ts";
 import type { Drills } from "./site.ts";
 
@@ -29,6 +31,22 @@ export const newCa: Drills = {
 };
 
 export const growth: Drills = {
+  "the console, which is turned on, and gets new certificates": async (site) => {
+    const { machines, workstation } = site;
+    const serves = async ({ address }: Machine): Promise<boolean> => {
+      const page = `curl -sSf --cacert ca.crt https://${address}:2378/`;
+      return /<html/i.test((await workstation.attempt(page)).output);
+    };
+    await site.admin(block("In the production setup 1"));
+    for (const machine of machines) {
+      assert.match(await site.update(machine), /restart etcd/);
+      await untilTrue("the console serves", () => serves(machine));
+    }
+    await site.admin("quorate certs renew m1 console");
+    for (const machine of machines)
+      assert.doesNotMatch(await site.update(machine), /restart|stays as it is/);
+  },
+
   "a fourth machine, which leaves again": async (site) => {
     const { machines, spare, workstation } = site;
     const [m1, m2] = machines;

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { untilTrue } from "../until.ts";
 import { releases } from "./archives.ts";
 import { growth, newCa } from "./changes.ts";
+import { configFile } from "./config-file.ts";
 import { losses } from "./losses.ts";
 import { fires, startPrometheus, untilSeries } from "./prometheus.ts";
 import { sequences } from "./sequences.ts";
@@ -88,7 +89,9 @@ try {
   await drill("the setup", setUp);
   const hasAutopilot = !initFlags.includes("autopilot");
   const drills =
-    set === "slow" ? { ...sequences, ...(hasAutopilot && growth) } : { ...newCa, ...losses };
+    set === "slow"
+      ? { ...sequences, ...(hasAutopilot && growth), ...configFile }
+      : { ...newCa, ...losses };
   for (const [name, loss] of Object.entries(drills)) {
     if (words.length === 0 || words.some((word) => name.includes(word))) await drill(name, loss);
   }

@@ -91,8 +91,9 @@ def execute():
         os.chown(path, user.pw_uid, user.pw_gid)
     variables = {"PATH": "/usr/bin:/bin", "NOTIFY_SOCKET": NOTIFY, "INVOCATION_ID": os.urandom(16).hex()}
     variables.update(value.split("=", 1) for value in settings("Environment"))
-    variables.update(pairs(settings("EnvironmentFile")[0].lstrip("-")))
-    [program], calls = settings("ExecStart"), allowed_calls()
+    for path in glob.glob(settings("EnvironmentFile")[0].lstrip("-")):
+        variables.update(pairs(path))
+    command, calls = settings("ExecStart")[-1].split(), allowed_calls()
     families = {getattr(socket, name) for name in settings("RestrictAddressFamilies")[0].split()}
     os.umask(int(settings("UMask")[0], 8))
     os.chdir("/")
@@ -101,7 +102,7 @@ def execute():
     os.setgid(user.pw_gid)
     os.setuid(user.pw_uid)
     load_filters(calls, families)
-    os.execve(program, [program], variables)
+    os.execve(command[0], command, variables)
 
 
 def supervise():

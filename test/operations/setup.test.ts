@@ -79,7 +79,8 @@ test("a machine's file is private, and has no key of the CA, of root or of anoth
     "s3.credentials",
   ]);
   assert.match(settings, /^ETCD_QUORATE_BACKUP_RETENTION_AGE=7d$/m);
-  assert.doesNotMatch(settings, /example|@/);
+  assert.match(settings, /^ETCD_QUORATE_HISTORY_RETENTION=720h$/m);
+  assert.doesNotMatch(settings, /example|@|CONSOLE/);
   for (const name of ["m2.setup", "ca.key", "backup.key", "root.password", "s3.credentials"])
     assert.equal(statSync(join(folder.path, name)).mode & 0o777, 0o600);
   const before = folder.all();
@@ -114,6 +115,42 @@ test(
     );
   },
 );
+
+test("--console gives each member the console at its own address, and a certificate without a name", async () => {
+  const folder = newFolder();
+  const output = await folder.run(`init a=db.example.com b=fd00::2 c=10.0.0.3 ${store} --console`);
+  assert.match(
+    output,
+    /at https:\/\/db.example.com:2378, https:\/\/\[fd00::2\]:2378, https:\/\/10.0.0.3:2378\./,
+  );
+  const { settings, files } = folder.machine("a");
+  assert.match(
+    settings,
+    /CONSOLE=0.0.0.0:2378\n.*URL=https:\/\/db.example.com:2378\n.*=\/etc\/etcd\/a.crt\n/,
+  );
+  assert.equal(files["console.key"], folder.read("console.key"));
+  assert.equal(folder.certificate("console").subject, "O=console");
+  assert.match(await folder.run("init --console"), /^no file has changed/);
+  assert.equal(await folder.run("init"), "no file has changed\n");
+  assert.match(await folder.run("certs renew --all"), /whoever uses them: root\./);
+  assert.equal(folder.machine("b").files["console.crt"], folder.read("console.crt"));
+  await folder.run("init --console=false");
+  assert.doesNotMatch(folder.read("a.setup"), /CONSOLE|console\.key/);
+
+  const other = newFolder();
+  await other.run(three);
+  await other.run("certs issue console");
+  await other.refuses("init --console", /needs a certificate without a name/);
+});
+
+test("a setup that keeps an hour of history and two days of backups stays as it is", async () => {
+  const folder = newFolder();
+  await folder.run(three);
+  folder.shell("sed -i '/HISTORY_RETENTION/d; /RETENTION_AGE/d' etcd.conf");
+  await folder.run(`${three} m4=10.0.0.4 --console`);
+  for (const name of ["etcd.conf", "m1.setup", "m4.setup"])
+    assert.doesNotMatch(folder.read(name), /HISTORY_RETENTION|RETENTION_AGE/);
+});
 
 test("bad input is refused with its cause", async () => {
   const folder = newFolder();

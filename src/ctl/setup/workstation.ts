@@ -65,6 +65,7 @@ export function init(call: Call): Promise<void> {
       machines: call.arguments,
       removed: call.flags.strings("remove"),
       flags: given,
+      hasConsole: call.flags.isChanged("console") ? call.flags.bool("console") : undefined,
       credentials: credentialsOf(call),
       storeCa: fileOf(call, "s3-endpoint-ca", /BEGIN CERTIFICATE/, "certificate"),
     }),

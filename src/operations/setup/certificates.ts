@@ -2,7 +2,7 @@
 import { type Certificate, CertificatePool, whyNotValidFor } from "../../io/x509/index.ts";
 import { refuse } from "../machine/index.ts";
 import { certificatesOf, type Identity, issueInto } from "./authority.ts";
-import { writeMachineFiles } from "./machine-file.ts";
+import { fileNameOf, writeMachineFiles } from "./machine-file.ts";
 import {
   checkName,
   hostOf,
@@ -104,7 +104,9 @@ export async function renewCertificates(
       urls === undefined ? identityOf(last!) : memberIdentity(folder, name, hostOf(urls));
     await issueInto(folder, name, identity, days);
   }
-  const others = chosen.filter((name) => !members.has(name));
+  // The console's certificate travels in the machines' files too.
+  const installed = Object.values(variablesIn(folder.read("etcd.conf") ?? "")).map(fileNameOf);
+  const others = chosen.filter((name) => !members.has(name) && !installed.includes(`${name}.crt`));
   if (others.length > 0)
     folder.notes.push(`Give the new .crt and .key to whoever uses them: ${others.join(", ")}.`);
   writeMachineFiles(folder);

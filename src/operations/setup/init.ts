@@ -8,6 +8,7 @@ import { refuse, variableOf, withVariables } from "../machine/index.ts";
 import { createAuthority, issueInto } from "./authority.ts";
 import { certificateOf, issuedIn, memberIdentity } from "./certificates.ts";
 import { checkSettings } from "./check-settings.ts";
+import { consoleSettings, prepareConsole } from "./console.ts";
 import { writeMachineFiles } from "./machine-file.ts";
 import {
   hostOf,
@@ -29,6 +30,8 @@ export interface InitOptions {
   readonly removed: readonly string[];
   /** Values for the members' flags, by their names. An empty one removes the setting. */
   readonly flags: ReadonlyMap<string, string>;
+  /** Turns the shared console on or off. Undefined leaves it as it is. */
+  readonly hasConsole?: boolean | undefined;
   /** The texts of the store's credentials file and CA file. */
   readonly credentials?: string | undefined;
   readonly storeCa?: string | undefined;
@@ -54,6 +57,7 @@ export async function initSetup(folder: SetupFolder, options: InitOptions): Prom
   if (unknown !== undefined) refuse(`etcd.conf has no member "${unknown}"`);
   const members = changedMembers(membersOf(old), options);
   const text = withVariables(before, {
+    ...consoleSettings(old, options.hasConsole),
     ...changedSettings(old, options),
     ...(listText(members) !== listText(membersOf(old)) && {
       ETCD_INITIAL_CLUSTER: listText(members),
@@ -76,6 +80,7 @@ export async function initSetup(folder: SetupFolder, options: InitOptions): Prom
   folder.edit("etcd.conf", text);
   writeSecrets(folder, variables, isInUse ? old : {}, options);
   await writeCertificates(folder, members, isInUse);
+  if (options.hasConsole) await prepareConsole(folder, text);
   for (const [name, urls] of members)
     await checkSettings(variablesIn(settingsOf(text, name, hostOf(urls))));
   writeOperatorFiles(folder, text, before);
@@ -84,14 +89,16 @@ export async function initSetup(folder: SetupFolder, options: InitOptions): Prom
     folder.notes.push(
       "Keep a copy of this folder in a safe place. Without backup.key, no backup can be restored.",
     );
-  if (members.size % 2 === 0)
-    folder.notes.push(`${members.size} members survive no more losses than ${members.size - 1}.`);
-  if (options.removed.length > 0)
-    folder.notes.push(
-      `Afterwards run systemctl disable --now etcd on ${options.removed.join(", ")}.`,
-    );
+  folder.notes.push(...memberNotes(members, options));
   writeMachineFiles(folder);
 }
+
+const memberNotes = ({ size }: MemberList, { removed }: InitOptions): string[] => [
+  ...(size % 2 === 0 ? [`${size} members survive no more losses than ${size - 1}.`] : []),
+  ...(removed.length > 0
+    ? [`Afterwards run systemctl disable --now etcd on ${removed.join(", ")}.`]
+    : []),
+];
 
 /** The pattern's members and store are examples. */
 const withoutExamples = (pattern: string): string =>

@@ -15,6 +15,10 @@ interface Placed {
   readonly notes: string[];
 }
 
+/** The console reads these again when they change. */
+const isConsoleTls = (flag: string): boolean =>
+  /^quorate-console-(?:https-)?(?:cert|key)$/.test(flag);
+
 /** `config` is what the member will start with. Each file goes where that names it. */
 export function placeFiles(
   file: MachineFile,
@@ -43,7 +47,7 @@ export function placeFiles(
       const ownStartMs = own === text ? 0 : (certificatesOf(own)[0]?.notBeforeMs ?? 0);
       if (ownStartMs > file.writtenMs && !allowsOlder) refuseOlder(path);
       others.set(path, text);
-    } else if (own === undefined || own === text) others.set(path, text);
+    } else if (own === undefined || own === text || isConsoleTls(flag)) others.set(path, text);
     else if (
       /(?:encryption-key|root-password)-file$/.test(flag) ||
       baseline.digests[name] === digestOf(text)

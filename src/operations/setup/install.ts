@@ -6,7 +6,7 @@ import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { redactValue } from "../../io/host/index.ts";
 import { canonicalIp } from "../../io/x509/index.ts";
-import type { Config } from "../../server/config/index.ts";
+import { type Config, flagTable } from "../../server/config/index.ts";
 import {
   askPeers,
   isRunning,
@@ -20,6 +20,7 @@ import {
   settingsFile,
   type Step,
   userOf,
+  variableOf,
   withVariables,
   writeDurably,
 } from "../machine/index.ts";
@@ -57,27 +58,29 @@ export async function planInstall(
 ): Promise<InstallPlan> {
   const file = readMachineFile(path);
   const service = readService(join(releaseFolder(), "deploy/etcd.service"))!;
-  const own = readIfExists(settingsFile);
+  const own = await ownSettings(service);
   await checkMachine(file, service, own);
   const recorded = own === undefined ? undefined : readIfExists(recordFile);
   const last = recorded === undefined ? undefined : (JSON.parse(recorded) as Installed);
   if (last !== undefined && last.writtenMs > file.writtenMs && !allowsOlder)
     refuseOlder("the one that was installed last");
   const baseline = last ?? baselineByHand(file, own ?? "");
-  const { changes, kept, config } = await planSettings(file, service, { own, baseline });
+  const { changes, left, kept, config } = await planSettings(file, service, { own, baseline });
   const isChanged = Object.keys(changes).length > 0;
   const placed = placeFiles(file, { config, baseline, allowsOlder });
   const folders = folderSteps(config, service);
   const isNew = own === undefined || service.path.startsWith(releaseFolder());
-  const due = isNew
-    ? "start"
-    : isChanged || placed.needsRestart || folders.length > 0
-      ? "restart"
-      : last?.due;
+  const due =
+    isNew || last?.due === "start"
+      ? "start"
+      : isChanged || placed.needsRestart || folders.length > 0
+        ? "restart"
+        : last?.due;
   const record = (installed: Installed) =>
     writeDurably(recordFile, `${JSON.stringify(installed, undefined, 2)}\n`, 0o600);
   const installed = {
-    settings: file.settings,
+    // What is left to the operator is named again by each install, until it is done.
+    settings: left === undefined ? file.settings : baseline.settings,
     digests: digestsOf(file.files),
     writtenMs: file.writtenMs,
   };
@@ -87,7 +90,7 @@ export async function planInstall(
     ...folders,
     ...[...placed.texts].flatMap(([target, text]) => fileStep(target, text, service.user)),
     ...(isChanged ? [settingsStep(file, own, changes)] : []),
-    ...(await serviceSteps(due, service)),
+    ...(await serviceSteps(due, service, { isNew })),
     { text: "", run: () => record(installed) },
   ];
   const notes = [
@@ -98,17 +101,34 @@ export async function planInstall(
     ...placed.notes,
     ...versionNotes(),
   ];
+  if (left !== undefined)
+    notes.push(
+      `The member does not read ${settingsFile}. Set these in ${service.configFile ?? service.path} yourself, and restart it: ${changesText(left)}`,
+    );
   if (due === "start")
     notes.push(`A new cluster serves once all its machines run and reach the backup store.`);
   return { steps, notes };
 }
 
-/** `own` is the machine's etcd.conf, if it has one. */
+/** The machine's etcd.conf, or what its --config-file says in that form. Undefined on a new machine. */
+async function ownSettings({ configFile, settings }: Service): Promise<string | undefined> {
+  if (configFile === undefined) return readIfExists(settingsFile);
+  const config = await checkSettings(settings.environment, settings.argv);
+  const given = [...config.settings].filter(
+    ([flag, value]) => value !== flagTable.get(flag)?.initial,
+  );
+  return withVariables(
+    "",
+    Object.fromEntries(given.map(([flag, value]) => [variableOf(flag), value])),
+  );
+}
+
+/** `own` is the machine's etcd.conf, if it has one. `left` are changes that the member would not read there. */
 async function planSettings(
   file: MachineFile,
   service: Service,
   { own, baseline }: { own: string | undefined; baseline: Baseline },
-): Promise<{ changes: Variables; kept: string[]; config: Config }> {
+): Promise<{ changes: Variables; left?: Variables; kept: string[]; config: Config }> {
   const { environment, argv } = service.settings;
   const wanted = variablesIn(file.settings);
   const versions = {
@@ -120,13 +140,14 @@ async function planSettings(
     own === undefined
       ? { changes: wanted, kept: [] }
       : mergeSettings(versions, { hasData: hasData(await checkSettings(environment, argv)) });
-  const config = await checkSettings({ ...environment, ...changes }, argv);
-  if (Object.keys(changes).length === 0) return { changes, kept, config };
-  if (!service.environmentFiles.includes(settingsFile) || service.configFile !== undefined)
-    refuse(
-      `the member does not take its settings from ${settingsFile}. Set these yourself: ${changesText(changes)}`,
-    );
-  checkAddresses(config);
+  const isOurs =
+    service.environmentFiles.includes(settingsFile) && service.configFile === undefined;
+  const isChanged = Object.keys(changes).length > 0;
+  if (own === undefined && !isOurs)
+    refuse(`${service.path} does not read ${settingsFile}; remove that unit`);
+  const config = await checkSettings({ ...environment, ...(isOurs && changes) }, argv);
+  if (isChanged && !isOurs) return { changes: {}, left: changes, kept, config };
+  if (isChanged) checkAddresses(config);
   return { changes, kept, config };
 }
 
@@ -220,7 +241,11 @@ function settingsStep(file: MachineFile, own: string | undefined, changes: Varia
   };
 }
 
-async function serviceSteps(due: Installed["due"], { settings }: Service): Promise<Step[]> {
+async function serviceSteps(
+  due: Installed["due"],
+  { settings }: Service,
+  { isNew }: { isNew: boolean },
+): Promise<Step[]> {
   const systemctl = (...words: string[]): Step => ({
     text: `run systemctl ${words.join(" ")}`,
     run: () => run("systemctl", ...words),
@@ -228,11 +253,13 @@ async function serviceSteps(due: Installed["due"], { settings }: Service): Promi
   if (due === undefined) return [];
   const reload = systemctl("daemon-reload");
   // The first members cannot serve until the others run, so their start does not wait.
-  if (due === "start") return [reload, systemctl("enable", "--now", "--no-block", "etcd")];
+  if (isNew) return [reload, systemctl("enable", "--now", "--no-block", "etcd")];
+  // An interrupted first install may have started the member with other settings, and may not have enabled it.
+  const before = due === "start" ? [reload, systemctl("enable", "etcd")] : [reload];
   const peers = await askPeers(await checkSettings(settings.environment, settings.argv));
   const { self, others } = peers;
   if (!isRunning(self) || !self.hasLeader)
-    return [reload, systemctl("restart", "--no-block", "etcd")];
+    return [...before, systemctl("restart", "--no-block", "etcd")];
   // A cluster of one or two stops for every restart.
   const voters = self.members.filter(({ isLearner }) => !isLearner);
   if (voters.length > 2 && servingWithout(peers) === undefined)
@@ -241,5 +268,5 @@ async function serviceSteps(due: Installed["due"], { settings }: Service): Promi
       ...others.map((peer) => `  ${peerText(peer)}`),
       "Bring the others back first. Remove one that is gone for good with etcdctl member remove",
     );
-  return [reload, systemctl("restart", "etcd")];
+  return [...before, systemctl("restart", "etcd")];
 }

@@ -58,12 +58,12 @@ export function settingsOf(pattern: string, name: string, host: string): string 
   const changes: Record<string, string> = {};
   for (const [variable, value = ""] of Object.entries(variables)) {
     // A member listens only on addresses.
-    const isListen = variable.startsWith("ETCD_LISTEN_");
+    const isListen = variable.startsWith("ETCD_LISTEN_") || variable === "ETCD_QUORATE_CONSOLE";
     const address = isListen && isIP(withoutBrackets(host)) === 0 ? "0.0.0.0" : host;
     let own = value.replaceAll("@name@", name).replaceAll("@ip@", address);
     if (modelUrls !== undefined && variable.endsWith("_URLS"))
       own = own.replaceAll(`//${hostOf(modelUrls)}:`, `//${address}:`);
-    if (modelUrls !== undefined && /(?:CERT|KEY)_FILE$/.test(variable))
+    if (modelUrls !== undefined && /(?:CERT|KEY)(?:_FILE)?$/.test(variable))
       own = own.replace(`/${model}.`, `/${name}.`);
     if (variable === "ETCD_NAME") own = name;
     if (own !== value) changes[variable] = own;
