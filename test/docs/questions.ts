@@ -17,7 +17,7 @@ export const questions: Readonly<Record<string, string>> = {
   uninstall: "install",
   "EACCES npm install": "install",
   "3 node cluster with systemd": "production",
-  "hardware requirements": "production",
+  "hardware requirements": "reference/setup",
   mTLS: "security",
   RBAC: "security",
   "rotate certificates": "security",

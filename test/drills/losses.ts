@@ -40,8 +40,8 @@ async function quorumIsLost(site: Site): Promise<{ survivor: number; backup: num
   return { survivor: Number(position.exec(report)![1]), backup: Number(stored.exec(report)![1]) };
 }
 
-/** Returns the revision that the backup had reported, and the command for the timeline that the doctor names. */
-async function loseAllDisks(site: Site): Promise<{ backup: number; command: string }> {
+/** Returns the revision that the backup had reported, and the timeline that the doctor names. */
+async function loseAllDisks(site: Site): Promise<{ backup: number; timeline: string }> {
   const revision = await backedUp(site);
   await powerOff(site.machines);
   await site.writer.stop();
@@ -49,16 +49,15 @@ async function loseAllDisks(site: Site): Promise<{ backup: number; command: stri
   await powerOnEmpty(site.machines);
   await fires("DataLoss");
   const waits = /^critical: .*has lost data, and no empty one is bootstrapped.*?(\d{8}T\d+Z-\w+)/m;
-  const timeline = waits.exec(await site.doctor(waits))![1]!;
-  // An earlier drill has left a history that disagrees, so the command would ask.
-  const command = `${block("Restore the whole cluster 2").trim()} --timeline ${timeline}`;
-  return { backup: revision, command };
+  return { backup: revision, timeline: waits.exec(await site.doctor(waits))![1]! };
 }
 
 /** No more may be lost than the command prints, and no revision may be used again. */
 async function loseAllAndRestore(site: Site, kills: readonly number[]): Promise<string> {
-  const { backup, command } = await loseAllDisks(site);
+  const { backup, timeline } = await loseAllDisks(site);
+  const command = block("Restore the whole cluster 2");
   const output = await withKills(site.machines[0], command, kills);
+  if (kills.length === 0) assert.ok(output.includes(`of timeline ${timeline}`), output);
   const { revision, begins } = restoredBy(output);
   assert.ok(revision >= backup && begins > Math.max(...site.writer.record.values()), output);
   console.log(`the restore lost ${site.writer.forgetAfter(revision)} acknowledged writes`);
@@ -184,10 +183,10 @@ export const losses: Drills = {
     await fires("AutopilotWaits");
     await site.doctor(/^critical: .*m2 has stopped serving, because it may hold writes/m);
     for (const machine of [m2, m3]) await machine.paste(block("Restore the whole cluster 1"));
-    await m2.paste(block("Members hold different data 1"));
+    await m2.paste(block("Save the keys of a stopped member 1"));
     for (const machine of [m2, m3]) await withKills(machine, block("A lost disk 1"), [2]);
     site.copy(m2, workstation, "saved.ndjson");
-    await site.admin(block("Members hold different data 2"));
+    await site.admin(block("Save the keys of a stopped member 2"));
     await site.admin(block("The cluster has lost data 1", `timeline=${timeline}`));
   },
 

@@ -8,8 +8,10 @@ import { projectRoot } from "../project-root.ts";
 
 /** By the heading of their section and their place in it, such as "A full disk 2". */
 const blocks = new Map<string, ReturnType<typeof fencesOf>[number]>(
-  ["production", "recovery"]
-    .flatMap((page) => readFileSync(join(projectRoot, `docs/${page}.md`), "utf8").split(/^##? /m))
+  ["production", "recovery", "recovery-by-hand", "shared-console"]
+    .flatMap((page) =>
+      readFileSync(join(projectRoot, `docs/${page}.md`), "utf8").split(/^#{1,3} /m),
+    )
     .flatMap((section) =>
       fencesOf(section)
         .filter(({ remark }) => /test\/(?:long\/)?drills/.test(remark))

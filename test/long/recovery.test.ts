@@ -1,4 +1,4 @@
-// The blocks of docs/recovery.md that test/drills leaves out, on a cluster of three with auth and mTLS, and
+// The blocks of docs/recovery-by-hand.md and docs/backup.md that no other test runs, on a cluster of three with auth and mTLS, and
 // without the autopilot. After each loss the cluster must hold every write, and the doctor must
 // agree.
 import assert from "node:assert/strict";
@@ -10,7 +10,9 @@ import { test } from "node:test";
 import { projectRoot } from "../project-root.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
-const page = readFileSync(join(projectRoot, "docs/recovery.md"), "utf8");
+const page = ["recovery-by-hand.md", "backup.md"]
+  .map((name) => readFileSync(join(projectRoot, "docs", name), "utf8"))
+  .join("");
 const blocks = new Map<string, string>(
   page.split(/^##? /m).flatMap((section) => {
     const found = [...section.matchAll(/^```sh.*test\/long.*\n([^]*?)^```$/gm)];
@@ -95,16 +97,16 @@ stop 2; truncate -s 8192 m2.etcd/member/snap/db; start 2
 ends file; grep 'was repaired' doctor.log
 
 lose 2; on 2
-${block("Without the autopilot 1")}
+${block("Replace a disk 1")}
 ends disk
 
 lose 3; on 3; write without-m3
-${block("Without the autopilot 2")}
+${block("Replace a machine 1")}
 ends machine
 
 while head -c 500000 /dev/zero | etcdctl put large > /dev/null; do :; done
 grep 'database space exceeded' etcdctl.log
-${block("The database is full 1")}
+quorate space recover
 etcdctl del large
 ends space
 
@@ -118,15 +120,15 @@ lose 2 3; on 1; sleep 3
 quorate doctor > quorum.log || [ $? = 2 ]
 grep 'm1:2379 runs without a leader, as a voter' quorum.log
 stop 1
-${block("Without the autopilot 3")}
+${block("Force a new cluster 1")}
 write alone; on 2
-${block("Without the autopilot 4")}
+${block("Force a new cluster 2")}
 addThird
 ends quorum
 
 retry quorate backup verify --live
 lose 1 2 3
-${block("Without the autopilot 5")}
+${block("Restore all members 1")}
 mv restored/* .; start 1 2 3
 ends restore
 
