@@ -1,15 +1,18 @@
 // Chooses how far a restore raises the revision, so that no client has seen one of the new revisions before.
 //
-// The store knows only the revisions that were uploaded. A billion covers those that a cluster made afterwards.
-// A cluster that was restored earlier may never have reached the store, though, and a restore writes nothing
-// there. The margin therefore also grows with the time, faster than a cluster writes, so a later restore begins
-// above an earlier one even if both read the same store.
+// A store knows only the revisions that were uploaded to it. A cluster that was restored earlier may never have
+// reached it, and a spare store has seen no later restore at all. So a restored cluster begins at a revision that
+// the clock gives, and that grows faster than a cluster writes.
+//
+// If a known revision is not below that, a clock was wrong or somebody has bumped further. The cluster then begins a
+// billion above the known one. That margin grows with the time too, because a restore writes nothing to the store.
 import type { Timeline } from "../archive/timeline.ts";
 
 const marginRevisions = 1_000_000_000;
 const revisionsPerMs = 100;
+const epochMs = Date.UTC(2026, 0);
 /** Limits what a wrong clock can use up of the 2^53 revisions. */
-const elapsedMsMax = 10 * 365 * 86_400_000;
+const [elapsedMsMax, sinceEpochMsMax] = [10 * 365 * 86_400_000, 100 * 365 * 86_400_000];
 
 /** The highest revision that any object of the store names, whether or not it can be restored. */
 export const highestRevision = (stored: readonly Timeline[]): number =>
@@ -25,10 +28,13 @@ export function chooseBump(
   nowMs: number,
   seenRevision = 0,
 ): number {
+  const highest = Math.max(highestRevision(stored), seenRevision);
+  const byClock = revisionsPerMs * Math.floor(Math.min(nowMs - epochMs, sinceEpochMsMax));
+  // A second of margin covers the writes that were not uploaded.
+  if (byClock > highest + revisionsPerMs * 1000) return byClock - revision;
   // The timeline that has been silent longest gives a start that no running writer moves.
   const sinceMs = stored.reduce((min, { lastWrite }) => Math.min(min, lastWrite.timeMs), nowMs);
   const elapsedMs = Math.floor(Math.min(nowMs - sinceMs, elapsedMsMax));
-  const highest = Math.max(highestRevision(stored), seenRevision);
   return highest + marginRevisions + revisionsPerMs * elapsedMs - revision;
 }
 
