@@ -8,6 +8,9 @@ import { isFromFuture, jitterMs, type Point, pointText, timeText } from "../arch
 import { type Span, type Step, stepsOf, type Timeline } from "../archive/timeline.ts";
 import { isIdle, lagAt, lagError } from "./lags.ts";
 
+/** This many later objects are searched for the end of a lag. */
+const openLagObjectsMax = 16;
+
 /** Two neighbouring stamps. */
 type Pair = readonly [before: Point, after: Point];
 
@@ -104,9 +107,19 @@ async function lagNear(
     return end.revision >= read.revision || read.revision === span.snapshot.revision;
   };
   const batches: Batch[] = [];
-  for (const [at, step] of steps.entries())
-    if (isNear(at) || isNear(at - 1)) batches.push(...(await batchesIn(archive, step, false)));
-  return lagAt(batches, timeMs);
+  let next = steps.length;
+  for (const [at, step] of steps.entries()) {
+    if (!isNear(at) && !isNear(at - 1)) continue;
+    batches.push(...(await batchesIn(archive, step, false)));
+    next = at + 1;
+  }
+  // A writer that catches up closes several batches before its next probe ends the lag.
+  let lag = lagAt(batches, timeMs);
+  for (const step of steps.slice(next, next + openLagObjectsMax)) {
+    if (lag === undefined || lag.last !== undefined) break;
+    lag = lagAt(await batchesIn(archive, step, false), timeMs) ?? lag;
+  }
+  return lag;
 }
 
 /** The stamps in the objects' names, and all stamps of the objects near the time or near a jump. */
@@ -181,8 +194,10 @@ function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pai
   const sound = crossings.filter((pair) => pair[1] === before || !isLeap(pair));
   if (crossings.length === 0 || revisionsOf(sound).length === 1) return sound[0];
   // A leap that was undone does not make a timeline hold the times before its beginning or after its end.
-  if (sound.length === 0 && (timeMs < stamps[0]!.timeMs || timeMs >= before.timeMs))
-    return undefined;
+  const [firstMs, lastMs] = [stamps[0]!.timeMs, before.timeMs];
+  const isOutside = ([from, to]: Pair): boolean =>
+    (timeMs < firstMs && firstMs <= to.timeMs) || (from.timeMs <= lastMs && lastMs <= timeMs);
+  if (sound.length === 0 && crossings.every(isOutside)) return undefined;
   throw backwards(timeMs, revisionsOf(crossings));
 }
 
