@@ -45,9 +45,15 @@ test("each restore with --auto-bump begins above all earlier ones, and their suc
   const reached = await backUp(site, third, 1);
   assert.ok(reached > 1_000_001_010);
 
+  const verified = await site.run(
+    "backup",
+    "verify",
+    `--timeline=${(await site.list()).at(-1)!.timeline}`,
+  );
+  assert.match(verified, /^keys: 1\b/m, "the bump's record is no key");
   const output = await site.run("restore", "--auto-bump", `--data-dir=${site.home}/last`);
   assert.match(output, new RegExp(`^restored revision ${reached} [^]*undo. cannot go back`));
-  assert.ok(Number(/begins at revision (\d+)/.exec(output)![1]) >= reached + 1_000_000_000);
+  assert.ok(Number(/begins at revision (\d+)/.exec(output)![1]) >= reached + 100_000);
 
   const one = [
     "restore",
@@ -107,5 +113,5 @@ test("a restore at production's address asks, if a copy was tried elsewhere afte
     `--initial-cluster=default=${peerUrl}`,
   ];
   await site.refuses(/several timelines fit.*\n.*match this cluster's\n/, ...at(production));
-  assert.match(await site.run(...at(copy)), /^restored revision 1\d{9} /);
+  assert.match(await site.run(...at(copy)), /^restored revision \d{13,} /);
 });

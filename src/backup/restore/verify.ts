@@ -71,7 +71,7 @@ export const verifyBackup = (
       const compared = compareHashes(store, rebuilt.hashes.filter(isNew), asked);
       return {
         ...rebuilt,
-        keys: store.keyCount,
+        keys: store.readableKeyCount,
         leases: new ClusterRecords(backend).leases().length,
         users: auth.users().length,
         isAuthEnabled: auth.isEnabled(),

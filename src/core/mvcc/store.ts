@@ -1,6 +1,6 @@
 // The multi-version store: each change is a record in the backend, and each key is in the index
 // (storage/mvcc/kvstore.go).
-import { assert, Budget, type Id64, type Job, ownBytes, runToEnd } from "../../base/index.ts";
+import { assert, Budget, emptyBytes, type Id64, type Job, ownBytes, runToEnd } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import type { Backend, RecordCursor } from "./backend.ts";
 import type { RecordLoader } from "./cold-reads.ts";
@@ -84,6 +84,11 @@ export class Store {
   /** Keys that exist now. */
   get keyCount(): number {
     return this.#paused?.keysBefore ?? this.index.liveCount;
+  }
+
+  /** Without the empty key, which a restore's bump leaves behind, and which no client can read. */
+  get readableKeyCount(): number {
+    return this.keyCount - Number(this.index.get(emptyBytes, this.#current, this.#state));
   }
 
   /** The revision that reads see. Inside a transaction that has changed something, it is the new one. */

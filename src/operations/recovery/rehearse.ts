@@ -104,7 +104,7 @@ async function serve(dataDirectory: string): Promise<{ revision: number; keys: n
     (await loadStart()).startServer(config, silentLog, hooks),
     failed,
   ]);
-  const { currentRevision: revision, keyCount: keys } = running.member.store;
+  const { currentRevision: revision, readableKeyCount: keys } = running.member.store;
   await running.stop("at once");
   return { revision, keys };
 }

@@ -77,7 +77,7 @@ export class Steering {
       clusterId,
       members: cluster.members(),
       revision: store.currentRevision,
-      keyCount: store.keyCount,
+      keyCount: store.readableKeyCount,
       leaderId: loop.lead,
       isReady: this.isReady && !loop.isStopped,
       lastTerm: lastIndex && (this.#storage.term(lastIndex) ?? 0),
