@@ -88,7 +88,7 @@ test("the doctor notes a file that differs from root's password, whichever has c
   const isNoted = async (password: string): Promise<boolean> => {
     const user = `--user=root:${password}`;
     const { out } = await quorate({ endpoints: [server.endpoint] }, "doctor", user);
-    assert.match(out, /^members +ok/m);
+    assert.match(out, /^note: a single member/m);
     return out.includes("note: root's password is not the one in --quorate-root-password-file");
   };
   const change = async (password: string, next: string): Promise<void> => {

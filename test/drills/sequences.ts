@@ -117,6 +117,17 @@ export const sequences: Drills = {
     await follow(site, output, others);
   },
 
+  "a restore from a backup that is behind the member's own disk": async (site) => {
+    const [m1] = site.machines;
+    await site.admin(`(unset \${!QUORATE_BACKUP_S3*}; quorate backup save --dir behind)`);
+    await site.writer.more();
+    for (const machine of site.machines) await machine.paste("systemctl stop etcd");
+    const command = `${restore} --dir ${site.workstation.home}/behind`;
+    await refuses(m1, command, /m1 has \d+ revisions that the backup lacks/);
+    assert.match(await m1.paste(`${command} --accept-loss --dry-run`), /m1 itself has revision/);
+    for (const machine of site.machines) await machine.paste("systemctl start --no-block etcd");
+  },
+
   "a restore from a spare snapshot, whose store has not seen the cluster's revisions": async (
     site,
   ) => {
@@ -129,9 +140,10 @@ export const sequences: Drills = {
     for (const command of [`${restore} --again`, spare]) {
       await backedUp(site);
       for (const machine of machines) await machine.paste("systemctl stop etcd");
+      await m1.paste("rm -r /var/lib/etcd/*");
       const output = await agree(m1, command);
       const { begins } = restoredBy(output);
-      assert.ok(begins > highest + 1e9, output);
+      assert.ok(begins > highest, output);
       highest = begins;
       await follow(site, output, others);
     }

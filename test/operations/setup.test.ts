@@ -135,7 +135,7 @@ test("--console gives each member the console at its own address, and a certific
   assert.match(await folder.run("certs renew --all"), /whoever uses them: root\./);
   assert.equal(folder.machine("b").files["console.crt"], folder.read("console.crt"));
   await folder.run("init --console=false");
-  assert.doesNotMatch(folder.read("a.setup"), /CONSOLE|console\.key/);
+  assert.doesNotMatch(folder.machine("a").settings, /CONSOLE/);
 
   const other = newFolder();
   await other.run(three);

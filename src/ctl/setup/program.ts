@@ -154,6 +154,7 @@ The store flags of quorate restore override the member's.`,
       short: "Begin the cluster again from its backup, on this member",
       flags: [
         strings("lost", "the members whose machines are gone for good"),
+        bool("accept-loss", "restore although this member's own data is newer than the backup"),
         flags.int64(
           "bump-revision",
           "without the autopilot: the first member's bump, as it prints it",

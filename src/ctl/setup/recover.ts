@@ -129,7 +129,13 @@ export function restoreCluster(call: Call): Promise<void> {
     .map((name) => ` --${name} ${flags.get(name)!.text.replace(/^.*\s.*$/, '"$&"')}`);
   const command = `quorate recover restore${words.join("")}`;
   return recoverWith(call, async (member) =>
-    restore({ ...(await wishOf(call, member)), command, bump, lost: flags.strings("lost") }),
+    restore({
+      ...(await wishOf(call, member)),
+      command,
+      bump,
+      lost: flags.strings("lost"),
+      acceptsLoss: flags.bool("accept-loss"),
+    }),
   );
 }
 

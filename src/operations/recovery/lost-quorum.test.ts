@@ -95,3 +95,8 @@ test("a newer learner, or a backup that cannot be read, needs --accept-loss", as
     doubts,
   );
 });
+
+test("a member that has stopped serving because of a split is told the way on", async () => {
+  const self: Peer = { kind: "split", name: "a", url: urlOf("a"), otherSide: ["b"] };
+  await assert.rejects(propose([self], "bcde"), /stop b and run quorate recover disk there/);
+});

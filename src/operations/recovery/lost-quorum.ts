@@ -131,6 +131,11 @@ const next: Case<Survivor>["next"] = ({ config, hasAutopilot }, _plan, { others 
 ];
 
 function survivorOf(self: Peer): Survivor {
+  if (self.kind === "split")
+    refuse(
+      `${peerText(self)}.`,
+      `It needs no force. To keep its data, stop ${self.otherSide.join(", ")} and run quorate recover disk there; ${self.name} then serves again`,
+    );
   if (!isRunning(self)) {
     const advice =
       self.kind === "stopped"

@@ -52,6 +52,8 @@ export interface RestoreWish {
 interface Options extends RestoreWish {
   readonly command: string;
   readonly lost: readonly string[];
+  /** Restores the newest moment although this member's own data is newer. */
+  readonly acceptsLoss: boolean;
   /** The bump that the first member has chosen. */
   readonly bump: number | undefined;
 }
@@ -200,6 +202,13 @@ function choose(
     found(`the backup has ${momentText(plan)}`);
     const report = await inspectTimeline(context.archive, plan.timeline);
     found(`that is of ${timelineText(report)}, ${peerUrlsText(report, peerUrlsOf(member))}`);
+    const isOwnNewer =
+      seen !== undefined && seen > revision && clusterIdIn(member) === report.clusterId;
+    if (isOwnNewer && isNewest && timeline === "" && !options.acceptsLoss)
+      refuse(
+        `${self.name} has ${seen - revision} revisions that the backup lacks. To keep them, start the members, or run quorate recover quorum here.`,
+        "To restore all the same, add --accept-loss",
+      );
     const own =
       seen !== undefined && seen > revision
         ? [
