@@ -190,6 +190,8 @@ test("bad input is refused with its cause", async () => {
 test("a secret that the folder has lost is not made anew", async () => {
   const folder = newFolder();
   await folder.run(three);
+  writeFileSync(join(folder.path, "backup.key"), "");
+  await folder.refuses("init m4=10.0.0.4", /backup.key is empty/);
   rmSync(join(folder.path, "backup.key"));
   assert.match(await folder.run("init m4=10.0.0.4"), /lacks backup.key/);
   assert.ok(!existsSync(join(folder.path, "backup.key")));

@@ -19,6 +19,12 @@ interface Placed {
 const isConsoleTls = (flag: string): boolean =>
   /^quorate-console-(?:https-)?(?:cert|key)$/.test(flag);
 
+/** A backup key is rotated by a new first line, which loses no key. */
+function keepsLines(text: string, own: string): boolean {
+  const [lines, owned] = [text, own].map((one) => new Set(one.match(/\S.*\S/g)));
+  return lines!.size > owned!.size && [...owned!].every((line) => lines!.has(line));
+}
+
 /** `config` is what the member will start with. Each file goes where that names it. */
 export function placeFiles(
   file: MachineFile,
@@ -49,11 +55,12 @@ export function placeFiles(
       others.set(path, text);
     } else if (own === undefined || own === text || isConsoleTls(flag)) others.set(path, text);
     else if (
-      /(?:encryption-key|root-password)-file$/.test(flag) ||
-      baseline.digests[name] === digestOf(text)
+      /(?:encryption-key|root-password)-file$/.test(flag)
+        ? !(flag.endsWith("key-file") && keepsLines(text, own))
+        : baseline.digests[name] === digestOf(text)
     ) {
       notes.push(
-        `${path} stays as it is, but differs from the workstation's ${name}. Find out which is right.`,
+        `${path} stays as it is, but differs from the workstation's ${name}. Find out which is right, and copy that over the other.`,
       );
     } else {
       others.set(path, text);

@@ -56,6 +56,10 @@ export function writeMachineFiles(folder: SetupFolder): void {
       if (/^(?:ca|root)\.(?:.*\.)?key$/.test(file))
         refuse(`etcd.conf names ${file}, which must stay off the machines`);
       const text = folder.read(file);
+      if (text?.trim() === "" && /\.(?:key|crt|password|credentials)$/.test(file))
+        refuse(
+          `${file} is empty. Copy it back, from your safe copy or from /etc/etcd of a machine`,
+        );
       if (text === undefined) missing.add(file);
       else [files![file], originals![file]] = [text, folder.read(`${file}.orig`) ?? text];
     }
