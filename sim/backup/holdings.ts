@@ -54,8 +54,10 @@ export class Holdings<Owner> {
       own.filter(({ atMs }) => atMs <= timeMs).map(({ object }) => object.run.id),
     );
     return own.some(
-      ({ object }) =>
-        object.kind === "changes" && running.has(object.run.id) && object.timeMs > timeMs,
+      ({ object, atMs }) =>
+        object.kind === "changes" &&
+        running.has(object.run.id) &&
+        Math.min(object.timeMs, atMs) > timeMs,
     );
   }
 

@@ -8,7 +8,13 @@
 import type { Archive } from "./archive/archive.ts";
 import { jitterMs, pointText, timelineStartMs, timeText } from "./archive/names.ts";
 import type { Timeline } from "./archive/timeline.ts";
-import { inspectTimelines, printable, type TimelineReport, timelineText } from "./inspect.ts";
+import {
+  inspectTimelines,
+  keyText,
+  printable,
+  type TimelineReport,
+  timelineText,
+} from "./inspect.ts";
 
 /** Retention removes the first objects of a timeline, but its name keeps the second in which it began. */
 export const beganMs = ({ id, firstWriteMs }: TimelineReport): number =>
@@ -68,7 +74,7 @@ export function peerUrlsText(
 /** What does not change while a timeline is written. `ownUrls` are the peer URLs of whoever asks. */
 export const identityText = (report: TimelineReport, ownUrls?: readonly string[]): string =>
   `timeline ${report.id} (cluster ${report.clusterId ?? "unknown"}, begun ${timeText(beganMs(report))}, ` +
-  `${peerUrlsText(report, ownUrls)})`;
+  `${peerUrlsText(report, ownUrls)}${keyText(report)})`;
 
 /** One line with all that tells candidates apart. */
 export const candidateText = (report: TimelineReport, ownUrls?: readonly string[]): string =>

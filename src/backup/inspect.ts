@@ -39,6 +39,8 @@ export interface TimelineReport {
   readonly lostBy?: string | undefined;
   /** Why the cluster is unknown: a damaged object, or a missing key. */
   readonly unreadable: string | undefined;
+  /** The cause is the key. */
+  readonly lacksKey?: boolean;
 }
 
 /**
@@ -64,6 +66,18 @@ export async function inspectTimelines(
   return reports.map((report) => ({ ...report, lostBy: lost.get(report.id) }));
 }
 
+/**
+ * A last stamp that falls behind the two before it does not count. Otherwise a copy that ran beside this cluster
+ * would pass for its successor.
+ */
+function lastWriteMsOf(timeline: Timeline): number {
+  const beforeJumps = timeline.changesOfRuns().flatMap((objects) => {
+    const stamps = objects.slice(-3).map(({ timeMs }) => timeMs);
+    return stamps.at(-1)! < stamps[0]! - jitterMs ? stamps : [];
+  });
+  return beforeJumps.reduce((max, timeMs) => Math.max(max, timeMs), timeline.lastWrite.timeMs);
+}
+
 export async function inspectTimeline(
   archive: Archive,
   timeline: Timeline,
@@ -75,7 +89,7 @@ export async function inspectTimeline(
     members: undefined,
     lastWriter: undefined,
     firstWriteMs: timeline.objects[0]!.timeMs,
-    lastWriteMs: timeline.lastWrite.timeMs,
+    lastWriteMs: lastWriteMsOf(timeline),
     intervalMs: undefined,
     newestRestorable: end && { revision: end.revision, timeMs: end.timeMs },
     holes: timeline.holes(),
@@ -98,7 +112,7 @@ export async function inspectTimeline(
     return { ...listed, clusterId: (await archive.readMark(snapshot)).clusterId };
   } catch (error) {
     if (!(error instanceof DamagedObjectError || error instanceof KeyError)) throw error;
-    return { ...listed, unreadable: errorText(error) };
+    return { ...listed, unreadable: errorText(error), lacksKey: error instanceof KeyError };
   }
 }
 
@@ -141,7 +155,11 @@ export function timelineText(report: TimelineReport): string {
   const { clusterId = "unknown", members = [], lastWriter, lastWriteMs } = report;
   const names = members.length === 0 ? "" : ` (${members.map(printable).join(", ")})`;
   const writer = lastWriter === undefined ? "" : ` by ${printable(lastWriter)}`;
-  return `cluster ${clusterId}${names}, last written ${new Date(lastWriteMs).toISOString()}${writer}`;
+  return `cluster ${clusterId}${names}, last written ${new Date(lastWriteMs).toISOString()}${writer}${keyText(report)}`;
 }
+
+/** Without this, a timeline that lacks its key would look like a stranger's. */
+export const keyText = ({ lacksKey, unreadable = "" }: TimelineReport): string =>
+  lacksKey === true ? `, cannot be read: ${printable(unreadable)}` : "";
 
 export const printable = (name: string): string => name.replaceAll(/\p{C}/gu, "?");

@@ -89,7 +89,7 @@ test("a copy with another key does not stop production's backup, and a restore a
   await stored(site, await put(copy, "staging"));
 
   const asks = new RegExp(
-    `several timelines fit.*\\n.*peer URLs ${production.peerUrl}\\n.*cluster unknown`,
+    `several timelines fit.*\\n.*peer URLs ${production.peerUrl}\\n.*cluster unknown.*cannot be read: .* is encrypted`,
   );
   await site.refuses(asks, "restore", `--data-dir=${site.home}/r`);
   await site.refuses(

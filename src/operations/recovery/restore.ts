@@ -202,6 +202,10 @@ function choose(
     found(`the backup has ${momentText(plan)}`);
     const report = await inspectTimeline(context.archive, plan.timeline);
     found(`that is of ${timelineText(report)}, ${peerUrlsText(report, peerUrlsOf(member))}`);
+    if (isNewest && report.lacksKey === true)
+      refuse(
+        `that timeline cannot be restored with this member's backup key: ${report.unreadable}`,
+      );
     const isOwnNewer =
       seen !== undefined && seen > revision && clusterIdIn(member) === report.clusterId;
     if (isOwnNewer && isNewest && timeline === "" && !options.acceptsLoss)
