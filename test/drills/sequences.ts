@@ -56,6 +56,7 @@ export const sequences: Drills = {
       await powerOnEmpty(others);
       await follow(site, output, others);
       await site.isRecovered();
+      assert.match(await agree(m1, quorum), /There is nothing to do here.\n$/);
     }
   },
 
@@ -126,6 +127,24 @@ export const sequences: Drills = {
     await refuses(m1, command, /m1 has \d+ revisions that the backup lacks/);
     assert.match(await m1.paste(`${command} --accept-loss --dry-run`), /m1 itself has revision/);
     for (const machine of site.machines) await machine.paste("systemctl start --no-block etcd");
+  },
+
+  "a new backup key, and a restore on a machine that lacks it": async (site) => {
+    const { machines, writer } = site;
+    const [m1] = machines;
+    await site.admin(
+      "cp backup.key old.key; (openssl rand -hex 32; cat old.key) > backup.key; quorate init",
+    );
+    for (const machine of machines)
+      assert.match(await site.update(machine), /write .*backup.key[^]*restart/);
+    await writer.more();
+    await writer.stop();
+    await backedUp(site);
+    for (const machine of machines) await machine.paste("systemctl stop etcd");
+    await m1.paste("cp /etc/etcd/backup.key both.key; tail -1 both.key > /etc/etcd/backup.key");
+    await refuses(m1, `${restore} --again`, /encrypted with a key that is not in the key file/);
+    await m1.paste("cat both.key > /etc/etcd/backup.key");
+    for (const machine of machines) await machine.paste("systemctl start --no-block etcd");
   },
 
   "a restore from a spare snapshot, whose store has not seen the cluster's revisions": async (

@@ -57,8 +57,10 @@ export function asideText(member: LocalMember, name: string): string {
 export const hasFiles = (member: LocalMember): boolean =>
   partsOf(member, member, member).some(([path]) => existsSync(path));
 
-export function clusterIdIn({ walDirectory }: Directories): string | undefined {
-  const identity = readIdentity({ disk: nodeDisk, directory: walDirectory });
+/** Undefined without a database, because a log on its own disk outlives the data. */
+export function clusterIdIn(directories: Directories): string | undefined {
+  if (!existsSync(join(memberOf(directories), "snap/db"))) return undefined;
+  const identity = readIdentity({ disk: nodeDisk, directory: directories.walDirectory });
   return identity && id64Hex(identity.clusterId);
 }
 
@@ -135,7 +137,7 @@ export async function prepareFolders({ config, service }: LocalMember): Promise<
 export const stagingOf = (member: LocalMember): Directories => beside(member, "restored.tmp");
 
 export const isStaged = (member: LocalMember): boolean =>
-  clusterIdIn(stagingOf(member)) !== undefined && existsSync(memberOf(stagingOf(member)));
+  clusterIdIn(stagingOf(member)) !== undefined;
 
 /** The staged files are only a copy of the backup. */
 export function clearStaging(member: LocalMember): void {

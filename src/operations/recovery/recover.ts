@@ -7,6 +7,8 @@ import { errorText } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import {
   askPeers,
+  isRunning,
+  type Peer,
   type Peers,
   peerText,
   readIfExists,
@@ -171,8 +173,10 @@ export async function recover<Details>(
     found,
   });
   if (typeof proposal === "string") {
-    for (const line of [proposal, ...(finished ? recovery.next(member, finished, peers) : [])])
-      say(line);
+    const others = peers.others.filter((one) => !hasJoined(one, peers.self));
+    const next =
+      finished && others.length > 0 ? recovery.next(member, finished, { ...peers, others }) : [];
+    for (const line of [proposal, ...next]) say(line);
     return;
   }
   const plan = {
@@ -182,6 +186,13 @@ export async function recover<Details>(
   };
   await carryOut(member, recovery, plan, { dialog, peers, lost: proposal.lost });
 }
+
+const hasJoined = (other: Peer, self: Peer): boolean =>
+  isRunning(other) &&
+  isRunning(self) &&
+  other.hasLeader &&
+  other.clusterId === self.clusterId &&
+  self.members.some(({ name }) => name === other.name);
 
 function newPlan(command: string): Omit<Plan<unknown>, "details" | "done"> {
   const begun = new Date().toISOString().replace(/\.\d+/, "");
