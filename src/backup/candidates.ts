@@ -40,7 +40,8 @@ export function candidatesOf(
   const withKeys = reports.filter(({ newestRestorable }) => (newestRestorable?.revision ?? 1) > 1);
   let last: TimelineReport[] = [];
   for (const next of withKeys.toSorted((a, b) => beganMs(a) - beganMs(b))) {
-    const isOnlyOne = last.length === 1;
+    // Unless it is known when the only one has ended, the next may be a copy that ran beside it.
+    const isOnlyOne = last.length === 1 && last[0]!.endsMisdated !== true;
     const isSucceeded = (earlier: TimelineReport): boolean =>
       !areSideBySide(earlier, next) &&
       (isOnlyOne ||

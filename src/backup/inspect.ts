@@ -24,6 +24,8 @@ export interface TimelineReport {
   /** By the writers' clocks. */
   readonly firstWriteMs: number;
   readonly lastWriteMs: number;
+  /** A clock has jumped back near the end, so it may have been written later than `lastWriteMs`. */
+  readonly endsMisdated?: boolean;
   /** The last writer's `--interval`. Undefined for `backup save`, and when unknown. */
   readonly intervalMs: number | undefined;
   /** The newest moment that can be restored. Undefined without a complete snapshot. */
@@ -66,17 +68,15 @@ export async function inspectTimelines(
   return reports.map((report) => ({ ...report, lostBy: lost.get(report.id) }));
 }
 
-/**
- * A last stamp that falls behind the two before it does not count. Otherwise a copy that ran beside this cluster
- * would pass for its successor.
- */
-function lastWriteMsOf(timeline: Timeline): number {
-  const beforeJumps = timeline.changesOfRuns().flatMap((objects) => {
-    const stamps = objects.slice(-3).map(({ timeMs }) => timeMs);
-    return stamps.at(-1)! < stamps[0]! - jitterMs ? stamps : [];
-  });
-  return beforeJumps.reduce((max, timeMs) => Math.max(max, timeMs), timeline.lastWrite.timeMs);
-}
+/** Whether the last stamp of a writer is earlier than one shortly before it, or than the timeline's first. */
+const endsMisdated = (timeline: Timeline): boolean =>
+  timeline
+    .changesOfRuns()
+    .some((objects) =>
+      [timeline.objects[0]!, ...objects.slice(-8)].some(
+        ({ timeMs }) => timeMs > objects.at(-1)!.timeMs + jitterMs,
+      ),
+    );
 
 export async function inspectTimeline(
   archive: Archive,
@@ -89,7 +89,8 @@ export async function inspectTimeline(
     members: undefined,
     lastWriter: undefined,
     firstWriteMs: timeline.objects[0]!.timeMs,
-    lastWriteMs: lastWriteMsOf(timeline),
+    lastWriteMs: timeline.lastWrite.timeMs,
+    endsMisdated: endsMisdated(timeline),
     intervalMs: undefined,
     newestRestorable: end && { revision: end.revision, timeMs: end.timeMs },
     holes: timeline.holes(),

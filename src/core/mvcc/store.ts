@@ -1,6 +1,14 @@
 // The multi-version store: each change is a record in the backend, and each key is in the index
 // (storage/mvcc/kvstore.go).
-import { assert, Budget, emptyBytes, type Id64, type Job, ownBytes, runToEnd } from "../../base/index.ts";
+import {
+  assert,
+  Budget,
+  emptyBytes,
+  type Id64,
+  type Job,
+  ownBytes,
+  runToEnd,
+} from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import type { Backend, RecordCursor } from "./backend.ts";
 import type { RecordLoader } from "./cold-reads.ts";
