@@ -21,6 +21,7 @@ export {
   candidatesOf,
   candidateText,
   findCandidates,
+  hasPeerUrl,
   peerUrlsText,
   identityText,
 } from "./candidates.ts";

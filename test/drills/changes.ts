@@ -55,7 +55,9 @@ export const growth: Drills = {
     await m2.paste("rm /etc/etcd/installed.json");
     await site.admin(site.withAddresses(block("Add a machine, or change a setting 1")));
     await site.install(spare);
-    await site.doctor(/^members +\w+ +4 of 4/m);
+    await untilTrue("m4 votes", async () =>
+      /, m4,.*false$/m.test((await site.tryAdmin("etcdctl member list")).output),
+    );
     site.copy(workstation, m2, "m1.setup");
     assert.match((await m2.attempt("quorate install m1.setup")).output, /this machine is m2/);
     await spare.paste("systemctl stop etcd");

@@ -72,6 +72,19 @@ export const sequences: Drills = {
     await m1.paste("systemctl stop etcd; systemctl start etcd");
   },
 
+  "a partition that is taken for a loss": async (site) => {
+    const [m1, m2, m3] = site.machines;
+    const routes = (verb: string) =>
+      m1.paste(`ip route ${verb} blackhole ${m2.address}; ip route ${verb} prohibit ${m3.address}`);
+    await site.lead(m2);
+    await routes("add");
+    await site.doctor(/m1 .*(?:cut off|no leader|without a leader)/);
+    await site.writer.more();
+    for (const command of [`${quorum} --accept-loss`, `${restore} --lost m2,m3`])
+      await refuses(m1, `${command} --again`, /this is a network partition/);
+    await routes("del");
+  },
+
   "a restore to the wrong moment, and one to the right": async (site) => {
     const { machines, writer } = site;
     const [m1, ...others] = machines;

@@ -51,4 +51,4 @@ export function collisionText(stored: readonly Timeline[], bumped: number): stri
 
 export const bumpNote = (bumped: number): string =>
   `the cluster begins at revision ${bumped}, and its history before that is compacted: ` +
-  "`quorate undo` cannot go back further, but `quorate revert --from-backup` can";
+  "`quorate undo` cannot go back further, but `quorate revert --from-backup` can, with the earlier `--timeline`";

@@ -163,10 +163,16 @@ async function stateAt(url: string, config: Config): Promise<State> {
 
 /** What a failed question says about the member. */
 function stateAfter(error: unknown): State {
-  const [{ code = "" }, reason] = [error as NodeJS.ErrnoException, errorText(error).trim()];
+  const [{ code = "", syscall }, reason] = [
+    error as NodeJS.ErrnoException,
+    errorText(error).trim(),
+  ];
   if (code === "ECONNREFUSED") return { kind: "stopped" };
+  // A route that discards or forbids packets fails the connect itself, with EINVAL or EACCES.
   const isSilent =
-    reason === "i/o timeout" || /UNREACH|TIMEDOUT|HOSTDOWN|ENOTFOUND|EAI_/.test(code);
+    syscall === "connect" ||
+    reason === "i/o timeout" ||
+    /UNREACH|TIMEDOUT|HOSTDOWN|ENOTFOUND|EAI_/.test(code);
   return { kind: isSilent ? "silent" : "unknown", reason };
 }
 

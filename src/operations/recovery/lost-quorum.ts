@@ -13,6 +13,7 @@ import {
 } from "../machine/index.ts";
 import { asideText, copyAside } from "./member-data.ts";
 import { addFlags, hasAddedFlags, removeFlags, settingsFileOf } from "./one-start.ts";
+import { isWrittenElsewhere, refusePartition } from "./partition.ts";
 import { type Case, type Situation, systemctl } from "./recover.ts";
 import type { WithStore } from "./restore.ts";
 
@@ -195,20 +196,24 @@ function checkOthers(survivor: Survivor, others: readonly Peer[], lost: readonly
 async function backupDoubts(
   survivor: Survivor,
   withStore: WithStore | undefined,
-  { found }: Situation<Survivor>,
+  situation: Situation<Survivor>,
 ): Promise<string[]> {
+  const { found } = situation;
   if (withStore === undefined) {
     found("the member's settings name no backup, so none was compared");
     return [];
   }
   let reports: TimelineReport[];
+  let isPartition: boolean;
   try {
-    reports = await withStore({}, ({ archiveWithoutRetries }) =>
-      inspectStore(archiveWithoutRetries),
-    );
+    [reports, isPartition] = await withStore({}, async ({ archiveWithoutRetries: archive }) => {
+      const all = await inspectStore(archive);
+      return [all, await isWrittenElsewhere(archive, all, situation)] as const;
+    });
   } catch (error) {
     return [`The backup may be newer, but cannot be read: ${errorText(error)}`];
   }
+  if (isPartition) refusePartition(situation);
   const restorable = reports.filter(({ newestRestorable }) => newestRestorable !== undefined);
   const own = restorable.findLast(({ clusterId }) => clusterId === survivor.clusterId);
   const revision = own?.newestRestorable!.revision ?? 0;

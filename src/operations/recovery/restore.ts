@@ -5,7 +5,9 @@ import {
   bumpNote,
   chooseBump,
   collisionText,
+  hasPeerUrl,
   inspectTimeline,
+  inspectTimelines,
   type Moment,
   type Plan as MomentPlan,
   peerUrlsText,
@@ -13,6 +15,7 @@ import {
   resolveMoment,
   restoreCluster,
   type RestoreContext,
+  type TimelineReport,
   timelineText,
   timeText,
   type UsersChoice,
@@ -32,6 +35,7 @@ import {
   revisionIn,
   stagingOf,
 } from "./member-data.ts";
+import { isWrittenElsewhere, refusePartition } from "./partition.ts";
 import { type Case, type Plan, type Proposal, type Situation, systemctl } from "./recover.ts";
 
 /** Runs `work` with the open store. `scratchFolder` counts unless the operator has named one. */
@@ -174,12 +178,16 @@ function checkOthers({ member, others }: Situation<Details>, { lost, bump }: Opt
     );
 }
 
-function choose(
-  { member, self, interrupted, found }: Situation<Details>,
-  options: Options,
-): Promise<Proposal<Details>> {
+function choose(situation: Situation<Details>, options: Options): Promise<Proposal<Details>> {
+  const { member, self, interrupted, found } = situation;
   return options.withStore({}, async (context) => {
     const stored = await context.archive.timelines();
+    const reports = await inspectTimelines(context.archive, stored);
+    if (
+      options.bump === undefined &&
+      (await isWrittenElsewhere(context.archive, reports, situation))
+    )
+      refusePartition(situation);
     const recorded = interrupted?.details;
     const isNewest = options.at.revision === undefined && options.at.timeMs === undefined;
     const { timeline, at } = recorded ?? options;
@@ -201,18 +209,7 @@ function choose(
       refuse("the backup has gone on since the unfinished plan was made. Add --again to plan anew");
     found(`the backup has ${momentText(plan)}`);
     const report = await inspectTimeline(context.archive, plan.timeline);
-    found(`that is of ${timelineText(report)}, ${peerUrlsText(report, peerUrlsOf(member))}`);
-    if (isNewest && report.lacksKey === true)
-      refuse(
-        `that timeline cannot be restored with this member's backup key: ${report.unreadable}`,
-      );
-    const isOwnNewer =
-      seen !== undefined && seen > revision && clusterIdIn(member) === report.clusterId;
-    if (isOwnNewer && isNewest && timeline === "" && !options.acceptsLoss)
-      refuse(
-        `${self.name} has ${seen - revision} revisions that the backup lacks. To keep them, start the members, or run quorate recover quorum here.`,
-        "To restore all the same, add --accept-loss",
-      );
+    checkTimeline(situation, report, options, seen === undefined ? 0 : seen - revision);
     const own =
       seen !== undefined && seen > revision
         ? [
@@ -235,6 +232,28 @@ function choose(
       ...(interrupted && { done: isStaged(member) ? interrupted.done : [] }),
     };
   });
+}
+
+/** `aheadRevisions` is how far this member's own data goes beyond the restored moment. */
+function checkTimeline(
+  { member, self, found }: Situation<Details>,
+  report: TimelineReport,
+  { at, timeline, acceptsLoss }: Options,
+  aheadRevisions: number,
+): void {
+  const urls = peerUrlsOf(member);
+  found(`that is of ${timelineText(report)}, ${peerUrlsText(report, urls)}`);
+  if (report.peerUrls !== undefined && !hasPeerUrl(report, urls))
+    found("warning: that cluster had other addresses than this one, so it may be another cluster");
+  if (at.revision !== undefined || at.timeMs !== undefined) return;
+  if (report.lacksKey === true)
+    refuse(`that timeline cannot be restored with this member's backup key: ${report.unreadable}`);
+  const isOwnNewer = aheadRevisions > 0 && clusterIdIn(member) === report.clusterId;
+  if (isOwnNewer && timeline === "" && !acceptsLoss)
+    refuse(
+      `${self.name} has ${aheadRevisions} revisions that the backup lacks. To keep them, start the members, or run quorate recover quorum here.`,
+      "To restore all the same, add --accept-loss",
+    );
 }
 
 async function build(
