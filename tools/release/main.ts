@@ -23,7 +23,7 @@ function edit(file: string, change: (text: string) => string): void {
 
 function node(...args: string[]): void {
   const { status } = spawnSync(process.execPath, args, { cwd: root, stdio: "inherit" });
-  if (status !== 0) throw new Refusal(`${args[0]} failed`);
+  if (status !== 0) throw new Refusal(`this failed: node ${args.join(" ")}`);
 }
 
 function checkMayRelease(version: string): void {

@@ -28,7 +28,9 @@ const commandLines = (parent: Command): string[] =>
   parent.sortedCommands
     .filter(({ isAvailable }) => isAvailable)
     .flatMap((command) => {
-      const flags = [...command.flags].filter(({ spec }) => spec.hidden !== true);
+      // A command such as `quorate utl` passes its flags on to another program.
+      const own = command.spec.delegate === undefined ? [...command.flags] : [];
+      const flags = own.filter(({ spec }) => spec.hidden !== true);
       const names = flags.map(({ name }) => ` --${name}`).toSorted();
       return [
         `${command.path.replace("quorate ", "")}:${names.join("")}`,
