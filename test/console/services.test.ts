@@ -12,17 +12,20 @@ import { until } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { startTestConsole } from "./test-console.ts";
 
-type Overview = Record<string, { groups: { name: string; keys: Record<string, string>[] }[] }>;
+type Overview = Record<
+  string,
+  { groups: { name: string; blockedBy?: string; keys: Record<string, string>[] }[] }
+>;
 
 /** Each group in one line, such as `locks a: ID ID`. */
 const linesOf = (overview: Overview): string[] =>
   Object.entries(overview).flatMap(([kind, { groups }]) =>
-    groups.map(({ name, keys }) => {
+    groups.map(({ name, keys, blockedBy }) => {
       const texts = keys.map(({ id, value, metadata = "" }) => {
         if (kind === "services") return `${id}=${value}${metadata}`;
         return kind === "locks" ? id : value;
       });
-      return `${kind} ${name}: ${texts.join(" ")}`;
+      return `${kind} ${name}: ${texts.join(" ")}${blockedBy ? ` behind ${blockedBy}` : ""}`;
     }),
   );
 
@@ -88,6 +91,19 @@ for (const kind of ["quorate", "etcd"] as const) {
         waiter,
       ]);
       await shows("elections ts/leader: two", `locks ts/lock: ${next}`);
+    });
+
+    await t.test("a lock waits behind one whose name is nested in its own", async ({ signal }) => {
+      const shows = await follow(url, "nest/", signal);
+      const inner = await etcd.lock("nest/jobs/nightly", { ttlSeconds: 600 });
+      const outer = etcd.lock("nest/jobs", { ttlSeconds: 600 });
+      const [held, waiting] = await queueOf("nest/jobs");
+      await shows(
+        `locks nest/jobs: ${waiting} behind ${inner.key}`,
+        `locks nest/jobs/nightly: ${held}`,
+      );
+      await Promise.all([inner.release(), outer]);
+      await shows(`locks nest/jobs: ${waiting}`);
     });
 
     await t.test("those of Go's concurrency and naming/endpoints", async ({ signal }) => {

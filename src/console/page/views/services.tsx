@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import { type Answer, stream } from "../api.ts";
 import { isVisible, refreshes, sleep, useSettled, useTask } from "../loading.ts";
-import { counted, Heading, Pending } from "../components/basics.tsx";
+import { counted, Heading, KeyLink, Pending } from "../components/basics.tsx";
 import { DateAndTime } from "../components/time.tsx";
 import { bound, linkTo, setting } from "../route.ts";
 
@@ -93,16 +93,21 @@ function Turn({ kind, position }: { kind: Kind; position: number }) {
   return <span class="badge good">{kind === "locks" ? "holder" : "leader"}</span>;
 }
 
-const GroupCard = ({ kind, name, count, keys }: Group & { kind: Kind }) => (
+const GroupCard = ({ kind, name, count, keys, blockedBy }: Group & { kind: Kind }) => (
   <article class="card" aria-label={name}>
     <div class="row spread">
       <h3 class="key">{name}</h3>
       <small>{counted(count, sections[kind].noun)}</small>
     </div>
+    {blockedBy !== undefined && (
+      <p class="notice warn">
+        All wait for <KeyLink name={blockedBy} />, an older key below this name.
+      </p>
+    )}
     <ul>
       {keys.map(({ key, id, value, metadata, lease, time }, position) => (
         <li key={key} class="row service">
-          <Turn kind={kind} position={position} />
+          <Turn kind={kind} position={blockedBy === undefined ? position : position + 1} />
           <a class="key" href={linkTo("keys", { key })}>
             {(kind === "elections" && value) || id || key}
           </a>

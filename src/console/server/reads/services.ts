@@ -20,6 +20,14 @@ function groupsOf(keys: readonly ServiceKey[]): ServiceKey[][] {
   return [...byName.keys()].toSorted().map((name) => byName.get(name)!);
 }
 
+/** A claim waits for every older key below its name, also for that of a nested name. `all` is oldest first. */
+function blockerOf(first: ServiceKey, all: readonly ServiceKey[]): string | undefined {
+  if (!first.isClaim) return undefined;
+  const prefix = `${first.group}/`;
+  const oldest = all.find(({ key }) => key.startsWith(prefix)) ?? first;
+  return oldest.revision < first.revision ? oldest.key : undefined;
+}
+
 async function overviewOf(context: Context, tracked: readonly ServiceKey[]) {
   const all = tracked.toSorted((a, b) => a.revision - b.revision);
   const claims = groupsOf(all.filter(({ isClaim }) => isClaim));
@@ -35,6 +43,7 @@ async function overviewOf(context: Context, tracked: readonly ServiceKey[]) {
       groups: shown.map((group) => ({
         name: group[0]!.group,
         count: group.length,
+        blockedBy: blockerOf(group[0]!, all),
         keys: keys.splice(0, Math.min(group.length, groupKeysMax)),
       })),
     };
