@@ -375,6 +375,10 @@ void testOnce("a refusal leaves a report, and a user who may only write can impo
   );
   const { err } = await quorate(etcd, "revert", "own/a", "--to", revision, "--user=ann:secret");
   assert.match(err, /further keys is not known[^]*1 key changed/);
+  assert.match(
+    await refusalOf(etcd, "undo", revision, "--user=ann:secret"),
+    /permission denied\n.*quorate undo \d+ PREFIX/,
+  );
 });
 
 onEach("a transaction without an answer is reported as uncertain", async (stage) => {

@@ -1,6 +1,12 @@
 // revert, revert-namespace, undelete and undo.
-import { equalBytes, escapeForTerminal, id64Hex, latin1FromBytes } from "../../../base/index.ts";
-import type { Etcd, Target } from "../../../client/index.ts";
+import {
+  equalBytes,
+  errorText,
+  escapeForTerminal,
+  id64Hex,
+  latin1FromBytes,
+} from "../../../base/index.ts";
+import { type Etcd, isPermissionDenied, type Target } from "../../../client/index.ts";
 import {
   contains,
   parseMoment,
@@ -143,7 +149,12 @@ export const undo = (call: Call): Promise<number | void> =>
       );
     const target = prefix === undefined ? undefined : { prefix };
     const force = call.flags.bool("force");
-    const plan = await planUndo(etcd, moment.revision, { ...planOptionsOf(call), target, force });
+    const options = { ...planOptionsOf(call), target, force };
+    const plan = await planUndo(etcd, moment.revision, options).catch((error: unknown) => {
+      if (target !== undefined || !isPermissionDenied(error)) throw error;
+      const hint = `this reads all keys. Name a prefix that you may read: quorate undo ${moment.revision} PREFIX`;
+      throw new ExitError(1, errorText(error), hint);
+    });
     if (plan.changes.length + plan.unchanged === 0) {
       const below = prefix === undefined ? "" : ` that begins with "${escapeForTerminal(prefix)}"`;
       if (plan.leftOut.length === 0)
