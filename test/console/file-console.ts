@@ -8,6 +8,7 @@ interface Preview {
   readonly at: number;
   readonly count: number;
   readonly isRefused: boolean;
+  readonly prompt?: string;
   readonly edits: Edit[];
   readonly warnings: string[];
   readonly options: { name: string; warning?: string }[];

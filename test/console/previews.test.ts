@@ -102,6 +102,12 @@ test("a binary or deleted value is not merged", async () => {
   assert.deepEqual([theirs.kind, merge], ["deleted", undefined]);
 });
 
+test("an import's preview names the encoding that was given", async () => {
+  const file = { name: "a.env", base64: btoa("city=M\xfcnchen") };
+  const args = { file, prefix: "", format: "automatic", encoding: "latin1" };
+  assert.match((await preview("importFile", args)).prompt!, /read as "env" in latin1/);
+});
+
 test("an import names every key that it skips", async () => {
   const names = Array.from({ length: 8 }, (_, at) => `run/instance-${at}`);
   const lines = names.map((key) => JSON.stringify({ key, value: "up", lease: "00000000000000ab" }));

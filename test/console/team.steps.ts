@@ -85,6 +85,17 @@ async function onlyReads(page: Page, url: string): Promise<void> {
   await page.close();
 }
 
+async function staysInStaging(page: Page): Promise<void> {
+  await press(button(page, "Rename"));
+  await field(dialog(page), "New key").fill("prod/moved");
+  await sees(dialog(page), "Your roles do not let you write prod/moved");
+  assert.ok(await button(dialog(page), "Rename").isDisabled());
+  await press(button(dialog(page), "Cancel"));
+  await press(link(page, "Deleted keys"));
+  await sees(page, "No deleted keys found");
+  assert.equal(await page.getByLabel("Your roles let you read").inputValue(), "prefix staging/");
+}
+
 async function handsOver(page: Page, root: Etcd): Promise<void> {
   await root.put("closed", "hush");
   await press(button(page, "Edit"));
@@ -163,6 +174,7 @@ export async function teamSteps(t: TestContext, endpoint: string, url: string): 
       await field(page, "Password").fill("new");
       await press(button(page, "Sign in"));
       await confirm(page, "Save");
+      await staysInStaging(page);
       await page.goto(`${url}#${environments}`);
       await sees(page, "You may not change prod/");
       await card(page, "settings").waitFor();

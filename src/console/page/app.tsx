@@ -74,6 +74,8 @@ function Frame() {
   const candidates = scopes.filter(({ from }) => named.startsWith(from));
   const choices = candidates.length > 0 ? candidates : scopes;
   const chosen = choices.find(({ label }) => label === chosenScope) ?? choices[0];
+  // The next view stays in that permission.
+  useEffect(() => chooseScope((before) => chosen?.label ?? before), [chosen?.label]);
   // Environments spans permissions. Within one of them, its Undo would take back only a part.
   scope.value = viewName.value === "environments" ? undefined : chosen;
   const choose = (label: string): void => {

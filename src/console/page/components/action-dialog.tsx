@@ -7,7 +7,7 @@ import type { ActionArguments, ActionName } from "../../server/index.ts";
 import { type Answer, download, stream } from "../api.ts";
 import { hasDraft, mayDiscardDraft } from "../draft.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
-import { isOffered } from "../rights.ts";
+import { isOffered, mayWrite } from "../rights.ts";
 import { counted, Dialog, Pending } from "./basics.tsx";
 import { type Field, Fields, type Values } from "./fields.tsx";
 import { announce } from "./toast.tsx";
@@ -113,6 +113,19 @@ const ReportView = ({ summary, notes }: Report) => (
   </div>
 );
 
+const Forbidden = ({ name }: { name: string }) => (
+  <p class="notice bad" role="alert">
+    Your roles do not let you write <span class="key">{name}</span>.
+  </p>
+);
+
+function useDraft(isEdited: boolean): void {
+  useLayoutEffect(() => {
+    hasDraft.value = isEdited;
+    return () => void (hasDraft.value = false);
+  }, [isEdited]);
+}
+
 function OpenDialog(props: ActionRequest) {
   const { action, title, verb = title.split(" ")[0], fields = [], isDangerous = false } = props;
   const [values, setValues] = useState(props.args as Values);
@@ -128,13 +141,10 @@ function OpenDialog(props: ActionRequest) {
     !preview.isLoading && Object.keys(values).every((name) => values[name] === settled[name]);
   const { needsPreview = fields.length === 0 } = props;
   const isSeen = !needsPreview || (plan !== undefined && isCurrent);
-  const isBlocked = plan?.isRefused === true || plan?.conflict !== undefined;
+  const forbidden = plan?.edits?.find(({ key }) => !mayWrite({ key }))?.key;
+  const isBlocked = plan?.isRefused === true || (plan?.conflict ?? forbidden) !== undefined;
   const canRun = stage === "ready" && isSeen && plan?.count !== 0 && !isBlocked;
-  const isEdited = values["text"] !== (props.args as Values)["text"];
-  useLayoutEffect(() => {
-    hasDraft.value = isEdited;
-    return () => void (hasDraft.value = false);
-  }, [isEdited]);
+  useDraft(values["text"] !== (props.args as Values)["text"]);
   const cancel = (): void => {
     if (stage !== "running" && mayDiscardDraft()) close();
   };
@@ -142,6 +152,7 @@ function OpenDialog(props: ActionRequest) {
     <Dialog title={title} onCancel={cancel} onSubmit={() => run({ ...values, at: plan?.at })}>
       <Fields fields={fields} values={values} onChange={change} />
       {report && <ReportView {...report} />}
+      {forbidden !== undefined && <Forbidden name={forbidden} />}
       {stage === "ready" && preview.error !== failure && preview.error !== undefined && (
         <Pending {...preview} />
       )}

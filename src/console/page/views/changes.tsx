@@ -118,7 +118,7 @@ export function Changes() {
       <Feed
         feed={feed}
         empty={
-          filter.text + selection.prefix === "" && until === undefined ? (
+          filter.text + selection.prefix === "" && (until ?? feed.data?.reach) === undefined ? (
             <>
               No changes yet. <a href="#keys">Create a key</a> and it appears here.
             </>

@@ -118,12 +118,13 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
     return waitingFor(
       "Choose an export of Quorate, etcdctl or Consul, or a JSON, YAML, CSV, .env or .properties file.",
     );
+  const encoding = args.encoding?.trim() || undefined;
   const chosen = args.profile?.match(/[^\s,]+/g) ?? [];
   const { keys, notes, format, profiles } = parseImport(Buffer.from(file.base64, "base64"), {
     name: file.name,
     format: importFormats.find((each) => each === args.format),
     prefix: unescaped(args.prefix),
-    encoding: args.encoding?.trim() || undefined,
+    encoding,
     profiles: chosen,
   });
   checkProfiles(chosen, profiles);
@@ -136,7 +137,7 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
   const keep = { name: "ifAbsent", label: "Keep the keys that exist", warning };
   return {
     ...rest,
-    prompt: `The file was read as "${format}": ${keyCount(keys.length)}, ${plan.unchanged} unchanged.`,
+    prompt: `The file was read as "${format}"${encoding ? ` in ${encoding}` : ""}: ${keyCount(keys.length)}, ${plan.unchanged} unchanged.`,
     options: warning !== undefined || ifAbsent === true ? [keep, ...options] : options,
   };
 }
