@@ -42,9 +42,9 @@ export const anonymousUsage = (): CallUsage => ({
 /** The member's own calls, such as the transactions of a lock, count as one client. */
 const own = anonymousUsage();
 /** A share stays at the front of the queue for this part of the limit, so that its answers leave in one write. */
-const quantumShare = 1 / 8;
+const quantumFraction = 1 / 8;
 
-/** A share of a gate's limit. Its owner releases it exactly once. */
+/** A part of a gate's limit. Its owner releases it exactly once. */
 export class Permit {
   readonly #weight: number;
   #giveBack: ((weight: number) => void) | undefined;
@@ -82,7 +82,7 @@ export class Gate {
     this.#limit = limit;
     this.#burstLimit = burstLimit;
     this.#host = host;
-    this.#queue = new FairQueue(limit * quantumShare);
+    this.#queue = new FairQueue(limit * quantumFraction);
   }
 
   get limit(): number {
@@ -124,9 +124,11 @@ export class Gate {
     return this.admits(call) ? this.#permit(weight) : undefined;
   }
 
+  /** Only whole numbers add up and subtract to exactly zero. */
   #permit(weight: number): Permit {
-    this.spend(weight);
-    return new Permit(weight, this.#giveBack);
+    const whole = Math.ceil(weight);
+    this.spend(whole);
+    return new Permit(whole, this.#giveBack);
   }
 
   spend(amount: number): void {

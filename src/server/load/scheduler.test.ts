@@ -207,3 +207,11 @@ test("writes in flight follow the distance between members, but not on a narrow 
   };
   assert.deepEqual([inFlight(0, 64), inFlight(80, 64), inFlight(80, 2)], [12, 64, 11]);
 });
+
+test("permits whose weights have fractions give back exactly what they took", () => {
+  const rig = new Rig();
+  const underWay: (() => void)[] = [];
+  for (const bytes of [0.3, 0.6, 0.1]) rig.write("write", anonymousUsage(), bytes, underWay);
+  for (const release of underWay) release();
+  assert.equal(rig.scheduler.writes.used, 0);
+});
