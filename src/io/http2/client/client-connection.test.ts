@@ -97,6 +97,15 @@ test("streams above the server's concurrency limit wait", () => {
   assert.deepEqual(second.events, ["sent"]);
 });
 
+test("a waiting stream opens only after the reset of the one whose place it takes", () => {
+  const played = new ScriptedConnection([concurrentStreams, 1]);
+  const first = played.open("a");
+  played.open("b");
+  played.written();
+  played.connection.cancel(first);
+  assert.deepEqual(played.written(), [`${frameType.rstStream} 0 1 4`, "1 4 3 1", "0 1 3 1"]);
+});
+
 test("data that exceeds a window is sent when the window opens", () => {
   const played = new ScriptedConnection([initialWindow, 3]);
   const stream = played.open("hello");

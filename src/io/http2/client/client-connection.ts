@@ -259,11 +259,12 @@ export class ClientConnection implements FrameSink {
   }
 
   #reset(stream: ClientStream, code: number): void {
-    const { id } = stream;
+    // The reset goes first. A server at its limit would refuse the waiting stream that takes this one's place.
+    if (stream.id !== 0 && !this.#isClosed) {
+      this.#sender.control(frameType.rstStream, stream.id, code);
+      this.#events.wake();
+    }
     this.#forget(stream);
-    if (id === 0 || this.#isClosed) return;
-    this.#sender.control(frameType.rstStream, id, code);
-    this.#events.wake();
   }
 
   #onData(flags: number, id: number, bytes: Uint8Array, start: number, end: number): void {
@@ -294,7 +295,7 @@ export class ClientConnection implements FrameSink {
     if (stream.isOver) return;
     if ((flags & frameFlag.endStream) !== 0) return this.#ended(stream);
     if (stream.isPaused || stream.receiveWindow > (1 - refillShare) * stream.fullWindow) return;
-    // Servers count no ping against a client that they have just sent data.
+    // A server punishes frequent pings, but not one that follows its own data.
     if (this.#link.begin(this.#nowMs())) this.#sender.ping(estimatePing);
     this.#credit(stream);
     this.#events.wake();
