@@ -25,6 +25,7 @@ export const errorClasses = [LocalFileError, TransientError, UnreadableError, Er
 
 export type StoreAnswer = { readonly id: number } & (
   | { readonly result: unknown }
+  | { readonly bug: Error }
   | { readonly message: string; readonly errorClass: number }
 );
 
@@ -86,6 +87,7 @@ export class StoreThread {
         const waiting = this.#waiting.get(answer.id)!;
         this.#waiting.delete(answer.id);
         if ("result" in answer) waiting.resolve(answer.result);
+        else if ("bug" in answer) waiting.reject(answer.bug);
         else waiting.reject(new errorClasses[answer.errorClass]!(answer.message));
       })
       .on("error", (error: Error) => (failure = error))

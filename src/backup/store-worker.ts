@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { constants, getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
-import { errorText } from "../base/index.ts";
+import { isBug, errorText } from "../base/index.ts";
 import { nodeHost as host } from "../io/host/node/index.ts";
 import { localCalls } from "./archive/store-calls.ts";
 import { blockingCodec } from "./archive/compression.ts";
@@ -46,7 +46,9 @@ parentPort!.on("message", ({ id, method, values }: StoreCall & { id: number }) =
     (result) => answer({ id, result }),
     (error: unknown) => {
       const errorClass = errorClasses.findIndex((each) => error instanceof each || each === Error);
-      answer({ id, message: errorText(error), errorClass });
+      answer(
+        isBug(error) ? { id, bug: error as Error } : { id, message: errorText(error), errorClass },
+      );
     },
   );
 });

@@ -38,3 +38,8 @@ export function assert(
 export function unreachable(value: never): never {
   throw new InvariantError(`every case is handled, also ${String(value)}`);
 }
+
+/** Whether only a fault of ours throws such an error. An InvariantError loses its class between threads. */
+export const isBug = (error: unknown): boolean =>
+  [TypeError, RangeError, ReferenceError].some((bug) => error instanceof bug) ||
+  (error instanceof Error && error.message.startsWith("invariant violated: "));

@@ -1,5 +1,5 @@
 // base: small helpers for bytes, numbers and text. They use no clock, randomness or I/O.
-export { assert, InvariantError, unreachable } from "./assert.ts";
+export { assert, InvariantError, isBug, unreachable } from "./assert.ts";
 export { BoundedQueue } from "./bounded-queue.ts";
 export { releaseBuffer, takeBuffer } from "./buffer-pool.ts";
 export { BytePieces } from "./byte-pieces.ts";

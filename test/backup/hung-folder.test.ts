@@ -47,7 +47,7 @@ test(
     for (const file of files) rmSync(file);
     execFileSync("mkfifo", files);
     await server.restart();
-    const held = await until("the backup reads a pipe", () =>
+    const held = await until("the backup reads a pipe", async () =>
       files.map(holdReader).find((descriptor) => descriptor !== undefined),
     );
     try {

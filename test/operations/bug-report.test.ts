@@ -59,3 +59,14 @@ test("a report names what it could not gather, and exits with 1", async () => {
     /^etcd_server_version/m,
   );
 });
+
+test("a report in which the doctor could check nothing says so", async () => {
+  using scratch = mkdtempDisposableSync(join(tmpdir(), "quorate-report-"));
+  await using server = await ServerProcess.start({ kind: "quorate", flags: ["--bcrypt-cost=4"] });
+  for (const command of ["user add root:pw", "auth enable"])
+    await etcdctl(server.endpoint, command.split(" "));
+  const flags = ["--user=root:wrong", `--data-dir=${server.dataDirectory}`];
+  const { code, stderr } = await report(server, join(scratch.path, "report"), ...flags);
+  assert.equal(code, 1);
+  assert.match(stderr, /not gathered: doctor\.json: .*authentication failed/);
+});

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { etcdctl } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
-import { until } from "../until.ts";
+import { untilTrue } from "../until.ts";
 
 /** A function, named as it is declared. A fault goes on its first line, so that the source map still fits. */
 interface Site {
@@ -62,7 +62,7 @@ async function faultOf(statement: string, { ends }: { ends: boolean }): Promise<
   });
   await etcdctl(server.endpoint, ["put", "a"], { input: "v".repeat(500_000) });
   await etcdctl(server.endpoint, ["get", "a", "--command-timeout=5s"]);
-  await until("the fault is logged", async () => server.log.includes('"stacktrace"'));
+  await untilTrue("the fault is logged", () => server.log.includes('"stacktrace"'));
   if (ends) assert.equal((await server.exited).code, 1);
   const lines = server.log.trimEnd().split("\n");
   const faults = lines.map((text) => JSON.parse(text) as LogLine).filter((each) => each.stacktrace);
@@ -102,4 +102,50 @@ test("an unexpected exception in a command is printed with its cause, in lines o
     assert.ok(lines[1]!.includes(positionOf(inCommands)), stderr);
     assert.ok(lines.includes("caused by: RangeError: the cause"), stderr);
   }
+});
+
+/** Sites in other threads. A member with these flags reaches them, by itself or through `provoke`. */
+const elsewhere: readonly (Site & {
+  readonly flags: (folder: string) => string[];
+  readonly provoke?: (server: ServerProcess) => Promise<unknown>;
+})[] = [
+  {
+    file: "src/backup/store/blocking-fs.ts",
+    declaration: "async open(path, flags, mode) {",
+    flags: (folder) => [`--quorate-backup-dir=${join(folder, "backup")}`],
+  },
+  {
+    file: "src/io/credentials/bcrypt-worker.ts",
+    declaration: 'if (task.kind === "hash") {',
+    flags: () => [],
+    provoke: ({ endpoint }) => etcdctl(endpoint, ["user", "add", "bob:pw"]),
+  },
+];
+
+for (const site of elsewhere) {
+  test(`a bug in the thread of ${site.file} is logged with its line`, async () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "quorate (copy) "));
+    const dist = join(folder.path, "dist");
+    plant(dist, site, "null.planted");
+    const [program, flags] = [join(dist, "etcd.js"), site.flags(folder.path)];
+    const wrapper = [process.execPath];
+    await using server = await ServerProcess.start({ kind: "quorate", program, wrapper, flags });
+    await site.provoke?.(server);
+    await untilTrue("the fault is logged", () => server.log.includes("planted"));
+    assert.ok(server.log.includes(positionOf(site)), server.log);
+  });
+}
+
+test("a bug in the start of a proxy is printed with its line", () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "quorate (copy) "));
+  const dist = join(folder.path, "dist");
+  const site = {
+    file: "src/server/grpcproxy/command.ts",
+    declaration: "async function start(flags",
+  };
+  plant(dist, site, "null.planted");
+  const args = [join(dist, "etcd.js"), "grpc-proxy", "start"];
+  const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  assert.equal(status, 1);
+  assert.ok(stderr.includes(positionOf(site)), stderr);
 });

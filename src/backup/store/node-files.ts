@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { DiskError } from "../../io/host/index.ts";
 import type { FsCalls } from "./blocking-fs.ts";
 import type { Files } from "./folder-store.ts";
+import { isBug } from "../../base/index.ts";
 
 /** The folder may share its disk with a member, whose log would wait behind a large sync. */
 const syncedBytes = 1 << 20;
@@ -33,6 +34,7 @@ export function nodeFiles(fs: FsCalls = pooledFs): Files {
     call: () => Promise<Result>,
   ): Promise<Result> {
     const result = last.then(call).catch((error: unknown) => {
+      if (isBug(error) && !Object.hasOwn(error as Error, "code")) throw error;
       throw new DiskError(operation, path, codeOf(error), error);
     });
     last = result.catch(() => {});

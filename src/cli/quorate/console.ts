@@ -9,7 +9,7 @@ import {
 } from "../../server/console-settings/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { readSettings } from "../../ctl/etcdctl/cluster/index.ts";
-import { nodeClock } from "../../io/host/node/index.ts";
+import { failureText, nodeClock } from "../../io/host/node/index.ts";
 
 const sharingFlags = {
   listen: "--listen",
@@ -57,7 +57,9 @@ export async function runConsole(call: Call): Promise<void> {
     throw new ExitError(128, `--audit-log needs a readable file: ${errorText(error)}`);
   }
   const settings = await readSettings(call);
-  const { url } = await startConsole(settings, nodeClock, address, options).catch(
+  const onBug = (error: Error): void =>
+    void process.stderr.write(`quorate: ${failureText(error)}\n`);
+  const { url } = await startConsole(settings, nodeClock, address, { ...options, onBug }).catch(
     (error: unknown) => {
       throw new ExitError(1, errorText(error));
     },

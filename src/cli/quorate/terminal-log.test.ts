@@ -48,3 +48,14 @@ test("the greeting names an etcdctl that works in another terminal", () => {
     rmSync(folder, { recursive: true });
   }
 });
+
+test("a bug is printed with its stack, and with both errors of a failed disposal", () => {
+  const lines: string[] = [];
+  const log = new TerminalLog((text) => lines.push(text)).asLog();
+  const cause = new SuppressedError(new Error("in dispose"), new Error("in the block"));
+  log.fatal("the member stopped", { error: new TypeError("planted", { cause }) });
+  assert.match(
+    lines[0]!,
+    /TypeError: planted\n +at .*terminal-log\.test\.ts[^]*in the block[^]*in dispose/,
+  );
+});

@@ -1,4 +1,6 @@
 import type { Log, LogFields } from "../../io/host/index.ts";
+import { failureText } from "../../io/host/node/index.ts";
+import { isBug } from "../../base/index.ts";
 
 /** The info messages that a terminal shows, in short form. All others are dropped. */
 const infoMessages: Readonly<Record<string, string>> = {
@@ -54,7 +56,7 @@ function lineOf(kind: string, message: string, fields: LogFields = {}): string {
 }
 
 function fieldText(value: unknown): string {
-  if (value instanceof Error) return value.message;
+  if (value instanceof Error) return isBug(value) ? failureText(value) : value.message;
   if (typeof value === "string" || typeof value === "bigint") return String(value);
   return JSON.stringify(value, (_key, inner: unknown) =>
     typeof inner === "bigint" ? String(inner) : inner,

@@ -15,6 +15,7 @@ import { services } from "./reads/services.ts";
 import { moment } from "./reads/times.ts";
 import { authors } from "./authors.ts";
 import { failureOf } from "./failure.ts";
+import { isBug } from "../../base/index.ts";
 
 const calls = {
   ...draftCalls,
@@ -66,6 +67,7 @@ export async function* answerLines(
     for await (const answer of result instanceof Promise ? [result] : result)
       yield `${JSON.stringify({ answer })}\n`;
   } catch (error) {
+    if (isBug(error)) context.onBug?.(error as Error);
     yield failureLine(error);
   }
 }

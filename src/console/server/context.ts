@@ -32,6 +32,8 @@ export interface ConsoleOptions {
   readonly auditLogs?: readonly string[];
   /** Serves a team, whose members sign in. Without it, the console answers only on loopback. */
   readonly sharing?: Sharing | undefined;
+  /** Reports a fault of the console itself. The page shows only its message. */
+  readonly onBug?: (error: Error) => void;
 }
 
 export interface Context extends ConsoleOptions {

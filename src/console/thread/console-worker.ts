@@ -1,4 +1,4 @@
-// The thread of a member's console. It posts the console's URL once it listens.
+// The thread of a member's console. It posts the console's URL once it listens, and then the errors that are bugs.
 import { parentPort, workerData } from "node:worker_threads";
 import { type ConsoleOptions, startConsole } from "../server/index.ts";
 import type { ConsoleAddress } from "../../server/console-settings/index.ts";
@@ -13,6 +13,8 @@ const { endpoint, tls, address, ...options } = workerData as ConsoleOptions & {
 const login = { username: "", password: "", token: "" };
 const access = { endpoints: [endpoint], tls, login, commandTimeoutMs: 10_000 };
 
-void startConsole(access, nodeClock, address, options).then(({ url }) =>
+const onBug = (error: Error): void => parentPort!.postMessage(error);
+
+void startConsole(access, nodeClock, address, { ...options, onBug }).then(({ url }) =>
   parentPort!.postMessage(url),
 );

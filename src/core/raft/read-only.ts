@@ -54,7 +54,7 @@ function confirm(raft: RaftState, request: Message): void {
       if (raft.readOnly.size >= waitingReadsMax) return;
       raft.readOnly.add(request, raft.log.committed);
       const context = raft.readOnly.heartbeatContext();
-      assert(context !== undefined, "a read that waits is asked for");
+      assert(context !== undefined, "a waiting read has a context for the next heartbeat");
       raft.readOnly.acknowledge(raft.id, context);
       broadcastHeartbeat(raft);
       break;

@@ -12,9 +12,8 @@ import {
   TransientError,
   type UsersChoice,
 } from "../../backup/index.ts";
-import { errorText } from "../../base/index.ts";
 import { Wire } from "../../client/wire/index.ts";
-import { nodeHost, nodeLog } from "../../io/host/node/index.ts";
+import { failureText, nodeHost, nodeLog } from "../../io/host/node/index.ts";
 import { type Call, ExitError, variableOf } from "../../io/command-line/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";
 import { momentForms, parseMoment } from "../../operations/history/index.ts";
@@ -67,7 +66,7 @@ export async function withWorkspace<Result>(
       settings,
     });
   } catch (error) {
-    throw error instanceof ExitError ? error : new ExitError(1, errorText(error));
+    throw error instanceof ExitError ? error : new ExitError(1, failureText(error));
   } finally {
     finished.abort();
   }

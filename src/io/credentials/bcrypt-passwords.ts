@@ -138,7 +138,7 @@ export class BcryptPasswords {
 const asError = (error: unknown): Error =>
   error instanceof Error ? error : new Error(String(error));
 
-const failureOf = (answer: PasswordAnswer | Error): Error =>
-  answer instanceof Error
-    ? answer
-    : new Error("failure" in answer ? answer.failure : "bcrypt: an answer to another question");
+function failureOf(answer: PasswordAnswer | Error): Error {
+  if (answer instanceof Error) return answer;
+  return "failure" in answer ? answer.failure : new Error("bcrypt: an answer to another question");
+}

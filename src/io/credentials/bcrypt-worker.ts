@@ -29,7 +29,7 @@ async function answerOf(task: PasswordTask): Promise<PasswordAnswer> {
     const matches = await bcryptVerify({ password, hash: isReal ? hash : decoy });
     return { id: task.id, matches: matches && isReal };
   } catch (error) {
-    return { id: task.id, failure: error instanceof Error ? error.message : String(error) };
+    return { id: task.id, failure: error instanceof Error ? error : new Error(String(error)) };
   }
 }
 

@@ -13,7 +13,7 @@ export type PasswordTask =
 export type PasswordAnswer =
   | { readonly id: number; readonly hash: Uint8Array }
   | { readonly id: number; readonly matches: boolean }
-  | { readonly id: number; readonly failure: string };
+  | { readonly id: number; readonly failure: Error };
 
 /**
  * A well-formed hash with a salt and checksum of zeros, which matches no known password. Comparing with

@@ -112,7 +112,7 @@ export class Scheduler {
     if (task !== undefined) call.onEnd(() => task.close());
   }
 
-  /** For a job that takes over something. One that is closed before its first step could not give it back. */
+  /** Runs the first step at once. A job that owns a pin or a copy needs that, because its `finally` runs only once it has begun. */
   startNow(call: ServerCall, job: Job): void {
     this.start(call, job, true);
   }

@@ -1,8 +1,7 @@
 // What `etcd gateway` and `etcd grpc-proxy` share: the `start` command, its log and its exit codes.
-import { errorText } from "../../base/index.ts";
 import { type Call, type FlagSet, type FlagSpec, runProgram } from "../../io/command-line/index.ts";
 import { type Log, redactArguments } from "../../io/host/index.ts";
-import { logCrashes, nodeLog, notifyReady } from "../../io/host/node/index.ts";
+import { failureText, logCrashes, nodeLog, notifyReady } from "../../io/host/node/index.ts";
 
 interface ProxyCommand {
   readonly name: string;
@@ -24,7 +23,7 @@ export async function runProxyCommand(argv: readonly string[], proxy: ProxyComma
       await proxy.start(given, log);
       notifyReady(log);
     } catch (error) {
-      err(`${errorText(error)}\n`);
+      err(`${failureText(error)}\n`);
       // A listener or a watch that was opened before the failure would keep the process alive.
       process.exit(1);
     }

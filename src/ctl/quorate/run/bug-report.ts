@@ -32,11 +32,18 @@ export const bugReport = (call: Call): Promise<number | void> =>
     };
     // The profile comes first and alone, so that it shows the member's own work and not the doctor's.
     const missing = await gather(profile);
+    const findings = async (): Promise<string> => {
+      const report = await examine(etcd, { access, skip: ["data"] });
+      if (!report.checks.some(({ result }) => result === "ok" || result === "found"))
+        missing.push(`doctor.json: nothing was checked: ${report.findings[0]?.what}`);
+      return json(report);
+    };
     const parts: Part[] = [
-      ["doctor.json", async () => json(await examine(etcd, { access, skip: ["data"] }))],
+      ["doctor.json", findings],
       ...access.endpoints.flatMap((endpoint, at) => memberParts(endpoint, at + 1, access)),
     ];
-    missing.push(...(await Promise.all(parts.map(gather))).flat());
+    const failures = await Promise.all(parts.map(gather));
+    missing.push(...failures.flat());
     writeFileSync(join(folder, "summary.json"), json({ ...summaryOf(access), missing }));
     for (const line of missing) call.err(`not gathered: ${escapeForTerminal(line)}\n`);
     call.out(`${escapeForTerminal(folder)}\n`);

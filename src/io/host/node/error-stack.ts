@@ -3,11 +3,16 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { errorText, isBug } from "../../../base/index.ts";
 
 /** Errors may name each other as causes. */
 const errorsMax = 8;
 /** `at name (PATH:line:column)` or `at PATH:line:column`. The path is absolute, and may have brackets. */
 const scriptFrame = /(?<=^ {4}at (?:async |.*? \()?)((?:\/|[A-Z]:\\).*\.js):(\d+):(\d+)(?=\)?$)/gm;
+
+/** What a command prints: the message, and for a bug the whole stack. */
+export const failureText = (error: unknown): string =>
+  isBug(error) ? `unexpected error: ${errorStack(error as Error)}` : errorText(error);
 
 /** Returns the error's stack, followed by those of its causes. */
 export function errorStack(error: Error): string {
@@ -17,6 +22,9 @@ export function errorStack(error: Error): string {
     if (each instanceof AggregateError)
       errors.push(...(each.errors as unknown[]).slice(0, errorsMax));
     if (each instanceof Error && each.cause !== undefined) errors.push(each.cause);
+    // A `using` block that fails, and then fails to dispose, throws a SuppressedError with both.
+    if (each instanceof Error && "suppressed" in each && "error" in each)
+      errors.push(each.suppressed, each.error);
   }
   const stacks = errors.map((each) => (each instanceof Error && each.stack) || String(each));
   return stacks.join("\ncaused by: ").replaceAll(scriptFrame, sourceFrame);

@@ -1,6 +1,6 @@
 // The Log port, printing zap's keys in zap's order: level, ts, logger, caller, msg, fields.
 import { closeSync, openSync, statSync, writeSync } from "node:fs";
-import { InvariantError } from "../../../base/index.ts";
+import { isBug } from "../../../base/index.ts";
 import type { Log, LogFields, LogLevel } from "../log.ts";
 import { errorStack } from "./error-stack.ts";
 import { localTime } from "./local-time.ts";
@@ -47,16 +47,11 @@ export function nodeLog(options: LogOptions): Log {
   return named("", write, options.level === "debug");
 }
 
-/** Only a bug throws these. */
-const bugs = [InvariantError, TypeError, RangeError, ReferenceError];
-
 /** An error is logged with its stack from level `error` on, as by zap. A bug has it at any level. */
 function stackField(level: LogLevel, error: unknown): LogFields {
   if (!(error instanceof Error)) return {};
   const isGrave = zapLevels.indexOf(level) >= zapLevels.indexOf("error");
-  return isGrave || bugs.some((bug) => error instanceof bug)
-    ? { stacktrace: errorStack(error) }
-    : {};
+  return isGrave || isBug(error) ? { stacktrace: errorStack(error) } : {};
 }
 
 type Write = (level: LogLevel, name: string, message: string, fields: LogFields) => void;

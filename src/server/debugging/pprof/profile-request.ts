@@ -59,12 +59,15 @@ export async function requestProfile(
   try {
     if (!(await comesTrue(() => !existsSync(request), delayMsMax)))
       throw new Error(
-        "no member took the request: it is down, blocked, or not Quorate 0.5 or newer",
+        "no member took the request: it is down, blocked, or too old for this command",
       );
     if (!(await comesTrue(() => existsSync(answer), seconds * 1000 + delayMsMax)))
       throw new Error("the member wrote no profile; its log may say why");
     // Root runs this in a folder of another user, who could put a link there.
     return await readFile(answer, { flag: constants.O_RDONLY | constants.O_NOFOLLOW });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+    throw new Error("another command has taken the profile; run one at a time", { cause: error });
   } finally {
     for (const path of [request, answer]) await rm(path, { force: true });
   }

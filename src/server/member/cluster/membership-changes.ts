@@ -185,7 +185,7 @@ export class MembershipChanges {
       const words = "rejecting member remove request; not enough healthy members";
       return this.#refuse(words, fields, errors.memberNotEnoughStarted());
     }
-    // One that is down is not part of the active quorum.
+    // Removing a member that is down cannot cost the quorum, because it is no part of it.
     const isDown = peers?.transport.activeSinceMs(id) === undefined;
     if (id !== loop.settings.id && isDown) return undefined;
     const active = this.#connected(voters);

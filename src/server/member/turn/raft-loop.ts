@@ -332,6 +332,8 @@ export class RaftLoop {
   #fail(error: Error): void {
     if (this.#stopped) return;
     this.stop();
+    // If applying an entry has failed, it is the one after this index.
+    this.#deps.log.info("stopping after an error", { "applied-index": this.#applied.index });
     this.#deps.fail(error);
   }
 
