@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { cpSync, globSync, readFileSync, rmSync, statSync } from "node:fs";
+import { cpSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
 import { type DirectoryReport, inspectDataDirectory } from "../../src/offline/index.ts";
@@ -186,4 +186,19 @@ test("a cluster version that etcd 3.5 has not decided yet cannot be held", async
     server.restart(holdFlag),
     /version is 3\.0\.0.*run the old etcd on all members/,
   );
+});
+
+test("a start names a damaged root page, and does not wait for its own lock", async () => {
+  await using cluster = new AgedCluster();
+  await cluster.found(old, 1);
+  const { server } = cluster.members[0]!;
+  await cluster.stop(cluster.members);
+  const path = `${server.dataDirectory}/member/snap/db`;
+  // Only the two meta pages stay.
+  writeFileSync(path, readFileSync(path).fill(0xa5, 2 * 4096));
+  await assert.rejects(
+    cluster.start(cluster.members, { program: "quorate" }),
+    /ended with 1[^]*page \d+/,
+  );
+  assert.doesNotMatch(server.log, /waiting for the lock/);
 });

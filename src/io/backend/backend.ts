@@ -123,7 +123,12 @@ export class FileBackend implements Backend {
       onDamage: options.onFailure,
       ...(options.cacheBytesMax === undefined ? {} : { cacheBytesMax: options.cacheBytesMax }),
     });
-    return new FileBackend(options, database);
+    try {
+      return new FileBackend(options, database);
+    } catch (error) {
+      database.close();
+      throw error;
+    }
   }
 
   get loader(): FileRecordLoader | undefined {
