@@ -17,6 +17,7 @@ import {
   type FlagValues,
   parseFlags,
   readConfigFile,
+  refuseIgnoredHold,
   ShadowedVariable,
   UsageError,
   flagsText,
@@ -153,6 +154,7 @@ async function readConfig(values: FlagValues, log: Log): Promise<Config | undefi
     const path = values.text.get("config-file") ?? "";
     if (path === "") return configFrom(values);
     const file = await readConfigFile(path);
+    refuseIgnoredHold(values, process.env, file);
     return configFrom({ ...file, text: new Map(file.text).set("config-file", path) });
   } catch (error) {
     return refuse(error, log);

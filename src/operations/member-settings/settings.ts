@@ -6,6 +6,7 @@ import {
   type FlagValues,
   parseFlags,
   readConfigFile,
+  refuseIgnoredHold,
 } from "../../server/config/index.ts";
 
 export interface MemberSettings {
@@ -38,7 +39,10 @@ export const settingsOfFlags = (argv: readonly string[]): MemberSettings => ({
 export async function flagValuesOf(settings: MemberSettings): Promise<FlagValues> {
   const values = parseFlags(settings.argv, settings.environment);
   const path = values.text.get("config-file")!;
-  return path === "" ? values : await readConfigFile(hostPathOf(settings, path));
+  if (path === "") return values;
+  const file = await readConfigFile(hostPathOf(settings, path));
+  refuseIgnoredHold(values, settings.environment, file);
+  return file;
 }
 
 /**

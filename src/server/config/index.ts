@@ -15,6 +15,7 @@ export {
   UsageError,
 } from "./flags.ts";
 export { flagsText, usageText } from "./help.ts";
+export { refuseIgnoredHold } from "./ignored-hold.ts";
 export { type Successor, successors } from "./old-names.ts";
 export { type ListenUrl, parseUrl, parseUrls } from "./urls.ts";
 export { yamlText } from "./yaml-text.ts";

@@ -1,0 +1,22 @@
+// A configuration file replaces all flags and variables. A hold of the cluster version must not be lost
+// that way, because the version then rises, and the old etcd no longer starts on the files.
+import { type FlagValues, UsageError } from "./flags.ts";
+import { variableOf } from "./old-names.ts";
+
+const hold = "quorate-hold-cluster-version";
+
+/** @throws UsageError if the command line or the environment asks for the hold, and the file says nothing. */
+export function refuseIgnoredHold(
+  line: FlagValues,
+  environment: Readonly<Record<string, string | undefined>>,
+  file: FlagValues,
+): void {
+  const variable = environment[variableOf(hold)] ?? "";
+  const isAsked = line.text.get(hold) === "true" || !/^(?:|0|f|false)$/i.test(variable);
+  if (!isAsked || file.given.has(hold)) return;
+  throw new UsageError(
+    "the cluster version would not be held, because a member with a configuration file ignores " +
+      `flags and variables. Put "${hold}: true" into that file`,
+    1,
+  );
+}
