@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import type { MigrationReport } from "../../src/operations/migrate/index.ts";
+import { AgedCluster, type AgedMember, holdFlag } from "../past/aged-cluster.ts";
 import { oldEtcd } from "../peers/old-etcd.ts";
 import { projectRoot } from "../project-root.ts";
 import { until, untilTrue } from "../until.ts";
@@ -65,7 +66,7 @@ test("three members of 3.5.16 may swap one at a time, but not with auth or a mem
   const endpoints = `--endpoints=${first.endpoint}`;
   const file = fileBeside(
     first,
-    `ETCD_DATA_DIR=${first.dataDirectory}\nETCD_PROXY=off\nETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=True\n`,
+    `ETCD_DATA_DIR=${first.dataDirectory}\nETCD_PROXY=off\nHTTPS_PROXY=http://proxy\nETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=True\n`,
   );
   const whole = [endpoints, `--settings=${file}`];
 
@@ -74,6 +75,7 @@ test("three members of 3.5.16 may swap one at a time, but not with auth or a mem
   assert.deepEqual(tidy.versions, ["3.5.16"]);
   assert.match(tidy.steps.join("\n"), /HOLD_CLUSTER_VERSION=true.*quorate migrate confirm/s);
   assert.doesNotMatch(tidy.text, /Patroni/);
+  assert.match(tidy.text, /directly, not through HTTPS_PROXY/);
   assert.match(tidy.clientChanges.join("\n"), /JSON gateway has no field "error"/);
   const withoutDirectory = await check(endpoints);
   assertWay(withoutDirectory, "unknown", 3);
@@ -137,6 +139,32 @@ test("v2 keys and a refused flag block the swap, and the check leaves every file
   assert.deepEqual(digestOf(server.dataDirectory), before);
 });
 
+test("members that serve the v2 API may swap one at a time only if v2 writes are given up", async () => {
+  await using cluster = new AgedCluster();
+  await cluster.found("3.5.16", 2);
+  await cluster.reaches("3.5.0");
+  const [ours, old] = cluster.members as [AgedMember, AgedMember];
+  const flags = ["--", `--data-dir=${ours.server.dataDirectory}`];
+  const endpoints = `--endpoints=${old.server.endpoint}`;
+  const serving = await check(endpoints, ...flags);
+  assertWay(serving, "stopped", 1);
+  assert.match(serving.text, /serves the v2 API, and one v2 write would stop/);
+  const discarding = await check(endpoints, ...flags, "--quorate-discard-v2-data");
+  assertWay(discarding, "rolling", 0);
+  assert.doesNotMatch(discarding.text, /has served/);
+
+  await cluster.swap([ours], "quorate", holdFlag);
+  // This commits, so that the directory is one that Quorate has served.
+  await cluster.call("maintenance/defragment", {}, ours);
+  const over = new AbortController();
+  const request = { method: "DELETE", signal: over.signal };
+  void fetch(`http://${old.server.endpoint}/v2/keys/x`, request).catch(() => {});
+  await ours.server.exited.finally(() => over.abort());
+  const exited = await check(...flags);
+  assertWay(exited, "blocked", 2);
+  assert.match(exited.text, /exits at each start/);
+});
+
 test("a member of 3.6 is checked from its static pod, and a trial says what its clients will notice", async () => {
   await using server = await ServerProcess.start({ kind: "etcd", program: oldEtcd("3.6.18") });
   await hasClusterVersion(server, "3.6.0");
@@ -173,6 +201,8 @@ spec:
   const file = `--config-file=${fileBeside(server, `data-dir: ${server.dataDirectory}\n`)}`;
   assert.doesNotMatch((await check(endpoints, "--", file)).steps.join(), /ETCD_QUORATE/);
   assertWay(await check(endpoints, "--", file, "--quorate-hold-cluster-version"), "blocked", 2);
+  const start = await run(join(projectRoot, "bin/etcd"), [file, "--quorate-hold-cluster-version"]);
+  assert.deepEqual([start.code, /would not be held/.test(start.stderr)], [1, true]);
 
   const [port] = await freePorts(1);
   const folder = `--data-dir=${join(dirname(server.dataDirectory), "trial")}`;
@@ -209,6 +239,11 @@ test("what cannot be seen is never called safe", async () => {
   assertWay(await check(endpoints, `--data-dir=${other.dataDirectory}`), "unknown", 3);
   assertWay(await check(`--data-dir=${join(server.dataDirectory, "missing")}`), "unknown", 3);
   assertWay(await check("--settings", fileBeside(server, "name: a\n")), "unknown", 3);
+  const refused = await check("--", `--data-dir=${server.dataDirectory}`, "--nonsense");
+  assert.deepEqual(
+    refused.concerns.map(({ kind }) => kind),
+    ["blocker"],
+  );
   assert.equal(
     (await quorate("migrate", "check", "--settings", fileBeside(server, "a: b\n"))).code,
     128,

@@ -40,7 +40,7 @@ test("a leader without the flag keeps the hold, and migrate confirm ends it", as
   const [holder, other] = cluster.members as [AgedMember, AgedMember];
   await cluster.swap([holder], "quorate", holdFlag);
   const flags = ["--", `--data-dir=${other.server.dataDirectory}`];
-  const midway = await quorate(cluster, "migrate", "check", ...flags);
+  const midway = await quorate(cluster, "migrate", "check", ...flags, "--quorate-discard-v2-data");
   assert.equal(midway.code, 0, midway.stdout);
   assert.match(midway.stdout, /fewer than three voters/);
   assert.doesNotMatch(midway.stdout, /no member is seen to hold/);

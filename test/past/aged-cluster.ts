@@ -43,7 +43,7 @@ export interface Status {
 
 /** Errors that pass: a member is starting, an election runs, or a learner is still behind. */
 const transient =
-  /ECONN|socket hang|abort|timed out|deadline|leader|dropped|not capable|unavailable|auth token|auth store|user name is empty|stopped/i;
+  /ECONN|socket hang|reading from server: EOF|abort|timed out|deadline|leader|dropped|not capable|unavailable|auth token|auth store|user name is empty|stopped/i;
 
 export const base64 = (plain: string): string => Buffer.from(plain).toString("base64");
 export const freePeerUrl = async (): Promise<string> =>

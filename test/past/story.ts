@@ -90,7 +90,9 @@ export function quorate(cluster: AgedCluster, ...args: string[]): Promise<Finish
 /** Asserts that `quorate migrate check` names the way that the table of docs/migration.md does. */
 async function assertChecked(cluster: AgedCluster, { version, seed }: Story): Promise<void> {
   const { members, hasAuth } = cluster;
-  const flags = ["--", `--data-dir=${members[seed % members.length]!.server.dataDirectory}`];
+  const { dataDirectory } = members[seed % members.length]!.server;
+  // The members of 3.5 serve the v2 API, to which no story writes.
+  const flags = ["--", `--data-dir=${dataDirectory}`, "--quorate-discard-v2-data"];
   const { stdout, stderr } = await quorate(cluster, "migrate", "check", "--json", ...flags);
   assert.notEqual(stdout, "", stderr);
   const mayDiffer = version === "3.5.0" || (hasAuth && ["3.5.16", "3.6.8"].includes(version));

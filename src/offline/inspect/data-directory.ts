@@ -61,6 +61,8 @@ export interface DirectoryReport {
   readonly v2Keys: Sample;
   /** In the log after that snapshot. */
   readonly v2Writes: Sample;
+  /** A member that applies a v2 write exits, unless it discards v2 data. */
+  readonly hasUnappliedV2Write: boolean;
   readonly refusals: readonly Refusal[];
 }
 
@@ -78,7 +80,9 @@ interface Base {
 }
 
 type Read = Replayed & { readonly base: Base };
-type Findings = Partial<Pick<DirectoryReport, "correction" | "v2Keys" | "v2Writes" | "refusals">>;
+type Findings = Partial<
+  Pick<DirectoryReport, "correction" | "v2Keys" | "v2Writes" | "hasUnappliedV2Write" | "refusals">
+>;
 
 const examplesMax = 5;
 const restoreRemedy =
@@ -112,6 +116,7 @@ export function inspectDataDirectory(options: DirectoryOptions): DirectoryReport
     correction,
     v2Keys,
     v2Writes,
+    hasUnappliedV2Write: found.hasUnappliedV2Write === true,
     // A directory that Quorate has served keeps opening.
     refusals: stored.isOurs ? [] : [...(found.refusals ?? []), ...v2Refusals(v2Keys, v2Writes)],
   };
@@ -158,7 +163,11 @@ function inspectPast(wal: WalLocation, snapDirectory: string, stored: Stored): F
     return isOld ? { refusals: [{ cause, remedy: snapFileRemedy }] } : {};
   }
   const { base, ...replayed } = read;
-  const v2 = { v2Keys: sampleOf(base.content.keys), v2Writes: sampleOf(replayed.v2Writes) };
+  const v2 = {
+    v2Keys: sampleOf(base.content.keys),
+    v2Writes: sampleOf(replayed.v2Writes),
+    hasUnappliedV2Write: replayed.hasUnappliedV2Write,
+  };
   if (isOld) {
     const refusals = mislistedLearners(base, replayed, stored);
     return { ...v2, correction: replayed.membership, refusals };

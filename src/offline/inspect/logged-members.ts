@@ -39,6 +39,8 @@ export interface Replayed {
   readonly movedLearners: readonly Id64[];
   /** The v2 writes of the whole log after the snapshot. */
   readonly v2Writes: readonly string[];
+  /** Whether one of them comes after `upTo`. */
+  readonly hasUnappliedV2Write: boolean;
 }
 
 export function replayLog({ wal, after, base, upTo, knownIds }: Replay): Replayed {
@@ -47,9 +49,12 @@ export function replayLog({ wal, after, base, upTo, knownIds }: Replay): Replaye
   cluster.restore(base.members, base.removed);
   let { clusterVersion } = base;
   const v2Writes: string[] = [];
+  let hasUnappliedV2Write = false;
   for (const { index, picked: change } of pickFromWal(wal, after, changeIn)) {
-    if (change.kind === "write") v2Writes.push(change.text);
-    else if (index > upTo) continue;
+    if (change.kind === "write") {
+      v2Writes.push(change.text);
+      hasUnappliedV2Write = index > upTo;
+    } else if (index > upTo) continue;
     else if (change.kind === "version") clusterVersion = change.version;
     else if (change.kind === "attributes") {
       const { memberID, memberAttributes: given } = change.request;
@@ -61,7 +66,7 @@ export function replayLog({ wal, after, base, upTo, knownIds }: Replay): Replaye
     }
   }
   const membership = { members: cluster.members(), removed: cluster.removedIds(), clusterVersion };
-  return { membership, movedLearners, v2Writes };
+  return { membership, movedLearners, v2Writes, hasUnappliedV2Write };
 }
 
 /**

@@ -4,5 +4,11 @@ export { autopilotOf, checkAutopilot } from "./autopilot-findings.ts";
 export { examine } from "./examine.ts";
 export { alarmsOf, clusterFindings, twoVotersAdvice } from "./cluster-findings.ts";
 export type { Finding } from "./finding.ts";
-export { readCommandLine, readMetrics, readVariables, releaseOf } from "./pages.ts";
+export {
+  type MemberMetrics,
+  readCommandLine,
+  readMetrics,
+  readVariables,
+  releaseOf,
+} from "./pages.ts";
 export { type Check, checkNames, type CheckName, type Report } from "./report.ts";

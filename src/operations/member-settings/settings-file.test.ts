@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -112,4 +112,17 @@ test("a file that does not say how etcd starts is refused with the reason", asyn
     [Buffer.from([0xc3, 0x28]), /is not UTF-8 text/],
   ] as const)
     await assert.rejects(readMemberSettings(fileOf(content)), reason);
+});
+
+test("the drop-ins beside a unit are read in the order of their names", async () => {
+  const path = fileOf("[Service]\nExecStart=/usr/bin/etcd --name a");
+  mkdirSync(`${path}.d`);
+  for (const [name, lines] of Object.entries({
+    "20-last.conf": "ExecStart=\nExecStart=/usr/bin/etcd --name c",
+    "10-first.conf": "MemoryDenyWriteExecute=yes\nExecStart=\nExecStart=/usr/bin/etcd --name b",
+    "30-old.conf.bak": "ExecStart=",
+  }))
+    writeFileSync(join(`${path}.d`, name), `[Service]\n${lines}`);
+  const { argv, restrictions } = await readMemberSettings(path);
+  assert.deepEqual([argv, restrictions], [["--name", "c"], ["MemoryDenyWriteExecute=yes"]]);
 });

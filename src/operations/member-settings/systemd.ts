@@ -1,5 +1,7 @@
 // Environment files and units, read as systemd reads them (systemd.exec(5), systemd.service(5)).
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { errorText } from "../../base/index.ts";
 import { type MemberSettings, settingsOfFlags } from "./settings.ts";
 import { readText, refuse } from "./text-file.ts";
 
@@ -32,6 +34,29 @@ export function variablesOf(text: string, path: string): Variables {
       doubts.set(name, `${where()}: ${name} names a variable, which was not replaced`);
   }
   return { environment: Object.fromEntries(values), unknown: [...doubts.values()] };
+}
+
+/** Of two drop-ins with one name, that in the later folder counts (systemd.unit(5)). */
+const unitFolders = ["/lib", "/usr/lib", "/usr/local/lib", "/run", "/etc"].map(
+  (top) => `${top}/systemd/system`,
+);
+
+/** Appends the files of `NAME.service.d`. For a unit outside of systemd's folders, only those beside it. */
+export function withDropIns(text: string, path: string): string {
+  const own = dirname(resolve(path));
+  const dropIns = new Map<string, string>();
+  for (const parent of unitFolders.includes(own) ? unitFolders : [own]) {
+    const folder = join(parent, `${basename(path)}.d`);
+    try {
+      for (const name of existsSync(folder) ? readdirSync(folder) : [])
+        if (name.endsWith(".conf")) dropIns.set(name, join(folder, name));
+    } catch (error) {
+      refuse(folder, `cannot be read: ${errorText(error)}`);
+    }
+  }
+  return [text, ...[...dropIns.keys()].toSorted().map((name) => readText(dropIns.get(name)!))].join(
+    "\n",
+  );
 }
 
 /** Reads a unit, or what `systemctl cat` prints: the unit and its drop-ins. */

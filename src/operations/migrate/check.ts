@@ -42,9 +42,14 @@ export async function checkMigration(options: CheckOptions): Promise<MigrationRe
   const settings = options.settings && (await seeSettings(options.settings));
   const directory = directoryOf(options, settings?.config);
   const hasNextFlags = options.settings !== undefined && hasCommandLine(options.settings);
+  const discardsV2Data = settings?.config?.discardsV2Data === true;
   const cluster =
     options.cluster &&
-    (await seeCluster(options.cluster.etcd, { access: options.cluster.access, hasNextFlags }));
+    (await seeCluster(options.cluster.etcd, {
+      access: options.cluster.access,
+      hasNextFlags,
+      discardsV2Data,
+    }));
   const running = goVersionsOf(cluster?.members ?? []);
   const stored = directory?.report?.clusterVersion;
   const isAsked = (cluster?.members.length ?? 0) > 0;
@@ -53,6 +58,10 @@ export async function checkMigration(options: CheckOptions): Promise<MigrationRe
   const concerns = [
     ...[cluster, settings, directory].flatMap((seen) => seen?.concerns ?? []),
     ...crossConcerns(cluster, directory, minors),
+    // Settings that are refused may well name a directory.
+    ...(directory === undefined && (settings === undefined || settings.config !== undefined)
+      ? missingDirectory(cluster, minors)
+      : []),
     ...clusterVersionConcerns(cluster, stored),
     ...learnerLimitConcerns(settings?.config, minors),
     ...passwordConcerns(options.settings, cluster),
@@ -106,7 +115,7 @@ function directoryOf(options: CheckOptions, config: Config | undefined): SeenDir
   });
 }
 
-/** What follows from the parts together, or from a part that is missing. */
+/** What follows from the parts together. */
 function crossConcerns(
   cluster: SeenCluster | undefined,
   directory: SeenDirectory | undefined,
@@ -119,13 +128,6 @@ function crossConcerns(
   for (const minor of new Set(minors.filter((one) => !supported.includes(one)))) {
     const advice = "Quorate takes over from 3.5, 3.6 and 3.7, so go to one of those first";
     add("blocker", `the cluster runs etcd ${minor}`, advice);
-  }
-  if (
-    directory === undefined &&
-    (cluster === undefined || minors.some((one) => one !== apiVersion))
-  ) {
-    const what = "no data directory was examined, and an old one can hold v2 keys or wrong members";
-    add("unknown", what, "run the check on each member's machine, with --data-dir");
   }
   if (report === undefined) return concerns;
   if (cluster === undefined) {
@@ -144,6 +146,14 @@ function crossConcerns(
     add("unknown", what, "check --endpoints and --data-dir");
   }
   return concerns;
+}
+
+function missingDirectory(cluster: SeenCluster | undefined, minors: readonly string[]): Concern[] {
+  if (cluster !== undefined && minors.every((one) => one === apiVersion)) return [];
+  const what = "no data directory was examined, and an old one can hold v2 keys or wrong members";
+  return [
+    { kind: "unknown", what, advice: "run the check on each member's machine, with --data-dir" },
+  ];
 }
 
 /** What is held is the cluster version, so it must be the one that the members run. */

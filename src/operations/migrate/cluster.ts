@@ -8,6 +8,7 @@ import { nameOf, type SeenMember, seenMembers } from "../members/index.ts";
 import { isAuthEnabled } from "../trial/index.ts";
 import type { Concern, Seen } from "./concern.ts";
 import { type FlagOptions, seeRunningFlags } from "./running-flags.ts";
+import { v2Concerns, type V2Options } from "./v2-api.ts";
 
 export interface RunningMember {
   readonly id: bigint;
@@ -33,7 +34,10 @@ const healthChecks: readonly string[] = [
 ];
 const accessAdvice = "check --endpoints and the TLS flags; with auth on, give --user root";
 
-export async function seeCluster(etcd: Etcd, options: FlagOptions): Promise<SeenCluster> {
+export async function seeCluster(
+  etcd: Etcd,
+  options: FlagOptions & V2Options,
+): Promise<SeenCluster> {
   const { access } = options;
   let seen: SeenMember[];
   let hasAuth: boolean | undefined;
@@ -50,7 +54,7 @@ export async function seeCluster(etcd: Etcd, options: FlagOptions): Promise<Seen
     const blockers = hasAuth ? [] : health.filter(({ kind }) => kind === "blocker");
     return { members: [], hasAuth, concerns: [...blockers, concern], unseen: [] };
   }
-  const read = await Promise.all(seen.map((one) => readMember(one, access)));
+  const read = await Promise.all(seen.map((one) => readMember(one, options)));
   const members = read.map(({ member }) => member);
   const answering = (isQuorate: boolean): SeenMember[] =>
     seen.filter(({ status }, at) => status !== undefined && members[at]!.isQuorate === isQuorate);
@@ -77,11 +81,11 @@ async function healthConcerns(etcd: Etcd, access: ClusterAccess): Promise<Concer
 
 async function readMember(
   { member, status, endpoint = "", isLeader }: SeenMember,
-  access: ClusterAccess,
+  options: V2Options,
 ): Promise<{ member: RunningMember; concerns: Concern[] }> {
   const name = nameOf(member);
   const page = status
-    ? await readMetrics({ name, isLeader }, endpoint, access)
+    ? await readMetrics({ name, isLeader }, endpoint, options.access)
     : "it does not answer";
   const isQuorate = typeof page !== "string" && releaseOf(page) !== undefined;
   const { id, isLearner } = member;
@@ -92,17 +96,8 @@ async function readMember(
     const what = `what ${name} runs and serves is unknown: ${page}`;
     return { member: running, concerns: [{ kind: "unknown", what, advice: accessAdvice }] };
   }
-  const count = (method: string): number =>
-    page.metrics.value("etcd_http_received_total", `method="${method}"`) ?? 0;
-  const [writes, reads] = [
-    count("PUT") + count("POST") + count("DELETE"),
-    count("GET") + count("QGET"),
-  ];
-  const advice =
-    "Quorate has no v2 API: move those clients to v3, and restart the member without --enable-v2";
-  const what = `${name} has served ${writes} writes and ${reads} reads of the v2 API since its start`;
-  const kind = writes > 0 ? "not-rolling" : "note";
-  return { member: running, concerns: writes + reads > 0 ? [{ kind, what, advice }] : [] };
+  const hasV2 = status!.version.startsWith("3.5.");
+  return { member: running, concerns: hasV2 ? await v2Concerns(page, endpoint, options) : [] };
 }
 
 function sizeConcerns(members: readonly RunningMember[]): Concern[] {

@@ -38,7 +38,12 @@ export function seeDirectory(options: {
       advice: "copy what you need first",
     };
   });
-  if (report.v2Writes.count > 0) {
+  if (report.isOurs && report.hasUnappliedV2Write && !options.discardsV2Data) {
+    const what = "Quorate exits at each start, because the log holds a v2 write";
+    const advice =
+      "start the old etcd again, or give up the v2 data with --quorate-discard-v2-data";
+    concerns.push({ kind: "blocker", what, advice });
+  } else if (report.v2Writes.count > 0) {
     const what =
       "a client has written through the v2 API lately, and Quorate would not apply such writes";
     concerns.push({ kind: "not-rolling", what, advice: "move it to the v3 API" });

@@ -1,4 +1,5 @@
 // Looks at the flags that the members run with now.
+import { apiVersion } from "../../release/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import { readCommandLine, readVariables } from "../doctor/index.ts";
 import { nameOf, type SeenMember } from "../members/index.ts";
@@ -57,7 +58,10 @@ async function forcedNames(
 
 /** In the middle of a swap there is still time to set the flag. After the last member there is none. */
 async function holdConcerns({ theirs, ours }: Members, access: ClusterAccess): Promise<Concern[]> {
-  if (ours.length === 0 || theirs.every(({ status }) => status!.version.startsWith("3.7.")))
+  if (
+    ours.length === 0 ||
+    theirs.every(({ status }) => status!.version.startsWith(`${apiVersion}.`))
+  )
     return [];
   const all = await Promise.all(ours.map(({ endpoint = "" }) => readVariables(endpoint, access)));
   const holds = all.some(

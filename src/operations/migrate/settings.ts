@@ -30,8 +30,8 @@ export async function seeSettings(settings: MemberSettings): Promise<SeenSetting
       const what = `Quorate ignores the variables ${names.join(", ")}`;
       concerns.push({ kind: "note", what, advice: "make sure that you do not rely on them" });
     }
-    if (usesFile && !config.holdsClusterVersion) concerns.push(...ignoredHold(settings));
-    return { config, usesFile, concerns: [...concerns, ...configConcerns(config)], unseen };
+    concerns.push(...proxyConcerns(settings), ...configConcerns(config));
+    return { config, usesFile, concerns, unseen };
   } catch (error) {
     const ofFlags = refusalsOf(settings.argv);
     for (const why of ofFlags.length > 0 ? ofFlags : [errorText(error)]) {
@@ -42,16 +42,13 @@ export async function seeSettings(settings: MemberSettings): Promise<SeenSetting
   }
 }
 
-function ignoredHold({ argv, environment }: MemberSettings): Concern[] {
-  const isAsked =
-    Boolean(environment["ETCD_QUORATE_HOLD_CLUSTER_VERSION"]) ||
-    argv.some((word) => /^--?quorate-hold-cluster-version/.test(word));
-  if (!isAsked) return [];
-  const what =
-    "the cluster version would not be held, because a member with a configuration file ignores flags and variables";
-  return [
-    { kind: "blocker", what, advice: "put `quorate-hold-cluster-version: true` into that file" },
-  ];
+function proxyConcerns({ environment }: MemberSettings): Concern[] {
+  const names = Object.keys(environment).filter(
+    (name) => /^https?_proxy$/i.test(name) && environment[name] !== "",
+  );
+  if (names.length === 0) return [];
+  const what = `Quorate calls the other members directly, not through ${names.join(" or ")}`;
+  return [{ kind: "note", what, advice: "make sure that they reach each other without a proxy" }];
 }
 
 function configConcerns({ oldSettings, forceNewCluster }: Config): Concern[] {
