@@ -89,6 +89,17 @@ for (const { kind, endpoints, rootLogin } of await Promise.all(kinds.map(start))
     });
   }
 
+  test(`an update that is too large, or aborted before it began, is never written (${kind})`, async (t) => {
+    const { etcd, root } = clients(t);
+    await using instance = await etcd.registry("app/refused").register("a", "up", long);
+    await assert.rejects(instance.update("aborted", { signal: AbortSignal.abort() }));
+    for (const bytes of [1_800_000, 3_000_000])
+      await assert.rejects(instance.update("x".repeat(bytes)));
+    await root.delete(instance.key);
+    await untilTrue("it is listed again", async () => (await root.get(instance.key)) !== undefined);
+    assert.equal(await textOf(root, instance.key), "up");
+  });
+
   test(`a late first value that creates a deleted key again is corrected (${kind})`, async (t) => {
     const { late, etcd, root } = clients(t);
     late.holdWriteOf("starting");

@@ -56,9 +56,13 @@ export class InstanceKey {
     this.#value = { bytes: toBytes(value) };
   }
 
-  /** Sets the value that all later writes store. */
-  setValue(value: Bytes): void {
-    this.#value = { bytes: toBytes(value) };
+  /** Sets the value that all later writes store. The returned function takes that back, unless a newer one was set. */
+  setValue(value: Bytes): () => void {
+    const [before, own] = [this.#value, { bytes: toBytes(value) }];
+    this.#value = own;
+    return () => {
+      if (this.#value === own) this.#value = before;
+    };
   }
 
   /**

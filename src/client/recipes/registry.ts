@@ -18,6 +18,10 @@ import { View, type ViewOptions } from "../view.ts";
 import { abortable, type CallError, onAbort } from "../wire/index.ts";
 import { InstanceKey, type RegistryDeps } from "./instance-key.ts";
 
+/** The first text is etcd's, and the second that of gRPC. */
+const isTooLarge = (error: unknown): boolean =>
+  error instanceof Error && /request is too large|message larger than max/.test(error.message);
+
 /** The options of `register`. */
 export interface RegisterOptions extends CallOptions {
   /** How long the instance stays listed after its process has died. Default: 10. */
@@ -87,21 +91,24 @@ export class Registration implements AsyncDisposable {
   /**
    * Replaces the instance's value. The last update wins, even if an earlier one reaches the cluster late.
    * If the instance has lost its lease, this waits for the next one.
-   * @throws {EtcdError} If the put fails. The value still applies when the instance registers again.
+   * @throws {EtcdError} If the put fails. The value still applies when the instance registers again,
+   * unless it is too large, or the call was aborted before it began.
    */
   async update(value: Bytes, options: CallOptions = {}): Promise<void> {
     checkOptions("update", options, callRules);
-    this.#stored.setValue(value);
+    const takeBack = this.#stored.setValue(value);
     const session = this.#session;
     const { idempotent = true, timeoutMs = session.timeoutMs, ...rest } = callOptionsOf(options);
     using limit = session.abortScope([rest.signal], timeoutMs);
     const { signal } = limit;
+    const wasAborted = signal.aborted;
     for (;;) {
       const lease = this.#lease!;
       try {
         await this.#stored.write(lease, { ...rest, signal, timeoutMs, idempotent });
         if (lease === this.#lease && lease.isAlive) return;
       } catch (error) {
+        if (wasAborted || isTooLarge(error)) takeBack();
         if (!isLeaseNotFound(error) || this.#closed.signal.aborted) throw error;
         lease.release();
       }
