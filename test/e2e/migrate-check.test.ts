@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import type { MigrationReport } from "../../src/operations/migrate/index.ts";
-import { AgedCluster, type AgedMember, holdFlag } from "../past/aged-cluster.ts";
+import { AgedCluster, type AgedMember, freePeerUrl, holdFlag } from "../past/aged-cluster.ts";
 import { oldEtcd } from "../peers/old-etcd.ts";
 import { projectRoot } from "../project-root.ts";
 import { until, untilTrue } from "../until.ts";
@@ -152,8 +152,15 @@ test("members that serve the v2 API may swap one at a time only if v2 writes are
   const discarding = await check(endpoints, ...flags, "--quorate-discard-v2-data");
   assertWay(discarding, "rolling", 0);
   assert.doesNotMatch(discarding.text, /has served/);
+  assert.match(discarding.text, /the members other than m0/);
 
   await cluster.swap([ours], "quorate", holdFlag);
+  const learner = { peerURLs: [await freePeerUrl()], isLearner: true };
+  const { ID } = (await cluster.call<{ member: { ID: string } }>("cluster/member/add", learner))
+    .member;
+  await cluster.call("cluster/member/update", { ID, peerURLs: learner.peerURLs });
+  const doctor = await quorate("doctor", `--endpoints=${ours.server.endpoint}`);
+  assert.match(doctor.stdout, /critical: members list different voters/);
   // This commits, so that the directory is one that Quorate has served.
   await cluster.call("maintenance/defragment", {}, ours);
   const over = new AbortController();

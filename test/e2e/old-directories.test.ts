@@ -149,6 +149,11 @@ test("a learner that etcd 3.5 lists as a voter is refused, until it is removed",
   const learner = { peerURLs: [await freePeerUrl()], isLearner: true };
   const { ID } = (await cluster.call<{ member: { ID: string } }>("cluster/member/add", learner))
     .member;
+  // This commits the learner's record.
+  await cluster.call("maintenance/defragment", {});
+  // The running member has stored nothing of this update, which does not even change the URL.
+  await cluster.call("cluster/member/update", { ID, peerURLs: learner.peerURLs });
+  assert.match(inspect(member).refusals[0]?.cause ?? "", /may be listed as a voter/);
   await cluster.call("cluster/member/update", { ID, peerURLs: [await freePeerUrl()] });
   // The update is first in the log, and then in a snapshot.
   for (const keys of [0, 25]) {

@@ -233,21 +233,25 @@ function replay(wal: WalLocation, base: Base, stored: Stored): Read {
 
 /**
  * After `member update`, early versions list a learner as a voter and let it serve clients, but it has no
- * vote. Neither role is safe for us to take. The versions without that fault update the database's record.
+ * vote. Neither role is safe for us to take. The versions without that fault update the database's record,
+ * so an update that leaves the URLs as they were does not show which version applied it.
  */
 function mislistedLearners(base: Base, replayed: Replayed, stored: Stored): Refusal[] {
-  const isStored = (member: Member): boolean =>
-    stored.members.some((one) => membersText([one]) === membersText([member]));
-  return replayed.membership.members
-    .filter(
-      (member) =>
-        base.content.mislisted.includes(member.id) ||
-        (replayed.movedLearners.includes(member.id) && !isStored(member)),
-    )
-    .map(({ id }) => ({
-      cause: `${id64Hex(id)} is listed as a voter but has no vote, because it was updated while it was a learner`,
-      remedy: removalRemedy(id),
-    }));
+  const isSame = (one: Member, other: Member): boolean =>
+    membersText([one]) === membersText([other]);
+  const refusal = (id: Id64, verb: string): Refusal => ({
+    cause: `${id64Hex(id)} ${verb} listed as a voter but has no vote, because it was updated while it was a learner`,
+    remedy: removalRemedy(id),
+  });
+  const inSnapshot = base.content.mislisted.filter((id) =>
+    replayed.membership.members.some((member) => member.id === id),
+  );
+  const inLog = replayed.updatedLearners.flatMap(({ before, now }) => {
+    if (inSnapshot.includes(now.id)) return [];
+    if (!stored.members.some((one) => isSame(one, now))) return [refusal(now.id, "is")];
+    return isSame(before, now) ? [refusal(now.id, "may be")] : [];
+  });
+  return [...inSnapshot.map((id) => refusal(id, "is")), ...inLog];
 }
 
 /** etcd 3.6 lists the members of its database, but counts votes by its log. Both must agree. */

@@ -2,7 +2,7 @@
 import { type Id64, ownBytes } from "../../base/index.ts";
 import { changeOf, type LegacyChange, legacyChangeOf } from "../../core/apply/index.ts";
 import { EtcdError } from "../../core/errors/index.ts";
-import { Cluster, type MembershipChange } from "../../core/membership/index.ts";
+import { Cluster, type Member, type MembershipChange } from "../../core/membership/index.ts";
 import {
   decodeConfChange,
   decodeInternalRaftRequest,
@@ -35,8 +35,8 @@ export interface Replay {
 export interface Replayed {
   /** The membership at `upTo`. */
   readonly membership: StoredMembership;
-  /** The members that got new peer URLs while they were learners. */
-  readonly movedLearners: readonly Id64[];
+  /** The members at the end of the log that were updated while they were learners, and as they were before. */
+  readonly updatedLearners: readonly { readonly before: Member; readonly now: Member }[];
   /** The v2 writes of the whole log after the snapshot. */
   readonly v2Writes: readonly string[];
   /** Whether one of them comes after `upTo`. */
@@ -44,29 +44,42 @@ export interface Replayed {
 }
 
 export function replayLog({ wal, after, base, upTo, knownIds }: Replay): Replayed {
-  const movedLearners: Id64[] = [];
+  const beforeUpdate = new Map<Id64, Member>();
   const cluster = new Cluster({ learnersMax: Infinity });
   cluster.restore(base.members, base.removed);
   let { clusterVersion } = base;
+  const current = (): StoredMembership => ({
+    members: cluster.members(),
+    removed: cluster.removedIds(),
+    clusterVersion,
+  });
+  let membership: StoredMembership | undefined;
   const v2Writes: string[] = [];
   let hasUnappliedV2Write = false;
+  // The entries after `upTo` are read too, because a running member may not have stored that it applied them.
   for (const { index, picked: change } of pickFromWal(wal, after, changeIn)) {
+    if (index > upTo) membership ??= current();
     if (change.kind === "write") {
       v2Writes.push(change.text);
       hasUnappliedV2Write = index > upTo;
-    } else if (index > upTo) continue;
-    else if (change.kind === "version") clusterVersion = change.version;
+    } else if (change.kind === "version") clusterVersion = change.version;
     else if (change.kind === "attributes") {
       const { memberID, memberAttributes: given } = change.request;
       cluster.setAttributes(memberID, given?.name ?? "", given?.clientUrls ?? []);
     } else {
       const conf = changeOf(decodeConfChange(change.data));
-      const member = wasAccepted(cluster, conf, knownIds) ? cluster.apply(conf) : undefined;
-      if (conf.kind === "update" && member?.isLearner === true) movedLearners.push(member.id);
+      if (!wasAccepted(cluster, conf, knownIds)) continue;
+      const learners = cluster.members().filter(({ isLearner }) => isLearner);
+      const changed = cluster.apply(conf);
+      const before = learners.find(({ id }) => conf.kind === "update" && id === changed?.id);
+      if (before !== undefined && !beforeUpdate.has(before.id)) beforeUpdate.set(before.id, before);
     }
   }
-  const membership = { members: cluster.members(), removed: cluster.removedIds(), clusterVersion };
-  return { membership, movedLearners, v2Writes, hasUnappliedV2Write };
+  const updatedLearners = cluster.members().flatMap((now) => {
+    const before = beforeUpdate.get(now.id);
+    return before === undefined ? [] : [{ before, now }];
+  });
+  return { membership: membership ?? current(), updatedLearners, v2Writes, hasUnappliedV2Write };
 }
 
 /**

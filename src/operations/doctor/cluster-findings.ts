@@ -266,7 +266,7 @@ function holdFindings(versions: readonly string[], pages: readonly MemberMetrics
       severity: "warning",
       what: `the cluster version is still ${held}, so members can return to etcd ${held}`,
       advice:
-        "when you no longer need that, run quorate migrate confirm; it ends --quorate-hold-cluster-version",
+        "when you no longer need that, run quorate migrate confirm; it ends --quorate-hold-cluster-version. During a downgrade, finish or cancel that instead",
     },
   ];
 }

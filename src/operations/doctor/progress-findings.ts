@@ -1,4 +1,4 @@
-// Whether each member keeps up with the log, and can serve a linearizable read.
+// Whether each member keeps up with the log, can serve a linearizable read, and lists the same voters.
 import { errorText, formatDuration } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { nameOf, namesOf } from "../members/index.ts";
@@ -19,7 +19,13 @@ export async function checkProgress(
     ),
   );
   const detail = `index ${goalIndex} and a linearizable read at ${namesOf(following) || "no member"}`;
-  if (following.length > 0) return { detail, findings: findings.flatMap((one) => one ?? []) };
+  if (following.length > 0) {
+    const found = findings.flatMap((one) => one ?? []);
+    return {
+      detail,
+      findings: found.length > 0 ? found : await listFindings(etcd, following, timeoutMs),
+    };
+  }
   const what = "progress was not checked: no member follows a leader";
   return { detail, findings: [unchecked(what, "run the doctor again when there is a leader")] };
 }
@@ -69,4 +75,27 @@ async function readFinding(
       advice: "check that it and the leader reach each other's peer URLs, in both directions",
     };
   }
+}
+
+/** An old etcd takes a learner for a voter after `member update`, and we do not. */
+async function listFindings(
+  etcd: Etcd,
+  members: readonly AnsweringMember[],
+  timeoutMs: number,
+): Promise<Finding[]> {
+  const voters = members.filter(({ member }) => !member.isLearner);
+  const describe = async ({ member, endpoint }: AnsweringMember): Promise<[string, string]> => {
+    const listed = await etcd.cluster.members({ endpoint, timeoutMs });
+    const ids = listed.filter(({ isLearner }) => !isLearner).map(({ id }) => id.toString(16));
+    return [nameOf(member), ids.toSorted().join(", ")];
+  };
+  let lists: [name: string, voters: string][] = [];
+  // The members may change between two answers.
+  for (let attempt = 0; attempt < 2; attempt++) {
+    lists = voters.length > 1 ? await Promise.all(voters.map(describe)) : [];
+    if (new Set(lists.map(([, ids]) => ids)).size < 2) return [];
+  }
+  const what = `members list different voters: ${lists.map(([name, ids]) => `${name} lists ${ids}`).join("; ")}`;
+  const advice = "do not promote the member that only some list; remove it, and add it again";
+  return [{ severity: "critical", what, advice }];
 }

@@ -91,10 +91,16 @@ export async function checkMigration(options: CheckOptions): Promise<MigrationRe
       ...(directory === undefined ? ["the member's data directory (--data-dir)"] : []),
       ...(count === 1
         ? []
-        : ["the directories and settings of the other members: run the check on each"]),
+        : [`the directories and settings of ${othersThan(directory)}: run the check on each`]),
       "which clients you run, and whether the member's memory limit suffices (docs/migration.md)",
     ],
   };
+}
+
+function othersThan(directory: SeenDirectory | undefined): string {
+  const report = directory?.report;
+  const name = report?.members.find(({ id }) => id === report.memberId)?.name;
+  return name ? `the members other than ${name}` : "the other members";
 }
 
 /** An environment file or a configuration file leaves open which flags the member is started with. */
@@ -152,7 +158,12 @@ function missingDirectory(cluster: SeenCluster | undefined, minors: readonly str
   if (cluster !== undefined && minors.every((one) => one === apiVersion)) return [];
   const what = "no data directory was examined, and an old one can hold v2 keys or wrong members";
   return [
-    { kind: "unknown", what, advice: "run the check on each member's machine, with --data-dir" },
+    {
+      kind: "unknown",
+      what,
+      advice:
+        "run the check on each member's machine, with its own --data-dir; a relative path in the settings is not used",
+    },
   ];
 }
 
