@@ -3,7 +3,8 @@ import type { Database, Prefetch } from "../bbolt/index.ts";
 
 /**
  * A commit is built in small steps, and the member serves clients between them. Those pauses say nothing
- * about the disk, which is what alerts on this metric watch, so they are left out.
+ * about the disk, which is what alerts on this metric watch, so they are left out. The time that a finished
+ * sync waits for the main thread is counted, because Node does not say when the sync itself ended.
  */
 export class CommitTimer {
   readonly #nowMs: () => number;

@@ -23,7 +23,8 @@ const syncs = [
     metric: "etcd_disk_backend_commit_duration_seconds",
     secondsMax: 0.512,
     subject: "commits of its database",
-    advice: "put the data directory on a faster disk",
+    advice:
+      "put the data directory on a faster disk, or give the member more CPU if it is short of that",
   },
 ] as const;
 
