@@ -189,6 +189,10 @@ export class FileBackend implements Backend {
   get fullError(): Error | undefined {
     return this.#fullError;
   }
+  /** Whether the commits that were asked for need no further step, and wait only for the disk. */
+  get isSyncingLastCommit(): boolean {
+    return this.#waiting.length === 0 && this.#database.stage.startsWith("syncing");
+  }
   get isDefragmenting(): boolean {
     return this.#defragmentation !== undefined;
   }

@@ -13,17 +13,23 @@ export function* committingUntil(
 ): Job {
   while (!isDone()) {
     const hasMore = backend.maybeCommit(clock.nowMs());
-    yield hasMore || idleMs === 0 ? undefined : sleep(clock, idleMs);
+    yield hasMore ? undefined : sleep(clock, idleMs);
   }
 }
 
 /** Commits what was written. A member waits for space on a full disk, but this throws, and leaves the file as it was. */
 export function* committingAll(backend: FileBackend, clock: Clock): Job {
   let outcome: { readonly error: Error | undefined } | undefined;
-  backend.commit((error) => (outcome = { error }));
-  const isOver = (): boolean => outcome !== undefined || backend.fullError !== undefined;
-  // A timer would not keep the process alive.
-  yield* committingUntil(isOver, backend, { clock, idleMs: 0 });
+  let waiting: { resume(): void } | undefined;
+  backend.commit((error) => {
+    outcome = { error };
+    waiting?.resume();
+  });
+  while (outcome === undefined && backend.fullError === undefined) {
+    backend.maybeCommit(clock.nowMs());
+    // A timer would not keep the process alive, but a sync does.
+    yield backend.isSyncingLastCommit ? (task) => void (waiting = task) : undefined;
+  }
   const error = outcome?.error ?? backend.fullError;
   if (error !== undefined) throw error;
 }
