@@ -42,34 +42,35 @@ interface TreeNode {
   one: TreeNode | number | undefined;
 }
 
-function assignCodes(): void {
-  let code = 0;
-  for (let bits = 5; bits <= endOfStringBits; bits++) {
-    code *= 2;
-    for (let at = lengths.indexOf(bits); at >= 0; at = lengths.indexOf(bits, at + 1)) {
-      codes[at] = code++;
-    }
-  }
-  codes[endOfString] = code;
+/** The symbols whose codes have this length, in the order of their codes. */
+function symbolsOf(bits: number): number[] {
+  const symbols: number[] = [];
+  for (let at = lengths.indexOf(bits); at >= 0; at = lengths.indexOf(bits, at + 1))
+    symbols.push(at);
+  return bits === endOfStringBits ? [...symbols, endOfString] : symbols;
 }
 
+function makeNode(): TreeNode {
+  const node: TreeNode = { index: nodes.length, zero: undefined, one: undefined };
+  nodes.push(node);
+  return node;
+}
+
+/** Makes the tree level by level. In a canonical code, each level has its symbols first, then inner nodes. */
 function build(): void {
-  assignCodes();
-  const makeNode = (): TreeNode => {
-    const node: TreeNode = { index: nodes.length, zero: undefined, one: undefined };
-    nodes.push(node);
-    return node;
-  };
   const root = makeNode();
-  for (let symbol = 0; symbol <= 256; symbol++) {
-    const bits = symbol === endOfString ? endOfStringBits : lengths[symbol]!;
-    let node = root;
-    for (let bit = bits - 1; bit > 0; bit--) {
-      const side = (codes[symbol]! >>> bit) & 1 ? "one" : "zero";
-      node[side] ??= makeNode();
-      node = node[side] as TreeNode;
-    }
-    node[codes[symbol]! & 1 ? "one" : "zero"] = symbol;
+  let code = 0;
+  for (let bits = 1, parents = [root]; parents.length > 0; bits++) {
+    const symbols = symbolsOf(bits);
+    code *= 2;
+    for (const symbol of symbols) codes[symbol] = code++;
+    const inner = Array.from({ length: 2 * parents.length - symbols.length }, makeNode);
+    const children = [...symbols, ...inner];
+    parents.forEach((parent, at) => {
+      parent.zero = children[2 * at];
+      parent.one = children[2 * at + 1];
+    });
+    parents = inner;
   }
   assert(nodes.length === 256, "the Huffman tree has 256 inner nodes");
   let padding: TreeNode = root;
