@@ -4,7 +4,7 @@
 // of processor time, 7 ms of it on the main thread. The addon could ask a single socket (SIOCOUTQ), but a
 // bundled server and other processors have no addon, so the lists would have to stay as a second way.
 import { fstatSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { promises as files } from "node:fs";
 import type { Duplex } from "node:stream";
 import { descriptorOf } from "./descriptor.ts";
 
@@ -35,7 +35,7 @@ async function readQueues(): Promise<void> {
   nextReadMs = Infinity;
   // A system may lack IPv6, or hide the lists.
   const read = (name: string): Promise<string> =>
-    readFile(`/proc/self/net/${name}`, "latin1").catch(() => "");
+    files.readFile(`/proc/self/net/${name}`, "latin1").catch(() => "");
   const text = (await read("tcp")) + (await read("tcp6"));
   const found: typeof queues = new Map();
   for (const [, hex, inode] of text.matchAll(queueLine)) {

@@ -4,7 +4,10 @@ import { setFlagsFromString } from "node:v8";
 import type { Worker } from "node:worker_threads";
 import { usesNodeInternals } from "./switch.ts";
 
-/** Every server needs these, so they are loaded while their bytecode still fits. */
+/**
+ * Every server needs these, so they are loaded while their bytecode still fits. It does not need "fs/promises",
+ * which loads readline too: its modules import `promises` from "fs", which the bundle reads on first use.
+ */
 const nodeModules = [
   "child_process",
   "cluster",
@@ -13,10 +16,13 @@ const nodeModules = [
   "http",
   "os",
   "perf_hooks",
+  "stream/promises",
+  "timers/promises",
+  "tty",
   "worker_threads",
 ];
 
-/** Call it once, before the server starts. Node warns against changing flags in a VM that is at work. */
+/** Call it before the server starts. Node warns against changing flags in a VM that is at work. */
 export function setV8Flags(): void {
   if (!usesNodeInternals()) return;
   for (const name of nodeModules) process.getBuiltinModule(name);

@@ -3,8 +3,7 @@
 // The operator's command writes the number of seconds into member/profile.request. The member looks for that
 // file, deletes it, and later writes member/profile.pprof, which the command takes away. Whoever may write to
 // the data directory owns the member anyway, so no port, password or process id is needed.
-import { existsSync } from "node:fs";
-import { constants, open, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { constants, existsSync, promises as files } from "node:fs";
 import { join } from "node:path";
 import { type Cancel, type Clock, every, type Log } from "../../../io/host/index.ts";
 import { after } from "../../../io/timer/index.ts";
@@ -25,7 +24,9 @@ export function serveProfileRequests(dataDirectory: string, clock: Clock, log: L
   const { request, answer } = pathsIn(dataDirectory);
   let isBusy = false;
   const serve = async (): Promise<void> => {
-    const asked = await readFile(request, "latin1").finally(() => rm(request, { force: true }));
+    const asked = await files
+      .readFile(request, "latin1")
+      .finally(() => files.rm(request, { force: true }));
     const seconds = Math.min(Math.max(Number(asked) || 1, 1), profileSecondsMax);
     log.info("taking a processor profile", { path: answer, seconds });
     const { ProcessProfiler } = await import("./profiler.ts");
@@ -54,7 +55,7 @@ export async function requestProfile(
     }
     return true;
   };
-  await rm(answer, { force: true });
+  await files.rm(answer, { force: true });
   await writeWhole(request, Buffer.from(`${seconds}`));
   try {
     if (!(await comesTrue(() => !existsSync(request), delayMsMax)))
@@ -64,21 +65,21 @@ export async function requestProfile(
     if (!(await comesTrue(() => existsSync(answer), seconds * 1000 + delayMsMax)))
       throw new Error("the member wrote no profile; its log may say why");
     // Root runs this in a folder of another user, who could put a link there.
-    return await readFile(answer, { flag: constants.O_RDONLY | constants.O_NOFOLLOW });
+    return await files.readFile(answer, { flag: constants.O_RDONLY | constants.O_NOFOLLOW });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
     throw new Error("another command has taken the profile; run one at a time", { cause: error });
   } finally {
-    for (const path of [request, answer]) await rm(path, { force: true });
+    for (const path of [request, answer]) await files.rm(path, { force: true });
   }
 }
 
 /** The other side may be another user, and must not see half a file. The folder keeps strangers out. */
 async function writeWhole(path: string, bytes: Uint8Array): Promise<void> {
   const temporary = `${path}.tmp`;
-  await rm(temporary, { force: true });
-  await using file = await open(temporary, "wx");
+  await files.rm(temporary, { force: true });
+  await using file = await files.open(temporary, "wx");
   await file.chmod(0o644);
-  await writeFile(file, bytes);
-  await rename(temporary, path);
+  await files.writeFile(file, bytes);
+  await files.rename(temporary, path);
 }
