@@ -19,11 +19,13 @@ import { writeDeclarations } from "./declarations.mjs";
 import { embeddable } from "./embeddable.mjs";
 import { inlineWorkerFallback, inlineWorkers } from "./inline-workers.mjs";
 import { oneScript } from "./one-script.mjs";
+import { inAscii, withPlainExports } from "./quick-loading.mjs";
 import { replaceFolder } from "./replace-folder.mjs";
 import { bundledLibraries, licenceTexts } from "./licences.mjs";
 import { writePages } from "./pages.mjs";
 import { npmComponent, sbomText } from "./sbom.mjs";
 import { logCallers, sourceLines } from "./source-lines.mjs";
+import { joinedStartChunks } from "./start-chunks.mjs";
 
 const { values: flags } = parseArgs({
   options: { types: { type: "boolean" }, into: { type: "string", default: root } },
@@ -55,7 +57,7 @@ const snapshotWork = {
 // The client is bundled separately, so that its users load no server code. The other bundles import
 // it, so that all share the same error classes.
 const [client] = await bundle([["client-script", libraries.client]], embeddable());
-const shared = await bundle(
+const sharedInput = [
   Object.entries({
     index: libraries.index,
     testing: libraries.testing,
@@ -67,7 +69,8 @@ const shared = await bundle(
   builtSeparately(libraries.client, "./client.js"),
   embeddable(commit()),
   inlineWorkerFallback(),
-);
+];
+const shared = await bundle(...sharedInput, joinedStartChunks(await bundle(...sharedInput)));
 const inlined = await inlineWorkers();
 
 // Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0029).
@@ -104,7 +107,7 @@ function commit() {
 function write(directory, chunks, pageChunks) {
   const put = (name, text) => writeFileSync(join(directory, name), text);
   const textOf = (code) => code.replace(/\n\/\/# sourceMappingURL=.*\n?$/, "\n");
-  for (const { fileName, code } of chunks) put(fileName, textOf(code));
+  for (const { fileName, code } of chunks) put(fileName, inAscii(withPlainExports(textOf(code))));
   for (const { fileName, code } of executables) {
     const text = `#!/usr/bin/env node\n${textOf(code)}`;
     writeFileSync(join(directory, fileName), text, { mode: 0o755 });

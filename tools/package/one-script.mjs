@@ -1,3 +1,5 @@
+import { inAscii } from "./quick-loading.mjs";
+
 /**
  * Joins the chunks of a bundle into one script, whose value maps "./NAME.js" to the module's function.
  * src/cli/etcdctl/cached-main.ts runs it. The text is ASCII, which needs no decoding. `parts` says in
@@ -10,9 +12,6 @@ export function oneScript(fileName, chunks) {
     lines.push(...code.replace(/\/\/# sourceMappingURL=.*/, "").split("\n"), "},");
     return { code, map, firstLine };
   });
-  const code = `${lines.join("\n")}\n})\n`.replaceAll(
-    /[\u0080-\uffff]/g,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+  const code = inAscii(`${lines.join("\n")}\n})\n`);
   return { fileName, code, parts };
 }
