@@ -12,6 +12,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import manifest from "../../package.json" with { type: "json" };
 import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
@@ -178,6 +179,23 @@ test(
     assert.match(pod.exec("cat", "/var/lib/dpkg/status.d/libc6"), /^Source: glibc$/m);
     assert.equal(await pod.end("TERM"), 0);
     assert.deepEqual(readdirSync(volumes[data]), ["member"]);
+  },
+);
+
+test(
+  "the server of the image takes the bytecode that the image brings",
+  withContainers,
+  async () => {
+    // With a writable root, the server would replace bytecode that it refused, and add what was missing.
+    await using pod = start({ volumes: { [data]: newVolume() } });
+    await pod.logs();
+    // It looks at one script every 10 ms.
+    await pause(3000);
+    const listed = (...tests: string[]): string =>
+      pod.exec("find", "/opt/quorate/dist/bytecode", "-type", "f", ...tests);
+    assert.match(listed(), /part-start-/);
+    assert.equal(listed("-newer", "/opt/quorate/package.json"), "");
+    assert.match(pod.log, /"caller":"[\w-]+\/[\w-]+\.ts:\d+","msg":"ready to serve/);
   },
 );
 

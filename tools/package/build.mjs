@@ -63,6 +63,7 @@ const sharedInput = [
     testing: libraries.testing,
     "run-etcd": "src/cli/etcd/run-etcd.ts",
     "run-etcdutl": "src/cli/etcdutl/main.ts",
+    "run-serve": "src/cli/quorate/serve.ts",
     "run-quorate": "src/cli/quorate/main.ts",
     ...snapshotWork,
   }),

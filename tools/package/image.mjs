@@ -1,6 +1,6 @@
 // Builds an OCI image archive (image-spec v1) from the release's files and the Debian packages that
 // Node and a shell need. It needs no container engine, because an image is only tar files and JSON.
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   chmodSync,
@@ -15,6 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
+import { nodeFile, nodePackages, root } from "../runtime.mjs";
 import { debianArchitectures, tar, unpackDebianPackages } from "./commands.mjs";
 import { buildSystem } from "./sbom.mjs";
 
@@ -42,6 +43,8 @@ export function writeImage({ files, arch, manifest, archive }) {
     const names = packages.map((name) => `${name}:${debianArchitectures[arch]}`);
     const components = unpackDebianPackages(names, tree);
     fillTree(tree, files, Object.keys(manifest.bin));
+    // Bytecode fits only the Node that made it, and this machine cannot run another processor's.
+    if (arch === process.arch) storeBytecode(join(tree, home), `linux-${arch}`);
     const layers = [join(work, "files.tar.gz"), join(work, "data.tar.gz")];
     tar(layers[0], tree, ["."]);
     // Root without capabilities and the unprivileged user can both write to a new volume. Every other user
@@ -78,6 +81,14 @@ function fillTree(tree, files, programs) {
   writeFileSync(join(tree, "etc/os-release"), `ID=${name}\nVERSION_ID="${version}"\n`);
   if (name === "debian") writeFileSync(join(tree, "etc/debian_version"), `${version}\n`);
   writeFileSync(join(tree, "etc/group"), `root:x:0:\n${user.name}:x:${user.id}:\n`);
+}
+
+/** A container's first start finds no cache, and with a read-only root none does. */
+function storeBytecode(folder, system) {
+  const node = join(folder, "runtime/node_modules", nodePackages[system], nodeFile(system));
+  // V8 orders some tables by seeded hashes. With a fixed seed, every build gives the same bytes.
+  const args = ["--random-seed=1", join(root, "tools/package/bytecode.ts")];
+  execFileSync(node, args, { cwd: folder, env: { LD_LIBRARY_PATH: join(folder, "lib") } });
 }
 
 function joinToUsr(tree, name) {

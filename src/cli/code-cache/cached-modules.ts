@@ -1,6 +1,7 @@
 // Loads the scripts of dist/ as `require` would, each with a bytecode cache of its own.
 import { readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { sep } from "node:path";
+import type { Script } from "node:vm";
 import { compileCached, loaderOf, type Require } from "./code-cache.ts";
 
 type Define = (exports: object, require: Require, ...paths: string[]) => void;
@@ -20,9 +21,19 @@ export class CachedModules {
   }
 
   readonly load: Require = loaderOf((name, members, load) => {
-    const file = join(this.#folder, name);
-    this.#compile(file)(members, load, file, this.#folder);
+    const define = this.compile(name).runInThisContext() as Define;
+    define(members, load, this.#fileOf(name), this.#folder);
   });
+
+  /** Compiles the script "./NAME.js", and does not run it. */
+  compile(name: string): Script {
+    const file = this.#fileOf(name);
+    const source = Buffer.concat([opening, readFileSync(file), closing]);
+    const cacheName = `${name.slice("./".length, -".js".length)}-${process.version}-${process.arch}`;
+    const { script, save } = compileCached(source, file, this.#cacheFolder + sep + cacheName);
+    this.#saves.push(save);
+    return script;
+  }
 
   /** Stores the bytecode of one more script. Returns false when none was left. */
   saveNext(): boolean {
@@ -31,11 +42,8 @@ export class CachedModules {
     return save !== undefined;
   }
 
-  #compile(file: string): Define {
-    const source = Buffer.concat([opening, readFileSync(file), closing]);
-    const name = `${basename(file, ".js")}-${process.version}-${process.arch}`;
-    const { script, save } = compileCached(source, file, join(this.#cacheFolder, name));
-    this.#saves.push(save);
-    return script.runInThisContext() as Define;
+  /** With `path.join` for each script, V8 would spend milliseconds of a start on optimizing it. */
+  #fileOf(name: string): string {
+    return this.#folder + sep + name.slice("./".length);
   }
 }

@@ -1,3 +1,4 @@
 // cli/code-cache: starts the bundled programs from stored bytecode (docs/adr/0029).
 export { CachedModules } from "./cached-modules.ts";
+export { runFromBytecode } from "./server-start.ts";
 export { compileCached, loaderOf, type Require } from "./code-cache.ts";
