@@ -4,7 +4,7 @@
 //
 //   npm run bench -- everyday [--only=LOAD,…] [--runs=5] [--seconds=30] [--short] [--baseline=ETCD] [--percent=3]
 //
-// The loads are small, large, full and starved. The last gives each member --percent of the time.
+// The loads are small, large, full, start and starved. The last gives each member --percent of the time.
 // --short makes three runs of 8 s of the first two.
 // --baseline names the bin/etcd of another build of ours.
 import { join } from "node:path";
@@ -16,6 +16,7 @@ import { failuresOf, startMembers, worstP99Of } from "../kubernetes/run.ts";
 import { startSecondClient } from "../load/second-client.ts";
 import { machineText, minuteNow, type RowResult, writeResults } from "../results.ts";
 import { chosen, type Figures } from "../side-by-side.ts";
+import { measureStart } from "./start.ts";
 import { measureStarved } from "./starved.ts";
 import { head, lines, type Runs } from "./table.ts";
 
@@ -71,6 +72,7 @@ const loads: readonly Load[] = [
     title: "100 writers of pods, at full speed",
     measure: (server) => measure(server, "-writers=100"),
   },
+  { name: "start", title: "a new member, until it has answered a put", measure: measureStart },
   {
     name: "starved",
     title: `fresh members that run ${percent} % of the time`,
@@ -137,7 +139,7 @@ say(
   `# Bench everyday, ${date}\n\n${machineText()}`,
   `Medians of ${runCount} alternated runs, with their range in brackets.`,
   `Each measures ${measuredMs / 1000} s after a warm-up of ${warmUpMs / 1000} s.`,
-  "Starved members have no warm-up and no TLS.\n",
+  "New and starved members have no warm-up and no TLS.\n",
   ...head(servers.map(({ name }) => name)),
 );
 const results: (RowResult & Record<"oldestNode" | "baseline", readonly Figures[]>)[] = [];
