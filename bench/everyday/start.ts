@@ -1,7 +1,6 @@
 // The processor time of a start, beside that of a Node which only loads `tls` and `http`.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Kind, ServerProcess } from "../../test/e2e/server-process.ts";
@@ -15,14 +14,12 @@ function cpuMsOf(pid: number): number {
   return readdirSync(`/proc/${pid}/task`).reduce((sum, one) => sum + nanosecondsOf(one), 0) / 1e6;
 }
 
-async function bareCpuMs(node: string): Promise<number> {
-  const script = "require('tls'); require('http'); console.log(); process.stdin.resume()";
-  const child = spawn(node, ["-e", script]);
-  await once(child.stdout, "data");
-  const cpuMs = cpuMsOf(child.pid!);
-  child.stdin.end();
-  await once(child, "close");
-  return cpuMs;
+/** Node counts this itself, because `tls` starts a thread that soon ends. */
+function bareCpuMs(node: string): number {
+  const script = "require('tls'); require('http'); JSON.stringify(process.cpuUsage())";
+  const printed = execFileSync(node, ["--print", script], { encoding: "utf8" });
+  const { user, system } = JSON.parse(printed) as NodeJS.CpuUsage;
+  return (user + system) / 1000;
 }
 
 interface Started {
@@ -40,7 +37,7 @@ export async function measureStart({ kind, wrapper }: Started): Promise<Figures>
   });
   assert.equal(put.status, 200, await put.text());
   const cpuMs = cpuMsOf(server.pid);
-  const bareMs = await bareCpuMs(wrapper[0] ?? process.execPath);
+  const bareMs = bareCpuMs(wrapper[0] ?? process.execPath);
   // The server stores its bytecode meanwhile, for the next run.
   await pause(1500);
   return { "CPU ms": cpuMs, "bare Node, CPU ms": bareMs, "÷ bare Node": cpuMs / bareMs };
