@@ -100,6 +100,8 @@ void test("all volumes: empty pods wait, a failed restore starts no member, and 
   await drill.hasRecovered(({ atMs }) => atMs >= backedUpMs && atMs < lostMs);
   await prometheus.finds("max(quorate_backup_revision) > 0 and max(quorate_backup_data_loss) == 0");
   await operator.paste("in_pod 0 quorate backup verify --live");
+  await using etcd = drill.client(2);
+  assert.ok((await etcd.put("after", "restore")).revision > 1e9, "the restore has bumped");
 });
 
 void test("all volumes: a rollback to the restore that was left in the history is undone by another", async () => {
