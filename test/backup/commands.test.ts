@@ -86,7 +86,8 @@ test("keys, leases and users from after the snapshot are restored with the clust
   assert.equal((await root.maintenance.hash(last.revision)).hash, last.hash);
   assert.equal(await ctl(newest, "--user=ann:new get old"), "old\nconfidential\n");
   assert.match((await etcdctl(newest.endpoint, ["get", "old"])).stderr, /user name is empty/);
-  await using earlier = await site.restored("etcd", `--at=${early.revision}`);
+  // The writer polls the users every 100 ms, so it may not know that they changed only after this revision.
+  await using earlier = await site.restored("etcd", `--at=${early.revision}`, "--users=before");
   await using then = clientOf(earlier);
   assert.deepEqual(await then.maintenance.hash(), early);
   assert.match(await ctl(earlier, `lease timetolive --keys ${lease}`), /TTL\(7200s\).*\[leased\]/);
