@@ -47,6 +47,22 @@ export const growth: Drills = {
       assert.doesNotMatch(await site.update(machine), /restart|stays as it is/);
   },
 
+  "a lost machine that comes back at a new address, twice": async (site) => {
+    const [m1, m2, m3] = site.machines;
+    for (const [lost, next] of [
+      [m3, site.spare],
+      [site.spare, m3],
+    ] as const) {
+      await lost.powerOff();
+      await site.admin(`quorate init m3=${next.address}`);
+      await site.unpack(next, "m3");
+      await next.paste("quorate-*/bin/quorate install m3.setup");
+      await site.doctor(/^members +ok +3 of 3/m);
+      for (const machine of [m1, m2]) assert.match(await site.update(machine), /restart etcd/);
+      await site.writer.more();
+    }
+  },
+
   "a fourth machine, which leaves again": async (site) => {
     const { machines, spare, workstation } = site;
     const [m1, m2] = machines;

@@ -101,11 +101,11 @@ export class Site {
     await this.#installWith("2. Install on each machine 1", machine);
   }
 
-  /** Makes it a bare machine with the unpacked archive and its file. */
-  async unpack(machine: Machine): Promise<void> {
+  /** Makes it a bare machine with the unpacked archive and the member's file. */
+  async unpack(machine: Machine, name = machine.name): Promise<void> {
     await machine.replace();
     this.copyArchive(releases.first, machine);
-    this.copy(this.workstation, machine, `${machine.name}.setup`);
+    this.copy(this.workstation, machine, `${name}.setup`);
     await machine.paste("tar -xzf quorate-*.tar.gz");
   }
 
