@@ -124,14 +124,18 @@ export function restoreCluster(call: Call): Promise<void> {
     throw new UsageError(
       "--bump-revision belongs to the command that the first member's restore prints",
     );
-  const words = ["timeline", "at", "bump-revision", "users", "dir", "s3-bucket", "s3-folder"]
-    .filter((name) => flags.isChanged(name))
-    .map((name) => ` --${name} ${flags.get(name)!.text.replace(/^.*\s.*$/, '"$&"')}`);
-  const command = `quorate recover restore${words.join("")}`;
+  const wordsOf = (...names: string[]): string =>
+    names
+      .filter((name) => flags.isChanged(name))
+      .map((name) => ` --${name} ${flags.get(name)!.text.replace(/^.*\s.*$/, '"$&"')}`)
+      .join("");
+  const storeWords = wordsOf("dir", "s3-bucket", "s3-folder");
+  const command = `quorate recover restore${wordsOf("timeline", "at", "bump-revision", "users")}${storeWords}`;
   return recoverWith(call, async (member) =>
     restore({
       ...(await wishOf(call, member)),
       command,
+      storeWords,
       bump,
       lost: flags.strings("lost"),
       acceptsLoss: flags.bool("accept-loss"),

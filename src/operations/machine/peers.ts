@@ -136,6 +136,7 @@ async function stateAt(url: string, config: Config): Promise<State> {
     const members = parseMembers(text) ?? [];
     const own = members.find(({ peerUrls }) => peerUrls.includes(url));
     if (own === undefined) return { kind: "unknown", reason: "it lists no member at its address" };
+    if (own.clientUrls.length === 0) return { kind: "unknown", reason: "it has not served yet" };
     const metrics = await metricsOf(own).catch(errorText);
     if (typeof metrics === "string")
       return { kind: "unknown", reason: `its metrics cannot be read: ${metrics}` };

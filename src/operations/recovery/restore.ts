@@ -55,6 +55,8 @@ export interface RestoreWish {
 
 interface Options extends RestoreWish {
   readonly command: string;
+  /** The flags that name another store than the member's, each after a space. */
+  readonly storeWords: string;
   readonly lost: readonly string[];
   /** Restores the newest moment although this member's own data is newer. */
   readonly acceptsLoss: boolean;
@@ -135,8 +137,8 @@ export const restore = (options: Options): Case<Details> => ({
     const users = options.users === undefined ? "" : ` --users ${options.users}`;
     return [
       result,
-      "The cluster serves when most members are restored. Run this on each other machine, with the store's flags if you gave any here:",
-      `  quorate recover restore --timeline ${timeline} --at ${moment} --bump-revision ${bump}${users}`,
+      "The cluster serves when most members are restored. Run this on each other machine, with any further flags of the store that you gave here:",
+      `  quorate recover restore --timeline ${timeline} --at ${moment} --bump-revision ${bump}${users}${options.storeWords}`,
     ];
   },
 });
