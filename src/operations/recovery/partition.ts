@@ -1,6 +1,6 @@
 // Tells a partition from a loss, where both sides reach the backup store. An idle cluster gives no such proof.
-import { setTimeout as pause } from "node:timers/promises";
 import { type Archive, hasPeerUrl, type TimelineReport } from "../../backup/index.ts";
+import { nodeClock } from "../../io/host/node/index.ts";
 import { isRunning, namesOf, type Peers, refuse } from "../machine/index.ts";
 
 /** Several uploads of a busy cluster, at the default interval. */
@@ -17,7 +17,7 @@ export async function isWrittenElsewhere(
   const urls = others.map(({ url }) => url);
   const own = reports.findLast((report) => hasPeerUrl(report, urls));
   if (own === undefined) return false;
-  await pause(watchedMs);
+  await new Promise<void>((resolve) => nodeClock.after(watchedMs, resolve));
   return ((await archive.recent(own.id))?.newest.revision ?? 0) > own.lastRevision;
 }
 
