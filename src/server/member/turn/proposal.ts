@@ -136,7 +136,8 @@ export class Proposal {
   /** Its client has left. Raft may still take it until `untilMs`, but only in this term. */
   abandon({ untilMs, term }: { untilMs: number; term: number }): void {
     this.#wantedUntilMs = untilMs;
-    this.#wantedUntilTerm = term;
+    // What an earlier leader has lost must not go to the present one now.
+    this.#wantedUntilTerm = this.#term === 0 ? term : this.#term;
   }
 
   /** Drops an abandoned proposal, unless raft has taken it. */
