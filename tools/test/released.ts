@@ -30,6 +30,10 @@ const blackBox = [
   "test/package/install.test.ts",
   "src/testing/index.test.ts",
 ];
+/** Tests in those files that use no product. This one demands that its own file has a scenario for each alert. */
+const selfChecks = [
+  { file: "test/operations/alerts.test.ts", test: "every alert fires in some scenario" },
+];
 const fromRelease = ["test", "docs", "examples", "README.md", "src/testing/index.test.ts"];
 const downloaded = ["node_modules", "runtime/node_modules", "site/node_modules"];
 const folder = join(root, ".cache/released-tests");
@@ -64,8 +68,8 @@ function typesStage(): Stage {
 }
 
 function stageOf(file: string, skipsExceptions: boolean): Stage {
-  const skips = exceptions
-    .filter((exception) => skipsExceptions && exception.file === file)
+  const skips = [...selfChecks, ...(skipsExceptions ? exceptions : [])]
+    .filter((one) => one.file === file)
     .map(({ test }) => `--test-skip-pattern=^${patternOf(test)}$`);
   return { ...e2eStage(file, skips), directory: folder };
 }
