@@ -31,7 +31,6 @@ export interface ClusterPlan {
   /** How many applied entries stay in memory. If absent, all do. */
   readonly catchUpEntries?: number;
   readonly segmentBytes: number;
-  readonly zeroAheadBytes: number;
   readonly compactionSleepMs: number;
   /** How many records a compaction scans between pauses. Defaults to etcd's value. */
   readonly compactionBatchLimit?: number;

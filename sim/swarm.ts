@@ -55,6 +55,8 @@ type FaultName = (typeof faultNames)[number];
 const chance = (random: RandomSource, percent: number): boolean => random.below(100) < percent;
 const pick = <Item>(random: RandomSource, items: readonly Item[]): Item =>
   items[random.below(items.length)]!;
+/** Skips a number, so that the seeds which tests name keep their plans. */
+const afterUnusedDraw = (random: RandomSource): RandomSource => (random.below(4), random);
 const between = (random: RandomSource, low: number, high: number): number =>
   low + random.below(high - low + 1);
 
@@ -147,8 +149,7 @@ function planCluster(random: RandomSource, members: number, seed: number): Clust
     preVote,
     snapshotCount: members === 1 ? pick(random, [20, 100, 10_000]) : 1_000_000,
     segmentBytes: pick(random, [8192, 65_536, 65_536, 1 << 20]),
-    zeroAheadBytes: pick(random, [0, 0, 16_384, 65_536]),
-    compactionSleepMs: pick(random, [1, 10, 100]),
+    compactionSleepMs: pick(afterUnusedDraw(random), [1, 10, 100]),
     watchProgressMs: pick(random, [100, 1000, 10_000]),
     // The extra rate is for a learner that may join.
     clockRates: Array.from({ length: members + 1 }, () => 1 + (random.below(2001) - 1000) / 1e6),

@@ -102,10 +102,9 @@ async function workerWay(answer: "wake" | "message"): Promise<[Append, () => Pro
   return [append, () => worker.terminate()];
 }
 
-function walWay(syncing: "background" | "inline", zeroAheadBytes?: number): [Append, Wal] {
-  const directory = join(folder, `wal-${syncing}-${zeroAheadBytes}`);
-  const sparse = zeroAheadBytes === undefined ? {} : { zeroAheadBytes };
-  const options: WalOptions = { disk: nodeDisk, clock: nodeClock, directory, syncing, ...sparse };
+function walWay(syncing: "background" | "inline"): [Append, Wal] {
+  const directory = join(folder, `wal-${syncing}`);
+  const options: WalOptions = { disk: nodeDisk, clock: nodeClock, directory, syncing };
   const wal = createWal(options, new Uint8Array(20));
   const data = new Uint8Array(Math.max(0, bytes - 70));
   let index = 0;
@@ -129,7 +128,6 @@ async function compareWays(): Promise<void> {
   for (const syncing of ["inline", "background"] as const) {
     ways.set(`Wal.save, ${syncing}`, walWay(syncing)[0]);
   }
-  ways.set("Wal.save, background, no zeros ahead", walWay("background", 0)[0]);
   const random = seededRandom(1);
   const names = [...ways.keys()];
   const times = new Map(names.map((name) => [name, new Float64Array(rounds)]));

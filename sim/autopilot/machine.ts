@@ -198,7 +198,7 @@ export class Machine {
       initialCluster: this.list,
       token: "",
       unsafeNoFsync: false,
-      walSizes: { segmentBytes: 16_384, zeroAheadBytes: 0, largeWriteBytes: 1024 },
+      walSizes: { segmentBytes: 16_384, largeWriteBytes: 1024 },
       forceNewCluster: autopilot.forces,
       recoverDatabase: (logBegins) => database.recover(logBegins),
     });

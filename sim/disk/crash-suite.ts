@@ -2,7 +2,7 @@
 // leave. The scope is large enough to expose the WAL mutants.
 import { callSequences, enumerateWalCrashes, walCalls, type WalCall } from "./wal-crash.ts";
 
-const sizes = { segmentBytes: 2048, zeroAheadBytes: 0 };
+const sizes = { segmentBytes: 2048 };
 const largeWriteBytes = 1024;
 /** Longer sequences, which fill a segment and start the next. */
 const long: readonly (readonly WalCall[])[] = [

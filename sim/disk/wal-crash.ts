@@ -39,7 +39,6 @@ export interface CrashScope {
   /** The most states to check per power loss. If more exist, a random sample is checked. */
   readonly statesPerLoss: number;
   readonly segmentBytes: number;
-  readonly zeroAheadBytes: number;
   /** Writes of at least this size finish in the background. */
   readonly largeWriteBytes?: number | undefined;
 }
@@ -84,7 +83,6 @@ function optionsOn(scope: CrashScope, host: DiskHost): WalOptions {
     clock: host.clock,
     directory,
     segmentBytes: scope.segmentBytes,
-    zeroAheadBytes: scope.zeroAheadBytes,
     largeWriteBytes: scope.largeWriteBytes,
     syncing: "background",
   };

@@ -282,7 +282,7 @@ export class SimMember implements Endpoint {
 
   #boot(clock: SimClock, database: SimDatabase): Booted {
     const { plan } = this.#scope;
-    const { segmentBytes, zeroAheadBytes } = plan.cluster;
+    const { segmentBytes } = plan.cluster;
     if (this.#joining.kind === "learner" && !walExists(this.#disk, walDirectory)) {
       return this.#bootLearner(clock, this.#joining);
     }
@@ -296,14 +296,14 @@ export class SimMember implements Endpoint {
       // A member that joined never bootstraps a new cluster, however early it first crashed.
       initialClusterState: this.#joining.kind === "learner" ? "existing" : "new",
       unsafeNoFsync: false,
-      walSizes: { segmentBytes, zeroAheadBytes, largeWriteBytes },
+      walSizes: { segmentBytes, largeWriteBytes },
       recoverDatabase: (logBegins) => database.recover(logBegins),
     });
   }
 
   /** An empty log; everything else comes from the leader. */
   #bootLearner(clock: SimClock, { id, clusterId }: { id: Id64; clusterId: Id64 }): Booted {
-    const { segmentBytes, zeroAheadBytes } = this.#scope.plan.cluster;
+    const { segmentBytes } = this.#scope.plan.cluster;
     const metadata = encodeMetadata(makeMetadata({ nodeID: id, clusterID: clusterId }));
     const wal = createWal(
       {
@@ -312,7 +312,6 @@ export class SimMember implements Endpoint {
         directory: walDirectory,
         syncing: "background",
         segmentBytes,
-        zeroAheadBytes,
         largeWriteBytes,
       },
       metadata,

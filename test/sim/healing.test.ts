@@ -32,7 +32,6 @@ function quiet(members: number, faults: readonly Fault[], healAtMs = 4000): Plan
       snapshotCount: 10,
       catchUpEntries: 2,
       segmentBytes: 8192,
-      zeroAheadBytes: 0,
       compactionSleepMs: 10,
       watchProgressMs: 1000,
       clockRates: [],

@@ -16,10 +16,7 @@ function longestWaitMs(writers: number, syncMs: number): number {
       sync: (done: (error: undefined) => void) => void clock.after(syncMs, () => done(undefined)),
     });
   const disk = Object.assign(host.disk, { open: slowOpen });
-  const wal = createWal(
-    { disk, clock, directory: "/member/wal", zeroAheadBytes: 0 },
-    Uint8Array.of(1),
-  );
+  const wal = createWal({ disk, clock, directory: "/member/wal" }, Uint8Array.of(1));
   let [index, longestMs] = [0, 0];
   const write = (): void => {
     const sinceMs = clock.now;

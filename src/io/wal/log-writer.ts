@@ -11,7 +11,6 @@ import { removeSyncedMark, SyncedMark } from "./synced-mark.ts";
 import { WalError } from "./wal-error.ts";
 import type { WalOptions } from "./wal-options.ts";
 import { writePieces, writePiecesInBackground } from "./write-pieces.ts";
-import { ZeroAhead } from "./zero-ahead.ts";
 
 /** Records that are written before those in the encoder, and their callbacks. */
 interface SealedBatch {
@@ -30,13 +29,8 @@ interface UnnamedSegment {
 
 const slowSyncMs = 1000;
 const spaceRetryMs = 500;
-const zeroAheadBytesDefault = 1024 * 1024;
 /** Larger writes run off the main thread. One of this size takes 0.1 ms, or 4 ms when memory is short. */
 const largeWriteBytesDefault = 1024 * 1024;
-/** Syncs of this size or more get no zeros ahead. It is about half of what a journal commit writes. */
-const zeroAheadSyncBytesMax = 8 * 1024;
-/** Weight of the newest write in the moving average. */
-const averageShare = 1 / 16;
 const noWaiters: Synced[] = [];
 
 export class LogWriter {
@@ -57,8 +51,6 @@ export class LogWriter {
   #busy = false;
   /** Whether a write is under way on another thread. */
   #isWritingInBackground = false;
-  #zeroAhead: ZeroAhead | undefined;
-  #averageBytes = 0;
   readonly #mark: SyncedMark | undefined;
   #failure: WalError | undefined;
   #closing: Synced | undefined;
@@ -78,7 +70,6 @@ export class LogWriter {
       : (options.largeWriteBytes ?? largeWriteBytesDefault);
     this.encoder = new RecordEncoder(tail.crc, tail.offset, this.#largeWriteBytes);
     this.#prepareSpare();
-    this.#startZeroAhead();
     const { disk, directory } = options;
     if (options.unsafeNoFsync === true) removeSyncedMark(disk, directory);
     else if (options.keepsMark === true) {
@@ -212,7 +203,6 @@ export class LogWriter {
     this.#cancelRetry = undefined;
     try {
       if (sealed?.next !== undefined) {
-        this.#zeroAhead?.stop();
         this.#file.truncate(this.#offset);
       }
       this.#options.failpoint?.("walBeforeSync");
@@ -265,7 +255,6 @@ export class LogWriter {
 
   #wrote(bytes: number, before: number): void {
     const { meter, clock } = this.#options;
-    this.#averageBytes += (bytes - this.#averageBytes) * averageShare;
     meter?.wrote(bytes, (clock.nowMs() - before) / 1000);
   }
 
@@ -342,7 +331,6 @@ export class LogWriter {
       this.#fail(error, waiting);
       return;
     }
-    this.#startZeroAhead();
     if (this.#isInline || unsafeNoFsync) named(undefined);
     else disk.syncDirectory(directory, named);
   }
@@ -367,7 +355,6 @@ export class LogWriter {
     if (next === undefined) this.#markSynced(syncedTo);
     if (this.#busy) return;
     if (this.#closing !== undefined) this.#closeFiles();
-    else this.#zeroAhead?.advance();
   }
 
   #markSynced(offset: number): void {
@@ -396,27 +383,11 @@ export class LogWriter {
     }
   }
 
-  #startZeroAhead(): void {
-    const aheadBytes = this.#options.zeroAheadBytes ?? zeroAheadBytesDefault;
-    if (aheadBytes === 0 || this.#isInline) return;
-    this.#zeroAhead = new ZeroAhead({
-      disk: this.#options.disk,
-      path: this.#file.path,
-      limit: this.#segmentBytes,
-      aheadBytes,
-      position: () => this.#offset,
-      isWorthIt: () => this.#averageBytes < zeroAheadSyncBytesMax,
-      onError: (error) => this.#fail(error, noWaiters),
-    });
-    this.#zeroAhead.advance();
-  }
-
   /** Ends the log, and fails every waiting save. */
   #fail(cause: unknown, waiting: readonly Synced[]): void {
     const message = errorText(cause);
     this.#failure ??= new WalError("failed", message, cause);
     this.#busy = false;
-    this.#zeroAhead?.stop();
     const everyone = [...waiting, ...this.#sealed.flatMap((batch) => batch.waiting)];
     everyone.push(...this.#waiting);
     this.#sealed = [];
@@ -430,7 +401,6 @@ export class LogWriter {
     this.#closing = undefined;
     if (done === undefined) return;
     this.#group.endDelay();
-    this.#zeroAhead?.stop();
     this.#mark?.close();
     this.#file.close();
     let error: Error | undefined = this.#failure;

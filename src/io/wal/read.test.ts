@@ -6,7 +6,7 @@ import { createWal, newestSnapshotEntry, openWal, readWal, validSnapshotEntries 
 
 test("a long log is read without the entries that are both applied and committed", () => {
   const host = diskHost();
-  const options = { disk: host.disk, clock: host.clock, directory: "/wal", zeroAheadBytes: 0 };
+  const options = { disk: host.disk, clock: host.clock, directory: "/wal" };
   const wal = createWal(options, new Uint8Array(1));
   const data = new Uint8Array(1024 * 1024);
   for (let index = 1; index <= 40; index++) {

@@ -27,7 +27,6 @@ function written(random: RandomSource): {
     directory,
     keepsMark: true,
     segmentBytes: 64 * 1024,
-    zeroAheadBytes: 0,
   };
   const wal = createWal(options, new Uint8Array([1, 2]));
   for (let index = 1; index <= entriesSaved; index++) {
@@ -166,7 +165,7 @@ test("what a start reads after a failed sync is on the disk before anything is a
   });
   host.disk.mkdir("/member");
   host.disk.settleEverything();
-  const options = { ...host, directory, keepsMark: true, segmentBytes: 8192, zeroAheadBytes: 0 };
+  const options = { ...host, directory, keepsMark: true, segmentBytes: 8192 };
   const wal = createWal(options, Uint8Array.of(1));
   for (const index of [1, 2]) {
     isBroken = index === 2;

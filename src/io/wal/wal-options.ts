@@ -19,8 +19,6 @@ export interface WalOptions {
   readonly failpoint?: Failpoint | undefined;
   /** A segment is cut at this size. Default: 64,000,000. */
   readonly segmentBytes?: number;
-  /** Zeros written ahead of the log. Default: 1 MiB. 0 and `inline` write none. */
-  readonly zeroAheadBytes?: number;
   /** Writes of this size run off the calling thread, except with `inline`. Default: 1 MiB. */
   readonly largeWriteBytes?: number | undefined;
   /** `--unsafe-no-fsync`: nothing is ever synced. */

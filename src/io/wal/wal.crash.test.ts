@@ -11,23 +11,21 @@ test("after any power loss in any short sequence of calls the log opens with all
   for (const calls of callSequences(length)) {
     const scope = { calls, seed: seed++, statesPerLoss: scaled(1, 5) };
     const largeWriteBytes = seed % 2 === 0 ? 1024 : undefined;
-    const sizes = { segmentBytes: 2048, zeroAheadBytes: 0, largeWriteBytes };
+    const sizes = { segmentBytes: 2048, largeWriteBytes };
     states += enumerateWalCrashes({ ...scope, ...sizes });
   }
   t.diagnostic(`${states} states`);
   assert.ok(states > scaled(600, 3_000), `${states} states`);
 });
 
-test("longer random sequences, with segment cuts and zeros written ahead", (t) => {
+test("longer random sequences, with segment cuts", (t) => {
   const random = seededRandom(2026);
   let states = 0;
   for (let seed = 1; seed <= scaled(2); seed++) {
     const calls = Array.from({ length: 12 }, () => walCalls[random.below(walCalls.length)]!);
-    const zeroAheadBytes = random.below(2) * 4096;
     const segmentBytes = [1024, 8192, 8192][random.below(3)]!;
     const sizes = {
       segmentBytes,
-      zeroAheadBytes,
       largeWriteBytes: seed % 2 === 0 ? 1024 : undefined,
     };
     states += enumerateWalCrashes({ calls, seed, statesPerLoss: 8, ...sizes });

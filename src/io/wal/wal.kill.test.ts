@@ -16,7 +16,7 @@ const writer = (directory: string, first: number): string => `
   import { createWal, openOrRepairWal } from ${wal};
   import { nodeClock, nodeDisk } from ${host};
   const options = { disk: nodeDisk, clock: nodeClock, directory: ${JSON.stringify(directory)},
-    segmentBytes: 300_000, zeroAheadBytes: 128 * 1024 };
+    segmentBytes: 300_000 };
   const wal = ${first} === 1 ? createWal(options, new Uint8Array([1]))
     : openOrRepairWal(options, { index: 0, term: 0 }).wal;
   let index = ${first} - 1;

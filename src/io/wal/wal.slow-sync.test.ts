@@ -15,7 +15,7 @@ function warnings(lookMs: number): (readonly [string, LogFields | undefined])[] 
   const lines: (readonly [string, LogFields | undefined])[] = [];
   const warn = (message: string, fields?: LogFields): void => void lines.push([message, fields]);
   const log = { ...silentLog, warn };
-  const options = { disk: host.disk, clock, log, directory: "/member/wal", zeroAheadBytes: 0 };
+  const options = { disk: host.disk, clock, log, directory: "/member/wal" };
   const wal = createWal(options, Uint8Array.of(1));
   const entry = { term: 1, index: 1, type: 0, data: Uint8Array.of(1) };
   wal.save({ term: 1, vote: 9n, commit: 0 }, [entry], () => {});

@@ -37,7 +37,7 @@ export async function writeFirstLog(options: FirstLogOptions): Promise<void> {
 
   const ids = encodeMetadata({ nodeID: local.id, clusterID: clusterId });
   // The log is closed at once, so preallocating it would gain nothing.
-  const wal = createWal({ disk, clock, directory: walDirectory, zeroAheadBytes: 0 }, ids);
+  const wal = createWal({ disk, clock, directory: walDirectory }, ids);
   const hardState = { term: firstTerm, vote: members[0]!.id, commit: index };
   const saved = [
     settled((done) => wal.save(hardState, members.map(entryOf), done)),

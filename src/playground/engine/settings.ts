@@ -36,7 +36,6 @@ export const simulatorPlan = ({ members, seed }: PlayPlan): Plan => ({
     snapshotCount: 19,
     catchUpEntries,
     segmentBytes: 65_536,
-    zeroAheadBytes: 0,
     compactionSleepMs: 10,
     watchProgressMs: 600_000,
     clockRates: [],

@@ -43,7 +43,7 @@ export interface BootstrapOptions {
   readonly token: string;
   readonly unsafeNoFsync: boolean;
   /** Sizes of the log's files where they are not etcd's: a simulator cuts segments early. */
-  readonly walSizes?: Pick<WalOptions, "segmentBytes" | "zeroAheadBytes" | "largeWriteBytes">;
+  readonly walSizes?: Pick<WalOptions, "segmentBytes" | "largeWriteBytes">;
   /** The cluster that is joined; without it `initialClusterState` must be "new". */
   readonly joined?: JoinedCluster | undefined;
   /** The first members, where their ids do not follow from `initialCluster`. */
