@@ -52,16 +52,32 @@ test("compaction deletes slice by slice, with the pause asked for between them",
   assert.equal(store.left, 0);
 });
 
-test("a slice grows with the writes since the last one, up to four times", () => {
+test("a compaction is at full speed as soon as a caller waits for it", () => {
   const clock = new ManualClock();
   const store = sliced(9);
-  new CompactionRunner(store, clock, silentLog, { sleepMs: 10 }).run();
-  for (const puts of [100, 0, 10_000]) {
-    store.counts.puts += puts;
-    store.counts.putBytes += puts * 9 * 1024;
-    clock.advance(10);
+  const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
+  runner.run();
+  clock.advance(10);
+  runner.whenDone(() => {});
+  clock.advance(10);
+  assert.deepEqual(store.budgets, [256, 8, 2000]);
+});
+
+test("a defragmentation waits for a compaction's end, but no longer than that has been slow", () => {
+  for (const [slices, expectedMs] of [
+    [13, 120],
+    [1000, 200],
+  ] as const) {
+    const clock = new ManualClock();
+    const runner = new CompactionRunner(sliced(slices), clock, silentLog, { sleepMs: 10 });
+    const calledMs: number[] = [];
+    runner.run();
+    clock.advance(100);
+    runner.whenCaughtUp(() => calledMs.push(clock.now));
+    clock.advance(20_000);
+    runner.whenCaughtUp(() => calledMs.push(clock.now));
+    assert.deepEqual(calledMs, [expectedMs, 20_100]);
   }
-  assert.deepEqual(store.budgets, [2000, 5000, 2000, 8000]);
 });
 
 test("a compaction logs the same lines as in etcd", () => {

@@ -17,14 +17,7 @@ import {
   type Log,
 } from "../../../io/host/index.ts";
 import { type DatabaseSize, sizeFields } from "../../../io/backend/index.ts";
-
-/** The time, in about µs, that one slice may spend for each record of `batchLimit`. */
-const recordBudget = 2;
-const batchLimitDefault = 1000;
-/** A slice gets this much more for each put since the last one, and for each KiB. It thus outruns writers. */
-const putBudget = 3;
-/** Writers lengthen a slice by at most this factor. */
-const sliceFactorMax = 4;
+import { CompactionPace, slowMsMax } from "./compaction-pace.ts";
 
 export interface CompactionOptions {
   readonly sleepMs: number;
@@ -44,8 +37,7 @@ export class CompactionRunner {
   #cancel: Cancel = () => {};
   #running = false;
   #stopped = false;
-  /** The puts and their KiB up to the last slice. */
-  #written = 0;
+  #startedMs = 0;
   /** Milliseconds of one slice, and from the start to the end of a compaction. */
   readonly pauses = new Histogram(exponentialBounds(1, 2, 13));
   readonly totals = new Histogram(exponentialBounds(100, 2, 14));
@@ -72,6 +64,21 @@ export class CompactionRunner {
     this.run();
   }
 
+  /**
+   * Calls back when a running compaction has deleted at least what it would have deleted without its slow start.
+   * A defragmentation needs that, because it frees only what has been deleted.
+   */
+  whenCaughtUp(done: () => void): void {
+    if (!this.#running) return done();
+    let isCalled = false;
+    const once = (): void => {
+      if (!isCalled) done();
+      isCalled = true;
+    };
+    this.#clock.after(Math.min(this.#clock.nowMs() - this.#startedMs, slowMsMax), once);
+    this.whenDone(once);
+  }
+
   /** A snapshot brought another store, and perhaps a compaction begun elsewhere. */
   storeReplaced(store: Store): void {
     this.#cancel();
@@ -88,7 +95,8 @@ export class CompactionRunner {
 
   *#compacting(): Job {
     const { failpoint } = this.#options;
-    const [startedMs, recordsBefore] = [this.#clock.nowMs(), this.#store.compactedRecords];
+    const recordsBefore = this.#store.compactedRecords;
+    this.#startedMs = this.#clock.nowMs();
     this.#log.info("compact tree index", { revision: this.#store.compactedRevision });
     // The applied entry has scheduled it: the mark is in the batch that the next commit writes.
     failpoint?.("compactBeforeCommitScheduledCompact");
@@ -101,7 +109,7 @@ export class CompactionRunner {
     }
     failpoint?.("compactBeforeSetFinishedCompact");
     failpoint?.("compactAfterSetFinishedCompact");
-    const tookMs = this.#clock.nowMs() - startedMs;
+    const tookMs = this.#clock.nowMs() - this.#startedMs;
     this.totals.observe(tookMs);
     this.lastSeconds = Math.trunc(this.#clock.wallMs() / 1000);
     this.#logFinished(tookMs, this.#store.compactedRecords - recordsBefore);
@@ -110,9 +118,16 @@ export class CompactionRunner {
 
   /** The store's steps, each with etcd's failpoints and metric around it. */
   *#slices(): Job {
-    const { failpoint } = this.#options;
-    this.#takeWritten();
-    const job = this.#store.compacting(new Budget(() => this.#nextBudget()));
+    const { failpoint, batchLimit } = this.#options;
+    const store = this.#store;
+    const isAwaited = (): boolean => this.#waiting.length > 0 || store.pendingCompactions > 1;
+    const pace = new CompactionPace({
+      clock: this.#clock,
+      counts: store.counts,
+      batchLimit,
+      isAwaited,
+    });
+    const job = store.compacting(new Budget(() => pace.nextBudget()));
     for (;;) {
       failpoint?.("compactBeforeCommitBatch");
       const fromMs = this.#clock.nowMs();
@@ -123,22 +138,6 @@ export class CompactionRunner {
       if (step.done === true) return;
       yield step.value;
     }
-  }
-
-  #nextBudget(): number {
-    const { batchLimit = batchLimitDefault } = this.#options;
-    // An operator who lowers the limit wants short slices, and gets no more records than in etcd.
-    const least = batchLimit < batchLimitDefault ? batchLimit : recordBudget * batchLimit;
-    return Math.min(least + putBudget * this.#takeWritten(), sliceFactorMax * least);
-  }
-
-  /** Returns the number of puts since the last call, plus their KiB. */
-  #takeWritten(): number {
-    const { puts, putBytes } = this.#store.counts;
-    const before = this.#written;
-    this.#written = puts + Math.floor(putBytes / 1024);
-    // A snapshot's store counts from zero again.
-    return Math.max(0, this.#written - before);
   }
 
   #logFinished(tookMs: number, records: number): void {

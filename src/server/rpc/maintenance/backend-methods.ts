@@ -12,7 +12,6 @@ import type { Job } from "../../load/index.ts";
 import {
   type BackendCopy,
   type Digest,
-  type DurableBackend,
   logDefragmenting,
   SnapshotPace,
 } from "../../member/index.ts";
@@ -47,25 +46,22 @@ const defragment =
   (context: RpcContext, health: HealthService | undefined): Maintenance["Defragment"] =>
   (call) => {
     requireAdmin(context, call);
-    const { durable } = context.member.backend;
     const answer = (error: Error | undefined): void => {
       health?.setServing(true);
       if (error !== undefined) return fail(context, call, error);
       call.reply(encodeDefragmentResponse(makeDefragmentResponse()));
     };
-    if (health === undefined) return runDefragment(context, durable, answer);
+    const { clock, compactions } = context.member;
+    const run = (): void => compactions.whenCaughtUp(() => runDefragment(context, answer));
+    if (health === undefined) return run();
     health.setServing(false, "defrag is active");
-    context.member.clock.after(healthNoticeMs, () => runDefragment(context, durable, answer));
+    clock.after(healthNoticeMs, run);
   };
 
-function runDefragment(
-  { member }: RpcContext,
-  durable: DurableBackend,
-  done: (error: Error | undefined) => void,
-): void {
+function runDefragment({ member }: RpcContext, done: (error: Error | undefined) => void): void {
   member.log.info("starting defragment");
   const logFinished = logDefragmenting(member.backend, member.log, member.clock);
-  durable.defragment((error) => {
+  member.backend.durable.defragment((error) => {
     if (error !== undefined) {
       member.log.warn("failed to defragment", { error });
       return done(error);
