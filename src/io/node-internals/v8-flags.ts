@@ -31,6 +31,9 @@ export function setV8Flags(): void {
   // Where V8 guesses that a request's objects will live long, dead requests keep their successors alive.
   // Without that guess a request of the JSON gateway takes 40 % less processor time.
   setFlagsFromString("--no-allocation-site-pretenuring");
+  // A full collection between two requests frees the hidden classes of their objects, and with them the
+  // optimized code of the whole write path. At an ordinary load it would be compiled again and again.
+  setFlagsFromString("--retain-maps-for-n-gc=1000");
   // At 100 writes a second, V8 would take many minutes to optimize a write's path. A third of its threshold
   // saves 12 % meanwhile. Node 20 lacks this flag.
   if (!process.versions.node.startsWith("20.")) {
