@@ -27,8 +27,8 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "backup-takes-arrival-for-time",
     "a restore by time trusts the stamps of a writer that was behind",
     "backup/restore/times.ts",
-    "return lagAt(batches, timeMs);",
-    "return undefined;",
+    "let lag = lagAt(batches, timeMs);",
+    "let lag = lagAt([], timeMs);",
   ],
   [
     "backup-takes-newest-cluster",
@@ -41,8 +41,8 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "backup-bumps-by-a-constant",
     "a restore raises the revision without regard to earlier restores",
     "backup/restore/bump.ts",
-    "return highestRevision(stored) + marginRevisions + revisionsPerMs * elapsedMs - revision;",
-    "return marginRevisions;",
+    "if (byClock > highest + revisionsPerMs * 1000) return byClock - revision;",
+    "if (highest >= 0) return marginRevisions;",
   ],
   [
     "backup-forgets-earlier-leases",
