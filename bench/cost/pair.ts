@@ -1,4 +1,5 @@
 // Runs one load on two clusters at the same time.
+import type { ChildProcess } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -13,6 +14,7 @@ export interface Side {
   readonly kind: Kind;
   readonly program: string;
   readonly wrapper?: readonly string[];
+  readonly onSpawn?: (child: ChildProcess) => void;
 }
 
 export interface Load {

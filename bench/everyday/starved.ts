@@ -1,47 +1,14 @@
-// Three fresh members under a small processor limit. SIGSTOP and SIGCONT imitate the limit, so that the
-// bench needs no right to make control groups.
-import type { ChildProcess } from "node:child_process";
+// Three fresh members under a small processor limit.
 import { setTimeout as pause } from "node:timers/promises";
 import { underLoad } from "../../test/e2e/restart-load.ts";
 import type { Kind } from "../../test/e2e/server-process.ts";
 import { TestCluster } from "../../test/e2e/test-cluster.ts";
+import { DutyCycle } from "../duty-cycle.ts";
 import { workFolder } from "../results.ts";
 import type { Figures } from "../side-by-side.ts";
 
-/** The default period of a container's limit. */
-const periodMs = 100;
 /** Puts a second, and as many gets. */
 const rate = 10;
-
-/** Lets processes run only at the beginning of each period. */
-class DutyCycle implements Disposable {
-  readonly #children: ChildProcess[] = [];
-  readonly #timer: NodeJS.Timeout;
-
-  constructor(percent: number) {
-    const never = new Int32Array(new SharedArrayBuffer(4));
-    this.#timer = setInterval(() => {
-      this.#signal("SIGCONT");
-      // A timer would be late by a large part of so short a time.
-      Atomics.wait(never, 0, 0, (periodMs * percent) / 100);
-      this.#signal("SIGSTOP");
-    }, periodMs);
-  }
-
-  add(child: ChildProcess): void {
-    child.kill("SIGSTOP");
-    this.#children.push(child);
-  }
-
-  [Symbol.dispose](): void {
-    clearInterval(this.#timer);
-    this.#signal("SIGCONT");
-  }
-
-  #signal(signal: NodeJS.Signals): void {
-    for (const child of this.#children) child.kill(signal);
-  }
-}
 
 interface Starved {
   readonly kind: Kind;

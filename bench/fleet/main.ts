@@ -1,16 +1,24 @@
 // A fleet of services. Each is a clientv3 client with its own P-256 certificate and a connection to each member.
 // It keeps a lease of 10 s alive, and watches a setting that changes every 5 s.
 //
-//   npm run bench -- fleet [--only=start,steady,rolling,kill,logins,users] [--sides=etcd,quorate]
-//                          [--runs=1] [--services=N] [--seconds=120]
+//   npm run bench -- fleet [--only=start,steady,rolling,limited,kill,logins,users] [--sides=etcd,quorate]
+//                          [--runs=1] [--services=N] [--seconds=120] [--percent=20]
 //
 // A side is etcd, quorate, node-20, or the bin/etcd of another build. --seconds is the length of the row steady.
+// --percent is the share of the time in which the members of the row limited may run.
 import { parseArgs } from "node:util";
 import { type Side, sideNamed } from "../cost/pair.ts";
 import { head, lines } from "../everyday/table.ts";
 import { machineText, minuteNow, writeResults } from "../results.ts";
 import { chosen, type Figures } from "../side-by-side.ts";
-import { killedLeader, logins, rollingRestart, startAtOnce, steady } from "./rows.ts";
+import {
+  killedLeader,
+  limitedRestart,
+  logins,
+  rollingRestart,
+  startAtOnce,
+  steady,
+} from "./rows.ts";
 
 const { values: options } = parseArgs({
   options: {
@@ -19,6 +27,7 @@ const { values: options } = parseArgs({
     runs: { type: "string", default: "1" },
     services: { type: "string" },
     seconds: { type: "string", default: "120" },
+    percent: { type: "string", default: "20" },
   },
 });
 
@@ -41,6 +50,12 @@ const rows: readonly Row[] = [
     isTogether: true,
   },
   { name: "rolling", title: "a rolling restart", counts: [5000, 5500], sample: rollingRestart },
+  {
+    name: "limited",
+    title: `a rolling restart of members that run ${options.percent} % of the time`,
+    counts: [1000],
+    sample: (side, count) => limitedRestart(side, count, Math.min(100, Number(options.percent))),
+  },
   { name: "kill", title: "a killed leader", counts: [5000], sample: killedLeader },
   {
     name: "logins",
@@ -56,7 +71,7 @@ const rows: readonly Row[] = [
   },
 ];
 
-for (const flag of ["runs", "services", "seconds"] as const) {
+for (const flag of ["runs", "services", "seconds", "percent"] as const) {
   if (!/^[1-9]\d*$/.test(options[flag] ?? "1")) throw new Error(`--${flag} takes a number above 0`);
 }
 const names = options.sides.split(",");

@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import type { TestCluster } from "../../test/e2e/test-cluster.ts";
 import type { Side } from "../cost/pair.ts";
+import { DutyCycle } from "../duty-cycle.ts";
 import { Meter } from "../everyday/meter.ts";
 import { type Members, startMembers } from "../kubernetes/run.ts";
 import type { Figures } from "../side-by-side.ts";
@@ -83,8 +84,11 @@ async function disturbed(
   await pause(5000);
   const before = { registered: services.total("registered"), lost: services.total("leasesLost") };
   services.renewalGapMs = bystanders.renewalGapMs = 0;
+  using meter = new Meter(services.pids);
+  const fromMs = performance.now();
   await disturb(members.cluster);
   return {
+    "the services' own CPU ms/s": meter.perSecond(fromMs, performance.now()).cpuMs,
     "registered before": before.registered,
     "leases lost before": before.lost,
     ...leaseFigures(services),
@@ -102,6 +106,12 @@ export const rollingRestart = (side: Side, count: number): Promise<Figures> =>
       await pause(restartsApartMs);
     }
   });
+
+/** The members may run for only `percent` of the time, so the services' process has cores to spare. */
+export async function limitedRestart(side: Side, count: number, percent: number): Promise<Figures> {
+  using limit = new DutyCycle(percent);
+  return await rollingRestart({ ...side, onSpawn: (child) => limit.add(child) }, count);
+}
 
 export const killedLeader = (side: Side, count: number): Promise<Figures> =>
   disturbed(side, count, async (cluster) => {

@@ -53,6 +53,10 @@ export class Services implements AsyncDisposable {
     }
   }
 
+  get pids(): number[] {
+    return [...this.#processes.keys()].map(({ pid }) => pid!);
+  }
+
   /** Throws if a process has ended, because its counts would be stale. */
   total(name: Exclude<keyof Counts, "renewalGapMs" | "changes">): number {
     let sum = 0;

@@ -1,4 +1,5 @@
 // Starts members with mutual TLS, and runs test/peers/kubeload against them.
+import type { ChildProcess } from "node:child_process";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../test/e2e/command.ts";
@@ -60,6 +61,7 @@ interface Shape {
   readonly program?: string;
   /** A prefix for each member's command. */
   readonly wrapper?: readonly string[];
+  readonly onSpawn?: (child: ChildProcess) => void;
 }
 
 export async function startMembers(
