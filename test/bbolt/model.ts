@@ -15,6 +15,8 @@ export function readModel(view: DatabaseView): Model {
     const elements: [key: string, value: string][] = [];
     const cursor = view.cursor(view.bucket(name)!);
     for (let more = cursor.first(); more; more = cursor.next()) {
+      // Damage may mark an element as a bucket, which a scan leaves out.
+      if (cursor.isBucket) continue;
       elements.push([cursor.key.toString("latin1"), cursor.value.toString("latin1")]);
     }
     let scanned = 0;
