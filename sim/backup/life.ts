@@ -158,7 +158,8 @@ export class Life extends Script {
     const { plan, stored } = (await this.#planOf(source, at))!;
     const { revision } = plan.target;
     const revisionBump = chooseBump(stored, revision, this.clock.wallMs());
-    assert.ok(revision + revisionBump > highestRevision(stored));
+    const [begins, highest] = [revision + revisionBump, highestRevision(stored)];
+    hold(begins > highest, "a restore begins above the store", () => `${begins} <= ${highest}`);
     const members = [{ name: "m0", peerUrls: [peerUrl], dataDirectory: "/data" }];
     const cluster = { initialCluster: `m0=${peerUrl}`, members, revisionBump };
     const restored = await tryRestore(this, plan, at, cluster, "before");
