@@ -63,6 +63,8 @@ export class Machine extends Shell {
     });
     await once(this.#power.stdout!, "data");
     this.setLink("up");
+    // The namespace outlives the power. An ARP request from before would fail the first connections.
+    execFileSync("nsenter", [`--net=${this.#network}`, "ip", "neigh", "flush", "all"]);
     await this.paste("systemctl default --no-block");
   }
 
