@@ -63,7 +63,11 @@ export async function measurePair(
       "resident MiB": memory.residentBytes / 2 ** 20,
       "anonymous MiB": memory.anonymousBytes / 2 ** 20,
       "wake-ups/s": warm.wakeUps,
-      ...(report && { "writes/s": report.writesPerSecond, "failed calls": failuresOf(report) }),
+      ...(report && {
+        "file MiB": report.fileBytes / 2 ** 20,
+        "writes/s": report.writesPerSecond,
+        "failed calls": failuresOf(report),
+      }),
     };
   };
   return await Promise.all([measure(first), measure(second)]);
