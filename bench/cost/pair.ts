@@ -7,7 +7,7 @@ import { executable, type Kind } from "../../test/e2e/server-process.ts";
 import { nodeFolder, nodeVersions } from "../../test/package/nodes.ts";
 import { projectRoot } from "../../test/project-root.ts";
 import { Meter } from "../everyday/meter.ts";
-import { failuresOf, type Members, startMembers } from "../kubernetes/run.ts";
+import { failuresOf, fileBytesOf, type Members, startMembers } from "../kubernetes/run.ts";
 import type { Figures } from "../side-by-side.ts";
 
 export interface Side {
@@ -64,7 +64,7 @@ export async function measurePair(
       "anonymous MiB": memory.anonymousBytes / 2 ** 20,
       "wake-ups/s": warm.wakeUps,
       ...(report && {
-        "file MiB": report.fileBytes / 2 ** 20,
+        "file MiB": fileBytesOf(members) / 2 ** 20,
         "writes/s": report.writesPerSecond,
         "failed calls": failuresOf(report),
       }),

@@ -140,12 +140,17 @@ export async function runLoad(
   const { members } = started.cluster;
   using _second = await startSecondClient(members[0]!.endpoint);
   const report = await started.load(flags);
-  const sizes = members.map((one) => statSync(join(one.dataDirectory, "member/snap/db")).size);
   return {
     ...report,
-    fileBytes: Math.max(...sizes),
+    fileBytes: fileBytesOf(started),
     residentPeakBytes: Math.max(...members.map((one) => one.usage().residentPeakBytes)),
   };
+}
+
+/** The size of the largest member's database. */
+export function fileBytesOf({ cluster }: Members): number {
+  const files = cluster.members.map((one) => join(one.dataDirectory, "member/snap/db"));
+  return Math.max(...files.map((file) => statSync(file).size));
 }
 
 export const failuresOf = ({ failures }: Report): number =>
