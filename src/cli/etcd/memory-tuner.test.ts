@@ -10,7 +10,6 @@ function tuned(): (checks: number, utilization: number, freedMiB?: number) => st
   const tuner = new MemoryTuner({
     utilization: () => state.utilization,
     otherBytes: () => (60 + state.freeMiB) * MiB,
-    limitHeapGrowth: (isLimited) => state.done.push(isLimited ? "limit" : "lift"),
     trimMalloc: () => {
       state.freeMiB = 0;
       state.done.push("trim");
@@ -24,16 +23,15 @@ function tuned(): (checks: number, utilization: number, freedMiB?: number) => st
   };
 }
 
-test("a quiet process limits its heap, and lifts the limit at the first busy check", () => {
+test("malloc is trimmed only while the process is quiet", () => {
   const run = tuned();
   assert.deepEqual(run(4, 0.1), []);
-  assert.deepEqual(run(1, 0.1), ["limit", "trim"]);
-  assert.deepEqual(run(1, 0.9), ["lift"]);
+  assert.deepEqual(run(1, 0.1), ["trim"]);
   assert.deepEqual(run(100, 0.9, 200), []);
-  assert.deepEqual(run(5, 0.1), ["limit", "trim"]);
+  assert.deepEqual(run(5, 0.1), ["trim"]);
 });
 
-test("bursts with short pauses are never slowed by a limit or by trimming", () => {
+test("bursts with short pauses are never slowed by trimming", () => {
   const run = tuned();
   for (let burst = 0; burst < 10; burst++) {
     assert.deepEqual([...run(1, 1, 50), ...run(4, 0)], []);

@@ -1,8 +1,7 @@
-// Makes a server process's memory follow its load. A busy process trades memory for processor time.
+// Has a quiet server process give malloc's free pages back. A busy one would only take them again.
 import { performance } from "node:perf_hooks";
 import { every } from "../../io/host/index.ts";
 import { nodeClock, trimMalloc } from "../../io/host/node/index.ts";
-import { limitHeapGrowth } from "../../io/node-internals/index.ts";
 
 const checkIntervalMs = 2000;
 /** The share of the time in which the event loop is at work, from which the process counts as busy. */
@@ -17,7 +16,6 @@ export interface TunedProcess {
   utilization(): number;
   /** Resident memory outside V8's heap and the buffers. It includes what malloc holds free. */
   otherBytes(): number;
-  limitHeapGrowth(isLimited: boolean): void;
   trimMalloc(): void;
 }
 
@@ -33,12 +31,10 @@ export class MemoryTuner {
 
   check(): void {
     if (this.#process.utilization() >= busyUtilization) {
-      if (this.#checksWithoutLoad >= quietChecks) this.#process.limitHeapGrowth(false);
       this.#checksWithoutLoad = 0;
       return;
     }
-    if (++this.#checksWithoutLoad === quietChecks) this.#process.limitHeapGrowth(true);
-    if (this.#checksWithoutLoad % quietChecks === 0) this.#trim();
+    if (++this.#checksWithoutLoad % quietChecks === 0) this.#trim();
   }
 
   #trim(): void {
@@ -63,7 +59,6 @@ export function tuneMemory(): void {
       const { rss, heapTotal, external } = process.memoryUsage();
       return rss - heapTotal - external;
     },
-    limitHeapGrowth,
     trimMalloc,
   });
   every(nodeClock, checkIntervalMs, () => tuner.check());

@@ -47,16 +47,6 @@ export function setV8Flags(): void {
 }
 
 /**
- * While limited, the young generation keeps its size, and a full collection comes when the heap has grown by
- * 30 %. Otherwise V8 lets it grow up to fourfold. The collector reads both flags anew each time.
- */
-export function limitHeapGrowth(isLimited: boolean): void {
-  if (!usesNodeInternals()) return;
-  setFlagsFromString(`--heap-growing-percent=${isLimited ? 30 : 0}`);
-  setFlagsFromString(`--semi-space-growth-factor=${isLimited ? 1 : 2}`);
-}
-
-/**
  * Starts a worker whose young generation stays small. The launcher's `--max-semi-space-size` applies to every
  * thread and overrides `resourceLimits`, but a heap reads it only when it is made.
  */
