@@ -86,7 +86,7 @@ test("the API's examples, which are fragments and cannot run, have the right typ
   const examples = new Set(
     Object.values(pages)
       .join("")
-      .match(/(?<=# Example\n\n```ts\n)[^]*?(?=```)/g),
+      .match(/(?<=\nExample:\n\n```ts\n)[^]*?(?=```)/g),
   );
   assert.ok(examples.size > 30);
   const blocks = [...examples].map((code) => `{\n${code.replaceAll(/^import .*\n/gm, "")}}`);

@@ -14,6 +14,7 @@ import {
 import { dirname, join } from "node:path";
 import { headingsOf } from "../manual/markdown.ts";
 import { installSiteTools, root } from "../manual/site-tools.ts";
+import { shortened } from "./api-text.ts";
 import { page } from "./markdown.ts";
 
 const entryPoints = [
@@ -28,7 +29,9 @@ const entryPoints = [
     file: "client/index",
     target: "api-client.md",
     guide: "[Client](../client.md)",
-    hint: "Begin with [`connect`](#connect), and the [`Etcd`](#etcd) that it returns.",
+    hint:
+      "Begin with [`connect`](#connect), and the [`Etcd`](#etcd) that it returns.\n" +
+      "Most calls are on its [`Namespace`](#namespace). They take keys and values as [`Bytes`](#bytes), ranges as a [`Target`](#target), and [`CallOptions`](#calloptions).",
   },
   {
     name: "quorate/testing",
@@ -64,6 +67,7 @@ const typedocOptions = {
   typeDeclarationFormat: "table",
   propertyMembersFormat: "table",
   tableColumnSettings: {
+    hideDefaults: true,
     hideInherited: true,
     hideModifiers: true,
     hideOverrides: true,
@@ -116,26 +120,6 @@ function keptPagesOf(folder: string): string {
   return join(root, ".cache/typedoc", hash.digest("hex"));
 }
 
-/** A section of parameters or of a result, if it only repeats the signature. */
-const bareSections = [
-  /^#+ (?:Type )?Parameters\n\n\|(?!.*Description)(?:.+\n)+\n?/,
-  /^#+ Returns\n\n(?:.+\n)+(?=\n#|(?![^]))\n?/,
-];
-
-/** Replaces such sections by one line with their links, which a signature cannot have. */
-function withoutRepetitions(text: string): string {
-  const run = new RegExp(`(?:${bareSections.map(({ source }) => source).join("|")})+`, "gm");
-  return text
-    .replaceAll(/^(\*\*\*|#+ Get Signature)\n\n/gm, "")
-    .replaceAll(/^#+ (Inherited from|Implementation of|Overrides)\n\n.+\n\n/gm, "")
-    .replaceAll(/^#+ Extends\n\n- `EtcdError`\n\n/gm, "")
-    .replaceAll(run, (sections) => {
-      const links = new Set(sections.match(/\[`\w+`\]\([^)]+\)/g));
-      const kept = [...links].filter((link) => !link.includes("#type-parameter"));
-      return kept.length === 0 ? "" : `See ${kept.join(", ")}.\n\n`;
-    });
-}
-
 /** TypeDoc numbers repeated anchors in its own order, so `Watch` would lead to the method `watch`. */
 function withTypeAnchors(pages: Record<string, string>): Record<string, string> {
   const anchors = new Map(
@@ -175,7 +159,7 @@ export async function apiPages(): Promise<Record<string, string>> {
             page(
               `API of \`${name}\``,
               `${guide} shows how to use this entry point. ${hint}`.trim(),
-              withoutRepetitions(text).trim(),
+              shortened(text).trim(),
             ),
           ];
         }),

@@ -19,37 +19,42 @@ import { flagDescriptions, gateDescriptions } from "./flag-descriptions.ts";
 import { code, fenced, page, plain, table } from "./markdown.ts";
 
 const kindNames: Readonly<Record<FlagKind, string>> = {
-  string: "text",
-  bool: "true or false",
-  uint: "number",
-  int: "number",
-  duration: "duration",
-  urls: "list of URLs",
-  strings: "list",
+  string: "Text",
+  bool: "Switch",
+  uint: "Number",
+  int: "Number",
+  duration: "Duration",
+  urls: "List of URLs",
+  strings: "List",
 };
 
-function stateOf({ name, hasNoEffect }: FlagSpec): string {
-  if (hasNoEffect) return "**ignored**";
-  return name.startsWith("quorate-") ? "honoured; Quorate only" : "honoured";
-}
-
-const backupLink = " See [Backup and restore](../backup.md).";
-
-function flagSection(spec: FlagSpec): string {
-  const { name, kind, initial, usage } = spec;
-  const facts = [
-    kindNames[kind],
-    code(initial) || "empty",
-    code(variableOf("ETCD", name)),
-    code(fileKeyOf(name) ?? "") || "none",
-    stateOf(spec),
-  ];
+/** The line below a flag's description. It names a file's key only where that is not the flag's name. */
+function factsOf({ name, kind, initial, hasNoEffect }: FlagSpec): string {
+  const key = fileKeyOf(name);
   return [
-    `### \`--${name}\``,
-    flagDescriptions[name] ?? plain(usage) + (name.startsWith("quorate-backup-") ? backupLink : ""),
-    table(["value", "default", "variable", "key in a file", "state"], [facts]),
-  ].join("\n\n");
+    hasNoEffect ? "**Ignored.**" : "",
+    `${kindNames[kind]}${initial === "" ? "" : `, default ${code(initial)}`}.`,
+    `Variable ${code(variableOf("ETCD", name))}.`,
+    key === undefined ? "A file cannot set it." : "",
+    key === undefined || key === name ? "" : `Its key in a file is ${code(key)}.`,
+  ]
+    .filter((part) => part !== "")
+    .join(" ");
 }
+
+const flagSection = (spec: FlagSpec): string[] => [
+  `### \`--${spec.name}\``,
+  flagDescriptions[spec.name] ?? plain(spec.usage),
+  factsOf(spec),
+];
+
+const groupSection = ({ title, flags }: (typeof flagGroups)[number]): string[] => [
+  `## ${title}`,
+  flags.every(({ name }) => name.startsWith("quorate-backup-"))
+    ? "[Backup and restore](../backup.md) shows how to use these flags."
+    : "",
+  ...flags.flatMap(flagSection),
+];
 
 const gates = (): string =>
   table(
@@ -71,17 +76,17 @@ const helpOf = (command: string): string =>
   );
 
 const introduction = `\`etcd\` and \`quorate serve\` take these flags.
-Each flag is *honoured*, or *ignored*: accepted without effect.
-[Refused flags](#refused-flags) end the start with an error.
-Remove the flags marked *Quorate only* before you start Go's etcd.
+Those marked *ignored* are accepted without effect, and [refused flags](#refused-flags) end the start with an error.
+Only Quorate has the flags that begin with \`--quorate-\`, so remove them before you start Go's etcd.
 
+- A flag that shows no default is empty by default.
 - A flag can also be set by its variable. Setting both is an error.
   [Variables](variables.md) lists those that are no flags.
 - Durations have a unit, as in \`500ms\`, \`5s\` or \`1h30m\`. Lists are separated by commas.
 - Turn a switch off with \`=\`, as in \`--pre-vote=false\`.
 - \`etcd --version\` prints the version, and \`etcd --help\` a short form of this page.`;
 
-const files = `A file's keys are listed with each flag. A dot stands for a section.
+const files = `A file's key is the flag's name without the dashes, unless the flag's entry names another. A dot stands for a section.
 Durations are whole nanoseconds there, as in etcd, and unknown keys are ignored.
 
 \`\`\`yaml
@@ -98,10 +103,10 @@ export function flagsPage(): string {
   return page(
     "Server flags",
     introduction,
-    ...flagGroups.flatMap(({ title, flags }) => [`## ${title}`, ...flags.map(flagSection)]),
+    ...flagGroups.flatMap(groupSection),
     "## Configuration files",
     files,
-    flagSection(flagTable.get("config-file")!),
+    ...flagSection(flagTable.get("config-file")!),
     "## Feature gates",
     gates(),
     "## Ignored flags of old versions",
@@ -118,7 +123,10 @@ export function flagsPage(): string {
     "etcd 3.7 has removed these flags, and Quorate refuses them too. The error names the replacement.",
     table(
       ["flag", "use"],
-      Object.entries(replacements).map(([name, use]) => [code(`--${name}`), code(`--${use}`)]),
+      Object.entries(replacements).map(([name, use]) => [
+        code(`--${name}`),
+        `--${use}`.replaceAll(/--\S+/g, code),
+      ]),
     ),
     "## `etcd gateway`",
     "The gateway forwards TCP connections to the members of a cluster.",

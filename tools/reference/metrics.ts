@@ -50,7 +50,9 @@ const familyTable = (families: readonly Family[]): string =>
 export async function metricsPage(): Promise<string> {
   const families = await registeredFamilies();
   const own = families.filter(({ name }) => name.startsWith("quorate_"));
-  const subjects = Map.groupBy(own, ({ name }) => name.split("_")[1]!.replace(/s$/, ""));
+  const subjects = Map.groupBy(own, ({ name }) => name.split("_")[1]!.replace("repairs", "repair"));
+  const etcds = families.filter((family) => !own.includes(family));
+  const isConstant = ({ help }: Family): boolean => help.includes("always zero");
   const isLarge = (group: readonly Family[]): boolean => group.length >= 4;
   return page(
     "Metrics",
@@ -64,8 +66,14 @@ export async function metricsPage(): Promise<string> {
       .flatMap(([subject, group]) => [`### ${code(`quorate_${subject}*`)}`, familyTable(group)]),
     "## As in etcd",
     "These have etcd's names, types, labels and buckets.\n" +
-      "[Compatibility](../internals/conformance.md#metrics) lists those that stay zero.",
-    familyTable(families.filter((family) => !own.includes(family))),
+      "[Conformance](../internals/conformance.md#metrics) says how they differ, and names further ones that stay zero.",
+    familyTable(etcds.filter((family) => !isConstant(family))),
+    "### Always zero",
+    "These belong to Go's runtime, to the API v2 or to the proxy: " +
+      `${etcds
+        .filter(isConstant)
+        .map(({ name }) => code(name))
+        .join(", ")}.`,
     "## The gRPC proxy",
     "The [proxy](proxy.md#health-and-metrics) serves these at `/proxy/metrics`.",
     familyTable(Object.values(proxyFamilies)),

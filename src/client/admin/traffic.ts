@@ -10,7 +10,7 @@ export type TrafficDimension = "client" | "address" | "method" | "prefix";
 export interface TrafficRow {
   /** The user's name, or the common name of the certificate. */
   readonly user: string;
-  /** Set for a client that has neither. */
+  /** The client's host. It is set only if `user` is empty. */
   readonly host: string;
   /** The heaviest of its connections. */
   readonly address: string;
@@ -40,6 +40,7 @@ export interface PrefixQuota {
   readonly isCounted: boolean;
 }
 
+/** The recent traffic of one member. */
 export interface TrafficReport {
   readonly windowMs: number;
   /** Heaviest first. */
@@ -51,6 +52,7 @@ export interface TrafficReport {
   readonly quotas: readonly PrefixQuota[];
 }
 
+/** The options of `report`. */
 export interface TrafficOptions extends AtMember {
   /** What distinguishes rows. Default: all dimensions. */
   readonly groupBy?: readonly TrafficDimension[] | undefined;
@@ -70,7 +72,7 @@ export class Traffic {
 
   /**
    * Reports the last five to ten seconds of one member.
-   * @throws EtcdError PermissionDenied for any user but root while auth is on; Unimplemented on Go's etcd
+   * @throws {EtcdError} For any user but root while auth is on. Go's etcd answers with `Code.Unimplemented`.
    * @example
    * const { rows } = await etcd.traffic.report({ groupBy: ["client"], limit: 5 });
    */

@@ -52,7 +52,7 @@ export const clusteringFlags = {
     "http://localhost:2379",
     "URLs that clients dial.",
   ),
-  /** Founds the cluster through another etcd, under this token, in place of `--initial-cluster`. */
+  /** Bootstraps the cluster through another etcd, under this token, in place of `--initial-cluster`. */
   discoveryToken: part("discovery-token", "string", "", "Token of the cluster to be formed."),
   /** The endpoints of the etcd that serves `--discovery-token`. */
   discoveryEndpoints: part("discovery-endpoints", "strings", "", "Where the discovery service is."),
