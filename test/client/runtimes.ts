@@ -1,4 +1,4 @@
-// node tools/run.mjs test/client/runtimes.ts prints the table of runtimes in docs/reference/client.md.
+// node tools/run.mjs test/client/runtimes.ts checks the runtimes that docs/reference/client.md names.
 // It fetches Bun and Deno for Linux on x64 from npm, and runs runtime-checks.mjs against Go's etcd
 // if it is built, else Quorate.
 import { chmodSync, cpSync } from "node:fs";
