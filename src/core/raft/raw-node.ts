@@ -1,4 +1,11 @@
 // One raft node without threads, clocks or disks: the host steps it and does what each Ready says.
+//
+// A host must:
+// - save snapshot, entries and hard state before messages go out, durably if `mustSync`. A leader may send meanwhile;
+// - apply committed entries in order, call `applyConfChange` for each change among them, and then `advance`;
+// - with storage threads, deliver each thread's responses in order, and finish applying before it steps a snapshot;
+// - report every snapshot that it sent, and every failed send;
+// - compact only what is applied and in a snapshot.
 import { type Id64, zeroId } from "../../base/index.ts";
 import { type AnyConfChange, changeEntry } from "./conf-change/change.ts";
 import { bootstrap, type Peer } from "./bootstrap.ts";
