@@ -1,5 +1,13 @@
 // Planted bugs that test the simulator's checks. Each replaces one snippet of one source file.
 // `npm run sim -- --hunt all` reports how many seeds each survives.
+//
+// These bugs are left out, because a second defence hides them:
+// - A vote is sent before it is saved. The member holds every message while a term or vote is on its way to the disk.
+// - The autopilot promotes a learner at once. The leader refuses a learner that lacks a tenth of the log.
+// - A stale storage acknowledgement is accepted. Acknowledgements from an earlier term are dropped first.
+// - A torn end of the log is not cleared. The next reader finds and repairs it.
+// - After a start, the revision is that of the newest record. Compaction keeps a tombstone at its own revision.
+// - A watch below the compacted revision is not ended where it joins. It is ended where compaction passes it.
 import type { Mutant } from "./mutant.ts";
 import { authMutants } from "./mutants-auth.ts";
 import { autopilotMutants } from "./mutants-autopilot.ts";
