@@ -74,7 +74,7 @@ const sharedInput = [
 const shared = await bundle(...sharedInput, joinedStartChunks(await bundle(...sharedInput)));
 const inlined = await inlineWorkers();
 
-// Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0029).
+// Shell scripts start etcdctl once for each request, so it is built for a quick start (docs/adr/0018).
 const etcdctlChunks = await bundle(
   [["main", "src/cli/etcdctl/main.ts"]],
   ...Object.entries(snapshotWork).map(([name, path]) => builtSeparately(path, `./${name}.js`)),

@@ -1,5 +1,5 @@
 // Generates the byte-stream part of a plan. Plans with this part run the real transport
-// (docs/adr/0019-bytes-between-simulated-members.md).
+// (docs/adr/0011-simulator.md).
 import { type RandomSource, seededRandom } from "../../../src/base/index.ts";
 import { type BytesPlan, type Fault, type Plan, seedFor } from "../../plan.ts";
 

@@ -1,4 +1,4 @@
-// cli/code-cache: starts the bundled programs from stored bytecode (docs/adr/0029).
+// cli/code-cache: starts the bundled programs from stored bytecode (docs/adr/0018).
 export { CachedModules } from "./cached-modules.ts";
 export { runFromBytecode } from "./server-start.ts";
 export { compileCached, loaderOf, type Require } from "./code-cache.ts";

@@ -1,4 +1,4 @@
-// dist/etcdctl.js: runs main.ts, bundled into one script, from cached bytecode (docs/adr/0029).
+// dist/etcdctl.js: runs main.ts, bundled into one script, from cached bytecode (docs/adr/0018).
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Script } from "node:vm";

@@ -1,4 +1,5 @@
 // Writes X.509 certificates (RFC 5280 §4.1), which node:crypto can only read.
+// It uses asn1js, because pkijs needs the types of a browser, and @peculiar/x509 changes `Reflect` for everybody.
 import { type KeyObject, sign } from "node:crypto";
 import { isIP } from "node:net";
 import type * as Asn1 from "asn1js";

@@ -1,5 +1,6 @@
 // Implements --quorate-recover-space, which defragments a member automatically. Under NOSPACE it first
 // compacts as much history as necessary. space-watch.ts then disarms the alarm.
+// It halves the history until there is room, because a fixed amount to keep would be too much or too little.
 import {
   AlarmType,
   encodeCompactionRequest,
