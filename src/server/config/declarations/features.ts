@@ -23,8 +23,9 @@ export const featureFlags = {
     "Time between compaction hash checks.",
   ),
   /**
-   * How many revisions a compaction handles before it pauses; twice as many from 1,000 on, and more
-   * while clients write. 0 means 1,000.
+   * How many revisions a compaction handles before it pauses; twice as many from 1,000 on. 0 means 1,000.
+   * While clients write, a compaction that nobody waits for starts with fewer, and takes more as needed
+   * to keep up with them.
    */
   compactionBatchLimit: field(
     "compaction-batch-limit",
