@@ -5,11 +5,15 @@ import { join } from "node:path";
 import { run } from "../e2e/command.ts";
 import { projectRoot } from "../project-root.ts";
 
-/** Returns the path of its `etcd`. A shallow clone lacks the commit: `git fetch --unshallow`. */
+/** Returns the path of its `etcd`. */
 export async function releasedServer(commit: string): Promise<string> {
+  return join(await releasedBuild(commit), "bin/etcd");
+}
+
+/** Returns the folder with its sources and `dist`. A shallow clone lacks the commit: `git fetch --unshallow`. */
+export async function releasedBuild(commit: string): Promise<string> {
   const folder = join(projectRoot, ".cache/released", commit.slice(0, 8));
-  const server = join(folder, "bin/etcd");
-  if (existsSync(join(folder, "dist/package.json"))) return server;
+  if (existsSync(join(folder, "dist/package.json"))) return folder;
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   const step = async (directory: string, file: string, ...args: string[]): Promise<void> => {
@@ -24,5 +28,5 @@ export async function releasedServer(commit: string): Promise<string> {
     symlinkSync(join(projectRoot, packages), join(folder, packages));
   }
   await step(folder, process.execPath, "tools/package/build.mjs");
-  return server;
+  return folder;
 }

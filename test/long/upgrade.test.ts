@@ -1,17 +1,20 @@
 // Upgrades three members of an earlier release one at a time, and rolls them back, beside writers.
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import packageJson from "../../package.json" with { type: "json" };
 import { connect, type Etcd, op } from "../../src/client/index.ts";
+import { run } from "../e2e/command.ts";
 import type { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
+import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { releases } from "../released/releases.ts";
-import { releasedServer } from "./released-build.ts";
+import { lastRelease, releases } from "../released/releases.ts";
+import { releasedBuild, releasedServer } from "./released-build.ts";
 
 /** From 20,000 keys on a member writes `member/db.index`, which each version must use or rebuild. */
 const oldKeyCount = 21_000;
@@ -150,3 +153,58 @@ for (const [version, commit] of Object.entries(releases)) {
     t.diagnostic(`${acknowledged.size - oldKeyCount} puts acknowledged, ${failed.size} failed`);
   });
 }
+
+test("with the autopilot, auth and backups, the last release and today's share one timeline", async (t) => {
+  const released = await releasedBuild(lastRelease);
+  const folder = mkdtempSync(join(tmpdir(), "quorate-upgrade-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const [store, key, password] = ["backups", "key", "password"].map((name) => join(folder, name));
+  writeFileSync(key!, "ab".repeat(32));
+  writeFileSync(password!, "secret");
+  await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], {
+    process: { program: join(released, "bin/etcd") },
+    flags: [
+      "--quorate-autopilot",
+      `--quorate-root-password-file=${password}`,
+      `--quorate-backup-dir=${store}`,
+      `--quorate-backup-encryption-key-file=${key}`,
+      "--quorate-backup-guard-bootstrap",
+      steadyLeader,
+    ],
+  });
+  const { endpoints } = cluster;
+  await using etcd = connect({
+    endpoints: endpoints.split(","),
+    username: "root",
+    password: "secret",
+    timeoutMs: waitMsMax,
+  });
+  await using writers = new Writers(etcd);
+  const backup = async (build: string, ...words: string[]): Promise<string | undefined> => {
+    const flags = [`--dir=${store}`, `--encryption-key-file=${key}`, `--endpoints=${endpoints}`];
+    const args = ["backup", ...words, ...flags, "--user=root:secret"];
+    const { code, stdout, stderr } = await run(join(build, "bin/quorate"), args);
+    if (code !== 0) t.diagnostic(stderr);
+    return code === 0 ? stdout : undefined;
+  };
+  await writers.more(100);
+  await untilTrue("a first backup", async () => (await backup(released, "verify")) !== undefined);
+
+  for (const build of [projectRoot, released]) {
+    for (const member of cluster.members) {
+      await member.end("SIGTERM");
+      member.program = join(build, "bin/etcd");
+      await member.restart();
+      await writers.more(100);
+    }
+    // Every member has been replaced, so the backup's writer is of this build.
+    for (const reader of [projectRoot, released]) {
+      assert.ok(await backup(reader, "verify", "--live", "--all"), `${reader} reads ${build}`);
+    }
+  }
+  await writers[Symbol.asyncDispose]();
+  assert.equal((JSON.parse((await backup(released, "list", "--json"))!) as unknown[]).length, 1);
+  const stored = await etcd.list({ prefix: "new/" }).all();
+  const values = new Map(stored.map((entry) => [entry.key, entry.text]));
+  for (const [name, { value }] of writers.acknowledged) assert.equal(values.get(name), value, name);
+});

@@ -12,8 +12,10 @@ import { fetchPage } from "../../../src/operations/metrics/index.ts";
 import { PutLoad } from "../../e2e/put-load.ts";
 import { CertificateFolder, type Issued } from "../../integration/tls/certificates.ts";
 import { projectRoot } from "../../project-root.ts";
+import { lastRelease } from "../../released/releases.ts";
 import { untilTrue } from "../../until.ts";
 import { waitMsMax } from "../../wait-limit.ts";
+import { releasedBuild } from "../released-build.ts";
 import { startBucket, startControlPlane } from "./control-plane.ts";
 import { chart, podValues } from "./helm.ts";
 import type { Metadata } from "./kube-objects.ts";
@@ -179,6 +181,33 @@ void test("the earlier chart is upgraded with the same values, and then shrinks"
   await release.settles(1);
   assert.match(release.pod(0).pod.spec.containers[0].image, /^acme\/quorate:/);
   await load.more(10);
+  await load.stop();
+  await load.check(release.endpoints[0]!);
+});
+
+void test("the last release's chart and programs are upgraded and rolled back under load", async () => {
+  const released = await releasedBuild(lastRelease);
+  const foldersOf = (image: string): Record<string, string> =>
+    image.endsWith(":released") ? { "/opt/quorate/dist": join(released, "dist") } : {};
+  await using release = await Release.prepare("released", api, { ...machine, foldersOf });
+  await using load = loadOn(release);
+  const settledVersion = async (): Promise<string> => {
+    await release.settles(3);
+    await load.more(10);
+    const versions = await Promise.all(
+      [0, 1, 2].map((ordinal) => release.exec(ordinal, "quorate", "version")),
+    );
+    assert.equal(new Set(versions).size, 1);
+    return versions[0]!;
+  };
+  release.chart = join(released, "deploy/helm/quorate");
+  await release.upgrade({ image: { tag: "released" } });
+  const before = await settledVersion();
+  await release.helm("upgrade", "db", chart, "--reuse-values", "--set=image.tag=new");
+  assert.notEqual(await settledVersion(), before);
+  await release.helm("rollback", "db");
+  assert.equal(await settledVersion(), before);
+  release.assertNoRestarts();
   await load.stop();
   await load.check(release.endpoints[0]!);
 });

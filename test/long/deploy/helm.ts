@@ -1,5 +1,7 @@
 // Runs helm on the chart.
+import assert from "node:assert/strict";
 import { join } from "node:path";
+import { parseAllDocuments } from "yaml";
 import { type Finished, run } from "../../e2e/command.ts";
 import { projectRoot } from "../../project-root.ts";
 import { condaProgram } from "../conda.ts";
@@ -16,6 +18,22 @@ export const helm = (
     input: JSON.stringify(values),
     environment: { KUBECONFIG: kubeconfig },
   });
+
+export interface Rendered {
+  kind: string;
+  metadata: { name: string };
+  spec: Record<string, unknown>;
+}
+
+/** Returns the objects that `helm template` makes of a chart. */
+export async function render(values: object, release = "db", folder = chart): Promise<Rendered[]> {
+  const { code, stdout, stderr } = await helm(
+    ["template", release, folder, "--namespace=shop"],
+    values,
+  );
+  assert.equal(code, 0, stderr);
+  return parseAllDocuments(stdout).flatMap((each) => (each.toJS() as Rendered | null) ?? []);
+}
 
 /** Values that only shape the pods. */
 export const podValues = {

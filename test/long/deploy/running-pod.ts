@@ -14,6 +14,8 @@ export interface Machine {
   readonly network: Network;
   /** Whether an image can be pulled. Default: every one. */
   readonly hasImage?: (image: string) => boolean;
+  /** Folders that replace those of the unpacked image, for an image with other programs. */
+  readonly foldersOf?: (image: string) => Readonly<Record<string, string>>;
 }
 
 const restartDelayMs = 1000;
@@ -80,7 +82,8 @@ export class RunningPod {
     while (!this.#isEnding) {
       const settings = await settingsOf(this.pod, this.#namespace, folder);
       if (this.#isEnding) return;
-      const volumes = { ...settings.volumes, "/etc/hosts": network.hostsFile };
+      const replaced = this.#machine.foldersOf?.(this.pod.spec.containers[0].image);
+      const volumes = { ...replaced, ...settings.volumes, "/etc/hosts": network.hostsFile };
       await using container = new Container(bundle, {
         ...settings,
         volumes,

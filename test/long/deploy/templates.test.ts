@@ -1,18 +1,11 @@
 // The chart under `helm lint` and `helm template`.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseAllDocuments } from "yaml";
 import { run } from "../../e2e/command.ts";
 import { condaProgram } from "../conda.ts";
-import { chart, helm, podValues } from "./helm.ts";
+import { chart, helm, podValues, render, type Rendered } from "./helm.ts";
 
 const skip = condaProgram("helm") === undefined && "it needs micromamba, or helm in KUBERNETES_BIN";
-
-interface Rendered {
-  kind: string;
-  metadata: { name: string };
-  spec: Record<string, unknown>;
-}
 
 const everything = {
   auth: { rootPassword: "secret" },
@@ -21,15 +14,6 @@ const everything = {
   metrics: { podMonitor: true, alerts: true, labels: { release: "prometheus" } },
   ...podValues,
 };
-
-async function render(values: object, release = "db"): Promise<Rendered[]> {
-  const { code, stdout, stderr } = await helm(
-    ["template", release, chart, "--namespace=shop"],
-    values,
-  );
-  assert.equal(code, 0, stderr);
-  return parseAllDocuments(stdout).flatMap((each) => (each.toJS() as Rendered | null) ?? []);
-}
 
 const specOf = (objects: readonly Rendered[], kind: string): Rendered["spec"] =>
   objects.find((object) => object.kind === kind)!.spec;
