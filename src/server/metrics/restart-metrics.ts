@@ -37,7 +37,7 @@ export function addRestartMetrics(
   registry.addSamples(
     gauge(
       "quorate_tls_expiry_timestamp_seconds",
-      "When the file of this flag expires: a chain with its first certificate, a CA file with its last.",
+      "When the file of this flag expires. For a CA file, that is the end of the CA in use.",
       { labels: ["flag"] },
     ),
     () => files.ends().map(({ flag, endMs }) => ({ labels: [flag], value: endMs / 1000 })),
