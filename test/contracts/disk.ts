@@ -97,6 +97,7 @@ function contentContract(withDisk: WithDisk): void {
     assert.equal(file.size(), 9_000);
     file.allocate(64_000_000);
     assert.equal(file.size(), 64_000_000);
+    assert.ok(file.allocatedBytes() < 1_000_000, "the new part is sparse");
     file.close();
   });
 

@@ -101,6 +101,8 @@ export interface DiskFile {
   /** Like `truncate`, off the calling thread. */
   truncateInBackground(size: number, done: Synced): void;
   size(): number;
+  /** The bytes that the file takes on the disk. A sparse file takes fewer than its size. */
+  allocatedBytes(): number;
   /** Extends the file to at least `size` bytes. The new part is sparse and reads as zeros. */
   allocate(size: number): void;
   /** Closes the descriptor; further calls fail. Closing twice is harmless. */

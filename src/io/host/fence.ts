@@ -85,6 +85,7 @@ export class Fence {
       truncate: (size) => file.truncate(size),
       truncateInBackground: (size, done) => file.truncateInBackground(size, this.#guarded(done)),
       size: () => file.size(),
+      allocatedBytes: () => file.allocatedBytes(),
       allocate: (size) => file.allocate(size),
       close: this.#held(() => file.close()),
     };

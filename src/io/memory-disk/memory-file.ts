@@ -2,6 +2,7 @@
 import { DiskError, type DiskFile, type Extent, type Synced } from "../host/index.ts";
 import type { DiskFault, DiskOperation } from "./faults.ts";
 import type { FileNode } from "./nodes.ts";
+import { pageBytes } from "./sparse-bytes.ts";
 
 /** What a file needs from its disk. */
 export interface FileOwner {
@@ -106,6 +107,11 @@ export class MemoryFile implements DiskFile {
   size(): number {
     this.#checkOpen("stat");
     return this.#node.visible.size;
+  }
+
+  allocatedBytes(): number {
+    this.#checkOpen("stat");
+    return this.#node.visible.pageCount * pageBytes;
   }
 
   allocate(size: number): void {

@@ -157,8 +157,9 @@ function rewriteTail(file: DiskFile, mark: SyncedPosition | undefined, end: numb
 function clearBehind(file: DiskFile, offset: number, segmentBytes: number): void {
   const fileBytes = file.size();
   const size = Math.max(fileBytes, segmentBytes);
-  // Keep existing zeros: on a full disk, their blocks could not be allocated again.
-  if (hasBytes(file, offset, fileBytes)) file.truncate(offset);
+  // Keep the zeros that Go's etcd has reserved: on a full disk, their blocks could not be allocated again.
+  const isReserved = file.allocatedBytes() >= fileBytes;
+  if (!isReserved || hasBytes(file, offset, fileBytes)) file.truncate(offset);
   file.truncate(size);
 }
 

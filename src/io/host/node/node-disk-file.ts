@@ -141,6 +141,10 @@ export class NodeDiskFile implements DiskFile {
     return fstatSync(this.#open()).size;
   }
 
+  allocatedBytes(): number {
+    return 512 * fstatSync(this.#open()).blocks;
+  }
+
   allocate(size: number): void {
     if (this.size() < size) this.truncate(size);
   }
