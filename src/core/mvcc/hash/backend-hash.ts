@@ -43,9 +43,9 @@ export function backendHash(backend: Backend, ignores: HashIgnores, budget: Budg
     }
   }
 
+  const cursor = backend.records.borrowingCursor();
   const hashRecords = (): Job =>
     scanning(backend, firstPosition, budget, ({ main, sub }) => {
-      const cursor = backend.records.borrowingCursor();
       for (let more = cursor.seekFrom(main, sub); more; more = cursor.next()) {
         if (budget.left <= 0) return { main: cursor.main, sub: cursor.sub };
         budget.left -= 1 + ((cursor.end - cursor.start) >>> 10);

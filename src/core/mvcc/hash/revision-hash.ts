@@ -63,7 +63,9 @@ export class RevisionHash {
     const sums = this.#sums;
     if (sums !== undefined) yield* this.#combine(sums, budget);
     const from = sums === undefined ? firstPosition : sums.end;
-    yield* scanning(this.#backend, from, budget, (next) => this.#hash(next, budget));
+    // No record is kept between steps, so the cursor need not copy. It keeps its buffer for reading ahead.
+    const cursor = this.#backend.records.borrowingCursor();
+    yield* scanning(this.#backend, from, budget, (next) => this.#hash(cursor, next, budget));
     return { hash: this.#crc, compactRevision: this.#compactRevision, revision: this.#revision };
   }
 
@@ -94,9 +96,7 @@ export class RevisionHash {
   }
 
   /** Hashes records up to the revision. While `#sums` has space, it reads on to store later records' sums. */
-  #hash(from: ScanPosition, budget: Budget): ScanPosition | undefined {
-    // No record is kept between steps, so the cursor need not copy.
-    const cursor = this.#backend.records.borrowingCursor();
+  #hash(cursor: RecordCursor, from: ScanPosition, budget: Budget): ScanPosition | undefined {
     let more = cursor.seekFrom(from.main, from.sub);
     for (; more && budget.left > 0; more = cursor.next()) {
       if (this.#sums?.isFull === true) {
