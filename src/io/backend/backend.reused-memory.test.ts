@@ -46,3 +46,22 @@ test("records of several pages stay intact while the cache and the batches reuse
     assertAt(held);
   }
 });
+
+test("the commit after a compaction reads the leaves that it frees into the same memory", (t) => {
+  const disk = new ManualDisk();
+  const backend = FileBackend.open({ disk, path: "db", onFailure: assert.ifError });
+  const commit = (): void => {
+    backend.commit(assert.ifError);
+    while (backend.maybeCommit(0) || disk.settle());
+  };
+  const value = Buffer.alloc(10_000);
+  for (let main = 1; main <= 1000; main++)
+    backend.records.append(main, 0, false, value, 0, value.length);
+  commit();
+  for (let main = 1; main <= 1000; main += 2) backend.records.remove(main, 0, false);
+  const allocations = t.mock.method(Buffer, "allocUnsafeSlow").mock;
+  commit();
+  const bytes = allocations.calls.reduce((sum, { arguments: [size] }) => sum + size, 0);
+  assert.ok(bytes < 1_000_000, `${bytes} new bytes for 10 MB of leaves`);
+  assert.deepEqual(backend.check(), []);
+});

@@ -153,6 +153,13 @@ export class PageCache {
     if (large !== undefined) this.#dropLarge(id, large);
   }
 
+  /** Returns false if the page is pinned, and therefore stays. */
+  forgetUnlessPinned(id: number): boolean {
+    if ((this.find(id)?.pins ?? 0) > 0) return false;
+    this.forget(id);
+    return true;
+  }
+
   /** Drops the pages that were not used since the last call, and frees memory that is then spare. */
   trim(): void {
     // Finding a page marks it as used.

@@ -38,6 +38,8 @@ export class Pager {
   #fileBytes: number;
   #mayWait = true;
   #missed: Extent | undefined;
+  /** The leaves that `pageOrHead` has read, and that may still be cached. */
+  #passedLeaves: number[] = [];
 
   constructor(file: DiskFile, name: string, pageBytes: number, options: PagerOptions) {
     this.file = file;
@@ -68,11 +70,17 @@ export class Pager {
   }
 
   /**
-   * Like `page`, but may read only the first page of a leaf with one long element. That suffices for
-   * its key and length. The next call reuses the memory.
+   * Like `page`, for a page that a commit may replace. Of a leaf with one long element it may read only the
+   * first page, which has its key and length. A leaf that had to be read gives its memory to the next one,
+   * so that the commit after a compaction does not fill the cache with pages that it frees.
    */
   pageOrHead(id: number): Page {
-    return this.#cache.find(id) ?? this.#load(id, true);
+    const cached = this.#cache.find(id);
+    if (cached !== undefined) return cached;
+    this.#passedLeaves = this.#passedLeaves.filter((leaf) => !this.#cache.forgetUnlessPinned(leaf));
+    const page = this.#load(id, true);
+    if (page.isLeaf) this.#passedLeaves.push(id);
+    return page;
   }
 
   /** Whether `page` would find it without reading the file. */
