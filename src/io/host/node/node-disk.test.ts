@@ -54,15 +54,23 @@ test("a prefetch answers once, also beyond the file's end and after a close", as
   try {
     const file = nodeDisk.open(join(root, "a"), { create: true });
     file.write(new Uint8Array(3_000_000), 0);
-    const answers: string[] = [];
-    await new Promise<void>((resolve) => {
-      file.prefetch!([{ position: 0, length: 3_000_000 }], () => answers.push("whole"));
-      file.prefetch!([{ position: 2_999_999, length: 2 ** 40 }], () => answers.push("beyond"));
-      file.prefetch!([], resolve);
-      file.close();
-      assert.equal(openUnder(root).length, 1);
-    });
-    assert.deepEqual(answers, ["whole", "beyond"]);
+    const whole = { position: 0, length: 3_000_000 };
+    // The first two go to libuv's pool, and the others to the thread.
+    const tasks = [
+      [whole, { position: 2_999_999, length: 200_000 }],
+      [{ position: 5, length: 10 }],
+      [whole],
+      [{ position: 2_999_999, length: 2 ** 40 }],
+      [],
+    ];
+    let answers = 0;
+    const answered = tasks.map(
+      (extents) => new Promise((resolve) => file.prefetch!(extents, () => resolve(++answers))),
+    );
+    file.close();
+    assert.equal(openUnder(root).length, 1);
+    await Promise.all(answered);
+    assert.equal(answers, tasks.length);
     assert.deepEqual(openUnder(root), []);
   } finally {
     rmSync(root, { recursive: true, force: true });

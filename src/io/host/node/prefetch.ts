@@ -1,7 +1,7 @@
-// Loads parts of files into the system's cache, on a thread of its own. In libuv's pool each part would
-// take a round of the event loop, and the log's syncs would queue behind slow reads. Only single short
-// parts go there, two at a time, so that the read of one key does not queue behind a list.
-import { read } from "node:fs";
+// Loads parts of files into the system's cache. In libuv's pool each part takes a round of the event loop, and
+// the log's syncs could queue behind slow reads. So the pool gets two tasks at most, and a thread of its own gets
+// the rest. Starting that thread takes about as much processor time as starting Node.
+import { readv } from "node:fs";
 import { Worker } from "node:worker_threads";
 import type { Cancel } from "../clock.ts";
 import type { Extent } from "../disk.ts";
@@ -15,22 +15,43 @@ export interface PrefetchTask {
 /** The thread has a heap of its own, so it ends when it is not needed. */
 const idleMsMax = 10_000;
 
-const pooledBytesMax = 128 * 1024;
+const scratchBytes = 128 * 1024;
 /** Half of libuv's threads. */
 const pooledMax = 2;
+/** A task with more parts, or a longer part, is worth starting the thread for. */
+const pooledExtentsMax = 16;
+const pooledExtentBytesMax = 64 * scratchBytes;
 
 let thread: PrefetchThread | undefined;
 let pooled = 0;
 /** Nobody looks at these bytes, so reads may share them. */
 let scratch: Uint8Array | undefined;
 
+/** One place in the pool is kept for short tasks, so that the read of one key does not queue behind a list. */
+function suitsPool(extents: readonly Extent[]): boolean {
+  if (extents.length === 1 && extents[0]!.length <= scratchBytes) return pooled < pooledMax;
+  const isSmall =
+    extents.length <= pooledExtentsMax &&
+    extents.every(({ length }) => length <= pooledExtentBytesMax);
+  return isSmall && thread === undefined && pooled < pooledMax - 1;
+}
+
+function readInPool({ descriptor, extents }: PrefetchTask, done: () => void): void {
+  const [first, ...rest] = extents;
+  if (first === undefined) return done();
+  const { position, length } = first;
+  const bytes = (scratch ??= new Uint8Array(scratchBytes));
+  const targets = Array.from({ length: Math.ceil(length / scratchBytes) }, (_, at) =>
+    bytes.subarray(0, length - at * scratchBytes),
+  );
+  readv(descriptor, targets, position, () => readInPool({ descriptor, extents: rest }, done));
+}
+
 /** The descriptor must stay open until `done`. */
 export function prefetch(task: PrefetchTask, done: () => void): void {
-  const [first] = task.extents;
-  if (task.extents.length === 1 && first!.length <= pooledBytesMax && pooled < pooledMax) {
+  if (task.extents.length > 0 && suitsPool(task.extents)) {
     pooled++;
-    scratch ??= new Uint8Array(pooledBytesMax);
-    return read(task.descriptor, scratch, 0, first!.length, first!.position, () => {
+    return readInPool(task, () => {
       pooled--;
       done();
     });
