@@ -20,7 +20,7 @@ import { CommitSchedule } from "./commit-schedule.ts";
 import { CommitTimer } from "./commit-timer.ts";
 import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
-import { BufferCursor, type ReadBuffer, valueOf } from "./read-buffer.ts";
+import { BufferCursor, type ReadBuffer, valueOf, visitRange } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
 import { FileRecordLoader } from "./record-loader.ts";
 import { fillOf, packedFillOf } from "./size-fields.ts";
@@ -193,6 +193,14 @@ export class FileBackend implements Backend {
   get isSyncingLastCommit(): boolean {
     return this.#waiting.length === 0 && this.#database.stage.startsWith("syncing");
   }
+  /** Whether the running commit is long, and nothing waits for it. */
+  get mayPause(): boolean {
+    const isWanted = this.#isAwaited || this.isDefragmenting || !this.#database.hasListedFreePages;
+    return this.#database.stage === "building" && !isWanted && this.#pace.hasTime;
+  }
+  get #isAwaited(): boolean {
+    return this.#committingFor.length + this.#waiting.length > 0;
+  }
   get isDefragmenting(): boolean {
     return this.#defragmentation !== undefined;
   }
@@ -207,16 +215,7 @@ export class FileBackend implements Backend {
     to: Uint8Array | undefined,
     visit: (key: Uint8Array, value: Uint8Array) => boolean,
   ): void {
-    const cursor = new BufferCursor(this.#buffer, bucket);
-    for (let more = cursor.seek(from); more; more = cursor.next()) {
-      // Copy a cached page's element, because the visitor may read other pages.
-      const { bytes, keyStart, valueStart, valueEnd, isShared } = cursor;
-      const element = bytes.subarray(keyStart, valueEnd);
-      const own = isShared ? Buffer.from(element) : element;
-      const key = own.subarray(0, valueStart - keyStart);
-      if (to !== undefined && Buffer.compare(key, to) >= 0) return;
-      if (!visit(key, own.subarray(valueStart - keyStart))) return;
-    }
+    visitRange(new BufferCursor(this.#buffer, bucket), from, to, visit);
   }
 
   put(bucket: BucketName, key: Uint8Array, value: Uint8Array): void {
@@ -275,8 +274,7 @@ export class FileBackend implements Backend {
     const { quotaBytes = 0 } = this.#options;
     const grownBytes = this.#database.size + 2 * this.#buffer.committing!.bytes;
     if (quotaBytes > 0 && grownBytes > quotaBytes * (1 - quotaShareKept)) return false;
-    const isAwaited = this.#committingFor.length + this.#waiting.length > 0;
-    return this.#pace.isBehind || (isAwaited && this.#database.prefetches);
+    return this.#pace.isBehind || (this.#isAwaited && this.#database.prefetches);
   }
 
   /** etcd publishes writes to readers in a separate step. This mirrors the failpoint that delays it. */

@@ -8,6 +8,10 @@ const smallStep = 1 / 4;
 const incomingBytesPerPage = 1024;
 /** A commit is behind once this many bytes have come in. It also caps what one step makes up for. */
 const matchedBytesMax = 2 * 1024 * 1024;
+/** A commit is long once it has touched this many pages more than its new bytes take. */
+const longPagesMin = 128;
+/** New pages are at least half full. */
+const bytesPerPageMin = 2048;
 
 /**
  * Every page lengthens the turn, so small batches take small steps. Large batches take larger
@@ -19,6 +23,7 @@ export class CommitPace {
   readonly #stepPages: number;
   /** Bytes of the open batch for which the running commit needs no more extra pages. */
   #matchedBytes = 0;
+  #pagesGiven = 0;
 
   constructor(buffer: ReadBuffer, schedule: CommitSchedule, stepPages: number) {
     this.#buffer = buffer;
@@ -30,7 +35,16 @@ export class CommitPace {
     return this.#buffer.active.bytes > matchedBytesMax;
   }
 
+  /** Whether the running commit mostly rewrites old pages, as after a compaction, and the next batch can wait. */
+  get hasTime(): boolean {
+    const { active, committing } = this.#buffer;
+    const newPages = (committing?.bytes ?? Infinity) / bytesPerPageMin;
+    const isLong = this.#pagesGiven > newPages + longPagesMin;
+    return isLong && !this.isBehind && !this.#schedule.isPressing(active);
+  }
+
   commitBegan(): void {
+    this.#pagesGiven = 0;
     this.#matchedBytes = matchedBytesMax;
   }
 
@@ -41,6 +55,8 @@ export class CommitPace {
     const owedBytes = Math.max(0, Math.min(active.bytes - this.#matchedBytes, matchedBytesMax));
     this.#matchedBytes += owedBytes;
     const share = Math.max(smallStep, Math.min(wanted, 1));
-    return Math.ceil(this.#stepPages * share + owedBytes / incomingBytesPerPage);
+    const pages = Math.ceil(this.#stepPages * share + owedBytes / incomingBytesPerPage);
+    this.#pagesGiven += pages;
+    return pages;
   }
 }

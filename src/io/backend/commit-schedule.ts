@@ -30,6 +30,8 @@ export class CommitSchedule {
   #flowBeganMs = 0;
   #isUrgent = false;
   #hasDeletion = false;
+  /** Whether the last closed batch had either. */
+  #wasPressing = false;
 
   constructor(options: BackendOptions) {
     this.batchLimit = options.batchLimit ?? 10_000;
@@ -64,7 +66,14 @@ export class CommitSchedule {
     return nowMs - this.#committedMs! >= (mayWait ? this.#smallIntervalMs : this.#intervalMs);
   }
 
+  /** Whether the running commit must not take its time, for its own sake or for that of the open batch. */
+  isPressing({ operationCount }: Batch): boolean {
+    const isFull = operationCount >= this.batchLimit;
+    return this.#wasPressing || this.#isUrgent || this.#hasDeletion || isFull;
+  }
+
   batchClosed(nowMs: number): void {
+    this.#wasPressing = this.#isUrgent || this.#hasDeletion;
     this.#committedMs = nowMs;
     this.#operationCount = 0;
     this.#isUrgent = false;

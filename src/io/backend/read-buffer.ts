@@ -218,3 +218,21 @@ export function valueOf(
   const found = view.bucket(bucket);
   return found === undefined ? undefined : view.get(found, key);
 }
+
+/** Visits the elements from `from` up to `to`, until `visit` returns false. */
+export function visitRange(
+  cursor: BufferCursor,
+  from: Uint8Array,
+  to: Uint8Array | undefined,
+  visit: (key: Uint8Array, value: Uint8Array) => boolean,
+): void {
+  for (let more = cursor.seek(from); more; more = cursor.next()) {
+    // Copy a cached page's element, because the visitor may read other pages.
+    const { bytes, keyStart, valueStart, valueEnd, isShared } = cursor;
+    const element = bytes.subarray(keyStart, valueEnd);
+    const own = isShared ? Buffer.from(element) : element;
+    const key = own.subarray(0, valueStart - keyStart);
+    if (to !== undefined && Buffer.compare(key, to) >= 0) return;
+    if (!visit(key, own.subarray(valueStart - keyStart))) return;
+  }
+}

@@ -21,6 +21,8 @@ export interface DurableBackend {
   readonly isNearBacklog: boolean;
   /** The open copies and prefetches. Each keeps a version of the database from being freed. */
   readonly openReaders: number;
+  /** Whether the running commit is long, and nothing waits for it. */
+  readonly mayPause: boolean;
   /** Call this once in each turn. Returns true if it has more work and should be called again at once. */
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;

@@ -49,6 +49,7 @@ import type { MemberState } from "./member-state.ts";
 import { loopSettings, startRaft } from "./raft-setup.ts";
 import { type ReceivedCheck, SnapshotService } from "./snapshot/snapshot-service.ts";
 import { LeaseService } from "./leases/lease-service.ts";
+import { CommitSteps } from "./upkeep/commit-steps.ts";
 
 /** The time, in about µs, that one turn spends on reading history for watchers. */
 const catchUpBudget = 1000;
@@ -84,6 +85,7 @@ export class EtcdMember implements MemberState {
   #records: ClusterRecords;
   readonly #machine: Machine;
   readonly #applier: Applier;
+  readonly #commitSteps: CommitSteps;
   readonly #snapshots: SnapshotService;
   /** Proposes the writes that need space. */
   readonly writes = new GuardedWrites(this);
@@ -139,6 +141,7 @@ export class EtcdMember implements MemberState {
     });
     checkLogReaches(booted, this.cluster.members(), this.#records.consistentIndex());
     this.raft = startRaft(deps);
+    this.#commitSteps = new CommitSteps(this.clock, () => this.loop.wake());
     this.#snapshots = new SnapshotService(this, deps);
     this.#machine = this.#makeMachine();
     this.#applier = new Applier(this.#machine);
@@ -404,7 +407,7 @@ export class EtcdMember implements MemberState {
     this.#puts = puts;
     this.#deps.endTurn();
     this.#snapshots.applied(this.loop.appliedIndex);
-    if (this.backend.durable.maybeCommit(nowMs)) this.loop.wake();
+    this.#commitSteps.endTurn(this.backend.durable, nowMs);
   }
 
   /** Whether a few more megabytes would make all writes wait for the database's commit. */

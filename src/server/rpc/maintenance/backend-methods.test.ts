@@ -32,6 +32,7 @@ function defragmenting(stopsOnDefrag: boolean) {
   const begun: BackendDone[] = [];
   const durable: DurableBackend = {
     isBacklogged: false,
+    mayPause: false,
     maybeCommit: () => false,
     commit: (done) => done(undefined),
     snapshot: (done) => done(new Error("none")),
