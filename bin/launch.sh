@@ -47,11 +47,16 @@ if [ "$program" = etcd ] || [ "$program" = quorate ]; then
       [ "$field" = SigIgn: ] && export QUORATE_SIGNALS_IGNORED="$value" && break
     done </proc/self/status
   fi
-  # The server applies the next two settings itself if they are missing (src/cli/launch).
+  # The server applies the next three settings itself if they are missing (src/cli/launch).
   # As flags, they hold from the first instruction.
   case $NODE_OPTIONS in
     *semi?space*) ;;
     *) set -- --max-semi-space-size=16 "$@" ;;
+  esac
+  cpu=/sys/devices/system/cpu/cpu
+  case $NODE_OPTIONS in
+    *v8?pool?size*) ;;
+    *) [ -e "$cpu"0 ] && [ ! -e "$cpu"4 ] && set -- --v8-pool-size=0 "$@" ;;
   esac
   [ "$node" = node ] || set -- --disable-sigusr1 "$@"
 fi

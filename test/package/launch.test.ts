@@ -7,12 +7,14 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
 } from "node:fs";
+import { availableParallelism, cpus } from "node:os";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { etcdctl } from "../e2e/command.ts";
@@ -115,6 +117,26 @@ test("started by `node` alone, the server limits its semi-spaces as bin/etcd doe
     environment,
   });
   assert.notEqual(await heapLimit(chosen), await heapLimit(byScript));
+});
+
+test("on a small machine V8's threads leave one core free, unless NODE_OPTIONS sets their number", async (t) => {
+  const threads = async (wrapper: string[], NODE_OPTIONS = ""): Promise<number> => {
+    // Older versions of Node do not name their threads.
+    const environment = { NODE_OPTIONS, QUORATE_NODE: "" };
+    await using server = await ServerProcess.start({ kind: "quorate", wrapper, environment });
+    const tasks = `/proc/${server.pid}/task`;
+    const names = readdirSync(tasks).map((id) => readFileSync(`${tasks}/${id}/comm`, "utf8"));
+    return names.filter((name) => name.includes("V8Worker")).length;
+  };
+  const expected = cpus().length > 4 ? 4 : Math.max(1, availableParallelism() - 1);
+  assert.deepEqual([await threads([]), await threads([], "--v8-pool-size=7")], [expected, 7]);
+  process.env["QUORATE_SERVER"] = join(projectRoot, "dist/etcd.js");
+  t.after(() => delete process.env["QUORATE_SERVER"]);
+  const wrapper = [process.execPath];
+  assert.deepEqual(
+    [await threads(wrapper), await threads(wrapper, "--v8-pool-size=7")],
+    [expected, 7],
+  );
 });
 
 test("`quorate version`, the log and the metrics name the same version and commit", async () => {

@@ -1,4 +1,4 @@
-import { accessSync, constants, readdirSync } from "node:fs";
+import { accessSync, constants, existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { printCrashes } from "../../io/host/node/index.ts";
 
@@ -17,7 +17,7 @@ export function launch(program: string, file: string, run: (cache?: string) => v
     return;
   }
   if (program === "etcd" || (program === "quorate" && process.argv[2] === "serve"))
-    limitSemiSpaces();
+    restartWithFlags();
   printCrashes(program);
   exitOnSignalsAsProcessOne();
   disableDebuggerSignal();
@@ -25,18 +25,23 @@ export function launch(program: string, file: string, run: (cache?: string) => v
 }
 
 /**
- * Semi-spaces of 16 MiB trade pauses against memory; since Node 23, V8's own limit is higher. V8 reads the
- * flag only at its start, so a server that bin/launch.sh did not start replaces itself. Whoever gives
- * Node flags keeps them as they are, and a forked server keeps its channel.
+ * Node reads these flags only at its start, so a server that bin/launch.sh did not start replaces itself.
+ * Whoever gives Node flags keeps them as they are, and a forked server keeps its channel.
  */
-function limitSemiSpaces(): void {
+function restartWithFlags(): void {
   const { argv, env, execArgv, execPath, platform, versions } = process;
   const isChosen = execArgv.length > 0 || /semi.space/.test(env["NODE_OPTIONS"] ?? "");
   if (isChosen || process.send !== undefined || platform === "win32" || "bun" in versions) return;
   if (Number.parseInt(versions.node, 10) < 23) return;
   const { execve } = process as { execve?: (file: string, args: string[], env: object) => void };
+  // Semi-spaces of 16 MiB trade pauses against memory. Since Node 23, V8's own limit is higher.
+  const flags = ["--max-semi-space-size=16"];
+  // On a small machine, V8's four threads would take every core whenever they mark or compile. 0 leaves one free.
+  const hasCpu = (number: number): boolean => existsSync(`/sys/devices/system/cpu/cpu${number}`);
+  const isSmall = hasCpu(0) && !hasCpu(4);
+  if (isSmall && !/v8.pool.size/.test(env["NODE_OPTIONS"] ?? "")) flags.push("--v8-pool-size=0");
   try {
-    execve?.(execPath, [execPath, "--max-semi-space-size=16", ...argv.slice(1)], env);
+    execve?.(execPath, [execPath, ...flags, ...argv.slice(1)], env);
   } catch {
     // The kernel cannot start a Node that runs in an emulator. The server keeps V8's own limit.
   }
