@@ -62,7 +62,14 @@ const results = [];
 for (const load of chosen(loads, options.only)) {
   const pairs: [Figures, Figures][] = [];
   for (let run = 0; run < runs; run++) {
-    pairs.push(await measurePair([first, second], load, 1000 * seconds));
+    // The sides take turns to start first.
+    const isSwapped = run % 2 === 1;
+    const [one, other] = await measurePair(
+      isSwapped ? [second, first] : [first, second],
+      load,
+      1000 * seconds,
+    );
+    pairs.push(isSwapped ? [other, one] : [one, other]);
   }
   say(...lines(load.title, pairs));
   results.push({ row: load.name, title: load.title, sides: names, pairs });

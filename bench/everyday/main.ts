@@ -19,6 +19,7 @@ import { chosen, type Figures } from "../side-by-side.ts";
 import { measureStart } from "./start.ts";
 import { measureStarved } from "./starved.ts";
 import { head, lines, type Runs } from "./table.ts";
+import { positiveInteger } from "../flags.ts";
 
 const { values: options } = parseArgs({
   options: {
@@ -31,16 +32,11 @@ const { values: options } = parseArgs({
   },
 });
 
-function positive(flag: "runs" | "seconds" | "percent", otherwise: number): number {
-  const value = Number(options[flag] ?? otherwise);
-  if (Number.isInteger(value) && value > 0) return value;
-  throw new Error(`--${flag} takes a positive whole number, not "${options[flag]}"`);
-}
-
-const runCount = positive("runs", options.short ? 3 : 5);
-const measuredMs = 1000 * positive("seconds", options.short ? 8 : 30);
+const runCount = positiveInteger("runs", options.runs ?? (options.short ? "3" : "5"));
+const measuredMs =
+  1000 * positiveInteger("seconds", options.seconds ?? (options.short ? "8" : "30"));
 const warmUpMs = measuredMs / 2;
-const percent = Math.min(100, positive("percent", 3));
+const percent = Math.min(100, positiveInteger("percent", options.percent ?? "3"));
 
 interface Server {
   readonly name: string;

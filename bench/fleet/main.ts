@@ -19,6 +19,7 @@ import {
   startAtOnce,
   steady,
 } from "./rows.ts";
+import { positiveInteger } from "../flags.ts";
 
 const { values: options } = parseArgs({
   options: {
@@ -72,7 +73,7 @@ const rows: readonly Row[] = [
 ];
 
 for (const flag of ["runs", "services", "seconds", "percent"] as const) {
-  if (!/^[1-9]\d*$/.test(options[flag] ?? "1")) throw new Error(`--${flag} takes a number above 0`);
+  positiveInteger(flag, options[flag] ?? "1");
 }
 const names = options.sides.split(",");
 const sides = names.map(sideNamed);

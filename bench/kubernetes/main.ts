@@ -7,6 +7,7 @@ import { writeCharts } from "../charts.ts";
 import { chosen, type Figures, type Row, sideBySide } from "../side-by-side.ts";
 import { failuresOf, runLoad, worstP99Of } from "./run.ts";
 import { mostNodes } from "./search.ts";
+import { positiveInteger } from "../flags.ts";
 
 const { values: options } = parseArgs({
   options: {
@@ -19,19 +20,15 @@ const { values: options } = parseArgs({
   },
 });
 
-function positive(flag: "pairs" | "seconds" | "pods"): number {
-  const value = Number(options[flag]);
-  if (Number.isInteger(value) && value > 0) return value;
-  throw new Error(`--${flag} takes a positive whole number, not "${options[flag]}"`);
-}
-
 if (options.charts && options.small)
   throw new Error("--small gives no result that --charts could draw");
 
 const p99MsMax = 100;
 /** A server whose watchers are further behind at the end does not hold the load. */
 const watchLagMsMax = 1000;
-const [seconds, pods] = options.small ? [1, 200] : [positive("seconds"), positive("pods")];
+const [seconds, pods] = options.small
+  ? [1, 200]
+  : [positiveInteger("seconds", options.seconds), positiveInteger("pods", options.pods)];
 const common = [`-length=${seconds}s`, `-warm-up=${seconds / 2}s`, `-pods=${pods}`];
 const searched = options.small ? { first: 1000, most: 1000 } : { first: 10_000, most: 500_000 };
 
@@ -108,7 +105,7 @@ const rows: readonly Row[] = [
 const results = await sideBySide({
   name: "kubernetes",
   rows: chosen(rows, options.only),
-  pairs: options.small ? 1 : positive("pairs"),
+  pairs: options.small ? 1 : positiveInteger("pairs", options.pairs),
   about: [
     `The load is modelled. It is measured for ${seconds} s after a warm-up of half that, on ${pods} pods.`,
     `Nodes are held if no call fails and each kind of write has a p99 of at most ${p99MsMax} ms.`,

@@ -13,6 +13,7 @@ import { machineText, minuteNow, workFolder, writeResults } from "../results.ts"
 import { measureCopies } from "./copies.ts";
 import { podsPerGigabyte } from "./member.ts";
 import { measureReads } from "./reads.ts";
+import { positiveNumber } from "../flags.ts";
 
 const { values: options } = parseArgs({
   options: {
@@ -24,17 +25,11 @@ const { values: options } = parseArgs({
   },
 });
 
-function positive(flag: "gigabytes" | "seconds"): number {
-  const value = Number(options[flag]);
-  if (Number.isFinite(value) && value > 0) return value;
-  throw new Error(`--${flag} takes a positive number, not "${options[flag]}"`);
-}
-
 if (![undefined, "reads", "copies"].includes(options.only)) {
   throw new Error(`--only takes "reads" or "copies", not "${options.only}"`);
 }
-const pods = Math.ceil(positive("gigabytes") * podsPerGigabyte);
-const seconds = positive("seconds");
+const pods = Math.ceil(positiveNumber("gigabytes", options.gigabytes) * podsPerGigabyte);
+const seconds = positiveNumber("seconds", options.seconds);
 const rows: string[] = [];
 
 function note(what: string, figure: string): void {

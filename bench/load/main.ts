@@ -9,6 +9,7 @@ import { requireH2load } from "./h2load.ts";
 import { rowsNamed } from "./rows.ts";
 import type { Plan } from "./sample.ts";
 import { legend, tableHead, tableLine } from "./table.ts";
+import { positiveNumber } from "../flags.ts";
 
 const flags = {
   quick: { type: "boolean", default: false },
@@ -19,11 +20,6 @@ const flags = {
   scale: { type: "string", default: "1" },
   against: { type: "string", default: "quorate" },
 } as const;
-
-function positive(flag: string, text: string): number {
-  if (Number(text) > 0) return Number(text);
-  throw new Error(`--${flag} takes a positive number, not "${text}"`);
-}
 
 /** The median time of an fdatasync of 2 KiB on the disk that the servers use, in microseconds. */
 function syncMicroseconds(): number {
@@ -59,8 +55,8 @@ export async function loadBench(args: string[]): Promise<void> {
   const rows = rowsNamed(names, values.mode);
   if (rows.some(({ groups }) => groups.includes("h2load"))) requireH2load();
   const plan: Plan = {
-    pairs: values.quick ? 1 : positive("pairs", values.pairs),
-    scale: values.quick ? 0.05 : positive("scale", values.scale),
+    pairs: values.quick ? 1 : positiveNumber("pairs", values.pairs),
+    scale: values.quick ? 0.05 : positiveNumber("scale", values.scale),
     subject: values.against === "etcd" ? "etcd" : "quorate",
   };
   if (values.charts && (values.quick || plan.subject === "etcd")) {

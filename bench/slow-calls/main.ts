@@ -18,6 +18,7 @@ import { chosen, type Figures } from "../side-by-side.ts";
 import { activitiesInLog, Sampler } from "./activities.ts";
 import { activitiesDuring, explain } from "./explain.ts";
 import type { Summary } from "../../test/peers/slowcalls/summary.ts";
+import { positiveInteger } from "../flags.ts";
 
 const { values: options } = parseArgs({
   options: {
@@ -29,10 +30,8 @@ const { values: options } = parseArgs({
     explain: { type: "boolean", default: false },
   },
 });
-for (const flag of ["runs", "seconds"] as const) {
-  if (!/^[1-9]\d*$/.test(options[flag])) throw new Error(`--${flag} takes a number above 0`);
-}
-const lengthMs = 1000 * Number(options.seconds);
+const runCount = positiveInteger("runs", options.runs);
+const lengthMs = 1000 * positiveInteger("seconds", options.seconds);
 
 interface Row {
   readonly name: string;
@@ -139,7 +138,7 @@ const text = [
 console.log(text.join("\n"));
 for (const row of chosen(rows, options.only)) {
   const runs = new Map(names.map((_name, at): [string, Figures[]] => [`${at}`, []]));
-  for (let run = 0; run < Number(options.runs); run++) {
+  for (let run = 0; run < runCount; run++) {
     for (const [at, name] of names.entries()) runs.get(`${at}`)!.push(await measure(row, name));
   }
   const more = lines(row.title, runs);
