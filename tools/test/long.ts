@@ -1,6 +1,6 @@
 // npm run test:long: test/long, and the other tiers with a new seed, at a larger scale and on each Node.
 // `npm run test:long -- WORD…` runs only the stages whose name has one of the words.
-// docs/testing.md describes the record of results, and the options --status, --minutes, --record and --again.
+// docs/testing.md describes the record of results, and the options --status, --minutes, --jobs, --record and --again.
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -90,12 +90,17 @@ const { values, positionals } = parseArgs({
     status: { type: "boolean", default: false },
     again: { type: "boolean", default: false },
     minutes: { type: "string" },
+    jobs: { type: "string", default: "1" },
     record: { type: "string", default: join(root, ".cache/long.jsonl") },
   },
 });
 const minutesMax = values.minutes === undefined ? undefined : Number(values.minutes);
 if (minutesMax !== undefined && !(minutesMax > 0 && minutesMax <= 10_000)) {
   console.error(`--minutes is "${values.minutes}", not a number above 0 and up to 10000`);
+  process.exit(2);
+}
+if (!/^[1-9]\d?$/.test(values.jobs)) {
+  console.error(`--jobs is "${values.jobs}", not a whole number from 1 to 99`);
   process.exit(2);
 }
 
@@ -124,6 +129,7 @@ if (values.status) {
     chooseSeed: (ofFailure) => seedOr(ofFailure ?? newSeed),
     repeatsPassed: values.again,
     minutesMax,
+    jobs: Number(values.jobs),
   });
   conclude(outcomes);
   console.log(statusLines(stages, readRecord(file), presentCode()).at(-1));

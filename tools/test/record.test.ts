@@ -108,3 +108,16 @@ test("a file that is not a record is refused with the line's number", (t) => {
   writeFileSync(file, '\n{"stage":"a"}\n');
   assert.throws(() => readRecord(file), /line 2 of .* is not a stage's result/);
 });
+
+test("with two jobs, two stages run at a time and each is recorded once", async (t) => {
+  const { file, run } = setUp(t);
+  const waitsForOther = (own: string, other: string): Stage =>
+    script(
+      own,
+      `fs.writeFileSync(${JSON.stringify(file + own)}, "");
+       setInterval(() => fs.existsSync(${JSON.stringify(file + other)}) && process.exit(), 10)`,
+    );
+  await run("c1", [waitsForOther("a", "b"), waitsForOther("b", "a"), script("c")], { jobs: 2 });
+  const results = readRecord(file).map(({ stage, outcome }) => `${stage} ${outcome}`);
+  assert.deepEqual(results.toSorted(), ["a passed", "b passed", "c passed"]);
+});

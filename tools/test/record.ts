@@ -96,6 +96,8 @@ export interface Run {
   readonly chooseSeed: (ofFailure: number | undefined) => number;
   readonly repeatsPassed?: boolean;
   readonly minutesMax?: number | undefined;
+  /** How many stages run at a time. Default: 1. */
+  readonly jobs?: number;
 }
 
 function outcomeOf({ hasPassed, wasStopped, skips }: Outcome): Result["outcome"] {
@@ -107,7 +109,7 @@ function outcomeOf({ hasPassed, wasStopped, skips }: Outcome): Result["outcome"]
 /** Runs the stages that have not passed on this code. `left` names those that it had to leave out. */
 export async function runRecorded(
   stages: readonly Stage[],
-  { file, readCode, chooseSeed, repeatsPassed = false, minutesMax = Infinity }: Run,
+  { file, readCode, chooseSeed, repeatsPassed = false, minutesMax = Infinity, jobs = 1 }: Run,
 ): Promise<{ outcomes: Outcome[]; left: string[] }> {
   mkdirSync(dirname(file), { recursive: true });
   const record = readRecord(file);
@@ -120,31 +122,35 @@ export async function runRecorded(
   const signal =
     minutesMax === Infinity ? undefined : AbortSignal.timeout(Math.ceil(minutesMax * 60_000));
   const outcomes: Outcome[] = [];
-  for (const { stage, result: last } of due) {
-    const { name } = stage;
-    const startedMs = performance.now();
-    const lastSeconds = record.findLast((result) => result.stage === name)?.seconds ?? 0;
-    if (signal?.aborted === true || startedMs + lastSeconds * 1000 >= endMs) continue;
-    const seed = chooseSeed(last?.outcome === "failed" ? last.seed : undefined);
-    const outcome = await runStage(withEnvironment(stage, { QUORATE_SEED: `${seed}` }), signal);
-    const seconds = Math.ceil((performance.now() - startedMs) / 1000);
-    const digest = code.digestOf(name);
-    if (readCode().digestOf(name) !== digest) {
-      console.log(`The code changed while ${name} ran. The run ends without that result.`);
-      break;
+  const waiting = due.values();
+  const work = async (): Promise<void> => {
+    for (const { stage, result: last } of waiting) {
+      const { name } = stage;
+      const startedMs = performance.now();
+      const lastSeconds = record.findLast((result) => result.stage === name)?.seconds ?? 0;
+      if (signal?.aborted === true || startedMs + lastSeconds * 1000 >= endMs) continue;
+      const seed = chooseSeed(last?.outcome === "failed" ? last.seed : undefined);
+      const outcome = await runStage(withEnvironment(stage, { QUORATE_SEED: `${seed}` }), signal);
+      const seconds = Math.ceil((performance.now() - startedMs) / 1000);
+      const digest = code.digestOf(name);
+      if (readCode().digestOf(name) !== digest) {
+        console.log(`The code changed while ${name} ran. The run ends without that result.`);
+        return;
+      }
+      const result: Result = {
+        stage: name,
+        outcome: outcomeOf(outcome),
+        seed,
+        seconds,
+        commit: code.commit,
+        digest,
+      };
+      appendFileSync(file, `${JSON.stringify(result)}\n`);
+      if (result.outcome === "failed") console.log(`QUORATE_SEED=${seed} repeats ${name}.`);
+      if (result.outcome !== "stopped") outcomes.push(outcome);
     }
-    const result: Result = {
-      stage: name,
-      outcome: outcomeOf(outcome),
-      seed,
-      seconds,
-      commit: code.commit,
-      digest,
-    };
-    appendFileSync(file, `${JSON.stringify(result)}\n`);
-    if (result.outcome === "failed") console.log(`QUORATE_SEED=${seed} repeats ${name}.`);
-    if (result.outcome !== "stopped") outcomes.push(outcome);
-  }
+  };
+  await Promise.all(Array.from({ length: jobs }, work));
   const names = due.map(({ stage }) => stage.name);
   return { outcomes, left: names.filter((name) => !outcomes.some((done) => done.name === name)) };
 }
