@@ -20,13 +20,13 @@ function paced(batchLimit?: number) {
 test("beside writers a compaction starts slowly, and is at full speed after eight seconds", () => {
   const { after } = paced();
   const budgets = [after(0, 0), after(10, 0), after(990, 1), after(3000, 1), after(4000, 1)];
-  assert.deepEqual(budgets, [256, 8, 16 + 3, 128 + 3, 2000 + 3]);
+  assert.deepEqual(budgets, [256, 8, 16 + 50, 128 + 50, 2000 + 3]);
 });
 
 test("it runs at full speed when nobody writes, and when somebody waits for it", () => {
   const { after, caller } = paced();
   after(0, 0);
-  assert.deepEqual([after(190, 0), after(10, 0), after(10, 1)], [9, 2000, 9 + 3]);
+  assert.deepEqual([after(190, 0), after(10, 0), after(10, 1)], [9, 2000, 9 + 50]);
   caller.waits = true;
   assert.equal(after(10, 1), 2003);
 });
@@ -34,7 +34,21 @@ test("it runs at full speed when nobody writes, and when somebody waits for it",
 test("a slice outruns the writes since the last one, up to four times the full speed", () => {
   const { after } = paced();
   after(0, 0);
-  assert.deepEqual([after(10, 100, 9), after(10, 10_000, 9)], [8 + 3000, 8000]);
+  assert.deepEqual([after(10, 100, 9), after(10, 10_000, 9)], [2000 + 3000, 8000]);
+});
+
+test("a file grows by at most 2 % more while a compaction reads it, at any rate of writes", () => {
+  const fileKib = 100_000;
+  for (const kibPerSlice of [1, 5, 20, 160, 1000]) {
+    const [slow, awaited] = [false, true].map((waits) => {
+      const { after, caller } = paced();
+      caller.waits = waits;
+      let grownKib = 0;
+      for (let left = fileKib; left > 0; grownKib += kibPerSlice) left -= after(10, 1, kibPerSlice);
+      return grownKib;
+    });
+    assert.ok(slow! - awaited! <= 0.02 * fileKib, `${slow} KiB, against ${awaited}`);
+  }
 });
 
 test("a lower batch limit is never exceeded without writers", () => {

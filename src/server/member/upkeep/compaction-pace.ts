@@ -1,7 +1,6 @@
-// How much a compaction does in one slice. Deleting is cheap, but the next commit rewrites every page that lost a
-// record. At full speed that fills a core for most of a second, and every write in that time is slow. So beside
-// writers a compaction starts slowly, and doubles its speed every second. It runs at full speed when nobody
-// writes, and when somebody waits for it.
+// How much a compaction does in one slice. The first one after a start reads the whole database for its hash. At
+// full speed, every write in that time is slow. So beside light writers a compaction starts slowly, and doubles its
+// speed every second. It runs at full speed when nobody writes, and when somebody waits for it.
 import type { Clock } from "../../../io/host/index.ts";
 
 /** The time, in about µs, that a slice at full speed may spend for each record of `batchLimit`. */
@@ -9,6 +8,8 @@ const recordBudget = 2;
 const batchLimitDefault = 1000;
 /** A slice gets this much more for each put since the last one, and for each KiB. It thus outruns writers. */
 const putBudget = 3;
+/** The same during the slow start. The file grows until records are deleted, so this limits its growth to 2 %. */
+const slowPutBudget = 50;
 /** Writers lengthen a slice by at most this factor. */
 const sliceFactorMax = 4;
 /** Enough to finish a small compaction at once. */
@@ -56,9 +57,9 @@ export class CompactionPace {
         ? firstBudget
         : slowBudget * 2 ** ((nowMs - this.#startedMs) / doublingMs);
     this.#startedMs ??= nowMs;
+    const most = Math.min(full + putBudget * written, sliceFactorMax * full);
     const isFree = isAwaited() || nowMs - this.#writtenMs >= quietAfterMs;
-    const least = isFree ? full : Math.min(full, Math.floor(slow));
-    return Math.min(least + putBudget * written, sliceFactorMax * full);
+    return isFree ? most : Math.min(most, Math.floor(slow) + slowPutBudget * written);
   }
 
   #writtenSoFar(): number {
