@@ -49,6 +49,7 @@ export class Defragmentation {
   #pass = 1;
   #cutoff = 0;
   #highWaterBefore = Number.POSITIVE_INFINITY;
+  #usedBefore = Number.POSITIVE_INFINITY;
   #settled = 0;
   #erasedTo = 0;
   #hasDeletions = false;
@@ -212,7 +213,10 @@ export class Defragmentation {
     const { highWater } = this.#database.meta;
     const used = usedPages(this.#database);
     const isShort = highWater <= used + 2 * slackFor(used);
-    const isStuck = highWater >= this.#highWaterBefore && this.#pass > 1;
+    // Packing sparse leaves can lengthen the file. The next pass moves them into the pages that this has freed.
+    const isStuck =
+      highWater >= this.#highWaterBefore && used >= this.#usedBefore && this.#pass > 1;
+    this.#usedBefore = used;
     if (isShort || isStuck || this.#pass === passesMax) {
       this.#phase = "erasing";
       return "again";
