@@ -178,6 +178,24 @@ test("gRPC's health check reports a stop, which a silent connection does not hol
   assert.deepEqual(statuses, [ServingStatus.SERVING, ServingStatus.NOT_SERVING]);
 });
 
+test("a leader with a crowd of connections has handed over before it sends any away", async () => {
+  const leader = await cluster.leader();
+  const follower = cluster.members.find((member) => member !== leader)!;
+  const leaderId = async (): Promise<string> =>
+    (await post<{ leader: string }>(follower, "maintenance/status", {})).leader;
+  const before = await leaderId();
+  const sessions = Array.from({ length: 900 }, () => new RawSession(leader.endpoint));
+  const checks = sessions.map((one) => one.call("/grpc.health.v1.Health/Check", new Uint8Array(0)));
+  await Promise.all(checks.map(({ ended }) => ended));
+  const ended = leader.end("SIGTERM");
+  await untilTrue("a GOAWAY", () => sessions.some(({ goAways }) => goAways.length > 0));
+  const meanwhile = await leaderId();
+  await ended;
+  for (const session of sessions) session.close();
+  await leader.restart();
+  assert.notEqual(meanwhile, before);
+});
+
 test("a member that returns without a quorum opens its port, and answers when it has one", async () => {
   const [first, ...others] = cluster.members as [ServerProcess, ...ServerProcess[]];
   for (const member of cluster.members) await member.end("SIGTERM");

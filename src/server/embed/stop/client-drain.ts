@@ -38,6 +38,10 @@ export class ClientDrain {
     this.#parts = parts;
   }
 
+  get hasCrowd(): boolean {
+    return this.#parts.grpc.stats.openConnections > atOnceMax;
+  }
+
   /**
    * Turns the member unready, and tells clients to go elsewhere. Resolves when their calls and the clean-up
    * of those have ended, or after the grace period and any transfer that moves. Calls that are left go on until `close`.

@@ -42,9 +42,13 @@ export async function stopMember(
   log.info("closing etcd server", fields);
   admitted.stop?.();
   background.stop();
+  const handOver = (): Promise<void> =>
+    new Promise((done) => member.duties.leadership.handOver(done));
+  // A crowd that moves keeps the other members so busy that an election could fail.
+  if (isOrderly && member.loop.isLeader && drain.hasCrowd) await handOver();
   await (isOrderly ? drain.begin("the member is stopping") : drain.close());
   await backup?.stop();
-  if (isOrderly) await new Promise<void>((done) => member.duties.leadership.handOver(done));
+  if (isOrderly) await handOver();
   times.anchor();
   await new Promise<void>((done) => member.stop(() => done()));
   await Promise.all([drain, ...opened].map(async (each) => each.close()));
