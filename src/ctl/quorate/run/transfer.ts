@@ -1,7 +1,7 @@
 // import and export.
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
-import { errorText, escapeForTerminal } from "../../../base/index.ts";
+import { errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
 import {
   isLeaseReason,
   keyCount,
@@ -90,7 +90,16 @@ async function readImport(call: Call, path: string): Promise<Imported> {
   const { format, notes } = imported;
   if (format !== "list") call.err(`reading ${escapeForTerminal(name)} with --format=${format}\n`);
   for (const note of notes) call.err(`${note}\n`);
+  suggestSlash(call, options.prefix, imported);
   return imported;
+}
+
+/** `--prefix dev` and the name `port` make `devport`. */
+function suggestSlash(call: Call, prefix: Uint8Array, { keys: [first] }: Imported): void {
+  if (first === undefined || prefix.length === 0) return;
+  const joint = latin1FromBytes(first.key.subarray(prefix.length - 1, prefix.length + 1));
+  if (/^[a-z\d]{2}$/i.test(joint))
+    call.err(`hint: --prefix does not end in "/", so the first key is ${escapeBytes(first.key)}\n`);
 }
 
 export const exportKeys = (call: Call): Promise<number | void> =>
