@@ -19,6 +19,7 @@ export class OpenCalls {
    */
   #streams: [ServerCall, RequestSink][] = [];
   #sweepAtSize = sweepSizeMin;
+  readonly #ending = new WeakSet<ServerCall>();
   #scripts = 0;
   #isDraining = false;
   #onIdle: (() => void) | undefined;
@@ -53,6 +54,21 @@ export class OpenCalls {
   afterScripts(done: () => void): void {
     if (this.#scripts === 0) done();
     else this.#onIdle = done;
+  }
+
+  /** Returns how many streams are open. */
+  count(): number {
+    this.#sweep();
+    return this.#streams.length;
+  }
+
+  /** Ends so many more of the endless streams with Unavailable, the oldest first. */
+  drainSome(count: number): void {
+    const some = this.#streams
+      .filter(([call]) => !call.ended && !this.#ending.has(call))
+      .slice(0, count);
+    for (const [call] of some) this.#ending.add(call);
+    this.#endSoon(some);
   }
 
   /** Ends the endless streams with Unavailable, including those that open from now on. */

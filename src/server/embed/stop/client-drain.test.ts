@@ -62,7 +62,7 @@ test("a stop waits for a transfer while that moves, up to the request timeout", 
   assert.deepEqual([await stopMs("grpc", 1e6), await stopMs("json", 1e6)], [timeoutMs, timeoutMs]);
 });
 
-test("a crowd gets its GOAWAYs in steps while its streams go on, unless the member is alone or removed", async (t) => {
+test("a crowd gets its GOAWAYs in steps, and then its streams end in steps, unless the member is alone or removed", async (t) => {
   const stop = async (connections: number, members: number, isRemoval = false) => {
     const host = leadingServer();
     const { clock, server } = host;
@@ -70,13 +70,15 @@ test("a crowd gets its GOAWAYs in steps while its streams go on, unless the memb
     t.mock.method(server.cluster, "members", () => known);
     const served = testServices(host);
     const startMs = clock.nowMs();
-    const seen = { steps: 0, early: 0, streamsEndMs: -1 };
+    const seen = { goaways: [] as number[], streams: [] as number[], streamsEndMs: -1 };
+    t.mock.method(served.openCalls, "count", () => connections);
+    t.mock.method(served.openCalls, "drainSome", (count: number) => seen.streams.push(count));
     t.mock.method(served.openCalls, "drain", () => (seen.streamsEndMs = clock.nowMs() - startMs));
     const crowd = {
       stats: { openConnections: connections },
       drainSome: (count: number) => {
-        seen.steps++;
-        seen.early += count;
+        assert.deepEqual(seen.streams, []);
+        seen.goaways.push(count);
       },
       drain: () => Promise.resolve(),
       isTransferring: () => false,
@@ -88,13 +90,23 @@ test("a crowd gets its GOAWAYs in steps while its streams go on, unless the memb
       clients: crowd as unknown as Listeners,
       account: { progress: 0 },
     }).begin("stopping", { isRemoval });
-    clock.advance(6000);
+    clock.advance(7000);
     await drained;
     return seen;
   };
-  assert.deepEqual(await stop(500, 3), { steps: 0, early: 0, streamsEndMs: 0 });
-  assert.deepEqual(await stop(1500, 3), { steps: 20, early: 1000, streamsEndMs: 2000 });
-  assert.deepEqual(await stop(30_500, 3), { steps: 60, early: 30_000, streamsEndMs: 6000 });
-  assert.deepEqual(await stop(30_500, 3, true), { steps: 0, early: 0, streamsEndMs: 0 });
-  assert.deepEqual(await stop(30_500, 1), { steps: 0, early: 0, streamsEndMs: 0 });
+  const steps = (length: number, size: number): number[] => Array.from({ length }, () => size);
+  const atOnce = { goaways: [], streams: [], streamsEndMs: 0 };
+  assert.deepEqual(await stop(500, 3), atOnce);
+  assert.deepEqual(await stop(550, 3), {
+    goaways: steps(11, 50),
+    streams: steps(11, 50),
+    streamsEndMs: 1650,
+  });
+  assert.deepEqual(await stop(30_000, 3), {
+    goaways: steps(60, 500),
+    streams: steps(20, 1500),
+    streamsEndMs: 7000,
+  });
+  assert.deepEqual(await stop(30_000, 3, true), atOnce);
+  assert.deepEqual(await stop(30_000, 1), atOnce);
 });

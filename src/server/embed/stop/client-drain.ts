@@ -14,13 +14,19 @@ const pollMs = 250;
 /** A transfer of HTTP/1 that has not moved for this long is given up. */
 const gapMs = 2000;
 /**
- * A client that gets a GOAWAY dials again and again. If thousands did so in step, they would all meet the restarted
- * member at once. So the connections beyond this many get theirs first, in steps. Their streams go on meanwhile.
+ * More connections than this are a crowd, which is sent away in steps. A client that gets a GOAWAY dials again and again, and
+ * thousands that did so in step would all meet the restarted member at once. Their streams go on until the last GOAWAY. Then
+ * those end in steps too: opening all at once could stall the other members until leases expire.
  */
 const atOnceMax = 500;
-const stepMs = 100;
-const stepConnections = 50;
-const stepsMax = 60;
+const stepSizeMin = 50;
+const goawayPace: Pace = { stepMs: 100, stepsMax: 60 };
+const streamPace: Pace = { stepMs: 50, stepsMax: 20 };
+
+interface Pace {
+  readonly stepMs: number;
+  readonly stepsMax: number;
+}
 
 interface Parts {
   readonly member: EtcdMember;
@@ -54,28 +60,39 @@ export class ClientDrain {
       const closed = clients.drain();
       // A removed member does not return. The clients of the only member have nowhere to go, so it should be quick.
       const isQuick = isRemoval || member.cluster.members().length <= 1;
-      this.#drainCrowd(isQuick ? 0 : grpc.stats.openConnections - atOnceMax, () => {
+      const drainAll = (): void => {
         served.openCalls.drain();
         this.#afterGrace(() => {
           member.clock.after(member.loop.pendingProposals > 0 ? writeGraceMs : 0, resolve);
         });
         const left = Promise.all([closed, grpc.drain(Infinity)]);
         void left.then(() => served.openCalls.afterScripts(resolve));
-      });
+      };
+      if (isQuick || !this.hasCrowd) drainAll();
+      else this.#drainCrowd(drainAll);
     }));
   }
 
-  #drainCrowd(crowd: number, done: () => void): void {
-    const { member, grpc } = this.#parts;
-    let left = crowd;
-    const count = Math.max(stepConnections, Math.ceil(crowd / stepsMax));
-    const step = (): void => {
+  #drainCrowd(done: () => void): void {
+    const { grpc, served } = this.#parts;
+    this.#inSteps(grpc, grpc.stats.openConnections, goawayPace, () =>
+      this.#inSteps(served.openCalls, served.openCalls.count(), streamPace, done),
+    );
+  }
+
+  #inSteps(
+    target: Pick<GrpcServer, "drainSome">,
+    total: number,
+    pace: Pace,
+    done: () => void,
+  ): void {
+    const count = Math.max(stepSizeMin, Math.ceil(total / pace.stepsMax));
+    const step = (left: number): void => {
       if (left <= 0) return done();
-      left -= count;
-      grpc.drainSome(count);
-      member.clock.after(stepMs, step);
+      target.drainSome(count);
+      this.#parts.member.clock.after(pace.stepMs, () => step(left - count));
     };
-    step();
+    step(total);
   }
 
   #afterGrace(done: () => void): void {
