@@ -25,6 +25,8 @@ export class Judge {
   readonly #served = new Set<Id64>();
   readonly #leaders = new Map<number, Id64>();
   #appliedIndex = 0;
+  /** The last term whose leader has applied an entry of its own. */
+  #begunTerm = 0;
   #isForked = false;
 
   constructor(loop: Loop) {
@@ -85,6 +87,7 @@ export class Judge {
     if (loop.appliedIndex <= this.#appliedIndex) return;
     this.#appliedIndex = loop.appliedIndex;
     this.#membersApplied(server);
+    if (loop.hasTermBegun) this.#begunTerm = loop.term;
   }
 
   /** Checks that these acknowledged writes are in the member's store. */
@@ -96,7 +99,7 @@ export class Judge {
     }
   }
 
-  #membersApplied({ cluster, memberId }: EtcdMember): void {
+  #membersApplied({ cluster, memberId, loop }: EtcdMember): void {
     const [before, after] = [this.members, cluster.members()];
     const textOf = (all: readonly Member[]): string =>
       String(all.map(({ id, isLearner, peerUrls }) => [id, isLearner, peerUrls]));
@@ -113,7 +116,13 @@ export class Judge {
     }
     const removed = before.find(({ id, isLearner }) => !isLearner && cluster.isRemoved(id));
     if (removed === undefined) return;
-    hold(removed.id !== memberId, "a leader hands over before it is removed", () => removed.name);
+    // A new leader must commit what an earlier one has proposed, its own removal too.
+    const isInherited = loop.term !== this.#begunTerm;
+    hold(
+      isInherited || removed.id !== memberId,
+      "a leader hands over before it is removed",
+      () => removed.name,
+    );
     const isAlive = (voter: Member): boolean =>
       (this.#owners.get(voter.id)?.machine.downSinceUs ?? 0) > this.#loop.nowUs - noticedUs;
     hold(
