@@ -100,6 +100,17 @@ export const known = {
 /** These move hundreds of megabytes, so only the long tier has them. */
 export const knownHeavy = {
   "slow lists behind a proxy": { ...lists, count: 80, bytesPerSecond: 100 * kB, route: "proxy" },
+  "streams of large values": {
+    ...usual,
+    method: "rangeStream",
+    count: 32,
+    keys: 10,
+    valueBytes: MB,
+    bytesPerSecond: Infinity,
+    slowPart: "stream",
+    route: "proxy",
+    budget: "small",
+  },
   "slow JSON watchers": {
     ...usual,
     method: "watchLive",

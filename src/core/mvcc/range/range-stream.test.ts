@@ -28,3 +28,33 @@ test("all chunks of a stream show the revision at which it began", () => {
     assert.deepEqual(revisions, Array(30).fill(2));
   }
 });
+
+test("a long chunk has short pieces, which can be read again", () => {
+  const store = new Store(testBackend());
+  const tx = store.write();
+  for (let at = 0; at < 25; at++)
+    tx.put(Uint8Array.of(1, at), new Uint8Array(200_000).fill(at), zeroId);
+  tx.end();
+  const request = makeRangeRequest({ key: Uint8Array.of(1), rangeEnd: Uint8Array.of(2) });
+  const stream = new RangeStream(store, request, 1_500_000);
+  const chunks: number[][] = [];
+  for (let chunk = stream.next(); chunk !== undefined; chunk = stream.next()) {
+    const { body } = chunk;
+    const unpin = store.pin(chunk.ranges, () => {});
+    body.cache.drop();
+    const pieces = Array.from({ length: body.count }, (_, at) => body.piece(at));
+    assert.ok(pieces.every(({ length }) => length < 500_000));
+    chunks.push(
+      decodeRangeResponse(concatBytes(pieces)).kvs.map((kv) => decodeKeyValue(kv).value[0]!),
+    );
+    unpin();
+  }
+  assert.deepEqual(
+    chunks.map(({ length }) => length),
+    [10, 10, 5],
+  );
+  assert.deepEqual(
+    chunks.flat(),
+    Array.from({ length: 25 }, (_, at) => at),
+  );
+});

@@ -2,12 +2,13 @@ import { keyAfter, sizeCount } from "../../../base/index.ts";
 import { makeRangeRequest, type RangeRequest } from "../../proto/index.ts";
 import { ReadAttempts } from "../cold-reads.ts";
 import { ByteWriter } from "../record/byte-writer.ts";
-import { PiecedWriter } from "../record/pieced-writer.ts";
+import { PiecedWriter, pieceBytes } from "../record/pieced-writer.ts";
 import { type PinnedRange, pinnedRange } from "../compaction/pins.ts";
-import { rangeEndOf } from "../key.ts";
+import { type Moment, rangeEndOf } from "../key.ts";
 import type { Store } from "../store.ts";
+import { isSorted } from "./range-options.ts";
 import { sourceOf, visitRecordsOf } from "./range-records.ts";
-import { rangeEndBytes, type RangeWriter } from "./range-writer.ts";
+import { rangeEndBytes, type RangeOutcome, type RangeWriter } from "./range-writer.ts";
 
 /** One message of a stream: the body of its RangeResponse, and what the last one's header says. */
 export interface RangeChunk {
@@ -17,6 +18,8 @@ export interface RangeChunk {
   /** Only the last message has a header; its revision is the store's when the stream began. */
   readonly headerRevision: number | undefined;
 }
+
+type ChunkKeys = RangeOutcome & { readonly body: PiecedWriter };
 
 const firstChunkKeys = 10;
 /** A longer chunk is read again with fewer keys. */
@@ -37,6 +40,8 @@ export class RangeStream {
   readonly #total: number;
   readonly #chunkBytesTarget: number;
   readonly #attempts = new ReadAttempts();
+  /** The mean size of the keys that were read last. */
+  #keyBytes = 1;
   #sent = 0;
   #headerRevision = 0;
   #done = false;
@@ -87,12 +92,11 @@ export class RangeStream {
 
   #keyChunk(): RangeChunk {
     const request = this.#request;
-    const writer = new ByteWriter(1024);
-    const bytesMax = request.limit > 1 ? chunkBytesMax : Infinity;
-    const outcome = this.#ranges.write(request, writer, true, undefined, bytesMax);
+    const moment = this.#store.momentToRead(request.revision);
+    const { body, ...outcome } = isSorted(request) ? this.#readSorted() : this.#readInOrder(moment);
     if (outcome.isCut) {
       // The chunk is too long, because large values followed small ones. Retry with fewer keys.
-      writer.release();
+      body.release();
       request.limit = Math.max(1, Math.floor(Math.min(outcome.written, request.limit) / 2));
       return this.#keyChunk();
     }
@@ -100,10 +104,7 @@ export class RangeStream {
     const { written, more, lastKey } = outcome;
     this.#sent += written;
     const nextKey = more ? keyAfter(lastKey) : lastKey;
-    const moment = this.#store.momentToRead(request.revision);
     const ranges = [pinnedRange(more ? { key: request.key, rangeEnd: nextKey } : request, moment)];
-    const body = new PiecedWriter();
-    body.addDeferred(writer, sourceOf(this.#store, makeRangeRequest(request), moment));
     if (!more || this.#sent === this.#total) {
       const end = body.writerFor(rangeEndBytes);
       let count = this.#sent;
@@ -118,6 +119,34 @@ export class RangeStream {
     request.key = nextKey;
     request.limit = Math.min(this.#nextLimit(written, body.length), this.#total - this.#sent);
     return { body, ranges, headerRevision: undefined };
+  }
+
+  /** A chunk can have megabytes. A piece that has left the cache is read again whole, so pieces are short. */
+  #readInOrder(moment: Moment): ChunkKeys {
+    const { limit } = this.#request;
+    const body = new PiecedWriter();
+    for (let { key } = this.#request, written = 0; ;) {
+      const keys = Math.min(limit - written, Math.ceil(pieceBytes / this.#keyBytes));
+      const part = makeRangeRequest({ ...this.#request, key, limit: keys });
+      const writer = new ByteWriter(1024);
+      const outcome = this.#ranges.write(part, writer, true, undefined, pieceBytes);
+      if (outcome.written > 0) this.#keyBytes = writer.length / outcome.written;
+      part.limit = outcome.written;
+      body.addDeferred(writer, sourceOf(this.#store, part, moment));
+      written += outcome.written;
+      const isWhole = !outcome.more || written === limit;
+      if (isWhole || body.length >= chunkBytesMax)
+        return { ...outcome, body, written, isCut: !isWhole };
+      key = keyAfter(outcome.lastKey);
+    }
+  }
+
+  /** A part of a sorted chunk cannot be read again, so all of it stays in memory. */
+  #readSorted(): ChunkKeys {
+    const writer = new ByteWriter(1024);
+    const bytesMax = this.#request.limit > 1 ? chunkBytesMax : Infinity;
+    const outcome = this.#ranges.write(this.#request, writer, true, undefined, bytesMax);
+    return { ...outcome, body: new PiecedWriter(writer) };
   }
 
   /** Doubles or halves so that chunks land near the target (adjustChunkLimit). */
