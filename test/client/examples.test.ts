@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { connect, op, when } from "../../src/client/index.ts";
+import { connect, EtcdError, op, when } from "../../src/client/index.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { until } from "../until.ts";
@@ -47,7 +47,11 @@ test("every job gets one result, and the configuration follows", async (t) => {
       .txn()
       .if(when.absent(mark))
       .then(op.put(mark, ""), ...jobs)
-      .commit({ idempotent: true });
+      .commit({ idempotent: true })
+      // An attempt that got no answer has taken the mark. The results below show that it put the jobs too.
+      .catch((error: unknown) =>
+        assert.ok(error instanceof EtcdError && error.isOutcomeUnknown, String(error)),
+      );
     await hasResults(round * jobsEachRound + 1);
     if (round === 1) doomed.kill("SIGKILL");
     await Promise.all(victims.map((member) => member.kill()));

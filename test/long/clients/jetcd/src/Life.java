@@ -7,9 +7,11 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.InputStreamReader;
 import java.time.Duration;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -115,7 +117,15 @@ public final class Life {
     commands.readLine();
     var retried = PutOption.builder().withAutoRetry().build();
     for (int key = at * 50; key < at * 50 + 50; key++) {
-      Transcript.of(kv.put(Transcript.bytes("n/" + key), Transcript.bytes("" + key), retried));
+      var name = Transcript.bytes("n/" + key);
+      var value = Transcript.bytes("" + key);
+      try {
+        Transcript.of(kv.put(name, value, retried));
+      } catch (ExecutionException error) {
+        // jetcd does not repeat a call that it wrote to the killed member's socket before it saw that close.
+        if (!(error.getCause().getCause() instanceof ClosedChannelException)) throw error;
+        Transcript.of(kv.put(name, value, retried));
+      }
     }
     var prefix = io.etcd.jetcd.options.GetOption.builder().isPrefix(true).withCountOnly(true);
     var got = Transcript.of(kv.get(Transcript.bytes("n/"), prefix.build()));
