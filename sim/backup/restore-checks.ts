@@ -73,11 +73,18 @@ export async function checkRestore(
   return revision;
 }
 
-/** A time without a backup may be refused, if it names a revision from before. Rethrows other errors. */
+/**
+ * A time without a backup may be refused, if it names a revision from before. So may a time at which the backup
+ * lagged, if the cluster wrote meanwhile. Rethrows other errors.
+ */
 export function checkRefusal(sim: BackedUpWorld, { timeMs }: Moment, error: Error): void {
-  const named = /^the backup was not running .* stopped at revision (\d+) /.exec(error.message);
+  const named = /^the backup was not running .* (?:stopped at|had reached) revision (\d+) /.exec(
+    error.message,
+  );
   if (timeMs === undefined || named === null) throw error;
   assert.ok(sim.madeAtMs[Number(named[1])]! <= timeMs, error.message);
+  const [, last] = /, and then revision (\d+) /.exec(error.message) ?? [];
+  assert.ok(last === undefined || Number(last) > Number(named[1]), error.message);
 }
 
 /** Compares the restored keys, leases and users with the model at `revision`. */
