@@ -70,6 +70,19 @@ class Scenario {
       if (forkAndMeet(this.fleet, this.#mishaps, everybody)) this.choices++;
       this.#settle(everybody);
     }
+    if (this.fleet.random.below(2) === 0) this.#losesQuorum();
+  }
+
+  /** Most disks are lost at once, so the operator has to follow the advice. */
+  #losesQuorum(): void {
+    const { fleet } = this;
+    this.#rollOut(everybody, fleet.machines);
+    this.#settle(everybody);
+    const lost = this.#mishaps.shuffled(fleet.machines).slice(0, quorumOf(fleet.machines));
+    fleet.note(`${namesOf(lost)} are wiped`);
+    for (const machine of lost) machine.wipe();
+    for (const machine of lost) machine.start();
+    this.#settle(everybody);
   }
 
   #faults(): void {
