@@ -31,6 +31,9 @@ export function checkLiveness(
     if (wrong === undefined) {
       const unanswered = askProgress(world);
       runUntil(Math.min(endUs, world.loop.nowUs + electionMs * 1000));
+      // On a long link, a lease's checkpoint is on its way most of the time.
+      while (lagging(world) !== undefined && world.loop.nowUs < endUs)
+        runUntil(Math.min(endUs, world.loop.nowUs + stepUs));
       wrong = lagging(world) ?? unwatched(world) ?? unanswered();
       if (wrong === undefined) return;
     }
