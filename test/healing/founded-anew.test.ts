@@ -40,6 +40,38 @@ for (const peers of ["quorate", "etcd"] as const) {
   });
 }
 
+test("a member stays out of an election among such peers", async () => {
+  await using cluster = await start("etcd");
+  const survivor = await foundAnew(cluster);
+  const others = cluster.members.slice(1);
+  const leader = await cluster.leader(others);
+  const earlier = survivor.log.length;
+  process.kill(leader.pid, "SIGSTOP");
+  const waits = nextLine(survivor, "to elect a leader");
+  const refused = assert.rejects(survivor.restart(), refusal);
+  await waits.finally(() => process.kill(leader.pid, "SIGCONT"));
+  await refused;
+  assert.doesNotMatch(survivor.log.slice(earlier), /is starting a new election|cast Msg/);
+  for (const member of others)
+    assert.equal(await cluster.ask(member, "get", "", "--prefix"), "new\ndata\n");
+});
+
+test("a member joins its only running peer, which stopped before it learned of that member", async () => {
+  await using cluster = await start("etcd");
+  const [ours, behind, third] = cluster.members as [ServerProcess, ServerProcess, ServerProcess];
+  await Promise.all(cluster.members.map((member) => member.kill()));
+  for (const { dataDirectory } of cluster.members) rmSync(dataDirectory, { recursive: true });
+  await Promise.all([behind.restart(), third.restart()]);
+  await behind.end("SIGTERM");
+  await ours.restart();
+  await cluster.ask(ours, "put", "key", "value");
+  await Promise.all([ours.end("SIGTERM"), third.kill()]);
+  const campaigns = nextLine(behind, "is starting a new election");
+  await Promise.all([behind.restart(), campaigns.then(() => ours.restart())]);
+  assert.match(ours.log, /to elect a leader/);
+  assert.equal(await cluster.ask(behind, "get", "key"), "key\nvalue\n");
+});
+
 test("a damaged member is not repaired from peers that bootstrapped a new cluster", async () => {
   await using cluster = await start("etcd");
   const survivor = await foundAnew(cluster);

@@ -44,9 +44,20 @@ export class FoundingMonitor {
     );
   }
 
-  /** Asks the peers that are up. Fails with a `FoundedAnewError`. */
+  /**
+   * Asks the peers that are up. Fails with a `FoundedAnewError`. Peers without our record can prove nothing
+   * while they have no leader, and this member could win their election. So it gives them time for one.
+   */
   checkBeforeStart(done: Synced): void {
-    this.#check((founding) => done(founding === "anew" ? new FoundedAnewError() : undefined));
+    const { clock, log, options } = this.#member;
+    const isFirstCheck = this.#stall === undefined;
+    this.#check((founding) => {
+      if (founding === "anew") return done(new FoundedAnewError());
+      if (this.#unaware.length === 0 || this.#isStalled) return done(undefined);
+      if (isFirstCheck)
+        log.warn("waiting for peers that have no record of this member to elect a leader");
+      clock.after(options.heartbeatMs, () => this.checkBeforeStart(done));
+    });
   }
 
   /** Delays `publish` until the peers have answered, because publishing would erase the evidence. */
@@ -99,7 +110,8 @@ export class FoundingMonitor {
       this.#isConfirmed = founding === "same";
       this.#unaware = unaware;
       const { loop, clock, log } = this.#member;
-      if (!this.#updateStall()) return done(founding);
+      this.#updateStall();
+      if (!this.#isStalled) return done(founding);
       // Such peers may elect this member, and then reject its entries, so no linearizable list ever comes.
       // Ending costs nothing: no write commits under this leader, and they are a quorum without it.
       if (loop.isLeader && this.#isQuorumUnaware) return done("anew");
@@ -115,13 +127,16 @@ export class FoundingMonitor {
     return this.#unaware.length >= quorumOf(this.#own());
   }
 
-  /** Returns whether peers have lacked this member's record for long, with nothing committed. */
-  #updateStall(): boolean {
-    const { loop, clock, options } = this.#member;
-    const count = this.#unaware.length;
-    const state = `${loop.lead} ${loop.term} ${loop.committedIndex} ${count}`;
+  /** Whether peers have lacked this member's record for long, with nothing committed. */
+  get #isStalled(): boolean {
+    const { clock, options } = this.#member;
+    if (this.#stall === undefined || this.#unaware.length === 0) return false;
+    return clock.nowMs() - this.#stall.sinceMs >= stalledTimeoutsMax * options.electionMs;
+  }
+
+  #updateStall(): void {
+    const { loop, clock } = this.#member;
+    const state = `${loop.lead} ${loop.term} ${loop.committedIndex} ${this.#unaware.length}`;
     if (this.#stall?.state !== state) this.#stall = { state, sinceMs: clock.nowMs() };
-    const stalledMs = clock.nowMs() - this.#stall.sinceMs;
-    return count > 0 && stalledMs >= stalledTimeoutsMax * options.electionMs;
   }
 }
