@@ -27,6 +27,9 @@ test("a digest follows the sources, and the pages only for a stage that reads th
   write("record", "2");
   assert.equal(read().docs, first.docs);
   write("README.md", "2");
+  mkdirSync(join(folder.path, "docs/images"), { recursive: true });
+  write("docs/images/chart.svg", "1");
+  git("add", "docs");
   assert.equal(read().raft, first.raft);
   assert.notEqual(read().docs, first.docs);
   write("src/new.ts", "1");

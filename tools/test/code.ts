@@ -7,7 +7,7 @@ import type { Code } from "./record.ts";
 
 /**
  * The code is every file in git, and new files in the folders of sources, but not the record itself.
- * Markdown counts only for the stages that read it.
+ * Markdown and the manual's images count only for the stages that read pages.
  */
 export function readCode(
   root: string,
@@ -33,7 +33,7 @@ export function readCode(
     .map((file) => ({ file, sum: hash("sha256", readFileSync(join(root, file))) }));
   const digest = (some: typeof files): string => hash("sha256", JSON.stringify(some)).slice(0, 12);
   const withPages = digest(files);
-  const withoutPages = digest(files.filter(({ file }) => !file.endsWith(".md")));
+  const withoutPages = digest(files.filter(({ file }) => !/\.md$|^docs\/images\//.test(file)));
   const isModified = added + git("status", "--porcelain", "--untracked-files=no") !== "";
   return {
     commit: git("rev-parse", "--short=8", "HEAD").trim() + (isModified ? "-dirty" : ""),
