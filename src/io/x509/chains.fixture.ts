@@ -203,6 +203,7 @@ function nameConstraintCases(root: (template: Template) => Made): ChainCase[] {
     refused("only subdomains permitted", under(permits(dns(".a.test")), dns("a.test"))),
     refused("excluded name", under(excludes(dns("a.test")), dns("x.a.test"))),
     refused("wildcard for an excluded name", under(excludes(dns("x.a.test")), dns("*.a.test"))),
+    refused("partial wildcard beside it", under(excludes(dns("x.a.test")), dns("*y.a.test"))),
     accepted("empty name that is not excluded", under(excludes(dns("a.test")), dns(""))),
     refused("empty name that is not permitted", under(permits(dns("a.test")), dns(""))),
     accepted("permitted address", under(permits(der(0x87, "7f000000ff000000")))),

@@ -101,6 +101,7 @@ function isWithin(name: DerValue, base: DerValue): boolean {
   );
 }
 
-/** `*.b` would be valid for an excluded `a.b`. */
+/** `*.b` would be valid for an excluded `a.b`. Go takes any label that begins with `*` for a wildcard. */
 const isWildcardFor = (name: DerValue, base: DerValue): boolean =>
-  name.tag === dns && domainOf(name) === domainOf(base).replace(/^[^.]*/, "*");
+  name.tag === dns &&
+  domainOf(name).replace(/^\*[^.]*/, "*") === domainOf(base).replace(/^[^.]*/, "*");
