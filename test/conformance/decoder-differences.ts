@@ -23,8 +23,12 @@ const known: Readonly<Record<string, Judge>> = {
   hpack: (_text, ours, theirs) => isStricter(ours, theirs),
   // Our parser is more lenient about line ends and anchor names, and stricter about the indentation of
   // lists. go-yaml ignores the rest of a file from the first line that is indented less than its first one.
+  // It also ends an anchor's name at a colon, and takes the rest for the value.
   yaml: (text, ours) =>
-    ours === "+" || /\[[^\]]*\n[^\]]*\]/.test(text) || /^ +\w[^]*\n\w/.test(text),
+    ours === "+" ||
+    /&[\w-]+:\S/.test(text) ||
+    /\[[^\]]*\n[^\]]*\]/.test(text) ||
+    /^ +\w[^]*\n\w/.test(text),
   // Go converts a token's negative revision to an unsigned number.
   jwt: (text, ours, theirs) =>
     isStricter(ours, theirs) &&
