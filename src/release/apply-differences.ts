@@ -52,12 +52,31 @@ const applyDifferences: readonly ApplyDifference[] = [
     precaution: splitsOldCluster,
   },
   {
+    // The verdict depends on the shape of etcd's interval tree, and 3.7 orders equal keys by their ends.
+    name: "empty-range-in-txn",
+    request:
+      "a transaction that writes, and has a range that ends at or before its first key, " +
+      "if its user has several permissions that begin at one key",
+    fixedIn: { "3.5": "none", "3.6": "none" },
+    needsAuth: true,
+    precaution:
+      "such a range holds no key, so it is unlikely that your clients send it; " +
+      "if they may, stop all members for the swap",
+  },
+  {
     // An old member then takes the learner for a voter, and refuses the promotion that ours applies.
     name: "learner-update",
     request: "a change of a learner's peer URLs",
     fixedIn: { "3.5": 31, "3.6": 12 },
     precaution:
       "until you have confirmed the swap, remove the learner and add it again instead of `member update`",
+  },
+  {
+    name: "nested-put-without-space",
+    request:
+      "a transaction whose only puts are in a nested transaction, while the database is full",
+    fixedIn: { "3.5": 33, "3.6": 14 },
+    precaution: "keep the database well below its quota until every member is swapped",
   },
   {
     name: "compaction-at-delete",

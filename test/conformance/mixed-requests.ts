@@ -1,6 +1,7 @@
 // Random requests of every kind that goes through the log, without those that are known to be applied
 // otherwise by the old members.
 import { inspect } from "node:util";
+import { compareBytes, isOpenEnd } from "../../src/base/index.ts";
 import { methods, type UnaryMethod } from "../../src/client/wire/index.ts";
 import { leases, RandomRequests } from "../../src/core/apply/random-requests.fixture.ts";
 import { AlarmType, type RequestOp, type TxnRequest } from "../../src/core/proto/index.ts";
@@ -16,6 +17,16 @@ const allOperationsOf = (txn: TxnRequest): RequestOp["request"][] =>
   operationsOf(txn).flatMap((one) =>
     one?.case === "requestTxn" ? allOperationsOf(one.value) : one,
   );
+
+const isPut = (operation: RequestOp["request"]): boolean => operation?.case === "requestPut";
+const isEmptyRange = ({ key, rangeEnd }: { key: Uint8Array; rangeEnd: Uint8Array }): boolean =>
+  rangeEnd.length > 0 && !isOpenEnd(rangeEnd) && compareBytes(rangeEnd, key) <= 0;
+const hasEmptyRange = (txn: TxnRequest): boolean =>
+  txn.compare.some(isEmptyRange) ||
+  operationsOf(txn).some((one) => {
+    if (one === undefined || one.case === "requestPut") return false;
+    return one.case === "requestTxn" ? hasEmptyRange(one.value) : isEmptyRange(one.value);
+  });
 
 export class MixedRequests extends RandomRequests {
   newestRevision = 1;
@@ -102,12 +113,16 @@ export class MixedRequests extends RandomRequests {
     const deletesToEnd = all.some(
       (one) => one?.case === "requestDeleteRange" && one.value.rangeEnd[0] === 0,
     );
-    if (deletesToEnd && all.some((one) => one?.case === "requestPut")) return true;
+    if (deletesToEnd && all.some(isPut)) return true;
+    const putsOnlyNested = all.some(isPut) && !operationsOf(txn).some(isPut);
+    if (this.#hasAlarm && putsOnlyNested && this.#known.includes("nested-put-without-space"))
+      return true;
+    const mayBeRefused = all.some(
+      (one) => one?.case === "requestRange" && (isLimited || one.value.revision !== 0),
+    );
+    if (mayBeRefused && this.#known.includes("refused-read-in-txn")) return true;
+    if (isLimited && hasEmptyRange(txn) && this.#known.includes("empty-range-in-txn")) return true;
     return operationsOf(txn).some((one) => {
-      if (one?.case === "requestRange")
-        return (
-          this.#known.includes("refused-read-in-txn") && (isLimited || one.value.revision !== 0)
-        );
       const isUnchecked =
         one?.case === "requestTxn" ||
         (one?.case === "requestPut" && (one.value.prevKv || one.value.lease !== 0n));

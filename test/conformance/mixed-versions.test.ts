@@ -93,6 +93,29 @@ const witnesses: Readonly<Record<string, (mixed: MixedCluster) => Promise<string
     }
     return ["b-future", "b-unreadable"];
   },
+  "empty-range-in-txn": async (mixed) => {
+    const name = "overlapping";
+    await mixed.call(root, methods.userAdd, { name, password, options: { noPassword: false } });
+    await mixed.call(root, methods.roleAdd, { name });
+    await mixed.call(root, methods.userGrantRole, { user: name, role: name });
+    for (const end of ["wb", "wd", "wc"]) {
+      const perm = { permType: 2, key: bytes("wa"), rangeEnd: bytes(end) };
+      await mixed.call(root, methods.roleGrantPermission, { name, perm });
+    }
+    const value = { key: bytes("wc"), rangeEnd: bytes("wa"), prevKv: false };
+    const success = [put("wa"), { request: { case: "requestDeleteRange", value } } as const];
+    await mixed.outcome([old, name], methods.txn, { success });
+    return ["wa"];
+  },
+  "nested-put-without-space": async (mixed) => {
+    const value = makeTxnRequest({ success: [put("over-quota")] });
+    await alarm(mixed, activate, AlarmType.NOSPACE);
+    await mixed.outcome(root, methods.txn, {
+      success: [{ request: { case: "requestTxn", value } }],
+    });
+    await alarm(mixed, deactivate, AlarmType.NOSPACE);
+    return ["over-quota"];
+  },
   "two-alarms": async (mixed) => {
     await alarm(mixed, activate, AlarmType.NOSPACE);
     await alarm(mixed, activate, AlarmType.CORRUPT);
