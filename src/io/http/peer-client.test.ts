@@ -412,30 +412,32 @@ for (const scheme of ["http", "https"] as const) {
     checkStream(context, scheme));
 }
 
-test(
-  "a call tells that its peer reads, although its write has not drained",
-  { skip: process.platform !== "linux" || !usesNodeInternals() },
-  async (t) => {
-    const server = createTcpServer().listen(0, "127.0.0.1");
-    await once(server, "listening");
-    const client = new PeerClient({ dialTimeoutMs: waitMsMax });
-    const body = Buffer.alloc(64 << 20);
-    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-    const events = { onHead() {}, onBytes() {}, onEnd() {}, onError() {}, onDrain: t.mock.fn() };
-    const request = { method: "POST", url, headers: {}, connection: "pooled" } as const;
-    const opened = client.open({ ...request, body: body.length }, events);
-    opened.write(body);
-    const [reader] = (await once(server, "connection")) as [Socket];
-    t.after(() => {
-      opened.abort();
-      reader.destroy();
-      server.close();
-    });
-    await untilTrue("reading shows", async () => {
-      reader.read();
-      await pause(100);
-      return opened.sendProgress!() >= 2;
-    });
-    assert.equal(events.onDrain.mock.callCount(), 0);
-  },
-);
+// Only Node's internals show how much of a write is left.
+if (process.env["QUORATE_NODE_INTERNALS"] !== "off")
+  test(
+    "a call tells that its peer reads, although its write has not drained",
+    { skip: process.platform !== "linux" || !usesNodeInternals() },
+    async (t) => {
+      const server = createTcpServer().listen(0, "127.0.0.1");
+      await once(server, "listening");
+      const client = new PeerClient({ dialTimeoutMs: waitMsMax });
+      const body = Buffer.alloc(64 << 20);
+      const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+      const events = { onHead() {}, onBytes() {}, onEnd() {}, onError() {}, onDrain: t.mock.fn() };
+      const request = { method: "POST", url, headers: {}, connection: "pooled" } as const;
+      const opened = client.open({ ...request, body: body.length }, events);
+      opened.write(body);
+      const [reader] = (await once(server, "connection")) as [Socket];
+      t.after(() => {
+        opened.abort();
+        reader.destroy();
+        server.close();
+      });
+      await untilTrue("reading shows", async () => {
+        reader.read();
+        await pause(100);
+        return opened.sendProgress!() >= 2;
+      });
+      assert.equal(events.onDrain.mock.callCount(), 0);
+    },
+  );
