@@ -5,6 +5,8 @@ import type { Machine } from "./machine.ts";
 import { type Mishaps, namesOf } from "./mishaps.ts";
 
 const meetingMs = 25_000;
+/** A write that the network lost may be sent to the next leader, until its request times out. */
+const quietMs = 8000;
 
 /**
  * Forks the cluster, and reconnects both sides. If an operator must choose, one side is kept at random. The judge
@@ -15,7 +17,7 @@ export function forkAndMeet(fleet: Fleet, mishaps: Mishaps, list: string): boole
   const [forced, ...old] = mishaps.shuffled(fleet.machines) as [Machine, ...Machine[]];
   const isQuiet = random.below(3) === 0;
   fleet.writes = !isQuiet;
-  fleet.pass(3000);
+  fleet.pass(isQuiet ? quietMs : 3000);
   // It may have missed writes.
   forced.kill({ power: false });
   fleet.pass(random.below(2) * 2000);
