@@ -12,6 +12,8 @@ import { Site } from "./site.ts";
 const asProcessOne = ["unshare", "--pid", "--fork", "--kill-child"];
 const skip =
   spawnSync(asProcessOne[0]!, [...asProcessOne.slice(1), "true"]).status !== 0 && "needs root";
+const node = process.env["QUORATE_NODE"] ?? process.execPath;
+const hasExecve = String(execFileSync(node, ["--print", "'execve' in process"])).includes("true");
 
 /** Opens a pipe that somebody is reading. That reader then waits for its bytes. */
 function holdReader(path: string): number | undefined {
@@ -51,7 +53,10 @@ test(
       files.map(holdReader).find((descriptor) => descriptor !== undefined),
     );
     try {
-      assert.equal(await stop(), 0);
+      const status = await stop();
+      // Without execve the process ends by a signal.
+      if (hasExecve) assert.equal(status, 0);
+      else assert.notEqual(status, "hangs");
     } finally {
       closeSync(held);
     }

@@ -23,5 +23,7 @@ export function exitDespiteBlockedThreads(): void {
     const args = [execPath, "--eval", `process.exit(${code})`];
     if (platform !== "win32") execve?.(execPath, args, { ...env, NODE_OPTIONS: "" });
     process.kill(process.pid, "SIGKILL");
+    // The kernel ignores that signal for a container's first process.
+    process.abort();
   });
 }
