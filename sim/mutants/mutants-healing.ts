@@ -30,8 +30,8 @@ export const foundingMutants: readonly Mutant[] = mutantsOf("foundings", [
     "founding-unchecked-at-start",
     "a member joins peers that have founded the cluster anew",
     "server/healing/founding-monitor.ts",
-    'done(founding === "anew" ? new FoundedAnewError() : undefined)',
-    "done(undefined)",
+    'if (founding === "anew") return done(new FoundedAnewError());',
+    "",
   ],
   [
     "founding-unchecked-before-repair",

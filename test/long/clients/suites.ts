@@ -1,6 +1,6 @@
 // Runs third-party suites in five languages on etcd and on Quorate, and compares them test by test: node
 // tools/run.mjs test/long/clients/suites.ts [LANGUAGE or part of a name…]. It fetches pinned packages into
-// `.cache/clients`, needs port 2379, and takes over a quarter of an hour. A language whose tools are
+// `.cache/clients`, needs port 2379, and takes up to an hour on two cores. A language whose tools are
 // missing is reported as skipped.
 import { spawnSync } from "node:child_process";
 import { goSuites } from "./go.ts";
