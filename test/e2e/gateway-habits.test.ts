@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { watchersOn } from "../proxy/proxy-process.ts";
 import { untilTrue } from "../until.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { FramedClient, socketTo } from "./framed-client.ts";
 import { bothKinds, ServerProcess } from "./server-process.ts";
 
@@ -118,7 +119,7 @@ async function endWatches({ endpoint }: ServerProcess): Promise<void> {
       .write(watchRequest);
     await watchersAre(1);
     end(stream);
-    await once(stream, "trailers");
+    await once(stream, "trailers", { signal: AbortSignal.timeout(waitMsMax) });
     session.destroy();
     await watchersAre(0);
   }
