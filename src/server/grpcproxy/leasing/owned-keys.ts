@@ -25,6 +25,8 @@ export interface OwnedKey {
   readonly marker: Uint8Array;
   /** The revision that created the marker. Zero while the key is being taken. */
   markerRevision: number;
+  /** Each marker of this key that was created up to this revision is deleted or revoked. */
+  lostRevision: number;
   /** The key as last read. It is current only if no write is under way or newer. */
   state: proto.RangeResponse | undefined;
   writesUnderWay: number;
@@ -87,7 +89,7 @@ export class OwnedKeys {
       return undefined;
     }
     const marker = withPrefix(prefix, { key }).key;
-    const unknown = { markerRevision: 0, state: undefined, lastWriteRevision: 0 };
+    const unknown = { markerRevision: 0, lostRevision: 0, state: undefined, lastWriteRevision: 0 };
     const owned = { name, marker, writesUnderWay: 0, ...unknown };
     this.#keys.set(name, owned, marker.length);
     this.#count();
@@ -97,7 +99,7 @@ export class OwnedKeys {
   /** Notes that the marker was created. The key may have been revoked in the meantime. */
   acquired(owned: OwnedKey, state: proto.RangeResponse): void {
     owned.markerRevision = revisionOf(state);
-    if (this.#keys.peek(owned.name) === owned) this.update(owned, state);
+    if (this.#keys.peek(owned.name) === owned && !isLost(owned)) this.update(owned, state);
     else this.release(owned);
   }
 
@@ -171,7 +173,7 @@ export class OwnedKeys {
         },
         onBatch: ({ fragments }) => {
           for (const { isDeleted, marker } of markerEvents(fragments)) {
-            if (isDeleted) this.#onDeleted(marker.key, marker.modRevision);
+            if (isDeleted) this.#onLost(marker.key, marker.modRevision);
             else this.#onMarker(marker);
           }
         },
@@ -188,28 +190,26 @@ export class OwnedKeys {
       await this.#deps.session.ask("/etcdserverpb.KV/Range", request),
     );
     const markers = answer.kvs.map((record) => proto.decodeKeyValue(record));
-    const existing = new Set(markers.map(({ createRevision }) => createRevision));
-    for (const { marker, markerRevision } of this.#keys.values()) {
-      if (!existing.has(markerRevision)) this.#onDeleted(marker, revisionOf(answer));
+    const existing = new Map(markers.map((one) => [latin1FromBytes(one.key), one]));
+    for (const { marker } of this.#keys.values()) {
+      const found = existing.get(latin1FromBytes(marker));
+      this.#onLost(marker, found === undefined ? revisionOf(answer) : found.createRevision - 1);
     }
     for (const marker of markers) this.#onMarker(marker);
   }
 
   #onMarker(marker: proto.KeyValue): void {
     if (marker.lease !== this.#deps.session.lease || !isRevoked(marker)) return;
-    const owned = this.#ownerOf(marker.key);
-    if (owned !== undefined && owned.markerRevision <= marker.createRevision) this.#forget(owned);
+    this.#onLost(marker.key, marker.createRevision);
     void this.deleteMarker(marker);
   }
 
-  /** A key that is being taken is given up too, because the deleted marker may be its own. */
-  #onDeleted(marker: Uint8Array, revision: number): void {
-    const owned = this.#ownerOf(marker);
-    if (owned !== undefined && owned.markerRevision <= revision) this.#forget(owned);
-  }
-
-  #ownerOf(marker: Uint8Array): OwnedKey | undefined {
-    return this.#keys.peek(latin1FromBytes(marker.subarray(this.#deps.prefix.length)));
+  /** For a key that is being taken, `acquired` decides whether the lost marker was its own. */
+  #onLost(marker: Uint8Array, revision: number): void {
+    const owned = this.#keys.peek(latin1FromBytes(marker.subarray(this.#deps.prefix.length)));
+    if (owned === undefined) return;
+    owned.lostRevision = Math.max(owned.lostRevision, revision);
+    if (isLost(owned)) this.#forget(owned);
   }
 
   #forget(owned: OwnedKey): void {
@@ -224,6 +224,8 @@ export class OwnedKeys {
 }
 
 const revisionOf = ({ header }: proto.RangeResponse): number => header?.revision ?? 0;
+const isLost = ({ markerRevision, lostRevision }: OwnedKey): boolean =>
+  markerRevision > 0 && markerRevision <= lostRevision;
 
 /** As in etcd. Writers wait this long for the keys of a proxy that has died. */
 const sessionTtlSeconds = 60;
