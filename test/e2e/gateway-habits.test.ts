@@ -117,6 +117,8 @@ async function endWatches({ endpoint }: ServerProcess): Promise<void> {
       .on("error", () => {})
       .resume()
       .write(watchRequest);
+    // Before its first answer, Go's etcd ends a stream with headers alone, and no trailers follow.
+    await once(stream, "data", { signal: AbortSignal.timeout(waitMsMax) });
     await watchersAre(1);
     end(stream);
     await once(stream, "trailers", { signal: AbortSignal.timeout(waitMsMax) });
