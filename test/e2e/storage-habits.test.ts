@@ -47,7 +47,12 @@ for (const kind of ["etcd", "quorate"] as const) {
       async () => (await statusOf(server)).databaseBytes > 6 * megabyte,
     );
     await ctl(server, "compact", "--physical", `${revision}`);
-    assert.ok((await statusOf(server)).databaseBytesInUse < megabyte);
+    const isSmall = async (): Promise<boolean> =>
+      (await statusOf(server)).databaseBytesInUse < megabyte;
+    // Go's etcd ends its read transaction in a goroutine. If that runs late, the next commit frees the pages.
+    if (kind === "etcd" && !(await isSmall()))
+      await untilTrue("a commit frees them", () => ctl(server, "put", "k", "v").then(isSmall));
+    assert.ok(await isSmall());
   });
 
   test(`${kind}: the flag defragments a file of Go's etcd at the start`, async () => {
