@@ -135,6 +135,9 @@ func NewCluster(t testutil.TB, cfg *ClusterConfig) *Cluster {
 		for m.Server.status().Version == "" {
 			time.Sleep(tick)
 		}
+		if err := m.Server.waitClusterVersion(m); err != nil {
+			t.Fatal(err)
+		}
 	}
 	return c
 }

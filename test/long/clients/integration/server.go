@@ -112,7 +112,21 @@ func (s *Server) read(log io.Reader, observer zapcore.Core) {
 }
 
 // listen returns when it answers other members, which it does before it has a leader.
-func (s *Server) listen(m *Member) error {
+func (s *Server) listen(m *Member) error { return s.poll(m, "/members", m.recognize) }
+
+// waitClusterVersion returns when it knows the cluster's version. Go's etcd cannot join before that.
+func (s *Server) waitClusterVersion(m *Member) error {
+	return s.poll(m, "/version", func(body io.Reader) error {
+		text, err := io.ReadAll(body)
+		if strings.Contains(string(text), "not_decided") {
+			return errors.New("no cluster version")
+		}
+		return err
+	})
+}
+
+// poll asks the peer port for a path until check accepts the answer.
+func (s *Server) poll(m *Member, path string, check func(io.Reader) error) error {
 	info := transport.TLSInfo{}
 	if m.PeerTLSInfo != nil {
 		info = *m.PeerTLSInfo
@@ -131,17 +145,17 @@ func (s *Server) listen(m *Member) error {
 			return errors.New(strings.Join(s.lastLines, ""))
 		default:
 		}
-		answer, err := asker.Get(schemeOf(m.PeerTLSInfo) + m.peerAddress + "/members")
+		answer, err := asker.Get(schemeOf(m.PeerTLSInfo) + m.peerAddress + path)
 		if err != nil {
 			continue
 		}
-		err = m.recognize(answer.Body)
+		err = check(answer.Body)
 		answer.Body.Close()
 		if err == nil {
 			return nil
 		}
 	}
-	return errors.New("it does not listen")
+	return errors.New("no expected answer at " + path)
 }
 
 // recognize finds the member's id by its peer URL; one that was removed has it already.
