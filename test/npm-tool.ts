@@ -8,10 +8,17 @@ import { projectRoot } from "./project-root.ts";
 /** Dependencies are resolved as of this day, so that no later release can fail a test. */
 const releasedBefore = "2026-12-20";
 
+const installFolder = (name: string, version: string): string =>
+  join(projectRoot, ".cache/tools", `${name.replace("/", "-")}-${version}`);
+
+/** The package's folder, whether or not it is installed. */
+export const toolFolder = (name: string, version: string): string =>
+  join(installFolder(name, version), "node_modules", name);
+
 /** Installs one version of a package unless it is there, and returns the package's folder. */
 export function npmTool(name: string, version: string, moreFlags: readonly string[] = []): string {
-  const folder = join(projectRoot, ".cache/tools", `${name.replace("/", "-")}-${version}`);
-  const installed = join(folder, "node_modules", name);
+  const folder = installFolder(name, version);
+  const installed = toolFolder(name, version);
   if (existsSync(installed)) return installed;
   // Two test files may want the same tool at once, so the folder appears only when it is whole.
   const cwd = `${folder}.${process.pid}`;

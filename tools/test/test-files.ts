@@ -1,7 +1,7 @@
 // Finds the test files of each tier, and makes the stages that run them. A file's folder decides its tier.
 import { globSync } from "node:fs";
 import { join } from "node:path";
-import { nodeFolder } from "../../test/package/nodes.ts";
+import { fetchedNode } from "../../test/package/nodes.ts";
 import { root, type Stage } from "./stages.ts";
 
 /** Paths from the repository's root, with `/` on every system. */
@@ -119,6 +119,6 @@ export const e2eStage = (file: string, flags: readonly string[] = []): Stage => 
 
 /** The test runs on this Node. The programs that it starts from bin/ are the built ones, on `version`. */
 export const onNode = (version: string, file: string): Stage => ({
-  ...withEnvironment(e2eStage(file), { QUORATE_NODE: join(nodeFolder(version), "node") }),
+  ...withEnvironment(e2eStage(file), { QUORATE_NODE: fetchedNode(version) }),
   name: `node-${version} ${file}`,
 });
