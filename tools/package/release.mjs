@@ -29,7 +29,9 @@ if (existsSync(target)) {
   for (const file of readdirSync(target).filter(isOurs))
     rmSync(join(target, file), { recursive: true });
 }
+rmSync(join(target, "SHA256SUMS"), { force: true });
 mkdirSync(target, { recursive: true });
+console.error("release: building the npm package");
 const npmPackage = run(process.execPath, ["tools/package/pack.mjs", target], root).trim();
 const libraries = JSON.parse(
   run("tar", ["-xzOf", npmPackage, "package/dist/sbom.cdx.json"]),
@@ -39,6 +41,7 @@ for (const system of named.length > 0 ? named : known) writeSystem(system);
 writeSums();
 
 function writeSystem(system) {
+  console.error(`release: building for ${system}`);
   const name = `${manifest.name}-${manifest.version}-${system.replace("win32", "windows")}`;
   const files = join(target, name);
   const components = writeArchiveFiles(files, system, manifest, npmPackage);

@@ -33,7 +33,10 @@ function checkMayRelease(version: string): void {
     );
   const last = Object.keys(releases).at(-1)!;
   if (version.localeCompare(last, "en", { numeric: true }) <= 0)
-    throw new Refusal(`${version} is not higher than the last release, ${last}`);
+    throw new Refusal(
+      `${version} is not higher than the last release, ${last}. ` +
+        `To build ${last} again, check out ${lastRelease} and run npm run release.`,
+    );
   const changed = git("status", "--porcelain");
   if (changed !== "")
     throw new Refusal(
