@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -124,10 +125,16 @@ func (cfg *ClusterConfig) server(name, directory string) config.ServerConfig {
 	}
 }
 
+// givenAddresses are never given again: a port looks free until its member starts, and while it is down.
+var givenAddresses sync.Map
+
 // freeAddress returns a port below the ephemeral range.
 func freeAddress() string {
 	for {
 		address := fmt.Sprintf("127.0.0.1:%d", 10_000+rand.Intn(20_000))
+		if _, isGiven := givenAddresses.LoadOrStore(address, true); isGiven {
+			continue
+		}
 		if listener, err := net.Listen("tcp", address); err == nil {
 			listener.Close()
 			return address
