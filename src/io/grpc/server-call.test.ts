@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Code } from "../../core/errors/index.ts";
-import { defaultConnectionOptions, Http2Connection } from "../http2/index.ts";
+import { defaultConnectionOptions, errorCode, Http2Connection } from "../http2/index.ts";
 import {
   frame,
   goodRequest,
@@ -216,4 +216,32 @@ test("while the budget is used up, a request waits only if its client gives no w
   others.close();
   clock.advance(10);
   assert.deepEqual(handled, [1, 3]);
+});
+
+test("a deadline resets a call within a message, and is a status between messages", (t) => {
+  const late = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
+  // A proxy ends its call with the status that it got.
+  for (const expire of [
+    (call: GrpcCall) => call.onDeadline(),
+    (call: GrpcCall) => call.end(late),
+  ]) {
+    for (const missingBytes of [1, 0]) {
+      const call = new Conversation().call as GrpcCall;
+      const [reset, trailers] = [t.mock.method(call, "reset"), t.mock.method(call, "sendTrailers")];
+      const ends: unknown[] = [];
+      call.onEnd((status) => void ends.push(status));
+      call.sendPart(new Uint8Array(10), 30);
+      call.sendPart(new Uint8Array(20 - missingBytes));
+      expire(call);
+      const isCancelled = reset.mock.calls.some(
+        ({ arguments: [code] }) => code === errorCode.cancel,
+      );
+      assert.deepEqual(
+        [isCancelled, trailers.mock.callCount()],
+        missingBytes > 0 ? [true, 0] : [false, 1],
+      );
+      assert.deepEqual(ends, [late]);
+      assert.ok(call.ended);
+    }
+  }
 });

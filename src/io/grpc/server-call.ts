@@ -40,6 +40,8 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   #isStarted = false;
   readonly #endListeners = new EndListeners();
   #wantsDrain = false;
+  /** What `sendPart` has yet to get of the message that it has begun. */
+  #missingBytes = 0;
   #record: CallRecord | undefined = undefined;
 
   get metadata(): Metadata {
@@ -86,6 +88,7 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
       this.end({ code: Code.ResourceExhausted, message });
     }
     if (this.ended) return true;
+    this.#missingBytes = (total ?? this.#missingBytes) - part.length;
     this.#countSent(part.length, total);
     this.#record?.addPart(part, total);
     if (!this.headSent) this.sendHead(this.call.replyHead, false);
@@ -100,7 +103,10 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   #end(status: Status, cancelled: CancelReason | undefined): void {
     if (this.ended) return;
     this.#finish(status.code);
-    if (this.headSent) {
+    if (this.#missingBytes > 0 && status.code === Code.DeadlineExceeded) {
+      // grpc-go's server ends a late call so. Its client would report a status here as "unexpected EOF".
+      this.reset(errorCode.cancel);
+    } else if (this.headSent) {
       this.sendTrailers(trailersOf(status));
     } else if (status.code === Code.OK) {
       this.sendHead(this.call.replyHead, false);
