@@ -73,6 +73,8 @@ export interface ServerCall {
    * only for calls without effect. Only gRPC's own transport has it.
    */
   refuse?(): void;
+  /** Whether `sendPart` has begun a message and not completed it. Only gRPC's own transport has it. */
+  readonly isInMessage?: boolean;
   /** Stops the delivery of messages. Flow control then stops the client. */
   pause(): void;
   resume(): void;

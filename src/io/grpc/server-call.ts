@@ -56,6 +56,10 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
     return this.queuedBytes;
   }
 
+  get isInMessage(): boolean {
+    return this.#missingBytes > 0;
+  }
+
   onEnd(listener: EndListener): void {
     this.#endListeners.add(listener);
   }
@@ -103,7 +107,7 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   #end(status: Status, cancelled: CancelReason | undefined): void {
     if (this.ended) return;
     this.#finish(status.code);
-    if (this.#missingBytes > 0 && status.code === Code.DeadlineExceeded) {
+    if (this.isInMessage && status.code === Code.DeadlineExceeded) {
       // grpc-go's server ends a late call so. Its client would report a status here as "unexpected EOF".
       this.reset(errorCode.cancel);
     } else if (this.headSent) {

@@ -45,11 +45,8 @@ function forward(
   const timeoutMs = call.deadlineMs === undefined ? undefined : call.deadlineMs - options.nowMs();
   const pacer = new AnswerPace(call, options.account);
   let isAnswered = false;
-  /** What the client lacks of the message that it is being sent. */
-  let missingBytes = 0;
   const onPart = (part: Uint8Array, total: number | undefined): void => {
     isAnswered = true;
-    missingBytes = (total ?? missingBytes) - part.length;
     call.sendPart!(part, total);
   };
   const upstream = options.channel.open(
@@ -63,7 +60,7 @@ function forward(
       },
       onEnd: (status) => {
         pacer.close();
-        const isLost = missingBytes > 0 && status.code === Code.Unavailable;
+        const isLost = call.isInMessage === true && status.code === Code.Unavailable;
         if (isLost && call.path === kvPaths.range) call.refuse!();
         else call.end(status.code === Code.OK && isUnary && !isAnswered ? noAnswer : status);
       },
