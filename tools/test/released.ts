@@ -1,4 +1,4 @@
-// npm run test:released: the last release's black-box tests, unchanged, against today's code.
+// npm run test:released: the last release's black-box tests against today's code.
 // `-- WORD…` runs only the files whose path has one of the words. `-- --all` also runs the listed exceptions.
 //
 // The tests run in a copy of this tree, in which the tests, the manual and the examples are those of the
@@ -9,6 +9,7 @@ import {
   existsSync,
   globSync,
   mkdirSync,
+  readFileSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -17,6 +18,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { exceptions } from "../../test/released/exceptions.ts";
 import { lastRelease } from "../../test/released/releases.ts";
+import { rewordings } from "../../test/released/rewordings.ts";
 import { conclude, root, runStages, type Stage } from "./stages.ts";
 import { e2eStage, patternOf, selected } from "./test-files.ts";
 
@@ -41,6 +43,14 @@ const folder = join(root, ".cache/released-tests");
 const git = (...args: string[]): string =>
   execFileSync("git", args, { cwd: root, encoding: "utf8" });
 
+function applyRewordings(): void {
+  for (const { file, from, to } of rewordings) {
+    const parts = readFileSync(join(folder, file), "utf8").split(from);
+    if (parts.length === 1) throw new Error(`the release's ${file} does not contain: ${from}`);
+    writeFileSync(join(folder, file), parts.join(to));
+  }
+}
+
 function assemble(): void {
   rmSync(folder, { recursive: true, force: true });
   const files = git("ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0");
@@ -53,6 +63,7 @@ function assemble(): void {
   const archive = join(folder, ".cache/release.tar");
   git("archive", `--output=${archive}`, lastRelease, ...fromRelease);
   execFileSync("tar", ["-xf", archive], { cwd: folder });
+  applyRewordings();
   const cached = globSync(".cache/{*.stamp,peers,tools}", { cwd: root });
   for (const path of [...downloaded, ...cached]) symlinkSync(join(root, path), join(folder, path));
   execFileSync(process.execPath, ["tools/package/build.mjs", "--types"], { cwd: folder });
