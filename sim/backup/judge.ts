@@ -22,7 +22,7 @@ const hadState = ({ history }: Cluster, { leases, ...rest }: State): boolean =>
   history.some((state) => isDeepStrictEqual({ ...state, leases }, { ...rest, leases }));
 
 const hasForked = ({ lines }: Script): boolean =>
-  lines.some((line) => line.includes("another cluster with the same id"));
+  lines.some((line) => line.includes("another cluster with the same ID"));
 
 /** Lets the writers settle, and judges the store. Returns how many restores were compared. */
 export async function judge(script: Script): Promise<number> {

@@ -58,7 +58,7 @@ async function judgeChoice(life: Life): Promise<void> {
     hold(life.copies.length === 0, "a restore asks where a copy has written", () => id);
     return hold(id === own, "a restore takes the last of a succession", () => `${id}, not ${own}`);
   }
-  const isQuestion = found.startsWith("several timelines fit");
+  const isQuestion = found.startsWith("several timelines match");
   hold(
     isQuestion
       ? (life.copies.length > 0 || endsMisdated(life)) && found.includes(own!)
@@ -75,7 +75,7 @@ async function judgeChoice(life: Life): Promise<void> {
 /** A kind of refusal, its message, and whether it is true and could not be avoided. */
 type Reason = readonly [name: string, pattern: RegExp, isTrue: boolean];
 
-const notStored = /^no backup holds|^the backup ends|no complete snapshot|no timeline/;
+const notStored = /^no backup covers|^the backup ends|no complete snapshot|no timeline/;
 
 /** Whether the store was down, or the cluster's writer missing, at some time in the stretch. */
 const isTroubled = ({ troubles }: Life, own: Cluster, fromMs: number, untilMs = fromMs): boolean =>
@@ -138,10 +138,10 @@ async function judgeMoment(life: Life, moment: QuietMoment): Promise<void> {
   if (!life.productions.includes(cluster) || !isOrdinary) return;
   judge("a revert by time", await reverted(life, { timeMs }, ""), [
     ...byTime(held.at(-1)!),
-    ["a copy had begun", /^several timelines fit/, life.copiedMs <= timeMs + 1000],
+    ["a copy had begun", /^several timelines match/, life.copiedMs <= timeMs + 1000],
     [
       "a writer ended with a wrong stamp",
-      /^several timelines fit|run backwards or leap/,
+      /^several timelines match|run backwards or jump/,
       endsMisdated(life),
     ],
   ]);
@@ -165,7 +165,7 @@ const reasonsOf = (
     /was not running/,
     hasLagged(life, moment, timeline),
   ],
-  ["the next write has a wrong stamp", /run backwards or leap/, life.isBeforeLeap(moment)],
+  ["the next write has a wrong stamp", /run backwards or jump/, life.isBeforeLeap(moment)],
   [
     "users changed beside a wrong stamp",
     /^users or roles changed while/,

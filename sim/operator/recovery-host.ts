@@ -71,9 +71,9 @@ export class SimulatedHost implements RecoveryHost {
     const begun = timelines.filter(({ firstWriteMs }) => firstWriteMs <= (at.timeMs ?? Infinity));
     const [timeline, second] =
       id === "" ? candidatesOf(begun, facts.listedUrls) : begun.filter((one) => one.id === id);
-    if (timeline === undefined) return { state: "unknown", reason: "no backup holds that time" };
+    if (timeline === undefined) return { state: "unknown", reason: "no backup covers that time" };
     if (second !== undefined)
-      return { state: "unknown", reason: "several timelines fit; choose one with --timeline" };
+      return { state: "unknown", reason: "several timelines match; choose one with --timeline" };
     const revision = storage.revisionAt(timeline.id, at.timeMs);
     const former = formerUrls(facts, timelines);
     const target = {

@@ -48,5 +48,5 @@ export function readLines(settings: Settings, path: string): string[] {
 }
 
 export function refuse({ text, prefix }: Settings, name: string, wanted: string): never {
-  throw new Error(`--${prefix}${name} takes ${wanted}, but is ${JSON.stringify(text(name))}`);
+  throw new Error(`--${prefix}${name} must be ${wanted}, but is ${JSON.stringify(text(name))}`);
 }

@@ -46,7 +46,7 @@ test("an object with a changed byte, a missing end or another name is refused", 
 test("every key of the file decrypts, and a key that does not fit is named as the cause", () => {
   assert.equal(unseal("name", sealed(oldKey), [newKey, oldKey]).content.toString(), "content");
   assert.throws(() => unseal("name", sealed(oldKey), [newKey]), /not in the key file/);
-  assert.throws(() => unseal("name", sealed(oldKey), []), /is encrypted: name/);
+  assert.throws(() => unseal("name", sealed(oldKey), []), /is encrypted: specify/);
   assert.throws(() => unseal("name", sealed(undefined), [oldKey]), /is not encrypted/);
 });
 

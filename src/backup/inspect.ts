@@ -137,10 +137,10 @@ export function irreplaceable(reports: readonly TimelineReport[]): Map<string, s
   for (const report of restorable) {
     const { id, clusterId, lostBy, unreadable } = report;
     if (clusterId === undefined)
-      reasons.set(id, `may hold the only backup of a cluster: ${unreadable}`);
-    else if (lostBy !== undefined) reasons.set(id, "holds writes that its cluster has lost");
+      reasons.set(id, `may contain the only backup of a cluster: ${unreadable}`);
+    else if (lostBy !== undefined) reasons.set(id, "contains writes that its cluster has lost");
     else if (newest.get(clusterId) === report)
-      reasons.set(id, `holds the newest backup of ${timelineText(report)}`);
+      reasons.set(id, `contains the newest backup of ${timelineText(report)}`);
   }
   return reasons;
 }

@@ -122,7 +122,7 @@ test("an upload carries a signed checksum and the headers of server-side encrypt
   assert.equal(upload!["x-amz-server-side-encryption-aws-kms-key-id"], "alias/etcd");
   assert.match(upload!.authorization!, /SignedHeaders=content-md5;.*x-amz-server-side-encryption/);
   assert.equal(download!["x-amz-server-side-encryption"], undefined);
-  assert.throws(() => mock.open({ "s3-sse": "rot13" }, keys), /--s3-sse takes AES256/);
+  assert.throws(() => mock.open({ "s3-sse": "rot13" }, keys), /--s3-sse must be AES256/);
 });
 
 test("the region comes from the flag, the endpoint, the variables or the profile", async () => {
@@ -151,8 +151,8 @@ test("the region comes from the flag, the endpoint, the variables or the profile
   const amazon = read({ "s3-region": "eu-west-1" });
   assert.equal(bucketUrlOf(amazon, "eu-west-1"), "https://b.s3.eu-west-1.amazonaws.com");
   assert.equal(bucketUrlOf(amazon, "eu-north-1"), "https://b.s3.eu-north-1.amazonaws.com");
-  assert.throws(() => read({}), /--s3-endpoint takes HOST/);
-  assert.throws(() => read(local, { AWS_REGION: "a/b" }), /not the name of a region/);
+  assert.throws(() => read({}), /--s3-endpoint must be HOST/);
+  assert.throws(() => read(local, { AWS_REGION: "a/b" }), /not a valid region name/);
 });
 
 test("a store that names another region is followed", async () => {
@@ -232,7 +232,7 @@ test("a container's agent is asked with its token, unless keys are given", async
   json = '{"SecretAccessKey": "hidden';
   await assert.rejects(
     put(mock.open({}, environment)),
-    /^Error: the answer of [^ ]+ holds no credentials$/,
+    /^Error: the response from [^ ]+ contains no credentials$/,
   );
 });
 
@@ -306,7 +306,7 @@ test("a private CA counts for the store and for the token service on its host", 
     ["backup", "list", "--s3-bucket=b", `--s3-endpoint=${mock.url}`],
     { env: { PATH: process.env["PATH"], HOME: mock.home, ...keys, SSL_CERT_FILE: mock.caFile } },
   );
-  await assert.rejects(list, /does not answer like an S3 store/);
+  await assert.rejects(list, /does not respond like an S3 server/);
 });
 
 test("the shell's session token goes only with the shell's secret key", async () => {

@@ -46,7 +46,7 @@ export function readS3Options(settings: Settings): S3Options {
     configuredRegion(aws) ||
     undefined;
   if (region !== undefined && !regionPattern.test(region))
-    throw new Error(`${JSON.stringify(region)} is not the name of a region`);
+    throw new Error(`${JSON.stringify(region)} is not a valid region name`);
   // Without a region, nothing says that the bucket is Amazon's.
   if (given === undefined && region === undefined) throw badEndpoint(settings);
   const endpoint = given ?? new URL(amazonUrl("s3", region));
@@ -149,8 +149,9 @@ function chooseCredentials(
     cached(text("s3-instance-role") === "true" ? instanceRole(aws) : undefined);
   if (provider !== undefined) return provider;
   throw new Error(
-    "the S3 store needs credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, name a credentials " +
-      `file, give the pod or the task a role, or add --${prefix}s3-instance-role`,
+    "the S3 storage needs credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, " +
+      "specify a credentials file, assign a role to the pod or task, " +
+      `or add --${prefix}s3-instance-role`,
   );
 }
 
@@ -160,9 +161,9 @@ function encryptionHeaders(settings: Settings): Record<string, string> {
   if (!["", "AES256", "aws:kms", "aws:kms:dsse"].includes(kind))
     refuse(settings, "s3-sse", "AES256, aws:kms or aws:kms:dsse");
   if (keyId !== "" && kind === "AES256")
-    refuse(settings, "s3-sse", "aws:kms or aws:kms:dsse beside a KMS key");
+    refuse(settings, "s3-sse", "aws:kms or aws:kms:dsse when a KMS key is set");
   if (!/^[!-~]*$/.test(keyId))
-    refuse(settings, "s3-sse-kms-key-id", "the id, ARN or alias of a key");
+    refuse(settings, "s3-sse-kms-key-id", "the ID, ARN or alias of a key");
   return {
     ...(kind !== "" && { "x-amz-server-side-encryption": kind }),
     ...(keyId !== "" && { "x-amz-server-side-encryption-aws-kms-key-id": keyId }),
@@ -187,5 +188,6 @@ function readEndpoint(settings: Settings, aws: AwsEnvironment): URL | undefined 
 /** The value is not repeated, because it may hold a password. */
 const badEndpoint = ({ prefix }: Settings): Error =>
   new Error(
-    `--${prefix}s3-endpoint takes HOST[:PORT] or http[s]://HOST[:PORT]; for Amazon, a region is enough`,
+    `--${prefix}s3-endpoint must be HOST[:PORT] or http[s]://HOST[:PORT]; ` +
+      "for Amazon S3, you only need to set the region",
   );

@@ -20,7 +20,9 @@ export class Scratch implements Disposable {
       this.#lock = lock;
       return;
     }
-    throw new Error(`${scratchFoldersMax} other processes use the scratch folders ${stem}-*`);
+    throw new Error(
+      `${scratchFoldersMax} other processes are using the scratch directories ${stem}-*`,
+    );
   }
 
   clear(): void {

@@ -59,9 +59,9 @@ export function openObjectStore(
   const { text, prefix } = settings;
   const isS3 = text("s3") === "true" || text("s3-bucket") !== "" || text("s3-endpoint") !== "";
   if (isS3 === (text("dir") !== "")) {
-    throw new Error(`name one place for the backups: --${prefix}dir or --${prefix}s3-bucket`);
+    throw new Error(`specify exactly one backup location: --${prefix}dir or --${prefix}s3-bucket`);
   }
-  if (/^\w+:\/\//.test(text("dir"))) refuse(settings, "dir", "a folder, not a URL");
+  if (/^\w+:\/\//.test(text("dir"))) refuse(settings, "dir", "a directory, not a URL");
   return isS3
     ? new S3Store(readS3Options(settings))
     : new FolderStore(nodeFiles(fs), resolve(text("dir")));

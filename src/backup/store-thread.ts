@@ -79,7 +79,7 @@ export class StoreThread {
 
   #start(): Worker {
     const url = new URL("store-worker.ts", import.meta.url);
-    let failure = new Error(`the thread for ${this.location} has ended`);
+    let failure = new Error(`the thread for ${this.location} has exited`);
     const forget = mayBlockExit(() => this.#waiting.size > 0);
     // A long listing makes much garbage, for which V8 would take 30 MiB more.
     return withSmallYoungGeneration(() => new Worker(url, { workerData: this.#data }))

@@ -53,7 +53,7 @@ export function withFileName<Result>(path: string, read: () => Result): Result {
     if (error instanceof CorruptFileError || error instanceof InvariantError) {
       const what =
         error instanceof InvariantError ? error.fact : error.message.replace(`${path}: `, "");
-      throw new UnusableFileError(`${path} is damaged or cut short: ${what}`);
+      throw new UnusableFileError(`${path} is damaged or truncated: ${what}`);
     }
     throw error;
   }

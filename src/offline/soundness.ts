@@ -9,7 +9,7 @@ export function checkPages(database: Database, name: string): void {
   const problems = database.check();
   for (const bucket of ["key", "meta"]) {
     if (problems.length > 0 || database.view.bucket(bucket) !== undefined) continue;
-    throw new UnusableFileError(`invalid database: ${name} has no bucket "${bucket}" of etcd`);
+    throw new UnusableFileError(`invalid database: ${name} is missing etcd's bucket "${bucket}"`);
   }
   if (problems.length === 0) return;
   const head = `snapshot file integrity check failed. ${problems.length} errors found.`;

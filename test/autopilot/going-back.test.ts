@@ -74,7 +74,7 @@ test("old copies of removed members keep the writes that they have acknowledged"
     "doctor",
     "--command-timeout=1s",
   );
-  assert.match(out, /members run, but do not serve/);
+  assert.match(out, /members are running, but are not serving/);
 });
 
 test("of two clusters under one list the smaller stops, and no advice names a side", async () => {

@@ -134,7 +134,7 @@ test("with most disks lost nothing is founded, and the advised command brings al
   await untilTrue("the doctor says what the autopilot waits for", async () => {
     const { status, out } = await quorate({ endpoints }, "doctor", "--command-timeout=5s");
     assert.equal(status, 2);
-    return /the autopilot waits: 2 of 3 voters have lost their data \(a, b\)/.test(out);
+    return /the autopilot is waiting: 2 of 3 voters have lost their data \(a, b\)/.test(out);
   });
   await fleet.at("c").stop();
   fleet.start("c", "abc", "--force-new-cluster");

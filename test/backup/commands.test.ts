@@ -118,11 +118,11 @@ test("a killed backup continues, and one that compaction has outrun names its ga
   );
   assert.deepEqual(ranges, [[[1, 12]], [[15, 15]]]);
   await site.refuses(
-    /no backup holds revision 13.*\n.* to revision 12 .*\n.*\n.*revision 15/,
+    /no backup covers revision 13.*\n.* to revision 12 .*\n.*\n.*revision 15/,
     "restore",
     "--at=13",
   );
-  await site.refuses(/no backup holds 2001-/, "restore", "--at=2001-02-03T04:05:06Z");
+  await site.refuses(/no backup covers 2001-/, "restore", "--at=2001-02-03T04:05:06Z");
   await using bumped = await site.restored("etcd", "--at=2", "--bump-revision=1000");
   assert.match(await ctl(bumped, "get a -w fields"), /"Revision" : 1002\n[^]*"Value" : "2"/);
 });
@@ -205,7 +205,7 @@ test("damage is reported, and a restore works around it where it can", async () 
   await site.refuses(/snapshot-0-4-.* is damaged/, "backup", "verify", "--at=2", "--all");
   assert.match(await site.run("restore", into("around")), /restored revision 4/);
   damage("changes-*-*-3-*");
-  await site.refuses(/changes-.* is damaged.* whole up to revision 2/, "restore", into("before"));
+  await site.refuses(/changes-.* is damaged.* intact up to revision 2/, "restore", into("before"));
   assert.match(
     await site.run("restore", "--at=2", into("before"), "-wjson"),
     /"revision":2,"time":".*"members":\[\{"name":"default"/,
@@ -224,8 +224,14 @@ test("a store on the command line overrides that of the variables", async () => 
     QUORATE_BACKUP_S3_ENDPOINT: endpoint,
     QUORATE_BACKUP_S3_BUCKET: "b",
   });
-  assert.match(await s3.run("backup", "list", `--dir=${s3.home}`), /holds no backup/);
-  await s3.refuses(/name one place/, "backup", "list", `--dir=${s3.home}`, "--s3-bucket=b");
+  assert.match(await s3.run("backup", "list", `--dir=${s3.home}`), /contains no backup/);
+  await s3.refuses(
+    /exactly one backup location/,
+    "backup",
+    "list",
+    `--dir=${s3.home}`,
+    "--s3-bucket=b",
+  );
   await using folder = new Site();
   const bucket = [`--s3-endpoint=${endpoint}`, "--s3-bucket=b"];
   await folder.refuses(/needs credentials/, "backup", "list", ...bucket);
@@ -236,26 +242,26 @@ test("wrong flags are refused by name", async () => {
   const s3 = ["backup", "list", "--dir=", "--s3-bucket=b"];
   const endpoint = `--s3-endpoint=http://127.0.0.1:${(await freePorts(1))[0]}`;
   const cluster = `--endpoints=127.0.0.1:${(await freePorts(1))[0]}`;
-  await site.refuses(/name one place/, "backup", "list", "--dir=");
-  await site.refuses(/name one place/, "backup", "list", endpoint);
-  await site.refuses(/--dir takes a folder, not a URL/, "backup", "list", "--dir=s3://b");
+  await site.refuses(/exactly one backup location/, "backup", "list", "--dir=");
+  await site.refuses(/exactly one backup location/, "backup", "list", endpoint);
+  await site.refuses(/--dir must be a directory, not a URL/, "backup", "list", "--dir=s3://b");
   await site.refuses(/not a directory/, "backup", "list", `--dir=${site.file("file", "")}`);
-  await site.refuses(/--s3-endpoint takes HOST/, ...s3, `${endpoint}/b`);
+  await site.refuses(/--s3-endpoint must be HOST/, ...s3, `${endpoint}/b`);
   await site.refuses(/needs credentials/, ...s3, endpoint);
-  await site.refuses(/--s3-folder takes/, ...s3, endpoint, "--s3-folder=a/../b");
+  await site.refuses(/--s3-folder must be/, ...s3, endpoint, "--s3-folder=a/../b");
   await site.refuses(
-    /--snapshot-schedule-cron takes/,
+    /--snapshot-schedule-cron must be/,
     "backup",
     cluster,
     "--snapshot-schedule-cron=often",
   );
-  await site.refuses(/--snapshot-retention takes/, "backup", cluster, "--snapshot-retention=-1");
-  await site.refuses(/--interval takes/, "backup", cluster, "--interval=5");
+  await site.refuses(/--snapshot-retention must be/, "backup", cluster, "--snapshot-retention=-1");
+  await site.refuses(/--interval must be/, "backup", cluster, "--interval=5");
   await site.refuses(
     /key 1 of .* is not 32 bytes/,
     "restore",
     `--encryption-key-file=${site.file("key", "short")}`,
   );
-  await site.refuses(/--at takes/, "restore", "--at=");
-  await site.refuses(/holds no complete snapshot/, "restore");
+  await site.refuses(/--at must be/, "restore", "--at=");
+  await site.refuses(/contains no complete snapshot/, "restore");
 });

@@ -46,7 +46,7 @@ for (const hasAutopilot of [true, false])
       assert.match(await site.run("backup", "verify"), /warning: the cluster has lost writes/);
       assert.match(
         await site.run("restore", `--data-dir=${site.home}/${round}`),
-        /holds no key, and is not used\nrestored revision 21 /,
+        /contains no keys, so it is not used\nrestored revision 21 /,
       );
     }
     await site.run("backup", "acknowledge", timeline);

@@ -45,7 +45,7 @@ test("a job that saves keeps its count and restores the newest, until the cluste
   // The history from before the loss stays, although the new one has overtaken it.
   for (let run = 0; run < 2; run++) await save(20);
   assert.deepEqual(await savedRevisions(site), [10, 13, 24, 44]);
-  await site.refuses(/several timelines fit/, "restore", `--data-dir=${site.home}/s`);
+  await site.refuses(/several timelines match/, "restore", `--data-dir=${site.home}/s`);
 });
 
 test("a cluster that has lost its data is told so, until that is acknowledged", async () => {
@@ -80,7 +80,7 @@ test("a cluster that has lost its data is told so, until that is acknowledged", 
   );
   await site.refuses(/has lost writes/, "backup", "verify", `--endpoints=${server.endpoint}`);
   assert.match(await site.run("backup", "verify"), /warning: the cluster has lost writes/);
-  await site.refuses(/several timelines fit/, "restore", `--data-dir=${site.home}/r`);
+  await site.refuses(/several timelines match/, "restore", `--data-dir=${site.home}/r`);
 
   await site.run("backup", "acknowledge", timeline);
   await site.refuses(/records no data loss/, "backup", "acknowledge", timeline);

@@ -116,5 +116,5 @@ test("a member with a wrong backup flag does not start", async () => {
     kind: "quorate",
     flags: ["--quorate-backup-snapshot-retention=3"],
   });
-  await assert.rejects(started, /name one place for the backups: --quorate-backup-dir/);
+  await assert.rejects(started, /specify exactly one backup location: --quorate-backup-dir/);
 });

@@ -23,12 +23,12 @@ test("a prefix comes back from a backup after its history is compacted, with a p
   const before = await state();
 
   const revert = ["revert", "--from-backup", "app/", "--prefix", cluster];
-  await site.refuses(/--to is needed/, ...revert);
-  await site.refuses(/no backup holds revision 2. .* with --to:/, ...revert, "--to=2");
+  await site.refuses(/--to is required/, ...revert);
+  await site.refuses(/no backup covers revision 2. .* with --to:/, ...revert, "--to=2");
   const preview = await site.run(...revert, `--to=${revision}`, "--dry-run");
   assert.match(
     preview,
-    /put +app\/changed .*good[^]*delete app\/added[^]*--live-leases includes them/,
+    /put +app\/changed .*good[^]*delete app\/added[^]*--live-leases to include them/,
   );
   assert.deepEqual(await state(), before);
   assert.match(await site.run(...revert, `--to=${revision}`), /4 keys changed/);
@@ -56,12 +56,17 @@ test("a time after the backup's end is refused, and so are another cluster and a
   await site.run("backup", "save", cluster);
   await etcd.put("app/b", "good, and in no backup");
   const [revert, now] = [["revert", "--from-backup", "app/", "--prefix"], new Date().toISOString()];
-  await site.refuses(/lacks any writes .* use --to 2/, ...revert, cluster, `--to=${now}`);
+  await site.refuses(
+    /does not include any writes .* use --to 2/,
+    ...revert,
+    cluster,
+    `--to=${now}`,
+  );
   assert.match(await site.run("backup", "verify", `--at=${now}`), /warning: the backup ends at/);
 
   await using other = await ServerProcess.start({ kind: backingKind, flags: quick });
   const elsewhere = [...revert, `--endpoints=${other.endpoint}`, "--to=2"];
-  await site.refuses(/the backup is of cluster \w+, but this is \w+/, ...elsewhere);
+  await site.refuses(/the backup belongs to cluster \w+, but this is cluster \w+/, ...elsewhere);
   const { timeline } = (await site.list())[0]!;
   assert.match(await site.run(...elsewhere, `--timeline=${timeline}`), /1 key changed/);
 
@@ -71,5 +76,5 @@ test("a time after the backup's end is refused, and so are another cluster and a
   await using founded = clientOf(server);
   await site.refuses(/this cluster is only at revision 1/, ...revert, cluster, "--to=2");
   await founded.put("app/a", "of the new cluster");
-  await site.refuses(/had other keys at revision 2/, ...revert, cluster, "--to=2");
+  await site.refuses(/had different keys at revision 2/, ...revert, cluster, "--to=2");
 });

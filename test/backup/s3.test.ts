@@ -103,7 +103,7 @@ test("the next process finishes an interrupted upload, and sends only the missin
     ),
   );
   await first.end("SIGKILL");
-  await site.refuses(/holds no complete snapshot/, "backup", "verify");
+  await site.refuses(/contains no complete snapshot/, "backup", "verify");
 
   const requests: string[] = [];
   gateway.fault = (request) => void requests.push(request);

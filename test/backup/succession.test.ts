@@ -40,7 +40,12 @@ test("each restore with --auto-bump begins above all earlier ones, and their suc
     await site.run(...again, "--bump-revision=1000"),
     /^warning: the cluster begins at revision 1005, but timeline \S+ has reached 1010\./,
   );
-  await site.refuses(/either --auto-bump or/, ...again, "--auto-bump", "--bump-revision=1");
+  await site.refuses(
+    /--auto-bump and --bump-revision cannot/,
+    ...again,
+    "--auto-bump",
+    "--bump-revision=1",
+  );
   await using third = await site.restored("etcd", "--at=5", "--auto-bump");
   const reached = await backUp(site, third, 1);
   assert.ok(reached > 1_000_001_010);
@@ -89,7 +94,7 @@ test("a copy with another key does not stop production's backup, and a restore a
   await stored(site, await put(copy, "staging"));
 
   const asks = new RegExp(
-    `several timelines fit.*\\n.*peer URLs ${production.peerUrl}\\n.*cluster unknown.*cannot be read: .* is encrypted`,
+    `several timelines match.*\\n.*peer URLs ${production.peerUrl}\\n.*cluster unknown.*cannot be read: .* is encrypted`,
   );
   await site.refuses(asks, "restore", `--data-dir=${site.home}/r`);
   await site.refuses(
@@ -98,7 +103,7 @@ test("a copy with another key does not stop production's backup, and a restore a
     `--data-dir=${site.home}/r`,
     `--at=${new Date().toISOString()}`,
   );
-  assert.match(await site.run("backup", "list"), /must choose among these with --timeline/);
+  assert.match(await site.run("backup", "list"), /choose one of these with --timeline/);
 });
 
 test("a restore at production's address asks, if a copy was tried elsewhere after production had died", async () => {
@@ -112,6 +117,6 @@ test("a restore at production's address asks, if a copy was tried elsewhere afte
     `--data-dir=${site.home}/r`,
     `--initial-cluster=default=${peerUrl}`,
   ];
-  await site.refuses(/several timelines fit.*\n.*match this cluster's\n/, ...at(production));
+  await site.refuses(/several timelines match.*\n.*match this cluster's\n/, ...at(production));
   assert.match(await site.run(...at(copy)), /^restored revision \d{13,} /);
 });

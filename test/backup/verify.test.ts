@@ -41,7 +41,7 @@ test("a stale backup, a hole and an emptied store fail, and a saved snapshot is 
     "--max-age=1ms",
   );
   assert.match(await site.run("backup", "verify", cluster, "--max-age=1h"), /is 1 revisions ahead/);
-  await site.refuses(/--max-age takes a duration/, "backup", "verify", "--max-age=5");
+  await site.refuses(/--max-age must be a duration/, "backup", "verify", "--max-age=5");
 
   for (const path of site.objects("changes-*-*-2-*")) rmSync(path);
   await site.refuses(/revisions 2 to 3 of timeline .* cannot be restored/, "backup", "verify");
@@ -62,7 +62,7 @@ test("a stale backup, a hole and an emptied store fail, and a saved snapshot is 
   );
 
   rmSync(site.folder, { recursive: true });
-  await site.refuses(/holds no complete snapshot/, "backup", "verify");
+  await site.refuses(/contains no complete snapshot/, "backup", "verify");
 });
 
 test("a writer that lacks the newest key fails, and begins no second timeline", async () => {
@@ -123,7 +123,7 @@ test("a comparison with the cluster waits for changed users, and fails without t
   assert.match(await site.run(...verify), /users: 1/);
   await backup.end("SIGKILL");
   await etcdctl(server.endpoint, ["user", "delete", "alice"]);
-  await site.refuses(/lacks the cluster's newest changes of users/, ...verify);
+  await site.refuses(/is missing the cluster's latest changes to users/, ...verify);
   assert.match(await site.run(...verify, "--max-age=1h"), /the cluster has newer users/);
 });
 
@@ -139,13 +139,13 @@ test("a restore notices that the last changes have vanished, or says that it can
   assert.doesNotMatch(await site.run(...restore("a")), /warning/);
   for (const path of site.objects("changes-*-*-3-*")) rmSync(path);
   await site.refuses(/had reached revision 3 .*\n.* to revision 2 /, ...restore("b"));
-  await site.refuses(/no backup holds/, ...restore("b"), "--at=now");
+  await site.refuses(/no backup covers/, ...restore("b"), "--at=now");
   await site.refuses(/newest changes cannot be restored/, "backup", "verify");
   assert.match(await site.run("backup", "list"), /revisions 3 to 3 of .* cannot be restored/);
   // A warning comes first if the users were last checked in the objects that are gone.
   assert.match(await site.run(...restore("b"), "--at=2"), /^restored revision 2 /m);
   for (const path of site.heads()) rmSync(path);
-  assert.match(await site.run(...restore("c")), /warning: the store has no head/);
+  assert.match(await site.run(...restore("c")), /warning: the head object .* is missing/);
 });
 
 test("verify and the console compare every member, and name one that differs or is silent", async () => {
@@ -164,7 +164,7 @@ test("verify and the console compare every member, and name one that differs or 
   assert.match(await site.run("backup", "verify", endpoints), /members that match: m0, m1, m2/);
   await other.end("SIGTERM");
   // A silent member is waited for as long as the time limit, which a busy machine may exceed elsewhere.
-  const warning = `warning: member ${other.name} was not compared: it does not answer`;
+  const warning = `warning: member ${other.name} was not compared: it does not respond`;
   const timeout = site.environment["ETCDCTL_COMMAND_TIMEOUT"]!;
   site.environment["ETCDCTL_COMMAND_TIMEOUT"] = "1s";
   await untilTrue("verify names the silent member", () =>
@@ -177,8 +177,8 @@ test("verify and the console compare every member, and name one that differs or 
   damages["a flipped bit in the database"](other.dataDirectory);
   await other.restart();
   const difference = new RegExp(
-    `in the cluster's member ${other.name}\n.*members hold different data`,
+    `in the cluster's member ${other.name}\n.*members have different data`,
   );
   await site.refuses(difference, "backup", "verify", endpoints);
-  assert.match(await compared(), /"result":"found".*members hold different data at revision 9/);
+  assert.match(await compared(), /"result":"found".*members have different data at revision 9/);
 });

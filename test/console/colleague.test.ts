@@ -176,7 +176,7 @@ async function interruptedRename({ root, write, state }: Office, person: Person)
     using _colleague = beforeEachTransaction(
       async () => (await root.count(selection)) > 0 && root.put("prod/190", "theirs"),
     );
-    await assert.rejects(plan.confirm(), /prod\/190.*still to do/);
+    await assert.rejects(plan.confirm(), /prod\/190.*not yet changed/);
   }
   assert.equal(Object.values(await state()).filter((value) => value === "mine").length, 100);
   await (await person.review("rename", args)).confirm();

@@ -76,7 +76,10 @@ for (const kind of ["quorate", "etcd"] as const) {
     assert.deepEqual([revision, await state()], [at + 2, { ...staging, own: "prod" }]);
     await ask(url, "run", { action: "undo", args: { selection: { prefix: "prod/" }, revision } });
     assert.deepEqual(await state(), production);
-    await assert.rejects(promote({ names: ["added", "leader"] }), /leader has a lease/);
+    await assert.rejects(
+      promote({ names: ["added", "leader"] }),
+      /leader cannot be promoted, because it has a lease/,
+    );
     await assert.rejects(
       promote({ names: ["added", "typo"] }),
       /neither staging\/typo nor prod\/typo/,
@@ -101,7 +104,7 @@ test("128 keys are promoted, and more, or more bytes than one undo takes, are re
   const tooMany = { names: [...names, "added"] };
   assert.match(
     (await preview(tooMany)).warnings.join(),
-    /^129 keys are too much for one transaction/,
+    /^cannot fit 129 keys into one transaction/,
   );
   await assert.rejects(promote(tooMany), /nothing was promoted/);
   assert.deepEqual(await state(), production);
@@ -134,7 +137,7 @@ test("quorate diff compares two prefixes, and quorate promote names the undo", a
     2,
     "two misspelt prefixes are not the same",
   );
-  assert.match((await quorate("promote", "staging/", "prod/")).stderr, /name the keys/);
+  assert.match((await quorate("promote", "staging/", "prod/")).stderr, /specify the keys/);
   const dry = await quorate("promote", "staging/", "prod/", "--all", "--dry-run");
   const at = /--at (\d+)/.exec(dry.stderr)![1]!;
   await etcd.put("prod/own", "prod");

@@ -143,7 +143,7 @@ async function compare({ page, etcd, go, inspect, hasTimes }: StepContext): Prom
     (await etcd.list({ prefix: "/shop/" }, { revision }).all()).map(({ key, text }) => [key, text]);
   assert.deepEqual(await state(), await state(5));
   await field(page, "From").fill("2 days ago");
-  await sees(page, hasTimes ? /^Revision 1$/ : "does not record when");
+  await sees(page, hasTimes ? /^Revision 1$/ : "does not record revision timestamps");
   await etcd.compact(6);
   await field(page, "From").fill("3");
   await sees(page, "The oldest revision left is 6");

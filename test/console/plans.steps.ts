@@ -103,7 +103,7 @@ async function beforeCompaction({ page, etcd, go, inspect }: StepContext): Promi
 async function times({ page, etcd, go, hasTimes, inspect }: StepContext): Promise<void> {
   if (!hasTimes) {
     await go("changes", { until: "1m ago" });
-    return sees(page, "does not record when");
+    return sees(page, "does not record revision timestamps");
   }
   const { revision } = await etcd.put("/billing/currency", "USD");
   await go("changes", { prefix: "/billing/currency" });

@@ -90,7 +90,7 @@ test("half of a move is taken back only on request, also if the list hides lease
       options.map(({ name }) => name),
       ["includeLeased"],
     );
-    assert.match((await run(action, args))!.notes.join(), /half of a transaction/);
+    assert.match((await run(action, args))!.notes.join(), /part of a transaction/);
     assert.ok(!(await preview(action, { ...args, partial: true })).isRefused);
   }
   assert.deepEqual(await state("move/"), { done: "job" });
@@ -194,7 +194,7 @@ test("an export warns of keys with leases, and an import of it leaves them out",
   const preview = await ask(url, "preview", { action: "importFile", args });
   assert.match(
     JSON.stringify(preview),
-    /1 key left out because the lease has ended: shop\/api\/one/,
+    /1 key left out because the lease has expired or been revoked: shop\/api\/one/,
   );
   await ask(url, "run", { action: "importFile", args });
   assert.equal(await etcd.count(selection), 1);

@@ -50,7 +50,7 @@ test("a typed time is read in the browser's zone, unless it names its own", asyn
   assert.equal(await typed("2025-01-15 07:47:15 UTC-8", "Asia/Tokyo"), "2025-01-15T15:47:15.000Z");
   assert.match(await typed("0:00", "Asia/Tokyo"), /T15:00:00/);
   await assert.rejects(typed("2999-01-01 10:00", "Asia/Tokyo"), /\+09:00 is in the future/);
-  await assert.rejects(typed("2025-11-02 01:30", "America/Los_Angeles"), /came twice/);
+  await assert.rejects(typed("2025-11-02 01:30", "America/Los_Angeles"), /occurred twice/);
 });
 
 test("changes have times when only one of the endpoints records them", async () => {

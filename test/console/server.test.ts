@@ -242,6 +242,6 @@ test("quorate console reaches Go's etcd over TLS, behind a secret path", async (
   assert.equal((await fetch(new URL("/", served.url))).status, 403);
   await assert.rejects(
     runQuorate([...flags, "--listen=nonsense"], /(http:)/),
-    /takes a loopback address/,
+    /must be a loopback address/,
   );
 });

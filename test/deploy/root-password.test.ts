@@ -88,8 +88,8 @@ test("the doctor notes a file that differs from root's password, whichever has c
   const isNoted = async (password: string): Promise<boolean> => {
     const user = `--user=root:${password}`;
     const { out } = await quorate({ endpoints: [server.endpoint] }, "doctor", user);
-    assert.match(out, /^note: a single member/m);
-    return out.includes("note: root's password is not the one in --quorate-root-password-file");
+    assert.match(out, /^note: the cluster has a single voter/m);
+    return out.includes("note: root's password does not match the --quorate-root-password-file");
   };
   const change = async (password: string, next: string): Promise<void> => {
     await using etcd = connect({ endpoints: server.endpoint, username: "root", password });

@@ -20,22 +20,26 @@ import { block } from "./shell.ts";
 import type { Drills, Site } from "./site.ts";
 
 const notRunning = (name: string): RegExp =>
-  new RegExp(`^critical: ${name} does not answer: its machine is up, but nothing listens`, "m");
+  new RegExp(
+    `^critical: ${name} does not respond: its machine is up, but nothing is listening`,
+    "m",
+  );
 
 async function breakDisk(site: Site, machine: Machine): Promise<void> {
   await machine.powerOff();
   machine.replaceDisk("ro");
   await machine.powerOn();
   await fires("MemberDown", machine.address);
-  await site.doctor(notRunning(machine.name), /one more loss stops all writes/);
+  await site.doctor(notRunning(machine.name), /one more failure will stop all writes/);
   await machine.paste("mount -o remount,rw /var/lib/etcd");
 }
 
 /** Returns the survivor's revision and the backup's, as the doctor prints them. */
 async function quorumIsLost(site: Site): Promise<{ survivor: number; backup: number }> {
   await fires("ClusterDown");
-  const position = /^note: m1 runs without a leader, as a voter at index \d+ and revision (\d+)/m;
-  const stored = /restores revision (\d+)/;
+  const position =
+    /^note: m1 is running without a leader, as a voter at index \d+ and revision (\d+)/m;
+  const stored = /can be restored up to revision (\d+)/;
   const report = await site.doctor(/^critical: there is no leader/m, position, stored);
   return { survivor: Number(position.exec(report)![1]), backup: Number(stored.exec(report)![1]) };
 }
@@ -241,7 +245,7 @@ export const losses: Drills = {
     await m1.paste("systemctl restart --no-block etcd");
     await fires("PeerHandshakesFail");
     await site.doctor(
-      /^critical: m1 does not serve, and handshakes with its host fail: .*expired/m,
+      /^critical: m1 is not serving requests, and TLS handshakes with its host are failing: .*expired/m,
     );
     await renew(site);
   },
@@ -280,6 +284,6 @@ export const losses: Drills = {
 
 /** A member raises NOSPACE only if a write needed room while the disk was full. */
 async function clearAlarm(site: Site): Promise<void> {
-  if ((await site.doctor(/^members +ok/m)).includes("has no room"))
+  if ((await site.doctor(/^members +ok/m)).includes("is out of space"))
     await site.admin("quorate space recover");
 }

@@ -60,7 +60,8 @@ export async function powerOnEmpty(machines: readonly Machine[]): Promise<void> 
 /** Returns the revision that the backup has reached. */
 export async function backedUp(site: Site): Promise<number> {
   const goal = [...site.writer.record.values()].at(-1)!;
-  const revisionIn = (report: string) => Number(/restores revision (\d+)/.exec(report)?.[1]);
+  const revisionIn = (report: string) =>
+    Number(/can be restored up to revision (\d+)/.exec(report)?.[1]);
   return revisionIn(await site.doctor((report) => revisionIn(report) >= goal));
 }
 

@@ -89,7 +89,7 @@ test("three members of 3.5.16 may swap one at a time, but not with auth or a mem
   await last.handOver("quorate");
   const midway = await check(...whole);
   assertWay(midway, "rolling", 0);
-  assert.match(midway.text, /no member is seen to hold the cluster version/);
+  assert.match(midway.text, /no member appears to hold the cluster version/);
   const twoLearners = await check(
     endpoints,
     "--",
@@ -118,11 +118,11 @@ test("v2 keys and a refused flag block the swap, and the check leaves every file
   await fetch(`http://${server.endpoint}/v2/keys/flannel?value=1`, { method: "PUT" });
   const running = await check(`--endpoints=${server.endpoint}`);
   assertWay(running, "blocked", 2);
-  assert.match(running.text, /flags that Quorate refuses.*enable-v2/);
+  assert.match(running.text, /flags that Quorate rejects.*enable-v2/);
   const variables = fileBeside(server, `ETCD_DATA_DIR=${server.dataDirectory}\n`);
   const { concerns } = await check(`--endpoints=${server.endpoint}`, "--settings", variables);
   assert.equal(concerns.find(({ what }) => what.includes("enable-v2"))?.kind, "blocker");
-  assert.match(running.text, /has served 1 writes and 0 reads of the v2 API/);
+  assert.match(running.text, /has served 1 writes and 0 reads through the v2 API/);
   await server.end("SIGTERM");
   const before = digestOf(server.dataDirectory);
   const flags = ["--", `--data-dir=${server.dataDirectory}`];
@@ -169,7 +169,7 @@ test("members that serve the v2 API may swap one at a time only if v2 writes are
   await ours.server.exited.finally(() => over.abort());
   const exited = await check(...flags);
   assertWay(exited, "blocked", 2);
-  assert.match(exited.text, /exits at each start/);
+  assert.match(exited.text, /exits on every start/);
 });
 
 test("a member of 3.6 is checked from its static pod, and a trial says what its clients will notice", async () => {
@@ -197,7 +197,7 @@ spec:
   assert.equal(text.code, 0, text.stdout);
   assert.match(
     text.stdout,
-    /^etcd: 3\.6\.18\nsafe way: stop the only member.*downgrade enable 3\.6.*Not seen:/s,
+    /^etcd: 3\.6\.18\nsafe way: stop the only member.*downgrade enable 3\.6.*Not checked:/s,
   );
   for (const flag of ["--force-new-cluster", "--discovery=http://a"])
     assertWay(await check(endpoints, "--settings", pod(flag)), "blocked", 2);

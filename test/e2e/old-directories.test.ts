@@ -111,7 +111,7 @@ test("v2 reads in the log are skipped, and v2 data is refused until a flag disca
   await cluster.stop([member]);
   assert.deepEqual(inspect(member).v2Keys, { count: 1, examples: ["/1/flannel"] });
   assert.equal(inspect(member).v2Writes.count, 0);
-  await refusesUntouched(cluster, member, /snapshot holds v2 keys.*\/1\/flannel/);
+  await refusesUntouched(cluster, member, /snapshot contains v2 keys.*\/1\/flannel/);
 
   await cluster.start([member], {}, discard);
   assert.deepEqual(await served(cluster), before);

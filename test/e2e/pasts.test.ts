@@ -43,7 +43,7 @@ test("a leader without the flag keeps the hold, and migrate confirm ends it", as
   const midway = await quorate(cluster, "migrate", "check", ...flags, "--quorate-discard-v2-data");
   assert.equal(midway.code, 0, midway.stdout);
   assert.match(midway.stdout, /fewer than three voters/);
-  assert.doesNotMatch(midway.stdout, /no member is seen to hold/);
+  assert.doesNotMatch(midway.stdout, /no member appears to hold/);
   const early = await quorate(cluster, "migrate", "confirm");
   assert.equal(early.code, 1);
   assert.match(early.stderr, /m1 still runs etcd 3\.5\.16/);

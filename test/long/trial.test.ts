@@ -102,7 +102,7 @@ test("wrong credentials are refused before the cluster is changed", async () => 
     [[], /needs --peer-cert-file/],
     [as("of-other-ca"), /cannot be reached as a peer/],
     [as("of-another-address"), /is not valid for 127.0.0.1/],
-    [as("for-clients-only"), /is not valid for a server/],
+    [as("for-clients-only"), /is not valid as a server/],
     [as("for-servers-only"), /cannot be reached as a peer/],
     [certificateFlags("peer-", client, otherCa), /cannot be reached as a peer/],
     [[...peerTls, "--user=guest:guest"], /permission denied/],
@@ -110,7 +110,7 @@ test("wrong credentials are refused before the cluster is changed", async () => 
   ];
   for (const [flags, reason] of cases) await start(...flags).refuses(reason);
   const plain = await trialAt(folder.path, access, count);
-  await plain.start(...peerTls).refuses(/in clear/);
+  await plain.start(...peerTls).refuses(/unencrypted/);
   assert.equal(logged('"added member"'), additions);
 });
 
@@ -158,7 +158,7 @@ test("it ends well when a member dies, and does not begin without it", async () 
   );
   await cluster.members.find(({ name }) => name === asked!.name)!.kill();
   await trial.report(0);
-  await start(...flags).refuses(/not healthy: .*does not answer/);
+  await start(...flags).refuses(/not healthy: .*does not respond/);
 });
 
 test("none of these trials has raised an alarm", async () => {

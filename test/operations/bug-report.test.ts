@@ -43,7 +43,10 @@ test("a report has settings, findings, metrics and a profile, and no value or se
     assert.doesNotMatch(readdirSync(member).join(), /profile/);
   }
   assert.equal((await fetch(`http://${server.endpoint}/debug/pprof/`)).status, 404);
-  assert.match((await report(server, join(scratch.path, "first"))).stderr, /needs a new folder/);
+  assert.match(
+    (await report(server, join(scratch.path, "first"))).stderr,
+    /cannot create a new directory/,
+  );
 });
 
 test("a report names what it could not gather, and exits with 1", async () => {
@@ -52,8 +55,8 @@ test("a report names what it could not gather, and exits with 1", async () => {
   const folder = join(scratch.path, "report");
   const { code, stderr } = await report(server, folder);
   assert.equal(code, 1);
-  assert.match(stderr, /not gathered: cpu\.pprof: .*--data-dir/);
-  assert.match(stderr, /not gathered: endpoint-1-settings\.json/);
+  assert.match(stderr, /not collected: cpu\.pprof: .*--data-dir/);
+  assert.match(stderr, /not collected: endpoint-1-settings\.json/);
   assert.match(
     readFileSync(join(folder, "endpoint-1-metrics.txt"), "utf8"),
     /^etcd_server_version/m,
@@ -68,5 +71,5 @@ test("a report in which the doctor could check nothing says so", async () => {
   const flags = ["--user=root:wrong", `--data-dir=${server.dataDirectory}`];
   const { code, stderr } = await report(server, join(scratch.path, "report"), ...flags);
   assert.equal(code, 1);
-  assert.match(stderr, /not gathered: doctor\.json: .*authentication failed/);
+  assert.match(stderr, /not collected: doctor\.json: .*authentication failed/);
 });

@@ -57,10 +57,10 @@ void suite("doctor", { concurrency: 3 }, () => {
       assert.ok(out.startsWith(`critical: the certificate of ${subject} has expired`), out);
       assert.match(
         out,
-        /^warning: the certificate of (\S+|default's --cert-file) ends in 10 days/m,
+        /^warning: the certificate of (\S+|default's --cert-file) expires in 10 days/m,
       );
-      assert.equal(out.includes("only the expiry was checked"), kind === "etcd");
-      assert.match(out, /^warning: the certificate in \S+ ends in 10 days/m);
+      assert.equal(out.includes("only the certificate's expiry date was checked"), kind === "etcd");
+      assert.match(out, /^warning: the certificate in \S+ expires in 10 days/m);
       assert.match(out, /^warning: default runs with --unsafe-no-fsync/m);
     });
   }
@@ -75,13 +75,13 @@ void suite("doctor", { concurrency: 3 }, () => {
         const findings = JSON.parse(out) as { what: string }[];
         return (status === exitCode && findings.some((one) => what.test(one.what))) || undefined;
       });
-    await finds(/members differ in --max-txn-ops/, 1);
+    await finds(/members have different values for --max-txn-ops/, 1);
     await Promise.all(cluster.members.slice(1).map((member) => member.kill()));
     await finds(/there is no leader/, 2);
     await cluster.members[0]!.kill();
-    await finds(/no member can be asked/, 2);
+    await finds(/cannot query any member/, 2);
     const { out } = await quorate(where, "doctor", `--dir=${folder}`, "--command-timeout=500ms");
-    assert.match(out, /^note: the store holds no backup/m);
+    assert.match(out, /^note: the backup storage contains no backup/m);
   });
 });
 
@@ -114,6 +114,9 @@ test("it names the survivors and their positions when a login lacks its quorum",
   );
   const { status, out } = await doctor("--user=root:pw");
   assert.equal(status, 2);
-  assert.match(out, /^note: \S+ runs without a leader, as a voter at index \d+ and revision 2$/m);
-  assert.equal(out.match(/^critical: \S+ does not answer/gm)?.length, 2, out);
+  assert.match(
+    out,
+    /^note: \S+ is running without a leader, as a voter at index \d+ and revision 2$/m,
+  );
+  assert.equal(out.match(/^critical: \S+ does not respond/gm)?.length, 2, out);
 });

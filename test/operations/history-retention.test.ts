@@ -18,7 +18,7 @@ test("our retention overrides etcd's, and goes on across a restart", async () =>
   await server.advance({ minutes: 6 });
   const mistake = await etcd.put("a", "bad");
   assert.equal(await etcd.maintenance.oldestRevision(), 1);
-  assert.match((await quorate(etcd, "doctor")).err, /undo reaches back \d minutes/);
+  assert.match((await quorate(etcd, "doctor")).err, /the undo history covers \d minutes/);
   await server.restart();
   await server.advance({ minutes: 5 });
   await untilTrue("it is compacted", async () => (await etcd.maintenance.oldestRevision()) > 1);
@@ -45,7 +45,7 @@ test("a busy cluster with auth writes twice its quota, and no write fails", asyn
   assert.ok(oldest > 1 && revision - oldest >= 10, `from ${oldest} to ${revision}`);
   assert.deepEqual(await etcd.maintenance.alarms(), []);
   const { out } = await quorate(etcd, "doctor", `--user=${login.username}:${login.password}`);
-  assert.match(out, /not the 30 days of --quorate-history-retention[^]*lack of room/);
+  assert.match(out, /--quorate-history-retention is 30 days[^]*space was running out/);
 });
 
 test("with little memory, history goes early and frees the index, and no write fails", async (t) => {
@@ -68,7 +68,7 @@ test("with little memory, history goes early and frees the index, and no write f
   const figures = JSON.stringify([...kept]);
   assert.ok(first > 200 && Math.max(first, ...later) < 900, figures);
   assert.ok(Math.max(...later) > 200, `history grows back in the freed memory: ${figures}`);
-  assert.match((await quorate(etcd, "doctor")).out, /lack of room/);
+  assert.match((await quorate(etcd, "doctor")).out, /space was running out/);
 });
 
 test("a retention without a unit is refused with an example", async () => {

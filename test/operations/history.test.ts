@@ -28,7 +28,7 @@ const stateOf = async (etcd: Etcd, prefix: string): Promise<Uint8Array[][]> =>
   (await etcd.list({ prefix }).all()).map(({ keyBytes, bytes }) => [keyBytes, bytes]);
 
 test("an empty store has no history", async (etcd) => {
-  assert.match(await refusalOf(etcd, "history", "a"), /no change of it/);
+  assert.match(await refusalOf(etcd, "history", "a"), /no changes were found/);
   assert.match(await outputOf(etcd, "space"), /^0 keys take/m);
 });
 
@@ -74,7 +74,7 @@ test("compacted history is said to be gone, with the oldest revision left", asyn
   for (const command of ["show old --at", "diff old --from", "revert old --to", "export --at"]) {
     assert.match(
       await refusalOf(etcd, ...command.split(" "), 2),
-      new RegExp(`oldest revision left is ${revision}\n`),
+      new RegExp(`oldest available revision is ${revision}\n`),
     );
   }
   assert.match(await refusalOf(etcd, "revert", "old", "--to", 2), /add --from-backup/);
@@ -126,7 +126,7 @@ test("undelete puts the last values back, and says which lose a lease", async (e
   assert.match(await refusalOf(etcd, "undelete", "u/a", "--since", revision + 1), /no deletion/);
   await etcd.put("v", "1");
   assert.match(await refusalOf(etcd, "undelete", "v"), /the key exists\nhint: quorate revert/);
-  assert.match(await refusalOf(etcd, "undelete", "never"), /it never existed/);
+  assert.match(await refusalOf(etcd, "undelete", "never"), /the key never existed/);
   const dryRun = ["undelete", "u/", "--prefix", "--dry-run"];
   assert.equal(await outputOf(etcd, ...dryRun), "put    u/a  2\n");
   assert.equal(await outputOf(etcd, ...dryRun, "--partial"), "put    u/a  2\n");
@@ -222,7 +222,7 @@ test("import reads all its files, takes YAML as written, and can spare existing 
 
 test("a file with a mistake changes nothing and names the cause", async (etcd) => {
   for (const [line, cause] of [
-    ['{"key":"b"', /keys:2: this line is not whole JSON/],
+    ['{"key":"b"', /keys:2: this line is not valid JSON/],
     ['{"key":"b","value":"?","base64":["value"]}', /keys:2: the value is not base64/],
     ['{"key":"b","value":"\xe4"}', /keys:2: .*utf-8/],
   ] as const) {

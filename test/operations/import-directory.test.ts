@@ -26,7 +26,7 @@ test("a directory is imported with one value for each file", async () => {
     /--format does not apply/,
   );
   space.write("export2", "A=1");
-  assert.match(await refusalOf(server, "import", space.path("export2"), directory), /by itself/);
+  assert.match(await refusalOf(server, "import", space.path("export2"), directory), /separately/);
   symlinkSync("../export2", space.path("export/other"));
   assert.match(await refusalOf(server, "import", directory), /the link .*other/);
   assert.equal(await outputOf(server, "export"), expected);

@@ -39,7 +39,7 @@ async function followsChanges(kind: Kind): Promise<void> {
   await job.prints(/a.env is stale: the key "prod\/b"/);
   assert.equal(space.read("a.env"), "A=100\nB=100\n");
   await promote("x");
-  await job.prints(/current again/);
+  await job.prints(/up to date again/);
   rmSync(space.path("a.env"));
   job.child.kill("SIGHUP");
   await space.becomes("a.env", "A=x\nB=x\n");
@@ -65,7 +65,7 @@ async function survivesRestore(kind: Kind): Promise<void> {
   const job = space.start("ETCDCTL_COMMAND_TIMEOUT=2s exec quorate render prod/ -o a.env --watch");
   await job.prints(/a.env is stale/);
   await restore("");
-  await job.prints(/current again/);
+  await job.prints(/up to date again/);
   await server.kill();
   await job.prints(/a.env is stale/);
   assert.equal(space.read("a.env"), "A=later\n");
@@ -96,7 +96,7 @@ async function survivesRevocation(kind: Kind): Promise<void> {
   await root.put("prod/a", "2");
   assert.equal(space.read("a.env"), "A=1\n");
   await root.auth.grantRole("app", "app");
-  await job.prints(/current again/);
+  await job.prints(/up to date again/);
   assert.equal(space.read("a.env"), "A=2\n");
 }
 

@@ -94,7 +94,7 @@ test("mistakes at the start are errors that name their cause", async () => {
     ["render app/ --format=env --optional=x/", /also list the optional "x\/"/],
     [`render app/ -o ${space.path("no/a.env")}`, /Create its directory/],
     [`render app/ --format=env -o ${space.directory}`, /not a regular file/],
-    ["run app/ -- true", /say which variables/],
+    ["run app/ -- true", /specify which variables/],
     ["run none/ --allow=PORT -- true", /is empty/],
     ["run", /quorate serve/],
   ] as const)

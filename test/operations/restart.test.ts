@@ -184,7 +184,7 @@ test("a certificate of an unknown CA gets Go's text, and advice about the TLS fl
     `--key=${stranger.keyFile}`,
   ];
   const expected =
-    /remote error: tls: unknown certificate authority\n.*members run, so check .*--cert/;
+    /remote error: tls: unknown certificate authority\n.*members are running, so check .*--cert/;
   await untilTrue("the doctor names the refusal", async () => {
     const where = { endpoints: [server.endpoint] };
     return expected.test((await quorate(where, "doctor", ...tls, "--command-timeout=1s")).out);

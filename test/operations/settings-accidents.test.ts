@@ -114,7 +114,7 @@ test("undo --force takes back an import that a later one overlaps, but no move",
   assert.match(await refusalOf(etcd, "undo", first), /built on this one/);
   const { status, err } = await quorate(etcd, "undo", first, "--force");
   assert.deepEqual([status, await stateOf("env/")], [0, "a=0 b=0 c=2"]);
-  assert.match(err, /their changes stay in env\/c/);
+  assert.match(err, /their changes to env\/c are kept/);
 
   const second = await load("a=3\nb=3");
   await etcd.txn().then(op.delete("env/b"), op.put("env/moved", "3")).commit();
@@ -163,7 +163,10 @@ test("CSV keeps its columns, and both its export and its import warn of a lock",
   assert.match(err, /1 key with a lease.*never expire/);
   const file = fileOf("keys.csv", out);
   const preview = await quorate(etcd, "import", file, "--dry-run", "--prefix", "copy/");
-  assert.ok(preview.err.includes(`the file marks no lease: copy/${lock.key}`), preview.err);
+  assert.ok(
+    preview.err.includes(`the file does not specify a lease: copy/${lock.key}`),
+    preview.err,
+  );
 });
 
 test("an import's preview names what it overwrites, and --full every key that it skips", async () => {
@@ -189,7 +192,7 @@ test("a misspelt profile is refused, but one that another file names is not", as
   const other = fileOf("more.yml", "b: 1\n---\nspring.config.activate.on-profile: eu\nb: 2\n");
   const plain = fileOf("plain.yml", "c: 1\n");
   const load = ["import", "--prefix", "spring/", "--profile"];
-  assert.match(await refusalOf(etcd, ...load, "prd", main), /"prd". Choose among "prod"/);
+  assert.match(await refusalOf(etcd, ...load, "prd", main), /"prd". Choose from "prod"/);
   assert.equal(await stateOf("spring/"), "");
   await outputOf(etcd, ...load, "prod", plain);
   await outputOf(etcd, ...load, "prod", main, other);

@@ -75,7 +75,7 @@ void suite("space recover", { concurrency: 2 }, () => {
           await outputOf(etcd, "space", "recover", "--dry-run"),
           /^forget .*\n(?:defragment m.\n){2}hand .* from (m.) .*\ndefragment \1\ndisarm .*\n$/,
         );
-        assert.match((await quorate(etcd, "doctor")).out, /^critical: m. has no room/m);
+        assert.match((await quorate(etcd, "doctor")).out, /^critical: m. is out of space/m);
         const victim = await strikeDuring(cluster, at, (member) => member.kill());
         await until("the health gate names the dead member", async () => {
           const { status, out, err } = await quorate(
@@ -85,7 +85,7 @@ void suite("space recover", { concurrency: 2 }, () => {
             "--command-timeout=500ms",
           );
           assert.deepEqual([status, out], [1, ""]);
-          return err.includes(`do not answer: ${victim.name}\n`) || undefined;
+          return err.includes(`do not respond: ${victim.name}\n`) || undefined;
         });
         await victim.restart();
         await recover(etcd);
@@ -148,7 +148,7 @@ test("a recovery that an open snapshot prevents names the snapshot, and works af
     "content-type": "application/grpc",
   });
   await once(snapshot.end(Buffer.alloc(5)), "response");
-  assert.match(await refusalOf(etcd, "space", "recover"), /still full: .*reads a snapshot/);
+  assert.match(await refusalOf(etcd, "space", "recover"), /still full: .*is reading a snapshot/);
   await until(
     "the log says why",
     async () => /could not free.*snapshot/.test(server.log) || undefined,

@@ -46,24 +46,24 @@ test("commands take a time, and no time is claimed for what Go's etcd did in bet
     await outputOf(etcd, "space", "recover", "--dry-run", "--keep-since", good),
     /revision 4\n/,
   );
-  assert.match(await refusalOf(etcd, "show", "a", "--at", "soon"), /takes a revision or a time/);
+  assert.match(await refusalOf(etcd, "show", "a", "--at", "soon"), /must be a revision or a time/);
   assert.match(await refusalOf(etcd, "show", "a", "--at", "2999-01-01"), /in the future/);
 
   await server.end("SIGTERM");
   await server.handOver("etcd");
   await using go = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
   await go.put("a", "by Go");
-  assert.match(await refusalOf(go, "show", "a", "--at", "10m ago"), /Go's etcd does not/);
-  assert.match((await quorate(go, "history", "a")).err, /Go's etcd does not/);
+  assert.match(await refusalOf(go, "show", "a", "--at", "10m ago"), /Go's etcd never does/);
+  assert.match((await quorate(go, "history", "a")).err, /Go's etcd never does/);
   const meanwhile = await nextSecond();
 
   await server.end("SIGTERM");
   await server.handOver("quorate");
   assert.match(await outputOf(etcd, "history", "a"), /^8 {2}before \S+ {2}put +by Go/m);
-  assert.match(await refusalOf(etcd, "revert", "a", "--to", meanwhile), /one from 7 to 8/);
+  assert.match(await refusalOf(etcd, "revert", "a", "--to", meanwhile), /between 7 and 8/);
   assert.equal(await outputOf(etcd, "revert", "a", "--to", good), "put    a  good  (now by Go)\n");
 
-  assert.match(await refusalOf(etcd, "history", "a", "--since", meanwhile), /one from 7 to 8/);
+  assert.match(await refusalOf(etcd, "history", "a", "--since", meanwhile), /between 7 and 8/);
   await etcd.compact(8);
   const { out, err } = await quorate(etcd, "history", "a", "--since", meanwhile);
   assert.match(out, /^8 .*by Go\n9 .*good {2}\(was by Go\)\n$/);

@@ -36,7 +36,7 @@ test("it finds equal data under load, and cleans up after a kill", async () => {
   await killed.closed;
   assert.equal((await cluster.list()).length, 2);
   const elsewhere = (await trialBeside(cluster)).start();
-  await elsewhere.refuses(/too many learner.*repeat it with --peer-url http:/);
+  await elsewhere.refuses(/too many learner.*run it again with --peer-url http:/);
   const report = await start("--duration=1s").report(0);
   assert.deepEqual(
     report.comparisons.map(({ result }) => result),
@@ -123,7 +123,7 @@ test("it refuses a directory or URL in use, a second learner, and a cluster with
   assert.match(await refusalOf(at, "trial", where[0]!, `--data-dir=${folder}`), /is not empty/);
   assert.match(
     await refusalOf(at, "trial", `--peer-url=${cluster.members[0]!.peerUrl}`),
-    /cannot run here/,
+    /cannot run on this machine/,
   );
   await cluster.ctl(
     "member",
@@ -135,10 +135,10 @@ test("it refuses a directory or URL in use, a second learner, and a cluster with
   const refusal = async (pattern: RegExp): Promise<void> => {
     await (await trialBeside(cluster)).start().refuses(pattern);
   };
-  await refusal(/takes no learner: .*too many learner/);
+  await refusal(/could not add a learner to the cluster: .*too many learner/);
   await assert.rejects(async () => {
     for (let count = 0; count < 100; count++) await cluster.ctl("put", "big", "v".repeat(100_000));
   }, /space exceeded/);
-  await refusal(/not healthy: m0 has no room/);
+  await refusal(/not healthy: m0 is out of space/);
   assert.match(await refusalOf(at, "trial", ...where, "--dry-run"), /not healthy/);
 });

@@ -46,7 +46,7 @@ export async function doctor(
   );
   const report = JSON.parse(out) as Report;
   const lines = report.findings
-    .filter(({ what }) => !/^waits up to|^round trips /.test(what))
+    .filter(({ what }) => !/^waits up to|^peer round trips /.test(what))
     .map(
       ({ severity, member, what }) =>
         `${severity}: ${member === undefined ? "" : `${member} `}${what}`,
@@ -166,8 +166,8 @@ const troubles: readonly Trouble[] = [
       await put(members[0], "after");
       await expectFindings(
         cluster.endpoints,
-        /^critical: m2 has no leader, although m[01] leads/m,
-        /^critical: 2 of 3 voters run/m,
+        /^critical: m2 has no leader, although m[01] is the leader/m,
+        /^critical: 2 of 3 voters are running/m,
         /^warning: the data of m2 was not compared/m,
       );
     },
@@ -183,7 +183,7 @@ const troubles: readonly Trouble[] = [
       await member.restart();
       await expectFindings(
         cluster.endpoints,
-        /^critical: members hold different data at revision \d+: m0 with hash \d+; m1, m2 with hash/m,
+        /^critical: members have different data at revision \d+: m0 with hash \d+; m1, m2 with hash/m,
       );
     },
   },
@@ -208,7 +208,7 @@ const troubles: readonly Trouble[] = [
       await restoreAll(site, (name) => [name === "m2" ? ours : theirs]);
       await expectFindings(
         cluster.endpoints,
-        /^critical: members hold different data .*m0, m1 with .*; m2 with/m,
+        /^critical: members have different data .*m0, m1 with .*; m2 with/m,
       );
     },
   },
@@ -221,7 +221,7 @@ const troubles: readonly Trouble[] = [
       await restoreAll(site, (name) => [name === "m2" ? before : after]);
       await expectFindings(
         site.cluster.endpoints,
-        /^critical: members hold different users or roles: m0, m1 with auth revision 2; m2 with/m,
+        /^critical: members have different users or roles: m0, m1 with auth revision 2; m2 with/m,
       );
     },
   },
@@ -235,7 +235,7 @@ const troubles: readonly Trouble[] = [
       );
       await expectFindings(
         site.cluster.endpoints,
-        /^critical: members hold different data .*m0, m1 with revision 100\d; m2 with revision \d$/m,
+        /^critical: members have different data .*m0, m1 with revision 100\d; m2 with revision \d$/m,
       );
     },
   },
@@ -257,8 +257,8 @@ const troubles: readonly Trouble[] = [
       process.kill(site.members[1].pid, "SIGSTOP");
       await expectFindings(
         site.cluster.endpoints,
-        /^critical: m1 does not answer/m,
-        /one more loss/,
+        /^critical: m1 does not respond/m,
+        /one more failure/,
         /data of m1 was not compared/,
       );
     },
@@ -275,7 +275,7 @@ const troubles: readonly Trouble[] = [
       }
       await expectFindings(
         cluster.endpoints,
-        /^critical: m2 (cannot serve a linearizable read|has no leader|is \d+ entries behind)/m,
+        /^critical: m2 (cannot serve a linearizable read|has no leader|is still \d+ entries behind)/m,
       );
     },
   },
@@ -302,8 +302,8 @@ const troubles: readonly Trouble[] = [
       const closed = `127.0.0.1:${(await freePorts(1))[0]}`;
       await expectFindings(
         [cluster.endpoints, other.endpoint, closed].join(),
-        /^critical: the endpoint \S+ leads to member \w+, which is not in this cluster/m,
-        new RegExp(`^warning: the endpoint ${closed} does not answer`, "m"),
+        /^critical: the endpoint \S+ belongs to member \w+, which is not in this cluster/m,
+        new RegExp(`^warning: the endpoint ${closed} does not respond`, "m"),
       );
     },
   },
@@ -314,7 +314,7 @@ const troubles: readonly Trouble[] = [
       await member.restart(`--listen-client-http-urls=http://127.0.0.1:${(await freePorts(1))[0]}`);
       await expectFindings(
         cluster.endpoints,
-        /^warning: m0 does not show \/metrics/m,
+        /^warning: m0 does not serve \/metrics/m,
         /flags of m0 are unknown/,
       );
       const { checks } = await doctor(cluster.endpoints);
@@ -323,7 +323,7 @@ const troubles: readonly Trouble[] = [
         cluster.endpoints,
         "--skip=clocks,disks,flags,repairs,backup,restart",
       );
-      assert.doesNotMatch(skipped.text, /unknown/);
+      assert.doesNotMatch(skipped.text, /unknown|could not (be )?check/);
       assert.equal(skipped.checks.find(({ name }) => name === "clocks")!.result, "skipped");
     },
   },
@@ -333,7 +333,7 @@ const troubles: readonly Trouble[] = [
       await cluster.ctl("user", "add", "root:secret");
       await cluster.ctl("user", "grant-role", "root", "root");
       await cluster.ctl("auth", "enable");
-      await expectFindings(cluster.endpoints, /^critical: no member can be asked/m);
+      await expectFindings(cluster.endpoints, /^critical: cannot query any member/m);
       await until(
         "a clean report",
         async () =>
@@ -357,12 +357,12 @@ const troubles: readonly Trouble[] = [
       await put(member, "later");
       await expectFindings(
         [cluster.endpoints, store],
-        /^warning: the backup ends at revision 2, .* the cluster is at 3/m,
+        /^warning: the backup ends at revision 2, .* the cluster is at revision 3/m,
       );
       rmSync(backups.folder, { recursive: true });
       await expectFindings(
         [cluster.endpoints, store],
-        /^(critical: the store holds nothing|warning: the check "backup-store" could not run)/m,
+        /^(critical: the backup storage has no restorable backup|warning: the check "backup-store" could not run)/m,
       );
     },
   },
@@ -374,8 +374,11 @@ const troubles: readonly Trouble[] = [
       await other.kill();
       damages["a lost log"](member.dataDirectory);
       const repaired = member.restart();
-      await expectFindings(cluster.endpoints, /^critical: m0 is damaged, and waits for a quorum/m);
-      await expectFindings(member.endpoint, /is damaged, and waits for a quorum/);
+      await expectFindings(
+        cluster.endpoints,
+        /^critical: m0 is damaged, and is waiting for a quorum/m,
+      );
+      await expectFindings(member.endpoint, /is damaged, and is waiting for a quorum/);
       await Promise.all([other.restart(), repaired]);
       await expectFindings(cluster.endpoints, /^warning: m0 was repaired once, \S+ ago/m);
     },

@@ -363,7 +363,7 @@ test("a repeated undo or undelete does what remains, although a worker has finis
     await commit(op.delete(`${prefix}todo/1`), op.put(`${prefix}done/1`, "job"));
     const { status, err } = await quorate(etcd, ...commandOf(way, { prefix, revision, choice: 0 }));
     assert.equal(status, 0, err);
-    assert.match(err, /1 key left out for being moved.*todo\/1/);
+    assert.match(err, /1 key left out as part of a move.*todo\/1/);
     assert.deepEqual(await app.keys(/./), ["done/1", "todo/2", "todo/3"]);
   }
 });
@@ -394,7 +394,7 @@ test("only a flag takes back a transaction on which a later one has built", asyn
   const second = await commit(op.put("pay/b", "2"), op.put("pay/c", "3"));
   assert.match(await refusalOf(etcd, "undo", first), /built on this one/);
   const { err } = await quorate(etcd, "undo", first, "--partial", "--dry-run");
-  assert.match(err, /built on this one, and their changes stay in pay\/c/);
+  assert.match(err, /built on this one, and their changes to pay\/c are kept/);
   // Undoing them from the last to the first needs no flag.
   for (const revision of [second, first]) await outputOf(etcd, "undo", revision);
   assert.equal((await etcd.get("pay/a"))?.text, "10");

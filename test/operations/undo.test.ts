@@ -77,7 +77,7 @@ test("commands on a prefix neither revive a released lock nor break a held one",
   await etcd.delete("app/conf");
   const { out, err } = await quorate(etcd, "undelete", "app/", "--prefix");
   assert.equal(out, "put    app/conf  1\n");
-  assert.match(err, /1 key left out for belonging to a lock or an election: app\/lock\/\w+\n/);
+  assert.match(err, /1 key left out as part of a lock or an election: app\/lock\/\w+\n/);
   await using lock = await etcd.tryLock("app/lock");
   assert.ok(lock);
   const held = await etcd.list({ prefix: "app/lock" }).all();
@@ -117,7 +117,7 @@ test("a move into or out of a lease is taken back whole, or not at all", async (
       for (const flags of [[], ["--force"], ["--dry-run"], ["--leased=false"]])
         assert.match(
           await refusalOf(etcd, ...argv, ...flags),
-          /nothing was changed.* half of a transaction\nhint: --live-leases/,
+          /nothing was changed.* part of a transaction\nhint: add --live-leases/,
         );
     assert.match(await refusalOf(etcd, ...undelete, "--leased"), /moved.*y\/todo.*quorate undo/);
     assert.deepEqual(await state(), ["y/done"]);
@@ -178,8 +178,8 @@ test("undo takes back a whole transaction, and names the rest of one that it spl
       isChangedSince: true,
     },
   ]);
-  assert.match(await refusalOf(etcd, "undo", revision + 99), /no revision \d+ yet/);
-  assert.match(await refusalOf(etcd, "undo", "now"), /takes a revision/);
+  assert.match(await refusalOf(etcd, "undo", revision + 99), /revision \d+ does not exist yet/);
+  assert.match(await refusalOf(etcd, "undo", "now"), /requires a revision/);
 });
 
 test("a busy key is named, and keeps no other transaction from being made", async (etcd) => {
@@ -191,7 +191,9 @@ test("a busy key is named, and keeps no other transaction from being made", asyn
   await etcd.put("busy/0150", "newer");
   assert.deepEqual((await applyPlan(etcd, small)).done, []);
   const report = await applyPlan(etcd, large);
-  assert.deepEqual(reportNotes(report), ["somebody changed 1 key meanwhile: busy/0150"]);
+  assert.deepEqual(reportNotes(report), [
+    "another client changed 1 key in the meantime: busy/0150",
+  ]);
   assert.equal(await countOf(etcd, "busy/", "good"), 299);
   assert.equal(
     await outputOf(etcd, "revert", "busy/", "--prefix", "--to", to, "--exclude", "busy/01*"),
@@ -224,11 +226,11 @@ test("an exclusion that misses its key changes nothing", async (etcd) => {
   const file = fileOf([{ key: "size", value: "old" }]);
   for (const argv of [revert, ["undo", to + 1], ["import", file, "--prefix=ex/"]])
     for (const missed of ["size", "ex/sise", "siz*", "ex/db/", "ex/*/host", "ex/a,b"])
-      assert.match(await refusalOf(etcd, ...argv, "--exclude", missed), /names no key/);
+      assert.match(await refusalOf(etcd, ...argv, "--exclude", missed), /does not match any key/);
   assert.equal(await countOf(etcd, "ex/", "new"), 3);
   const { out, err } = await quorate(etcd, ...revert, "--exclude=ex/a\\x2cb,ex/db/*,ex/same,no/*");
   assert.equal(out, "put    ex/size  old  (now new)\n");
-  assert.match(err, /--exclude no\/\* names no key/);
+  assert.match(err, /--exclude no\/\* does not match any key/);
 });
 
 test("undo and undelete say what they did not take back", async (etcd) => {
@@ -243,7 +245,7 @@ test("undo and undelete say what they did not take back", async (etcd) => {
   assert.deepEqual([refused.status, refused.out], [1, ""]);
   assert.match(refused.err, /put {4}gone\/a {2}good/);
   assert.match((await quorate(etcd, "undo", revision, "--json")).out, /"isComplete":false,"error"/);
-  const exists = /1 key left out for being there already: gone\/a\n/;
+  const exists = /1 key left out to avoid overwriting existing values: gone\/a\n/;
   assert.match(await refusalOf(etcd, "undelete", "gone/a"), exists);
   const { out, err } = await quorate(etcd, "undelete", "gone/", "--prefix");
   assert.equal(out, "put    gone/b  good\n");
@@ -254,8 +256,8 @@ test("an import names repeated keys, and the revision that takes all of it back"
   const records = numbered("many/", 200).map((key) => ({ key, value: "1" }));
   const file = fileOf([...records, records[0]!, { key: "many/0001", value: "2" }]);
   const { err } = await quorate(etcd, "import", file);
-  assert.match(err, /the last of several values counts for 1 key: many\/0001\n/);
-  const [, to = ""] = /made 2 revisions.* to revision (\d+)\n/.exec(err) ?? [];
+  assert.match(err, /several values were given for 1 key, so the last value is used: many\/0001\n/);
+  const [, to = ""] = /created 2 revisions.* to revision (\d+)\n/.exec(err) ?? [];
   await outputOf(etcd, "revert", "many/", "--prefix", "--to", to);
   assert.equal(await etcd.count({ prefix: "many/" }), 0);
 });
@@ -314,12 +316,12 @@ test("a Kubernetes object comes back without its mark of deletion, or with a war
     assert.equal(await outputOf(etcd, ...argv, "--dry-run"), `put    ${key}  Cart first\n`);
   assert.match(
     (await quorate(etcd, "revert", key, "--to", revision, "--dry-run")).err,
-    /will delete again/,
+    /will delete these objects again/,
   );
   await etcd.compact(revision);
   assert.match(
     await refusalOf(etcd, "undelete", key),
-    /every version that is left has a deletionTimestamp/,
+    /every remaining version has a deletionTimestamp/,
   );
 });
 
@@ -348,7 +350,7 @@ void testOnce(
     await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
     const fileWith = (bytes: number) =>
       fileOf(numbered("k", 300).map((key) => ({ key, value: "x".repeat(bytes) })));
-    assert.match(await refusalOf(etcd, "import", fileWith(10_000)), /the quota leaves/);
+    assert.match(await refusalOf(etcd, "import", fileWith(10_000)), /of the quota is free/);
     assert.equal(await etcd.count({ prefix: "k" }), 0);
     await outputOf(etcd, "import", fileWith(1000));
     assert.equal(await etcd.count({ prefix: "k" }), 300);
@@ -371,10 +373,10 @@ void testOnce("a refusal leaves a report, and a user who may only write can impo
   const file = fileOf([...numbered("a", 128), "b"].map((key) => ({ key, value: "1" })));
   assert.match(
     await refusalOf(etcd, "import", file, "--user=ann:secret"),
-    /not compared[^]*128 keys put\n.*permission denied\n1 key still to do: b\n/,
+    /not compared[^]*128 keys put\n.*permission denied\n1 key not yet changed: b\n/,
   );
   const { err } = await quorate(etcd, "revert", "own/a", "--to", revision, "--user=ann:secret");
-  assert.match(err, /further keys is not known[^]*1 key changed/);
+  assert.match(err, /could not check whether .* other keys[^]*1 key changed/);
   assert.match(
     await refusalOf(etcd, "undo", revision, "--user=ann:secret"),
     /permission denied\n.*quorate undo \d+ PREFIX/,

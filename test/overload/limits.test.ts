@@ -111,7 +111,7 @@ test("limits change without a restart, and a bad file changes nothing", async ()
 test("the log and the doctor warn of a prefix that ends in a star", async () => {
   await rewrite("prefixes: { /few/*: { bytes: 500Mi } }", "which is no wildcard");
   await untilTrue("the prefix is counted", async () => (await usage()) === "0 0");
-  assert.match((await quorate(etcd, "doctor")).out, /prefix \/few\/\* matches no key/);
+  assert.match((await quorate(etcd, "doctor")).out, /prefix \/few\/\* does not match any key/);
 });
 
 test("a user over its rate is refused, and can still keep its leases", async () => {

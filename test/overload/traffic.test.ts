@@ -48,7 +48,7 @@ test("reads, writes and watchers are counted by prefix, over gRPC and JSON", asy
     await metricsOf(member),
     /^quorate_traffic_client_calls_per_second{client="127.0.0.1"} /m,
   );
-  assert.match(await refusalOf(etcd, "traffic", "--by=colour"), /--by takes client, address/);
+  assert.match(await refusalOf(etcd, "traffic", "--by=colour"), /--by accepts client, address/);
 });
 
 test("a flood is named in the log and by the commands, and with auth on only to root", async () => {

@@ -101,7 +101,8 @@ export class Archive {
 
   /** Also finds batches that their writer has merged into a larger object since the listing. */
   async readBatches(changes: Changes): Promise<Batch[]> {
-    if (changes.isSummary) throw new DamagedObjectError("old changes are not read by a writer");
+    if (changes.isSummary)
+      throw new DamagedObjectError("the backup process does not read old changes");
     const content = (await this.find(changesName(changes))) ?? (await this.#readMerged(changes));
     return [...batchesOf(content)].filter(
       ({ head }) => head.sequence >= changes.first && head.sequence <= changes.last,

@@ -30,8 +30,8 @@ export interface Sealer {
 
 /** Reads the lines of a key file, each a key in hex or base64. */
 export function parseKeys(lines: readonly string[], file: string): Uint8Array[] {
-  const advice = "make one with `openssl rand -hex 32`";
-  if (lines.length === 0) throw new Error(`${file} holds no key: ${advice}`);
+  const advice = "create one with `openssl rand -hex 32`";
+  if (lines.length === 0) throw new Error(`${file} contains no key: ${advice}`);
   return lines.map((line, at) => {
     if (/^[\da-f]{64}$/i.test(line)) return Buffer.from(line, "hex");
     if (/^[\w+/-]{43}=$/.test(line)) return Buffer.from(line, "base64");
@@ -95,7 +95,9 @@ export function unseal(
   const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.length);
   const [head, rest] = [bytes.toString("latin1", 0, headBytes), bytes.subarray(headBytes)];
   if (!headPattern.test(head))
-    throw new DamagedObjectError(`${name} is damaged, or a newer Quorate wrote it`);
+    throw new DamagedObjectError(
+      `${name} is damaged, or was written by a newer version of Quorate`,
+    );
   const [label, isCompressed] = [labelOf(head, name), /[PE]$/.test(head)];
   if (/e$/i.test(head)) return { content: decrypt({ name, label }, rest, keys), isCompressed };
   // An attacker with write access to the store could otherwise replace an encrypted backup with a plain
@@ -114,7 +116,8 @@ function decrypt(
 ): Buffer {
   const start = keyIdBytes + saltBytes;
   if (bytes.length < start + tagBytes) throw mismatch(name);
-  if (keys.length === 0) throw new KeyError(`${name} is encrypted: name the encryption key file`);
+  if (keys.length === 0)
+    throw new KeyError(`${name} is encrypted: specify the encryption key file`);
   const key = keys.find((each) => idOf(each).equals(bytes.subarray(0, keyIdBytes)));
   if (key === undefined)
     throw new UnknownKeyError(`${name} is encrypted with a key that is not in the key file`);

@@ -66,6 +66,6 @@ function readPart(disk: Disk, { path, start, end }: FilePart): Uint8Array {
   } catch (error) {
     throw new LocalFileError(errorText(error));
   }
-  if (length < bytes.length) throw new LocalFileError(`${path} was cut short`);
+  if (length < bytes.length) throw new LocalFileError(`${path} was truncated`);
   return bytes;
 }

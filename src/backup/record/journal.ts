@@ -94,7 +94,7 @@ export class Journal {
     const timeMs = this.#context.host.clock.wallMs();
     for (const { event, revision } of changes) {
       if (revision !== this.revision && revision !== this.revision + 1) {
-        throw new Error(`the watch went from revision ${this.revision} to ${revision}`);
+        throw new Error(`the watch jumped from revision ${this.revision} to ${revision}`);
       }
       this.revision = revision;
       this.#writer.add(event, timeMs);

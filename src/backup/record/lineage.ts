@@ -310,12 +310,15 @@ async function reportDataLoss(context: Context, timeline: Timeline, live: Mark):
 }
 
 const warnOfLoss = ({ log }: Context, { id, newest }: Timeline, live: Mark): void =>
-  log.warn("the cluster has lost data: its backup holds writes that it lacks", {
-    timeline: id,
-    "backup-revision": newest.revision,
-    "cluster-revision": live.revision,
-    advice: `restore that timeline, or run: quorate backup acknowledge ${id}`,
-  });
+  log.warn(
+    "the cluster has lost data: the backup contains writes that are missing from the cluster",
+    {
+      timeline: id,
+      "backup-revision": newest.revision,
+      "cluster-revision": live.revision,
+      advice: `restore that timeline, or run: quorate backup acknowledge ${id}`,
+    },
+  );
 
 /** Links the run to the last stored batch, if the comparison covered that batch's revision. */
 function continuing(beginning: Beginning, { timeline, marks }: Stored): Beginning {

@@ -47,7 +47,7 @@ export class Merger {
       const names = batches.map(({ changes }) => changesName(changes));
       this.#replaced.push({ names, atMs: host.clock.nowMs() });
     } catch (error) {
-      log.debug("backup left out a merge", { error });
+      log.debug("backup skipped merging its change objects", { error });
     } finally {
       this.#isMerging = false;
     }

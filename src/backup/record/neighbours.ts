@@ -59,7 +59,8 @@ export class Neighbours {
         timeline: run.timeline,
         "cluster-id": manifest?.mark.clusterId ?? "unknown",
         "peer-urls": manifest?.peerUrls ?? [],
-        advice: "give each cluster a folder of its own; a restore from this one needs --timeline",
+        advice:
+          "give each cluster its own backup folder; a restore from this folder needs --timeline",
       });
     }
     this.#grewAtMs.set(run.timeline, host.clock.nowMs());

@@ -112,7 +112,8 @@ export class Recorder {
     if (unproved === undefined) return;
     status.gaps++;
     log.warn(
-      "backup has a gap: it cannot compare the cluster with the last timeline, and begins a new one",
+      "backup has a gap: it cannot compare the cluster with the last timeline, " +
+        "so it is starting a new timeline",
       {
         "last-timeline": unproved.id,
         "after-revision": unproved.newest.revision,

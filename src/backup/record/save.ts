@@ -44,7 +44,7 @@ export async function pruneSaved(archive: Archive, current: string, rules: Rules
   const timelines = await archive.timelines({ withoutChanges: true });
   const reports = await inspectTimelines(archive, timelines);
   let oldest = reports.find(({ id }) => id === current);
-  if (oldest === undefined) throw new Error(`the snapshot has vanished from ${archive.location}`);
+  if (oldest === undefined) throw new Error(`the snapshot no longer exists in ${archive.location}`);
   const history = new Set([current]);
   for (const report of reports.toReversed()) {
     if (report.id === current || report.clusterId !== oldest.clusterId || !report.newestRestorable)

@@ -218,7 +218,10 @@ export class SnapshotKeeper {
   /** Describes what has been lost since the last review, if anything. */
   #lossIn({ bases, holes }: { bases: Snapshot[]; holes: number[] }): string | undefined {
     if (bases.length === 0)
-      return this.base && "the store has lost objects that the newest revision needs";
+      return (
+        this.base &&
+        "objects that are needed to restore the newest revision are missing from the backup storage"
+      );
     const hole = holes.find((revision) => !this.#manifest.holes.includes(revision));
     return hole === undefined ? undefined : `revision ${hole} cannot be restored`;
   }
@@ -229,7 +232,7 @@ export class SnapshotKeeper {
     const { revision } = await source.position();
     const isAhead = timeline.newest.revision > revision || (await this.#hasNewerUsers(timeline));
     if (isAhead || (await findFork(archive, timeline, this.#agreedPairs)) !== undefined)
-      throw new ForkError(`another cluster with the same id writes to timeline ${timeline.id}`);
+      throw new ForkError(`another cluster with the same ID is writing to timeline ${timeline.id}`);
   }
 
   /** Whether one of the last runs has stored users that this cluster has not reached. */

@@ -102,7 +102,7 @@ export class Source {
       const whole = fragment ? held.findIndex(({ revision }) => revision === last) : held.length;
       if (whole > 0) yield held.splice(0, whole);
     }
-    throw new Error(`${this.endpoint} ended the watch`);
+    throw new Error(`${this.endpoint} closed the watch`);
   }
 
   snapshot(): AsyncIterable<SnapshotResponse> {

@@ -71,7 +71,7 @@ export class AuthReplay {
     }
     if (head.authVersion > this.#seenVersion)
       throw new DamagedObjectError(
-        `the backup lacks a change of users before revision ${head.revision}`,
+        `the backup is missing a change to users before revision ${head.revision}`,
       );
     const late = this.#late;
     if (late !== undefined && late.batchesLeft-- > 0 && head.timeMs < late.change.timeMs - jitterMs)
@@ -100,25 +100,27 @@ export class AuthReplay {
       const { after, image, isOldFormat } = doubtful;
       const isByClock = after === doubtful.revision;
       const when = isByClock
-        ? "while a writer's clock was wrong"
+        ? "while the clock of a backup process was wrong"
         : `between revisions ${after} and ${doubtful.revision}`;
       const doubt = `users or roles changed ${when}`;
       const enablesAuth = isEnabledIn(image.version) && !isEnabledIn(this.#version);
       const chosen = choice ?? (isOldFormat ? (enablesAuth ? "after" : "before") : undefined);
       if (chosen === undefined) {
         throw new Error(
-          `${doubt}, so those of that moment are not known. ` +
+          `${doubt}, so their state at that moment is not known. ` +
             `Choose --at ${isByClock ? after : `${after} or --at ${doubtful.revision}`}, ` +
             "or add --users before or --users after",
         );
       }
       if (chosen === "after") writeAuth(this.#backend, image);
-      return `${doubt}; those from ${chosen} the change are restored`;
+      return `${doubt}; the users and roles from ${chosen} the change are restored`;
     }
     if (this.#isSettled) return undefined;
     if (!this.#isPending)
       return `users and roles were last checked at revision ${this.#knownUntil}`;
-    const doubt = `users or roles changed after revision ${this.#knownUntil}, and the backup lacks that`;
+    const doubt =
+      `users or roles changed after revision ${this.#knownUntil}, ` +
+      "and the backup does not include that change";
     if (choice === "before" || this.#knownUntil === revision) return doubt;
     throw new Error(`${doubt}. Choose --at ${this.#knownUntil}, or add --users before`);
   }

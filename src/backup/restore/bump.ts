@@ -44,11 +44,13 @@ export function collisionText(stored: readonly Timeline[], bumped: number): stri
   const timeline = stored.find(({ newest }) => newest.revision === highest);
   if (timeline === undefined || bumped > highest) return undefined;
   return (
-    `the cluster begins at revision ${bumped}, but timeline ${timeline.id} has reached ${highest}. ` +
-    "Its clients can miss events, and fencing tokens go back. --auto-bump chooses a revision above all"
+    `the cluster begins at revision ${bumped}, but timeline ${timeline.id} ` +
+    `has reached ${highest}. Clients can miss events, and fencing tokens will go backwards. ` +
+    "Use --auto-bump to start above every revision in the backup"
   );
 }
 
 export const bumpNote = (bumped: number): string =>
-  `the cluster begins at revision ${bumped}, and its history before that is compacted: ` +
-  "`quorate undo` cannot go back further, but `quorate revert --from-backup` can, with the earlier `--timeline`";
+  `the cluster begins at revision ${bumped}, and its earlier history is compacted, ` +
+  "so `quorate undo` cannot go back further. To restore older values, " +
+  "use `quorate revert --from-backup` with the earlier `--timeline`";

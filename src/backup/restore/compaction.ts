@@ -77,7 +77,7 @@ export function lackOfRoom(folder: string, freeBytes: number, resultBytesMax: nu
   const neededBytes = Math.max(2 * resultBytesMax, freeBytes) + spareBytes;
   return new Error(
     `the restore needs up to ${humanSize(neededBytes)} in ${folder}, ` +
-      `which has ${humanSize(freeBytes)} free: ` +
-      `free ${humanSize(neededBytes - freeBytes)} more, or name another folder with --scratch-dir`,
+      `which has ${humanSize(freeBytes)} free: free ${humanSize(neededBytes - freeBytes)} more, ` +
+      "or choose another directory with --scratch-dir",
   );
 }

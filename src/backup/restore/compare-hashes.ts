@@ -64,7 +64,7 @@ export function compareHashes(
     .map(({ name, hash }) => difference(hash, `the cluster's member ${name}`));
   if (lines.length > 0 && members.length > 0)
     lines.push(
-      `the backup matches ${members.join(", ")}, so the members hold different data: run quorate doctor`,
+      `the backup matches ${members.join(", ")}, so the members have different data: run quorate doctor`,
     );
   if (lines.length > 0) throw new Error(lines.join("\n"));
 
@@ -72,7 +72,7 @@ export function compareHashes(
     .filter(({ hash }) => typeof hash === "string" || own(hash) === undefined)
     .map(({ name, hash }) => ({
       name,
-      reason: typeof hash === "string" ? hash : "it has compacted less than the backup",
+      reason: typeof hash === "string" ? hash : "it has compacted less history than the backup",
     }));
   if (asked.length > 0 && members.length === 0)
     throw new Error(uncomparedMembers.map(uncomparedText).join("\n"));

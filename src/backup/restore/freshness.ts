@@ -72,12 +72,13 @@ export async function awaitUsers<Result extends { readonly authVersion: number }
   let isLast = false;
   while (result.authVersion < authVersion && !isOnTime) {
     if (isLast)
-      throw new Error("the backup lacks the cluster's newest changes of users, roles or auth");
+      throw new Error("the backup is missing the cluster's latest changes to users, roles or auth");
     await sleep(clock, listingPauseMs);
     isLast = clock.nowMs() >= untilMs;
     const timeline = await archive.timeline(report.id);
     const end = timeline?.newestRestorable();
-    if (end === undefined) throw new Error(`timeline ${report.id} has vanished`);
+    if (end === undefined)
+      throw new Error(`timeline ${report.id} has disappeared from the backup storage`);
     if (end.timeMs !== endMs) [result, endMs] = [await verify(timeline!), end.timeMs];
   }
   return result;
@@ -100,7 +101,7 @@ export async function awaitRevision(
     const timeline = await archive.timeline(id);
     const newest = timeline?.newestRestorable();
     if (timeline === undefined || newest === undefined)
-      throw new Error(`timeline ${id} has vanished`);
+      throw new Error(`timeline ${id} has disappeared from the backup storage`);
     if (newest.revision >= revision || isOnTime) return timeline;
     if (clock.nowMs() >= untilMs) {
       throw new Error(

@@ -35,8 +35,8 @@ function pauseIn(batch: Batch, next: Batch | undefined): Lag[] {
 
 export const lagError = ({ from, untilMs, last }: Lag, timeMs: number): Error =>
   new Error(
-    `the backup was not running at ${timeText(timeMs)}: it had fallen behind, and read the changes of that ` +
-      `time later. The cluster had reached ${pointText(from)}` +
+    `the backup was not running at ${timeText(timeMs)}: it had fallen behind, ` +
+      `and only read those changes later. The cluster had reached ${pointText(from)}` +
       (last === undefined ? "" : `, and then ${pointText({ revision: last, timeMs: untilMs })}`) +
       ". Choose a revision with --at",
   );

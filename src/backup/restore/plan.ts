@@ -62,7 +62,7 @@ export async function usableAmong(
   at: Moment | undefined,
 ): Promise<Timeline[]> {
   const all = stored.filter(({ snapshots }) => snapshots.length > 0);
-  if (all.length === 0) throw new Error(`${archive.location} holds no complete snapshot`);
+  if (all.length === 0) throw new Error(`${archive.location} contains no complete snapshot`);
   const usable = name === "" ? all : await namedTimelines(archive, all, name);
   if (at === undefined || !(name === "" || isClusterId(name))) return usable;
   for (const later of stored.slice(stored.indexOf(usable.at(-1)!) + 1)) {
@@ -70,8 +70,9 @@ export async function usableAmong(
     const report = await inspectTimeline(archive, later);
     if (name !== "" && (report.clusterId ?? name.toLowerCase()) !== name.toLowerCase()) continue;
     throw new Error(
-      `timeline ${later.id} has no complete snapshot, so it cannot be restored: ${timelineText(report)}. ` +
-        `To take an older timeline, name it with --timeline:${await choicesText(archive, usable)}`,
+      `timeline ${later.id} has no complete snapshot, so it cannot be restored: ` +
+        `${timelineText(report)}. To restore an older timeline, ` +
+        `select it with --timeline:${await choicesText(archive, usable)}`,
     );
   }
   return usable;
@@ -103,7 +104,7 @@ async function namedTimelines(
   }
   if (named.length > 0) return named;
   throw new Error(
-    `there is no timeline ${name}. The backups hold:${await choicesText(archive, all)}`,
+    `there is no timeline ${name}. These backups are available:${await choicesText(archive, all)}`,
   );
 }
 
@@ -124,7 +125,7 @@ export async function planRestore(
     at,
   );
   if (last === timelines.at(-1)) return plan;
-  const skipped = `the later timeline ${timelines.at(-1)!.id} holds no key, and is not used`;
+  const skipped = `the later timeline ${timelines.at(-1)!.id} contains no keys, so it is not used`;
   return { ...plan, warning: plan.warning === undefined ? skipped : `${plan.warning}; ${skipped}` };
 }
 
@@ -161,7 +162,7 @@ async function planAmong(
     : fitting.length > 1 && !isOneHistory(await inspectTimelines(archive, timelines));
   if (isAmbiguous)
     throw new Error(
-      `several timelines fit; choose one with --timeline:${await choicesText(archive, timelines)}`,
+      `several timelines match; choose one with --timeline:${await choicesText(archive, timelines)}`,
     );
   if (plan !== undefined) {
     const isExact = exact.some(({ timeline }) => timeline === plan.timeline);
@@ -172,9 +173,9 @@ async function planAmong(
   const problem = isNewest
     ? "the newest changes cannot be restored, because their object or an object before them is missing; " +
       `the backup had reached ${pointText(timelines[0]!.end)}`
-    : `no backup holds ${at.timeMs === undefined ? `revision ${at.revision}` : timeText(at.timeMs)}`;
+    : `no backup covers ${at.timeMs === undefined ? `revision ${at.revision}` : timeText(at.timeMs)}`;
   throw new Error(
-    `${problem}. Choose one of these moments with --at:${await choicesText(archive, timelines)}`,
+    `${problem}. Choose one of these restore points with --at:${await choicesText(archive, timelines)}`,
   );
 }
 
@@ -210,11 +211,14 @@ const replaces = (later: TimelineReport, earlier: TimelineReport): boolean =>
 function warningOf({ timeline, at, target }: Plan, isExact: boolean): string | undefined {
   if (!isExact) {
     const end = pointText(timeline.newestRestorable()!);
-    return `the backup ends at ${end}, and lacks any writes from then until ${timeText(target.timeMs)}`;
+    return (
+      `the backup ends at ${end}, ` +
+      `so it does not include any writes between then and ${timeText(target.timeMs)}`
+    );
   }
   const isNewest = at.revision === undefined && at.timeMs === undefined;
   if (!isNewest || timeline.newest.revision <= target.revision) return undefined;
-  return `the cluster had reached ${pointText(timeline.newest)}, but the backup of that is incomplete`;
+  return `the cluster had reached ${pointText(timeline.newest)}, but the backup of that revision is incomplete`;
 }
 
 async function headWarningOf(archive: Archive, { timeline }: Plan): Promise<string | undefined> {
@@ -224,7 +228,10 @@ async function headWarningOf(archive: Archive, { timeline }: Plan): Promise<stri
     if (!(error instanceof DamagedObjectError)) throw error;
   });
   if (manifest?.keepsHead !== true) return undefined;
-  return "the store has no head of the last writer, so it is not known whether that stored later changes";
+  return (
+    "the head object of the last backup process is missing, " +
+    "so it is not known whether that process stored later changes"
+  );
 }
 
 async function planIn(

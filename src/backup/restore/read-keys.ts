@@ -42,7 +42,7 @@ export const readKeys = (
         bytes += record.length;
         if (newest.size > readKeysMax || bytes > readBytesMax)
           throw new Error(
-            `this is more than ${readKeysMax} keys or ${humanSize(readBytesMax)}: take a longer prefix`,
+            `cannot read more than ${readKeysMax} keys or ${humanSize(readBytesMax)} at once; use a longer prefix`,
           );
         const { key, value, lease, createRevision, modRevision } = decodeKeyValue(record);
         return { key, value, lease, createRevision, modRevision };

@@ -62,7 +62,8 @@ export interface Rebuilt extends Point {
 export async function rebuild(context: RestoreContext, plan: Plan, path: string): Promise<Rebuilt> {
   let first: DamagedObjectError | undefined;
   for (const span of plan.spans) {
-    if (first !== undefined) context.log.warn("restore tries another snapshot", { error: first });
+    if (first !== undefined)
+      context.log.warn("restore is trying another snapshot", { error: first });
     try {
       return await rebuildFrom(context, plan, span, path);
     } catch (error) {
@@ -79,7 +80,7 @@ class ReplayError extends DamagedObjectError {
   readonly revision: number;
 
   constructor(cause: DamagedObjectError, reached: Point) {
-    super(`${cause.message}; the backup is whole up to ${pointText(reached)}`);
+    super(`${cause.message}; the backup is intact up to ${pointText(reached)}`);
     this.revision = reached.revision;
   }
 }
@@ -125,7 +126,7 @@ async function rebuildFrom(
     });
     if (replay.revision !== plan.target.revision)
       throw new ReplayError(
-        new DamagedObjectError(`the backup lacks revision ${replay.revision + 1}`),
+        new DamagedObjectError(`the backup is missing revision ${replay.revision + 1}`),
         replay,
       );
     const warnings = [plan.warning, replay.auth.finish(context.users)];
@@ -167,7 +168,7 @@ async function checkSameHistory(
     const held = backend.get("key", revisionKey(main, sub, isDeletion));
     if (held === undefined ? revision <= compacted : equalBytes(held, record)) continue;
     throw new DamagedObjectError(
-      `${snapshotName(snapshot)} is of another cluster: it differs at revision ${revision}`,
+      `${snapshotName(snapshot)} belongs to another cluster: it differs at revision ${revision}`,
     );
   }
 }

@@ -74,7 +74,7 @@ export class Replay {
         this.#applyLeases(leaseChanges[next++]!);
       if (revision !== this.revision) {
         if (revision !== this.revision + 1)
-          throw new DamagedObjectError(`the backup lacks revision ${this.revision + 1}`);
+          throw new DamagedObjectError(`the backup is missing revision ${this.revision + 1}`);
         this.revision = revision;
         this.timeMs = timeMs;
         this.#sub = 0;
@@ -84,7 +84,7 @@ export class Replay {
       if (lease !== zeroId) this.#usedLeases.add(lease);
     }
     if (this.revision < Math.min(head.revision, this.#target.revision))
-      throw new DamagedObjectError(`the backup lacks revision ${this.revision + 1}`);
+      throw new DamagedObjectError(`the backup is missing revision ${this.revision + 1}`);
     for (const change of leaseChanges.slice(next)) this.#applyLeases(change);
     this.#ensureLeases();
     if (this.#isWithin(head)) this.#applyHead(head);

@@ -31,7 +31,7 @@ export async function resolveMoment(
     const candidates = candidatesOf(begun, peerUrls);
     if (candidates.length > 1) {
       const lines = candidates.map((report) => `\n  ${candidateText(report, peerUrls)}`);
-      throw new Error(`several timelines fit; choose one with --timeline:${lines.join("")}`);
+      throw new Error(`several timelines match; choose one with --timeline:${lines.join("")}`);
     }
   }
   return await planRestore(context, usable, at);

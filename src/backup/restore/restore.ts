@@ -87,7 +87,8 @@ function checkRoom(disk: Disk, { dataDirectory }: NewMember, bytes: number): voi
   const missing = bytes - disk.freeBytes(folder);
   if (missing > 0)
     throw new Error(
-      `${dataDirectory} needs ${humanSize(bytes)} for the database: free ${humanSize(missing)} more there`,
+      `${dataDirectory} needs ${humanSize(bytes)} for the database: ` +
+        `free ${humanSize(missing)} more on that disk`,
     );
 }
 

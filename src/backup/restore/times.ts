@@ -80,8 +80,9 @@ async function revisionIn(
   }
   if (outage === undefined) throw lagError(lag!, timeMs);
   throw new Error(
-    `the backup was not running at ${timeText(timeMs)}. It stopped at ` +
-      `${pointText(pair[0])} and went on at ${pointText(outage.start)}. Choose a revision with --at`,
+    `the backup was not running at ${timeText(timeMs)}. ` +
+      `It stopped at ${pointText(pair[0])} and resumed at ` +
+      `${pointText(outage.start)}. Choose a revision with --at`,
   );
 }
 
@@ -203,8 +204,9 @@ function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pai
 
 const backwards = (timeMs: number, revisions: readonly number[]): Error =>
   new Error(
-    `the times in the backup run backwards or leap around ${timeText(timeMs)}, because a writer's clock ` +
-      `was wrong. Choose --at with a revision near ${revisions.slice(0, 10).join(" or ")}`,
+    `the timestamps in the backup run backwards or jump near ${timeText(timeMs)}, ` +
+      "because the clock of a backup process was wrong. " +
+      `Choose --at with a revision near ${revisions.slice(0, 10).join(" or ")}`,
   );
 
 /**

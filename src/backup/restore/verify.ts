@@ -51,7 +51,7 @@ export const verifyBackup = (
     );
     if (live !== undefined && live.clusterId !== rebuilt.clusterId) {
       throw new Error(
-        `the backup is of cluster ${rebuilt.clusterId}, but the running cluster is ${live.clusterId}`,
+        `the backup belongs to cluster ${rebuilt.clusterId}, but the running cluster is ${live.clusterId}`,
       );
     }
     const asked = await askHashes(live?.members ?? [], rebuilt.revision);

@@ -75,7 +75,7 @@ async function readAnswer(response: http.IncomingMessage, bytesMax: number): Pro
   const chunks = new BytePieces();
   for await (const chunk of response as AsyncIterable<Buffer>) {
     if (chunks.length + chunk.length > bytesMax)
-      throw new Error(`the answer is longer than ${bytesMax} bytes`);
+      throw new Error(`the response is longer than ${bytesMax} bytes`);
     chunks.push(chunk);
   }
   const body = chunks.take();

@@ -90,7 +90,8 @@ export function containerRole(options: RoleOptions): RoleSource | undefined {
   const { protocol, hostname } = new URL(url);
   if (protocol === "http:" && !plainContainerHost.test(hostname))
     throw new Error(
-      "AWS_CONTAINER_CREDENTIALS_FULL_URI must use HTTPS, the loopback or the container's agent",
+      "AWS_CONTAINER_CREDENTIALS_FULL_URI must use HTTPS, " +
+        "a loopback address or the address of the container agent",
     );
   const fetch = async (): Promise<Temporary> => {
     const file = variable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE");
@@ -106,7 +107,7 @@ export function containerRole(options: RoleOptions): RoleSource | undefined {
 export function instanceRole(options: RoleOptions): RoleSource {
   const { variable } = options;
   if (variable("AWS_EC2_METADATA_DISABLED").toLowerCase() === "true")
-    throw new Error("the instance role is asked for, but AWS_EC2_METADATA_DISABLED is true");
+    throw new Error("the instance role was requested, but AWS_EC2_METADATA_DISABLED is true");
   const isIpv6 = variable("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE").toLowerCase() === "ipv6";
   const { origin: url } = new URL(
     urlIn(options, "AWS_EC2_METADATA_SERVICE_ENDPOINT") ??
@@ -128,7 +129,7 @@ export function instanceRole(options: RoleOptions): RoleSource {
     };
     const roles = `${url}/latest/meta-data/iam/security-credentials/`;
     const role = (await ask(options, roles, request)).toString().trim();
-    if (!/^[\w+=,.@-]+$/.test(role)) throw new Error(`${url} names no instance role`);
+    if (!/^[\w+=,.@-]+$/.test(role)) throw new Error(`${url} did not return an instance role`);
     return fromJson(url, await ask(options, roles + role, request));
   };
   return { fetch, outlivesExpiry: true };
@@ -233,6 +234,6 @@ function temporaryOf(url: string, fields: readonly unknown[]): Temporary {
   );
   const expiresMs = expiration === "" ? Infinity : Date.parse(expiration);
   if (accessKeyId === "" || secretAccessKey === "" || Number.isNaN(expiresMs))
-    throw new Error(`the answer of ${new URL(url).origin} holds no credentials`);
+    throw new Error(`the response from ${new URL(url).origin} contains no credentials`);
   return { accessKeyId, secretAccessKey, sessionToken, expiresMs };
 }

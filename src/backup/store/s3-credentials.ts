@@ -33,7 +33,7 @@ export function givenKeys(text: FlagText, aws: AwsEnvironment): CredentialProvid
   if (accessKeyId === "") return undefined;
   const secretAccessKey = text("s3-secret-key") || aws.variable("AWS_SECRET_ACCESS_KEY");
   if (secretAccessKey === "")
-    throw new Error("the S3 store needs credentials: the access key has no secret key");
+    throw new Error("the S3 storage needs credentials: an access key is set without a secret key");
   // A token belongs to its secret key. That of the shell must not go to a store with keys of its own.
   const isFromShell = text("s3-secret-key") === "";
   const sessionToken =

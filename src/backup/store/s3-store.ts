@@ -154,7 +154,7 @@ export class S3Store implements ObjectStore {
       if (textOf(page, "IsTruncated") !== "true") return;
       const next = textOf(page, "NextContinuationToken");
       if (next === "" || next === token)
-        throw new Error(`the listing of ${this.location} makes no progress`);
+        throw new Error(`the listing of ${this.location} is not making progress`);
       token = next;
     }
   }
@@ -168,8 +168,8 @@ export class S3Store implements ObjectStore {
     }
     if (page?.name === "Error") throw new TransientError(this.#refusalText(answer));
     if (this.#hasListed || answer.body.includes("<ListBucketResult"))
-      throw new TransientError(`${this.location} answered with a broken listing`);
-    throw new Error(`${this.location} does not answer like an S3 store: check the endpoint`);
+      throw new TransientError(`${this.location} returned an invalid listing`);
+    throw new Error(`${this.location} does not respond like an S3 server: check the endpoint`);
   }
 
   #pathOf(name: string): string {
@@ -255,7 +255,7 @@ export class S3Store implements ObjectStore {
     const code = textOf(refusal, "Code");
     const reason = code && ` ${quoteText(`${code}: ${textOf(refusal, "Message")}`.slice(0, 300))}`;
     const page = isSuccess(answer) ? " with an error page" : "";
-    return `${this.location} answered HTTP ${answer.status}${reason || page}`;
+    return `${this.location} returned HTTP ${answer.status}${reason || page}`;
   }
 }
 

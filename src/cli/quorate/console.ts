@@ -39,8 +39,8 @@ function readListener({ flags }: Call): { address: ConsoleAddress | undefined; s
   if (listen === "" || address !== undefined) return { address };
   throw new ExitError(
     128,
-    `--listen takes a loopback address such as 127.0.0.1:2378, not "${listen}"`,
-    "--public-url shares the console at another address",
+    `--listen must be a loopback address such as 127.0.0.1:2378, not "${listen}"`,
+    "to share the console at another address, use --public-url",
   );
 }
 
@@ -67,6 +67,6 @@ export async function runConsole(call: Call): Promise<void> {
   );
   keepRunning();
   call.out(
-    `The console for ${settings.endpoints.join(", ")} is at\n\n  ${url}\n\nCtrl-C stops it.\n`,
+    `The console for ${settings.endpoints.join(", ")} is at\n\n  ${url}\n\nPress Ctrl-C to stop it.\n`,
   );
 }

@@ -9,7 +9,7 @@ import { nodeDisk } from "../../io/host/node/index.ts";
 const indexUrl = new URL("../../../dist/console/playground/index.html", import.meta.url);
 
 export function writePlayground({ arguments: [folder = ""], flags, out }: Call): void {
-  if (folder === "") throw new ExitError(2, "name a folder for the page, such as ./playground");
+  if (folder === "") throw new ExitError(2, "specify a folder for the page, such as ./playground");
   try {
     out(`Open ${copyPage({ folder, force: flags.bool("force") })} in a browser.\n`);
   } catch (error) {

@@ -33,7 +33,7 @@ export const readNamedStore = (
 ): Promise<StoredMoment> =>
   withWorkspace(call, "restore", async (workspace) => {
     if (!call.flags.isChanged("to"))
-      throw new Error("--to is needed: the revision or time to go back to");
+      throw new Error("--to is required: specify the revision or time to revert to");
     const at = momentOf(call, "to");
     const timelines = await usableTimelines(workspace.archive, call.flags.string("timeline"), at);
     const plan = await planRestore(workspace, timelines, at).catch((error: unknown) => {

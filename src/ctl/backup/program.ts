@@ -124,7 +124,7 @@ const restore: CommandSpec = {
   arguments: (_command, [file]) =>
     file === undefined
       ? undefined
-      : `restore reads a backup store, and takes no file.\n` +
+      : "restore reads from backup storage, and does not accept a file.\n" +
         `For a snapshot file, run: quorate utl snapshot restore ${file}`,
   run: async (call) => (await import("./run/restore.ts")).restore(call),
 };

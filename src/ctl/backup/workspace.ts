@@ -109,13 +109,13 @@ export async function clusterOf(
 export function momentOf({ flags }: Call, name = "at"): Moment {
   if (!flags.isChanged(name)) return {};
   const moment = parseMoment(flags.string(name), nodeHost.clock.wallMs());
-  if (moment === undefined) throw new Error(`--${name} takes ${momentForms}`);
+  if (moment === undefined) throw new Error(`--${name} must be ${momentForms}`);
   return moment;
 }
 
 export function usersChoiceOf({ flags }: Call): UsersChoice | undefined {
   const choice = flags.string("users");
   if (choice === "before" || choice === "after") return choice;
-  if (choice !== "") throw new Error("--users takes before or after");
+  if (choice !== "") throw new Error("--users must be before or after");
   return undefined;
 }

@@ -27,7 +27,7 @@ export async function suggestPrefix(call: Call, etcd: Etcd): Promise<void> {
   // The user may be allowed to read this one key only.
   const below = await etcd.count({ prefix: key }).catch(() => 0);
   if ((below > 0 || key.endsWith("/")) && (await etcd.count(key)) === 0)
-    call.err("hint: add --prefix for all keys that begin with it\n");
+    call.err("hint: add --prefix to include all keys with this prefix\n");
 }
 
 /** The value of a flag that takes one of a few words. Undefined if it is empty. */
@@ -41,6 +41,7 @@ export function choiceOf<Choice extends string>(
   if (choice !== undefined || text === "") return choice;
   throw new ExitError(
     128,
-    `--${flag} takes ${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}, not ${escapeForTerminal(text)}`,
+    `--${flag} must be ${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}, ` +
+      `not ${escapeForTerminal(text)}`,
   );
 }

@@ -20,11 +20,11 @@ export async function withEtcd(
       if (!isCompacted(error)) throw error;
       const oldest = await etcd.maintenance.oldestRevision(call.arguments.at(-1));
       const hint = call.flags.get("from-backup")
-        ? "\nTo take the keys from a backup, add --from-backup"
+        ? "\nTo restore the keys from a backup, add --from-backup"
         : "";
       throw new ExitError(
         1,
-        `that history is compacted; the oldest revision left is ${oldest}${hint}`,
+        `that history is compacted; the oldest available revision is ${oldest}${hint}`,
       );
     });
   } catch (error) {

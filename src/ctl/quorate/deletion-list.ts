@@ -47,7 +47,7 @@ export async function deletionList(
     (a, b) => b.keys.length - a.keys.length || b.revision - a.revision,
   );
   const listed = call.flags.bool("full") ? sorted : sorted.slice(0, listedMax);
-  const lines = ["these deletions are not taken back, the largest first:"];
+  const lines = ["these deletions are not being undone (largest first):"];
   for (const deletion of listed) {
     const { revision, keys, isMove } = deletion;
     const what = `${keyCount(keys.length)}${isMove ? ", moved elsewhere" : ""}: ${keyList(keys)}`;
@@ -55,12 +55,12 @@ export async function deletionList(
     lines.push(`    ${commandForOne(call, deletion)}`);
   }
   if (listed.length < sorted.length)
-    lines.push(`  and ${sorted.length - listed.length} more, which --full lists`);
+    lines.push(`  and ${sorted.length - listed.length} more; use --full to list them`);
   const plain = deletions.filter(({ isMove }) => !isMove);
-  lines.push("this brings all of them back:", `    ${commandForAll(call, deletions, until)}`);
+  lines.push("to restore all of them, run:", `    ${commandForAll(call, deletions, until)}`);
   if (plain.length > 1 && plain.length < deletions.length && plain.every(isWhole))
     lines.push(
-      "this brings back all but the moved keys:",
+      "to restore all except the moved keys, run:",
       `    ${commandForAll(call, plain, until)}`,
     );
   return `${lines.join("\n")}\n`;

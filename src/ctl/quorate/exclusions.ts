@@ -25,14 +25,14 @@ export async function checkExclusions(call: Call, etcd: Etcd, plan: Plan): Promi
     const isPrefix = "prefix" in exclusion;
     const part = Buffer.from(isPrefix ? exclusion.prefix : exclusion);
     const similar = plan.changes.find(({ key }) => Buffer.from(key).includes(part));
-    const text = `--exclude ${escapeBytes(part)}${isPrefix ? "*" : ""} names no key`;
+    const text = `--exclude ${escapeBytes(part)}${isPrefix ? "*" : ""} does not match any key`;
     if (isPrefix && similar === undefined) call.err(`${text}\n`);
     else
       throw new ExitError(
         1,
         `nothing was changed, because ${text}` +
           (similar === undefined ? "" : `. It does not cover ${escapeBytes(similar.key)}`),
-        String.raw`give a whole key, or 'PREFIX*'. Commas separate keys; write \x2c for one in a key`,
+        String.raw`specify a whole key, or 'PREFIX*'. Commas separate keys; write \x2c for a comma in a key`,
       );
   }
 }

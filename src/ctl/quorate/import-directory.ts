@@ -25,7 +25,8 @@ export async function readDirectory(
   let entries = 0;
   const visit = async (parents: readonly string[]): Promise<void> => {
     for (const name of await namesIn(join(directory, ...parents))) {
-      if (++entries > entriesMax) throw new Error("more than 100,000 files. Import it in parts");
+      if (++entries > entriesMax)
+        throw new Error("the directory has more than 100,000 files. Import it in parts");
       const parts = [...parents, name];
       const path = join(directory, ...parts);
       const origin = escapeForTerminal(path);
@@ -35,7 +36,7 @@ export async function readDirectory(
       }
       // A link in an unpacked archive must not publish other files of this machine.
       if (!(await realpath(path)).startsWith(root))
-        throw new Error(`the link ${path} does not lead to something inside the directory`);
+        throw new Error(`the link ${path} does not point to anything inside the directory`);
       const stats = await stat(path);
       if (stats.isDirectory()) {
         await visit(parts);
@@ -43,7 +44,8 @@ export async function readDirectory(
       }
       if (!stats.isFile()) throw new Error(`${path} is not a regular file`);
       bytes += stats.size;
-      if (bytes > directoryBytesMax) throw new Error("more than 500 MiB. Import it in parts");
+      if (bytes > directoryBytesMax)
+        throw new Error("the directory contains more than 500 MiB. Import it in parts");
       const key = Buffer.concat([prefix, Buffer.from(parts.join(separator))]);
       keys.push({ key, value: await readFile(path), origin });
     }

@@ -23,7 +23,8 @@ export async function revisionOf(
 
 export async function neededRevisionOf(call: Call, etcd: Etcd, flag: string): Promise<number> {
   const revision = await revisionOf(call, etcd, flag);
-  if (revision === undefined) throw new ExitError(128, `say --${flag} with ${momentForms}`);
+  if (revision === undefined)
+    throw new ExitError(128, `--${flag} is required, and must be ${momentForms}`);
   return revision;
 }
 
@@ -45,7 +46,7 @@ export async function* pagesAt(call: Call, etcd: Etcd): AsyncGenerator<readonly 
   const revision = await revisionOf(call, etcd, "at");
   const onCompacted = (): void =>
     call.err(
-      "a compaction overtook the listing, so the remaining keys are from a later revision\n",
+      "the revision was compacted during the listing, so the remaining keys are from a later revision\n",
     );
   if (revision === undefined) return yield* scan(etcd, target, { onCompacted });
   for await (const { pairs } of etcd.list(target, { revision }).pages()) yield pairs;
@@ -60,7 +61,7 @@ async function resolve(
   const text = flags.string(flag);
   const moment = parseMoment(text, Date.now());
   if (moment === undefined) {
-    throw new ExitError(128, `--${flag} takes ${momentForms}; got "${escapeForTerminal(text)}"`);
+    throw new ExitError(128, `--${flag} must be ${momentForms}; got "${escapeForTerminal(text)}"`);
   }
   if ("revision" in moment) return { ...moment, isTime: false };
   const [local, utc] = [timeText(moment.timeMs, localTimeZone()), timeText(moment.timeMs)];
@@ -68,6 +69,6 @@ async function resolve(
   // A wrong time zone must not quietly mean "now".
   if (moment.timeMs > Date.now() + 60_000) throw new ExitError(128, `${time} is in the future`);
   const revision = await revisionAt(etcd, moment.timeMs);
-  err(`at ${time} the store was at revision ${revision}\n`);
+  err(`at ${time} the cluster was at revision ${revision}\n`);
   return { revision, isTime: true };
 }

@@ -39,9 +39,9 @@ function includeLeasedOf({ flags }: Call): PlanOptions["includeLeased"] {
 }
 
 const hints: Partial<Record<PlanNote["kind"], string>> = {
-  leased: "--live-leases includes them",
-  moved: "quorate undo REVISION takes back a whole transaction",
-  otherKeys: "quorate undo REVISION takes back a whole transaction",
+  leased: "add --live-leases to include them",
+  moved: "use quorate undo REVISION to undo a whole transaction",
+  otherKeys: "use quorate undo REVISION to undo a whole transaction",
 };
 
 interface RunOptions {
@@ -83,8 +83,8 @@ export async function runPlan(
   const [first = 0, ...later] = report.revisions;
   if (later.length > 0)
     call.err(
-      `this made ${later.length + 1} revisions, from ${first} to ${later.at(-1)}. ` +
-        `To take all of them back, revert the keys to revision ${first - 1}\n`,
+      `this created ${later.length + 1} revisions, from ${first} to ${later.at(-1)}. ` +
+        `To undo all of them, revert the keys to revision ${first - 1}\n`,
     );
   if (plan.changes.length > 0 || options.summary !== undefined) call.err(`${summary(report)}\n`);
   if (report.isComplete || (options.acceptsConflicts === true && report.error === undefined))
@@ -96,20 +96,21 @@ export async function runPlan(
 
 function failureHint({ conflicts, error }: Report): string {
   if (error instanceof Error && isTooLarge(error.cause))
-    return "make that value smaller, leave it out, or raise the server's limit. Then repeat the command";
+    return "make that value smaller, leave it out, or raise the server's limit. Then run the command again";
   return conflicts.length > 0
-    ? "repeat the command. For a key that keeps changing, add --exclude KEY to leave it, or " +
-        "--force to overwrite it"
-    : "the same command does what remains";
+    ? "run the command again. For a key that keeps changing, " +
+        "add --exclude KEY to skip it, or --force to overwrite it"
+    : "run the same command again to apply the remaining changes";
 }
 
 function splitHint(plan: Plan): string {
   const texts: Record<Remedy | "none", string> = {
-    liveLeases: "--live-leases takes back those keys too",
+    liveLeases: "add --live-leases to include those keys",
     partial: `--partial ${partialText(plan)}`,
     revert:
-      "later transactions built on this one. quorate revert PREFIX --prefix --to REVISION takes them back too",
-    none: "those keys are in use. Repeat the command when their owners have removed them",
+      "later transactions built on this one. To undo them too, " +
+      "run quorate revert PREFIX --prefix --to REVISION",
+    none: "those keys are in use. Run the command again when their owners have removed them",
   };
   return texts[remedyOf(plan) ?? "none"];
 }

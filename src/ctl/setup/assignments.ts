@@ -20,7 +20,7 @@ export function parseAssignments(words: readonly string[]): Map<string, string> 
       if (flag !== undefined && (at === 0 || flagTable.has(flag))) {
         values.set(flag, value);
         last = flag;
-      } else if (last === undefined) throw new UsageError("--set takes FLAG=VALUE");
+      } else if (last === undefined) throw new UsageError("--set must have the form FLAG=VALUE");
       else values.set(last, `${values.get(last)},${part}`);
     }
   }

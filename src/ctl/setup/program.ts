@@ -138,7 +138,7 @@ The backup storage flags of quorate restore override the member's settings.`,
   run: async (call) =>
     call.flags.bool("rehearse")
       ? (await import("./recover.ts")).rehearsal(call)
-      : Promise.reject(new UsageError("name the case: disk, quorum or restore")),
+      : Promise.reject(new UsageError("specify what to recover: disk, quorum or restore")),
   commands: [
     {
       use: "disk [options]",

@@ -35,7 +35,8 @@ function recoverWith(
     const member =
       (await readLocalMember()) ??
       refuse(
-        "this machine has no etcd.service. Run this on a member's machine; set a new one up with quorate install",
+        "this machine has no etcd.service. Run this command on a member's machine, " +
+          "or set up a new machine with quorate install",
       );
     process.umask(0o022);
     const { request, withStore, users } = await prepare(member);
@@ -51,14 +52,14 @@ function recoverWith(
 }
 
 async function ask({ out, input }: Call): Promise<void> {
-  out("Type yes to go on: ");
+  out("Type yes to continue: ");
   let answer = "";
   for await (const chunk of input?.() ?? []) {
     answer += Buffer.from(chunk).toString();
     if (answer.includes("\n") || answer.length > 100) break;
   }
   if (!/^y(?:es)?$/i.test(answer.split("\n")[0]!.trim()))
-    throw new ExitError(1, "nothing was done. In a script, give --yes");
+    throw new ExitError(1, "nothing was done. To confirm in a script, pass --yes");
 }
 
 const namesStore = ({ flags }: Call): boolean =>
@@ -99,7 +100,9 @@ async function restoreOptionsOf(
 ): Promise<RestoreOptions> {
   if (!hasStore(call, member))
     refuse(
-      `no backup is named: give --dir or --s3-bucket, or run this where a member has --${memberFlagPrefix}* settings, or after . ./admin.env`,
+      "no backup storage was specified. Pass --dir or --s3-bucket, " +
+        `run this command on a machine whose member has --${memberFlagPrefix}* settings, ` +
+        "or first run . ./admin.env",
     );
   const { momentOf, usersChoiceOf } = await loadWorkspace();
   return {
@@ -117,7 +120,7 @@ export const disk = (call: Call): Promise<void> =>
 export function quorum(call: Call): Promise<void> {
   const lost = [...new Set(call.flags.strings("lost"))];
   if (lost.length === 0)
-    throw new UsageError("name the members that are gone for good, such as --lost m2,m3");
+    throw new UsageError("specify the members that are permanently lost, such as --lost m2,m3");
   return recoverWith(call, async (member) => ({
     request: { kind: "quorum", ...commonRequest(call), lost },
     ...(hasStore(call, member) && { withStore: storeOf(call, member) }),
@@ -130,7 +133,8 @@ export function restoreCluster(call: Call): Promise<void> {
   const bump = flags.isChanged("bump-revision") ? flags.integer("bump-revision") : undefined;
   if (bump !== undefined && (bump < 1 || !flags.isChanged("at") || !flags.isChanged("timeline")))
     throw new UsageError(
-      "--bump-revision belongs to the command that the first member's restore prints",
+      "--bump-revision is only valid as part of the command " +
+        "that was printed when the first member was restored",
     );
   const wordsOf = (...names: string[]): string[] =>
     names

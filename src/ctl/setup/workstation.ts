@@ -68,7 +68,7 @@ function fileOf({ flags }: Call, flag: string, content: RegExp, what: string): s
   const path = flags.string(flag);
   if (path === "") return undefined;
   const text = readIfExists(path) ?? refuse(`--${flag}: ${path} does not exist`);
-  return content.test(text) ? text : refuse(`--${flag}: ${path} holds no ${what}`);
+  return content.test(text) ? text : refuse(`--${flag}: ${path} contains no ${what}`);
 }
 
 function credentialsOf(call: Call): string | undefined {
@@ -82,10 +82,13 @@ function credentialsOf(call: Call): string | undefined {
   );
   // The whole file goes to the machines, and ~/.aws/credentials may hold the keys of other accounts.
   if (file !== undefined && (file.match(/^\s*\[/gm)?.length ?? 0) > 1)
-    refuse("--s3-credentials-file has several profiles. Give a file with the backup's key alone");
+    refuse(
+      "--s3-credentials-file has several profiles. " +
+        "Use a file that contains only the credentials for the backup",
+    );
   if (id + secret === "") return file;
   if (file !== undefined || !/^\S+$/.test(id) || !/^\S+$/.test(secret))
-    refuse("give both --s3-access-key and --s3-secret-key, or else --s3-credentials-file");
+    refuse("pass both --s3-access-key and --s3-secret-key, or use --s3-credentials-file instead");
   return `[default]\naws_access_key_id=${id}\naws_secret_access_key=${secret}\n`;
 }
 
@@ -102,7 +105,7 @@ export function issue(call: Call): Promise<void> {
 
 export function renew(call: Call): Promise<void> {
   if (call.flags.bool("all") === call.arguments.length > 0)
-    throw new UsageError("name the members or users, or give --all");
+    throw new UsageError("specify the members or users, or pass --all");
   const days = daysOf(call);
   return changeFolder(call, () => ({ kind: "renew", names: call.arguments, days }));
 }
@@ -116,13 +119,15 @@ export function rotate(call: Call): Promise<void> {
       step,
       skipped: call.flags.strings("skip"),
     }));
-  if (word !== undefined) throw new UsageError("the steps are trust, switch and finish");
+  if (word !== undefined) throw new UsageError("the step must be trust, switch or finish");
   return reportingFailure(async () => {
     using folder = folderOf(call);
-    call.out(`trust   creates a new CA, and has everybody trust both
-switch  issues all certificates again, from the new CA
-finish  ends the trust in the old CA
-The next step is: quorate certs rotate-ca ${nextRotationStep(observeFolder(folder))}\n`);
+    call.out(
+      "trust   creates a new CA, and makes members and clients trust both CAs\n" +
+        "switch  reissues all certificates from the new CA\n" +
+        "finish  stops trusting the old CA\n" +
+        `The next step is: quorate certs rotate-ca ${nextRotationStep(observeFolder(folder))}\n`,
+    );
   });
 }
 

@@ -101,7 +101,8 @@ export function inspectDataDirectory(options: DirectoryOptions): DirectoryReport
   const wal = { disk, directory, ignoresMark: true };
   const snapDirectory = join(dataDirectory, "member/snap");
   const identity = readIdentity(wal);
-  if (identity === undefined) throw new Error(`${wal.directory} holds no readable log of a member`);
+  if (identity === undefined)
+    throw new Error(`${wal.directory} does not contain a readable write-ahead log`);
   const stored = readDatabase(disk, join(snapDirectory, "db"));
   const found = inspectPast(wal, snapDirectory, stored);
   const { correction, v2Keys = sampleOf([]), v2Writes = sampleOf([]) } = found;
@@ -284,11 +285,13 @@ function v2Refusals(keys: Sample, writes: Sample): Refusal[] {
   const such = ({ count, examples }: Sample): string =>
     `${count}, such as ${JSON.stringify(examples[0])}`;
   const causes = [
-    ...(keys.count > 0 ? [`the snapshot holds v2 keys (${such(keys)})`] : []),
+    ...(keys.count > 0 ? [`the snapshot contains v2 keys (${such(keys)})`] : []),
     ...(writes.count > 0
-      ? [`the log holds v2 writes (unexpected non-metadata legacy v2 requests: ${such(writes)})`]
+      ? [`the log contains v2 writes (unexpected non-metadata legacy v2 requests: ${such(writes)})`]
       : []),
   ];
-  const remedy = `start the old etcd and move what you need to the v3 API, then give up the v2 data with --${flag}`;
+  const remedy =
+    "start the old etcd and move the data that you need to the v3 API, " +
+    `then discard the v2 data with --${flag}`;
   return causes.map((cause) => ({ cause, remedy, flag }));
 }

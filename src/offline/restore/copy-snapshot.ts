@@ -59,7 +59,7 @@ async function copyBody(
   for (let at = 0; at < bodyBytes; at += pieceBytes) {
     const read = piece.subarray(0, Math.min(pieceBytes, bodyBytes - at));
     if (source.readInto(read, 0, read.length, at) < read.length) {
-      throw new UnusableFileError(`${source.path} became shorter while it was read`);
+      throw new UnusableFileError(`${source.path} was truncated while it was being read`);
     }
     if (!skipHashCheck) hash.update(read);
     target.write(read, at);
@@ -81,6 +81,6 @@ function compare(source: DiskFile, bodyBytes: number, digest: Uint8Array): void 
   if (saved.equals(digest)) return;
   const list = (bytes: Uint8Array): string => `[${[...bytes].join(" ")}]`;
   throw new UnusableFileError(
-    `expected sha256 ${list(saved)}, got ${list(digest)}: ${source.path} is not what was saved`,
+    `expected sha256 ${list(saved)}, got ${list(digest)}: ${source.path} has changed since it was saved`,
   );
 }

@@ -129,7 +129,8 @@ test("a snapshot with a wrong digest leaves the directory empty for the next att
   file.write(new Uint8Array(8), 20_000);
   file.close();
   const dataDirectory = newFolder();
-  const reason = /^expected sha256 \[.*\], got \[.*\]: \S*damaged\.db is not what was saved$/;
+  const reason =
+    /^expected sha256 \[.*\], got \[.*\]: \S*damaged\.db has changed since it was saved$/;
   const options = optionsFor(dataDirectory, { snapshotPath: damaged });
   await assert.rejects(restoreSnapshot(options), { message: reason });
   assert.deepEqual(nodeDisk.readdir(dataDirectory), []);

@@ -42,7 +42,7 @@ export async function writeInitialMembers(
 function bump(backend: FileBackend, newest: number, amount: number, log: Log): void {
   const revision = newest + amount;
   if (!Number.isSafeInteger(revision)) {
-    throw new Error(`--bump-revision=${amount} is too much: there are no revisions beyond 2^53`);
+    throw new Error(`--bump-revision=${amount} is too large: revisions cannot exceed 2^53`);
   }
   log.info("bumping latest revision", {
     "latest-revision": newest,

@@ -9,8 +9,8 @@ const pageOf = (reason: string, what: string): Metrics =>
 test("a wait that several members share is one finding, and a lost quorum is critical", () => {
   const pages = [pageOf("quorum-lost", "a, b"), pageOf("quorum-lost", "a, b"), pageOf("new", "c")];
   assert.deepEqual(autopilotFindings(pages), [
-    { severity: "critical", what: "the autopilot waits: a, b", advice: "run it" },
-    { severity: "warning", what: "the autopilot waits: c", advice: "run it" },
+    { severity: "critical", what: "the autopilot is waiting: a, b", advice: "run it" },
+    { severity: "warning", what: "the autopilot is waiting: c", advice: "run it" },
   ]);
 });
 

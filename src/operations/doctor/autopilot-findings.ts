@@ -22,7 +22,7 @@ export function autopilotFindings(pages: readonly Metrics[]): Finding[] {
   const waits = pages.flatMap((page) => page.labelsOf("quorate_autopilot_waiting"));
   const findings = waits.map(({ reason, what = "", advice = "" }) => ({
     severity: severities.get(reason) ?? "warning",
-    what: (backupReasons.has(reason) ? "" : "the autopilot waits: ") + escapeForTerminal(what),
+    what: (backupReasons.has(reason) ? "" : "the autopilot is waiting: ") + escapeForTerminal(what),
     advice: escapeForTerminal(advice),
   }));
   return [...new Map(findings.map((finding) => [finding.what, finding])).values()];
@@ -43,7 +43,7 @@ export function autopilotOf(pages: readonly MemberMetrics[]): Outcome {
   const piloted = pages.filter(
     ({ metrics }) => metrics.value("quorate_autopilot_changes_total") !== undefined,
   );
-  if (piloted.length === 0) return notApplicable("no member reports an autopilot");
+  if (piloted.length === 0) return notApplicable("no member reports that the autopilot is enabled");
   const names = piloted.map(({ name }) => name).toSorted();
   const findings = autopilotFindings(piloted.map(({ metrics }) => metrics));
   return { detail: names.join(", "), findings };

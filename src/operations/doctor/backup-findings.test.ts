@@ -47,7 +47,7 @@ test("the doctor judges the leader's backup, and names members without the flags
   assert.equal(found(metricsOf(), metricsOf({ safeUntilMs: 0 })), "");
   assert.equal(
     found(metricsOf({ safeUntilMs: nowMs - 120_000 })),
-    "warning m0 has not backed up the last 2m0s",
+    "warning m0 has not backed up the changes of the last 2m0s",
   );
   assert.match(found(metricsOf({ safeUntilMs: nowMs - 1_000_000 })), /^critical/);
   assert.match(
@@ -67,10 +67,10 @@ test("a follower with another folder, another key or no access is named", () => 
   const follower = (store: object): string => found(metricsOf(), metricsOf({}, store));
   assert.equal(
     follower({ location: "/c" }),
-    "warning m1 backs up to /c when it leads, but m0 to /b",
+    "warning m1 would back up to /c as the leader, but m0 backs up to /b",
   );
   assert.equal(follower({ key: "" }), "warning m1 has no encryption key for the backup, unlike m0");
-  assert.match(follower({ up: 0 }), /^warning m1 cannot use the backup store/);
+  assert.match(follower({ up: 0 }), /^warning m1 cannot access the backup storage/);
 });
 
 test("the doctor does not advise deleting the backup of another cluster", () => {

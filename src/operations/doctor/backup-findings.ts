@@ -7,17 +7,20 @@ import type { MemberMetrics } from "./pages.ts";
 const lateSeconds = 60;
 const veryLateSeconds = 900;
 const snapshotLateSeconds = 3600;
-const readTheLog = 'its log names the cause in the lines "backup failed and will try again"';
+const readTheLog =
+  'search the member\'s log for "backup failed and will try again" to find the cause';
 const sameFlags = "give every member the same --quorate-backup-* flags";
 export const lossAdvice =
-  "stop the programs that write; then restore, or run `quorate backup acknowledge TIMELINE` if the loss is " +
-  'intended (docs/recovery.md, "The cluster has lost data")';
+  "stop all clients that write. Then restore the backup, " +
+  "or run `quorate backup acknowledge TIMELINE` if the loss is " +
+  'intended (see "The cluster has lost data" in docs/recovery.md)';
 
 /** The doctor cannot tell a staging cluster from the cluster with the real data, so it never advises a deletion. */
 export const sharedFolderAdvice =
-  "keep both backups, because the other may be the only copy of your data; a restore needs --timeline. " +
-  "If one cluster was restored to replace the other, stop the old members. " +
-  "If both clusters are meant to run, give each cluster a folder of its own";
+  "keep both backups, because the other backup may be the only copy of your data; " +
+  "a restore needs --timeline. If one cluster was restored to replace the other, " +
+  "stop the old members. If both clusters are meant to run, " +
+  "give each cluster its own backup folder";
 
 const valueOf = ({ metrics }: MemberMetrics, name: string): number | undefined =>
   metrics.value(`quorate_backup_${name}`);
@@ -47,8 +50,8 @@ export function backupFindings(members: readonly MemberMetrics[]): Finding[] {
       {
         severity: isLeader ? "critical" : "warning",
         member,
-        what: `has no backup flags, so nothing is backed up ${isLeader ? "now that" : "when"} it leads`,
-        advice: `${sameFlags}, or run \`quorate backup\` beside the cluster`,
+        what: `has no backup flags, so nothing is backed up ${isLeader ? "now that" : "when"} it is the leader`,
+        advice: `${sameFlags}, or run \`quorate backup\` as a separate process`,
       },
     ];
   });
@@ -65,14 +68,15 @@ function followerFindings(follower: MemberMetrics, leader: MemberMetrics | undef
   if (own === undefined || isUp === undefined)
     return [
       unchecked(
-        `${follower.name} does not tell whether it can use the backup store`,
-        "compare its flags yourself",
+        `${follower.name} does not report whether it can access the backup storage`,
+        "compare its backup flags with those of the other members",
         "note",
       ),
     ];
   if (leaders !== undefined && own["location"] !== leaders["location"])
     return warn(
-      `backs up to ${own["location"]} when it leads, but ${leader!.name} to ${leaders["location"]}`,
+      `would back up to ${own["location"]} as the leader, ` +
+        `but ${leader!.name} backs up to ${leaders["location"]}`,
     );
   if (leaders !== undefined && own["key"] !== leaders["key"])
     return warn(
@@ -80,8 +84,8 @@ function followerFindings(follower: MemberMetrics, leader: MemberMetrics | undef
     );
   if (isUp === 1) return [];
   return warn(
-    `cannot use the backup store ${own["location"]}, which it needs when it leads`,
-    'its log names the cause in the line "backup store cannot be used"',
+    `cannot access the backup storage ${own["location"]}, so backups will fail if it becomes the leader`,
+    'search the member\'s log for "backup store cannot be used" to find the cause',
   );
 }
 
@@ -92,16 +96,18 @@ export function eventFindings(members: readonly MemberMetrics[]): Finding[] {
   const found: Finding[] = [];
   if ((valueOf(writer, "data_loss") ?? 0) > 0) {
     const what =
-      "the cluster has lost data: its backup holds writes that it lacks, as `quorate backup list` shows";
+      "the cluster has lost data: the backup contains writes that " +
+      "are missing from the cluster (see `quorate backup list`)";
     found.push({ severity: "critical", what, advice: lossAdvice });
   }
   if ((valueOf(writer, "other_clusters") ?? 0) > 0) {
-    const what = "another cluster backs up into the same folder, as `quorate backup list` shows";
+    const what = "another cluster backs up into the same folder (see `quorate backup list`)";
     found.push({ severity: "warning", what, advice: sharedFolderAdvice });
   }
   if (valueOf(writer, "gaps_total") || valueOf(writer, "last_gap_timestamp_seconds")) {
     const severity = secondsSince(writer, "last_gap") < 86_400 ? "warning" : "note";
-    const advice = "`quorate backup list` shows it; keep more history when you compact";
+    const advice =
+      "run `quorate backup list` to see the gap, and keep more history when you compact";
     found.push({ severity, member: writer.name, what: "has left a gap in the backup", advice });
   }
   return found;
@@ -119,16 +125,22 @@ function writerFindings(writer: MemberMetrics): Finding[] {
   const value = (name: string): number => valueOf(writer, name) ?? 0;
   const since = (name: string): number => secondsSince(writer, name);
   if (value("last_success_timestamp_seconds") === 0) {
-    if (value("failures_total") > 0) add("critical", "leads, and its backup has not succeeded yet");
-    else add("note", "is starting its backup", "ask again when the first snapshot is stored");
+    if (value("failures_total") > 0)
+      add("critical", "is the leader, and its backup has not succeeded yet");
+    else
+      add(
+        "note",
+        "is starting its backup",
+        "run the doctor again after the first snapshot has been stored",
+      );
     return found;
   }
   const age = since("last_success");
   const severity = lateness(age, value("interval_seconds"));
   if (severity !== undefined)
-    add(severity, `has not backed up the last ${formatDuration(age * 1000)}`);
+    add(severity, `has not backed up the changes of the last ${formatDuration(age * 1000)}`);
   const overdue = value("next_snapshot_timestamp_seconds") > 0 ? since("next_snapshot") : 0;
   if (overdue > snapshotLateSeconds)
-    add("warning", `is ${formatDuration(overdue * 1000)} late with its snapshot`);
+    add("warning", `is ${formatDuration(overdue * 1000)} late with its scheduled snapshot`);
   return found;
 }

@@ -33,8 +33,9 @@ export async function checkCertificates(
   const visited = urls.filter((url) => !covered.includes(url));
   const served = await Promise.all(visited.map((url) => servedChain(url, commandTimeoutMs)));
   const read = visited.filter((_, at) => served[at]!.length > 0);
-  const what = `only the expiry was checked at ${read.join(", ")}`;
-  const advice = "search those members' logs for `rejected connection` before you restart one";
+  const what = `only the certificate's expiry date was checked at ${read.join(", ")}`;
+  const advice =
+    "search those members' logs for `rejected connection` before you restart any of them";
   const names = reporting.map(({ name }) => name).toSorted();
   const own = names.length === 0 ? [] : [`files and handshakes of ${names.join(", ")}`];
   const dated = [...read, ...files];
@@ -55,7 +56,7 @@ const endsOf = (chain: Chain): number[] => chain.map(({ notAfterMs }) => notAfte
 
 function servedFindings(url: string, [leaf]: Chain): Finding[] {
   if (leaf !== undefined) return endFindings(`the certificate of ${url}`, leaf.notAfterMs);
-  const what = `the certificate of ${url} cannot be read from here`;
+  const what = `the certificate of ${url} cannot be read from this machine`;
   return [unchecked(what, "run the doctor on a member's machine", "note")];
 }
 
@@ -66,7 +67,8 @@ function ownFindings(cert: string, cacert: string, served: readonly Chain[]): Fi
   const inUse = [own, ...served].flatMap((chain) => pool.trustEndMs(chain) ?? []);
   const findingsOf = (path: string, { length }: Chain, endMs: number): Finding[] => {
     if (path === "") return [];
-    if (length === 0) return [unchecked(`${path} holds no PEM certificate`, "check the file")];
+    if (length === 0)
+      return [unchecked(`${path} does not contain a PEM certificate`, "check the file")];
     return endFindings(`the certificate in ${path}`, endMs);
   };
   const trustEndMs = inUse.length > 0 ? Math.min(...inUse) : Math.max(...endsOf(pool.certificates));

@@ -7,7 +7,8 @@ import { answering, followsLeader } from "./observation.ts";
 import { type MemberMetrics, releaseOf } from "./pages.ts";
 
 export const silenceAdvice =
-  "if its machine runs, read its log, and start it; else replace it (docs/recovery.md)";
+  "if its machine is up, check the member's log and start the member; " +
+  "otherwise replace the member (see docs/recovery.md)";
 const applyGapMax = 5000;
 const fullShare = 0.95;
 const nearlyFullShare = 0.8;
@@ -39,14 +40,14 @@ export function memberFindings(
   if (voters === 1) {
     found.push({
       severity: "note",
-      what: "a single member: its loss is the loss of the cluster",
+      what: "the cluster has a single voter, so losing that member means losing the cluster",
       advice: "add two members, or keep backups",
     });
   } else if (voters % 2 === 0) {
     found.push({
       severity: "note",
-      what: `${voters} voters survive no more failures than ${voters - 1}`,
-      advice: "an odd number is enough",
+      what: `a cluster with ${voters} voters tolerates no more failures than a cluster with ${voters - 1}`,
+      advice: "use an odd number of voters",
     });
   }
   return [...found, ...demotionFindings(members)];
@@ -65,10 +66,12 @@ function demotionFindings(members: readonly SeenMember[]): Finding[] {
   return [
     {
       severity: "warning",
-      what: `${learners.length} of ${members.length} members are learners: writes are acknowledged without them`,
+      what:
+        `${learners.length} of ${members.length} members are learners, ` +
+        "so writes are acknowledged without waiting for them",
       advice:
-        "if they were voters on etcd 3.5, the swap to Quorate 0.4.0 or older has undone their promotion. " +
-        `Run ${commands.join("; ")}`,
+        "if they were voters on etcd 3.5, the migration to Quorate 0.4.0 " +
+        `or older has undone their promotion. Run ${commands.join("; ")}`,
     },
   ];
 }
@@ -76,39 +79,52 @@ function demotionFindings(members: readonly SeenMember[]): Finding[] {
 export const notListening = (member: string): Finding => ({
   severity: "critical",
   member,
-  what: "does not answer: its machine is up, but nothing listens on its port",
-  advice: "start it; if it keeps failing, its log names the cause (docs/recovery.md)",
+  what: "does not respond: its machine is up, but nothing is listening on its port",
+  advice:
+    "start the member; if it keeps failing, check its log for the cause (see docs/recovery.md)",
 });
 
 export const notServing = (member: string): Finding => ({
   severity: "critical",
   member,
-  what: "runs, but does not serve",
-  advice: "see the other findings and its log",
+  what: "is running, but is not serving requests",
+  advice: "see the other findings, and check the member's log",
 });
 
 function silenceFinding({ member }: SeenMember): Finding {
   const name = nameOf(member);
   if (member.name === "") {
     const what = "was added and has never started";
-    return { severity: "warning", member: name, what, advice: "start it, or remove it" };
+    return {
+      severity: "warning",
+      member: name,
+      what,
+      advice: "start the member, or remove it from the cluster",
+    };
   }
   if (member.isLearner && member.name === "quorate-trial") {
-    const advice = "if that trial was killed, repeat its command or remove this member";
-    return { severity: "note", member: name, what: "is the learner of `quorate trial`", advice };
+    const advice =
+      "if that trial was killed, run the same trial command again or remove this member";
+    return {
+      severity: "note",
+      member: name,
+      what: "is a learner that was added by `quorate trial`",
+      advice,
+    };
   }
   if (member.clientUrls.length > 0) {
     const advice = silenceAdvice;
     const severity = member.isLearner ? "warning" : "critical";
-    return { severity, member: name, what: "does not answer", advice };
+    return { severity, member: name, what: "does not respond", advice };
   }
   return {
     severity: "critical",
     member: name,
     what: "has never started in this cluster",
     advice:
-      "start it. If it has run before, the others were bootstrapped again and it may hold the only copy " +
-      "of the earlier data: do not empty it (docs/recovery.md)",
+      "start the member. If it has run before, the other members were bootstrapped again, " +
+      "and this member may have the only copy of the earlier data, " +
+      "so do not empty its data directory (see docs/recovery.md)",
   };
 }
 
@@ -117,16 +133,17 @@ export const endpointFindings = (others: readonly EndpointAnswer[]): Finding[] =
     answer.status === undefined
       ? {
           severity: "warning",
-          what: `the endpoint ${answer.endpoint} does not answer: ${answer.problem}`,
-          advice: "correct --endpoints, or start what should listen there",
+          what: `the endpoint ${answer.endpoint} does not respond: ${answer.problem}`,
+          advice: "correct --endpoints, or start the member that should be listening there",
         }
       : {
           severity: "critical",
           what:
-            `the endpoint ${answer.endpoint} leads to member ` +
-            `${answer.status.memberId.toString(16)}, which is not in this cluster`,
+            `the endpoint ${answer.endpoint} belongs to member ${answer.status.memberId.toString(16)}, ` +
+            "which is not in this cluster",
           advice:
-            "clients with these endpoints write to two clusters; stop the wrong one, or correct the list",
+            "clients that use these endpoints write to two different clusters; " +
+            "stop the wrong cluster, or correct the list of endpoints",
         },
   );
 
@@ -134,10 +151,10 @@ export const twoVotersAdvice = "add a third member";
 
 export const noLeader: Finding = {
   severity: "critical",
-  what: "there is no leader: nothing can be written",
+  what: "there is no leader, so the cluster cannot accept writes",
   advice:
-    "start members until more than half run, and check that they reach each other; if they are gone for " +
-    'good, follow "Lost quorum" in docs/recovery.md',
+    "start members until a majority is running, and check that they can reach each other; " +
+    'if they are permanently lost, follow "Lost quorum" in docs/recovery.md',
 };
 
 /** Gives what an operator needs to choose the member that continues. */
@@ -148,9 +165,10 @@ export const leaderless = (
   severity: "note",
   member,
   what:
-    `runs without a leader, as a ${isLearner ? "learner" : "voter"} ` +
-    `at index ${index} and revision ${revision}`,
-  advice: "leave it running: a member that is started without a quorum answers no client",
+    "is running without a leader, " +
+    `as a ${isLearner ? "learner" : "voter"} at index ${index} and revision ${revision}`,
+  advice:
+    "leave it running, because a member that is started without a quorum does not respond to clients",
 });
 
 /** How far each member has come, while there is no leader. */
@@ -174,10 +192,10 @@ export function leaderFindings(members: readonly SeenMember[]): Finding[] {
         severity: member.isLearner && isCutOff ? "warning" : "critical",
         member: nameOf(member),
         what: isCutOff
-          ? `has no leader, although ${nameOf(leader.member)} leads: it is cut off`
-          : `follows ${its}, but others follow ${nameOf(leader.member)}: the cluster has split`,
+          ? `has no leader, although ${nameOf(leader.member)} is the leader: it is cut off from the cluster`
+          : `follows ${its}, but other members follow ${nameOf(leader.member)}: the cluster has split`,
         advice: isCutOff
-          ? "check the network, the firewall and the certificates between the peer URLs"
+          ? "check the network and the firewall between the peer URLs, and the peer certificates"
           : splitAdvice,
       };
     });
@@ -186,11 +204,11 @@ export function leaderFindings(members: readonly SeenMember[]): Finding[] {
   if (alive === Math.floor(voters.length / 2) + 1 && voters.length > 1) {
     found.push({
       severity: "critical",
-      what: `${alive} of ${voters.length} voters run: one more loss stops all writes`,
+      what: `${alive} of ${voters.length} voters are running, so one more failure will stop all writes`,
       advice:
         alive === voters.length
           ? twoVotersAdvice
-          : "bring the missing members back before anything else",
+          : "bring the missing members back before you do anything else",
     });
   }
   return found;
@@ -216,8 +234,10 @@ export function alarmsOf(members: readonly SeenMember[]): RaisedAlarm[] {
 function quotaFindings(members: readonly SeenMember[]): Finding[] {
   const quotas = new Set(members.flatMap(({ status }) => status?.databaseBytesMax || []));
   if (quotas.size <= 1) return [];
-  const what = "members differ in --quota-backend-bytes: the smallest quota stops all writes";
-  return [{ severity: "warning", what, advice: "give all the same value" }];
+  const what =
+    "members have different values for --quota-backend-bytes, " +
+    "so all writes stop when the smallest quota is reached";
+  return [{ severity: "warning", what, advice: "set the same value on all members" }];
 }
 
 const alarmFindings = (members: readonly SeenMember[], alarms: readonly RaisedAlarm[]): Finding[] =>
@@ -228,13 +248,13 @@ const alarmFindings = (members: readonly SeenMember[], alarms: readonly RaisedAl
       ? {
           severity: "critical",
           member,
-          what: "has no room: the cluster refuses writes",
+          what: "is out of space, so the cluster rejects writes",
           advice: "quorate space recover --dry-run",
         }
       : {
           severity: "critical",
           member,
-          what: "is named by the alarm CORRUPT: members hold different data, and writes are refused",
+          what: "has a CORRUPT alarm: members have different data, and the cluster rejects writes",
           advice: splitAdvice,
         };
   });
@@ -264,9 +284,11 @@ function holdFindings(versions: readonly string[], pages: readonly MemberMetrics
   return [
     {
       severity: "warning",
-      what: `the cluster version is still ${held}, so members can return to etcd ${held}`,
+      what: `the cluster version is still ${held}, so members can be rolled back to etcd ${held}`,
       advice:
-        "when you no longer need that, run quorate migrate confirm; it ends --quorate-hold-cluster-version. During a downgrade, finish or cancel that instead",
+        "when you no longer need to roll back, run quorate migrate confirm, " +
+        "which releases --quorate-hold-cluster-version. " +
+        "If a downgrade is in progress, finish or cancel the downgrade instead",
     },
   ];
 }
@@ -280,7 +302,8 @@ function sizeFindings(member: string, status: MemberStatus): Finding[] {
       severity: used >= fullShare ? "critical" : "warning",
       member,
       what: `has reached ${Math.round(used * 100)} % of its quota`,
-      advice: "quorate space shows what fills it; quorate space recover frees space",
+      advice:
+        "run `quorate space` to see what is using the space, and `quorate space recover` to free space",
     });
   }
   const free = databaseBytes - databaseBytesInUse;
@@ -288,8 +311,8 @@ function sizeFindings(member: string, status: MemberStatus): Finding[] {
     found.push({
       severity: "note",
       member,
-      what: "has a database file that is more than half free pages",
-      advice: "a defragmentation gives them back to the disk",
+      what: "has a database file in which more than half of the pages are free",
+      advice: "defragment the member to release that disk space",
     });
   }
   return found;
@@ -302,16 +325,17 @@ function roleFindings(member: string, status: MemberStatus): Finding[] {
     found.push({
       severity: "warning",
       member,
-      what: `is ${gap} entries behind what is committed`,
-      advice: "look at its disk and processor",
+      what: `has not yet applied ${gap} committed entries`,
+      advice: "check the member's disk and CPU usage",
     });
   }
   if (status.isLearner) {
     found.push({
       severity: "note",
       member,
-      what: "is a learner: it has no vote",
-      advice: "promote it when it has caught up, also if it was a voter on etcd 3.5",
+      what: "is a learner, so it does not vote",
+      advice:
+        "promote it when it has caught up; this is also necessary if it was a voter on etcd 3.5",
     });
   }
   return found;

@@ -27,9 +27,9 @@ export async function checkData(
   const absent = voters.filter(({ member }) => !comparable.some((one) => one.member === member));
   const findings: Finding[] = [];
   if (absent.length > 0) {
-    const what = `the data of ${namesOf(absent)} was not compared with the others'`;
+    const what = `the data of ${namesOf(absent)} was not compared with the other members' data`;
     findings.push(
-      unchecked(what, "run the doctor again when all members answer and have caught up"),
+      unchecked(what, "run the doctor again when all members respond and have caught up"),
     );
   }
   if (comparable.length < 2) return { detail: `revisions of ${namesOf(caughtUp)}`, findings };
@@ -60,14 +60,15 @@ async function servedFindings(
       const sides = sidesOf(asked, ({ keys }) => keys);
       const what = `members serve different keys at revision ${revision}: ${sides.join("; ")}`;
       const advice =
-        "their records are equal: stop the member that differs, delete its member/db.index, and start it";
+        "the stored records are identical, so rebuild the index: " +
+        "stop the member that differs, delete its member/db.index, and start it again";
       return sides.length > 1 ? [{ severity: "critical", what, advice }] : [];
     } catch (error) {
       problem = errorText(error);
     }
   }
   const what = `the keys that the members serve could not be compared: ${problem}`;
-  return [unchecked(what, "run the doctor again, as a user who may read all keys")];
+  return [unchecked(what, "run the doctor again as a user with permission to read all keys")];
 }
 
 async function describeKeys(
@@ -109,7 +110,7 @@ async function userFindings(
   const known = asked.filter(({ authRevision }) => authRevision !== undefined);
   if (known.some(({ authRevision }) => authRevision! < Math.max(...seen))) {
     const sides = sidesOf(known, ({ authRevision }) => `auth revision ${authRevision}`);
-    const what = `members hold different users or roles: ${sides.join("; ")}`;
+    const what = `members have different users or roles: ${sides.join("; ")}`;
     return [{ severity: "critical", what, advice: splitAdvice }];
   }
   if (known.length >= pages.length) return [];
@@ -121,7 +122,7 @@ function revisionFinding({ caughtUp, first }: Observation): Finding | undefined 
   const reached = Math.max(...caughtUp.map(({ member }) => first.get(member.id)!.revision));
   if (caughtUp.every(({ status }) => status.revision >= reached)) return undefined;
   const sides = sidesOf(caughtUp, ({ status }) => `revision ${status.revision}`);
-  const what = `members hold different data after the same log entries: ${sides.join("; ")}`;
+  const what = `members have different data after applying the same log entries: ${sides.join("; ")}`;
   return { severity: "critical", what, advice: splitAdvice };
 }
 
@@ -160,7 +161,7 @@ async function compareHashes(
       if (points.length > 1) continue;
       const { revision } = hashed[0]!;
       const sides = sidesOf(hashed, ({ hash }) => `hash ${hash}`);
-      const what = `members hold different data at revision ${revision}: ${sides.join("; ")}`;
+      const what = `members have different data at revision ${revision}: ${sides.join("; ")}`;
       return {
         detail: `revisions, and HashKV of ${namesOf(members)} at revision ${revision}`,
         findings: sides.length > 1 ? [{ severity: "critical", what, advice: splitAdvice }] : [],
@@ -169,7 +170,8 @@ async function compareHashes(
       problem = errorText(error);
     }
   }
-  const advice = "run the doctor again, or compare `etcdctl endpoint hashkv --cluster --rev N`";
+  const advice =
+    "run the doctor again, or compare the hashes with `etcdctl endpoint hashkv --cluster --rev N`";
   return {
     detail: `revisions of ${namesOf(members)}`,
     findings: [unchecked(`the members' hashes could not be compared: ${problem}`, advice)],

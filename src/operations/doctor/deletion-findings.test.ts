@@ -9,7 +9,7 @@ const found = async (newest: number, keysAt: (revision: number) => number | unde
 
 test("the last revision before a mass deletion is named", async () => {
   assert.deepEqual(await found(5000, (at) => (at <= 4321 ? at : at - 4322)), [
-    "most keys were deleted after revision 4321: 678 are left of 4321",
+    "most keys were deleted after revision 4321: 678 of 4321 keys remain",
   ]);
 });
 

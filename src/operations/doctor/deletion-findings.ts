@@ -49,13 +49,13 @@ export async function judgeDeletions(newest: number, count: Count): Promise<Outc
       if (there >= keys) [before, keys] = [middle, there];
       else after = middle;
     }
-    const what = `most keys were deleted after revision ${before}: ${now} are left of ${keys}`;
+    const what = `most keys were deleted after revision ${before}: ${now} of ${keys} keys remain`;
     const advice =
       'if that was not intended, follow "Wrong writes" in docs/recovery.md; the deletions may have begun earlier';
-    return { detail: "numbers of keys", findings: [{ severity: "note", what, advice }] };
+    return { detail: "key counts", findings: [{ severity: "note", what, advice }] };
   }
   return {
-    detail: `numbers of keys at some revisions from ${after} on; not their values`,
+    detail: `key counts at sampled revisions since ${after}; values were not checked`,
     findings: [],
   };
 }

@@ -52,7 +52,7 @@ export async function examine(etcd: Etcd, options: ExamineOptions): Promise<Repo
       const what = `the check "${name}" could not run: ${errorText(error)}`;
       return [
         name,
-        { detail: "", findings: [unchecked(what, "remove the cause, and run the doctor again")] },
+        { detail: "", findings: [unchecked(what, "fix the cause, and run the doctor again")] },
       ];
     }
   });
@@ -65,7 +65,7 @@ async function checksOf(etcd: Etcd, options: ExamineOptions): Promise<Checks> {
     const { members, otherEndpoints } = await surveyMembers(etcd, timeoutMs);
     const observation = await observe(etcd, members, timeoutMs);
     if (answering(observation.members).length === 0)
-      throw new Error("none of them gives its status");
+      throw new Error("no member reported its status");
     return await clusterChecks(etcd, options, observation, otherEndpoints);
   } catch (error) {
     return checksWithoutCluster(options, error);
@@ -98,16 +98,18 @@ async function checksWithoutCluster(
   const quorum = quorumFindings(answers);
   const reported = fileFindings(pages);
   const whileRunning = isAboutCredentials(error)
-    ? "members run, so check --user and its password, or --cacert, --cert and --key"
-    : "members run, but do not serve: see the other findings, and the members' logs";
+    ? "members are running, so check --user and its password, or --cacert, --cert and --key"
+    : "members are running, but are not serving requests; " +
+      "see the other findings, and check the members' logs";
   const advice = quorum
-    ? "with auth on, a login needs a quorum; run the doctor again when there is one"
+    ? "when auth is enabled, logging in requires a quorum; " +
+      "run the doctor again when the cluster has a quorum"
     : pages.length > 0 || (error instanceof Error && error.cause instanceof HandshakeError)
       ? whileRunning
-      : "check that members run, and check --endpoints, --user and the TLS flags; " +
-        "a member that was started without a quorum answers no client";
+      : "check that the members are running, and check --endpoints, --user and the TLS flags; " +
+        "a member that was started without a quorum does not respond to clients";
   const finding = unchecked(
-    `no member can be asked: ${connectionFailureOf(error) ?? errorText(error)}`,
+    `cannot query any member: ${connectionFailureOf(error) ?? errorText(error)}`,
     advice,
     quorum ? "note" : "critical",
   );
@@ -115,8 +117,8 @@ async function checksWithoutCluster(
   return {
     ...(Object.fromEntries(checkNames.map((name) => [name, outcome])) as Checks),
     ...(quorum && {
-      members: () => ({ detail: "by their metrics", findings: quorum.members }),
-      leader: () => ({ detail: "by the metrics", findings: [quorum.leader] }),
+      members: () => ({ detail: "based on their metrics", findings: quorum.members }),
+      leader: () => ({ detail: "based on the metrics", findings: [quorum.leader] }),
     }),
     space: () => ({ detail: "", findings: [finding, ...freeSpaceOf(pages).findings] }),
     certificates: () => checkCertificates([], { pages, reported }, access),
@@ -156,7 +158,7 @@ async function clusterChecks(
   });
   return {
     members: () => ({
-      detail: `${answering(members).length} of ${members.length} answer`,
+      detail: `${answering(members).length} of ${members.length} respond`,
       findings: [...memberFindings(members, causes), ...endpointFindings(otherEndpoints)],
     }),
     leader: () => ({
@@ -170,7 +172,7 @@ async function clusterChecks(
       findings: [...spaceFindings(members), ...freeSpace.findings],
     }),
     versions: () => ({
-      detail: `etcd's of ${present}; Quorate's of ${releaseNames || "no member"}`,
+      detail: `etcd version of ${present}; Quorate release of ${releaseNames || "no member"}`,
       findings: versionFindings(members, pages),
     }),
     certificates: () => checkCertificates(members, { pages, reported }, access),
@@ -220,8 +222,9 @@ const restartFindings = ({
 ];
 
 function withoutStore(pages: readonly MemberMetrics[]): Outcome {
-  const detail = "no store was named";
+  const detail = "no backup storage was specified";
   if (!pages.some(writesBackup)) return notApplicable(detail);
-  const advice = "name it with --dir or --s3-bucket, as for `quorate backup list`";
-  return { detail, findings: [unchecked("the backup store was not examined", advice, "note")] };
+  const advice =
+    "specify the backup storage with --dir or --s3-bucket, as you would for `quorate backup list`";
+  return { detail, findings: [unchecked("the backup storage was not checked", advice, "note")] };
 }

@@ -41,5 +41,5 @@ export const notApplicable = (detail: string): Outcome => ({
 
 /** For members whose data differs. */
 export const splitAdvice =
-  "stop the writers and copy every data directory before you replace a member: the majority may " +
-  "be the wrong side (docs/recovery.md)";
+  "stop all clients that write, and copy every data directory before you replace a member, " +
+  "because the majority may have the wrong data (see docs/recovery.md)";

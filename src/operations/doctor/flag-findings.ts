@@ -26,10 +26,18 @@ export const listOf = (members: readonly { name: string }[]): string =>
 type Risk = readonly [flag: string, applies: (value: string) => boolean, effect: string];
 
 const risks: readonly Risk[] = [
-  ["unsafe-no-fsync", isOn, "a power cut loses acknowledged writes"],
-  ["pre-vote", (value) => !isOn(value), "it can depose a healthy leader after a partition"],
-  ["strict-reconfig-check", (value) => !isOn(value), "a membership change can cost the quorum"],
-  ["max-wals", (value) => value === "0", "old logs fill the disk"],
+  ["unsafe-no-fsync", isOn, "acknowledged writes can be lost in a power failure"],
+  [
+    "pre-vote",
+    (value) => !isOn(value),
+    "it can force a healthy leader to step down after a network partition",
+  ],
+  [
+    "strict-reconfig-check",
+    (value) => !isOn(value),
+    "a membership change can cause a loss of quorum",
+  ],
+  ["max-wals", (value) => value === "0", "old write-ahead log files will fill the disk"],
   ["quota-backend-bytes", (value) => Number(value) < 0, "the database can fill the disk"],
 ];
 
@@ -70,20 +78,23 @@ export function flagsOutcome(
     if (typeof variables !== "string") configured.push({ name, metrics, ...variables });
     else
       unknown.push(
-        unchecked(`the flags of ${name} are unknown: ${variables}`, "check them yourself"),
+        unchecked(
+          `the flags of ${name} are unknown: ${variables}`,
+          "check the member's flags manually",
+        ),
       );
   }
   const hidden = configured.filter((member) => flagsOf(member).size === 0);
   if (hidden.length > 0) {
     const what = `the settings of ${listOf(hidden)} are not on the command line, so they were not checked`;
-    const advice = "compare their ETCD_* variables or configuration files yourself";
+    const advice = "compare their ETCD_* variables or configuration files manually";
     unknown.push(unchecked(what, advice, "note"));
   }
   const whole = listOf(configured.filter(({ settings }) => settings !== undefined));
   const partial = listOf(configured.filter(({ settings }) => settings === undefined));
   const details = [
     whole && `effective settings of ${whole}`,
-    partial && `command lines of ${partial}, not their variables`,
+    partial && `command lines of ${partial}, but not their environment variables`,
     historyDetail(pages.map(({ metrics }) => metrics)),
   ];
   const ofRestart = configured.flatMap(forceFindings);
@@ -99,8 +110,8 @@ function forceFindings(member: ConfiguredMember): Finding[] {
   if (!isOn(value)) return [];
   const effect =
     member.metrics.value("quorate_autopilot_changes_total") === undefined
-      ? "its next start removes all other members"
-      : "the autopilot obeys it only once, so it would not help after the next loss";
+      ? "its next start will remove all other members"
+      : "the autopilot applies this flag only once, so it would not help after the next loss of quorum";
   const what = `runs with --force-new-cluster=${value}: ${effect}`;
   return [{ severity: "warning", member: member.name, what, advice: removeAdvice }];
 }
@@ -112,9 +123,9 @@ export function flagFindings(members: readonly ConfiguredMember[]): Finding[] {
     ...timeoutFindings(all),
     ...sharedFlags.flatMap((flag): Finding[] => {
       const values = new Set(all.flatMap(({ flags }) => flags.get(flag) ?? []));
-      const what = `members differ in --${flag}: ${[...values].join(", ")}`;
+      const what = `members have different values for --${flag}: ${[...values].join(", ")}`;
       return values.size > 1
-        ? [{ severity: "warning", what, advice: "give all the same value" }]
+        ? [{ severity: "warning", what, advice: "set the same value on all members" }]
         : [];
     }),
     ...historyFindings(members.map(({ metrics }) => metrics)),
@@ -156,13 +167,13 @@ function timeoutFindings(members: readonly (ConfiguredMember & { flags: Flags })
   const { tripMs, given } = worst;
   const timeout =
     given === undefined ? "the default election timeout" : `--election-timeout=${given}`;
-  const what = `round trips of ${listOf(slow)} have taken up to ${tripMs} ms, too long for ${timeout}`;
+  const what = `peer round trips of ${listOf(slow)} have taken up to ${tripMs} ms, which is too long for ${timeout}`;
   const electionMs = Math.ceil(tripMs / 50) * 500;
   const remedy =
     electionMs > advisedElectionMsMax
-      ? "no election timeout makes up for round trips this long"
+      ? "raising the election timeout cannot compensate for round trips this long"
       : "if the network is that slow, run all members with " +
         `--heartbeat-interval=${electionMs / 10} --election-timeout=${electionMs}`;
-  const advice = `check the CPU first, because a starved member looks like a slow network; ${remedy}`;
+  const advice = `check the CPU first, because a lack of CPU time looks like a slow network; ${remedy}`;
   return [{ severity: slow.every(({ isFew }) => isFew) ? "note" : "warning", what, advice }];
 }

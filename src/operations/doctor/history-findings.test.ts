@@ -15,7 +15,7 @@ test("the member that knows the oldest time says how far undo reaches", () => {
   const members = [member({ days: 1 }), member({})];
   assert.deepEqual(
     [historyDetail(members), historyFindings(members)],
-    ["undo reaches back 30 days", []],
+    ["the undo history covers 30 days", []],
   );
   assert.equal(historyDetail([new Metrics("")]), "");
 });
@@ -25,5 +25,8 @@ test("a history shorter than its retention is reported, unless the cluster is yo
   assert.equal(historyFindings([member({ days: 1 })])[0]?.severity, "note");
   const [finding] = historyFindings([member({ days: 1 }), member({ days: 1, early: 2 })]);
   assert.equal(finding?.severity, "warning");
-  assert.match(finding.what, /reaches back 24 hours, not the 30 days/);
+  assert.match(
+    finding.what,
+    /covers only 24 hours, although --quorate-history-retention is 30 days/,
+  );
 });

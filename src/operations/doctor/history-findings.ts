@@ -27,7 +27,7 @@ function largest(members: readonly Metrics[], name: string): number | undefined 
 /** Empty if no member knows. */
 export function historyDetail(members: readonly Metrics[]): string {
   const reach = largest(members, "reach_seconds");
-  return reach === undefined ? "" : `undo reaches back ${spanText(reach)}`;
+  return reach === undefined ? "" : `the undo history covers ${spanText(reach)}`;
 }
 
 export function historyFindings(members: readonly Metrics[]): Finding[] {
@@ -43,13 +43,17 @@ export function historyFindings(members: readonly Metrics[]): Finding[] {
   const reach = largest(members, "reach_seconds") ?? 0;
   // A young cluster has all the history that it ever had.
   if (reach >= retention || revision("compact") <= 1) return [];
-  const what = `undo reaches back ${spanText(reach)}, not the ${spanText(retention)} of --quorate-history-retention`;
+  const what =
+    `the undo history covers only ${spanText(reach)}, ` +
+    `although --quorate-history-retention is ${spanText(retention)}`;
   if ((largest(members, "early_compactions_total") ?? 0) > 0) {
     const advice =
-      "history went early for lack of room: raise --quota-backend-bytes or the memory, or shorten the retention; `quorate top` shows what fills it";
+      "history was compacted early because space was running out. Raise --quota-backend-bytes, " +
+      "add memory, or shorten the retention; `quorate top` shows what is using the space";
     return [{ severity: "warning", what, advice }];
   }
   const advice =
-    "history was compacted, by a client or before the members last started; it grows back unless that happens again";
+    "history was compacted by a client, or before the members last started; " +
+    "it will build up again unless it is compacted early again";
   return [{ severity: "note", what, advice }];
 }

@@ -33,9 +33,11 @@ const ofFlags = (line: string, metrics = ""): string[] =>
 
 test("a wrong clock is found, and a slow answer is not taken for one", () => {
   assert.deepEqual(ofAnswer("", 100_000), []);
-  assert.match(ofAnswer("").join(), /clock of m is unknown/);
-  assert.deepEqual(ofAnswer("", 115_000), ["has a clock 5 s ahead of this machine's"]);
-  assert.deepEqual(ofAnswer("", 90_000), ["has a clock 10 s behind this machine's"]);
+  assert.match(ofAnswer("").join(), /clock of m could not be checked/);
+  assert.deepEqual(ofAnswer("", 115_000), [
+    "has a clock that is 5 s ahead of this machine's clock",
+  ]);
+  assert.deepEqual(ofAnswer("", 90_000), ["has a clock that is 10 s behind this machine's clock"]);
 });
 
 test("slow syncs are found, by the median while there are few, and a missing metric is named", () => {
@@ -51,16 +53,19 @@ test("slow syncs are found, by the median while there are few, and a missing met
   assert.deepEqual(ofAnswer(oneSlow(5) + fast), []);
   assert.match(
     ofAnswer(oneSlow(100) + fast).join(),
-    /256 ms for one in a hundred syncs of its log/,
+    /256 ms for the slowest 1% of its write-ahead log syncs/,
   );
-  assert.match(ofAnswer(histogram(log, 0.256, 5) + fast).join(), /half of the syncs/);
+  assert.match(
+    ofAnswer(histogram(log, 0.256, 5) + fast).join(),
+    /half of its write-ahead log syncs/,
+  );
   assert.match(ofAnswer(histogram(log, 0.008) + histogram(database, 1)).join(), /commits/);
-  assert.deepEqual(ofAnswer(fast), [`m has no metric ${log}`]);
+  assert.deepEqual(ofAnswer(fast), [`m does not report the metric ${log}`]);
 });
 
 test("round trips are held against the member's own election timeout", () => {
   const metrics = histogram("etcd_network_peer_round_trip_time_seconds", 0.2);
-  assert.match(ofFlags("etcd", metrics).join(), /200 ms, too long for the default/);
+  assert.match(ofFlags("etcd", metrics).join(), /200 ms, which is too long for the default/);
   assert.match(ofFlags("etcd -election-timeout=1500", metrics).join(), /--election-timeout=1500/);
   assert.deepEqual(ofFlags("etcd --election-timeout 5000", metrics), []);
 });
@@ -105,7 +110,7 @@ test("slow round trips give one finding, whose advice has an upper limit", () =>
   );
   assert.match(
     advice(3.2768, 1.6384).join("\n"),
-    /^check the CPU .*no election timeout makes up.*$/,
+    /^check the CPU .*election timeout cannot compensate.*$/,
   );
 });
 

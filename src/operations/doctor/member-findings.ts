@@ -16,37 +16,52 @@ const syncs = [
   {
     metric: "etcd_disk_wal_fsync_duration_seconds",
     secondsMax: 0.128,
-    subject: "syncs of its log",
-    advice: "put the log on a faster disk of its own (--wal-dir)",
+    subject: "write-ahead log syncs",
+    advice: "put the write-ahead log on a faster, dedicated disk (--wal-dir)",
   },
   {
     metric: "etcd_disk_backend_commit_duration_seconds",
     secondsMax: 0.512,
-    subject: "commits of its database",
+    subject: "database commits",
     advice:
-      "put the data directory on a faster disk, or give the member more CPU if it is short of that",
+      "put the data directory on a faster disk, or give the member more CPU if its CPU usage is high",
   },
 ] as const;
 
 export function clockFindings({ name, clockMs, askedMs, answeredMs }: MemberMetrics): Finding[] {
   if (clockMs === undefined)
     return [
-      unchecked(`the clock of ${name} is unknown: it sends no Date header`, "check NTP there"),
+      unchecked(
+        `the clock of ${name} could not be checked, because its response has no Date header`,
+        "check NTP on that machine",
+      ),
     ];
   // The header names a whole second, at some moment between the request and the answer.
   const aheadMs = Math.max(0, clockMs - answeredMs) + Math.min(0, clockMs + 1000 - askedMs);
   if (Math.abs(aheadMs) <= clockDifferenceMsMax) return [];
   const how = `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? "ahead of" : "behind"}`;
-  const advice = "let NTP set both: certificates, logs and times of revisions go by them";
-  return [{ severity: "warning", member: name, what: `has a clock ${how} this machine's`, advice }];
+  const advice =
+    "synchronize both clocks with NTP, because certificates, logs and revision timestamps depend on them";
+  return [
+    {
+      severity: "warning",
+      member: name,
+      what: `has a clock that is ${how} this machine's clock`,
+      advice,
+    },
+  ];
 }
 
 export const diskFindings = ({ name, metrics }: MemberMetrics): Finding[] =>
   syncs.flatMap(({ metric, secondsMax, subject, advice }) => {
     const count = metrics.value(`${metric}_bucket`, 'le="+Inf"');
     if (count === undefined)
-      return unchecked(`${name} has no metric ${metric}`, "check its disk yourself");
-    const [share, which] = count < samplesMin ? [0.5, "half of the"] : [0.99, "one in a hundred"];
+      return unchecked(
+        `${name} does not report the metric ${metric}`,
+        "check the member's disk manually",
+      );
+    const [share, which] =
+      count < samplesMin ? [0.5, "half of its"] : [0.99, "the slowest 1% of its"];
     const seconds = metrics.quantile(metric, share) ?? 0;
     if (seconds < secondsMax) return [];
     const what = `waits up to ${Math.round(seconds * 1000)} ms for ${which} ${subject}`;
@@ -65,8 +80,8 @@ export function freeSpaceOf(pages: readonly MemberMetrics[]): Outcome {
       if (free >= copy + spareBytes) return [];
       const what = `has only ${humanSize(free)} free on the disk of its ${directory} directory`;
       const advice =
-        `free ${humanSize(copy + spareBytes - free)} more, or enlarge the volume: ` +
-        "a full disk stops its writes";
+        `free ${humanSize(copy + spareBytes - free)} more, or enlarge the volume, ` +
+        "because the member cannot write when the disk is full";
       return [{ severity: free < walSegmentBytes ? "critical" : "warning", member, what, advice }];
     }),
   );

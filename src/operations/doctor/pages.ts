@@ -63,9 +63,9 @@ export async function readVariables(
       "/debug/vars",
       pageOptions(access),
     );
-    if (status !== 200) return `/debug/vars answers with status ${status}`;
+    if (status !== 200) return `/debug/vars returned status ${status}`;
     const { cmdline, "quorate.settings": settings } = JSON.parse(text) as Record<string, unknown>;
-    if (!Array.isArray(cmdline)) return "/debug/vars has no command line";
+    if (!Array.isArray(cmdline)) return "/debug/vars does not include the command line";
     const entries = Object.entries(settings ?? {}).map(
       ([name, value]) => [name, String(value)] as const,
     );

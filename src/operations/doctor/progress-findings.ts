@@ -26,7 +26,7 @@ export async function checkProgress(
       findings: found.length > 0 ? found : await listFindings(etcd, following, timeoutMs),
     };
   }
-  const what = "progress was not checked: no member follows a leader";
+  const what = "progress was not checked, because no member is following a leader";
   return { detail, findings: [unchecked(what, "run the doctor again when there is a leader")] };
 }
 
@@ -40,7 +40,9 @@ function indexFinding(
     return {
       severity: "critical",
       member: nameOf(member),
-      what: `has committed entry ${committed}, but the leader only ${leaderIndex}: their logs differ`,
+      what:
+        `has committed entry ${committed}, ` +
+        `but the leader has only committed entry ${leaderIndex}, so their logs differ`,
       advice: splitAdvice,
     };
   }
@@ -51,9 +53,11 @@ function indexFinding(
   return {
     severity: isStuck && !member.isLearner ? "critical" : "warning",
     member: nameOf(member),
-    what: `is ${gap} entries behind the others after ${after}${isStuck ? ", and has applied none" : ""}`,
+    what:
+      `is still ${gap} entries behind the other members after ` +
+      `${after}${isStuck ? ", and has not applied any entries in that time" : ""}`,
     advice:
-      "look at its disk, its processor and its link to the leader; it may be receiving a snapshot",
+      "check the member's disk, CPU usage and connection to the leader; it may be receiving a snapshot",
   };
 }
 
@@ -72,7 +76,8 @@ async function readFinding(
       severity: "critical",
       member: nameOf(member),
       what: `cannot serve a linearizable read: ${errorText(error)}`,
-      advice: "check that it and the leader reach each other's peer URLs, in both directions",
+      advice:
+        "check that the member and the leader can reach each other's peer URLs, in both directions",
     };
   }
 }
@@ -96,6 +101,7 @@ async function listFindings(
     if (new Set(lists.map(([, ids]) => ids)).size < 2) return [];
   }
   const what = `members list different voters: ${lists.map(([name, ids]) => `${name} lists ${ids}`).join("; ")}`;
-  const advice = "do not promote the member that only some list; remove it, and add it again";
+  const advice =
+    "do not promote the member that is missing from some of the lists; remove it, and add it again";
   return [{ severity: "critical", what, advice }];
 }

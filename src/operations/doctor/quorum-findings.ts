@@ -23,7 +23,7 @@ export function quorumFindings(
         {
           severity: "critical",
           member,
-          what: `does not answer: ${page}`,
+          what: `does not respond: ${page}`,
           advice: silenceAdvice,
         },
       ];

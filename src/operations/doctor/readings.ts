@@ -56,9 +56,9 @@ async function readAllMetrics(
   for (const { name, page } of await Promise.all(answers)) {
     if (typeof page !== "string") pages.push(page);
     else {
-      const what = `does not show /metrics, so its clock, disk, repairs and backup are unknown: ${page}`;
+      const what = `does not serve /metrics, so its clock, disk, repairs and backup could not be checked: ${page}`;
       const advice =
-        "check them yourself; --skip clocks,disks,flags,repairs,backup,restart leaves them out";
+        "check them manually; to skip these checks, pass --skip clocks,disks,flags,repairs,backup,restart";
       missing.push({ ...unchecked(what, advice), member: name });
     }
   }

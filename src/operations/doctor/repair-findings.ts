@@ -18,16 +18,17 @@ export function repairUnderWay({ name, metrics }: MemberMetrics): Finding | unde
     return {
       severity: "critical",
       member: name,
-      what: "is damaged, and waits for a quorum of the others to repair it",
-      advice: "leave it running, and start the members that its log names in `waiting-for`",
+      what: "is damaged, and is waiting for a quorum of the other members to repair it",
+      advice:
+        "leave it running, and start the members that are listed under `waiting-for` in its log",
     };
   }
   if (!isAt(metrics, "clearing") && !isAt(metrics, "refilling")) return undefined;
   return {
     severity: "critical",
     member: name,
-    what: "is being repaired: it neither serves nor votes until it has its data again",
-    advice: "leave it running, and stop no other member meanwhile",
+    what: "is being repaired, and will not serve requests or vote until it has its data again",
+    advice: "leave it running, and do not stop any other member until the repair has finished",
   };
 }
 
@@ -39,14 +40,16 @@ export function repairFindings({ name, metrics, clockMs, askedMs }: MemberMetric
   const hasFiles = metrics.value("quorate_repair_damaged_files") === 1;
   const isRecent = ageSeconds < recentSeconds;
   if (!isRecent && !hasFiles) return [];
-  const times = count === 1 ? "once," : `${count} times, last`;
-  const files = hasFiles ? "; delete member/*.damaged when you know that no data is missing" : "";
+  const times = count === 1 ? "once," : `${count} times, most recently`;
+  const files = hasFiles
+    ? "; delete member/*.damaged once you are sure that no data is missing"
+    : "";
   return [
     {
       severity: isRecent ? "warning" : "note",
       member: name,
       what: `was repaired ${times} ${formatDuration(ageSeconds * 1000)} ago`,
-      advice: `check its disk; its log names the damage in "repaired this member"${files}`,
+      advice: `check its disk, and search its log for "repaired this member" to see what was damaged${files}`,
     },
   ];
 }

@@ -7,7 +7,8 @@ import type { MemberMetrics } from "./pages.ts";
 
 const dayMs = 86_400_000;
 const repairAdvice =
-  'restart no member until it is corrected ("A bad or expired certificate" in docs/recovery.md)';
+  "do not restart any member until this is fixed (see " +
+  '"A bad or expired certificate" in docs/recovery.md)';
 
 export interface FileFindings {
   /** What concerns TLS, including an expiry that is still ahead. */
@@ -37,11 +38,11 @@ export function fileFindings(pages: readonly MemberMetrics[]): FileFindings {
 const rejectedFindings = ({ name: member, metrics }: MemberMetrics) =>
   metrics.labelsOf("quorate_rejected_file_info").map(({ effect, flag = "", reason }) => {
     const isTls = /(?:cert|trusted-ca|crl)-file$/.test(flag);
-    const cause = effect === "refused" ? "its peers would refuse" : "it cannot use";
+    const cause = effect === "refused" ? "its peers would reject" : "it cannot use";
     const what = `would not come back after a restart: ${cause} its --${flag}: ${reason}`;
     const advice = isTls
       ? repairAdvice
-      : "correct the file; the member's user must be able to read it";
+      : "fix the file, and make sure that the user that runs the member can read it";
     return { isTls, finding: { severity: "critical", member, what, advice } satisfies Finding };
   });
 
@@ -57,8 +58,9 @@ const expiryFindings = ({ name: member, metrics }: MemberMetrics) =>
 export function endFindings(subject: string, endMs: number): Finding[] {
   const days = Math.floor((endMs - Date.now()) / dayMs);
   if (days >= 30) return [];
-  const what = days < 0 ? `${subject} has expired` : `${subject} ends in ${days} days`;
-  const advice = "renew the file: members read their own at each handshake";
+  const what = days < 0 ? `${subject} has expired` : `${subject} expires in ${days} days`;
+  const advice =
+    "renew the certificate; members reload their own certificate files at each handshake";
   return [{ severity: days < 7 ? "critical" : "warning", what, advice }];
 }
 
@@ -74,7 +76,7 @@ const handshakeFindings = (page: MemberMetrics): Finding[] =>
       direction === "to"
         ? `cannot open new connections to the peer at ${host}: ${reason}`
         : `refuses new peer connections from ${host}: ${reason}`,
-    advice: `open connections hide a bad certificate; ${repairAdvice}`,
+    advice: `connections that are already open keep working with a bad certificate; ${repairAdvice}`,
   }));
 
 /** Explains a member without a status, if the others' handshakes with it fail. */
@@ -86,7 +88,7 @@ export function refusedPeer(
   const failure = pages.flatMap(failuresOf).find(({ host = "" }) => hosts.includes(host));
   if (failure === undefined) return undefined;
   const reason = escapeForTerminal(failure["reason"] ?? "");
-  const what = `does not serve, and handshakes with its host fail: ${reason}`;
+  const what = `is not serving requests, and TLS handshakes with its host are failing: ${reason}`;
   return { severity: "critical", member: nameOf(member), what, advice: repairAdvice };
 }
 
@@ -98,12 +100,14 @@ export function restartOutcome(
   const isKnown = ({ member }: SeenMember): boolean =>
     pages.some((page) => page.name === nameOf(member) && reportsFiles(page));
   const [known, unknown] = [members.filter(isKnown), members.filter((seen) => !isKnown(seen))];
-  const what = `whether ${namesOf(unknown)} would come back after a restart is unknown`;
-  const advice = "restart one member at a time, and run the doctor after each";
+  const what = `could not check whether ${namesOf(unknown)} would come back after a restart`;
+  const advice = "restart one member at a time, and run the doctor after each restart";
   if (known.length === 0 && findings.length === 0)
-    return notApplicable("no member reports on its files");
+    return notApplicable("no member reports the state of its files");
   return {
-    detail: `files, handshakes and flags of ${namesOf(known) || "no member"}; not later edits of flags or variables`,
+    detail:
+      `files, handshakes and flags of ${namesOf(known) || "no member"}; ` +
+      "later edits to flags or variables were not checked",
     findings: unknown.length === 0 ? findings : [...findings, unchecked(what, advice, "note")],
   };
 }

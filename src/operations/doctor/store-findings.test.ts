@@ -44,15 +44,15 @@ test("a backup is late only beyond its own interval", () => {
   assert.equal(found(timeline(7, minutesAgo(3))), "");
   assert.match(found(timeline(7, minutesAgo(5))), /^warning: .* ends at revision 7, 5m0s ago/);
   assert.match(found(timeline(7, minutesAgo(30))), /^critical/);
-  assert.match(found(timeline(10, minutesAgo(30))), /^warning: nothing was written .* 30m0s/);
+  assert.match(found(timeline(10, minutesAgo(30))), /^warning: nothing has been written .* 30m0s/);
   assert.match(found(timeline(7, minutesAgo(30), { intervalMs: undefined })), /^note/);
 });
 
 test("only a timeline of this cluster and its history counts", () => {
-  assert.match(found(), /^critical: the store holds nothing/);
+  assert.match(found(), /^critical: the backup storage has no restorable backup/);
   assert.match(found(timeline(10, nowMs, { clusterId: "c2" })), /^critical: .*1 other timelines/);
   assert.match(found(timeline(10, nowMs, { newestRestorable: undefined })), /^critical/);
-  assert.match(found(timeline(99, nowMs)), /^critical: .*another history/);
+  assert.match(found(timeline(99, nowMs)), /^critical: .*a different history/);
   assert.match(found(timeline(5, nowMs), timeline(10, nowMs)), /^warning: 2 timelines/);
   assert.equal(found(timeline(99, minutesAgo(60)), timeline(10, nowMs)), "");
 });
@@ -75,17 +75,20 @@ test("one event gives one finding: a loss until it is acknowledged, and a gap fo
   assert.equal(found(timeline(99, minutesAgo(9000), { lostBy: "c2" }), next), "");
   assert.match(
     found(timeline(5, minutesAgo(2)), { ...next, lastGapMs: nowMs }),
-    /^warning: a writer found a gap.*$/,
+    /^warning: the backup process found a gap.*$/,
   );
-  assert.match(found({ ...next, lastGapMs: minutesAgo(60) }), /^warning: a writer found a gap/);
+  assert.match(
+    found({ ...next, lastGapMs: minutesAgo(60) }),
+    /^warning: the backup process found a gap/,
+  );
   assert.equal(found({ ...next, lastGapMs: minutesAgo(25 * 60) }), "");
 });
 
 test("without a cluster, the store's last moment is named", async () => {
   const findingsText = async (...timelines: TimelineReport[]): Promise<string> =>
     (await describeStore(() => Promise.resolve(timelines)))[0]!.what;
-  assert.match(await findingsText(), /holds no backup/);
-  assert.match(await findingsText(timeline(7, nowMs)), /t1 \(up to revision 7 of 2026-01-01/);
+  assert.match(await findingsText(), /contains no backup/);
+  assert.match(await findingsText(timeline(7, nowMs)), /t1 \(up to revision 7 at 2026-01-01/);
   assert.match(
     await findingsText(timeline(7, nowMs, { newestRestorable: undefined })),
     /no complete/,
@@ -122,6 +125,9 @@ test("an absent member that holds a later restore is named before somebody start
       nowMs,
       absent: [{ name, peerUrls: [`https://${name}:2380`] }],
     }).findings.flatMap(({ severity, advice }) => (severity === "critical" ? advice : []));
-  assert.match(criticalWithout("m1").join(), /^choose a side before you start it/);
+  assert.match(
+    criticalWithout("m1").join(),
+    /^decide which data to keep before you start this member/,
+  );
   assert.deepEqual(criticalWithout("m2"), []);
 });

@@ -24,7 +24,13 @@ const uploadMs = 5000;
 const rereadMs = 1000;
 const snapshotAgeSecondsMax = 86_400;
 const gapAgeMsMax = 86_400_000;
-const checkWriter = "check that the writer runs and uses this store; its log names any failure";
+const gapAdvice =
+  "run `quorate backup list` to see what can be restored, and keep more history when you compact";
+const separateAdvice =
+  "use separate backup storage for each cluster that has the same bootstrap flags";
+const checkWriter =
+  "check that the backup process is running and uses this backup storage, " +
+  "and check its log for failures";
 
 export interface StoreFacts {
   readonly timelines: readonly TimelineReport[];
@@ -102,8 +108,9 @@ export function judgeStore(facts: StoreFacts): Outcome {
       timelines.length === own.length
         ? ""
         : `; it has ${timelines.length - own.length} other timelines`;
-    const what = `the store holds nothing that restores cluster ${clusterId}${others}`;
-    const advice = "run `quorate backup save` now; `quorate backup list` shows what is there";
+    const what = `the backup storage has no restorable backup of cluster ${clusterId}${others}`;
+    const advice =
+      "run `quorate backup save` now; `quorate backup list` shows the existing backups";
     return {
       detail: `${timelines.length} timelines`,
       findings: [{ severity: "critical", what, advice }, ...findings],
@@ -114,10 +121,8 @@ export function judgeStore(facts: StoreFacts): Outcome {
   );
   const earlier = written.findLast((one) => one !== timeline);
   if (earlier !== undefined && earlier.lastWriteMs >= timeline.firstWriteMs) {
-    const what =
-      `${written.length} timelines of this cluster id are in use; ` +
-      `only ${timeline.id} was checked`;
-    findings.push(unchecked(what, "give clusters with equal bootstrap flags a store each"));
+    const what = `${written.length} timelines with this cluster ID are in use; only ${timeline.id} was checked`;
+    findings.push(unchecked(what, separateAdvice));
   }
   findings.push(...restoreFindings(own[0]!, facts), ...neighbourFindings(timeline, facts));
   // A hole is the same event as its gap.
@@ -128,21 +133,20 @@ export function judgeStore(facts: StoreFacts): Outcome {
   ) {
     findings.push({
       severity: "warning",
-      what: `a writer found a gap in the backup at ${new Date(timeline.lastGapMs).toISOString()}`,
-      advice:
-        "`quorate backup list` shows what can be restored; keep more history when you compact",
+      what: `the backup process found a gap in the backup at ${new Date(timeline.lastGapMs).toISOString()}`,
+      advice: gapAdvice,
     });
   }
   for (const { firstRevision, lastRevision } of timeline.holes.slice(-3)) {
-    const what = `revisions ${firstRevision} to ${lastRevision} cannot be restored from the store`;
+    const what = `revisions ${firstRevision} to ${lastRevision} cannot be restored from the backup`;
     findings.push({
       severity: "warning",
       what,
-      advice: "`quorate backup verify --all` checks the rest",
+      advice: "run `quorate backup verify --all` to check the rest of the backup",
     });
   }
   return {
-    detail: `timeline ${timeline.id} restores revision ${restorable.revision}; its data was not read`,
+    detail: `timeline ${timeline.id} can be restored up to revision ${restorable.revision}; its data was not read`,
     findings: [...freshnessFindings(timeline, facts), ...findings],
   };
 }
@@ -164,8 +168,10 @@ function restoreFindings(
     if (restored === undefined) return [];
     const what = `was restored from the backup, and wrote timeline ${endText(restored)}; the running members have the data from before that restore`;
     const advice =
-      "choose a side before you start it: if it still has the restored data, the autopilot then stops the running members, " +
-      'and their newer writes go out of service. See "Old machines return after a restore" and ' +
+      "decide which data to keep before you start this member. " +
+      "If it still has the restored data, the autopilot will stop the running members, " +
+      "and their newer writes will no longer be served. " +
+      'See "Old machines return after a restore" and ' +
       '"Go back to the data from before a restore" in docs/recovery.md';
     return [{ severity: "critical", member: escapeForTerminal(name), what, advice }];
   });
@@ -185,7 +191,7 @@ const neighbourFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts
 const lossFindings = (lost: readonly TimelineReport[]): Finding[] =>
   lost.map((timeline) => ({
     severity: "critical",
-    what: `the cluster has lost data: it lacks writes of timeline ${endText(timeline)}`,
+    what: `the cluster has lost data: it is missing writes from timeline ${endText(timeline)}`,
     advice: lossAdvice.replace("TIMELINE", timeline.id),
   }));
 
@@ -196,11 +202,12 @@ export async function describeStore(readStore: ReadStore): Promise<Finding[]> {
   const candidates = candidatesOf(timelines);
   const what =
     last === undefined
-      ? "the store holds no backup"
+      ? "the backup storage contains no backup"
       : candidates.length > 1
-        ? `a restore must choose among these timelines: ${candidates.map((one) => candidateText(one)).join("; ")}`
-        : `the store's last timeline of ${timelines.length} is ${endText(last)}`;
-  const note = unchecked(what, "`quorate backup list` shows what can be restored", "note");
+        ? "to restore, you must choose one of these timelines: " +
+          `${candidates.map((one) => candidateText(one)).join("; ")}`
+        : `the latest timeline in the backup storage (of ${timelines.length} in total) is ${endText(last)}`;
+  const note = unchecked(what, "run `quorate backup list` to see what can be restored", "note");
   // A restore leaves the mark of a loss behind, but gives the cluster a new id.
   const lost = timelines.filter(({ lostBy }) => lostBy && lostBy === (last!.clusterId ?? lostBy));
   return [note, ...lossFindings(lost)];
@@ -209,7 +216,7 @@ export async function describeStore(readStore: ReadStore): Promise<Finding[]> {
 const endText = ({ id, newestRestorable: end }: TimelineReport): string =>
   end === undefined
     ? `${id} (no complete snapshot)`
-    : `${id} (up to revision ${end.revision} of ${new Date(end.timeMs).toISOString()})`;
+    : `${id} (up to revision ${end.revision} at ${new Date(end.timeMs).toISOString()})`;
 
 const latenessOf = ({ intervalMs = 0 }: TimelineReport, timeMs: number, nowMs: number) =>
   lateness((nowMs - timeMs) / 1000, intervalMs / 1000 + heartbeatSeconds);
@@ -221,10 +228,11 @@ function freshnessFindings(timeline: TimelineReport, facts: StoreFacts): Finding
     formatDuration(Math.max(0, Math.round((nowMs - atMs) / 1000)) * 1000);
   if (revision > revisionAfter) {
     const what =
-      `the backup has revision ${revision}, but the cluster only ${revisionAfter}: ` +
-      `it holds another history`;
+      `the backup has revision ${revision}, but the cluster is only at ` +
+      `revision ${revisionAfter}, so the backup belongs to a different history`;
     const advice =
-      "the cluster was bootstrapped again or restored, or another shares the store; keep that timeline";
+      "keep that timeline. Either the cluster was bootstrapped again or restored, " +
+      "or another cluster uses the same backup storage";
     return [{ severity: "critical", what, advice }];
   }
   const isSnapshotsOnly = timeline.intervalMs === undefined;
@@ -232,16 +240,18 @@ function freshnessFindings(timeline: TimelineReport, facts: StoreFacts): Finding
     if (isSnapshotsOnly || latenessOf(timeline, timeline.lastWriteMs, nowMs) === undefined)
       return [];
     const what =
-      `nothing was written to the store for ${ago(timeline.lastWriteMs)}, ` +
-      `so the next write is in no backup`;
+      `nothing has been written to the backup storage for ${ago(timeline.lastWriteMs)}, ` +
+      "so new writes will not be backed up";
     return [{ severity: "warning", what, advice: checkWriter }];
   }
   const what =
     `the backup ends at revision ${revision}, ${ago(timeMs)} ago; ` +
-    `the cluster is at ${revisionBefore}`;
+    `the cluster is at revision ${revisionBefore}`;
   if (isSnapshotsOnly) {
     const severity = nowMs - timeMs > snapshotAgeSecondsMax * 1000 ? "warning" : "note";
-    return [{ severity, what, advice: "`quorate backup` stores every change" }];
+    return [
+      { severity, what, advice: "run `quorate backup` to back up every change continuously" },
+    ];
   }
   const severity = latenessOf(timeline, timeMs, nowMs) ?? (hasWaited ? "warning" : undefined);
   return severity === undefined ? [] : [{ severity, what, advice: checkWriter }];

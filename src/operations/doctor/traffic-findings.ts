@@ -18,9 +18,10 @@ export const limitsFileFindings = (page: MemberMetrics): Finding[] =>
 const rejectedFile = ({ name }: MemberMetrics): Finding => ({
   severity: "warning",
   member: name,
-  what: "has rejected its limits file: the old limits are in force, and it would not start again",
+  what: "has rejected its limits file: the old limits still apply, and the member would fail to restart",
   advice:
-    'correct the file of --quorate-limits-file; the log line "failed to reload limits" names the mistake',
+    "fix the file in --quorate-limits-file; " +
+    'search the member\'s log for "failed to reload limits" to find the error',
 });
 
 export async function checkTraffic(
@@ -36,26 +37,27 @@ export async function checkTraffic(
   for (const answer of asked) {
     const { member } = answer;
     if (answer.problem !== undefined) {
-      const what = `does not say who calls it: ${answer.reason}`;
+      const what = `did not report its client traffic: ${answer.reason}`;
       findings.push({ ...unchecked(what, "run `quorate traffic` as root", "note"), member });
       continue;
     }
     const overload = culpritText(answer.report);
     if (overload !== undefined) {
-      const advice = "see `quorate traffic`; stop that client, or limit it (docs/overload.md)";
+      const advice =
+        "run `quorate traffic` for details, then stop that client or limit it (see docs/overload.md)";
       findings.push({ severity: "warning", member, what: overload, advice });
     }
     for (const quota of answer.report.quotas) {
       const prefix = escapeBytes(quota.prefix);
       if (prefix.endsWith("*") && quota.isCounted && quota.keys === 0) {
-        const what = `the limited prefix ${prefix} matches no key, because * is no wildcard`;
-        const advice = "remove the * in the file of --quorate-limits-file";
+        const what = `the limited prefix ${prefix} does not match any key, because * is not a wildcard`;
+        const advice = "remove the * from the prefix in the limits file (--quorate-limits-file)";
         byPrefix.set(prefix, { severity: "warning", what, advice });
       }
       if (fillOf(quota) < nearlyFull) continue;
       const what = `the prefix ${prefix} is at ${Math.floor(100 * fillOf(quota))} % of its limit`;
       const advice =
-        "delete keys below it, or raise its limit in the file of --quorate-limits-file";
+        "delete keys under that prefix, or raise its limit in the limits file (--quorate-limits-file)";
       byPrefix.set(prefix, { severity: "warning", what, advice });
     }
   }

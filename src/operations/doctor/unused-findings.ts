@@ -18,27 +18,28 @@ export async function unusedFindings(
     member,
     what: `has a second data directory, which it does not use: ${directory}`,
     advice:
-      "if keys are missing, they may be there. Save a snapshot and copy it out of the container, because " +
-      "the directory in use may not be on a volume. Then follow docs/bitnami.md to switch directories",
+      "if keys are missing, they may be in that directory. " +
+      "Save a snapshot and copy it out of the container, because the directory in " +
+      "use may not be on a volume. Then follow docs/bitnami.md to switch directories",
   }));
   const stale = having("root-password-stale").map(([name]) => name);
   if (stale.length > 0)
     findings.push({
       severity: "note",
-      what: `root's password is not the one in --quorate-root-password-file of ${stale.join(", ")}`,
+      what: `root's password does not match the --quorate-root-password-file of ${stale.join(", ")}`,
       advice:
-        "the file counts only while auth is off; put the present password into it, " +
-        "or change root's with `etcdctl user passwd root`",
+        "the file is only used while auth is disabled; put the current password in the file, " +
+        "or change root's password with `etcdctl user passwd root`",
     });
   const [member] = having("root-password-variable")[0] ?? [];
   if (member === undefined) return findings;
   try {
     if (await etcd.auth.isEnabled()) return findings;
   } catch (error) {
-    const what = `whether auth is enabled is unknown: ${errorText(error)}`;
+    const what = `could not check whether auth is enabled: ${errorText(error)}`;
     return [...findings, unchecked(what, "run `etcdctl auth status`")];
   }
-  const what = "is given ETCD_ROOT_PASSWORD, but auth is off, so anybody can read and write";
+  const what = "has ETCD_ROOT_PASSWORD set, but auth is disabled, so anybody can read and write";
   const advice = "restart with --quorate-root-password-file, or remove the variable";
   return [...findings, { severity: "warning", member, what, advice }];
 }

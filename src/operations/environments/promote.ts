@@ -30,7 +30,8 @@ export async function planPromotion(
     if (!missing.delete(latin1FromBytes(compared.name))) continue;
     if (compared.result === "leased")
       throw new OperationError(
-        `${escapeBytes(compared.name)} has a lease, so it belongs to a running process and is not promoted`,
+        `${escapeBytes(compared.name)} cannot be promoted, ` +
+          "because it has a lease and therefore belongs to a running process",
       );
     if (compared.result === "different") changes.push(changeOf(environments.target, compared));
     if (missing.size === 0) break;
@@ -48,8 +49,9 @@ export function whyTooLarge(changes: readonly Change[]): string | undefined {
   const undoing = changes.map((change) => ({ ...change, wanted: change.current }));
   if ([changes, undoing].every((each) => [...batchesOf(each)].length <= 1)) return undefined;
   return (
-    `${keyCount(changes.length)} are too much for one transaction, which takes 128 keys, ` +
-    "and 1 MiB of new or of replaced values. Choose fewer keys"
+    `cannot fit ${keyCount(changes.length)} into one transaction, ` +
+    "which is limited to 128 keys, " +
+    "1 MiB of new values and 1 MiB of replaced values. Choose fewer keys"
   );
 }
 
@@ -76,5 +78,7 @@ export async function applyPromotion(etcd: Etcd, changes: readonly Change[]): Pr
     (change, at) => (answer.results[at]?.[0]?.modRevision ?? 0) !== expected(change),
   );
   const keys = written.map(({ key }) => escapeBytes(key)).join(", ");
-  throw new OperationError(`nothing was promoted, because somebody wrote ${keys} meanwhile`);
+  throw new OperationError(
+    `nothing was promoted, because another client changed ${keys} in the meantime`,
+  );
 }

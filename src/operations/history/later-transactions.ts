@@ -59,5 +59,5 @@ export async function searchLater(
   const sawReadableKeys = await searchHistory(etcd, allKeys, revisions, visit);
   if (sawReadableKeys && !mayHideKeys(allKeys, revisions.permissions)) return [];
   if (!sawReadableKeys) await searchHistory(etcd, target, revisions, visit);
-  return [`whether later transactions built on this one is not known: ${unreadHistory}`];
+  return [`could not check whether later transactions built on this one: ${unreadHistory}`];
 }

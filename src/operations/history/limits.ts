@@ -34,7 +34,7 @@ async function checkQuota(etcd: Etcd, bytes: number): Promise<void> {
   const free = Math.max(0, status.databaseBytesMax - status.databaseBytesInUse);
   if (bytes <= free) return;
   throw new OperationError(
-    `this writes ${humanSize(bytes)}, and the quota leaves ${humanSize(free)}. ` +
+    `this would write ${humanSize(bytes)}, but only ${humanSize(free)} of the quota is free. ` +
       "Recover space or raise --quota-backend-bytes",
   );
 }
@@ -61,8 +61,8 @@ async function probe(etcd: Etcd, change: Change): Promise<void> {
 
 export const tooLargeError = ({ key, wanted, origin }: Change, cause: Error): OperationError =>
   new OperationError(
-    `${origin === undefined ? "" : `${origin}: `}the value of ${escapeBytes(key)} has ` +
-      `${humanSize(wanted?.value.length ?? 0)}, more than the server's --max-request-bytes ` +
-      `(${cause.message})`,
+    `${origin === undefined ? "" : `${origin}: `}the value of ` +
+      `${escapeBytes(key)} is ${humanSize(wanted?.value.length ?? 0)}, ` +
+      `which exceeds the server's --max-request-bytes (${cause.message})`,
     { cause },
   );

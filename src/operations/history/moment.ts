@@ -75,11 +75,13 @@ function dateMs(text: string, nowMs: number, timeZone: string | undefined): numb
     .filter((ms) => offsetMsAt(writtenMs - ms, timeZone) === ms)
     .map((ms) => writtenMs - ms);
   if (first === undefined)
-    throw new OperationError(`there was no ${day} ${time}: the clocks were set forward`);
+    throw new OperationError(
+      `the time ${day} ${time} does not exist, because the clocks were set forward`,
+    );
   if (second === undefined) return first;
   const both = [first, second].map((ms) => timeText(ms, timeZone ?? localTimeZone()));
   throw new OperationError(
-    `${day} ${time} came twice, because the clocks were set back. Say ${both.join(" or ")}`,
+    `${day} ${time} occurred twice, because the clocks were set back. Specify ${both.join(" or ")}`,
   );
 }
 

@@ -7,7 +7,8 @@ import { batchesOf } from "./batches.ts";
 
 export const namedKeysMax = 5;
 
-export const unreadHistory = "the history of all keys is too long, or not yours to read";
+export const unreadHistory =
+  "the history of all keys is too long, or you do not have permission to read it";
 
 export const keyCount = (count: number): string => `${count} ${count === 1 ? "key" : "keys"}`;
 
@@ -25,7 +26,7 @@ export function keyList(
 
 /** The warning of a plan that goes on although later transactions built on what it takes back. */
 export const laterChangesStay = (keys: readonly { readonly key: Uint8Array }[]): string =>
-  `later transactions built on this one, and their changes stay in ${keyList(keys)}`;
+  `later transactions built on this one, and their changes to ${keyList(keys)} are kept`;
 
 /** What a change does to the key's lease. Undefined if no lease is involved. */
 export function leaseNote({ current, wanted, endedLease }: Change): string | undefined {
@@ -38,16 +39,16 @@ export function leaseNote({ current, wanted, endedLease }: Change): string | und
 }
 
 const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
-  leased: "for having a lease, as locks do",
-  expired: "because the lease has ended",
-  claim: "for belonging to a lock or an election",
-  excluded: "as asked",
-  exists: "for being there already",
-  moved: "for being moved, by a transaction that also put a key",
-  earlier: "for being deleted earlier",
-  compacted: "because the last value is compacted",
-  terminating: "because every version that is left has a deletionTimestamp",
-  controlled: "for Kubernetes to make again",
+  leased: "because leased keys, such as locks, belong to a running process",
+  expired: "because the lease has expired or been revoked",
+  claim: "as part of a lock or an election",
+  excluded: "as requested",
+  exists: "to avoid overwriting existing values",
+  moved: "as part of a move (the same transaction also put a key)",
+  earlier: "as part of an earlier deletion",
+  compacted: "because the last value has been compacted",
+  terminating: "because every remaining version has a deletionTimestamp",
+  controlled: "for Kubernetes to recreate",
 };
 
 export interface PlanNote {
@@ -85,14 +86,15 @@ export function planNotes(plan: Plan): PlanNote[] {
   if (terminating.length > 0)
     add(
       "warning",
-      `Kubernetes will delete again what has a deletionTimestamp: ${keyList(terminating)}`,
+      "Kubernetes will delete these objects again, " +
+        `because they have a deletionTimestamp: ${keyList(terminating)}`,
     );
   if (otherKeys.count > 0) {
     const revisions = [...new Set(otherKeys.keys.map(({ revision }) => revision))];
     const which = revisions.length === 1 ? `revision ${revisions[0]}` : "the same transactions";
     add(
       "otherKeys",
-      `${which} also changed ${keyCount(otherKeys.count)} that this does not take back: ` +
+      `${which} also changed ${keyCount(otherKeys.count)} that will not be reverted: ` +
         `${keyList(otherKeys.keys, otherKeys.count)}`,
     );
   }
@@ -101,12 +103,12 @@ export function planNotes(plan: Plan): PlanNote[] {
       ? "your roles may hide keys, and hidden keys are not changed"
       : unreadHistory;
   if (!otherKeys.isComplete)
-    add("warning", `whether the same transactions changed further keys is not known: ${unread}`);
+    add("warning", `could not check whether the same transactions changed other keys: ${unread}`);
   const transactions = [...batchesOf(changes)].length;
   if (transactions > 1)
     add(
       "transactions",
-      `this takes ${transactions} transactions, and clients may see the states between them`,
+      `this requires ${transactions} transactions, and clients may see the intermediate states`,
     );
   return notes;
 }
@@ -115,13 +117,14 @@ export function planNotes(plan: Plan): PlanNote[] {
 export const splitText = ({ splitKeys }: Plan): string | undefined =>
   splitKeys.length === 0
     ? undefined
-    : `leaving out ${keyList(splitKeys)} could take back half of a transaction`;
+    : `leaving out ${keyList(splitKeys)} could undo only part of a transaction`;
 
 /** What going on without the split keys means, where that is the remedy. */
 export const partialText = ({ splitKeys }: Plan): string =>
   splitKeys.some(({ reason }) => reason === "unknown")
-    ? "leaves them as they are. Their history is compacted, so check that they do not depend on the other keys"
-    : "goes on without them, as if they had expired or been deleted since";
+    ? "leaves those keys unchanged. Their history has been compacted, " +
+      "so check that they do not depend on the other keys"
+    : "continues without those keys, as if they had since expired or been deleted";
 
 /** Why a report is not complete, and which keys that concerns. Each line is safe to print. */
 export function reportNotes({ conflicts, uncertain, remaining, error }: Report): string[] {
@@ -130,9 +133,9 @@ export function reportNotes({ conflicts, uncertain, remaining, error }: Report):
   return [
     error !== undefined && cause,
     conflicts.length > 0 &&
-      `somebody changed ${keyCount(conflicts.length)} meanwhile: ${keyList(conflicts)}`,
+      `another client changed ${keyCount(conflicts.length)} in the meantime: ${keyList(conflicts)}`,
     uncertain.length > 0 &&
-      `${keyCount(uncertain.length)} may or may not be changed: ${keyList(uncertain)}`,
-    remaining.length > 0 && `${keyCount(remaining.length)} still to do: ${keyList(remaining)}`,
+      `${keyCount(uncertain.length)} may or may not have been changed: ${keyList(uncertain)}`,
+    remaining.length > 0 && `${keyCount(remaining.length)} not yet changed: ${keyList(remaining)}`,
   ].filter((line) => line !== false);
 }

@@ -121,8 +121,8 @@ export class PlanBuilder {
     if (this.changes.length + this.leftOut.length <= limit.keys && this.#bytes <= limit.bytes)
       return;
     throw new OperationError(
-      `this is more than ${limit.keys} keys or ${humanSize(limit.bytes)} at once. ` +
-        "Take a part at a time, such as a longer prefix",
+      `cannot change more than ${limit.keys} keys or ${humanSize(limit.bytes)} at once. ` +
+        "Split the operation, for example by using a longer prefix",
     );
   }
 

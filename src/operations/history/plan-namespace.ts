@@ -41,7 +41,7 @@ export async function planNamespace(
   );
   if (then === undefined || isTerminating(then)) {
     const state =
-      then === undefined ? `did not exist below ${escapeForTerminal(root)}` : "was being deleted";
+      then === undefined ? `did not exist under ${escapeForTerminal(root)}` : "was being deleted";
     throw new OperationError(
       `at revision ${to} the namespace ${escapeForTerminal(namespace)} ${state}`,
     );
@@ -49,8 +49,8 @@ export async function planNamespace(
   const builder = new PlanBuilder(etcd, undefined, options);
   if (now !== undefined && isTerminating(now))
     builder.warnings.push(
-      "Kubernetes is still deleting the namespace and may delete more. Repeat this until " +
-        "nothing is left to do",
+      "Kubernetes is still deleting the namespace and may delete more objects. " +
+        "Run this command again until it finds nothing to do",
     );
   // First, so that the namespace's controller stops deleting.
   await builder.add(wantedAs(ownKey, then), now);

@@ -75,7 +75,7 @@ export async function planWrites(
     for (const asked of (await lastMentions(source, builder)).values())
       await builder.add(asked, undefined);
     builder.warnings.push(
-      "you may not read these keys, so their values and leases were not compared",
+      "you do not have permission to read these keys, so their values and leases were not compared",
     );
     return builder.finish(0);
   }
@@ -97,7 +97,7 @@ async function lastMentions(
   }
   if (repeated.size > 0)
     warnings.push(
-      `the last of several values counts for ${keyCount(repeated.size)}: ` +
+      `several values were given for ${keyCount(repeated.size)}, so the last value is used: ` +
         keyList([...repeated.values()]),
     );
   return wanted;

@@ -89,8 +89,9 @@ export async function planUndelete(
   if (undone.size > 1 && !isAmbiguous) {
     const sorted = [...undone].toSorted((a, b) => a - b);
     builder.warnings.push(
-      `these keys were deleted in ${undone.size} revisions, from ${sorted[0]} to ${sorted.at(-1)}. ` +
-        `--since ${sorted.at(-1)} brings back only the last deletion`,
+      `these keys were deleted in ${undone.size} revisions, ` +
+        `from ${sorted[0]} to ${sorted.at(-1)}. ` +
+        `To undo only the last deletion, use --since ${sorted.at(-1)}`,
     );
   }
   if (changes.some(({ wanted }) => isEncryptedByKubernetes(wanted!.value)))

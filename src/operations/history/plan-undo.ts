@@ -93,7 +93,9 @@ export async function planUndo(
   const ranges = readableParts(target, permissions);
   const at = options.at ?? (await currentRevision(etcd, ranges[0]!));
   if (revision > at)
-    throw new OperationError(`there is no revision ${revision} yet; the newest is ${at}`);
+    throw new OperationError(
+      `revision ${revision} does not exist yet; the latest revision is ${at}`,
+    );
   const later = { first: revision + 1, last: at, permissions, signal };
   const events = await eventsOf(etcd, ranges, revision, signal);
   const keys = await readTouchedKeys(etcd, events, later);
@@ -140,7 +142,7 @@ async function eventsOf(
     const isCreation = event.type === "put" && event.version === 1;
     if (event.previous === undefined && !isCreation)
       throw new OperationError(
-        `what ${escapeBytes(event.keyBytes)} held before revision ${revision} is compacted`,
+        `the value of ${escapeBytes(event.keyBytes)} before revision ${revision} has been compacted`,
       );
     events.push(event);
   }

@@ -271,7 +271,7 @@ async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
   assert.deepEqual(namesOf(plan.splitKeys), partial ? [] : halves);
   if (isRefused) {
     refusals++;
-    assert.match(String((await applyPlan(etcd, plan)).error), /half of a transaction/);
+    assert.match(String((await applyPlan(etcd, plan)).error), /part of a transaction/);
     return assert.equal((await makePlan()).revision, plan.revision);
   }
 

@@ -21,13 +21,13 @@ function clientOf(...answers: readonly (readonly [number, number])[]): Etcd {
 test("a follower whose messages came late does not decide the revision, in any order", async () => {
   assert.equal(await revisionAt(clientOf([4, 4], [11, 11]), 0), 11);
   assert.equal(await revisionAt(clientOf([11, 11], [4, 4]), 0), 11);
-  await assert.rejects(revisionAt(clientOf([4, 4], [9, 11]), 0), /one from 9 to 11/);
+  await assert.rejects(revisionAt(clientOf([4, 4], [9, 11]), 0), /between 9 and 11/);
 });
 
 test("members with different gaps narrow each other's answers", async () => {
   assert.equal(await revisionAt(clientOf([2, 9], [5, 5]), 0), 5);
   assert.equal(await revisionAt(clientOf([2, 5], [5, 9]), 0), 5);
-  await assert.rejects(revisionAt(clientOf([2, 6], [5, 9]), 0), /one from 5 to 6/);
+  await assert.rejects(revisionAt(clientOf([2, 6], [5, 9]), 0), /between 5 and 6/);
 });
 
 test("a time is not exact if another member had the change before", async () => {

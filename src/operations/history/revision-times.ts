@@ -6,11 +6,11 @@ import { timeText } from "./moment.ts";
 
 const memberTimeoutMs = 3000;
 
-export const noTimes = "this server does not record when revisions were made (Go's etcd does not)";
+export const noTimes = "this server does not record revision timestamps (Go's etcd never does)";
 
 export async function revisionAt(etcd: Etcd, timeMs: number): Promise<number> {
   const answers = await askEach(etcd, (at) => etcd.times.revisionAt(timeMs, at));
-  if (answers.length === 0) throw new OperationError(`${noTimes}: give a revision`);
+  if (answers.length === 0) throw new OperationError(`${noTimes}; specify a revision instead`);
   // What any member had applied was made. One that denies it got its messages late.
   const revision = Math.max(...answers.map((answer) => answer.revision));
   const limits = answers.map((answer) => answer.revisionMax).filter((max) => max >= revision);
@@ -29,8 +29,9 @@ export class UnknownRevisionError extends OperationError {
     { revision, revisionMax }: { revision: number; revisionMax: number },
   ) {
     super(
-      `the revision at ${timeText(timeMs)} is not known: it is one from ${revision} to ` +
-        `${revisionMax}. Give a revision, or name more members in --endpoints`,
+      `the exact revision at ${timeText(timeMs)} is not known: ` +
+        `it is between ${revision} and ${revisionMax}. ` +
+        "Specify a revision, or list more members in --endpoints",
     );
     this.revision = revision;
     this.revisionMax = revisionMax;

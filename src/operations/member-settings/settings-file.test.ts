@@ -48,8 +48,8 @@ test("an environment file is read by systemd's rules", () => {
 
 test("a value that a shell would read otherwise than systemd is reported", () => {
   const { unknown } = readEnvironmentFile(fileOf("ETCD_NAME=a # one\nETCD_DATA_DIR=${HOME}/d\n"));
-  assert.match(unknown[0]!, /:1: systemd keeps the comment after ETCD_NAME/);
-  assert.match(unknown[1]!, /:2: ETCD_DATA_DIR names a variable/);
+  assert.match(unknown[0]!, /:1: systemd treats the comment after ETCD_NAME/);
+  assert.match(unknown[1]!, /:2: ETCD_DATA_DIR refers to a variable/);
 });
 
 test("a unit gives its last command, with the variables of its environment files", async () => {
@@ -104,8 +104,8 @@ test("a configuration file is read directly, or through the variable that names 
 
 test("a file that does not say how etcd starts is refused with the reason", async () => {
   for (const [content, reason] of [
-    ["", /has no setting of etcd/],
-    ["kind: StatefulSet\n", /has no setting of etcd/],
+    ["", /does not contain any etcd settings/],
+    ["kind: StatefulSet\n", /does not contain any etcd settings/],
     ["name: app\nservices: {etcd: {}}\n", /is a Compose file/],
     ['ETCD_NAME=a\nETCD_DATA_DIR="/open\n', /:2: expected NAME=value/],
     ["[Service]\nExecStart=/bin/sh -c etcd\n", /starts \/bin\/sh, not etcd itself/],

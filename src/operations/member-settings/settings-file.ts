@@ -29,7 +29,7 @@ export async function readMemberSettings(path: string): Promise<MemberSettings> 
   // etcd ignores unknown keys, so any YAML would pass for a configuration of all defaults.
   const isSetting = (key: string): boolean => flagTable.has(key.toLowerCase()) && key !== "version";
   if (!Object.keys(fields).some(isSetting))
-    refuse(path, `has no setting of etcd; expected ${kinds}`);
+    refuse(path, `does not contain any etcd settings; expected ${kinds}`);
   return { ...settingsOfFlags([`--config-file=${path}`]), kind: "configuration file" };
 }
 

@@ -35,7 +35,7 @@ export function podSettings(pod: Fields, path: string): MemberSettings {
     list.push(`${path}: Kubernetes sets the variable ${textOf(name)}`);
   }
   if (listOf(container["envFrom"]).length > 0)
-    unread.push(`${path}: envFrom sets further variables`);
+    unread.push(`${path}: envFrom sets additional variables`);
   unknown.push(...unread);
   const words = [...listOf(container["command"]), ...listOf(container["args"])].map(expand);
   const mounts = new Map<string, string>();

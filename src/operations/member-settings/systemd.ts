@@ -30,9 +30,9 @@ export function variablesOf(text: string, path: string): Variables {
     doubts.delete(name);
     if (!name.startsWith("ETCD_")) continue;
     if (/[ \t]#/.test(rest))
-      doubts.set(name, `${where()}: systemd keeps the comment after ${name} as part of its value`);
+      doubts.set(name, `${where()}: systemd treats the comment after ${name} as part of its value`);
     else if (single === undefined && /\$[{(A-Z_]/.test(values.get(name)!))
-      doubts.set(name, `${where()}: ${name} names a variable, which was not replaced`);
+      doubts.set(name, `${where()}: ${name} refers to a variable, which was not expanded`);
   }
   return { environment: Object.fromEntries(values), unknown: [...doubts.values()] };
 }
@@ -55,7 +55,7 @@ export function unitSettings(unit: UnitFile): MemberSettings {
   const expanded = words.flatMap((word) => expand(unit.expand(word), environment));
   const unexpanded = [...words, ...assignments.values()]
     .filter((word) => !unit.canExpand(word))
-    .map((word) => `${unit.path}: the specifier in ${word} was not replaced`);
+    .map((word) => `${unit.path}: the specifier in ${word} was not expanded`);
   return {
     ...settingsOfFlags(argumentsOf([unit.expand(program), ...expanded], unit.path)),
     kind: "systemd unit",
@@ -86,7 +86,7 @@ function readEnvironmentFiles(unit: UnitFile): Variables & Pick<MemberSettings, 
       continue;
     }
     const problem = found.state === "absent" ? "was not found" : `cannot be read: ${found.reason}`;
-    const sentence = `${unit.path} names the environment file ${unit.expand(pattern)}, which ${problem}`;
+    const sentence = `${unit.path} refers to the environment file ${unit.expand(pattern)}, which ${problem}`;
     unknown.push(sentence);
     const isOptional = entry.startsWith("-");
     if (found.state === "unknown" || !isOptional) unread.push(sentence);
@@ -141,7 +141,7 @@ export function argumentsOf([program = "", ...rest]: readonly string[], path: st
   if (/(?:^|\/)etcd$/.test(program)) return rest;
   if (/(?:^|\/)quorate$/.test(program) && rest[0] === "serve") return rest.slice(1);
   const starts = program === "" ? "has no command" : `starts ${program}, not etcd itself`;
-  return refuse(path, `${starts}; give etcd's flags or its environment file instead`);
+  return refuse(path, `${starts}; pass etcd's flags or its environment file instead`);
 }
 
 const wordsOf = (line: string): string[] =>

@@ -21,7 +21,7 @@ export function readText(path: string): string {
   } catch {
     // The message below fits every error of the decoder.
   }
-  return refuse(path, "is not UTF-8 text; save it as such");
+  return refuse(path, "is not UTF-8 text; save it as UTF-8");
 }
 
 /** Whether an error proves that a file does not exist. A denied permission proves nothing. */

@@ -57,7 +57,7 @@ export function pageOptions({ tls, commandTimeoutMs: timeoutMs }: Access): PageO
 /** @throws when the endpoint does not answer in time, or serves no metrics. */
 export async function fetchMetrics(endpoint: string, access: Access): Promise<MetricsPage> {
   const page = await fetchPage(urlOf(endpoint, access), "/metrics", pageOptions(access));
-  if (page.status !== 200) throw new Error(`/metrics answers with status ${page.status}`);
+  if (page.status !== 200) throw new Error(`/metrics returned status ${page.status}`);
   return { metrics: new Metrics(page.text), clockMs: page.clockMs };
 }
 
@@ -73,7 +73,7 @@ export function fetchPage(
       const chunks = new BytePieces();
       response.on("data", (chunk: Buffer) => {
         chunks.push(chunk);
-        if (chunks.length > answerBytesMax) response.destroy(new Error("the answer is too long"));
+        if (chunks.length > answerBytesMax) response.destroy(new Error("the response is too long"));
       });
       response.on("error", reject);
       response.on("end", () => {

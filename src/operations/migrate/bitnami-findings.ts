@@ -21,7 +21,9 @@ function passwordFindings(facts: MigrationFacts): SwapFinding[] {
   const [name] = variablesLike(/^ETCD_ROOT_PASSWORD(?:_FILE)?$/, facts);
   const hasAuth = knownValue(facts.cluster)?.hasAuth;
   if (name === undefined || hasAuth === true) return [];
-  const what = `if auth is off, ${name} enables it at Quorate's first start, and clients then need a login`;
+  const what =
+    `if auth is disabled, ${name} will enable it when Quorate first starts, ` +
+    "and clients will then have to log in";
   const advice = "enable auth before the swap, or remove the variable";
   return [{ severity: hasAuth === false ? "blocker" : "note", what, advice }];
 }
@@ -29,7 +31,7 @@ function passwordFindings(facts: MigrationFacts): SwapFinding[] {
 function configVariableFindings(facts: MigrationFacts): SwapFinding[] {
   const names = variablesLike(/^ETCD_CFG_/, facts);
   if (names.length === 0) return [];
-  const what = `Bitnami's image turns ${names.join(", ")} into settings, which Quorate would not have`;
+  const what = `Bitnami's image turns ${names.join(", ")} into settings, but Quorate does not`;
   const advice =
     "use etcd's own variables instead, such as ETCD_CERT_FILE for ETCD_CFG_CERT_FILE (docs/bitnami.md)";
   return [{ severity: "blocker", what, advice }];

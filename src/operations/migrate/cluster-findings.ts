@@ -13,7 +13,7 @@ import {
 } from "./facts.ts";
 import type { SwapFinding } from "./severity.ts";
 
-const accessAdvice = "check --endpoints and the TLS flags; with auth on, give --user root";
+const accessAdvice = "check --endpoints and the TLS flags; if auth is enabled, pass --user root";
 
 export function clusterFindings(facts: MigrationFacts): SwapFinding[] {
   const { cluster } = facts;
@@ -21,7 +21,7 @@ export function clusterFindings(facts: MigrationFacts): SwapFinding[] {
   const health = facts.health.flatMap(healthFindings);
   if (cluster.state === "unknown") {
     const blockers = health.filter(({ severity }) => severity === "blocker");
-    const what = `the cluster could not be asked: ${cluster.reason}`;
+    const what = `could not query the cluster: ${cluster.reason}`;
     return [...blockers, { severity: "unknown", what, advice: accessAdvice }];
   }
   const { members, hasAuth } = cluster.value;
@@ -43,15 +43,15 @@ function healthFindings(finding: Finding): SwapFinding[] {
 
 function apiFindings({ name, program, v2Api }: MemberFacts, facts: MigrationFacts): SwapFinding[] {
   if (program.state === "unknown") {
-    const what = `what ${name} runs and serves is unknown: ${program.reason}`;
+    const what = `could not determine which server ${name} runs and which APIs it serves: ${program.reason}`;
     return [{ severity: "unknown", what, advice: accessAdvice }];
   }
   if (v2Api.state === "absent") return [];
   // With this setting Quorate skips v2 writes. Otherwise each of its members exits at the first one.
   const skipsV2Writes = acceptedOf(facts.parsed)?.config.discardsV2Data === true;
   if (v2Api.state === "unknown") {
-    const what = `whether ${name} serves the v2 API is unknown: ${v2Api.reason}`;
-    return skipsV2Writes ? [] : [{ severity: "unknown", what, advice: "check again" }];
+    const what = `could not determine whether ${name} serves the v2 API: ${v2Api.reason}`;
+    return skipsV2Writes ? [] : [{ severity: "unknown", what, advice: "run the check again" }];
   }
   const { reads, writes } = v2Api.value;
   const findings: SwapFinding[] = [];
@@ -59,7 +59,7 @@ function apiFindings({ name, program, v2Api }: MemberFacts, facts: MigrationFact
     findings.push({
       severity: writes > 0 ? "not-rolling" : "note",
       member: name,
-      what: `has served ${writes} writes and ${reads} reads of the v2 API since its start`,
+      what: `has served ${writes} writes and ${reads} reads through the v2 API since it started`,
       advice:
         "Quorate has no v2 API: move those clients to v3, and restart the member without --enable-v2",
     });
@@ -69,8 +69,9 @@ function apiFindings({ name, program, v2Api }: MemberFacts, facts: MigrationFact
       member: name,
       what: "serves the v2 API, and one v2 write would stop every member that runs Quorate",
       advice:
-        "if no client needs that API, add quorate-discard-v2-data to the settings, and check again; " +
-        "such writes are then skipped. Or first restart the members without it",
+        "if no client needs the v2 API, add quorate-discard-v2-data to the " +
+        "settings so that v2 writes are skipped, and run the check again. " +
+        "Alternatively, first restart the members with the v2 API disabled",
     });
   return findings;
 }
@@ -81,12 +82,12 @@ function flagFindings(member: MemberFacts, settings: MemberSettings | undefined)
   // Flags that are unknown are listed as not seen, because the next start may use other flags anyway.
   const problems: string[] = [];
   if (flags?.result === "refused")
-    problems.push(`runs with flags that Quorate refuses: ${flags.detail}`);
+    problems.push(`runs with flags that Quorate rejects: ${flags.detail}`);
   if (knownValue(options)?.forcesNewCluster)
     problems.push("runs with --force-new-cluster, so a restart removes all other members");
   // The running command line matters less if the command line of the next start is checked too.
   const severity = settings !== undefined && hasCommandLine(settings) ? "note" : "blocker";
-  const advice = "change them before its swap, and check its new command line";
+  const advice = "change the flags before you swap this member, and check its new command line";
   return problems.map((what) => ({ severity, member: name, what, advice }));
 }
 
@@ -102,15 +103,16 @@ function holdFindings(members: readonly MemberFacts[]): SwapFinding[] {
   if (!hasOldMembers || !members.some(runsQuorate)) return [];
   if (members.some(({ options }) => knownValue(options)?.holdsVersion)) return [];
   const what =
-    "no member is seen to hold the cluster version, so there is no direct rollback after the last swap";
-  return [{ severity: "note", what, advice: "start the next member as the steps say" }];
+    "no member appears to hold the cluster version, " +
+    "so a direct rollback will not be possible after the last swap";
+  return [{ severity: "note", what, advice: "start the next member as described in the steps" }];
 }
 
 function sizeFindings(members: readonly MemberFacts[]): SwapFinding[] {
   if (members.length === 1 || goVersionsOf(members).length === 0) return [];
   if (members.filter(({ isLearner }) => !isLearner).length >= 3) return [];
-  const what = "with fewer than three voters, the cluster does not serve while a voter restarts";
-  return [{ severity: "note", what, advice: "plan for that pause, or add voters first" }];
+  const what = "with fewer than three voters, the cluster is unavailable while a voter restarts";
+  return [{ severity: "note", what, advice: "plan for that downtime, or add voters first" }];
 }
 
 function versionFindings(

@@ -70,7 +70,7 @@ const unsupportedFindings = (minors: readonly string[]): SwapFinding[] =>
     .map((minor) => ({
       severity: "blocker",
       what: `the cluster runs etcd ${minor}`,
-      advice: "Quorate takes over from 3.5, 3.6 and 3.7, so go to one of those first",
+      advice: "Quorate can replace etcd 3.5, 3.6 and 3.7, so move to one of those versions first",
     }));
 
 function missingDirectory(
@@ -81,7 +81,9 @@ function missingDirectory(
   // Settings that are refused or unreadable have their own finding, and may well name a directory.
   if (parsed.state !== "absent" && acceptedOf(parsed) === undefined) return [];
   if (cluster.state !== "absent" && minors.every((one) => one === apiVersion)) return [];
-  const what = "no data directory was examined, and an old one can hold v2 keys or wrong members";
+  const what =
+    "no data directory was checked, " +
+    "and an old data directory can contain v2 keys or an incorrect member list";
   return [
     {
       severity: "unknown",
@@ -113,6 +115,14 @@ function learnerLimitFindings(
   minors: readonly string[],
 ): SwapFinding[] {
   if (config === undefined || config.maxLearners <= 1 || !minors.includes("3.5")) return [];
-  const what = `max-learners is ${config.maxLearners}, but etcd 3.5 admits one, so the members could differ`;
-  return [{ severity: "blocker", what, advice: "remove it until you have confirmed the swap" }];
+  const what =
+    `max-learners is ${config.maxLearners}, ` +
+    "but etcd 3.5 allows only one learner, so the members could diverge";
+  return [
+    {
+      severity: "blocker",
+      what,
+      advice: "remove the setting until you have confirmed the migration",
+    },
+  ];
 }

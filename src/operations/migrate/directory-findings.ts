@@ -7,8 +7,9 @@ export function directoryFindings({ directory, parsed, cluster }: MigrationFacts
   if (directory.state === "absent") return [];
   if (directory.state === "unknown") {
     const advice =
-      "run the check on the member's machine, as its user, with the right --data-dir and --wal-dir; " +
-      "if the member was writing meanwhile, try again";
+      "run the check on the member's machine, as the member's user, " +
+      "with the correct --data-dir and --wal-dir; " +
+      "if the member was writing during the check, try again";
     return [{ severity: "unknown", what: directory.reason, advice }];
   }
   const discardsV2Data = acceptedOf(parsed)?.config.discardsV2Data === true;
@@ -26,18 +27,18 @@ function membershipFindings(
   if (cluster.state === "unknown") return [];
   if (cluster.state === "known") {
     if (cluster.value.members.some(({ id }) => id === report.memberId)) return [];
-    const what = "the data directory belongs to no member of this cluster";
+    const what = "the data directory does not belong to any member of this cluster";
     return [{ severity: "unknown", what, advice: "check --endpoints and --data-dir" }];
   }
   const findings: SwapFinding[] = [];
-  const advice = "give --endpoints";
+  const advice = "pass --endpoints";
   if (report.clusterVersion === undefined) {
-    const what = "the directory does not say which version wrote it";
+    const what = "the data directory does not record which version wrote it";
     findings.push({ severity: "unknown", what, advice });
   }
   if (report.members.length > 1) {
     const what =
-      "the cluster was not asked, so it is unknown whether its members can run together with Quorate";
+      "the cluster was not contacted, so it is unknown whether its members can run together with Quorate";
     findings.push({ severity: "not-rolling", what, advice });
   }
   return findings;
@@ -57,18 +58,18 @@ function startFindings(
     return {
       severity: "note",
       what: `${cause}, and they will be lost`,
-      advice: "copy what you need first",
+      advice: "first copy any data that you need",
     };
   });
   if (report.isOurs && report.hasUnappliedV2Write && !options.discardsV2Data) {
-    const what = "Quorate exits at each start, because the log holds a v2 write";
+    const what = "Quorate exits on every start, because the log contains a v2 write";
     const advice =
-      "start the old etcd again, or give up the v2 data with --quorate-discard-v2-data";
+      "start the old etcd again, or discard the v2 data with --quorate-discard-v2-data";
     findings.push({ severity: "blocker", what, advice });
   } else if (report.v2Writes.count > 0) {
     const what =
-      "a client has written through the v2 API lately, and Quorate would not apply such writes";
-    findings.push({ severity: "not-rolling", what, advice: "move it to the v3 API" });
+      "a client has recently written through the v2 API, and Quorate would not apply such writes";
+    findings.push({ severity: "not-rolling", what, advice: "move that client to the v3 API" });
   }
   return findings;
 }

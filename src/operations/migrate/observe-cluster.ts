@@ -46,7 +46,7 @@ async function observeMember(seen: SeenMember, access: ClusterAccess): Promise<M
   const name = nameOf(member);
   const listed = { id: member.id, name, isLearner: member.isLearner, version: status?.version };
   if (status === undefined) {
-    const unknown = { state: "unknown", reason: "it does not answer" } as const;
+    const unknown = { state: "unknown", reason: "it does not respond" } as const;
     return { ...listed, program: unknown, flags: undefined, options: unknown, v2Api: unknown };
   }
   const page = await readMetrics({ name, isLeader }, endpoint, access);

@@ -55,10 +55,10 @@ function unseenOf({ cluster, settings, directory }: MigrationFacts, swap: Swap):
     const report = knownValue(directory);
     const name = report?.members.find(({ id }) => id === report.memberId)?.name;
     const others = name ? `the members other than ${name}` : "the other members";
-    unseen.push(`the directories and settings of ${others}: run the check on each`);
+    unseen.push(`the directories and settings of ${others}: run the check on each member`);
   }
   unseen.push(
-    "which clients you run, and whether the member's memory limit suffices (docs/migration.md)",
+    "which clients you run, and whether the member's memory limit is high enough (see docs/migration.md)",
   );
   return unseen;
 }

@@ -5,9 +5,11 @@ import type { MigrationFacts, ParsedSettings } from "./facts.ts";
 import type { SwapFinding } from "./severity.ts";
 
 const unreadAdvice =
-  "run the check on the member's machine as a user who can read its settings, or name that file itself with --settings";
+  "run the check on the member's machine as a user who can read its settings, " +
+  "or pass that file directly with --settings";
 const v2Advice =
-  "make sure that no client uses the v2 API: a v2 write to an old member stops those that run Quorate";
+  "make sure that no client uses the v2 API, " +
+  "because a v2 write to an old member stops the members that run Quorate";
 
 export function settingsFindings({ settings, parsed }: MigrationFacts): SwapFinding[] {
   if (settings === undefined || parsed.state === "absent") return [];
@@ -37,7 +39,7 @@ function parserFindings(settings: MemberSettings, parsed: ParsedSettings): SwapF
     return parsed.refusals.map((why) => ({
       severity: "blocker",
       what: `Quorate would not start with these settings: ${why}`,
-      advice: "change them, and check again",
+      advice: "change the settings, and run the check again",
     }));
   }
   const findings = [...proxyFindings(settings), ...configFindings(parsed.config)];
@@ -54,9 +56,13 @@ function proxyFindings({ environment }: MemberSettings): SwapFinding[] {
     (name) => /^https?_proxy$/i.test(name) && environment[name] !== "",
   );
   if (names.length === 0) return [];
-  const what = `Quorate calls the other members directly, not through ${names.join(" or ")}`;
+  const what = `Quorate connects to the other members directly, not through ${names.join(" or ")}`;
   return [
-    { severity: "note", what, advice: "make sure that they reach each other without a proxy" },
+    {
+      severity: "note",
+      what,
+      advice: "make sure that the members can reach each other without a proxy",
+    },
   ];
 }
 
@@ -67,13 +73,17 @@ function configFindings({ oldSettings, forceNewCluster }: Config): SwapFinding[]
       return {
         severity: "note",
         what,
-        advice: "keep it as it is until you no longer need to roll back",
+        advice: "leave the setting unchanged until you no longer need to roll back",
       };
     // Many set this and have no v2 client. The cluster and the directory show whether there is one.
     if (/enable.v2/i.test(setting)) return { severity: "note", what, advice: v2Advice };
-    return { severity: "blocker", what, advice: "replace or remove it at the swap" };
+    return {
+      severity: "blocker",
+      what,
+      advice: "replace or remove the setting when you swap the member",
+    };
   });
   if (!forceNewCluster) return findings;
   const what = "--force-new-cluster is set, so the next start removes all other members";
-  return [...findings, { severity: "blocker", what, advice: "remove it" }];
+  return [...findings, { severity: "blocker", what, advice: "remove the flag" }];
 }

@@ -50,7 +50,8 @@ export function stepsOf(
           `until you confirm: ${back}`,
           minor === "3.6"
             ? "afterwards: first run `etcdctl downgrade enable 3.6`"
-            : "afterwards: go back to 3.6 with `etcdctl downgrade enable 3.6`, and from there to 3.5 (docs/migration.md)",
+            : "afterwards: downgrade to 3.6 with `etcdctl downgrade enable 3.6`, " +
+              "and from there to 3.5 (see docs/migration.md)",
         ]
       : [back],
   };

@@ -11,7 +11,10 @@ function quotedValue(variable: Variable): string {
   if (/^[\w./:@,+%-]*$/.test(value)) return value;
   // An import takes this for the start of a second file, and drops the mark.
   if (value.includes("\n\uFEFF"))
-    refuse(variable, "has a byte order mark after a line break, which a .env file cannot hold");
+    refuse(
+      variable,
+      "has a byte order mark after a line break, which a .env file cannot represent",
+    );
   // Even in single quotes, some parsers treat a backslash before a backslash or a quote as an escape.
   if (!/['\r]|\\(?:\\|$)/.test(value)) return `'${value}'`;
   if (!/["\\$`]/.test(value)) return `"${value.replaceAll("\r", "\\r")}"`;

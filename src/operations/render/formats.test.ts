@@ -60,7 +60,7 @@ test("collisions and impossible values are refused by key", () => {
   );
   assert.throws(() => json({ a: "1" }, { "a/b": "2" }), /"0\/a" collides with "1\/a\/b"/);
   assert.throws(() => json({ "a/b": "2" }, { a: "{}" }), /"1\/a" collides with "0\/a\/b"/);
-  assert.throws(() => json({ "a//b": "1" }), /"0\/a\/\/b" has an empty part/);
+  assert.throws(() => json({ "a//b": "1" }), /"0\/a\/\/b" has an empty segment/);
   assert.throws(() => json({ "": "1" }), /"0\/" has no name/);
   assert.throws(() => json({ ["a/".repeat(100) + "a"]: "1" }), /100 levels/);
   assert.throws(() => rendered("yaml", [{ a: Uint8Array.of(255) }]), /"0\/a" .* not UTF-8/);

@@ -128,5 +128,5 @@ test("at the start only an outage is waited out, and it is reported once", async
     [0, "unreachable"],
     [30_000, "heal"],
   ]).run();
-  assert.deepEqual(world.messages, ["f is stale: unreachable", "f is current again"]);
+  assert.deepEqual(world.messages, ["f is stale: unreachable", "f is up to date again"]);
 });

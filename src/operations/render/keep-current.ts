@@ -44,7 +44,7 @@ export async function keepCurrent(
     if (exitReason !== undefined) throw new OperationError(exitReason);
     const reason = "reason" in result ? result.reason : undefined;
     if (reason === staleReason) return;
-    host.log(reason === undefined ? `${name} is current again` : `${name} is stale: ${reason}`);
+    host.log(reason === undefined ? `${name} is up to date again` : `${name} is stale: ${reason}`);
     staleReason = reason;
   };
   const reload = async (): Promise<void> => {

@@ -24,7 +24,7 @@ function treeOf(settings: readonly Setting[]): Tree {
   const root: Tree = new Map();
   // Shorter paths go first, so a conflict always shows as a leaf on the way down.
   for (const setting of settings.toSorted((a, b) => a.path.length - b.path.length)) {
-    if (setting.path.includes("")) refuse(setting, "has an empty part in its name");
+    if (setting.path.includes("")) refuse(setting, "has an empty segment in its name");
     checkDepth(setting, setting.path.length);
     let tree = root;
     for (const part of setting.path.slice(0, -1)) {

@@ -29,7 +29,7 @@ export function refuse(stored: Pick<StoredKey, "key">, why: string): never {
 
 export const valueText = (setting: Setting): string =>
   textOf(setting.value) ??
-  refuse(setting, "has a value that is not UTF-8 text. Only the format raw can hold it");
+  refuse(setting, "has a value that is not UTF-8 text. Only the raw format supports such values");
 
 /** Spring writes a name that contains special characters in brackets, as in `cors/[/api/**]/origin`. */
 function pathOf(name: string, separator: string): string[] {
@@ -97,7 +97,8 @@ export function spellingNotes(settings: readonly Setting[]): string[] {
     earliest.set(relaxed, other);
     if (other.layer < setting.layer)
       notes.push(
-        `${quotedKey(setting)} does not override ${quotedKey(other)}, so Spring may use either value. If they are one setting, spell them alike`,
+        `${quotedKey(setting)} does not override ${quotedKey(other)}, ` +
+          "so Spring may use either value. If they are the same setting, spell them the same way",
       );
   }
   return notes;

@@ -43,7 +43,10 @@ export function whyUnsafe({ allowed, envPrefix }: VariableOptions): string | und
   if (allowed.length === 0 && envPrefix !== "") prefixes.push(envPrefix);
   for (const prefix of prefixes) {
     if (!variableName.test(prefix) || !prefix.endsWith("_"))
-      return `a variable prefix is a name that ends in an underscore, such as APP_, not "${escapeForTerminal(prefix)}"`;
+      return (
+        "a variable prefix must be a name that ends in an underscore, " +
+        `such as APP_, not "${escapeForTerminal(prefix)}"`
+      );
     if (runtimePrefix.test(prefix))
       return `variables that begin with ${prefix} can make a program run other code. List each name with --allow`;
   }
@@ -81,7 +84,8 @@ export function variablesOf(
     if (!variableName.test(name))
       refuse(setting, `becomes "${escapeForTerminal(name)}", which is not a variable name`);
     const value = valueText(setting);
-    if (value.includes("\0")) refuse(setting, "has a zero byte, which a variable cannot hold");
+    if (value.includes("\0"))
+      refuse(setting, "has a zero byte, which is not allowed in an environment variable");
     if (isList(value))
       notes.push(
         `${quotedKey(setting)} is a list, so ${name} contains JSON. If the program expects a,b as Spring does, store it that way`,

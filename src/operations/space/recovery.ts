@@ -19,8 +19,9 @@ export const successorOf = (members: readonly SeenMember[]): SeenMember | undefi
 /** The size in use includes the old pages that a snapshot keeps, so it cannot rule a snapshot out. */
 function adviceFor(full: readonly HealthyMember[]): string {
   const retry =
-    "A file cannot shrink while a backup or a new member reads a snapshot of it. " +
-    "If the member's log reports that, run this command again when the snapshot has ended";
+    "The database file cannot shrink while a backup or a new member " +
+    "is reading a snapshot of it. If the member's log reports this, " +
+    "run this command again when the snapshot has finished";
   const dataFits = full.every(
     ({ status }) => status.databaseBytesInUse < status.databaseBytesMax * fullShare,
   );
@@ -48,7 +49,7 @@ export class Recovery {
       const voters = seen.filter(({ member }) => !member.isLearner);
       const silent = voters.filter(({ status }) => status === undefined);
       if (silent.length > 0)
-        throw new OperationError(`these members do not answer: ${namesOf(silent)}`);
+        throw new OperationError(`these members do not respond: ${namesOf(silent)}`);
       const members = voters as HealthyMember[];
       const leader = members.find(({ isLeader }) => isLeader);
       const goal = (committed ??= Math.max(...members.map(({ status }) => status.raftIndex)));
@@ -120,7 +121,9 @@ export class Recovery {
         databaseBytesMax > 0 && databaseBytes >= databaseBytesMax * fullShare,
     );
     if (full.length > 0)
-      throw new OperationError(`still full: ${namesOf(full)}. ${adviceFor(full)}`);
+      throw new OperationError(
+        `these members are still full: ${namesOf(full)}. ${adviceFor(full)}`,
+      );
     // More members may have raised the alarm since the plan was made.
     for (const raised of await maintenance.alarms()) {
       if (raised.alarm === "NOSPACE") await maintenance.disarm(raised, { idempotent: true });

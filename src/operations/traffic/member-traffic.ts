@@ -36,7 +36,7 @@ export function trafficOfMembers(
     const { endpoint, status } = seen;
     const member = nameOf(seen.member);
     if (status === undefined)
-      return { member, problem: "unreachable", reason: "it does not answer" };
+      return { member, problem: "unreachable", reason: "it does not respond" };
     try {
       return { member, report: await etcd.traffic.report({ ...options, endpoint }) };
     } catch (error) {

@@ -60,7 +60,7 @@ export function culpritText({ culprit, windowMs }: TrafficReport): string | unde
   const where = culprit.prefix.length === 0 ? "" : ` under ${labels.prefix(culprit)}`;
   const bytes = humanSize(Math.round((receivedBytes + sentBytes) / seconds));
   const unread = unreadBytes > 0 ? `, ${humanSize(unreadBytes)} unread` : "";
-  const rates = `${rounded(calls / seconds)} calls and ${bytes} a second${unread}`;
+  const rates = `${rounded(calls / seconds)} calls and ${bytes} per second${unread}`;
   const who = `${clientOf(culprit)} (${escapeForTerminal(addressOf(culprit))})`;
   return `is overloaded; its heaviest client is ${who}, with ${labels.method(culprit)}${where}: ${rates}`;
 }

@@ -42,7 +42,7 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
         header.line,
         `unknown column ${quoted(first!.cells[at]!)}. Expected key and value`,
       );
-    if (columns.indexOf(name) !== at) file.refuse(header.line, `the column ${name} is there twice`);
+    if (columns.indexOf(name) !== at) file.refuse(header.line, `the column ${name} appears twice`);
   }
   const isOurs = isEscaped ?? (columns.includes("mod_revision") || undefined);
   const escapedLines: number[] = [];
@@ -64,29 +64,30 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
     )
       file.refuse(
         line,
-        `this row has ${cells.length} cells, which do not fit the header. A cell with a ` +
-          `separator in it needs double quotes`,
+        `this row has ${cells.length} cells, which does not match the header. ` +
+          "A cell that contains a separator needs double quotes",
       );
     const read = (cell: string): Uint8Array => {
       const [literal, decoded] = [Buffer.from(cell), unescaped(cell.replace(formulaGuard, ""))];
       if (isOurs === undefined && !literal.equals(decoded))
         file.refuse(
           line,
-          `${quoted(cell)} may hold an escape. The format csv reads it as our export means ` +
-            `it, and plain-csv as written`,
+          `${quoted(cell)} may contain an escape sequence. ` +
+            "Choose the format csv to decode it as in Quorate's exports, " +
+            "or plain-csv to import it as written",
         );
       if (isOurs === true && !literal.equals(decoded)) escapedLines.push(line);
       return isOurs === true ? decoded : literal;
     };
     if (value === "" && /^(?:total|sum)$/i.test(key))
-      file.note(line, `${quoted(key)} looks like a row of sums, and is read as a key`);
+      file.note(line, `${quoted(key)} looks like a row of totals, but is read as a key`);
     file.add(line, read(key), read(value));
   }
   if (escapedLines.length > 0)
     file.note(
       escapedLines[0]!,
-      `escapes such as \\n are decoded in ${escapedLines.length} of the cells, first here. ` +
-        "The format plain-csv stores them as written",
+      `escapes such as \\n are decoded in ${escapedLines.length} of the cells, ` +
+        "starting here. The format plain-csv stores them as written",
     );
   return isOurs === true ? "csv" : "plain-csv";
 }
@@ -112,7 +113,7 @@ function rowsOf(file: ImportFile, header: { line: number; separator: string }) {
     for (let end = header.separator; end === header.separator;) {
       const match =
         cell.exec(text) ??
-        file.refuse(line, 'the quotes of a cell do not match. A quote inside a cell is written ""');
+        file.refuse(line, 'a cell has unbalanced quotes. Write "" for a quote inside a cell');
       const [all, inQuotes, bare] = match;
       end = match[3]!;
       const written = inQuotes === undefined ? bare! : `"${inQuotes}"`;

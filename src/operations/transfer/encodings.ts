@@ -40,7 +40,7 @@ export function decodeFile(bytes: Uint8Array, { encoding, mayBeLatin1 }: Encodin
   if (text.includes("\0"))
     return { text, fault: { at: text.indexOf("\0"), what: "this line has a zero byte" } };
   const isAlsoUtf8 = chosen !== "utf-8" && /\P{ASCII}/u.test(text) && isValid(bytes, "utf-8");
-  const note = `this file is read as ${chosen}, as asked, although it looks like UTF-8`;
+  const note = `this file is read as ${chosen}, as requested, although it looks like UTF-8`;
   return { text, note: isAlsoUtf8 && chosen === named ? note : undefined };
 }
 
@@ -49,8 +49,8 @@ function encodingOf(label: string): string {
     return new TextDecoder(label).encoding;
   } catch {
     throw new OperationError(
-      `unknown encoding "${escapeForTerminal(label)}". Known ones include utf-8, utf-16le, latin1, ` +
-        "windows-1251, gbk, gb18030, big5, shift_jis and euc-kr",
+      `unknown encoding "${escapeForTerminal(label)}". Supported encodings include utf-8, ` +
+        "utf-16le, latin1, windows-1251, gbk, gb18030, big5, shift_jis and euc-kr",
     );
   }
 }

@@ -37,7 +37,7 @@ export function readEnv(file: ImportFile): void {
         if ((single ?? backtick)?.endsWith("\\") === true)
           file.note(
             line,
-            `${quoted(name)} ends in a backslash. Node's dotenv may read on after it`,
+            `${quoted(name)} ends in a backslash. Node's dotenv may treat the text after it as part of the value`,
           );
         [text, value, mayExpand] = [
           start + all,
@@ -45,7 +45,10 @@ export function readEnv(file: ImportFile): void {
           double !== undefined,
         ];
       } else if (value.includes("#"))
-        file.note(line, `the # in ${quoted(name)} is stored. Node's dotenv takes it for a comment`);
+        file.note(
+          line,
+          `the # in ${quoted(name)} is stored as part of the value. Node's dotenv treats it as a comment`,
+        );
       if (mayExpand && /\$[{A-Z_]/.test(value))
         file.note(line, "variables such as ${NAME} are stored as written");
       file.add(line, name, value);

@@ -44,7 +44,7 @@ export class ImportFile {
       if (typeof part !== "string") return part;
       return part.isWellFormed()
         ? Buffer.from(part)
-        : this.refuse(line, "the text has half a surrogate pair");
+        : this.refuse(line, "the text contains an unpaired surrogate");
     };
     const origin = `${this.#name}:${line}`;
     this.keys.push({
@@ -61,7 +61,8 @@ export class ImportFile {
     if (fault === undefined) return text;
     return this.refuse(
       text.slice(0, fault.at).split("\n").length,
-      `${fault.what}. Save the file as UTF-8 text, or name its encoding, as with --encoding gbk or --encoding latin1`,
+      `${fault.what}. Save the file as UTF-8 text, or specify its encoding, ` +
+        "for example with --encoding gbk or --encoding latin1",
     );
   }
 }

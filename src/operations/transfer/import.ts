@@ -63,7 +63,9 @@ const fileBytesMax = 500 * 1024 * 1024;
  */
 export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported {
   if (bytes.length > fileBytesMax)
-    throw new OperationError("a file for import has at most 500 MiB. Split it");
+    throw new OperationError(
+      "cannot import a file larger than 500 MiB. Split it into smaller files",
+    );
   if (options.format !== undefined) return parseFile(bytes, options);
   const guessed = tryParse(bytes, options);
   const result = /\.toml$/i.test(options.name) ? preferToml(bytes, options, guessed) : guessed;
@@ -71,7 +73,9 @@ export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported
   const advice = adviceForOtherFormat(bytes, options.name);
   throw advice === undefined
     ? result
-    : new OperationError(`${advice}. As it is, it cannot be read: ${result.message}`);
+    : new OperationError(
+        `${advice}. The file cannot be read in its current form: ${result.message}`,
+      );
 }
 
 function tryParse(bytes: Uint8Array, options: ImportOptions): Imported | OperationError {
@@ -140,8 +144,8 @@ function lockNotes({ keys }: ImportFile): string[] {
   );
   if (locks.length === 0) return [];
   return [
-    `${locks[0]!.origin}: ${keyCount(locks.length)} named like a lock or a leader would never ` +
-      `expire, because the file marks no lease: ${keyList(locks)}`,
+    `${locks[0]!.origin}: ${keyCount(locks.length)} named like a lock or an election ` +
+      `would never expire, because the file does not specify a lease: ${keyList(locks)}`,
   ];
 }
 
@@ -153,8 +157,7 @@ function read(
   const start = file.text
     .slice(/^(?:\s+|(?:#|\/\/).*|\/\*[^]*?\*\/)*/.exec(file.text)![0].length)
     .slice(0, 4096);
-  if (start.startsWith("```"))
-    file.refuse(1, "remove the ``` lines of Markdown around the content");
+  if (start.startsWith("```")) file.refuse(1, "remove the Markdown ``` lines around the content");
   if (format === "properties") {
     for (const { line, key, value } of chooseSettings(file, readProperties(file), profiles))
       file.add(line, key, value);
@@ -187,7 +190,7 @@ function read(
 /** Without a telling name, as on standard input, Java's properties look like a .env file. */
 function checkNotProperties(file: ImportFile): void {
   const lines = file.text.split("\n");
-  const advice = "If these are Java's properties, choose the format properties";
+  const advice = "If this is a Java properties file, choose the format properties";
   const profile = lines.findIndex((line) => line.startsWith("spring.config.activate."));
   if (profile >= 0 && /^#---/m.test(file.text))
     file.refuse(profile + 1, `the format env would merge this Spring profile. ${advice}`);

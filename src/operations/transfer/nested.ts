@@ -19,7 +19,7 @@ export function readNested(file: ImportFile, trees: readonly Tree[], options: Ne
   const lines = new Map<string, number>();
   for (const { line, key, value } of chooseSettings(file, documents, options.profiles)) {
     if (lines.has(key))
-      file.refuse(line, `the key ${quoted(key)} is also in line ${lines.get(key)}${hint}`);
+      file.refuse(line, `the key ${quoted(key)} also appears on line ${lines.get(key)}${hint}`);
     lines.set(key, line);
     file.add(line, key, value);
   }
@@ -42,7 +42,8 @@ function settingsOf(
         if (name.replaceAll(/\[[^[\]]*\]/g, "").includes(separator))
           file.note(
             inner.line,
-            `a name contains the separator ${quoted(separator)}, so quorate render would split it. To keep it whole, give import and render another --separator`,
+            `a name contains the separator ${quoted(separator)}, so quorate render would split it. ` +
+              "To prevent this, pass a different --separator to import and render",
           );
         read(join(key, name), `${property}.${name}`, inner);
       }
@@ -66,8 +67,8 @@ function settingsOf(
     if (isGuessed && inner.kind === "list" && isRecord(inner.items[0]))
       file.refuse(
         inner.line,
-        `${quoted(name)} holds records with a key and a value. Import that list alone, or ` +
-          `choose the format nested to store it as one value`,
+        `${quoted(name)} contains records with a key and a value. ` +
+          "Import that list separately, or choose the format nested to store it as one value",
       );
     read(name, name, inner);
   }

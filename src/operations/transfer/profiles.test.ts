@@ -40,9 +40,9 @@ test("a profile is never merged unasked, and overrides the main settings when it
   for (const wrong of ["a & b | c", "(a", "a b", "a &"])
     assert.throws(
       () => imported(form.replace("WHEN", wrong), { name, profiles: ["a"] }),
-      /not an expression/,
+      /not a valid profile expression/,
     );
-  assert.match(imported(form, { name, profiles: ["tset"] }).notes, /no document names .*"tset"/);
+  assert.match(imported(form, { name, profiles: ["tset"] }).notes, /no document uses .*"tset"/);
 });
 
 test("a later document overrides another spelling of a property, and a whole list", () => {

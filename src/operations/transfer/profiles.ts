@@ -42,20 +42,23 @@ export function chooseSettings(
       file.refuse(
         conditions[0]!.line,
         `this file has settings for the Spring profiles ${[...names].map(quoted).join(", ")}. ` +
-          "Choose with --profile NAME, or take the main settings with --profile default",
+          "Choose one with --profile NAME, or import the main settings with --profile default",
       );
     file.note(documents[1]![0]?.line ?? 1, `the file's ${documents.length} documents are merged`);
     return documents.flat();
   }
   for (const name of profiles)
     if (name !== "default" && !names.has(name))
-      file.note(1, `no document names the profile ${quoted(name)}`);
+      file.note(1, `no document uses the profile ${quoted(name)}`);
   const settings = documents
     .filter((document) => applies(file, document, profiles))
     .reduce(overridden, []);
   for (const { line, property } of settings)
     if (/^spring\.profiles\.(?:active|default|include|group)\b/.test(property))
-      file.note(line, `${quoted(property)} is stored, but only --profile chooses documents`);
+      file.note(
+        line,
+        `${quoted(property)} is stored, but only --profile selects which documents are imported`,
+      );
   return settings.filter((setting) => !isCondition(setting));
 }
 
@@ -67,8 +70,9 @@ export function checkProfiles(chosen: readonly string[], named: readonly string[
   const unknown = chosen.find((name) => name !== "default" && !named.includes(name));
   if (unknown === undefined || named.length === 0) return;
   throw new OperationError(
-    `no document names the profile ${quoted(unknown)}. Choose among ` +
-      `${[...new Set(named)].map(quoted).join(", ")}, or take the main settings with --profile default`,
+    `no document uses the profile ${quoted(unknown)}. ` +
+      `Choose from ${[...new Set(named)].map(quoted).join(", ")}, ` +
+      "or import the main settings with --profile default",
   );
 }
 
@@ -92,7 +96,7 @@ const applies = (file: ImportFile, document: Document, profiles: readonly string
 /** Evaluates an expression such as `prod & (eu | !us), test`. As in Spring, & and | mix only in brackets. */
 function matches(file: ImportFile, { line, value }: Setting, profiles: readonly string[]): boolean {
   const tokens = tokensOf(value);
-  const fail = (): never => file.refuse(line, `${quoted(value)} is not an expression of profiles`);
+  const fail = (): never => file.refuse(line, `${quoted(value)} is not a valid profile expression`);
   const take = (token: string): boolean => tokens[0] === token && tokens.shift() !== undefined;
   const operand = (): boolean => {
     if (take("!")) return !operand();

@@ -44,7 +44,10 @@ function settingOf(file: ImportFile, line: number, text: string): Setting {
   const [start, name = ""] = nameAndSeparator.exec(text)!;
   const [key, value] = [unescaped(name), text.slice(start.length)];
   if (!/[=:]/.test(start.slice(name.length)))
-    file.note(line, "no = or : follows this name. As in Java, it ends at the first space");
+    file.note(
+      line,
+      "this name is not followed by = or :, so it ends at the first space, as in Java",
+    );
   if (/[^\\][ \t]$/.test(value))
     file.note(line, "spaces at the end of a value are stored, as in Java");
   if (/^(["']).*\1$/.test(value)) file.note(line, "quotes around a value are stored, as in Java");

@@ -79,13 +79,14 @@ export function readRecords(
   if (format === "etcdctl" && records.every((record) => !record.has("value")))
     file.refuse(
       first.line,
-      "no key has a value, as after --keys-only. The format etcdctl imports them as empty",
+      "no key has a value, so this may be the output of --keys-only. " +
+        "Choose the format etcdctl to import the keys with empty values",
     );
   if (format === "list" && looksEncoded(records))
     file.refuse(
       first.line,
-      "all keys and values look like base64. The format etcdctl decodes them, and the format " +
-        "list takes them as written",
+      "all keys and values look like base64. Choose the format etcdctl to decode them, " +
+        "or the format list to import them as written",
     );
 }
 
@@ -99,7 +100,7 @@ function kvsOf(file: ImportFile, answer: Mapping): Tree[] {
   }
   const more = fieldOf(answer, "more");
   if (more?.kind === "scalar" && more.text === "true")
-    file.note(more.line, "this dump was cut short by a limit; the cluster had more keys");
+    file.note(more.line, "this dump was truncated by a limit; the cluster had more keys");
   const kvs = fieldOf(answer, "kvs");
   return kvs === undefined ? [] : [kvs];
 }
@@ -108,7 +109,7 @@ const readers: Readonly<Record<RecordFormat, (file: ImportFile, record: KeyRecor
   list(file, record) {
     const encoded = record.list("base64").map(plainName);
     if (encoded.some((name) => name !== "key" && name !== "value"))
-      record.refuse('base64 names "key", "value" or both in a list');
+      record.refuse('base64 must be a list that contains "key", "value" or both');
     const read = (name: string) =>
       encoded.includes(name) ? record.base64(name) : record.text(name);
     const lease = record.has("lease") ? record.text("lease").toLowerCase() : "0";
@@ -164,7 +165,8 @@ function checkNotConsul(file: ImportFile, records: readonly KeyRecord[]): void {
     /^[\P{C}\t\r\n]+$/u.test(textOf(fromBase64(value)!) ?? ""),
   );
   const advice =
-    "all values look like base64. --format consul decodes them, and --format list takes them as written";
+    "all values look like base64. Use --format consul to decode them, " +
+    "or --format list to import them as written";
   // A short word may decode to text by chance, and a secret is often meant to stay encoded.
   if (texts.some((value) => value.length > 4 || value.endsWith("=")))
     file.refuse(records[0]!.line, advice);
@@ -200,8 +202,7 @@ class KeyRecord {
     if (unknown.length > 0)
       this.refuse(`unknown field ${unknown.slice(0, 5).map(quoted).join(", ")}${this.#expected}`);
     for (const [name, value] of tree.entries) {
-      if (this.#fields.has(plainName(name)))
-        this.refuse(`the field ${quoted(name)} is there twice`);
+      if (this.#fields.has(plainName(name))) this.refuse(`the field ${quoted(name)} appears twice`);
       this.#fields.set(plainName(name), value);
     }
   }

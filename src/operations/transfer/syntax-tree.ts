@@ -51,12 +51,12 @@ export function jsonTrees(file: ImportFile): Tree[] {
     [token, line] = [next, line + lineFeedsIn(space)];
   };
   const fail = (expected: string): never => {
-    const found = token === "" ? "the end of the file" : `${quoted(token)} in line ${line}`;
+    const found = token === "" ? "the end of the file" : `${quoted(token)} on line ${line}`;
     const isOneLine =
       /\}\s*$/.test(file.text.split("\n", startLine).at(-1)!) || token === "" || token === "{";
     return file.refuse(
       isOneLine ? startLine : line,
-      `this line is not whole JSON: expected ${expected}, found ${found}`,
+      `this line is not valid JSON: expected ${expected}, found ${found}`,
     );
   };
   const string = (): string => {
@@ -65,7 +65,7 @@ export function jsonTrees(file: ImportFile): Tree[] {
       text = JSON.parse(token) as string;
     } catch {
       return fail(
-        String.raw`a string that ends in its line, with \\ for a backslash and \t for a tab`,
+        String.raw`a string that ends on the same line, with \\ for a backslash and \t for a tab`,
       );
     }
     advance();
@@ -146,7 +146,7 @@ export function yamlTrees(file: ImportFile): Tree[] {
       const offset = (node as { range?: number[] } | null)?.range?.[0];
       const line = offset === undefined ? parentLine : lineAt(offset);
       if (depth > depthMax || (isAliased && ++aliasedNodes > aliasedNodesMax))
-        file.refuse(line, "this is nested too deeply, or its aliases stand for too many values");
+        file.refuse(line, "this is nested too deeply, or its aliases expand to too many values");
       const inner = (child: unknown): Tree => treeOf(child, line, depth + 1, isAliased);
       if (isAlias(node)) {
         const anchored =
@@ -160,7 +160,7 @@ export function yamlTrees(file: ImportFile): Tree[] {
         if ((value === null && name.includes(":")) || /^\/[/*].*\s/.test(name))
           file.refuse(
             inner(key).line,
-            `${quoted(name)} would be one name. Write JSON, such as {"a":1}, or YAML, such as {a: 1}`,
+            `${quoted(name)} would be read as a single name. Write JSON, such as {"a":1}, or YAML, such as {a: 1}`,
           );
       }
       if (isMap(node))
@@ -225,7 +225,7 @@ function mappingOf(
     else merged.push(...(value.kind === "list" ? value.items : [value]));
   }
   for (const other of merged) {
-    if (other.kind !== "map") file.refuse(other.line, "<< takes a map");
+    if (other.kind !== "map") file.refuse(other.line, "the value of << must be a map");
     const names = new Set(entries.map(([name]) => name));
     for (const entry of other.entries) if (!names.has(entry[0])) entries.push(entry);
   }

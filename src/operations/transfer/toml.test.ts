@@ -80,12 +80,12 @@ test("a file in another format is refused with that format's name", () => {
 test("a nested name that contains the separator is reported", () => {
   const text = '[proxy]\n"/api" = "x"';
   assert.deepEqual(toml(text).keys, { "proxy/api": "x" });
-  assert.match(toml(text).notes, /a.toml:2: .*another --separator/);
+  assert.match(toml(text).notes, /a.toml:2: .*a different --separator/);
   assert.deepEqual(imported(text, { name: "a.toml", separator: "|" }), {
     keys: { "proxy|/api": "x" },
     notes: "",
   });
-  assert.match(imported("a:\n  b/c: 1", { name: "a.yaml" }).notes, /another --separator/);
+  assert.match(imported("a:\n  b/c: 1", { name: "a.yaml" }).notes, /a different --separator/);
   assert.equal(imported('a/b:\n  "[/c]": 1', { name: "a.yaml" }).notes, "");
 });
 

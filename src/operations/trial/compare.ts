@@ -33,7 +33,10 @@ export async function compare(
       detail = errorText(error);
     }
   }
-  return { result: "unknown", detail: signal.aborted ? "the trial ended first" : detail };
+  return {
+    result: "unknown",
+    detail: signal.aborted ? "the trial ended before the comparison finished" : detail,
+  };
 }
 
 async function firstAnswering(
@@ -63,7 +66,7 @@ async function compareOnce(
   const timeoutMs = hashTimeoutMs(databaseBytes);
   const theirs = await etcd.maintenance.hashKv(0, { endpoint, signal, timeoutMs });
   const { raftIndex } = await etcd.maintenance.status({ endpoint, signal });
-  if (theirs.revision === 0) throw new Error("the member does not say which revision it hashed");
+  if (theirs.revision === 0) throw new Error("the member did not report which revision it hashed");
   const { revision } = theirs;
   const endMs = performance.now() + catchUpTimeoutMs;
   while (learner.loop.appliedIndex < raftIndex) {
@@ -77,14 +80,15 @@ async function compareOnce(
     detail: `at revision ${revision} ${what}`,
   });
   const { currentRevision } = learner.store;
-  if (currentRevision < revision) return different(`the learner is only at ${currentRevision}`);
+  if (currentRevision < revision)
+    return different(`the learner is only at revision ${currentRevision}`);
   // At the newest revision, 0 avoids the stored hash of a compaction, as it did for the member.
   const ours = await new Promise<Parameters<Parameters<typeof hashAt>[2]>[0]>((resolve) => {
     hashAt(learner, currentRevision === revision ? 0 : revision, resolve);
   });
   if (ours instanceof Error) throw ours;
   if (ours.compactRevision !== theirs.compactRevision || ours.revision !== revision)
-    throw new Error("the hashes were taken at different compactions");
+    throw new Error("the hashes were computed with different compaction revisions");
   if (ours.hash !== theirs.hash)
     return different(`HashKV is ${ours.hash}, but the cluster's is ${theirs.hash}`);
   const keys = await sampleKeys(learner, revision);

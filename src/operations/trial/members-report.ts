@@ -39,7 +39,7 @@ export const checkFlags = (
       try {
         const { text } = parseFlags(words.slice(1), {});
         if (words.length === 1 || text.get("config-file") !== "")
-          return report("unknown", "it is set up by a file or by variables");
+          return report("unknown", "it is configured by a file or by environment variables");
         return report("accepted", "its command line needs no change");
       } catch (error) {
         return report("refused", errorText(error));

@@ -23,7 +23,7 @@ export async function checkPeers(
   if (isSecure(peerUrl)) checkCertificate(config, peerUrl);
   else if (voters.every(({ peerUrls }) => peerUrls.every(isSecure)))
     throw new Error(
-      "the members use peer TLS, and would send the database in clear to an http --peer-url",
+      "the members use peer TLS, but would send the database unencrypted to an http --peer-url",
     );
   const isSelfSigned = config.peerAutoTls && config.peerTls.certFile === "";
   const tls = clientTls({ ...config.peerTls, isSelfSigned }, silentLog)();
@@ -33,7 +33,7 @@ export async function checkPeers(
       try {
         const { status } = await fetchPage(url, "/version", { tls, timeoutMs });
         if (status === 200) return;
-        problem = `${url} answers with status ${status}`;
+        problem = `${url} returned status ${status}`;
       } catch (error) {
         const advice = isSecure(url) ? "; check --peer-cert-file and --peer-trusted-ca-file" : "";
         problem = `${url}: ${errorText(error).trim()}${advice}`;
@@ -59,5 +59,5 @@ function checkCertificate({ peerTls: { certFile }, peerAutoTls }: Config, peerUr
   if (match === undefined) throw new Error(`${certFile} is not valid for ${host}`);
   const usages = certificate.keyUsage as string[] | undefined;
   if (usages?.includes(serverAuthOid) === false)
-    throw new Error(`${certFile} is not valid for a server`);
+    throw new Error(`${certFile} is not valid as a server certificate`);
 }

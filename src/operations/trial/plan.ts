@@ -44,13 +44,14 @@ export async function planTrial(etcd: Etcd, options: TrialOptions): Promise<Tria
   const learners = members.filter(({ member }) => member.isLearner);
   const steps = [
     ...(leftover === undefined ? [] : [`remove the learner of an earlier trial at ${peerUrl}`]),
-    `add the learner ${learnerName} at ${peerUrl}; it never votes, and serves no client`,
+    `add the learner ${learnerName} at ${peerUrl}; it never votes or serves clients`,
     learners.length === 0
-      ? "take a learner's place meanwhile; by default a cluster has only one (--max-learners)"
-      : `need a place beside ${namesOf(learners)}; by default a cluster has only one (--max-learners)`,
+      ? "occupy a learner slot while it runs; by default a cluster has only one (--max-learners)"
+      : `need a learner slot in addition to ${namesOf(learners)}; ` +
+        "by default a cluster has only one (--max-learners)",
     `receive the database (${humanSize(bytes)}) from the leader into ${folder}`,
     `follow the cluster for ${formatDuration(durationMs)}`,
-    "before and after, ask one member for HashKV, and read some keys",
+    "request HashKV from one member and read some keys, at the start and at the end",
     `remove the learner, and delete ${folder}`,
   ];
   return { steps, leftover, members };
@@ -68,9 +69,7 @@ export async function checkTrial(
   const { access, peerUrl } = options;
   await requireHealthy(etcd, access);
   if (!members.some(({ member, status }) => !member.isLearner && status !== undefined))
-    throw new OperationError(
-      "no voter has answered in time; raise --command-timeout, or try again",
-    );
+    throw new OperationError("no voter responded in time; raise --command-timeout, or try again");
   // Older members do not say which revision they hashed, and etcd mixes only neighbouring versions.
   const old = members.find(({ status }) => /^3\.[0-5]\./.test(status?.version ?? ""));
   if (old !== undefined) {
@@ -101,7 +100,9 @@ const configOf = (options: TrialOptions): Config =>
   learnerConfig(options, `${learnerName}=${options.peerUrl}`);
 
 export function cannotRunHere(error: unknown): never {
-  throw new OperationError(`the learner cannot run here: ${escapeForTerminal(errorText(error))}`);
+  throw new OperationError(
+    `the learner cannot run on this machine: ${escapeForTerminal(errorText(error))}`,
+  );
 }
 
 async function checkMachine(options: TrialOptions): Promise<void> {

@@ -144,8 +144,8 @@ class TrialRun {
       peerUrls.map((url) => `${url === peerUrl ? learnerName : id.toString(16)}=${url}`),
     );
     const late =
-      `the learner has not caught up in ${formatDuration(joinTimeoutMs)}: ` +
-      `can the members reach ${peerUrl}?`;
+      `the learner has not caught up in ${formatDuration(joinTimeoutMs)}; ` +
+      `check that the members can reach ${peerUrl}`;
     const cancel = nodeClock.after(joinTimeoutMs, () => this.#ended.abort(new Error(late)));
     try {
       this.#learner = await new Promise<RunningMember>((resolve, reject) => {
@@ -173,7 +173,7 @@ async function addLearner(
   const advice =
     other === undefined
       ? ""
-      : `. If the other trial was killed, repeat it with --peer-url ${escapeForTerminal(other)}`;
+      : `. If the other trial was killed, run it again with --peer-url ${escapeForTerminal(other)}`;
   const endMs = performance.now() + changeMsMax;
   for (;;) {
     try {
@@ -181,7 +181,7 @@ async function addLearner(
     } catch (error) {
       const text = escapeForTerminal(errorText(error));
       if (!text.includes("unhealthy cluster") || performance.now() > endMs || signal.aborted)
-        throw new OperationError(`the cluster takes no learner: ${text}${advice}`);
+        throw new OperationError(`could not add a learner to the cluster: ${text}${advice}`);
     }
     for (let poll = 0; poll < 10; poll++) await nextPoll();
   }
@@ -200,7 +200,7 @@ async function removeLearner(etcd: Etcd, { peerUrl }: TrialOptions): Promise<voi
       if (performance.now() > endMs) {
         const text = escapeForTerminal(errorText(error));
         throw new OperationError(
-          `the learner is still a member: ${text}. Repeat this command to remove it`,
+          `the learner is still a member: ${text}. Run this command again to remove it`,
         );
       }
     }

@@ -31,7 +31,7 @@ export function checkDirectory(directory: string): void {
 function lock(directory: string): DiskLock {
   const folder = workFolderOf(directory);
   if (existsSync(folder) && !existsSync(join(folder, markerName)) && readdirSync(folder).length > 0)
-    throw new Error(`${folder} is not empty, and is not the directory of a trial`);
+    throw new Error(`${folder} is not empty, and was not created by a trial`);
   const taken = nodeHost.disk.tryLock(directory);
   if (taken === undefined) throw new Error(`another trial or a member is using ${directory}`);
   return taken;

@@ -62,7 +62,7 @@ export function commandsOf(recipe: Recipe, { endpoints, tls, user }: Connection)
   const hasZero = recipe.etcdctl.some((word) => Buffer.from(word).includes(0));
   return {
     etcdctl: hasZero
-      ? "# An argument cannot hold a zero byte. Use curl."
+      ? "# An argument cannot contain a zero byte. Use curl."
       : `${pipe}etcdctl ${shellLine(flags)}${login} ${shellLine(recipe.etcdctl)}`,
     curl: shellLine(curl) + (user === "" ? "" : ' -H "Authorization: $TOKEN"'),
     TypeScript: recipe.typescript,

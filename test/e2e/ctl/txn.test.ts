@@ -72,6 +72,6 @@ test("typographic quotes are named where they keep a line from being read", asyn
   for (const input of ["mod(“a”) > “0”\n\n\n\n", "\nput a “two words”\n\n\n"]) {
     const { status, err } = await twin.ours.run({ ...txn(input), keepsHints: true });
     assert.equal(status, 3);
-    assert.match(err, /\nhint: the line has the typographic quote “/);
+    assert.match(err, /\nhint: the line contains the typographic quote “/);
   }
 });

@@ -195,7 +195,7 @@ export const dailyTasks: Readonly<Record<string, Task>> = {
   "undoes a mistake": undoes,
   "renews a certificate that is about to expire": async ({ site }) => {
     await renewCertificate(site, 3);
-    await expectFinding(doctorOf(site), /the certificate of m\d's --cert-file ends in/);
+    await expectFinding(doctorOf(site), /the certificate of m\d's --cert-file expires in/);
     await renewCertificate(site, 365);
   },
   "breaks the limits file, and mends it": async ({ site }) => {

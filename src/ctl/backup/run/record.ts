@@ -61,7 +61,8 @@ export const save = (call: Call): Promise<void> =>
 
 async function serveMetrics(url: string, status: BackupStatus, log: Log): Promise<Server> {
   const [, host, port] = /^http:\/\/\[?([^/\]]+)\]?:(\d+)\/?$/i.exec(url) ?? [];
-  if (host === undefined) throw new Error("--listen-metrics-url takes http://HOST:PORT");
+  if (host === undefined)
+    throw new Error("--listen-metrics-url must have the form http://HOST:PORT");
 
   const registry = new MetricsRegistry();
   addBackupMetrics(registry, status);

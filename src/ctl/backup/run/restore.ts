@@ -24,9 +24,9 @@ export const restore = (call: Call): Promise<void> =>
     const { flags } = call;
     const [givenBump, isAutoBump] = [flags.integer("bump-revision"), flags.bool("auto-bump")];
     if (isAutoBump && flags.isChanged("bump-revision"))
-      throw new Error("give either --auto-bump or --bump-revision");
+      throw new Error("--auto-bump and --bump-revision cannot be used together");
     if (!isAutoBump && givenBump < Number(flags.bool("mark-compacted")))
-      throw new Error("--bump-revision must be above 0");
+      throw new Error("--bump-revision must be greater than 0");
     const token = flags.string("initial-cluster-token") || undefined;
     const [founders, at, users] = [membersOf(call), momentOf(call), usersChoiceOf(call)];
     const stored = await workspace.archive.timelines();
@@ -107,9 +107,11 @@ function membersOf({ flags }: Call): { initialCluster: string; members: NewMembe
   const founders = parseInitialCluster(initialCluster);
   const names = given.length > 0 ? given : [...founders.keys()];
   const walDirectory = flags.string("wal-dir") || undefined;
-  if (names.length === 0) throw new Error("--initial-cluster names no member");
+  if (names.length === 0) throw new Error("--initial-cluster does not list any members");
   if (names.length > 1 && (walDirectory !== undefined || urls.length > 0)) {
-    throw new Error("--wal-dir and --initial-advertise-peer-urls belong to one member: add --name");
+    throw new Error(
+      "--wal-dir and --initial-advertise-peer-urls apply to a single member; select one with --name",
+    );
   }
   const inFolder = (name: string): string => join(directory, `${encodeURIComponent(name)}.etcd`);
   // After an interruption, the folder holds the directories of the other members.

@@ -70,7 +70,7 @@ export const list = (call: Call): Promise<void> =>
     // Scripts poll with --json for the first backup, so only a person gets this error.
     const folder = settings.text("dir");
     if (folder !== "" && !existsSync(folder)) throw new ExitError(1, `${folder} does not exist`);
-    if (listed.length === 0) call.err(`${archive.location} holds no backup\n`);
+    if (listed.length === 0) call.err(`${archive.location} contains no backup\n`);
     for (const { timeline, report, summary } of listed) {
       const columns = ["snapshot", "revision", "size", "restorable until", "revision"];
       const rows = summary.snapshots.map((row) =>
@@ -84,12 +84,12 @@ export const list = (call: Call): Promise<void> =>
       );
       if (report.unreadable !== undefined && rows.length > 0)
         call.out(`it cannot be read: ${report.unreadable}\n`);
-      if (summary.dataLoss) call.out(`the cluster has lost writes that this timeline holds\n`);
+      if (summary.dataLoss) call.out("the cluster has lost writes that this timeline contains\n");
       for (const line of holesText(timeline)) call.out(`${line}\n`);
     }
     const candidates = candidatesOf(listed.map(({ report }) => report));
     if (candidates.length < 2) return;
-    call.out("a restore must choose among these with --timeline:\n");
+    call.out("to restore, choose one of these with --timeline:\n");
     for (const report of candidates) call.out(`  ${candidateText(report)}\n`);
   });
 
@@ -98,7 +98,7 @@ export const remove = (call: Call): Promise<void> =>
     const [id = ""] = call.arguments;
     const timelines = await archive.timelines({ withSizes: true });
     const timeline = timelines.find((each) => each.id.toLowerCase() === id.toLowerCase());
-    if (timeline === undefined) throw new Error(`${archive.location} holds no timeline ${id}`);
+    if (timeline === undefined) throw new Error(`${archive.location} has no timeline ${id}`);
     const objection = call.flags.bool("force")
       ? undefined
       : objectionTo(timeline.id, await inspectTimelines(archive, timelines), host.clock.wallMs());

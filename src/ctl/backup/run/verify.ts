@@ -107,8 +107,8 @@ const lossesText = async (
     .filter(({ clusterId }) => clusterId === cluster.clusterId)
     .map(
       ({ timeline }) =>
-        `the cluster has lost writes that timeline ${timeline} holds: ` +
-        `restore it, or run quorate backup acknowledge ${timeline}`,
+        `the cluster has lost writes that timeline ${timeline} contains; ` +
+        `restore that timeline, or run quorate backup acknowledge ${timeline}`,
     );
 
 /** The timeline that was written last, of the given cluster if it has one. */
@@ -139,7 +139,7 @@ async function currentTimeline(
     [...concurrent, last].map(({ timeline }) => timeline),
   );
   throw new Error(
-    `several timelines were written in the last minutes; choose one with --timeline:${choices}`,
+    `several timelines were written in the last few minutes; choose one with --timeline:${choices}`,
   );
 }
 
@@ -189,7 +189,7 @@ async function liveMembers(etcd: Etcd, timeoutMs: number): Promise<LiveMember[]>
   const members = voters.map(({ member, endpoint, status }) => ({
     name: nameOf(member),
     async hash(revision: number) {
-      if (status === undefined) throw new Error(`it does not answer at ${endpoint ?? "any URL"}`);
+      if (status === undefined) throw new Error(`it does not respond at ${endpoint ?? "any URL"}`);
       for (let [reached, waitedMs] = [status.revision, 0]; reached < revision; waitedMs += pollMs) {
         if (waitedMs >= timeoutMs) throw new Error(`it is only at revision ${reached}`);
         await nextPoll();

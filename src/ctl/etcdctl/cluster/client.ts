@@ -185,8 +185,8 @@ const hints: ReadonlyMap<string, string> = new Map([
   ],
   [
     errors.corrupt().message,
-    "a member's data differs from the others'; find it with `etcdctl alarm list` and " +
-      "`etcdctl endpoint hashkv --cluster`",
+    "a member's data differs from that of the other members; " +
+      "find the member with `etcdctl alarm list` and `etcdctl endpoint hashkv --cluster`",
   ],
 ]);
 

@@ -69,7 +69,8 @@ export function curlyQuoteHint(line: string): string | undefined {
   const found = curly.exec(line)?.[0];
   return found === undefined
     ? undefined
-    : `the line has the typographic quote ${found}, which delimits nothing; write "`;
+    : `the line contains the typographic quote ${found}, ` +
+        'which is not treated as a quotation mark; use " instead';
 }
 
 /** True if a word starts with a curly quote. The user probably meant it as a real quote. */

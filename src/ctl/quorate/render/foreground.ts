@@ -18,7 +18,7 @@ const forwardedSignals: readonly NodeJS.Signals[] =
 const startFailures: Readonly<Record<string, string>> = {
   ENOENT: "command not found",
   EACCES: "permission denied",
-  E2BIG: "the variables together are too large for this system. Use quorate render",
+  E2BIG: "the total size of the variables is too large for this system. Use quorate render",
 };
 
 /** A terminal sends Ctrl-C to its whole foreground process group, which includes the program. */

@@ -38,13 +38,13 @@ export function sourcesOf(call: Call, keys: readonly string[], kind: Source["kin
 
 export function variableOptionsOf({ flags }: Call): VariableOptions {
   const options = {
-    separator: flags.string("separator") || wrongUsage("--separator takes at least one character"),
+    separator: flags.string("separator") || wrongUsage("--separator must not be empty"),
     allowed: flags.strings("allow").map((name) => name.trim()),
     envPrefix: flags.string("env-prefix"),
     keepsCase: flags.bool("keep-case"),
   };
   if (flags.isChanged("allow") && options.allowed.length === 0)
-    wrongUsage("--allow takes at least one name");
+    wrongUsage("--allow requires at least one name");
   const why = whyUnsafe(options);
   return why === undefined ? options : wrongUsage(why);
 }
@@ -52,7 +52,7 @@ export function variableOptionsOf({ flags }: Call): VariableOptions {
 export function renderOptionsOf(call: Call): RenderOptions {
   const { flags } = call;
   const output = flags.string("output");
-  if (output === "-") wrongUsage("leave out --output to write to standard output");
+  if (output === "-") wrongUsage("omit --output to write to standard output");
   const format =
     choiceOf(call, "format", renderFormats) ??
     formatOfFile(basename(output)) ??
@@ -64,8 +64,8 @@ export function renderOptionsOf(call: Call): RenderOptions {
   if (output === "") refuseFlags(["watch", "check", "reload", "mode"], "--output");
   if (format !== "env") refuseFlags(["allow", "env-prefix", "keep-case"], "the format env");
   if (!/^0?[0-7]{3}$/.test(flags.string("mode")))
-    wrongUsage("--mode takes octal permissions, such as 0640");
+    wrongUsage("--mode must be octal permissions, such as 0640");
   if (flags.durationMs("settle") < 0) wrongUsage("--settle cannot be negative");
-  if (flags.durationMs("exec-timeout") <= 0) wrongUsage("--exec-timeout must be more than 0");
+  if (flags.durationMs("exec-timeout") <= 0) wrongUsage("--exec-timeout must be greater than 0");
   return { ...variableOptionsOf(call), format, isAllStrings: flags.bool("strings") };
 }

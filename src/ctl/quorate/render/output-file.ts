@@ -72,7 +72,9 @@ export class OutputFile {
     const failure = await this.#run("reload", this.#path);
     if (failure !== undefined) return failure;
     await rm(this.#marker, { force: true }).catch((error: Error) =>
-      this.#call.err(`the next start will reload again: ${escapeForTerminal(error.message)}\n`),
+      this.#call.err(
+        `the reload command will run again at the next start: ${escapeForTerminal(error.message)}\n`,
+      ),
     );
     this.#call.err("the reload command succeeded\n");
     return undefined;

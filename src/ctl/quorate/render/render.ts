@@ -71,13 +71,13 @@ async function writeOnce(job: Job): Promise<void> {
   const signal = trap?.signal ?? new AbortController().signal;
   const file = new OutputFile(job.call, signal);
   const { outcome, needsReload } = await update(job, file, signal);
-  if (outcome === "unchanged") job.call.err(`${file.name} is already current\n`);
+  if (outcome === "unchanged") job.call.err(`${file.name} is already up to date\n`);
   const failure = needsReload ? await file.reload() : undefined;
   if (failure !== undefined)
     throw new ExitError(
       1,
       failure,
-      "the file is current. Run this command again to retry the reload",
+      "the file is up to date. Run this command again to retry the reload",
     );
 }
 

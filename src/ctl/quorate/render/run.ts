@@ -21,8 +21,8 @@ export async function run(call: Call): Promise<number> {
   const options = variableOptionsOf(call);
   if (options.allowed.length === 0 && options.envPrefix === "")
     wrongUsage(
-      "say which variables may be set, as with --allow 'PORT,DB_*' or --env-prefix APP_. " +
-        "Otherwise a key such as LD_PRELOAD could take over the program",
+      "specify which variables may be set, for example with --allow 'PORT,DB_*' or " +
+        "--env-prefix APP_. Otherwise a key such as LD_PRELOAD could take over the program",
     );
   const environment = childEnvironment(call.environment);
   await withEtcd(call, async (etcd) => {
@@ -33,7 +33,8 @@ export async function run(call: Call): Promise<number> {
       if (Buffer.byteLength(`${name}=${value}\0`) > variableBytesMax)
         throw new ExitError(
           1,
-          `the key "${escapeBytes(key)}" is too large for a variable, which holds 128 KiB. Use quorate render`,
+          `the key "${escapeBytes(key)}" is too large for an environment variable, ` +
+            "which is limited to 128 KiB. Use quorate render",
         );
       environment[name] = value;
     }

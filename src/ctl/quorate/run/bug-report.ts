@@ -45,10 +45,11 @@ export const bugReport = (call: Call): Promise<number | void> =>
     const failures = await Promise.all(parts.map(gather));
     missing.push(...failures.flat());
     writeFileSync(join(folder, "summary.json"), json({ ...summaryOf(access), missing }));
-    for (const line of missing) call.err(`not gathered: ${escapeForTerminal(line)}\n`);
+    for (const line of missing) call.err(`not collected: ${escapeForTerminal(line)}\n`);
     call.out(`${escapeForTerminal(folder)}\n`);
     call.err(
-      "It has no values or secrets, but it names members, addresses, users and key prefixes.\n",
+      "The report contains no values or secrets, " +
+        "but it includes member names, addresses, users and key prefixes.\n",
     );
     return missing.length === 0 ? 0 : 1;
   });
@@ -56,7 +57,7 @@ export const bugReport = (call: Call): Promise<number | void> =>
 function profilePart({ flags }: Call): Part {
   const [dataDirectory, seconds] = [flags.string("data-dir"), flags.durationMs("duration") / 1000];
   if (seconds < 1 || seconds > profileSecondsMax)
-    throw new ExitError(128, `--duration takes 1s to ${profileSecondsMax}s`);
+    throw new ExitError(128, `--duration must be between 1s and ${profileSecondsMax}s`);
   const gather = async (): Promise<Uint8Array> => {
     if (dataDirectory === "") throw new Error("run this on the member's machine, with --data-dir");
     return requestProfile(dataDirectory, seconds, nodeClock);
@@ -70,7 +71,7 @@ function makeFolder({ flags }: Call): string {
   try {
     mkdirSync(folder, { mode: 0o700 });
   } catch (error) {
-    throw new ExitError(1, `the report needs a new folder: ${errorText(error)}`);
+    throw new ExitError(1, `cannot create a new directory for the report: ${errorText(error)}`);
   }
   return folder;
 }
@@ -78,7 +79,7 @@ function makeFolder({ flags }: Call): string {
 function memberParts(endpoint: string, number: number, access: ClusterAccess): Part[] {
   const page = async (path: string): Promise<string> => {
     const { status, text } = await fetchPage(urlOf(endpoint, access), path, pageOptions(access));
-    if (status !== 200) throw new Error(`${path} answers with status ${status}`);
+    if (status !== 200) throw new Error(`${path} returned status ${status}`);
     return text;
   };
   const settings = async (): Promise<string> => {

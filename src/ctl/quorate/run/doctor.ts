@@ -39,7 +39,7 @@ const skippedChecks = ({ flags }: Call): CheckName[] =>
     if (name !== undefined) return name;
     throw new ExitError(
       128,
-      `--skip takes ${checkNames.join(", ")}; not ${terminalSafeJson(word)}`,
+      `--skip accepts ${checkNames.join(", ")}; got ${terminalSafeJson(word)}`,
     );
   });
 

@@ -36,7 +36,7 @@ async function* differences(call: Call, etcd: Etcd, environments: Environments, 
     if (compared.result === "leased") leased++;
     if (compared.result === "different") yield compared;
   }
-  if (count === 0) throw new ExitError(2, "neither prefix has a key");
+  if (count === 0) throw new ExitError(2, "there are no keys under either prefix");
   if (leased > 0) call.err(`${keyCount(leased)} with a lease left out\n`);
 }
 
@@ -74,7 +74,10 @@ async function allChanges(call: Call, etcd: Etcd, environments: Environments, re
   for await (const compared of differences(call, etcd, environments, revision)) {
     const change = changeOf(environments.target, compared);
     if (change.wanted !== undefined) changes.push(change);
-    else call.err(`${escapeBytes(change.key)} stays; to delete it, name it and add --delete\n`);
+    else
+      call.err(
+        `${escapeBytes(change.key)} is kept; to delete it, pass its name and add --delete\n`,
+      );
   }
   return changes;
 }
@@ -92,7 +95,7 @@ async function checkSource(
     throw new ExitError(
       1,
       `nothing was promoted, because ${escapeBytes(source)} has no counterpart of ${keyList(deleted)}`,
-      "check the source prefix. --delete deletes what only the target has",
+      "check the source prefix. To delete keys that exist only in the target, add --delete",
     );
   if (call.flags.bool("all") && (await etcd.count({ prefix: source }, { revision: at })) === 0)
     throw new ExitError(
@@ -105,9 +108,12 @@ export const promote = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
     const names = call.arguments.slice(2).map((name) => Buffer.from(name));
     if (call.flags.bool("all") === names.length > 0)
-      throw new ExitError(128, "name the keys to promote, without their prefix, or give --all");
+      throw new ExitError(128, "specify the keys to promote, without their prefix, or pass --all");
     if (call.flags.bool("all") && call.flags.bool("delete"))
-      throw new ExitError(128, "--delete takes only keys that you name, not --all");
+      throw new ExitError(
+        128,
+        "--delete requires explicit key names, and cannot be used with --all",
+      );
     const environments = environmentsOf(call);
     const at = await revisionFor(call, etcd, environments);
     const changes = await (names.length === 0
@@ -124,9 +130,10 @@ export const promote = (call: Call): Promise<number | void> =>
     }));
     call.out(isJson(call) ? jsonLine({ at, revision, changes: listed }) : linesOf(call, changes));
     if (changes.length === 0) call.err("nothing to do\n");
-    else if (revision === undefined) call.err(`--at ${at} promotes exactly this\n`);
+    else if (revision === undefined) call.err(`to promote exactly these changes, use --at ${at}\n`);
     else
       call.err(
-        `${keyCount(changes.length)} promoted; quorate undo ${revision} ${shellLine([call.arguments[1]!])} takes that back\n`,
+        `${keyCount(changes.length)} promoted; ` +
+          `run quorate undo ${revision} ${shellLine([call.arguments[1]!])} to undo this\n`,
       );
   });

@@ -59,7 +59,7 @@ export const history = (call: Call): Promise<number | void> =>
     }
     call.out(text);
     if (count > 0) return 0;
-    call.err("no change of it is in the history that is left\n");
+    call.err("no changes were found in the remaining history\n");
     await suggestPrefix(call, etcd);
     return 1;
   });

@@ -49,7 +49,7 @@ export async function check(call: Call): Promise<number | void> {
 async function settingsOf(call: Call): Promise<MemberSettings | undefined> {
   const [path, words] = [call.flags.string("settings"), call.arguments];
   if (words.length !== 0 && call.countAtDash !== 0)
-    throw new ExitError(128, "name a file with --settings, and put etcd's own flags after --");
+    throw new ExitError(128, "pass a file with --settings, and put etcd's own flags after --");
   try {
     // A container's command begins with the program.
     const argv = words[0]?.startsWith("-") === false ? argumentsOf(words, "the command") : words;
@@ -74,13 +74,13 @@ function textOf(report: MigrationReport): string {
     `safe way: ${ways[way][1]}`,
     ...(likelyWay === undefined
       ? []
-      : [`nothing so far speaks against this: ${ways[likelyWay][1]}`]),
+      : [`likely way, based on what could be checked: ${ways[likelyWay][1]}`]),
     ...(concerns.length === 0 ? [] : [""]),
     ...concerns.flatMap(({ kind, what, advice }) => [`${kind}: ${what}`, `  → ${advice}`]),
     ...section("Steps", report.steps, (at) => `${at + 1}.`),
-    ...section("The way back", report.wayBack),
+    ...section("Rollback", report.wayBack),
     ...section("What clients will notice", report.clientChanges),
-    ...section("Not seen", report.unseen),
+    ...section("Not checked", report.unseen),
   ];
   return lines.map((line) => `${escapeForTerminal(line)}\n`).join("");
 }

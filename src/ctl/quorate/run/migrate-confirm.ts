@@ -10,7 +10,7 @@ export const confirm = (call: Call): Promise<number | void> =>
     const members = await seenMembers(etcd, commandTimeoutMs);
     const obstacles = members.flatMap(obstaclesOf);
     if (obstacles.length > 0) {
-      throw new ExitError(1, `${obstacles.join(", and ")}. The cluster version stays as it is`);
+      throw new ExitError(1, `${obstacles.join(", and ")}. The cluster version was not changed`);
     }
     // Go's etcd and earlier releases answer with the unchanged version, so another member may be needed.
     for (const { member, endpoint } of members) {
@@ -22,11 +22,14 @@ export const confirm = (call: Call): Promise<number | void> =>
         `The cluster version is ${clusterVersion}. --quorate-hold-cluster-version can be removed at any time.\n`,
       );
     }
-    throw new ExitError(1, "no voter runs a release of Quorate that can end the hold");
+    throw new ExitError(
+      1,
+      "no voter runs a release of Quorate that can raise a held cluster version",
+    );
   });
 
 function obstaclesOf({ member, status }: SeenMember): string[] {
-  if (status === undefined) return [`${nameOf(member)} does not answer`];
+  if (status === undefined) return [`${nameOf(member)} does not respond`];
   const isCurrent = status.version.startsWith(`${apiVersion}.`);
   return isCurrent ? [] : [`${nameOf(member)} still runs etcd ${status.version}`];
 }

@@ -88,7 +88,10 @@ async function planFromBackup(call: Call, etcd: Etcd): Promise<Plan> {
   const isNamed = call.flags.string("timeline") !== "";
   const problem = isNamed ? undefined : await mismatchOf(etcd, replace, stored);
   if (problem !== undefined)
-    throw new ExitError(1, `${problem}. To use it all the same, add --timeline ${stored.timeline}`);
+    throw new ExitError(
+      1,
+      `${problem}. To use the backup anyway, add --timeline ${stored.timeline}`,
+    );
   // A named timeline may be of another history, which shares no revision with this cluster's.
   const to = isNamed ? 0 : stored.revision;
   return await planState(etcd, stored.keys, { ...planOptionsOf(call), replace, to });
@@ -104,8 +107,9 @@ async function mismatchOf(
   { clusterId, revision, keys }: StoredMoment,
 ): Promise<string | undefined> {
   const ownId = id64Hex(await etcd.cluster.id());
-  if (ownId !== clusterId) return `the backup is of cluster ${clusterId}, but this is ${ownId}`;
-  const problem = `the backup holds another history: this cluster had other keys at revision ${revision}`;
+  if (ownId !== clusterId)
+    return `the backup belongs to cluster ${clusterId}, but this is cluster ${ownId}`;
+  const problem = `the backup belongs to a different history: this cluster had different keys at revision ${revision}`;
   const byKey = new Map(keys.map((stored) => [latin1FromBytes(stored.key), stored]));
   for await (const pairs of scan(etcd, target)) {
     for (const { keyBytes, bytes, createRevision, modRevision } of pairs) {
@@ -118,7 +122,7 @@ async function mismatchOf(
   }
   const { revision: reached } = await etcd.list(rangeOf(target).from, { keysOnly: true }).first();
   if (reached >= revision) return undefined;
-  return `the backup holds another history: this cluster is only at revision ${reached}`;
+  return `the backup belongs to a different history: this cluster is only at revision ${reached}`;
 }
 
 export const revertNamespace = (call: Call): Promise<number | void> =>
@@ -133,14 +137,15 @@ export const revertNamespace = (call: Call): Promise<number | void> =>
     );
   });
 
-const revertHint = "quorate revert KEY --to REVISION gives an existing key an earlier value";
+const revertHint =
+  "to restore an earlier value of an existing key, run quorate revert KEY --to REVISION";
 
 export const undelete = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, settings) => {
     const since = call.flags.string("since") === "" ? undefined : await sinceOf(call, etcd);
     const until = await revisionOf(call, etcd, "until");
     if (until !== undefined && until < (since ?? 0))
-      throw new ExitError(128, "--until lies before --since");
+      throw new ExitError(128, "--until must not be earlier than --since");
     const permissions = await permissionsFor(etcd, settings, targetOf(call));
     const options = { ...planOptionsOf(call), since, until, permissions };
     const plan = await planUndelete(etcd, targetOf(call), options);
@@ -171,7 +176,10 @@ async function runUndelete(call: Call, etcd: Etcd, plan: UndeletePlan): Promise<
   if (!call.flags.bool("prefix") && (await etcd.count(targetOf(call))) > 0) {
     throw new ExitError(1, "no deletion was found: the key exists", revertHint);
   }
-  throw new ExitError(1, "no deletion was found: it never existed, or its history was compacted");
+  throw new ExitError(
+    1,
+    "no deletion was found: the key never existed, or its history was compacted",
+  );
 }
 
 export const undo = (call: Call): Promise<number | void> =>
@@ -181,8 +189,8 @@ export const undo = (call: Call): Promise<number | void> =>
     if (moment === undefined || !("revision" in moment))
       throw new ExitError(
         128,
-        `undo takes a revision, not "${escapeForTerminal(text)}"`,
-        "quorate history KEY lists revisions",
+        `undo requires a revision, not "${escapeForTerminal(text)}"`,
+        "run quorate history KEY to list revisions",
       );
     const target = prefix === undefined ? allKeys : { prefix };
     const mayNarrow = call.flags.bool("readable");
@@ -191,7 +199,7 @@ export const undo = (call: Call): Promise<number | void> =>
     const options = { ...planOptionsOf(call), target, force, permissions };
     const plan = await planUndo(etcd, moment.revision, options).catch((error: unknown) => {
       if (!isPermissionDenied(error)) throw error;
-      const byPrefix = `name a prefix that you may read: quorate undo ${moment.revision} PREFIX`;
+      const byPrefix = `specify a prefix that you may read: quorate undo ${moment.revision} PREFIX`;
       const hint = mayNarrow
         ? byPrefix
         : `your roles may hide keys of this revision. Add --readable to undo all keys that you may read, or ${byPrefix}`;
@@ -214,6 +222,7 @@ export const undo = (call: Call): Promise<number | void> =>
       call,
       plan,
       "nothing was changed, because later changes would be lost",
-      `--force discards them${plan.isDeletion ? ", and --exclude KEY leaves a key as it is" : ""}`,
+      "add --force to discard the later " +
+        `changes${plan.isDeletion ? ", or --exclude KEY to leave a key unchanged" : ""}`,
     );
   });

@@ -14,7 +14,10 @@ export const diff = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
     const [prefix = ""] = call.arguments;
     if (call.flags.isChanged("at"))
-      throw new ExitError(128, "--at needs two prefixes; one is compared with --from and --to");
+      throw new ExitError(
+        128,
+        "--at requires two prefixes; for a single prefix, use --from and --to",
+      );
     const from = await neededRevisionOf(call, etcd, "from");
     const to = await revisionOf(call, etcd, "to");
     const show = valueFormatter(call);

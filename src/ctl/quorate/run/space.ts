@@ -48,13 +48,12 @@ export const space = (call: Call): Promise<number | void> =>
     call.out(`${keys} keys take ${humanSize(liveBytes)}.\n`);
     call.out(
       `${versions - keys} older versions take ${humanSize(bytes - liveBytes)}: ` +
-        "a compaction gives them back.\n",
+        "compaction frees this space.\n",
     );
     call.out(
-      `Free pages take up to ${humanSize(Math.max(0, ...free))}: ` +
-        "a defragmentation gives them back to the disk.\n",
+      `Free pages take up to ${humanSize(Math.max(0, ...free))}: defragmentation releases this disk space.\n`,
     );
-    call.err("quorate space recover does both, in the right order\n");
+    call.err("run quorate space recover to compact and then defragment\n");
   });
 
 export const top = (call: Call): Promise<number | void> =>
@@ -62,9 +61,9 @@ export const top = (call: Call): Promise<number | void> =>
     const [prefix = ""] = call.arguments;
     const { flags } = call;
     const separator = flags.string("separator");
-    if (separator === "") throw new ExitError(128, "--separator takes at least one character");
+    if (separator === "") throw new ExitError(128, "--separator must not be empty");
     const [depth, limit] = [flags.integer("depth"), flags.integer("limit")];
-    if (depth < 1 || limit < 1) throw new ExitError(128, "--depth and --limit are at least 1");
+    if (depth < 1 || limit < 1) throw new ExitError(128, "--depth and --limit must be at least 1");
     const sizes = await storedSizes(etcd, { prefix, separator, depth });
     const largest = sizes.slice(0, limit);
     call.out(isJson(call) ? largest.map(jsonLine).join("") : sizesTable(largest));
@@ -91,7 +90,7 @@ interface StepReport {
 export const recover = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, { commandTimeoutMs: timeoutMs }) => {
     const keep = call.flags.integer("keep");
-    if (keep < 0) throw new ExitError(128, "--keep is at least 0");
+    if (keep < 0) throw new ExitError(128, "--keep must be at least 0");
     const keepSince = await revisionOf(call, etcd, "keep-since");
     const isText = !isJson(call);
     const steps = await planRecovery(etcd, { keep, keepSince, timeoutMs });

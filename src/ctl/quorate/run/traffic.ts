@@ -22,7 +22,7 @@ const refreshMs = 2000;
 export function traffic(call: Call): Promise<number | void> {
   const groupBy = dimensionsOf(call.flags.string("by"));
   const limit = call.flags.integer("limit");
-  if (limit < 1) throw new ExitError(128, "--limit is at least 1");
+  if (limit < 1) throw new ExitError(128, "--limit must be at least 1");
   return withEtcd(call, async (etcd) => {
     for (; ; await pause(refreshMs)) {
       const members = await trafficOfMembers(etcd, await seenMembers(etcd), { groupBy, limit });
@@ -42,7 +42,7 @@ function dimensionsOf(list: string): TrafficDimension[] {
     if (dimension !== undefined) return dimension;
     throw new ExitError(
       128,
-      `--by takes ${trafficDimensions.join(", ")}, not "${escapeForTerminal(name)}"`,
+      `--by accepts ${trafficDimensions.join(", ")}, not "${escapeForTerminal(name)}"`,
     );
   });
 }
@@ -57,7 +57,7 @@ function textOf(
   return [
     `${member}, last ${Math.round(report.windowMs / 1000)} s\n`,
     table(trafficTable(report, groupBy)) || "no calls\n",
-    report.more ? "more rows follow; raise --limit\n" : "",
+    report.more ? "there are more rows; raise --limit to see them\n" : "",
     table(quotaTable(report)),
     overload === undefined ? "" : `${member} ${overload}\n`,
   ].join("");

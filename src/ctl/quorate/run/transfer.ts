@@ -38,7 +38,7 @@ export const importKeys = (call: Call): Promise<number | void> =>
     );
     const ifAbsent = call.flags.bool("if-absent");
     if (ifAbsent && call.flags.bool("force"))
-      throw new ExitError(128, "--if-absent and --force contradict each other");
+      throw new ExitError(128, "--if-absent and --force cannot be used together");
     const plan = await planWrites(
       etcd,
       files.flatMap(({ keys }) => keys),
@@ -64,7 +64,10 @@ export const importKeys = (call: Call): Promise<number | void> =>
     if (call.flags.bool("full"))
       for (const { key } of plan.leftOut) call.err(`skipped ${escapeBytes(key)}\n`);
     if (plan.leftOut.some(({ reason }) => reason === "expired"))
-      call.err("hint: --leased imports keys whose lease this cluster lacks. They never expire\n");
+      call.err(
+        "hint: add --leased to import keys whose lease does " +
+          "not exist in this cluster. They will never expire\n",
+      );
     if (call.flags.bool("dry-run")) call.err(`${summaryOf(plan.changes.length, "would be put")}\n`);
     return status;
   });
@@ -76,7 +79,7 @@ const profilesOf = ({ flags }: Call): string[] =>
 async function readImport(call: Call, path: string): Promise<Input> {
   const name = path === "-" ? "standard input" : path;
   const separator = call.flags.string("separator");
-  if (separator === "") throw new ExitError(128, "--separator takes at least one character");
+  if (separator === "") throw new ExitError(128, "--separator must not be empty");
   const options = {
     name,
     separator,
@@ -107,7 +110,7 @@ async function readImportDirectory(
 ): Promise<Input> {
   const subject = `${escapeForTerminal(path)} is a directory, so each of its files becomes one value`;
   // A pattern such as config/* may match a directory that the user has not thought of.
-  if (call.arguments.length > 1) throw new ExitError(1, `${subject}. Import it by itself`);
+  if (call.arguments.length > 1) throw new ExitError(1, `${subject}. Import it separately`);
   const flag = ["format", "encoding", "profile"].find((name) => call.flags.isChanged(name));
   if (flag !== undefined) throw new ExitError(1, `${subject}, and --${flag} does not apply`);
   const { keys, notes } = await readDirectory(path, options).catch((error: unknown) => {
@@ -139,11 +142,11 @@ export const exportKeys = (call: Call): Promise<number | void> =>
       header = "";
     }
     if (leased === 0) return;
-    if (skipsLeased) return call.err(`${keyCount(leased)} left out for having a lease\n`);
+    if (skipsLeased) return call.err(`${keyCount(leased)} with a lease left out\n`);
     const effect = format.marksLeases
       ? "will be skipped by an import"
       : "would never expire after an import";
     call.err(
-      `${keyCount(leased)} with a lease, as locks have, ${effect} (--skip-leased leaves them out)\n`,
+      `${keyCount(leased)} with a lease, such as locks, ${effect} (add --skip-leased to leave them out)\n`,
     );
   });

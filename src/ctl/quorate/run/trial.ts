@@ -50,7 +50,7 @@ function optionsOf({ flags }: Call): Omit<TrialOptions, "access"> {
   if (!/^https?:\/\/[^/\s,@]+:\d+$/.test(peerUrl))
     throw new ExitError(
       128,
-      "--peer-url must say where the members reach this machine, such as http://10.0.0.9:2390",
+      "--peer-url must be the URL at which the members can reach this machine, such as http://10.0.0.9:2390",
     );
   const [durationMs, joinTimeoutMs] = [
     flags.durationMs("duration"),

@@ -1,0 +1,136 @@
+// The part of rewordings.ts that covers the messages of the commands, the doctor and the backup.
+
+type Pair = readonly [from: string, to: string];
+
+const byFile: Readonly<Record<string, readonly Pair[]>> = {
+  "test/backup/commands.test.ts": [
+    ["no backup holds", "no backup covers"],
+    ["takes HOST", "must be HOST"],
+    ["holds no backup", "contains no backup"],
+    ["whole up to", "intact up to"],
+    ["name one place", "exactly one backup location"],
+    ["takes a folder", "must be a directory"],
+    [" takes/", " must be/"],
+    ["holds no complete", "contains no complete"],
+  ],
+  "test/backup/empty-cluster.test.ts": [["holds no key, and is", "contains no keys, so it is"]],
+  "test/backup/history.test.ts": [["timelines fit", "timelines match"]],
+  "test/backup/member.test.ts": [
+    ["name one place for the backups", "specify exactly one backup location"],
+  ],
+  "test/backup/revert.test.ts": [
+    ["no backup holds", "no backup covers"],
+    ["--to is needed", "--to is required"],
+    ["--live-leases includes", "--live-leases to include"],
+    ["lacks any writes", "does not include any writes"],
+    ["is of cluster \\w+, but this is", "belongs to cluster \\w+, but this is cluster"],
+    ["had other keys", "had different keys"],
+  ],
+  "test/backup/s3.test.ts": [["holds no complete", "contains no complete"]],
+  "test/backup/succession.test.ts": [
+    ["timelines fit", "timelines match"],
+    ["either --auto-bump or", "--auto-bump and --bump-revision cannot"],
+    ["must choose among these", "choose one of these"],
+  ],
+  "test/backup/verify.test.ts": [
+    ["no backup holds", "no backup covers"],
+    ["holds no complete", "contains no complete"],
+    ["takes a duration", "must be a duration"],
+    ["lacks the cluster's newest changes of", "is missing the cluster's latest changes to"],
+    ["the store has no head", "the head object .* is missing"],
+    ["does not answer", "does not respond"],
+    ["members hold different", "members have different"],
+  ],
+  "test/e2e/ctl/txn.test.ts": [["has the typographic", "contains the typographic"]],
+  "test/operations/bug-report.test.ts": [
+    ["needs a new folder", "cannot create a new directory"],
+    ["not gathered", "not collected"],
+  ],
+  "test/operations/doctor.test.ts": [
+    ["does not answer", "does not respond"],
+    ["runs without a leader", "is running without a leader"],
+    ["ends in 10 days", "expires in 10 days"],
+    ["the expiry was", "the certificate's expiry date was"],
+    ["members differ in", "members have different values for"],
+    ["no member can be asked", "cannot query any member"],
+    ["the store holds no", "the backup storage contains no"],
+  ],
+  "test/operations/history-retention.test.ts": [
+    ["undo reaches back", "the undo history covers"],
+    ["not the 30 days of --quorate-history-retention", "--quorate-history-retention is 30 days"],
+    ["lack of room", "space was running out"],
+  ],
+  "test/operations/history.test.ts": [
+    ["not whole JSON", "not valid JSON"],
+    ["no change of it", "no changes were found"],
+    ["oldest revision left", "oldest available revision"],
+    ["it never existed", "the key never existed"],
+  ],
+  "test/operations/restart.test.ts": [["members run, so", "members are running, so"]],
+  "test/operations/settings-accidents.test.ts": [
+    ["stay in env\\/c", "to env\\/c are kept"],
+    ["marks no lease", "does not specify a lease"],
+    ["Choose among", "Choose from"],
+  ],
+  "test/operations/space.test.ts": [
+    ["has no room", "is out of space"],
+    ["do not answer", "do not respond"],
+  ],
+  "test/operations/times.test.ts": [
+    ["one from 7 to 8", "between 7 and 8"],
+    ["takes a revision", "must be a revision"],
+    ["Go's etcd does not", "Go's etcd never does"],
+  ],
+  "test/operations/trial.test.ts": [
+    ["has no room", "is out of space"],
+    ["repeat it with", "run it again with"],
+    ["cannot run here", "cannot run on this machine"],
+    ["takes no learner", "could not add a learner to the cluster"],
+  ],
+  "test/operations/troubles.ts": [
+    ["the store holds nothing", "the backup storage has no restorable backup"],
+    ["does not answer", "does not respond"],
+    ["members hold different", "members have different"],
+    ["no member can be asked", "cannot query any member"],
+    ["^round trips", "^peer round trips"],
+    ["m[01] leads", "m[01] is the leader"],
+    ["voters run", "voters are running"],
+    ["one more loss", "one more failure"],
+    ["is \\d+ entries behind", "is still \\d+ entries behind"],
+    ["leads to member", "belongs to member"],
+    ["does not show", "does not serve"],
+    ["/unknown/", "/unknown|could not (be )?check/"],
+    ["cluster is at 3", "cluster is at revision 3"],
+    ["and waits for a quorum", "and is waiting for a quorum"],
+  ],
+  "test/operations/undo-application.test.ts": [
+    ["stay in pay\\/c", "to pay\\/c are kept"],
+    ["for being moved", "as part of a move"],
+  ],
+  "test/operations/undo.test.ts": [
+    ["half of a transaction", "part of a transaction"],
+    ["still to do", "not yet changed"],
+    ["for belonging to", "as part of"],
+    ["no revision \\d+ yet", "revision \\d+ does not exist yet"],
+    ["takes a revision", "requires a revision"],
+    ["somebody changed 1 key meanwhile", "another client changed 1 key in the meantime"],
+    ["hint: --live-leases", "hint: add --live-leases"],
+    ["names no key", "does not match any key"],
+    ["for being there already", "to avoid overwriting existing values"],
+    [
+      "the last of several values counts for 1 key",
+      "several values were given for 1 key, so the last value is used",
+    ],
+    ["made 2 revisions", "created 2 revisions"],
+    ["will delete again", "will delete these objects again"],
+    ["version that is left", "remaining version"],
+    ["the quota leaves", "of the quota is free"],
+    ["further keys is not known", "could not check whether .* other keys"],
+  ],
+  "test/overload/limits.test.ts": [["matches no key", "does not match any key"]],
+  "test/overload/traffic.test.ts": [["--by takes", "--by accepts"]],
+};
+
+export const commandRewordings = Object.entries(byFile).flatMap(([file, pairs]) =>
+  pairs.map(([from, to]) => ({ file, from, to })),
+);
