@@ -142,7 +142,7 @@ export class Player {
     const toMs = Math.ceil(this.atMs.value);
     if (toMs < run.nowMs) return this.#beginReplay(run.plan, toMs, [action]);
     if (countUntil(run.plan.actions, toMs) >= actionsMax) {
-      this.notice.value = `A run holds ${actionsMax} actions. Go back in time or start a new cluster.`;
+      this.notice.value = `A run is limited to ${actionsMax} actions. Go back in time or start a new cluster.`;
       return;
     }
     this.notice.value = "";
@@ -202,7 +202,7 @@ export class Player {
       this.#beginReplay(plan, plan.atMs, []);
     } catch (error) {
       this.#openFree(3);
-      this.notice.value = `This link cannot be replayed: ${errorText(error)}. Here is a new cluster.`;
+      this.notice.value = `This link cannot be replayed: ${errorText(error)}. A new cluster was started instead.`;
     }
   }
 

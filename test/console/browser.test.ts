@@ -106,7 +106,7 @@ test("the leadership is handed over, and the console outlives the member that it
   await inTab(browser, `${testConsole.url}#cluster`, async (page) => {
     await page.emulateMedia({ colorScheme: "dark" });
     await button(page, "Make leader").nth(1).waitFor();
-    await sees(page, /The members hold the same data. Compared: revisions, and HashKV of m0, m1/);
+    await sees(page, /The members have the same data. Compared: revisions, and HashKV of m0, m1/);
     assert.deepEqual(
       await Promise.all(
         ["Quorate", "Go etcd"].map((text) =>
@@ -118,7 +118,7 @@ test("the leadership is handed over, and the console outlives the member that it
     assert.equal(await page.getByText(/^3\.7\.\d+ \(Quorate \d/).count(), 2);
     await inspect(page, "console-cluster");
     await press(button(card(page, `Member ${heir.name}`), "Make leader"));
-    await confirm(page, "Hand over");
+    await confirm(page, "Transfer leadership");
     await sees(card(page, `Member ${heir.name}`), /^leader$/);
     await press(link(page, "Changes"));
     await testConsole.etcd.put("before-the-loss", "1", { idempotent: true });
@@ -127,7 +127,7 @@ test("the leadership is handed over, and the console outlives the member that it
     await testConsole.etcd.put("after-the-loss", "1", { idempotent: true });
     await link(page, "after-the-loss").first().waitFor();
     await page.getByText("1 member down").click();
-    await sees(card(page, `Member ${leader.name}`), "no answer");
+    await sees(card(page, `Member ${leader.name}`), "no response");
     await page.goto(testConsole.url + (await link(page, "Playground").getAttribute("href"))!);
     await page.getByRole("button").first().waitFor();
     assert.match(await page.title(), /playground/i);

@@ -117,7 +117,7 @@ async function wholePreview({ page, etcd, go }: StepContext): Promise<void> {
   await go("keys", { prefix: "/drafts/" });
   await press(button(page, "Delete all"));
   await press(button(dialog(page), "Show more: 5 keys left"));
-  await press(button(dialog(page), "Show the whole difference"));
+  await press(button(dialog(page), "Show the full diff"));
   await sees(dialog(page), "line 29");
   await confirm(page, "Delete");
 }

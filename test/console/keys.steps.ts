@@ -146,7 +146,7 @@ async function compare({ page, etcd, go, inspect, hasTimes }: StepContext): Prom
   await sees(page, hasTimes ? /^Revision 1$/ : "does not record revision timestamps");
   await etcd.compact(6);
   await field(page, "From").fill("3");
-  await sees(page, "The oldest revision left is 6");
+  await sees(page, "The oldest available revision is 6");
 }
 
 async function busyKeys({ page, etcd, go }: StepContext): Promise<void> {
@@ -175,7 +175,7 @@ async function alphabets({ page, etcd, go }: StepContext): Promise<void> {
   }
   await press(button(page, "New key"));
   await press(button(dialog(page), "hex"));
-  await sees(dialog(page), "Two digits for each byte");
+  await sees(dialog(page), "Enter two hex digits per byte");
   await confirm(page, "Create", { Key: String.raw`/odd/\xff\x00`, Value: "00 FF" });
   await sees(page.locator(".value"), "00000000 00 ff");
   assert.deepEqual([...(await etcd.get(Buffer.from("/odd/\xff\0", "latin1")))!.bytes], [0, 255]);

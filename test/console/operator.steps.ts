@@ -24,7 +24,7 @@ async function space({ page, etcd, go, inspect }: StepContext): Promise<void> {
   await fetch(`http://${etcd.endpoints[0]}/v3/maintenance/alarm`, { method: "POST", body });
   await go("keys");
   await press(link(page, "Recover space"));
-  await press(button(page, "Show what fills the database"));
+  await press(button(page, "Show what is using the space"));
   await link(page.getByRole("row").nth(1), "large").waitFor();
   await inspect();
   await press(button(page, "Recover space"));

@@ -61,8 +61,8 @@ async function importAndRename({ page, etcd, go, inspect }: StepContext): Promis
   await choose("HOST=a\r\nno assignment\r\n");
   await sees(dialog(page), "web.env:2");
   await choose("\ufeffHOST=example.com\r\n\r\nPORT=8080\r\n");
-  await field(page, "Put before every key").fill("/web/");
-  await field(page, "Keep the keys that exist").press("Space");
+  await field(page, "Prefix to add to every key").fill("/web/");
+  await field(page, "Keep existing keys").press("Space");
   await sees(dialog(page), "This will change 1 key");
   await inspect();
   await confirm(page, "Import");
@@ -79,7 +79,7 @@ async function importAndRename({ page, etcd, go, inspect }: StepContext): Promis
   await dialog(page)
     .locator("[type=file]")
     .setInputFiles({ name: "a", mimeType: "text/plain", buffer: Buffer.from("8\r\n") });
-  await sees(dialog(page), "Lines end with CRLF");
+  await sees(dialog(page), "This value has CRLF line endings");
   await confirm(page, "Save");
   assert.deepEqual(
     (await etcd.list({ prefix: "/site/" }).all()).map(({ text }) => text),
@@ -112,9 +112,9 @@ async function times({ page, etcd, go, hasTimes, inspect }: StepContext): Promis
     (await time.getAttribute("title"))!,
   )!;
   await field(page, "Jump to").fill(`${day} ${clock}`);
-  await sees(page, `Changes up to revision ${revision}, the store at ${day} ${clock} ${zone}`);
+  await sees(page, `Changes up to revision ${revision}, as of ${day} ${clock} ${zone}`);
   await go("compare", { prefix: "/billing/", from: `${day} ${clock}` });
-  await sees(page, `the store at ${day} ${clock} ${zone}`);
+  await sees(page, `as of ${day} ${clock} ${zone}`);
   const expected = await etcd.times.revisionAt(Date.parse(`${day}T${clock}-0${zone!.at(-1)}:00`));
   await button(page, `Revert to revision ${expected.revision}`).waitFor();
   await inspect();

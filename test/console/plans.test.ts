@@ -150,7 +150,7 @@ test("a large rename does not begin if a new name was taken after the preview", 
   );
   await assert.rejects(
     preview("rename", { selection: { prefix: "new/" }, target: "new/in/" }),
-    /outside them/,
+    /outside that range/,
   );
 });
 

@@ -137,5 +137,5 @@ test("a member's console tells who made a change, but only to a user who may rea
       )
     ).byRevision[modRevision];
   assert.equal((await until("the line in the audit log", () => authorFor(root))).user, "root");
-  await assert.rejects(authorFor(guest), /Only a user who may read every key/);
+  await assert.rejects(authorFor(guest), /You need permission to read all keys/);
 });

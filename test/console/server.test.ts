@@ -64,7 +64,7 @@ test("other origins, other host names and files outside the page are refused", a
   for (const path of ["/api/cluster", "/../etcd.js", "/%2e%2e/etcd.js", "/download/x"])
     assert.equal(await statusOf("GET", path), 404);
   assert.equal(await statusOf("POST", "/api/run", { origin, "content-length": "99999999" }), 413);
-  await assert.rejects(ask(url, "constructor"), /no call/);
+  await assert.rejects(ask(url, "constructor"), /Unknown API call/);
   assert.match((await fetch(url)).headers.get("content-security-policy")!, /^default-src 'none'/);
   const link =
     url + (await ask<string>(url, "exportKeys", { selection: { prefix: "" }, format: "csv" }));

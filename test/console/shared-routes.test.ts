@@ -243,7 +243,7 @@ for (const kind of ["quorate", "etcd"] as const) {
     await t.test("while authentication is off, nothing is served, and logins end", async () => {
       await root.auth.disable();
       for (const [name, [args]] of routes)
-        assert.match((await admin.first(name, args)).failure!.message, /serves nothing/, name);
+        assert.match((await admin.first(name, args)).failure!.message, /is unavailable/, name);
       for (const path of ["", "main.js", "playground/", "download/x"])
         assert.equal((await admin.get(path)).status, 503);
       await root.auth.enable();

@@ -59,7 +59,7 @@ for (const [kind, tokens] of servers) {
     await root.put("app/a", "third");
     assert.match(await next(annSees), /^{"failure".*"needsSignIn":true/);
     assert.ok((await annElsewhere.first("cluster")).failure?.needsSignIn);
-    await assert.rejects(signIn("ann"), /name or the password is wrong/);
+    await assert.rejects(signIn("ann"), /Incorrect user name or password/);
     await signIn("ann", "new");
 
     await root.auth.deleteUser("bob");
@@ -115,7 +115,7 @@ test("other origins, other names and strangers to the proxy are refused", async 
     /^__Host-.*Secure; HttpOnly; SameSite=Strict$/,
   );
   ann.headers = { origin: "https://other.example" };
-  await assert.rejects(ann.ask("identity"), /only its own page/);
+  await assert.rejects(ann.ask("identity"), /only accepts requests from its own page/);
   ann.headers = { host: "127.0.0.1:1" };
   await assert.rejects(ann.ask("identity"), /The console is at https:/);
 
@@ -137,12 +137,12 @@ test("other origins, other names and strangers to the proxy are refused", async 
   const guesses = [1, 2, 3, 4, 5].map((claim) =>
     from(`127.0.1.${claim}, 127.0.0.7:${claim}`).signIn("ann", "guess").catch(String),
   );
-  assert.match((await Promise.race(guesses)) as string, /Too many sign-ins/);
-  await assert.rejects(from("127.0.0.7").signIn("ann"), /Too many sign-ins/);
+  assert.match((await Promise.race(guesses)) as string, /Too many sign-in attempts/);
+  await assert.rejects(from("127.0.0.7").signIn("ann"), /Too many sign-in attempts/);
   const ipv6 = ["::1", "[::1]", "[::1]:1", "[::1]:2", "[::1]:3"].map((address) =>
     from(address).signIn("ann", "guess").catch(String),
   );
-  assert.match((await Promise.race(ipv6)) as string, /Too many sign-ins/);
+  assert.match((await Promise.race(ipv6)) as string, /Too many sign-in attempts/);
   await from("127.0.0.8").signIn("ann");
   await from("127.0.0.7").signIn("bob");
 });
@@ -243,9 +243,9 @@ test("a member and quorate console share a cluster that demands certificates, an
     assert.match(commands.etcdctl, /--cacert ca.crt --cert client.crt --key client.key --user bob/);
   }
   const refusals = [
-    [["--user=root:secret"], /no user and no token/],
-    [["--auth-jwt-token=a.b.c"], /no user and no token/],
-    [[`--cert=${member.certFile}`, `--key=${member.keyFile}`], /for the user "member"/],
+    [["--user=root:secret"], /does not accept a user or a token/],
+    [["--auth-jwt-token=a.b.c"], /does not accept a user or a token/],
+    [[`--cert=${member.certFile}`, `--key=${member.keyFile}`], /the console as the user "member"/],
   ] as const;
   for (const [more, message] of refusals)
     await assert.rejects(runQuorate([...flags, ...more], printedUrl), message);

@@ -93,7 +93,7 @@ async function onlyReads(page: Page, url: string): Promise<void> {
   await sees(otherTab.locator(".value"), "hello");
   await press(button(page, "Sign out"));
   for (const tab of [page, otherTab]) {
-    await sees(tab, "This cluster needs an etcd user");
+    await sees(tab, "Sign in with your etcd user name");
     assert.doesNotMatch(await tab.content(), /hello/);
   }
   await page.close();
@@ -128,7 +128,7 @@ async function handsOver(page: Page, root: Etcd): Promise<void> {
   await sees(page, "Signed in as releaser");
   await sees(page, "Your roles do not allow this");
   assert.doesNotMatch(await page.content(), /hush/);
-  assert.deepEqual(questions, ["Discard what you typed?"]);
+  assert.deepEqual(questions, ["Discard your unsaved changes?"]);
   await page.close();
 }
 
@@ -183,10 +183,10 @@ async function promotesWithColleague(page: Page, root: Etcd): Promise<void> {
 
 async function gainsPermission(page: Page, root: Etcd): Promise<void> {
   await press(button(page, "Import"));
-  assert.equal(await field(page, "Put before every key").inputValue(), "qa/");
+  assert.equal(await field(page, "Prefix to add to every key").inputValue(), "qa/");
   await press(button(dialog(page), "Cancel"));
   await press(button(page, "Export as JSON lines"));
-  await sees(dialog(page), "Your roles may hide keys here");
+  await sees(dialog(page), "Your roles may not let you see all keys here");
   const { name, bytes } = await downloaded(page, button(dialog(page), "Export"));
   assert.match(name, /-partial\.ndjson$/);
   assert.deepEqual(String(bytes).match(/qa\/\w+/g), ["qa/banner", "qa/menu"]);
@@ -261,7 +261,7 @@ export async function teamSteps(t: TestContext, endpoint: string, url: string): 
       await confirm(page, "Save");
       await staysInStaging(page);
       await page.goto(`${url}#${environments}`);
-      await sees(page, "You may not change prod/");
+      await sees(page, "You do not have permission to change prod/");
       await card(page, "settings").waitFor();
       assert.equal(await page.getByRole("checkbox").count(), 0);
       await page.close();

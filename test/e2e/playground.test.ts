@@ -45,7 +45,7 @@ const sights: Record<string, [selector: string, text: string]> = {
   "A new term begins": [".message", "vote?"],
   "The majority moves on": [".entry.synced", "plum"],
   "A snapshot replaces the entries": ["[data-channel=snapshot]", "snapshot"],
-  "That past is gone": [".exchanges", "has been compacted"],
+  "Compacted revisions are gone": [".exchanges", "has been compacted"],
   "Every change, once, in order": [".chips", "2 queued3 running4 done5 deleted6 queued again"],
 };
 

@@ -84,6 +84,10 @@ test(
       killSignal: "SIGKILL",
       env: { QUORATE: join(projectRoot, "bin/quorate"), PATH: process.env["PATH"] ?? "" },
     });
-    assert.match(stdout, /^ok\n.*only its own page.*\nok\n.*only its proxy/, stdout + stderr);
+    assert.match(
+      stdout,
+      /^ok\n.*only accepts requests from its own page.*\nok\n.*only accepts requests through its proxy/,
+      stdout + stderr,
+    );
   },
 );

@@ -125,7 +125,7 @@ test("the page says in words that the proxy finds no console", { skip }, async (
   await confirm(page, "Sign in", { User: "root", Password: passwordOf("root") });
   await sees(page, "No changes yet");
   site.stopConsole();
-  await sees(page, "The proxy in front of the console answered with status 502");
+  await sees(page, "The proxy in front of the console responded with status 502");
 });
 
 test("the page works behind nginx's basic authentication", { skip }, async () => {

@@ -51,5 +51,5 @@ test("a run refuses more actions than a link may hold", () => {
   const player = new Player("three", { isAnimated: false });
   for (let count = 0; count <= actionsMax; count++) player.act(put("1"));
   assert.equal(player.run.value.plan.actions.length, actionsMax);
-  assert.match(player.notice.value, /holds 500 actions/);
+  assert.match(player.notice.value, /limited to 500 actions/);
 });

@@ -39,7 +39,7 @@ test("a put is forwarded, appended, synced, committed, applied and then answered
     "message",
     "message",
   ]);
-  assert.deepEqual(at("Any member takes a put").channelsOf("MsgProp"), ["message"]);
+  assert.deepEqual(at("Any member accepts a put").channelsOf("MsgProp"), ["message"]);
   const appended = at("The leader appends it to the log");
   const index = appended.leader.lastIndex;
   assert.deepEqual(appended.members.filter(hasEntry("put fruit = apple")), [appended.leader]);
@@ -74,7 +74,7 @@ test("a dead leader is replaced after a pre-vote and a vote, and returns as a fo
   const silent = at("The leader loses power");
   assert.equal(silent.leader.role, "stopped");
   assert.ok(silent.follower.timeoutShare > 0.5);
-  const roles = ["A timer runs out", "A new term begins", "Two votes of three win"]
+  const roles = ["An election timer expires", "A new term begins", "Two votes out of three win"]
     .map((title) => at(title).selected)
     .map((view) => [view.role, view.term - term]);
   assert.deepEqual(roles, [
@@ -82,7 +82,7 @@ test("a dead leader is replaced after a pre-vote and a vote, and returns as a fo
     ["candidate", 1],
     ["leader", 1],
   ]);
-  const won = at("Two votes of three win");
+  const won = at("Two votes out of three win");
   assert.deepEqual([values(won.selected), values(won.leader)], ["apple,pear", "apple"]);
   const { leader } = at("The old leader returns as a follower");
   assert.deepEqual(
@@ -94,17 +94,17 @@ test("a dead leader is replaced after a pre-vote and a vote, and returns as a fo
 test("the small side of a partition commits nothing and discards its entry", () => {
   const { at, recording } = play("partition");
   const hasPlum = hasEntry("put fruit = plum");
-  const cut = at("The leader is on the small side");
+  const cut = at("The leader is in the minority");
   assert.equal(cut.members.filter(hasPlum).length, 2);
   assert.equal(cut.leader.commitIndex, cut.leader.lastIndex - 1);
   const { selected, leader, answers } = at("The majority moves on");
   assert.deepEqual(answers, ["OK, revision 2", "waiting", "OK, revision 3"]);
   assert.ok(selected.log.find(({ index }) => index === leader.lastIndex)!.term > leader.term);
-  const stale = at("The minority only knows the past");
+  const stale = at("The minority has stale data");
   assert.notEqual(stale.leader.role, "leader");
   assert.match(stale.answers.at(-1)!, /^apple /);
   assert.equal(at("The partition heals").members.some(hasPlum), false);
-  const end = at("No confirmed write was lost");
+  const end = at("No acknowledged write was lost");
   assert.match(end.answers[1]!, /^etcdserver: /);
   assert.deepEqual(end.members.map(values), Array(5).fill("apple,pear"));
   const everyView = recording.members.flatMap(({ changes }) => changes.map(({ value }) => value));
@@ -118,7 +118,7 @@ test("a follower that is behind the leader's log gets a snapshot", () => {
     [values(slow.leader), slow.follower.lastIndex],
     ["1,2", slow.leader.lastIndex - 2],
   );
-  assert.equal(at("It drops out").follower.role, "pre-candidate");
+  assert.equal(at("The follower is cut off").follower.role, "pre-candidate");
   const trimmed = at("The leader trims its log");
   assert.equal(trimmed.leader.log.length, 6);
   assert.ok(trimmed.follower.lastIndex + 1 < trimmed.leader.firstIndex);
@@ -137,15 +137,15 @@ test("four versions of a key can be read until a compaction removes two", () => 
       ({ revision, value, version }) => `${revision} ${value} v${version}`,
     );
   const all = ["2 apple v1", "3 pear v2", "4 large v1", "5 plum v3", "6 fig v4"];
-  assert.deepEqual(records("A put makes a revision"), all.slice(0, 1));
+  assert.deepEqual(records("A put creates a revision"), all.slice(0, 1));
   assert.deepEqual(records("Nothing is overwritten"), all.slice(0, 2));
   assert.deepEqual(records("Revisions are not versions"), all);
   assert.deepEqual(
-    at("You can read the past").leader.log,
+    at("You can read earlier revisions").leader.log,
     at("Revisions are not versions").leader.log,
   );
   assert.deepEqual(records("Compaction removes old versions"), all.slice(2));
-  assert.deepEqual(at("That past is gone").answers.slice(-4), [
+  assert.deepEqual(at("Compacted revisions are gone").answers.slice(-4), [
     "pear (version 2, revision 3)",
     "OK",
     "etcdserver: mvcc: required revision has been compacted",

@@ -20,16 +20,18 @@ async function post(name: CallName, args: unknown, signal: AbortSignal | null): 
     body,
     signal,
   }).catch(() => {
-    throw new Error("The console's server does not answer. Is it still running?");
+    throw new Error("The console server is not responding. Is it still running?");
   });
   if (response.ok) return response;
   // The console refuses in plain text. A proxy sends a web page.
   if (response.headers.get("content-type")?.startsWith("text/html") !== true)
     throw new Error(await response.text());
   const hint =
-    response.status === 413 ? "It must accept bodies of 16 MiB." : "Is the console running?";
+    response.status === 413
+      ? "The proxy must accept request bodies of up to 16 MiB."
+      : "Is the console running?";
   throw new Error(
-    `The proxy in front of the console answered with status ${response.status}. ${hint}`,
+    `The proxy in front of the console responded with status ${response.status}. ${hint}`,
   );
 }
 
@@ -39,7 +41,7 @@ async function* linesOf(response: Response): AsyncGenerator<string> {
   const next = () =>
     reader.read().catch(() => {
       throw new Error(
-        "The connection to the console's server broke before the answer was complete.",
+        "The connection to the console server was lost before the response was complete.",
       );
     });
   for (let read = await next(); !read.done; read = await next()) {
@@ -78,7 +80,7 @@ export async function call<Name extends CallName>(
   signal?: AbortSignal,
 ): Promise<Answer<Name>> {
   for await (const answer of stream(name, args, signal)) return answer;
-  throw new Error("The console's server gave no answer.");
+  throw new Error("The console server sent no response.");
 }
 
 export function download(link: string): void {

@@ -94,7 +94,7 @@ function Frame() {
         {cluster.data?.alarms.some(({ alarm }) => alarm === "NOSPACE") === true &&
           name !== "cluster" && (
             <p class="notice bad">
-              The database is full and refuses writes. <a href="#cluster">Recover space</a>
+              The database is full and is rejecting writes. <a href="#cluster">Recover space</a>
             </p>
           )}
         {readable !== "" && <p class="notice accent">Your roles let you read: {readable}</p>}
@@ -131,7 +131,7 @@ const Navigation = ({
 
 function Health({ cluster: { data, error } }: { cluster: Loaded<Answer<"cluster">> }) {
   if (data === undefined)
-    return <div class="health">{error !== undefined && <b class="dot bad">No answer</b>}</div>;
+    return <div class="health">{error !== undefined && <b class="dot bad">No response</b>}</div>;
   const { members, alarms, revision, endpoints } = data;
   const downCount = members.filter(({ status }) => status === undefined).length;
   const trouble = [

@@ -4,7 +4,7 @@ import { signal } from "@preact/signals";
 export const hasDraft = signal(false);
 
 export const mayDiscardDraft = (): boolean =>
-  !hasDraft.peek() || confirm("Discard what you typed?");
+  !hasDraft.peek() || confirm("Discard your unsaved changes?");
 
 addEventListener("beforeunload", (event) => {
   if (hasDraft.peek()) event.preventDefault();

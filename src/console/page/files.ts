@@ -8,7 +8,7 @@ const fileBytesMax = 6_000_000;
 export async function encodedFile(file: File, encoding: "base64" | "hex"): Promise<string> {
   if (file.size > fileBytesMax)
     throw new Error(
-      `The page takes files of up to ${humanSize(fileBytesMax)}. quorate import takes larger ones.`,
+      `The console accepts files of up to ${humanSize(fileBytesMax)}. Use quorate import for larger files.`,
     );
   const bytes = new Uint8Array(await file.arrayBuffer());
   return encoding === "hex" ? hexOf(bytes) : btoa(latin1FromBytes(bytes));

@@ -33,8 +33,8 @@ export function SignIn() {
     <Dialog title={`Sign in to Quorate at ${location.host}`} onSubmit={submit}>
       <p class="muted">
         {login.value
-          ? "Your session has expired. Sign in again to continue where you were."
-          : "This cluster needs an etcd user."}
+          ? "Your session has expired. Sign in again to continue where you left off."
+          : "Sign in with your etcd user name and password."}
       </p>
       <label class="field">
         User

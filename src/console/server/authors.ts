@@ -10,7 +10,7 @@ const askedRevisionsMax = 100;
 export async function authors(context: Context, { revisions }: { revisions: readonly number[] }) {
   const { etcd, clock, auditLogs = [] } = context;
   if (!(await mayReadEverything(etcd)))
-    throw new Error("Only a user who may read every key sees who made a change.");
+    throw new Error("You need permission to read all keys to see who made a change.");
   const spans = await spansOf(context, revisions.slice(0, askedRevisionsMax));
   const wanted = [...spans].map(([revision, span]) => ({ revision, ...span }));
   const found = await findAuthors(auditLogs, wanted);

@@ -62,7 +62,7 @@ export async function* answerLines(
 ): AsyncGenerator<string> {
   try {
     if (!Object.hasOwn(calls, name))
-      throw new Error(`There is no call "${name}". Reload the page.`);
+      throw new Error(`Unknown API call "${name}". Reload the page.`);
     const result = calls[name as keyof Calls](context, args as never);
     for await (const answer of result instanceof Promise ? [result] : result)
       yield `${JSON.stringify({ answer })}\n`;

@@ -102,15 +102,14 @@ async function respond(
     if (state.sharing !== undefined) markEnd(response);
     return pipeline(download.contents(), response);
   }
-  if (!(await sendPageFile(path, request, response)))
-    sendText(response, 404, "There is no such page.");
+  if (!(await sendPageFile(path, request, response))) sendText(response, 404, "Page not found.");
 }
 
 class NotJsonError extends Error {}
 
 async function readBody(request: IncomingMessage): Promise<CallBody> {
   const body = (await json(request).catch(() => null)) as CallBody | null;
-  if (body === null) throw new NotJsonError("The call is not JSON.");
+  if (body === null) throw new NotJsonError("The request body is not valid JSON.");
   return body;
 }
 
@@ -125,7 +124,7 @@ async function respondToCall(
     return sendText(
       response,
       413,
-      `A call must state its length, which is at most ${bytesMax} bytes.`,
+      `The request must have a Content-Length of at most ${bytesMax} bytes.`,
     );
   const left = new AbortController();
   response.once("close", () => left.abort());

@@ -12,7 +12,7 @@ export interface Failure {
 
 export class SignInNeeded extends Error {
   constructor() {
-    super("Sign in to go on.");
+    super("Sign in to continue.");
   }
 }
 
@@ -30,11 +30,11 @@ function explained(error: EtcdError): string {
   const { code, message, compactRevision, cause } = error;
   if (code === Code.PermissionDenied) return `Your roles do not allow this (${message}).`;
   if (code === Code.DeadlineExceeded || code === Code.Unavailable)
-    return `The cluster did not answer (${errorText(cause ?? error)}).`;
+    return `The cluster did not respond (${errorText(cause ?? error)}).`;
   if (message === errors.noSpace().message)
     return "The database is full. Recover space on the Cluster page.";
   if (!isCompacted(error)) return message;
   const oldest =
-    compactRevision === undefined ? "" : ` The oldest revision left is ${compactRevision}.`;
-  return `That part of the history was compacted and is gone.${oldest}`;
+    compactRevision === undefined ? "" : ` The oldest available revision is ${compactRevision}.`;
+  return `That part of the history was compacted and is no longer available.${oldest}`;
 }

@@ -77,9 +77,9 @@ function refusalOf(
   const { host = "", origin } = headers;
   // After DNS rebinding, a page still sends its own name. Any port is fine: it may be a tunnel's.
   if (!isLoopbackHost(host.replace(/:\d+$/, "")))
-    return "The console answers only to localhost and loopback addresses.";
+    return "The console only accepts requests to localhost or a loopback address.";
   if ((method === "POST" || origin !== undefined) && origin !== `http://${host}`)
-    return "The console answers only its own page.";
+    return "The console only accepts requests from its own page.";
   const isBelowBase = timingSafeEqual(Buffer.alloc(basePath.length, url), Buffer.from(basePath));
-  return isBelowBase ? undefined : "Open the whole address that quorate console printed.";
+  return isBelowBase ? undefined : "Open the full URL that quorate console printed.";
 }

@@ -56,5 +56,7 @@ export function labelOf(range: KeyRange): string {
 /** The warning depends only on the user's roles, so it does not reveal whether hidden keys exist. */
 export function hiddenKeyWarnings(selection: Selection, ranges: RangeSet): string[] {
   if (covers(ranges, rangeOf({ scope: undefined }, selection))) return [];
-  return [`Your roles may hide keys here. This includes only: ${ranges.map(labelOf).join(", ")}.`];
+  return [
+    `Your roles may not let you see all keys here. This includes only: ${ranges.map(labelOf).join(", ")}.`,
+  ];
 }

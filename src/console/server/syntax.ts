@@ -128,7 +128,7 @@ function formatYaml(text: string): string {
     .map((document) => document.toString({ lineWidth: 0, flowCollectionPadding: false }))
     .join("");
   if (!isDeepStrictEqual(meaningsOf(formatted), meaningsOf(text)))
-    throw new Error("Formatting would change what this YAML means, so it stays as it is.");
+    throw new Error("Formatting would change the meaning of this YAML, so it was left unchanged.");
   return formatted;
 }
 

@@ -41,9 +41,7 @@ export async function serveConsole(config: Config, log: Log): Promise<ServedCons
   worker.on("error", (error) => log.error("the console failed", { error })).unref();
   const [url] = (await once(worker, "message").catch(() => [])) as [string?];
   if (url === undefined) return undefined;
-  worker
-    .on("message", (error: Error) => log.warn("a call of the console failed", { error }))
-    .unref();
+  worker.on("message", (error: Error) => log.warn("console request failed", { error })).unref();
   log.info("serving the console", { url });
   return { url, stop: () => worker.terminate() };
 }

@@ -67,7 +67,7 @@ function parseJson(encoded: string): unknown {
   try {
     return JSON.parse(decodeURIComponent(encoded));
   } catch {
-    throw new Error("the plan is incomplete or is not JSON");
+    throw new Error("the plan is incomplete or is not valid JSON");
   }
 }
 

@@ -36,7 +36,7 @@ export function ClientPanel({ player }: Props) {
       player={player}
       name="client"
       title="Client"
-      aside={`talks to ${nameOf(player.selected.value)}`}
+      aside={`connected to ${nameOf(player.selected.value)}`}
     >
       <form onSubmit={submit} autocomplete="off">
         <label>
@@ -70,7 +70,7 @@ function Exchanges({ player }: Props) {
   if (sent.length === 0) return null;
   const isPaused = !player.isPlaying.value && player.tour.value === undefined;
   return (
-    <Scroll label="Requests and answers">
+    <Scroll label="Requests and responses">
       <ol class="exchanges">
         {sent
           .slice(-exchangesShown)

@@ -14,18 +14,23 @@ import {
 } from "./geometry.ts";
 
 const faultWords: Record<Fault, { begin: string; end: string; badge: string; hint: string }> = {
-  stopped: { begin: "Stop", end: "Restart", badge: "", hint: "A power cut. Synced data survives." },
+  stopped: {
+    begin: "Stop",
+    end: "Restart",
+    badge: "",
+    hint: "Simulates a power failure. Data that was synced to disk survives.",
+  },
   partitioned: {
     begin: "Cut off",
     end: "Reconnect",
     badge: "cut off",
-    hint: "A partition. Members that are cut off still reach each other.",
+    hint: "Simulates a network partition. Members that are cut off can still reach each other.",
   },
   slow: {
     begin: "Slow down",
     end: "Speed up",
     badge: "slow",
-    hint: "Links take ten times as long.",
+    hint: "Messages to and from this member take ten times as long.",
   },
   streamless: {
     begin: "Break Streams",
@@ -49,7 +54,7 @@ export function ClusterPanel({ player }: Props) {
   const members = player.members.value;
   const count = members.length;
   const leader = leaderOf(members);
-  const led = leader < 0 ? "no leader" : `${nameOf(leader)} leads`;
+  const led = leader < 0 ? "no leader" : `${nameOf(leader)} is the leader`;
   const client = curveOf({ from: "client", to: player.selected.value, channel: "client" }, count);
   return (
     <Card

@@ -9,7 +9,7 @@ export async function loadSha1(): Promise<void> {
 
 /** @public The bundler directs imports of node:crypto here. */
 export function createHash(algorithm: string) {
-  if (algorithm !== "sha1") throw new Error(`the playground has no ${algorithm}`);
+  if (algorithm !== "sha1") throw new Error(`the playground does not support ${algorithm}`);
   return {
     update: (bytes: Uint8Array) => ({ digest: () => sha1.init().update(bytes).digest("binary") }),
   };

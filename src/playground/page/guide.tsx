@@ -10,8 +10,8 @@ export function Guide({ player }: Props) {
         <h2>{step?.title ?? "The cluster is yours"}</h2>
         <p>
           {step?.text ??
-            `Select a member, then send it a put or give it trouble. Can you make the cluster lose a
-            confirmed write? Drag the timeline back and act there to try another future.`}
+            `Select a member, then send it a put or inject a fault. Can you make the cluster lose an
+            acknowledged write? Drag the timeline back and try something different.`}
         </p>
       </div>
       {step === undefined ? <NewCluster player={player} /> : <Steps player={player} />}

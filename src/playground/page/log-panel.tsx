@@ -68,7 +68,12 @@ function showColumn(table: HTMLTableElement, column: number): void {
 
 function Cell({ view, index }: { view: MemberView; index: number }) {
   if (index < view.firstIndex)
-    return <div class="entry trimmed" title="Only its effect is kept." />;
+    return (
+      <div
+        class="entry trimmed"
+        title="This entry was trimmed from the log. Only its effect on the store remains."
+      />
+    );
   const entry = view.log[index - view.firstIndex];
   if (entry === undefined) return <div class="entry absent" />;
   const state =

@@ -100,6 +100,6 @@ async function share(player: Player): Promise<void> {
     await navigator.clipboard.writeText(location.href);
     player.notice.value = "Copied a link that replays this run.";
   } catch {
-    player.notice.value = "The address bar now holds a link that replays this run.";
+    player.notice.value = "The address bar now contains a link that replays this run.";
   }
 }

@@ -11,7 +11,7 @@ function script(scene: Director): void {
     "cluster",
     leader,
     "Heartbeats prevent elections",
-    `${nameOf(leader)} leads term ${scene.view(leader).term} and has committed fruit = apple. A
+    `${nameOf(leader)} is the leader in term ${scene.view(leader).term} and has committed fruit = apple. A
     term is the time from one election to the next. The ring around each follower is its election
     timer. Every heartbeat resets it.`,
   );
@@ -31,7 +31,7 @@ function script(scene: Director): void {
   scene.say(
     "cluster",
     first,
-    "A timer runs out",
+    "An election timer expires",
     `${nameOf(first)} first asks whether the others would vote for it. This pre-vote keeps a
     member with a bad link from disturbing a healthy leader.`,
   );
@@ -50,8 +50,8 @@ function script(scene: Director): void {
   scene.say(
     "log",
     successor,
-    "Two votes of three win",
-    `${nameOf(successor)} leads now and opens its term with an empty entry. It still has every
+    "Two votes out of three win",
+    `${nameOf(successor)} is now the leader and starts its term with an empty entry. It still has every
     committed write. A new put succeeds with one member down.`,
   );
 

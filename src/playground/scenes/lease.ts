@@ -39,8 +39,8 @@ function script(scene: Director): void {
     "log",
     leader,
     "The renewals stop",
-    `The timer has run out, and the leader appends a revocation to the log. No member deletes the
-    key by its own clock.`,
+    `The timer has expired, and the leader appends a revocation to the log. No member deletes the
+    key based on its own clock.`,
   );
 
   run.until(() => run.views.every((view) => view.revision > revision));

@@ -8,8 +8,8 @@ function script(scene: Director): void {
   scene.say(
     "store",
     leader,
-    "A put makes a revision",
-    `An empty store is at revision 1. The first put makes revision 2 and creates the key fruit in
+    "A put creates a revision",
+    `An empty store is at revision 1. The first put creates revision 2, with the key fruit at
     version 1.`,
   );
 
@@ -18,7 +18,7 @@ function script(scene: Director): void {
     "store",
     leader,
     "Nothing is overwritten",
-    `The second put adds a record, and the old one stays. This is MVCC: multi-version concurrency
+    `The second put adds a record, and the old one is kept. This is MVCC: multi-version concurrency
     control.`,
   );
 
@@ -37,7 +37,7 @@ function script(scene: Director): void {
   scene.say(
     "client",
     leader,
-    "You can read the past",
+    "You can read earlier revisions",
     `A get at revision 3 sees the store as it was then, and returns pear. A read adds nothing to
     the log.`,
   );
@@ -50,7 +50,7 @@ function script(scene: Director): void {
     leader,
     "Compaction removes old versions",
     `A compaction at revision 5 removes apple and pear, which were already replaced by then. The
-    key size stays, because its only version is still current.`,
+    key size is kept, because its only version is still current.`,
   );
 
   scene.get(leader, "fruit", { revision: 3 });
@@ -58,8 +58,8 @@ function script(scene: Director): void {
   scene.say(
     "client",
     leader,
-    "That past is gone",
-    `The same get at revision 3 now fails. The present is untouched: fruit is fig, still in
+    "Compacted revisions are gone",
+    `The same get at revision 3 now fails. The current value is unchanged: fruit is fig, still at
     version 4.`,
   );
 }

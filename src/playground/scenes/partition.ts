@@ -10,7 +10,7 @@ function script(scene: Director): void {
   scene.say(
     "cluster",
     leader,
-    "Five members need three",
+    "Five members need a quorum of three",
     `All five members agree that fruit = apple. Any three of them are a quorum, so at most one side
     of a partition can have one.`,
   );
@@ -23,7 +23,7 @@ function script(scene: Director): void {
   scene.say(
     "log",
     leader,
-    "The leader is on the small side",
+    "The leader is in the minority",
     `A partition cuts off ${nameOf(leader)} and ${nameOf(follower)}. The client puts fruit = plum
     there. Entry ${index} reaches only two disks, so it cannot commit and the client waits.`,
   );
@@ -44,8 +44,8 @@ function script(scene: Director): void {
   scene.say(
     "client",
     leader,
-    "The minority only knows the past",
-    `${nameOf(leader)} has stepped down because no quorum answers it. A serializable get skips
+    "The minority has stale data",
+    `${nameOf(leader)} has stepped down because it cannot reach a quorum. A serializable get skips
     the quorum and returns the stale value apple. A normal get would wait.`,
   );
 
@@ -64,8 +64,8 @@ function script(scene: Director): void {
   scene.say(
     "client",
     leader,
-    "No confirmed write was lost",
-    `The put of plum ends with an error, and no store ever held that value. Every member now says
+    "No acknowledged write was lost",
+    `The put of plum fails with an error, and no store ever held that value. Every member now returns
     pear.`,
   );
 }

@@ -12,7 +12,7 @@ function script(scene: Director): void {
     leader,
     "Three members, one leader",
     `Raft is the algorithm by which members agree on one order of writes. They elect a leader for
-    a term, a numbered period that lasts until the next election. ${nameOf(leader)} leads, and sends
+    a term, a numbered period that lasts until the next election. ${nameOf(leader)} is the leader, and sends
     heartbeats over Streams, the solid lines: connections that stay open for small messages.`,
   );
 
@@ -21,7 +21,7 @@ function script(scene: Director): void {
   scene.say(
     "cluster",
     follower,
-    "Any member takes a put",
+    "Any member accepts a put",
     `The client asks ${nameOf(follower)} to put fruit = apple. Only the leader decides the order of
     writes, so ${nameOf(follower)} forwards the put as a proposal.`,
   );
@@ -41,7 +41,7 @@ function script(scene: Director): void {
     "log",
     follower,
     "The followers store it",
-    `Each follower syncs entry ${index} to its write-ahead log before it answers. A power cut can
+    `Each follower syncs entry ${index} to its write-ahead log before it responds. A power failure can
     no longer erase its copy.`,
   );
 
@@ -61,7 +61,7 @@ function script(scene: Director): void {
     follower,
     "Every member applies it",
     `The followers apply the same entry and reach the same revision. Only then does
-    ${nameOf(follower)} answer the client.`,
+    ${nameOf(follower)} respond to the client.`,
   );
 
   showPipeline(scene);

@@ -23,7 +23,7 @@ function script(scene: Director): void {
   scene.say(
     "cluster",
     follower,
-    "It drops out",
+    "The follower is cut off",
     `Now nothing gets through to ${name}, and its connections time out. It asks for pre-votes,
     but nobody hears it.`,
   );
@@ -36,7 +36,7 @@ function script(scene: Director): void {
     "log",
     leader,
     "The leader trims its log",
-    `Writes go on, and a log cannot grow forever. Here the leader keeps ${catchUpEntries} old
+    `Writes continue, and a log cannot grow forever. Here the leader keeps ${catchUpEntries} old
     entries; the default is 5,000. ${name} needs entry ${needed}, which is gone.`,
   );
 

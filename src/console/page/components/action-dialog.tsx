@@ -109,7 +109,7 @@ const ReportView = ({ summary, notes }: Report) => (
         <li>{note}</li>
       ))}
     </ul>
-    <p>Review what remains, and confirm again to finish.</p>
+    <p>Review the remaining changes, and confirm again to finish.</p>
   </div>
 );
 

@@ -37,7 +37,7 @@ function PlannedEdit({ edit, request, start }: Position & { edit: Edit }) {
       {isEnabled && <Pending {...whole} />}
       {edit.isCut && !isOpen && (
         <button type="button" class="quiet whole" onClick={() => setOpen(true)}>
-          Show the whole difference
+          Show the full diff
         </button>
       )}
     </>

@@ -99,7 +99,11 @@ export function Feed(props: FeedProps) {
 
 function AuthorLine({ author }: { author: Author | undefined }) {
   if (author === undefined)
-    return <small title="The audit logs on this machine do not say.">author unknown</small>;
+    return (
+      <small title="The audit logs on this machine have no record of this change.">
+        author unknown
+      </small>
+    );
   const { method, user, from, member } = author;
   if (method === "LeaseExpire") return <small class="author">lease expired</small>;
   return (
@@ -146,7 +150,7 @@ function ChangeCards({ items, buttons }: Pick<FeedProps, "buttons"> & Pick<Page,
     (revision in authors.byRevision || !authors.isPending);
   return (
     <>
-      {error && <p class="notice warn">Who made these changes is not known: {error}</p>}
+      {error && <p class="notice warn">Could not determine who made these changes: {error}</p>}
       {items.map(({ revision, time, summary, lock }, at) =>
         lock !== undefined ? (
           <LockLine key={revision} change={items[at]!} all={items} />
@@ -199,7 +203,9 @@ const FeedPage = ({
     {next === undefined && compactedAt !== undefined && (
       <>
         {props.oldest?.(compactedAt)}
-        <p class="empty">Older history was compacted. The oldest revision left is {compactedAt}.</p>
+        <p class="empty">
+          Older history was compacted. The oldest available revision is {compactedAt}.
+        </p>
       </>
     )}
   </>

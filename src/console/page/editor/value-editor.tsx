@@ -21,10 +21,10 @@ interface EditorProps {
 
 const hints = {
   LF: "",
-  CRLF: "Lines end with CRLF, and new lines do too.",
-  mixed: "Line endings are mixed. Carriage returns are shown, and kept.",
+  CRLF: "This value has CRLF line endings. New lines will also use CRLF.",
+  mixed: "Line endings are mixed. Carriage returns are shown and preserved.",
   escaped: String.raw`A backslash starts an escape: \n, \r, \t, \xff, \u{202e}. Type \\ for a backslash.`,
-  hex: "Two digits for each byte. White space is ignored.",
+  hex: "Enter two hex digits per byte. Whitespace is ignored.",
 };
 
 /** Another encoding or a loaded file gets a new editor, so Ctrl-Z never mixes encodings or line endings. */
@@ -124,9 +124,9 @@ function Toolbar({ encoding, syntax, onSyntax, onLayout, onEncoding, onFile }: T
         onChange={({ currentTarget: { files } }) => files?.[0] && onFile(files[0])}
       />
       <div class="row at-end">
-        <span class="muted">Written as</span>
+        <span class="muted">Edit as</span>
         <Choice
-          label="Written as"
+          label="Edit as"
           options={["text", "escaped", "hex"]}
           chosen={encoding}
           onChoice={onEncoding}

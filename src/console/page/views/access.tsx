@@ -20,7 +20,10 @@ export function Access() {
   const accounts = loaded.data;
   return (
     <>
-      <Heading title="Access" hint="Users have roles, and roles may read or write keys.">
+      <Heading
+        title="Access"
+        hint="Users have roles, and roles grant permission to read or write keys."
+      >
         {accounts && (
           <Action
             action="switchAuth"
@@ -32,7 +35,7 @@ export function Access() {
       <Pending {...loaded} />
       {accounts?.isEnabled === false && (
         <p class="notice warn">
-          Authentication is off. Anybody who reaches the cluster may read and write every key.
+          Authentication is off. Anyone who can reach the cluster can read and write every key.
         </p>
       )}
       {accounts && (
@@ -70,7 +73,7 @@ function WhoMay({ isEnabled }: { isEnabled: boolean }) {
       {question.key !== "" && (
         <>
           <Pending {...answer} />
-          {!isEnabled && <p>Anybody, for now. With authentication on:</p>}
+          {!isEnabled && <p>Anyone, because authentication is off. With authentication on:</p>}
           <ul aria-busy={answer.isLoading}>
             {answer.data?.length === 0 && <li>Nobody.</li>}
             {answer.data?.map(({ name, reasons }) => (
@@ -186,7 +189,7 @@ const Roles = ({ roles }: Accounts) => (
           Delete
         </Action>
         <div class="row">
-          {role === "root" && <span class="muted">May do everything.</span>}
+          {role === "root" && <span class="muted">Has all permissions.</span>}
           {grants.map(({ access, label, from, to }) => (
             <span class="chip accent">
               <b>{access}</b> {label}

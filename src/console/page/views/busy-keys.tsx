@@ -29,7 +29,7 @@ export function BusyKeys({ changes }: { changes: readonly ChangeSet[] }) {
   if (busy.length + hidden.length === 0) return null;
   return (
     <div class="notice accent row">
-      {busy.length > 0 && "Busy keys fill this list."}
+      {busy.length > 0 && "Frequently changing keys are filling this list."}
       {busy.map((name) => (
         <button key={name} onClick={() => hide([...hidden, name])}>
           Hide <span class="key">{name}</span>

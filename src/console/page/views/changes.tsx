@@ -56,7 +56,7 @@ function useJump() {
         Changes up to revision {data.revision}
         {data.typedMs !== undefined && (
           <>
-            , the store at <DateAndTime ms={data.typedMs} />
+            , as of <DateAndTime ms={data.typedMs} />
           </>
         )}
       </span>
@@ -74,7 +74,7 @@ function useJump() {
 
 const Reach = ({ reach }: Pick<Answer<"changes">, "reach">) => (
   <p class="muted">
-    Undo reaches back to{" "}
+    You can undo changes back to{" "}
     {reach === undefined ? (
       "the first change"
     ) : reach.time === undefined ? (
@@ -100,7 +100,7 @@ export function Changes() {
     <>
       <Heading
         title="Recent changes"
-        hint={`Newest first. Undo shows what it will do before it does it. ${lacksTimes ? "This server does not record times." : `Times are in ${timeZone}.`}`}
+        hint={`Newest first. Undo shows a preview before it changes anything. ${lacksTimes ? "This server does not record timestamps." : `Times are in ${timeZone}.`}`}
       >
         {until === undefined && <PauseButton feed={feed} />}
       </Heading>
@@ -120,10 +120,10 @@ export function Changes() {
         empty={
           filter.text + selection.prefix === "" && (until ?? feed.data?.reach) === undefined ? (
             <>
-              No changes yet. <a href="#keys">Create a key</a> and it appears here.
+              No changes yet. <a href="#keys">Create a key</a> to see it here.
             </>
           ) : (
-            "No change matches."
+            "No matching changes."
           )
         }
         buttons={({ revision, edits }) => (

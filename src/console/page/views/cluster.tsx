@@ -34,12 +34,12 @@ export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
         ))}
       </div>
       {members.length > 1 && isRoot() && (
-        <section class="card stack" aria-label="Data of the members">
-          <h2>Data of the members</h2>
+        <section class="card stack" aria-label="Data consistency">
+          <h2>Data consistency</h2>
           {members.every(({ status }) => (status?.databaseBytes ?? 0) <= comparedBytesMax) ? (
             <Comparison />
           ) : (
-            <More label="Compare the members; each reads its whole database">
+            <More label="Compare the members (each member reads its whole database)">
               <Comparison />
             </More>
           )}
@@ -58,7 +58,7 @@ export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
             isDangerous
           />
         </div>
-        {cluster.data?.alarms.length === 0 && <p class="muted">No alarm is raised.</p>}
+        {cluster.data?.alarms.length === 0 && <p class="muted">No active alarms.</p>}
         {alarms.map(({ id, name, alarm }) => (
           <p class="notice bad row">
             <span class="grow">
@@ -70,7 +70,7 @@ export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
           </p>
         ))}
         {readsEverything.value && (
-          <More label="Show what fills the database">
+          <More label="Show what is using the space">
             <Largest />
           </More>
         )}
@@ -90,7 +90,7 @@ function Comparison() {
       <Findings findings={findings} />
       <div class="row">
         <p class="grow muted">
-          {result === "ok" && "The members hold the same data. "}
+          {result === "ok" && "The members have the same data. "}
           {detail && `Compared: ${detail}.`}
         </p>
         <button type="button" onClick={() => setVersion(version + 1)}>
@@ -102,7 +102,7 @@ function Comparison() {
 }
 
 function Role({ status, isLeader, isLearner }: Member) {
-  if (status === undefined) return <span class="badge bad">no answer</span>;
+  if (status === undefined) return <span class="badge bad">no response</span>;
   return isLeader ? (
     <span class="badge good">leader</span>
   ) : (
@@ -151,7 +151,7 @@ function MemberCard(member: Member & { isAlone: boolean }) {
             action="moveLeader"
             args={{ id }}
             title={`Make ${name} the leader`}
-            verb="Hand over"
+            verb="Transfer leadership"
           >
             Make leader
           </Action>

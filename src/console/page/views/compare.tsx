@@ -53,7 +53,7 @@ export function Compare() {
             ))}
           </div>
           {page.items.length === 0 && (
-            <p class="card empty">Nothing differs between these revisions.</p>
+            <p class="card empty">There are no differences between these revisions.</p>
           )}
           <Differences page={page} selection={selection} />
           <CopyCommand commands={page.commands} />
@@ -68,12 +68,12 @@ const Side = ({ revision, time, typedMs }: Answer<"compare">["sides"][number]) =
     <h2>Revision {revision}</h2>
     {typedMs !== undefined && (
       <p>
-        the store at <DateAndTime ms={typedMs} />
+        as of <DateAndTime ms={typedMs} />
       </p>
     )}
     {time && (
       <small>
-        made <DateAndTime {...time} />
+        written <DateAndTime {...time} />
       </small>
     )}
   </div>

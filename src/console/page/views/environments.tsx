@@ -49,7 +49,7 @@ export function Environments() {
 }
 
 function summaryOf({ counts: { same, different, leased } }: Page): string {
-  if (same + different + leased === 0) return "Neither prefix has a key.";
+  if (same + different + leased === 0) return "Neither prefix contains any keys.";
   const leftOut = leased === 0 ? "" : ` Left out: ${counted(leased, "key")} with a lease.`;
   return `${counted(different, "key")} different, ${same} the same.${leftOut}`;
 }
@@ -95,7 +95,7 @@ function Comparison({ page }: { page: Page }) {
         <p class="grow">{summaryOf(page)}</p>
         {copied.length > 0 && (
           <button onClick={() => choose(names.length > 0 ? [] : copied)}>
-            {names.length > 0 ? "Choose none" : "Choose new and changed"}
+            {names.length > 0 ? "Select none" : "Select new and changed"}
           </button>
         )}
         {names.length > 0 && (
@@ -112,7 +112,9 @@ function Comparison({ page }: { page: Page }) {
             Promote {counted(names.length, "key")}
           </Action>
         )}
-        {!mayWriteSome(selection) && <span class="muted">You may not change {target}</span>}
+        {!mayWriteSome(selection) && (
+          <span class="muted">You do not have permission to change {target}</span>
+        )}
       </div>
       {items.length > 0 && (
         <div class="halves sides">
@@ -153,7 +155,9 @@ function Difference({ edit, page, chosen, onChoice }: ListProps & { edit: Item }
           <span class="key">{key || "(the prefix itself)"}</span>
         </label>
         <span class={`badge ${tone}`}>{text}</span>
-        <small class="grow">{kind === "deleted" && isChosen && "Promoting it deletes it."}</small>
+        <small class="grow">
+          {kind === "deleted" && isChosen && "Promoting this key deletes it."}
+        </small>
         <a href={linkTo("keys", { key: existing })}>Open</a>
       </div>
       <SideBySide lines={lines} isMirrored />

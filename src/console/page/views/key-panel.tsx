@@ -41,17 +41,17 @@ export function KeyPanel({ name }: { name: string }) {
           {value && <ValueButtons name={name} value={value} />}
         </div>
         <Pending {...loaded} />
-        {value === null && <p class="notice warn">This key does not exist now.</p>}
+        {value === null && <p class="notice warn">This key does not currently exist.</p>}
         {value && <ValueView name={name} value={value} onFormat={setFormat} />}
       </section>
       <div class="row">
         <h2>History</h2>
-        <small class="grow">Restore brings back the value after a change.</small>
+        <small class="grow">Restore sets the key to the value it had after that change.</small>
         <PauseButton feed={feed} />
       </div>
       <Feed
         feed={feed}
-        empty="History has no change of this key."
+        empty="The history contains no changes to this key."
         oldest={(compactedAt) => <OldestVersion name={name} compactedAt={compactedAt} />}
         buttons={({ revision, edits }) =>
           revision === newest || edits[0]?.kind === "deleted" ? (
@@ -96,7 +96,7 @@ function OldestVersion({ name, compactedAt }: { name: string; compactedAt: numbe
         {time && <ChangeTime {...time} />}
       </div>
       <div class="edits">
-        <p class="muted">The oldest version that is left</p>
+        <p class="muted">Oldest available version</p>
         <DiffLines lines={lines} />
       </div>
       <div class="change-buttons">

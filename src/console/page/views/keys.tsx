@@ -12,7 +12,7 @@ export function Keys() {
   const search = useSettled({ text: setting("text"), mode: setting("mode", "key") });
   return (
     <>
-      <Heading title="Keys" hint="Browse, edit, and look back at earlier versions.">
+      <Heading title="Keys" hint="Browse and edit keys, and view their earlier versions.">
         <button onClick={refresh}>Refresh</button>
         <ImportButton prefix={prefix} />
         <Action
@@ -25,7 +25,7 @@ export function Keys() {
             {
               name: "ttl",
               label: "Time to live",
-              placeholder: "for ever; or 90, 10m, 2h",
+              placeholder: "no expiry, or 90, 10m, 2h",
               isOptional: true,
             },
             leaseField,

@@ -14,7 +14,7 @@ export function Leases() {
   const { items = [], count = 0, pageCount = 0 } = loaded.data ?? {};
   return (
     <>
-      <Heading title="Leases" hint="When a lease runs out, etcd deletes its keys.">
+      <Heading title="Leases" hint="When a lease expires, etcd deletes its keys.">
         <Action
           action="grantLease"
           args={{ seconds: "300" }}
@@ -28,7 +28,7 @@ export function Leases() {
           class="grow"
           type="search"
           aria-label="Search by ID or key"
-          placeholder="Search by ID, or by the start of a key"
+          placeholder="Search by ID or key prefix"
           aria-keyshortcuts="/"
           {...bound("text")}
         />

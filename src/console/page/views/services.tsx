@@ -13,9 +13,9 @@ type Group = Overview["services"]["groups"][number];
 const retryMs = 3000;
 
 const sections = {
-  services: { title: "Instances", noun: "instance", empty: "No instance is registered." },
-  elections: { title: "Elections", noun: "candidate", empty: "Nobody campaigns." },
-  locks: { title: "Locks", noun: "client", empty: "No lock is held." },
+  services: { title: "Instances", noun: "instance", empty: "No instances are registered." },
+  elections: { title: "Elections", noun: "candidate", empty: "No elections have candidates." },
+  locks: { title: "Locks", noun: "client", empty: "No locks are held." },
 };
 
 type Kind = keyof typeof sections;
@@ -48,7 +48,7 @@ export function Services({ cluster }: { cluster: { error?: string | undefined } 
     <>
       <Heading
         title="Services"
-        hint="Who is registered, who leads, and who holds or waits for a lock."
+        hint="Registered instances, elected leaders, and the clients that hold or are waiting for locks."
       >
         {data && (
           <span class={cluster.error === undefined ? "dot good" : "dot bad"}>
@@ -74,7 +74,9 @@ const Section = ({ kind, groups, count }: Overview[Kind] & { kind: Kind }) => (
     <h2>{sections[kind].title}</h2>
     {count === 0 && <p class="muted">{sections[kind].empty}</p>}
     {kind === "locks" && groups.some((group) => group.count > 1) && (
-      <p class="muted">A semaphore looks like a lock, but its first waiters hold permits too.</p>
+      <p class="muted">
+        A semaphore is displayed as a lock, so the first clients shown as waiting also hold permits.
+      </p>
     )}
     <div class="cards wide">
       {groups.map((group) => (
@@ -101,7 +103,7 @@ const GroupCard = ({ kind, name, count, keys, blockedBy }: Group & { kind: Kind 
     </div>
     {blockedBy !== undefined && (
       <p class="notice warn">
-        All wait for <KeyLink name={blockedBy} />, an older key below this name.
+        All clients are waiting for <KeyLink name={blockedBy} />, an older key under this name.
       </p>
     )}
     <ul>

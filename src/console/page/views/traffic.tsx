@@ -13,7 +13,7 @@ export function Traffic() {
     <>
       <Heading
         title="Traffic"
-        hint="Who has called each member in the last seconds, heaviest first."
+        hint="The clients of each member over the last few seconds, heaviest first."
       >
         <Choice
           label="Group by"

@@ -52,7 +52,12 @@ export const ImportButton = ({ prefix }: { prefix: string }) => (
     title="Import keys"
     fields={[
       { name: "file", label: "File", input: "file" },
-      { name: "prefix", label: "Put before every key", placeholder: "nothing", isOptional: true },
+      {
+        name: "prefix",
+        label: "Prefix to add to every key",
+        placeholder: "nothing",
+        isOptional: true,
+      },
       { name: "format", label: "Read as", input: importFormats },
       { name: "encoding", label: "Encoding", placeholder: "UTF-8", isOptional: true },
       { name: "profile", label: "Spring profiles", placeholder: "none", isOptional: true },

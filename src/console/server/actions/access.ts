@@ -102,9 +102,11 @@ export const accessActions = {
   switchAuth: ({ etcd, login }: Context, { to }: { to: "enable" | "disable" }): Plan => ({
     warnings: [
       to === "enable"
-        ? "Clients without credentials stop working. A user root with the role root must exist."
-        : "Anybody who reaches the cluster can then read and write every key.",
-      ...(login === undefined ? [] : ["This console then serves nobody, you included."]),
+        ? "Clients without credentials will stop working. A root user with the root role must exist."
+        : "Anyone who can reach the cluster will be able to read and write every key.",
+      ...(login === undefined
+        ? []
+        : ["This console will then stop working for everyone, including you."]),
     ],
     recipe: {
       etcdctl: ["auth", to],

@@ -22,7 +22,7 @@ async function endpointOf(
   const endpoint = (await seenMembers(etcd, access.commandTimeoutMs)).find(
     (seen) => seen.status !== undefined && matches(seen),
   )?.endpoint;
-  if (endpoint === undefined) throw new Error(`The ${what} does not answer.`);
+  if (endpoint === undefined) throw new Error(`The ${what} is not responding.`);
   return endpoint;
 }
 
@@ -46,7 +46,7 @@ async function defragment(context: Context, { id }: MemberArguments): Promise<Pl
     ({ member }) => member.id === id64FromHex(id),
   );
   return {
-    warnings: ["A member of Go's etcd answers no requests while it defragments."],
+    warnings: ["A member running Go's etcd does not respond to requests during defragmentation."],
     recipe: {
       endpoint,
       etcdctl: ["defrag"],
@@ -84,7 +84,7 @@ const memberChange =
   });
 
 const disarm = ({ etcd }: Context, { id, alarm }: MemberArguments & { alarm: Alarm }): Plan => ({
-  warnings: ["The alarm comes back unless its cause is gone."],
+  warnings: ["The alarm will be raised again unless its cause has been fixed."],
   recipe: {
     etcdctl: ["alarm", "disarm"],
     gateway: ["maintenance/alarm", { action: "DEACTIVATE", memberID: id64FromHex(id), alarm }],
@@ -105,7 +105,7 @@ async function recover(context: Context, args: { keep: string; at?: number }): P
   });
   return {
     at,
-    warnings: ["Changes in the forgotten history can no longer be seen or undone."],
+    warnings: ["Changes in the compacted history can no longer be viewed or undone."],
     steps: steps.map(({ what }) => what),
     recipe: { quorate: ["space", "recover", `--keep=${keep}`] },
     async *run() {
@@ -119,7 +119,7 @@ async function snapshot(context: Context): Promise<Plan> {
   const { maintenance } = context.etcd;
   const endpoint = await endpointOf(context, "cluster", ({ member }) => !member.isLearner);
   return {
-    warnings: ["The file holds every key and every password hash. Keep it safe."],
+    warnings: ["The file contains every key and every password hash. Keep it safe."],
     recipe: {
       endpoint,
       etcdctl: ["snapshot", "save", "snapshot.db"],
@@ -150,6 +150,9 @@ export const clusterActions = {
   moveLeader,
   promote: memberChange("promote"),
   recover,
-  removeMember: memberChange("remove", "The member stops, and cannot rejoin with its data."),
+  removeMember: memberChange(
+    "remove",
+    "The member will stop, and cannot rejoin with its existing data.",
+  ),
   snapshot,
 };

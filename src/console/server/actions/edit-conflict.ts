@@ -46,7 +46,7 @@ export function conflictOf(
   const before = opened && { bytes: bytesOfDraft(opened), lease: id64FromHex(opened.lease || "0") };
   const theirs = editOfVersions(key, [before, now], "whole");
   const override = { modRevision, opened: now && openedVersionOf(now) };
-  if (mine.modRevision === 0) return { message: "This key exists already.", theirs, override };
+  if (mine.modRevision === 0) return { message: "This key already exists.", theirs, override };
   if (now === undefined)
     return { message: "Somebody deleted this key after you opened it.", theirs, override };
   const draft = opened && mergedDraft(mine, opened, now);

@@ -33,7 +33,7 @@ async function promoteKeys(context: Context, args: Promotion): Promise<Plan> {
     changedKeys: () => keysWrittenSince(etcd, bothSides, options.revision),
     isRefused: tooLarge !== undefined,
     warnings: tooLarge === undefined ? [] : [`${tooLarge}.`],
-    prompt: "All keys change in one transaction, which one undo takes back.",
+    prompt: "All keys are changed in one transaction, so a single undo reverts them all.",
     recipe: tooLarge === undefined ? recipeOf(changes) : undefined,
     async *run() {
       if (changes.length > 0) yield { revision: await applyPromotion(etcd, changes) };

@@ -80,7 +80,7 @@ async function whyUndoIsForbidden(
   const text = forbiddenText(unwritable(keys, permissions));
   return (
     text &&
-    `${text} Ask somebody who may write all keys of revision ${revision} to undo it. You can still restore a single key from its history.`
+    `${text} Ask somebody with permission to write all keys of revision ${revision} to undo it. You can still restore a single key from its history.`
   );
 }
 
@@ -138,7 +138,7 @@ async function revert(
     permissions,
     warnings: [
       ...hiddenKeyWarnings(selection, readableParts(range, permissions)),
-      `This takes back every change here since revision ${to}${made}.${kept}`,
+      `This reverts every change here since revision ${to}${made}.${kept}`,
     ],
   });
 }

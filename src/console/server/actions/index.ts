@@ -42,7 +42,7 @@ interface Request {
 async function planOf(context: Context, { action, args }: Request): Promise<Plan> {
   if (context.isReadOnly === true) throw new Error("This console is read-only.");
   if (!Object.hasOwn(actions, action))
-    throw new Error(`There is no action "${action}". Reload the page.`);
+    throw new Error(`Unknown action "${action}". Reload the page.`);
   try {
     return await actions[action](context, args as never);
   } catch (cause) {

@@ -136,11 +136,11 @@ export async function actionPlanOf(
   const remedy = remedyOf(plan);
   const refusal = split === undefined ? [] : [`Nothing can be changed yet: ${split}.`];
   if (remedy === "revert")
-    refusal.push("Later transactions built on this one. Revert the prefix to take them back too.");
+    refusal.push("Later transactions depend on this one. Revert the prefix to undo them as well.");
   if (remedy === "partial" || args.partial === true)
     options.push({
       name: "partial",
-      label: "Go on without the keys that are left out",
+      label: "Continue without the keys that are left out",
       warning: split && `This option ${partialText(plan)}.`,
     });
   const { changes, leftOut } = plan;

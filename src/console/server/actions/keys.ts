@@ -31,7 +31,9 @@ function jsonWarnings(current: Uint8Array, value: Uint8Array): string[] {
     (bytes) => !String(Buffer.from(bytes)).trim().includes("\n"),
   );
   return was && !is
-    ? ["The current value is on one line, and yours is indented. Compact keeps it on one line."]
+    ? [
+        "The current value is on one line, and yours is indented. Press Compact to keep it on one line.",
+      ]
     : [];
 }
 
@@ -39,7 +41,7 @@ function ttlSecondsOf(text: string): number | undefined {
   if (text === "") return undefined;
   const seconds = /^\d+$/.test(text) ? Number(text) : (parseDuration(text) ?? NaN) / 1000;
   if (Number.isSafeInteger(seconds) && seconds > 0) return seconds;
-  throw new Error("Enter a time to live in whole seconds, or such as 10m or 2h30m.");
+  throw new Error("Enter a time to live in whole seconds, or as a duration such as 10m or 2h30m.");
 }
 
 /** Grants a lease that nobody renews, and revokes it again if `write` fails. */
@@ -57,17 +59,17 @@ async function withNewLease(
 }
 
 const unresolvedText =
-  "You both changed the same lines. Keep what is right between <<<<<<< and >>>>>>>, and delete the three marker lines.";
+  "You both changed the same lines. Keep the correct lines between <<<<<<< and >>>>>>>, and delete the three marker lines.";
 
 async function put({ etcd }: Context, args: Put): Promise<Plan> {
   const { modRevision } = args;
   const [key, value] = [unescaped(args.key), bytesOfDraft(args)];
   if (!/^[\da-f]{0,16}$/i.test(args.lease.trim()))
-    throw new Error("A lease ID has up to 16 hexadecimal digits.");
+    throw new Error("A lease ID must consist of at most 16 hexadecimal digits.");
   const lease = id64FromHex(args.lease.trim().toLowerCase() || "0");
   const ttlSeconds = ttlSecondsOf(args.ttl?.trim() ?? "");
   if (ttlSeconds !== undefined && lease !== 0n)
-    throw new Error("Give a time to live or a lease ID, not both.");
+    throw new Error("Enter either a time to live or a lease ID, not both.");
   const write = async (id: bigint): Promise<boolean> =>
     (await etcd.put(key, value, { lease: id, ifUnchanged: modRevision })).written;
   const isUnresolved = args.hadConflicts === true && hasConflictMarkers(value);

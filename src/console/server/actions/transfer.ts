@@ -60,7 +60,7 @@ function overwriteWarnings({ changes }: KeyPlan): string[] {
   const count = changes.filter(({ current, wanted }) => current && wanted).length;
   return count === 0
     ? []
-    : [`This overwrites ${keyCount(count)} that ${count === 1 ? "exists" : "exist"} already.`];
+    : [`This overwrites ${keyCount(count)} that already ${count === 1 ? "exists" : "exist"}.`];
 }
 
 /** Each key keeps its lease. A rename deletes a key after it has written the copy. */
@@ -82,14 +82,14 @@ async function wantedByMove(
     const key = concatBytes([start, keyBytes.subarray(sourceLength)]);
     if (isRename && ranges.some((range) => contains(range, key)))
       throw new Error(
-        `${escapeBytes(key)} would lie among the keys that are renamed. Choose a name outside them.`,
+        `${escapeBytes(key)} would be inside the range that is being renamed. Choose a name outside that range.`,
       );
     wanted.push({ key, value: bytes, lease });
     if (isRename) wanted.push({ key: keyBytes, value: undefined });
     size += bytes.length;
     if (wanted.length > plannedKeysMax || size > plannedBytesMax)
       throw new Error(
-        `This is more than ${plannedKeysMax} writes or ${humanSize(plannedBytesMax)}. Take a longer prefix.`,
+        `This exceeds the limit of ${plannedKeysMax} writes or ${humanSize(plannedBytesMax)}. Use a longer prefix.`,
       );
   }
   return wanted;
@@ -101,7 +101,7 @@ const moveAction =
     const { selection, target } = args;
     const source = "key" in selection ? selection.key : selection.prefix;
     if (target === "" || equalBytes(unescaped(target), unescaped(source)))
-      return waitingFor("Enter another name.");
+      return waitingFor("Enter a different name.");
     const permissions = await permissionsOf(context);
     const ranges = readableParts(rangeOf(context, selection), permissions);
     const at = args.at ?? (await currentRevision(context, ranges[0]!));
@@ -142,9 +142,9 @@ function parseInFolder(
   const prefix = unescaped(args.prefix);
   const plain = args.prefix !== "" && args.prefix === args.folder ? parse() : undefined;
   if (plain === undefined || !hasFullKeys(plain, prefix)) return { ...parse(prefix), offers: [] };
-  const offer = { name: "addsFolder", label: `Put ${args.prefix} before every key anyway` };
+  const offer = { name: "addsFolder", label: `Add the prefix ${args.prefix} to every key anyway` };
   if (args.addsFolder === true) return { ...parse(prefix), offers: [offer] };
-  const warning = `This file has complete keys, so ${args.prefix} is not put before them.`;
+  const warning = `This file contains full key names, so the prefix ${args.prefix} is not added.`;
   return { ...plain, offers: [{ ...offer, warning }] };
 }
 
@@ -152,7 +152,7 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
   const { file, ifAbsent } = args;
   if (file === undefined)
     return waitingFor(
-      "Choose an export of Quorate, etcdctl or Consul, or a JSON, YAML, TOML, CSV, .env or .properties file.",
+      "Choose an export from Quorate, etcdctl or Consul, or a JSON, YAML, TOML, CSV, .env or .properties file.",
     );
   const encoding = args.encoding?.trim() || undefined;
   const chosen = args.profile?.match(/[^\s,]+/g) ?? [];
@@ -175,7 +175,7 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
     expiredLabel: "Include all keys with leases, even if they will never expire",
   });
   const [warning] = overwriteWarnings(plan);
-  const keep = { name: "ifAbsent", label: "Keep the keys that exist", warning };
+  const keep = { name: "ifAbsent", label: "Keep existing keys", warning };
   return {
     ...rest,
     prompt: `The file was read as "${format}"${encoding ? ` in ${encoding}` : ""}: ${keyCount(keys.length)}, ${plan.unchanged} unchanged.`,

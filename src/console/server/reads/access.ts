@@ -32,7 +32,7 @@ export const maySeeMetrics = async ({ etcd, login }: Context): Promise<boolean> 
 
 export async function checkMaySeeMetrics(context: Context): Promise<void> {
   if (!(await maySeeMetrics(context)))
-    throw new Error("Only a user who may read every key sees the members' metrics.");
+    throw new Error("You need permission to read all keys to see the members' metrics.");
 }
 
 /** What a user may change. The page offers no more than that; etcd decides in the end. */

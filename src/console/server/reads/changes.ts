@@ -82,7 +82,7 @@ function editOfEvent(event: WatchEvent): Edit {
   const after = event.type === "put" ? event : undefined;
   const edit = editOfVersions(event.keyBytes, [event.previous, after]);
   if (event.previous !== undefined || after?.isNew === true) return edit;
-  const lost = { kind: "gap", parts: ["the value before was compacted", "", ""] } as const;
+  const lost = { kind: "gap", parts: ["the previous value was compacted", "", ""] } as const;
   return { ...edit, kind: kindOf(event), lines: [lost, ...edit.lines] };
 }
 

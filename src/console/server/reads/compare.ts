@@ -23,7 +23,7 @@ export async function compare(
   const from = typedFrom?.revision ?? Math.max(oldest, to - usualDistance);
   if (Math.min(from, to) < oldest)
     throw new Error(
-      `Revision ${Math.min(from, to)} was compacted. The oldest revision left is ${oldest}.`,
+      `Revision ${Math.min(from, to)} was compacted. The oldest available revision is ${oldest}.`,
     );
   const page = {
     from,

@@ -84,7 +84,7 @@ export async function exportKeys(
   context: Context,
   { selection, format, warns }: { selection: Selection; format: ExportFormat; warns?: boolean },
 ): Promise<string | { link: string; warning: string; isPartial: boolean }> {
-  if (!exportFormats.includes(format)) throw new Error("There is no such format. Reload the page.");
+  if (!exportFormats.includes(format)) throw new Error("Unknown format. Reload the page.");
   const { header, marksLeases, textOf } = exporter(format);
   const { etcd, signal } = context;
   const ranges =

@@ -39,12 +39,12 @@ export async function metrics(context: Context) {
     }): Promise<{ name: string; sample?: Sample; problem?: string }> => {
       const name = nameOf(member);
       if (status === undefined || endpoint === undefined)
-        return { name, problem: "it does not answer" };
+        return { name, problem: "it is not responding" };
       try {
         const { metrics: page } = await fetchMetrics(endpoint, access);
         return page.value(families.puts) !== undefined
           ? { name, sample: sampleOf(page, clock.wallMs()) }
-          : { name, problem: `${endpoint} serves no metrics` };
+          : { name, problem: `${endpoint} does not serve metrics` };
       } catch (error) {
         return { name, problem: errorText(error) };
       }

@@ -48,7 +48,9 @@ export class Logins {
     const own = [...this.#byId.values()].filter((each) => each.user === user);
     if (own.length >= loginsPerUserMax) this.end(own[0]!);
     if (this.#byId.size >= loginsMax)
-      throw new Error(`The console has ${loginsMax} logins already. Try again later.`);
+      throw new Error(
+        `The console has reached its limit of ${loginsMax} sessions. Try again later.`,
+      );
     const login: SharedLogin = {
       id: randomBytes(32).toString("base64url"),
       user,

@@ -19,13 +19,15 @@ const signInBytesMax = 16 * 1024;
 /** @throws Error if everybody who reaches the console would act with credentials of its own. */
 function checkHasNoRights({ login, tls }: ClusterAccess): void {
   if (login.username !== "" || login.token !== "")
-    throw new Error("a shared console takes no user and no token, because each person signs in");
+    throw new Error(
+      "a shared console does not accept a user or a token, because each person signs in",
+    );
   if (!tls?.cert) return;
   const name = /(?:^|\+ )CN=(.*)$/m.exec(new X509Certificate(readFileSync(tls.cert)).subject ?? "");
   if (name !== null)
     throw new Error(
       `a shared console needs a client certificate without a common name: with ${tls.cert}, ` +
-        `etcd would take it for the user "${name[1]}"`,
+        `etcd would authenticate the console as the user "${name[1]}"`,
     );
 }
 
@@ -60,9 +62,9 @@ export class SharedGate implements Gate {
       const hosts = [host, `${hostname}:${port || 443}`];
       if (!hosts.includes(headers.host?.toLowerCase() ?? "")) return `The console is at ${origin}/`;
     } else if (!this.#isProxy(socket.remoteAddress ?? ""))
-      return `The console answers only its proxy. Open ${origin}/`;
+      return `The console only accepts requests through its proxy. Open ${origin}/`;
     if ((method === "POST" || headers.origin !== undefined) && headers.origin !== origin)
-      return `The console answers only its own page, at ${origin}/`;
+      return `The console only accepts requests from its own page, at ${origin}/`;
     return undefined;
   }
 
@@ -123,7 +125,7 @@ export class SharedGate implements Gate {
     }
     this.#logins.endAll();
     throw new Error(
-      "A shared console serves nothing while the cluster answers calls without a user. " +
+      "A shared console is unavailable while the cluster accepts requests without a user. " +
         "Turn authentication on with `etcdctl auth enable`, and give the console a certificate without a common name.",
     );
   }

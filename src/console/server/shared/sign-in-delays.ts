@@ -38,7 +38,9 @@ export class SignInDelays {
     const state = this.#stateOf(address);
     const earlier = [...state.attempts].filter((each) => each.name === name);
     if (earlier.length >= attemptsPerNameMax || state.attempts.size >= attemptsPerAddressMax)
-      throw new Error("Too many sign-ins from your address are waiting. Try again in a moment.");
+      throw new Error(
+        "Too many sign-in attempts from your address are pending. Try again in a moment.",
+      );
     const outcome = this.#run(state, earlier.at(-1)?.ended, authenticate);
     const attempt = { name, ended: outcome.catch(() => {}) };
     state.attempts.add(attempt);
@@ -60,7 +62,7 @@ export class SignInDelays {
       state.lastFailureMs = nowMs;
       const delayMs = Math.min(firstDelayMs * 2 ** state.failures++, delayMsMax);
       await new Promise<void>((resolve) => void this.#clock.after(delayMs, resolve));
-      throw new Error("The user name or the password is wrong.", { cause: error });
+      throw new Error("Incorrect user name or password.", { cause: error });
     }
   }
 
