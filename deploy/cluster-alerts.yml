@@ -13,16 +13,16 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No member of {{ $labels.job }} leads, so nothing can be written.
-          description: Start members until more than half run. See docs/recovery.md.
+          summary: The cluster {{ $labels.job }} has no leader and cannot accept writes.
+          description: Start members until a majority is running. See docs/recovery.md.
       - alert: QuorateMemberDown
         expr: up == 0 and on (job) job:quorate_cluster_expected
         for: 3m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} does not answer."
-          description: Start it, or replace it.
+          summary: "{{ $labels.instance }} is not responding."
+          description: Start or replace the member.
       - alert: QuorateMemberCutOff
         expr: etcd_server_has_leader == 0 and on (job) (etcd_server_is_leader == 1)
         for: 1m
@@ -39,8 +39,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has not applied what was committed a minute ago."
-          description: Look at its disk, its processor and its link to the leader.
+          summary: "{{ $labels.instance }} has not applied entries that were committed a minute ago."
+          description: Check the member's disk, CPU and network connection to the leader.
       # A member that has applied an index must have every revision that existed before that index.
       - alert: QuorateMembersDiffer
         expr: |
@@ -53,7 +53,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Members of {{ $labels.job }} have other revisions after the same log entries.
+          summary: Members of {{ $labels.job }} have different revisions after applying the same log entries.
           description: Run quorate doctor. Copy every data directory before you replace a member.
       - alert: QuorateAlarm
         expr: max by (job, alarm) (quorate_alarms) > 0
@@ -61,7 +61,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} refuses writes because of the alarm {{ $labels.alarm }}."
+          summary: "{{ $labels.job }} is rejecting writes because of a {{ $labels.alarm }} alarm."
           description: Run quorate doctor.
       - alert: QuorateDatabaseNearlyFull
         expr: etcd_mvcc_db_total_size_in_bytes / (etcd_server_quota_backend_bytes > 0) > 0.8
@@ -69,8 +69,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has used more than 80 % of its quota."
-          description: quorate space shows what fills it.
+          summary: "{{ $labels.instance }} has used more than 80% of its quota."
+          description: Run quorate space to see what is using the space.
       - alert: QuorateDiskNearlyFull
         # A defragmentation or a snapshot needs room for a copy of the database.
         expr: |
@@ -81,30 +81,30 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has little free space for its {{ $labels.directory }} directory."
-          description: Free space or enlarge the volume. A full disk stops its writes.
+          description: Free up space or enlarge the volume. The member cannot write once its disk is full.
       - alert: QuorateFrequentElections
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total[15m])) > 4
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} changes its leader often."
-          description: Look at the times of disks and of the network.
+          summary: "{{ $labels.job }} has frequent leader changes."
+          description: Check disk and network latency.
       - alert: QuorateSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} waits long for syncs of its log."
-          description: Put the log on a faster disk of its own (--wal-dir).
+          summary: "{{ $labels.instance }} has slow write-ahead log syncs."
+          description: Put the write-ahead log on a faster, dedicated disk (--wal-dir).
       - alert: QuorateSlowNetwork
         expr: histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket[5m])) > 0.15
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has slow round trips to a peer."
+          summary: "{{ $labels.instance }} has high network latency to a peer."
           description: Raise --heartbeat-interval and --election-timeout.
       - alert: QuorateRepairStalled
         expr: max by (job, instance) (quorate_repair_stage) == 1
@@ -113,30 +113,30 @@ groups:
           severity: critical
         annotations:
           summary: The repair of {{ $labels.instance }} has not finished.
-          description: Leave it running. Its log names the members that it waits for.
+          description: Leave the member running. Its log lists the members that it is waiting for.
       - alert: QuorateMemberRepaired
         expr: time() - (quorate_repair_last_timestamp_seconds > 0) < 86400
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} was damaged and has repaired itself."
-          description: Check its disk. Its log names the damage.
+          description: Check the member's disk. Its log describes the damage.
       - alert: QuorateRestartWouldFail
         expr: quorate_rejected_files > 0
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} runs, but would not come back after a restart."
-          description: Restart no member. Run quorate doctor, which names the certificate or other file.
+          summary: "{{ $labels.instance }} is running, but would not come back after a restart."
+          description: Do not restart any member. Run quorate doctor to find the certificate or other file that is at fault.
       - alert: QuoratePeerHandshakesFail
         expr: increase(quorate_tls_peer_failures_total[3m]) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} and a peer refuse each other's certificates."
-          description: Open connections hide this until a restart. Run quorate doctor.
+          summary: "{{ $labels.instance }} and a peer are rejecting each other's certificates."
+          description: Existing connections hide this problem until a restart. Run quorate doctor.
       - alert: QuorateCertificateExpiresSoon
         expr: 7 <= (quorate_tls_expiry_timestamp_seconds - time()) / 86400 < 30
         labels:
@@ -167,5 +167,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The autopilot of {{ $labels.job }} cannot go on: {{ $labels.reason }}."
-          description: Run quorate doctor, which says what it waits for.
+          summary: "The autopilot of {{ $labels.job }} is blocked: {{ $labels.reason }}."
+          description: Run quorate doctor to see what the autopilot is waiting for.

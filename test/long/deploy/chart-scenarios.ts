@@ -173,7 +173,10 @@ void test("the earlier chart is upgraded with the same values, and then shrinks"
   await release.upgrade(values);
   await release.settles(3);
   release.chart = chart;
-  assert.match((await release.tryUpgrade({ replicaCount: 1 })).stderr, /of an earlier chart/);
+  assert.match(
+    (await release.tryUpgrade({ replicaCount: 1 })).stderr,
+    /created by an earlier chart/,
+  );
   await release.helm("upgrade", "db", chart, "--reuse-values");
   await release.settles(3);
   assert.doesNotMatch(String(release.pod(0).pod.spec.containers[0].command), /compaction/);
@@ -235,7 +238,7 @@ void test("the claims of Bitnami's chart with etcd 3.5 are taken over", async ()
   const page = readFileSync(join(projectRoot, "docs/bitnami.md"), "utf8");
   const documented = parse(/```yaml\n(.*?)```/s.exec(page)![1]!) as object;
   const values = { ...documented, fullnameOverride: "db-quorate" };
-  assert.match((await release.tryUpgrade(values)).stderr, /made by another chart/);
+  assert.match((await release.tryUpgrade(values)).stderr, /created by another chart/);
   await namespace.call("DELETE", "statefulsets/db-quorate");
   await release.upgrade(values);
   await release.settles(3);

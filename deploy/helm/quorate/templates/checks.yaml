@@ -30,11 +30,11 @@
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
 {{- with $set -}}
   {{- if $.Values.restore.enabled -}}
-    {{- fail "a restore makes a new cluster: uninstall this release first" -}}
+    {{- fail "a restore creates a new cluster: uninstall this release first" -}}
   {{- end -}}
   {{- $was := dig "metadata" "annotations" "quorate/peers" "" . -}}
   {{- if not $was -}}
-    {{- fail (printf "the StatefulSet %s was made by another chart: remove it, keep its claims, and install this chart (docs/bitnami.md)" $name) -}}
+    {{- fail (printf "the StatefulSet %s was created by another chart: remove it, keep its claims, and install this chart (docs/bitnami.md)" $name) -}}
   {{- end -}}
   {{- $peers := printf "%s://%s" (include "quorate.scheme" $) (include "quorate.domain" $) -}}
   {{- if and (dig "status" "readyReplicas" 0 .) (ne $was $peers) -}}
@@ -49,7 +49,7 @@
     {{- range $at := untilStep $replicas (int .spec.replicas) 1 -}}
       {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name $at) -}}
       {{- if and $pod (not (toJson $pod.spec | contains "AUTOPILOT_STOP_TIMEOUT")) -}}
-        {{- fail (printf "the pod %s is of an earlier chart, and would stop before it has left the cluster: first upgrade with replicaCount=%d, and delete that pod if it is not replaced" $pod.metadata.name (int $set.spec.replicas)) -}}
+        {{- fail (printf "the pod %s was created by an earlier chart version, and would stop before it has left the cluster: first upgrade with replicaCount=%d, and delete that pod if it is not replaced" $pod.metadata.name (int $set.spec.replicas)) -}}
       {{- end -}}
     {{- end -}}
   {{- end -}}
@@ -59,11 +59,11 @@
   {{- $state := include "quorate.restoreState" . -}}
   {{- $job := include "quorate.lastRestoreJob" . -}}
   {{- if eq $state "running" -}}
-    {{- fail (printf "no member is started, because the Job %s has not finished" $job) -}}
+    {{- fail (printf "cannot start the members, because the Job %s has not finished" $job) -}}
   {{- else if eq $state "failed" -}}
-    {{- fail (printf "no member is started, because the Job %s has failed: see `kubectl logs job/%s`, and upgrade with restore.enabled=true to run it again. If `helm rollback` has led here, roll back once more" $job $job) -}}
+    {{- fail (printf "cannot start the members, because the Job %s has failed: see `kubectl logs job/%s`, and upgrade with restore.enabled=true to run it again. If `helm rollback` caused this, roll back once more" $job $job) -}}
   {{- else if and (not $state) .Release.IsUpgrade (include "quorate.restoreRecord" . | fromJson).restoreJob -}}
-    {{- fail (printf "no member is started, because the Job %s is gone, and may have failed: upgrade with restore.enabled=true to run it again. If it had succeeded, run `kubectl delete configmap %s`" $job (include "quorate.lastSizeName" .)) -}}
+    {{- fail (printf "cannot start the members, because the Job %s is gone, and may have failed: upgrade with restore.enabled=true to run it again. If it had succeeded, run `kubectl delete configmap %s`" $job (include "quorate.lastSizeName" .)) -}}
   {{- end -}}
 {{- end -}}
 {{- /* Members that do not run cannot leave, so a stopped cluster must start with a quorum of them. */ -}}
@@ -75,7 +75,7 @@
     {{- end -}}
   {{- end -}}
   {{- if le (mul 2 $replicas) $kept -}}
-    {{- fail (printf "the kept claims belong to %d members, and %d are no quorum: start with replicaCount=%d, and lower it when the pods are ready" $kept $replicas $kept) -}}
+    {{- fail (printf "the existing claims belong to %d members, and %d cannot form a quorum: start with replicaCount=%d, and lower it when the pods are ready" $kept $replicas $kept) -}}
   {{- end -}}
 {{- end -}}
 {{- if .Values.restore.enabled -}}

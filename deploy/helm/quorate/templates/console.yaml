@@ -1,7 +1,7 @@
 {{- if (.Values.console).publicUrl }}
 {{- $console := .Values.console }}
 {{- if not (or $console.httpsSecret $console.trustedProxies) }}
-{{- fail "console.publicUrl needs console.httpsSecret, or console.trustedProxies for an ingress that does TLS" }}
+{{- fail "console.publicUrl needs console.httpsSecret, or console.trustedProxies for an ingress that terminates TLS" }}
 {{- end }}
 {{- $name := printf "%s-console" (include "quorate.name" .) }}
 {{- /* Another name than the members', so that their Services and policies do not select this pod. */}}
