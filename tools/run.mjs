@@ -12,7 +12,9 @@ if (!isInstalled("packages", ["package-lock.json"])) {
 const isBuilt = process.argv[2]?.startsWith("dist/") === true;
 const node = runtime() ?? (isBuilt ? process.execPath : spareRuntime());
 if (node === undefined) {
-  console.error("no Node that runs TypeScript starts here: install Node 24.12 or newer");
+  console.error(
+    "could not start a version of Node that runs TypeScript: install Node 24.12 or newer",
+  );
   process.exit(1);
 }
 const child = spawn(node, process.argv.slice(2), { stdio: "inherit" });

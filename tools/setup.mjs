@@ -33,7 +33,7 @@ function run(command, args, cwd) {
   const timer = setInterval(() => {
     if (command === "npm") {
       console.error(
-        "setup: npm still waits for the package registry; Ctrl-C ends it, and nothing is lost",
+        "setup: npm is still waiting for the package registry; it is safe to cancel with Ctrl-C",
       );
     }
   }, silenceMs);

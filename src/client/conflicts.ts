@@ -25,7 +25,7 @@ export async function retryOnConflict<Result>(
     const result = await attempt(scope.signal);
     if (result !== conflict) return result;
     if (conflicts > 0 && host.nowMs() >= endsMs) {
-      const cause = new Error(`other writers came first ${conflicts + 1} times`);
+      const cause = new Error(`gave up after ${conflicts + 1} conflicts with other writers`);
       const details = { cause, isRetryable: true };
       throw new CallError(Code.DeadlineExceeded, "context deadline exceeded", details);
     }

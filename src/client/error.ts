@@ -21,7 +21,8 @@ export const isPermissionDenied = (error: unknown): error is CallError =>
 export const isOutcomeUnknown = (error: unknown): error is CallError =>
   error instanceof CallError && error.isOutcomeUnknown;
 
-const rolledBackText = "the cluster no longer has the history that was seen, as after a restore";
+const rolledBackText =
+  "the cluster no longer has the history that this client has seen; it may have been restored from a backup";
 
 /**
  * True if a watch has ended because the cluster went back to an earlier state, or is another cluster.

@@ -14,7 +14,7 @@ test("mistakes in plain JavaScript are named before anything is sent", async () 
   await assert.rejects(etcd.put("a", 1 as never), /strings or Uint8Arrays, not number/);
   await assert.rejects(etcd.get(undefined as never), /not undefined/);
   await assert.rejects(etcd.delete({ prefix: undefined } as never), /not undefined/);
-  await assert.rejects(etcd.delete({ prefx: "a" } as never), /a range is/);
+  await assert.rejects(etcd.delete({ prefx: "a" } as never), /a range must be/);
   await assert.rejects(etcd.lease(10 as never), /ttlSeconds: 10/);
 });
 
@@ -25,17 +25,17 @@ test("an option that is wrong or misspelt is a TypeError that names it", async (
     [() => etcd.put("k", "v", { lease: any(Promise.resolve()) }), /lease .* is an await missing/],
     [() => etcd.put("k", "v", { lease: any("123") }), /lease of put must be a Lease/],
     [() => etcd.put("k", "v", any({ ttl: 1 })), /put has no option ttl; did you mean ttlSeconds/],
-    [() => etcd.put("k", "v", { ttlSeconds: 1, keepLease: true }), /only update/],
-    [() => etcd.put("k", "v", any({ ifAbsent: true, ifPresent: true })), /give one of/],
+    [() => etcd.put("k", "v", { ttlSeconds: 1, keepLease: true }), /only be combined in update/],
+    [() => etcd.put("k", "v", any({ ifAbsent: true, ifPresent: true })), /specify only one of/],
     [() => etcd.get("k", { revision: NaN }), /revision of get must be a whole number, not NaN/],
-    [() => etcd.delete(any({ prefix: "a" }), { ifUnchanged: 1 }), /one key/],
-    [() => etcd.delete(any({ from: "a", until: "b" })), /a range is/],
+    [() => etcd.delete(any({ prefix: "a" }), { ifUnchanged: 1 }), /a single key/],
+    [() => etcd.delete(any({ from: "a", until: "b" })), /a range must be/],
     [
       () => etcd.update("k", () => "", any({ ifAbsent: true })),
       /ifAbsent of update must be absent/,
     ],
-    [() => etcd.delete("k", any({ ifPresent: true })), /no such guard/],
-    [() => op.put("k", "v", any({ ifUnchanged: 1 })), /no such guard/],
+    [() => etcd.delete("k", any({ ifPresent: true })), /does not support that condition/],
+    [() => op.put("k", "v", any({ ifUnchanged: 1 })), /does not support that condition/],
     ...[
       "ifabsent",
       "if_absent",
@@ -62,7 +62,7 @@ test("an option that is wrong or misspelt is a TypeError that names it", async (
     [() => etcd.transact((draft) => (draft as Untyped<"get">).get("k", {})), /draft.get takes no/],
     [() => etcd.transact((draft) => (draft as Untyped<"delete">).delete("k", {})), /to guard it/],
     [() => etcd.lease({ ttlSeconds: any("10") }), /ttlSeconds of lease/],
-    [() => etcd.txn().then(any([op.get("k")])), /made by `op`/],
+    [() => etcd.txn().then(any([op.get("k")])), /created with `op`/],
     [() => op.put("k", "v", any({ ttlSeconds: 1 })), /cannot grant a lease/],
     [() => when.version("k", "=", any("1")), /must be a whole number/],
     [() => etcd.auth.allow("role", any("Read"), "k"), /"read" or "write"/],
@@ -97,8 +97,8 @@ test("a password without a name, or a name without a password, causes a warning"
   assert.deepEqual(
     mock.calls.map((call) => call.arguments[0]),
     [
-      "connect got a password but no username, so the client does not log in",
-      "connect got a username but no password, so the client does not log in",
+      "connect was given a password but no username, so the client will not log in",
+      "connect was given a username but no password, so the client will not log in",
     ],
   );
 });

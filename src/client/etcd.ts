@@ -174,7 +174,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
  * etcd.close();
  */
 export function connect(options: ConnectOptions | string | readonly string[]): Etcd {
-  checkNoOptions("connect", arguments[1], "put them beside the endpoints, in one object");
+  checkNoOptions("connect", arguments[1], "pass them in the same object as the endpoints");
   const isPlain = typeof options === "string" || Array.isArray(options);
   const given = (isPlain ? { endpoints: options } : options) as Partial<ConnectOptions> | undefined;
   if (given?.endpoints === undefined) {
@@ -211,9 +211,12 @@ export function connect(options: ConnectOptions | string | readonly string[]): E
 function warnOfHalfLogin({ username = "", password = "" }: Partial<ConnectOptions>): void {
   if ((username === "") === (password === "")) return;
   const [given, missing] = username === "" ? ["password", "username"] : ["username", "password"];
-  process.emitWarning(`connect got a ${given} but no ${missing}, so the client does not log in`, {
-    code: "QUORATE_INCOMPLETE_LOGIN",
-  });
+  process.emitWarning(
+    `connect was given a ${given} but no ${missing}, so the client will not log in`,
+    {
+      code: "QUORATE_INCOMPLETE_LOGIN",
+    },
+  );
 }
 
 function syncLater(cluster: Cluster, wire: Wire, intervalMs: number): void {

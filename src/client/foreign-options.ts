@@ -74,7 +74,7 @@ const anyOf = (names: string): RegExp => new RegExp(`^(?:${names.replaceAll(" ",
 
 const guards: Meaning = {
   names: anyOf("prevvalue previndex prevrevision compare"),
-  advice: "use ifAbsent, ifPresent or ifUnchanged of put, or a condition of txn",
+  advice: "use put's ifAbsent, ifPresent or ifUnchanged option, or a txn condition",
   on: { write: "refuse", delete: "refuse", lease: "warn" },
   countsZero: true,
 };
@@ -98,8 +98,8 @@ const unlessInTls =
     return endpoints.every((endpoint) => fixed.test(endpoint)) ? "warn" : "refuse";
   };
 
-const tlsAdvice = "TLS is set by tls: { caFile, certFile, keyFile, serverName }";
-const rangeAdvice = "give { prefix } or { from, to } in place of the key";
+const tlsAdvice = "configure TLS with tls: { caFile, certFile, keyFile, serverName }";
+const rangeAdvice = "pass { prefix } or { from, to } instead of the key";
 
 const meanings: readonly Meaning[] = [
   guards,
@@ -118,17 +118,17 @@ const meanings: readonly Meaning[] = [
   },
   {
     names: anyOf("ignorevalue dryrun"),
-    advice: "the call would write",
+    advice: "the write would still be performed",
     on: { write: "refuse", delete: ({ name }) => (/dry/i.test(name) ? "refuse" : "ignore") },
   },
   {
     names: anyOf("(modified|created)(from|to) (min|max)(mod|create)rev(ision)?"),
-    advice: "only list filters, by modifiedFrom, modifiedTo, createdFrom and createdTo",
+    advice: "only list supports filters: modifiedFrom, modifiedTo, createdFrom and createdTo",
     on: { ...onReads, delete: "refuse" },
   },
   {
     names: anyOf("limit"),
-    advice: "only list has a limit",
+    advice: "only list supports a limit",
     on: {
       ...onReads,
       // One key is within any limit, and etcd's count is that of the whole range.
@@ -174,24 +174,28 @@ const meanings: readonly Meaning[] = [
   },
   {
     names: anyOf("(start|from)rev(ision)? waitindex"),
-    advice: "watch and history begin at the option revision",
+    advice: "use the revision option to set where watch and history start",
     on: { ...onReads, watch: "refuse" },
   },
   {
     names: anyOf("rev(ision)?"),
-    advice: "it reads no past state, and compares no revision",
+    advice: "this method does not read or compare earlier revisions",
     on: { follow: "warn", write: "warn", delete: "warn" },
   },
-  { names: anyOf("since"), advice: "it begins at the option revision", on: { watch: "warn" } },
+  {
+    names: anyOf("since"),
+    advice: "use the revision option to set where the watch starts",
+    on: { watch: "warn" },
+  },
   {
     names: anyOf("lease ttl(seconds)? keeplease ignorelease keepalive"),
-    advice: "the keys may end at another time than you expect",
+    advice: "the keys may not expire when you expect",
     on: { write: ofLifetime, lease: ofLifetime },
     countsFalse: true,
   },
   {
     names: anyOf("countonly sort sortorder sorttarget only filters"),
-    advice: "it returns or removes everything, in the usual order",
+    advice: "this method returns or deletes all matching keys, in the default order",
     on: {
       ...onReads,
       read: ({ name }) => (name === "sort" ? "ignore" : "warn"),
@@ -200,13 +204,13 @@ const meanings: readonly Meaning[] = [
   },
   {
     names: anyOf("previous prevkv"),
-    advice: "it returns no previous pairs",
+    advice: "this method does not return previous key-value pairs",
     on: { follow: "warn", write: "warn" },
   },
-  { names: anyOf("progressnotify"), advice: "it reports only events", on: { watch: "warn" } },
+  { names: anyOf("progressnotify"), advice: "a watch reports only events", on: { watch: "warn" } },
   {
     names: anyOf("signal endpoint"),
-    advice: "it is not limited by that",
+    advice: "the option has no effect on this method",
     on: { watch: "warn", follow: "warn", lease: "warn", connect: "warn" },
   },
   {
@@ -232,10 +236,10 @@ const meanings: readonly Meaning[] = [
   },
   {
     names: anyOf("auth namespace"),
-    advice: "use username and password, and the method namespace",
+    advice: "use the username and password options, and the namespace() method",
     on: { connect: "warn" },
   },
-  { names: anyOf("nopassword"), advice: "leave the password out", on: { other: "warn" } },
+  { names: anyOf("nopassword"), advice: "omit the password instead", on: { other: "warn" } },
 ];
 
 /** Keys are kept alive by default, and have no lease by default. Only the opposite matters. */
@@ -281,7 +285,7 @@ export function checkRangeFields(
     if (isOwn && verdict !== "refuse") {
       if (!value) continue;
       verdict = call === "watch" && name === "revision" ? "refuse" : "warn";
-      advice = "options come after the range, in an object of their own";
+      advice = "pass options as a separate object after the range";
     }
     if (verdict === "refuse")
       throw new TypeError(`${call} has no option ${name} in its range: ${advice}`);

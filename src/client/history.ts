@@ -33,7 +33,7 @@ interface HistoryRange extends KeyRange {
 const askAgainMs = 50;
 
 const gapText =
-  "this proxy leaves revisions out and answers no progress request: read the history at a member";
+  "this proxy skips revisions and does not respond to progress requests: read the history directly from a member";
 
 export function history(
   session: Session,

@@ -27,7 +27,7 @@ export function toBytes(bytes: Bytes): Uint8Array {
   if (typeof bytes === "string") return Buffer.from(bytes);
   // Not instanceof: a test runner's sandbox may have a Uint8Array of its own.
   if (ArrayBuffer.isView(bytes) && bytes.BYTES_PER_ELEMENT === 1) return bytes;
-  throw new TypeError(`keys and values are strings or Uint8Arrays, not ${typeof bytes}`);
+  throw new TypeError(`keys and values must be strings or Uint8Arrays, not ${typeof bytes}`);
 }
 
 export const isOneKey = (target: Target): target is Bytes =>
@@ -41,7 +41,7 @@ function checkRange(range: Range): void {
     "prefix" in others
       ? from === undefined && to === undefined
       : from !== undefined && (to !== undefined || !Object.values(others).some(isKey));
-  if (!isWhole) throw new TypeError("a range is { prefix } or { from, to }");
+  if (!isWhole) throw new TypeError("a range must be { prefix } or { from, to }");
 }
 
 /** The keys below one prefix, named without it (client/v3/namespace). */

@@ -306,7 +306,7 @@ export class Kv {
     const { session } = this;
     const { ttlSeconds, timeoutMs = session.timeoutMs, ...rest } = options;
     if (rest.keepLease === true)
-      throw new TypeError("only update combines ttlSeconds and keepLease");
+      throw new TypeError("ttlSeconds and keepLease can only be combined in update");
     const endsMs = session.host.nowMs() + timeoutMs;
     const { ID } = await session.send(methods.leaseGrant, { TTL: Math.ceil(ttlSeconds!) }, options);
     // Only a lease that no key ever had is revoked: a program may reuse the lease of a pair that it has
@@ -324,7 +324,7 @@ export class Kv {
   }
 
   async #deleteIf(key: Target, options: DeleteOptions): Promise<GuardedDelete> {
-    if (!isOneKey(key)) throw new TypeError("ifUnchanged guards one key, not a range");
+    if (!isOneKey(key)) throw new TypeError("ifUnchanged applies to a single key, not a range");
     const txn = this.txn().if(conditionOf(key, options)!).then(op.get(key), op.delete(key));
     const { succeeded, revision, results } = await Txn.commitGuarded(
       txn.else(op.get(key)),
@@ -347,6 +347,7 @@ function conditionOf(key: Bytes, options: object): Condition | undefined {
     const read = guard.ifUnchanged ?? 0;
     conditions.push(when.modRevision(key, "=", typeof read === "number" ? read : read.modRevision));
   }
-  if (conditions.length > 1) throw new TypeError("give one of ifAbsent, ifPresent and ifUnchanged");
+  if (conditions.length > 1)
+    throw new TypeError("specify only one of ifAbsent, ifPresent and ifUnchanged");
   return conditions[0];
 }

@@ -89,7 +89,7 @@ export class Namespace extends Kv {
   semaphore(name: string, permits: number): Semaphore {
     checkNoOptions("semaphore", arguments[2], "pass them to acquire");
     if (!Number.isSafeInteger(permits) || permits < 1) {
-      throw new RangeError(`a semaphore has at least one permit, not ${permits}`);
+      throw new RangeError(`a semaphore must have at least one permit, not ${permits}`);
     }
     return new Semaphore(this.#queue(name, permits));
   }

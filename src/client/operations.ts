@@ -90,7 +90,7 @@ export const writeRules = {
 /** Checks the options of a put inside a transaction, which cannot grant a lease. */
 export function checkWriteOptions(call: string, options: WriteOptions): void {
   const hasLease = (): boolean => options.lease !== undefined;
-  const ttlSeconds = rule("absent, because a transaction cannot grant a lease", hasLease);
+  const ttlSeconds = rule("omitted, because a transaction cannot grant a lease", hasLease);
   checkOptions(call, options, { ...writeRules, ttlSeconds });
 }
 
@@ -154,7 +154,7 @@ function answered<Case extends keyof Answers>(
   expected: Case,
 ): Answers[Case] {
   if (response?.case !== expected) {
-    throw new CallError(Code.Internal, `the answer to a transaction has no ${expected}`);
+    throw new CallError(Code.Internal, `the transaction response has no ${expected}`);
   }
   return response.value as Answers[Case];
 }

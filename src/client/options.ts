@@ -75,7 +75,10 @@ export const callOptionsOf = ({
 export const noGuards: Rules = Object.fromEntries(
   ["ifAbsent", "ifPresent", "ifUnchanged"].map((name) => [
     name,
-    rule("absent, because this call has no such guard", (value) => value === false),
+    rule(
+      "omitted, because this method does not support that condition",
+      (value) => value === false,
+    ),
   ]),
 );
 

@@ -16,7 +16,7 @@ function decodeText(bytes: Uint8Array): string | undefined {
 }
 
 function throwNotText(what: string): never {
-  throw new TypeError(`${what} is not UTF-8 text: ask for its bytes`);
+  throw new TypeError(`${what} is not UTF-8 text: read it as bytes instead`);
 }
 
 export const textOf = (bytes: Uint8Array, what: string): string =>

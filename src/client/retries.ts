@@ -73,7 +73,7 @@ export class Retries {
   /** Why the work is not current: its last failure, or else the state of the connections. */
   get reason(): CallError {
     const text = this.#wire.statuses.findLast(({ error }) => error !== undefined)?.error;
-    return this.error ?? new CallError(Code.Unavailable, text ?? "waiting for a member's answer");
+    return this.error ?? new CallError(Code.Unavailable, text ?? "waiting for a member to respond");
   }
 
   /** Notes a failure. Returns false if it is final. */
@@ -126,7 +126,7 @@ export class Retries {
     if (nowMs - (warnedMs.get(this.#wire) ?? -Infinity) < warningIntervalMs) return;
     warnedMs.set(this.#wire, nowMs);
     process.emitWarning(
-      `the etcd client keeps retrying background work that is refused: ${message}`,
+      `the etcd client keeps retrying a background request that is being rejected: ${message}`,
       {
         code: "QUORATE_STILL_REFUSED",
       },

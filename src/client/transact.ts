@@ -114,7 +114,7 @@ export class Draft {
 
   #checkOpen(): void {
     if (this.#committed === undefined) return;
-    throw new TypeError("the draft is committed already: is an await missing?");
+    throw new TypeError("the draft has already been committed: is an await missing?");
   }
 
   async #send(): Promise<boolean> {

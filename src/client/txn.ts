@@ -21,8 +21,8 @@ import {
 import type { Session } from "./session.ts";
 import { CallError, methods, type WireCallOptions } from "./wire/index.ts";
 
-const aCondition = rule("made by `when`", (value) => isObject(value) && "compares" in value);
-const anOperation = rule("made by `op`", (value) => isObject(value) && "request" in value);
+const aCondition = rule("created with `when`", (value) => isObject(value) && "compares" in value);
+const anOperation = rule("created with `op`", (value) => isObject(value) && "request" in value);
 
 /** A transaction without writes is retried like any read. */
 const readOnlyTxn = { ...methods.txn, isRepeatable: true };

@@ -215,7 +215,8 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
         try {
           if (this.#failure !== undefined) throw this.#failure;
           const result: unknown = holds(this);
-          if (isPromise(result)) throw new TypeError("the condition of until must not be async");
+          if (isPromise(result))
+            throw new TypeError("the condition passed to until must not be async");
           if (result) resolve();
           else if (signal.aborted) reject(abortedError(signal));
           else if (this.#lifetime.signal.aborted) reject(closedError());

@@ -91,7 +91,7 @@ export async function startServer(
       .finally(() => stopped.resolve(reason)));
   const stop = (): Promise<void> => stopAs("stopped");
   onRemoved = (): void => {
-    log.error(`${removedText}, and stops`);
+    log.error(`${removedText}; stopping`);
     void stopAs("removed");
   };
   await served;
@@ -113,7 +113,10 @@ async function startConsole(
     const { serveConsole } = await import("../console/thread/index.ts");
     return await serveConsole(config, log);
   } catch (error) {
-    log.error("the console failed; a bundle lacks its file console-worker.js", { error });
+    log.error(
+      "the console failed; in a bundled application, check that console-worker.js is included",
+      { error },
+    );
     return undefined;
   }
 }

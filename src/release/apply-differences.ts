@@ -18,8 +18,8 @@ export interface ApplyDifference {
 
 /** A cluster whose data is equal has not met such a request, and one of our members adds no risk. */
 const splitsOldCluster =
-  "etcd's own members disagree on it too, so it is unlikely that your clients send it; " +
-  "if they may, stop all members for the swap";
+  "etcd's own members also apply it inconsistently, so it is unlikely that your clients send it; " +
+  "if they might, stop all members for the swap";
 
 const applyDifferences: readonly ApplyDifference[] = [
   {
@@ -60,8 +60,8 @@ const applyDifferences: readonly ApplyDifference[] = [
     fixedIn: { "3.5": "none", "3.6": "none" },
     needsAuth: true,
     precaution:
-      "such a range holds no key, so it is unlikely that your clients send it; " +
-      "if they may, stop all members for the swap",
+      "such a range contains no keys, so it is unlikely that your clients send it; " +
+      "if they might, stop all members for the swap",
   },
   {
     // An old member then takes the learner for a voter, and refuses the promotion that ours applies.

@@ -12,7 +12,7 @@ const loginChecks = { "3.5": 28, "3.6": 9 };
 const clientChanges: readonly ClientChange[] = [
   {
     text:
-      "listing the members or the alarms needs a login. Patroni 4.1.0 then loses its primary, " +
+      "listing the members or the alarms requires authentication. Patroni 4.1.0 then loses its primary, " +
       "and 4.1.6 does not, so upgrade Patroni first",
     since: loginChecks,
     needsAuth: true,
@@ -20,8 +20,8 @@ const clientChanges: readonly ClientChange[] = [
   { text: "only a user with the root role can compact", since: loginChecks, needsAuth: true },
   {
     text:
-      "calls about leases need a login; renewing a lease needs the permission to write its keys, " +
-      "and listing leases the permission to read theirs",
+      "lease requests require authentication; renewing a lease requires permission to write its keys, " +
+      "and listing leases requires permission to read their keys",
     since: loginChecks,
     needsAuth: true,
   },
@@ -31,13 +31,13 @@ const clientChanges: readonly ClientChange[] = [
     needsAuth: true,
   },
   {
-    text: "a member's status needs a login, and moving the leader needs the root role",
+    text: "reading a member's status requires authentication, and moving the leader requires the root role",
     since: { "3.5": 28 },
     needsAuth: true,
   },
-  { text: "the v2 API (/v2/keys, /v2/members) is gone", since: { "3.5": "none" } },
+  { text: "the v2 API (/v2/keys, /v2/members) has been removed", since: { "3.5": "none" } },
   {
-    text: 'an error of the JSON gateway has no field "error"; its text is in "message"',
+    text: 'errors from the JSON gateway have no "error" field; the text is in "message"',
     since: { "3.5": "none" },
   },
   {
@@ -47,7 +47,7 @@ const clientChanges: readonly ClientChange[] = [
     since: { "3.5": "none" },
   },
   {
-    text: "a read with keys_only does not give the keys' leases",
+    text: "a read with keys_only does not return the keys' leases",
     since: { "3.5": "none", "3.6": "none" },
   },
 ];

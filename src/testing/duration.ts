@@ -10,7 +10,7 @@ export interface Duration {
 export const units = ["days", "hours", "minutes", "seconds", "milliseconds"] as const;
 
 export function millisecondsOf(duration: Duration): number {
-  const form = `a duration looks like { seconds: 11 }; its units are ${units.join(", ")}`;
+  const form = `a duration must be an object such as { seconds: 11 }; the valid units are ${units.join(", ")}`;
   const given = Object.entries(duration ?? {}).filter(([, value]) => value !== undefined);
   const { days = 0, hours = 0, minutes = 0, seconds = 0, milliseconds = 0 } = duration ?? {};
   const ms = (((days * 24 + hours) * 60 + minutes) * 60 + seconds) * 1000 + milliseconds;

@@ -25,7 +25,7 @@ test("a lease ends when the test says that its time is over, and not before", as
   await using wire = new Wire({ endpoints: etcd.endpoints });
   const { ID } = await wire.call(methods.leaseGrant, { TTL: 600 });
   await wire.call(methods.put, { key: bytes("a"), value: bytes("1"), lease: ID });
-  await assert.rejects(etcd.advance(1000 as never), /a duration looks like/);
+  await assert.rejects(etcd.advance(1000 as never), /a duration must be an object/);
   await etcd.advance({ minutes: 9 });
   assert.equal(await get(wire, "a"), "1");
   await etcd.advance({ minutes: 1, seconds: 2 });

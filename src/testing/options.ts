@@ -5,6 +5,6 @@ export function checkOptionNames(call: string, options: object, known: readonly 
   }
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || known.includes(name)) continue;
-    throw new TypeError(`${call} has no option ${name}; it has ${known.join(", ")}`);
+    throw new TypeError(`${call} has no option ${name}; the valid options are ${known.join(", ")}`);
   }
 }

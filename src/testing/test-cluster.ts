@@ -88,7 +88,7 @@ export class TestCluster implements AsyncDisposable {
     for (;;) {
       const { leader } = this;
       if (leader !== undefined && leader !== except) return leader;
-      if (nodeClock.nowMs() > untilMs) throw new Error("no member was elected");
+      if (nodeClock.nowMs() > untilMs) throw new Error("no leader was elected");
       await exchangeMessages();
     }
   }

@@ -37,7 +37,7 @@ for (const hasAutopilot of [true, false])
         assert.equal((await machine.get("/readyz")).status, 503);
         assert.equal((await machine.get("/livez")).status, 200);
         await untilTrue("the log names the timeline", () =>
-          new RegExp(`backup forbids a bootstrap.*${timeline}`).test(machine.log),
+          new RegExp(`backup guard is preventing bootstrap.*${timeline}`).test(machine.log),
         );
         assert.equal(existsSync(`${machine.dataDirectory}/member/wal`), false);
       }
@@ -50,7 +50,9 @@ for (const hasAutopilot of [true, false])
     await untilTrue("the doctor names the loss", async () => {
       const endpoints = fleet.endpoints("ab");
       const { out } = await quorate({ endpoints }, "doctor", "--command-timeout=2s");
-      return out.includes("critical: the cluster has lost data, and no empty one is bootstrapped");
+      return out.includes(
+        "critical: the cluster has lost data; not bootstrapping an empty cluster",
+      );
     });
 
     await site.run("backup", "acknowledge", first);
@@ -82,7 +84,7 @@ test("under the autopilot, a wiped member and a new one join without the store",
   await fleet.settled("abc");
   fleet.start("d", "abcd", `--quorate-backup-dir=${site.file("no folder", "")}`);
   await fleet.settled("abcd");
-  assert.deepEqual(fleet.linesOf("abcd", /backup forbids/), []);
+  assert.deepEqual(fleet.linesOf("abcd", /backup guard is preventing/), []);
 });
 
 test("without the autopilot, a late founder starts, and a wiped member gets etcd's answer", async () => {
@@ -96,7 +98,7 @@ test("without the autopilot, a late founder starts, and a wiped member gets etcd
   await c.wipe();
   fleet.start("c", "abc", "--quorate-autopilot=false");
   await untilTrue("it is refused", () => c.log.includes("has already been bootstrapped"));
-  assert.deepEqual(fleet.linesOf("abc", /backup forbids/), []);
+  assert.deepEqual(fleet.linesOf("abc", /backup guard is preventing/), []);
 });
 
 test("a store or a backup that cannot be read holds members back, and another cluster's does not", async () => {
@@ -114,7 +116,7 @@ test("a store or a backup that cannot be read holds members back, and another cl
   await a.stop();
 
   fleet.start("b", "b", keyed("2"));
-  await b.waitsFor(/reason="backup-unknown".*may be this cluster's/);
+  await b.waitsFor(/reason="backup-unknown".*may belong to this cluster/);
   await b.stop();
   fleet.start("b", "b", keyed("1"));
   await b.ready();

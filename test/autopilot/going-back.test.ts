@@ -26,7 +26,8 @@ test("old members keep the writes that a forced member lacks, and a person choos
   await fleet.ctl("b", "put", "old-1", "1");
   await fleet.ctl("b", "put", "old-2", "1");
   fleet.start("a", "abc");
-  const sides = /b has stopped serving.* had b, c \(.*, 3 keys\), and the other a \(.*, 2 keys\)/;
+  const sides =
+    /b has stopped serving.* had b, c \(.*, 3 keys\), and the other side had a \(.*, 2 keys\)/;
   for (const machine of fleet.all("ab")) await machine.waitsFor(sides);
   await fleet.at("c").waitsFor(/c has stopped serving/);
   assert.equal((await fleet.at("b").get("/readyz")).status, 503);
@@ -87,7 +88,9 @@ test("of two clusters under one list the smaller stops, and no advice names a si
   fleet.start("a");
   await fleet.ctl("a", "put", "new", "1");
   fleet.start("bc", "abc");
-  const line = await fleet.at("a").waitsFor(/a has stopped serving.* had a \(.*the other b, c \(/);
+  const line = await fleet
+    .at("a")
+    .waitsFor(/a has stopped serving.* had a \(.*the other side had b, c \(/);
   assert.match(line, /copy the data of both sides/);
   assert.equal((await fleet.at("a").get("/readyz")).status, 503);
   assert.equal(await keysOf(fleet, "b"), "old");

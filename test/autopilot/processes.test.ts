@@ -22,7 +22,7 @@ test("three members found a cluster when all are there, refill a wiped one, and 
   await using fleet = await Fleet.of("abc");
   const [a, b, c] = fleet.all("abc");
   fleet.start("ab", "abc");
-  await a!.waitsFor(/do not answer, and may have data/);
+  await a!.waitsFor(/are not responding, and may have data/);
   assert.equal((await a!.get("/livez")).status, 200);
   assert.equal((await a!.get("/readyz")).status, 503);
   fleet.start("c", "abc");
@@ -65,15 +65,17 @@ test("a cluster grows before its old members know, shrinks, and keeps the surplu
 
   // Its supervisor starts a surplus member again, with the old list.
   const b = fleet.at("b");
-  await b.waitsFor(/was taken off the list of c/);
+  await b.waitsFor(/was removed from the --initial-cluster of c/);
   assert.ok(existsSync(join(b.dataDirectory, "member/removed/snap/db")));
   await b.stop();
   fleet.start("b", "abc");
-  await b.waitsFor(/was taken off the list of c/);
+  await b.waitsFor(/was removed from the --initial-cluster of c/);
   using page = await startTestConsole(fleet.endpoints("c"));
   await untilTrue("the console shows the surplus", async () => {
     const { findings } = await ask<{ findings: { what: string }[] }>(page.url, "cluster", {});
-    return findings.some(({ what }) => what.includes("b runs, but was taken off the list"));
+    return findings.some(({ what }) =>
+      what.includes("b is running, but was removed from the --initial-cluster"),
+    );
   });
   await fleet.at("a").stop();
   await fleet.roll("c", "bc");
@@ -86,10 +88,10 @@ test("clientv3 notices nothing when a running member is removed", async () => {
   await fleet.settled("abc");
   const { errors, lost, twice } = await underLoad(fleet.endpoints("abc").join(), async () => {
     await fleet.roll("ab", "ab");
-    await fleet.at("c").waitsFor(/was taken off the list/);
+    await fleet.at("c").waitsFor(/was removed from the --initial-cluster/);
   });
   const events = fleet
-    .linesOf("abc", /autopilot|leader|signal|ready to serve|stood still/)
+    .linesOf("abc", /autopilot|leader|signal|ready to serve|loop stalled/)
     .join("\n");
   const noticed = { errors, lost, twice };
   assert.deepEqual(
@@ -97,7 +99,7 @@ test("clientv3 notices nothing when a running member is removed", async () => {
     { errors: {}, lost: 0, twice: 0 },
     `${JSON.stringify(noticed)}\n${events}`,
   );
-  assert.match(fleet.at("c").log, /autopilot drains the clients/);
+  assert.match(fleet.at("c").log, /autopilot is draining clients/);
 });
 
 test("a member that has drained its clients serves again if its removal does not come", async () => {
@@ -122,7 +124,7 @@ test("with most disks lost nothing is founded, and the advised command brings al
   await fleet.at("c").stop("SIGTERM");
   for (const machine of fleet.all("ab")) await machine.wipe();
   fleet.start("ab", "abc");
-  await fleet.at("a").waitsFor(/do not answer, and may have data/);
+  await fleet.at("a").waitsFor(/are not responding, and may have data/);
   fleet.start("c", "abc");
   for (const machine of fleet.all("abc")) {
     await machine.waitsFor(/data directory of c, and start it once with --force-new-cluster/);
@@ -150,7 +152,10 @@ test("with most disks lost nothing is founded, and the advised command brings al
   fleet.start("ab", "abc");
   await fleet.settled("abc");
   assert.equal(await valueOf(fleet, "c"), "newer");
-  assert.equal(fleet.linesOf("c", /ignores --force-new-cluster.*last start had it/).length, 1);
+  assert.equal(
+    fleet.linesOf("c", /is ignoring --force-new-cluster.*also set at the previous start/).length,
+    1,
+  );
 
   // The flag is given to a member whose cluster has a quorum.
   await fleet.at("a").stop();
@@ -158,7 +163,7 @@ test("with most disks lost nothing is founded, and the advised command brings al
   fleet.start("a", "abc", "--force-new-cluster", "--election-timeout=10000");
   await fleet.settled("abc");
   assert.equal(await valueOf(fleet, "a"), "newest");
-  assert.equal(fleet.linesOf("a", /ignores --force-new-cluster.*has a leader/).length, 1);
+  assert.equal(fleet.linesOf("a", /is ignoring --force-new-cluster.*has a leader/).length, 1);
 });
 
 test("a spare replaces a dead voter, which returns as the spare", async () => {

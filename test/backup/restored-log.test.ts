@@ -87,7 +87,7 @@ for (const kind of bothKinds)
     restore();
     refuses(/does not belong to the log .* from before the restore/);
     restore("--initial-cluster-token=another");
-    refuses(/does not belong to the log .* is of member .* Its own log is in/);
+    refuses(/does not belong to the log .* belongs to member .* The matching log is in/);
 
     for (const more of [[], ["--quorate-autopilot"]])
       assert.match(await startDuringRestore(dataDirectory, [...argv, ...more]), /does not belong/);
@@ -96,7 +96,7 @@ for (const kind of bothKinds)
     await server.restart("--wal-dir=");
     run(peer("etcdctl"), `--endpoints=${endpoint}`, "put", "later", "write");
     await server.end("SIGTERM");
-    refuses(/does not belong to the log .* is of member .* Its own log is in/);
+    refuses(/does not belong to the log .* belongs to member .* The matching log is in/);
 
     restore();
     rmSync(wal, { recursive: true });

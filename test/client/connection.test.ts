@@ -199,7 +199,7 @@ test("a credentials function that hangs is called again, and a slow one is still
     await untilTrue("the function is called", () => answers.length === 1);
     clock.advance(10_000);
     await untilTrue("it is called again", () => answers.length === 2);
-    assert.match(failures.join(), /no token in 10 s/);
+    assert.match(failures.join(), /no token was obtained within 10 s/);
     answers[answered]!({ username: "root", password: "first" });
     assert.equal(await read, undefined);
   }

@@ -74,7 +74,7 @@ onEach("a validator sees what goes in and what comes out", async (fixture) => {
 onEach("a parameter that would be read back as another key is refused", async (fixture) => {
   const etcd = fixture.connect();
   const entries = etcd.keyspace("/p/{a}/{b}", text);
-  await assert.rejects(entries.put({ a: "x/y", b: "z" }, ""), /a has a "\/" in it/);
+  await assert.rejects(entries.put({ a: "x/y", b: "z" }, ""), /a must not contain "\/"/);
   await assert.rejects(entries.put({ a: "", b: "z" }, ""), /a is empty/);
   assert.throws(() => entries.key({ a: "x", b: undefined as unknown as string }), /needs b$/);
   await entries.put({ a: "x", b: "y/z" }, "");
@@ -82,8 +82,8 @@ onEach("a parameter that would be read back as another key is refused", async (f
     a: "x",
     b: "y/z",
   });
-  assert.throws(() => etcd.keyspace("/{a}{b}", text), /nothing stands between two parameters/);
-  assert.throws(() => etcd.keyspace("/{a", text), /a brace without its other half/);
+  assert.throws(() => etcd.keyspace("/{a}{b}", text), /two parameters of .* have no separator/);
+  assert.throws(() => etcd.keyspace("/{a", text), /an unmatched brace/);
 });
 
 onEach("a keyspace's watch and a view's changes begin with the call", async (fixture) => {
@@ -118,7 +118,7 @@ onEach(
     await view.until((now) => now.has({ name: "c", env: "prod" }));
     const malformed = {
       key: "/viewed/c/prod",
-      message: /invalid value of the key "\/viewed\/c\/prod"/,
+      message: /invalid value for key "\/viewed\/c\/prod"/,
     };
     assert.throws(() => view.get({ name: "c", env: "prod" }), malformed);
     assert.equal(view.get({ name: "a", env: "prod" })?.value.port, 1);

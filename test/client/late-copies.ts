@@ -39,7 +39,7 @@ export class LateCopies {
   }
 
   #holding(open: Connection["open"]): Connection["open"] {
-    const stalled = { code: Code.Unavailable, message: "the member does not answer" };
+    const stalled = { code: Code.Unavailable, message: "the member is not responding" };
     return (request, events) => {
       let isHeld = false;
       const call = open(request, {

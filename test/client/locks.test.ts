@@ -132,7 +132,7 @@ onEach("withLock throws for a loss that its watch has not reported yet", async (
     proxy.cut();
     proxy.speak();
   });
-  await assert.rejects(running, /was deleted, or has lost its turn/);
+  await assert.rejects(running, /was deleted, or has lost its place in the queue/);
 });
 
 onEach(

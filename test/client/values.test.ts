@@ -28,7 +28,7 @@ onEach("invalid UTF-8 is never decoded silently", async (fixture) => {
   const pair = await etcd.get(key);
   assert.deepEqual([...pair!.bytes], [0xc3, 0x28]);
   assert.deepEqual([...pair!.keyBytes], [0xff, 0, 1]);
-  assert.throws(() => pair!.text, /the value is not UTF-8 text: ask for its bytes/);
+  assert.throws(() => pair!.text, /the value is not UTF-8 text: read it as bytes instead/);
   await etcd.put("mark", "\uFEFFa");
   assert.equal((await etcd.get("mark"))?.text, "\uFEFFa");
 });

@@ -69,7 +69,9 @@ test("the file replaces a root that was made while auth was off, and no other", 
   await restart("first");
   await restart("second");
   await assert.rejects(putAs(server, "second"), /authentication failed/);
-  await untilTrue("the member warns", () => server.log.includes("root's password is not that of"));
+  await untilTrue("the member warns", () =>
+    server.log.includes("the root password does not match"),
+  );
   {
     await using etcd = connect({
       endpoints,

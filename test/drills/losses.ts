@@ -52,7 +52,8 @@ async function loseAllDisks(site: Site): Promise<{ backup: number; timeline: str
   await fires("ClusterDown");
   await powerOnEmpty(site.machines);
   await fires("DataLoss");
-  const waits = /^critical: .*has lost data, and no empty one is bootstrapped.*?(\d{8}T\d+Z-\w+)/m;
+  const waits =
+    /^critical: .*has lost data; not bootstrapping an empty cluster.*?(\d{8}T\d+Z-\w+)/m;
   return { backup: revision, timeline: waits.exec(await site.doctor(waits))![1]! };
 }
 
@@ -185,7 +186,7 @@ export const losses: Drills = {
     const timeline = advice.exec(await site.doctor(advice))![1];
     for (const machine of [m2, m3]) await machine.powerOn();
     await fires("AutopilotWaits");
-    await site.doctor(/^critical: .*m2 has stopped serving, because it may hold writes/m);
+    await site.doctor(/^critical: .*m2 has stopped serving, because it may have writes/m);
     for (const machine of [m2, m3]) await machine.paste(block("Restore the whole cluster 1"));
     await m2.paste(block("Save the keys of a stopped member 1"));
     for (const machine of [m2, m3]) await withKills(machine, block("A lost disk 1"), [2]);

@@ -195,7 +195,10 @@ test("a name that no database can hold is refused, and the longest one is stored
     ["role", "add"],
     ["user", "add", "--no-password"],
   ]) {
-    assert.match(await ctl(...add, `${longest}x`), /user or role has at most 32768 bytes$/);
+    assert.match(
+      await ctl(...add, `${longest}x`),
+      /user or role name must be at most 32768 bytes$/,
+    );
     assert.match(await ctl(...add, longest), /created$/);
   }
   await member.end("SIGTERM");

@@ -10,7 +10,7 @@ import { etcdctl } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
 import { ServerProcess } from "./server-process.ts";
 
-const believed = /the index begins at a checkpoint/;
+const believed = /loaded the index from a checkpoint/;
 
 async function ctl(server: ServerProcess, ...args: string[]): Promise<string> {
   const done = await etcdctl(server.endpoint, args);

@@ -186,7 +186,7 @@ test("a log that lost synced writes is refused though the database never had the
   const file = openSync(segment, "r+");
   writeSync(file, Buffer.alloc(65_536), 0, 65_536, from);
   closeSync(file);
-  await assert.rejects(server.restart(), /the disk lost what was acknowledged/);
+  await assert.rejects(server.restart(), /the disk lost acknowledged writes/);
   const moved = await stopAndCopy(server, "moved");
   remove(memberOf(server));
   execFileSync("mv", [moved, memberOf(server)]);

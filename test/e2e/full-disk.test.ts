@@ -105,7 +105,7 @@ test("a leader whose disk is full steps down, and the other members keep writing
     const ballast = fill(disk);
     const { code } = await full!.exited;
     assert.equal(code, 1);
-    assert.match(full!.log, /no space left on device; the other members go on without this one/);
+    assert.match(full!.log, /no space left on device; the other members continue without this one/);
     await load.more(50);
     await load.stop();
     t.diagnostic(`${Math.round(load.longestGapMilliseconds)} ms without a write at most`);

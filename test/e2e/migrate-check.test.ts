@@ -76,7 +76,7 @@ test("three members of 3.5.16 may swap one at a time, but not with auth or a mem
   assert.match(tidy.steps.join("\n"), /HOLD_CLUSTER_VERSION=true.*quorate migrate confirm/s);
   assert.doesNotMatch(tidy.text, /Patroni/);
   assert.match(tidy.text, /directly, not through HTTPS_PROXY/);
-  assert.match(tidy.clientChanges.join("\n"), /JSON gateway has no field "error"/);
+  assert.match(tidy.clientChanges.join("\n"), /JSON gateway have no "error" field/);
   const withoutDirectory = await check(endpoints);
   assertWay(withoutDirectory, "unknown", 3);
   assert.equal(withoutDirectory.likelyWay, "rolling");

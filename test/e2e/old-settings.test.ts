@@ -49,7 +49,7 @@ test("ETCD_ROOT_PASSWORD enables auth at the first start, and leaves a later cho
   await server.end("SIGTERM");
   await server.restart();
   assert.equal((await etcdctl(server.endpoint, ["put", "k", "v"])).code, 0);
-  assert.match(server.log, /ETCD_ROOT_PASSWORD counts only at the first start/);
+  assert.match(server.log, /ETCD_ROOT_PASSWORD applies only at the first start/);
   assert.match(await doctorOf(server), /has ETCD_ROOT_PASSWORD set, but auth is disabled/);
   const page = await fetch(`http://${server.endpoint}/debug/vars`);
   assert.doesNotMatch(server.log + (await page.text()), /s3cret/);

@@ -49,7 +49,7 @@ test("a single member exits with both indexes, and with etcd's message for --for
     const indexes = await refusal(member!, words, "--force-new-cluster");
     forced.push(indexes);
     if (kind === "etcd") continue;
-    const own = /all up to entry (\d+), the log ends at (\d+)/;
+    const own = /everything up to entry (\d+), but the log ends at (\d+)/;
     assert.deepEqual(await refusal(member!, own), indexes);
     assert.ok(Number(indexes[0]) >= Number(indexes[1]) + 20);
   }

@@ -50,7 +50,7 @@ test("a leader without the flag keeps the hold, and migrate confirm ends it", as
   const request = { action: "CANCEL", version: "quorate-migrate-confirm" };
   await assert.rejects(
     cluster.call("maintenance/downgrade", request, holder),
-    /runs an older etcd/,
+    /is running an older etcd/,
   );
 
   await cluster.swap([other], "quorate");

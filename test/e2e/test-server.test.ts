@@ -38,7 +38,7 @@ test("a cluster loses a member and goes on", () => {
     etcdctl put a 1
     curl -s -X POST "$QUORATE_TEST_URL/stop"`;
   const { code, stdout, stderr } = testServer("--members", "3", "--", "sh", "-c", script);
-  assert.equal(stdout, "ok\nOK\nsay ?member=0\n", stderr);
+  assert.equal(stdout, "ok\nOK\nspecify a member, such as ?member=0\n", stderr);
   assert.equal(code, 0);
 });
 
@@ -58,7 +58,7 @@ test("a failed start reports its cause", () => {
   assert.deepEqual(testServer("--members", "none"), {
     code: 2,
     stdout: "",
-    stderr: "quorate test-server: --members takes a number from 1 to 9\n",
+    stderr: "quorate test-server: --members must be a number from 1 to 9\n",
   });
   assert.equal(testServer("--", "no-such-program-here").code, 127);
 });

@@ -87,6 +87,6 @@ test("a server that cannot lock its files says why, and writes no database", asy
     `--listen-peer-urls=${peerUrl}`,
   ]);
   assert.equal(code, 1);
-  assert.match(stderr, /no locks available.*refusing to go on/);
+  assert.match(stderr, /no locks available.*refusing to continue/);
   assert.equal(existsSync(join(home, "member/snap/db")), false);
 });

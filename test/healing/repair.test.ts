@@ -166,7 +166,10 @@ async function withoutQuorum(): Promise<void> {
       assert.match(await page(`${url}/metrics`), /^quorate_repair_stage\{stage="found"\} 1$/m);
     }
   };
-  assert.match(await killAt("waiting for a sound quorum", answersProbes), /"waiting-for":\[.*"m1"/);
+  assert.match(
+    await killAt("waiting for a healthy quorum", answersProbes),
+    /"waiting-for":\[.*"m1"/,
+  );
   assert.ok(damaged.equals(readFileSync(databaseOf(member.dataDirectory))));
   await other.restart();
   for (const step of ["found damage;", "restarting local member", "applying snapshot"])

@@ -57,7 +57,7 @@ test("a dead member that came back in etcd 3.6 is refused, and a restore mends t
   );
   await assert.rejects(
     cluster.swap(cluster.members, "quorate"),
-    /no member in the log.*To go on, save a snapshot.*Do not run member remove/,
+    /no member in the log.*To continue, save a snapshot.*Do not run member remove/,
   );
   await cluster.start(cluster.members, { program: "3.6.8" });
   assert.equal((await cluster.list()).length, 2);

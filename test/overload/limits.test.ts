@@ -109,7 +109,7 @@ test("limits change without a restart, and a bad file changes nothing", async ()
 });
 
 test("the log and the doctor warn of a prefix that ends in a star", async () => {
-  await rewrite("prefixes: { /few/*: { bytes: 500Mi } }", "which is no wildcard");
+  await rewrite("prefixes: { /few/*: { bytes: 500Mi } }", "which is not a wildcard");
   await untilTrue("the prefix is counted", async () => (await usage()) === "0 0");
   assert.match((await quorate(etcd, "doctor")).out, /prefix \/few\/\* does not match any key/);
 });
@@ -128,7 +128,7 @@ test("a user over its rate is refused, and can still keep its leases", async () 
     await root.call("KV/Range", list("/")),
   ];
   assert.deepEqual([first.code, second.code], [Code.OK, Code.ResourceExhausted]);
-  assert.equal(second.message, 'quorate: user "root" is over its limit of 0.001 calls a second');
+  assert.equal(second.message, 'quorate: user "root" is over its limit of 0.001 calls per second');
   assert.equal((await root.call("Lease/LeaseGrant", Uint8Array.of(8, 60))).code, Code.OK);
 });
 

@@ -4,4 +4,69 @@ import { commandRewordings } from "./reworded-commands.ts";
 
 type Rewording = { readonly file: string; readonly from: string; readonly to: string };
 
-export const rewordings: readonly Rewording[] = [...commandRewordings];
+export const rewordings: readonly Rewording[] = [
+  {
+    file: "src/testing/index.test.ts",
+    from: "a duration looks like",
+    to: "a duration must be an object",
+  },
+  {
+    file: "test/autopilot/member-commands.test.ts",
+    from: "c runs, and the",
+    to: "c is running, and the",
+  },
+  {
+    file: "test/backup/restored-log.test.ts",
+    from: "is of member .* Its own log",
+    to: "belongs to member .* The matching log",
+  },
+  {
+    file: "test/client/connection.test.ts",
+    from: "no token in 10 s",
+    to: "no token was obtained within 10 s",
+  },
+  {
+    file: "test/client/keyspace.test.ts",
+    from: "a brace without its other half",
+    to: "an unmatched brace",
+  },
+  {
+    file: "test/client/keyspace.test.ts",
+    from: 'a has a "\\/" in it',
+    to: 'a must not contain "\\/"',
+  },
+  {
+    file: "test/client/keyspace.test.ts",
+    from: "invalid value of the key",
+    to: "invalid value for key",
+  },
+  {
+    file: "test/client/keyspace.test.ts",
+    from: "nothing stands between two parameters",
+    to: "two parameters of .* have no separator",
+  },
+  {
+    file: "test/client/locks.test.ts",
+    from: "or has lost its turn",
+    to: "or has lost its place in the queue",
+  },
+  { file: "test/client/values.test.ts", from: "ask for its bytes", to: "read it as bytes instead" },
+  { file: "test/e2e/test-server.test.ts", from: "--members takes a", to: "--members must be a" },
+  {
+    file: "test/e2e/test-server.test.ts",
+    from: "say ?member",
+    to: "specify a member, such as ?member",
+  },
+  {
+    file: "test/e2e/utl/restore.test.ts",
+    from: "into it was not finished",
+    to: "into this directory did not finish",
+  },
+  { file: "test/overload/limits.test.ts", from: " calls a second", to: " calls per second" },
+  {
+    file: "test/overload/limits.test.ts",
+    from: "which is no wildcard",
+    to: "which is not a wildcard",
+  },
+  ...commandRewordings,
+];

@@ -115,7 +115,10 @@ test("a fork counts only for the log that has it", () => {
   assert.throws(() => memory.checkForks(1n, 50), /autopilot records a fork.*log ends at 50/);
   memory.update({ isForcing: true });
   memory.checkForks(1n, 50);
-  assert.throws(() => directory.put(2n, 9n).memory(), /it is of member 1, and the log is of 2/);
+  assert.throws(
+    () => directory.put(2n, 9n).memory(),
+    /the file belongs to member 1, but the log belongs to 2/,
+  );
   assert.deepEqual(directory.put(1n, 8n).memory().forks, []);
 });
 

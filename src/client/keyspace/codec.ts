@@ -59,7 +59,7 @@ export const validated = <Input, Output>(
     if (isLossy && !isDeepStrictEqual(read, meant))
       throw new CallError(
         Code.InvalidArgument,
-        `${notReadBack}: it has a Set, a Map, NaN or Infinity`,
+        `${notReadBack}: it contains a Set, a Map, NaN or Infinity`,
       );
     return stored;
   },

@@ -80,7 +80,7 @@ export async function decodeEntry<Text extends string, Value>(
   } catch (cause) {
     // A validator's error keeps its message and its issues.
     if (cause instanceof CallError) throw cause.with({ key });
-    const message = `invalid value of the key ${JSON.stringify(key)}: ${errorText(cause)}`;
+    const message = `invalid value for key ${JSON.stringify(key)}: ${errorText(cause)}`;
     throw new CallError(Code.InvalidArgument, message, { key, cause });
   }
 }

@@ -32,14 +32,14 @@ export class Template<Text extends string> {
     this.#parts = rest.map((piece) => {
       const [name = "", literal, more] = piece.split("}");
       if (name === "" || literal === undefined || more !== undefined) {
-        throw invalid(`the template ${JSON.stringify(text)} has a brace without its other half`);
+        throw invalid(`the template ${JSON.stringify(text)} has an unmatched brace`);
       }
       return { name, literal };
     });
     const names = new Set(this.#parts.map(({ name }) => name));
-    if (names.size < this.#parts.length) throw invalid(`a name appears twice in ${text}`);
+    if (names.size < this.#parts.length) throw invalid(`a parameter name appears twice in ${text}`);
     if (this.#parts.slice(0, -1).some(({ literal }) => literal === "")) {
-      throw invalid(`nothing stands between two parameters of ${text}`);
+      throw invalid(`two parameters of ${text} have no separator between them`);
     }
   }
 
@@ -85,7 +85,9 @@ export class Template<Text extends string> {
       if (value === "") throw invalid(`${name} is empty`);
       // A value that contains the following literal could not be parsed back from the key.
       if (literal !== "" && value.includes(literal)) {
-        throw invalid(`${name} has a ${JSON.stringify(literal)} in it: ${JSON.stringify(value)}`);
+        throw invalid(
+          `${name} must not contain ${JSON.stringify(literal)}: ${JSON.stringify(value)}`,
+        );
       }
       key += value + literal;
     }

@@ -122,7 +122,7 @@ export class LeaseKeeper {
   checkExpiry(id: bigint): void {
     const renewal = this.#renewals.get(id);
     if (renewal === undefined || renewal.endsMs > this.#nowMs) return;
-    const message = "the lease was not renewed in its time";
+    const message = "the lease was not renewed in time";
     const cause = renewal.renewsMs === Infinity ? undefined : this.#causeOfFailure();
     this.#lose(renewal, new CallError(Code.DeadlineExceeded, message, { cause }));
   }
@@ -137,7 +137,7 @@ export class LeaseKeeper {
       if (renewal) renewal.endsMs = Math.max(renewal.endsMs, sentMs + response.TTL * 1000);
       return response;
     }
-    throw new CallError(Code.Internal, "the stream ended without an answer");
+    throw new CallError(Code.Internal, "the stream ended without a response");
   }
 
   get #nowMs(): number {

@@ -114,7 +114,7 @@ export class Lease implements AsyncDisposable {
   release(): void {
     this.#session.leases.forget(this.#kept);
     if (this.#lost.signal.aborted) return;
-    this.#lost.abort(new CallError(Code.NotFound, "the lease was given back"));
+    this.#lost.abort(new CallError(Code.NotFound, "the lease was released"));
   }
 
   /** Revokes the lease, and never throws: a cluster that cannot be reached ends it by its TTL. */

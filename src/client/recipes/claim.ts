@@ -78,7 +78,7 @@ export async function runWhileHeld<Held extends Claim, Result>(
   acquire: () => Promise<Held>,
   work: (claim: Held) => Promise<Result> | Result,
 ): Promise<Result> {
-  checkArgument("the work", work, is.function);
+  checkArgument("the callback", work, is.function);
   await using claim = await acquire();
   const result = await work(claim);
   await contenders.get(claim)?.checkTurn(releaseTimeoutMs);

@@ -161,7 +161,7 @@ export class Contender {
   }
 
   #turnLostError(): CallError {
-    const message = `the key ${JSON.stringify(this.key)} was deleted, or has lost its turn`;
+    const message = `the key ${JSON.stringify(this.key)} was deleted, or has lost its place in the queue`;
     return new CallError(Code.Aborted, message, { key: this.key });
   }
 

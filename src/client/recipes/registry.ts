@@ -119,7 +119,7 @@ export class Registration implements AsyncDisposable {
 
   /** Removes the instance. It never throws: without an answer, the instance goes with its lease. */
   async close(): Promise<void> {
-    checkNoOptions("close", arguments[0], "it waits five seconds at most");
+    checkNoOptions("close", arguments[0], "it always times out after five seconds");
     this.#closed.abort();
     // A registration that is under way revokes its own lease.
     await Promise.all([this.#registeredAgain, this.#lease?.[Symbol.asyncDispose]()]);

@@ -88,6 +88,6 @@ export class ProxyCheck {
 const droppedError = (): CallError =>
   new CallError(
     Code.FailedPrecondition,
-    "reads are answered, but the watch is not created: if this is Go's grpc-proxy, its token has expired and it needs a restart",
+    "reads succeed, but the watch is not created: if this is Go's grpc-proxy, its token has expired and it needs a restart",
     { path: methods.watch.path },
   );

@@ -47,9 +47,10 @@ export async function findRollback(
   let newest: Uint8Array | undefined;
   for (const seen of histories) {
     if (seen.clusterId !== 0n && clusterId !== 0n && seen.clusterId !== clusterId) {
-      return `the cluster's id was ${id64Hex(seen.clusterId)}, and is ${id64Hex(clusterId)}`;
+      return `the cluster ID changed from ${id64Hex(seen.clusterId)} to ${id64Hex(clusterId)}`;
     }
-    if (revision < seen.revision) return `the revision was ${seen.revision}, and is ${revision}`;
+    if (revision < seen.revision)
+      return `the revision went back from ${seen.revision} to ${revision}`;
     const event = seen.lastEvent;
     if (event !== undefined && (newest === undefined || revisionOf(event) > revisionOf(newest))) {
       newest = event;
@@ -57,7 +58,7 @@ export async function findRollback(
   }
   // New writes may have brought the revision back up. A snapshot with the newest event has all others.
   if (newest === undefined || (await mayHave(newest, read))) return undefined;
-  return `revision ${revisionOf(newest)} has another change than the one that was seen`;
+  return `revision ${revisionOf(newest)} now contains a different change than before`;
 }
 
 /** False if the history does not have this event. True also where it can no longer be read. */

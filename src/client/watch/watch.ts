@@ -146,4 +146,4 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
 }
 
 const secondLoopError = (): TypeError =>
-  new TypeError("another loop reads this watch: start a watch for each loop");
+  new TypeError("another loop is already reading this watch: start a separate watch for each loop");

@@ -169,7 +169,7 @@ export abstract class Attempts implements Movable {
     if (this.#requirement === "ready") this.#requirement = "proven";
     this.#detach();
     call.cancel();
-    this.#failed({ code: Code.Unavailable, message: "the member does not answer" });
+    this.#failed({ code: Code.Unavailable, message: "the member is not responding" });
   }
 
   #next(): void {

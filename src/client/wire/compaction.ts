@@ -36,5 +36,5 @@ export async function compactedAfter(
     if (canceled) throw new CallError(errors.permissionDenied().code, cancelReason);
     if (events.length > 0) return undefined;
   }
-  throw new CallError(Code.Unavailable, "the watch ended without naming the compacted revision");
+  throw new CallError(Code.Unavailable, "the watch ended without reporting the compacted revision");
 }

@@ -118,7 +118,7 @@ export class Credentials {
       this.#newToken(source, this.#authenticate).then((token) => this.#setToken(token), reject);
       if (!this.#canRotate) return;
       const overdue = (): void => {
-        const message = `the credentials function has led to no token in ${loginWaitMs / 1000} s`;
+        const message = `no token was obtained within ${loginWaitMs / 1000} s of calling the credentials function`;
         this.#onSourceFailed(new CallError(Code.Unavailable, message));
         resolve();
       };

@@ -218,7 +218,7 @@ export class Health {
     const busyMs = this.#wasLate ? stallMsMin : this.#busyMs;
     if (busyMs > 0) return this.#setDue(nowMs + Math.min(busyMs, this.#stallMs));
     this.#dueMs = Infinity;
-    this.failed(this.error ?? "the member does not answer");
+    this.failed(this.error ?? "the member is not responding");
     if (this.isSilent) this.#deps.onSilent();
   }
 
@@ -258,7 +258,7 @@ export class Health {
     const expire = (): void => {
       if (this.#busyMs > 0) return void (cancelTimer = host.after(probeTimeoutMs, expire, unref));
       cancel();
-      done({ code: Code.DeadlineExceeded, message: "the member does not answer" });
+      done({ code: Code.DeadlineExceeded, message: "the member is not responding" });
       if (request.linearizable) this.#ping();
     };
     let cancelTimer = host.after(probeTimeoutMs, expire, unref);

@@ -22,7 +22,7 @@ export type Host = Required<Omit<ClientHost, "chance">>;
 
 export function hostFrom(host: ClientHost): Host {
   const random = host.random?.bind(host) ?? host.chance?.bind(host);
-  if (random === undefined) throw new TypeError("a host needs the function random()");
+  if (random === undefined) throw new TypeError("the host must provide a random() function");
   return {
     nowMs: () => host.nowMs(),
     after: (ms, fn, options) => host.after(ms, fn, options),

@@ -66,6 +66,8 @@ export class UnaryCall extends Attempts {
   }
 
   protected override ended(error: CallError | undefined): void {
-    this.#done(error ?? this.#answer ?? new CallError(Code.Internal, "the answer has no message"));
+    this.#done(
+      error ?? this.#answer ?? new CallError(Code.Internal, "the response contains no message"),
+    );
   }
 }

@@ -157,8 +157,8 @@ export class Applier {
     const change = legacyChangeOf(request);
     if (change.kind === "write" && machine.discardsV2Data !== true) {
       throw new Error(
-        `unexpected non-metadata legacy v2 request: ${legacyText(request)}. A client writes v2 keys, ` +
-          "which only etcd 3.5 and older keep. Start the old etcd again, or give them up with " +
+        `unexpected non-metadata legacy v2 request: ${legacyText(request)}. A client is writing v2 keys, ` +
+          "which only etcd 3.5 and older support. Start the old etcd again, or discard the keys with " +
           "--quorate-discard-v2-data",
       );
     }

@@ -112,7 +112,7 @@ export const errors = {
   // Ours alone: the answer to `quorate migrate confirm`.
   holdStillNeeded: row(
     Code.FailedPrecondition,
-    "quorate: a member runs an older etcd, or does not answer its peers",
+    "quorate: a member is running an older etcd, or is not responding to its peers",
   ),
   // Cancelled by the server itself; a cancelled call gives contextCanceled.
   canceled: row(Code.Canceled, "etcdserver: request canceled"),

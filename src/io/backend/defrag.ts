@@ -168,7 +168,7 @@ export class Defragmentation {
     const { highWater, pageBytes } = database.meta;
     const used = usedPages(database);
     if ((highWater - used - 2 * slackFor(used)) * pageBytes < reportedBytesMin) return undefined;
-    return "clients wrote meanwhile, or some pages could not be moved";
+    return "clients wrote during defragmentation, or some pages could not be moved";
   }
 
   *#shrink(): Steps {

@@ -23,7 +23,7 @@ const idleMsMax = 60_000;
 
 /** What the client of an evicted call is told. */
 export const stalledText =
-  "quorate: the server is short of memory, and this call's client has stopped sending or reading";
+  "quorate: the server is low on memory, and this call's client has stopped sending or reading";
 
 /** A quarter of the memory that the process may use, within fixed bounds. */
 export const budgetBytesFor = (memoryLimitBytes: number): number =>
@@ -39,7 +39,7 @@ export interface Eviction {
 export const logEvictions =
   (log: Log) =>
   ({ calls, bytes, largest }: Eviction): void =>
-    log.warn("short of memory; reset calls whose clients stopped sending or reading", {
+    log.warn("low on memory; reset calls whose clients stopped sending or reading", {
       calls,
       freed: humanSize(bytes),
       remote: largest.peer?.address ?? "",

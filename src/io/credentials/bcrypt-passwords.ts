@@ -140,5 +140,7 @@ const asError = (error: unknown): Error =>
 
 function failureOf(answer: PasswordAnswer | Error): Error {
   if (answer instanceof Error) return answer;
-  return "failure" in answer ? answer.failure : new Error("bcrypt: an answer to another question");
+  return "failure" in answer
+    ? answer.failure
+    : new Error("bcrypt: the response does not match the request");
 }

@@ -221,7 +221,7 @@ export class StreamCall
 
 const compressed: CallStatus = {
   code: Code.Internal,
-  message: "grpc: a compressed message was not asked for",
+  message: "grpc: received a compressed message, but compression was not requested",
 };
 
 const endWithoutStatus: CallStatus = {

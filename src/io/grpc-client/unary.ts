@@ -16,7 +16,7 @@ export function callUnary(
       onMessage: (bytes) => (answer = ownBytes(bytes)),
       onEnd: (status) => {
         if (status.code === Code.OK && answer !== undefined) return resolve(answer);
-        const why = status.code === Code.OK ? "the answer has no message" : status.message;
+        const why = status.code === Code.OK ? "the response contains no message" : status.message;
         const code = status.code === Code.OK ? Code.Internal : (status.code as Code);
         reject(new EtcdError(code, why));
       },

@@ -22,7 +22,7 @@ import { decompress } from "./decompress.ts";
 
 const overrun = {
   code: Code.ResourceExhausted,
-  message: "quorate: too many uploads have begun at once; try again later",
+  message: "quorate: too many concurrent uploads; try again later",
 };
 
 export abstract class IncomingCall extends Http2Stream implements MessageSink {

@@ -21,7 +21,7 @@ test("a monitor records how late its timer fires, and limits its warnings", () =
   assert.equal(monitor.busy.count, 4);
   assert.ok(Math.abs(monitor.busy.sum - 0.781 / 4) < 1e-9, "a quarter of the time was ours");
   assert.ok(Math.abs(monitor.delays.sum - 0.701) < 1e-9);
-  assert.deepEqual(lines, ["the event loop stood still", { took: "300ms" }]);
+  assert.deepEqual(lines, ["the event loop stalled", { took: "300ms" }]);
   now += 10_200;
   monitor.sample(20);
   assert.equal(lines.length, 4, "after ten seconds again");

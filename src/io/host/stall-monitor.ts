@@ -44,6 +44,6 @@ export class StallMonitor {
     this.#spentMs = spentMs;
     if (lateMs < warnFromMs || nowMs - this.#warnedMs < warnEveryMs) return;
     this.#warnedMs = nowMs;
-    this.#log.warn("the event loop stood still", { took: `${Math.round(lateMs)}ms` });
+    this.#log.warn("the event loop stalled", { took: `${Math.round(lateMs)}ms` });
   }
 }

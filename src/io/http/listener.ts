@@ -136,7 +136,7 @@ export const socketPathBytesMax = process.platform === "linux" ? 107 : 103;
 /** Removes what is at the path, as etcd's unix listener does, unless it holds data. */
 function prepareSocketPath(path: string): void {
   if (Buffer.byteLength(path) > socketPathBytesMax) {
-    const error = new Error(`a socket's path has at most ${socketPathBytesMax} bytes`);
+    const error = new Error(`a socket path must be at most ${socketPathBytesMax} bytes`);
     throw listenError({ path }, Object.assign(error, { code: "EINVAL" }));
   }
   const stat = lstatSync(path, { throwIfNoEntry: false });

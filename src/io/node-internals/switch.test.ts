@@ -26,7 +26,7 @@ test("the variable turns them off, and on for an untested Node whose sockets loo
   assert.equal(objection("off", "26.0.0"), "QUORATE_NODE_INTERNALS is off");
   assert.equal(objection("0", "26.0.0"), "QUORATE_NODE_INTERNALS is 0");
   assert.equal(objection("on", "28.0.0"), "");
-  assert.equal(objection("on", "28.0.0", {}), "a socket of this Node has no _handle");
+  assert.equal(objection("on", "28.0.0", {}), "sockets in this version of Node have no _handle");
   const withoutSymbols = { _handle: null, _server: null, _parent: null };
   assert.match(objection(undefined, "26.0.0", withoutSymbols), /has no kBuffer$/);
 });

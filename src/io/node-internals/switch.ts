@@ -24,7 +24,7 @@ export function objectionTo({ variable = "", versions, socket }: Runtime): strin
   const missing =
     ["_handle", "_server", "_parent"].find((field) => !(field in socket)) ??
     ["kBuffer", "kBufferCb"].find((symbol) => !symbols.includes(symbol));
-  return missing === undefined ? "" : `a socket of this Node has no ${missing}`;
+  return missing === undefined ? "" : `sockets in this version of Node have no ${missing}`;
 }
 
 let objection: string | undefined;

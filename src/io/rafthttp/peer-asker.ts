@@ -65,7 +65,7 @@ export function exchange(
   const call = dialer.open(request, {
     onHead: (arrived) => (head = arrived),
     onBytes: (piece) => {
-      if (pieces.length + piece.length > limits.answerBytesMax) giveUp("answer too large");
+      if (pieces.length + piece.length > limits.answerBytesMax) giveUp("response too large");
       else pieces.push(piece);
     },
     onEnd: () => finish({ ...head, body: pieces.take() }),

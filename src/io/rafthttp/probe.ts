@@ -106,7 +106,7 @@ export class Probe {
     const { status } = answer;
     if (status !== 200) return new Error(`got unexpected HTTP status code ${status} from ${url}`);
     const remoteMs = remoteTimeOf(latin1FromBytes(answer.body));
-    if (remoteMs === undefined) return new Error(`got no health from ${url}`);
+    if (remoteMs === undefined) return new Error(`no valid health response from ${url}`);
     const last = this.#smoothedMs === 0 ? roundTripMs : this.#smoothedMs;
     this.#smoothedMs = (1 - weight) * last + weight * roundTripMs;
     this.#driftMs = this.#context.options.clock.wallMs() - remoteMs - this.#smoothedMs / 2;

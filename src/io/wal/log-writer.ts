@@ -221,7 +221,7 @@ export class LogWriter {
 
   #waitForSpace(waiting: Synced[], sealed: SealedBatch | undefined, error: unknown): void {
     if (!this.isFull)
-      this.#options.log?.warn("no room for the write-ahead log; waiting", { error });
+      this.#options.log?.warn("no disk space for the write-ahead log; waiting", { error });
     if (sealed !== undefined) this.#sealed.unshift(sealed);
     else {
       this.#waiting = [...waiting, ...this.#waiting];

@@ -160,10 +160,10 @@ export class RecordDecoder {
     const { segment, offset } = this.#mark!;
     return new WalError(
       "lost",
-      `wal: ${what} in file '${reader.file.path}' at offset ${this.#offset}, though all up to ` +
-        `${segment}:${offset} was synced: the disk lost what was acknowledged. Restore this member ` +
-        "from a snapshot, or remove it from its cluster and add it again; to go on with what is left, " +
-        "remove *.mark.tmp beside the file",
+      `wal: ${what} in file '${reader.file.path}' at offset ${this.#offset}, although everything up to ` +
+        `${segment}:${offset} was synced: the disk lost acknowledged writes. Restore this member ` +
+        "from a snapshot, or remove it from its cluster and add it again; to continue with the remaining data, " +
+        "remove *.mark.tmp from the same directory",
     );
   }
 

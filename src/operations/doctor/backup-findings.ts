@@ -85,7 +85,7 @@ function followerFindings(follower: MemberMetrics, leader: MemberMetrics | undef
   if (isUp === 1) return [];
   return warn(
     `cannot access the backup storage ${own["location"]}, so backups will fail if it becomes the leader`,
-    'search the member\'s log for "backup store cannot be used" to find the cause',
+    'search the member\'s log for "backup storage cannot be used" to find the cause',
   );
 }
 

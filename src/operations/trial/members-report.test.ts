@@ -6,7 +6,7 @@ test("every flag that needs a change is named, with its successor", () => {
   const words =
     "--name a --experimental-initial-corrupt-check --debug --quota-backend-bytes -1 --enable-v2=true";
   assert.deepEqual(refusalsOf(words.split(" ")), [
-    "flag provided but not defined: -debug: etcd 3.7 has --log-level=debug for it",
-    "flag provided but not defined: -enable-v2: etcd 3.7 has no API v2: leave the flag out",
+    "flag provided but not defined: -debug: in etcd 3.7, use --log-level=debug instead",
+    "flag provided but not defined: -enable-v2: etcd 3.7 has no API v2: remove the flag",
   ]);
 });

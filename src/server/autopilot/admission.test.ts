@@ -15,7 +15,7 @@ const [b, c] = [empty("b", "abc"), empty("c", "abc")];
 test("the first member by name founds a cluster when all are empty and hold its list", () => {
   assert.equal(stepOf(answersOf([b, c])), "propose");
   assert.match(stepOf(answersOf([empty("a", "abc"), c]), { self: b }), /a bootstraps/);
-  assert.match(stepOf(answersOf([b, empty("c", "abcd")])), /a has other flags than c/);
+  assert.match(stepOf(answersOf([b, empty("c", "abcd")])), /the flags of a differ from those of c/);
 });
 
 test("whatever may have data prevents a founding", () => {
@@ -23,8 +23,8 @@ test("whatever may have data prevents a founding", () => {
   assert.match(stepOf(answersOf([b, c], "x")), /may have data: http:\/\/x:2380/);
   assert.match(stepOf(answersOf([b], "", "c")), /without the autopilot/);
   assert.match(stepOf(answersOf([b, { ...c, isEmpty: false }])), /c has data/);
-  assert.match(stepOf(answersOf([b, { ...c, hasOldData: true }])), /c keeps files/);
-  assert.match(stepOf(answersOf([b, running("c", "abc", "c")])), /waits to be added/);
+  assert.match(stepOf(answersOf([b, { ...c, hasOldData: true }])), /c has files/);
+  assert.match(stepOf(answersOf([b, running("c", "abc", "c")])), /is waiting to be added/);
   const existing = { rules: { ...rules, mayFound: false } };
   assert.match(stepOf(answersOf([b, c]), existing), /state is existing/);
 });
@@ -38,7 +38,7 @@ test("a founder first listens, and hears every member once more after the last h
 
 test("two members of one name found nothing", () => {
   const twin = empty("b", "abc", { peerUrls: [urlOf("x")] });
-  assert.match(stepOf(answersOf([b, c, twin])), /2 members answer as b/);
+  assert.match(stepOf(answersOf([b, c, twin])), /2 members are using the name b/);
 });
 
 test("a report survives its encoding, and anything less is none", () => {

@@ -114,10 +114,10 @@ function clusterWait({ self, answers }: EmptyView, reports: readonly Report[]): 
   const running = reports.filter(({ cluster }) => cluster !== undefined);
   if (running.length === 0) return undefined;
   if (running.some(({ cluster }) => cluster!.leaderId !== 0n)) {
-    const advice = "if this lasts, see what the leader waits for";
+    const advice = "if this persists, check what the leader is waiting for";
     return (
       refusalOf(self, running) ??
-      wait("admission", `${self.name} has no data, and waits to be added as a learner`, advice)
+      wait("admission", `${self.name} has no data and is waiting to be added as a learner`, advice)
     );
   }
   const [newest] = running
@@ -132,26 +132,29 @@ function clusterWait({ self, answers }: EmptyView, reports: readonly Report[]): 
  */
 function dataWait({ self, answers, rules, objection }: EmptyView): Wait | undefined {
   const unknown = (what: string, advice: string): Wait =>
-    wait("founding", `no cluster is bootstrapped: ${what}`, advice);
+    wait("founding", `not bootstrapping a cluster: ${what}`, advice);
   const all = [...answers];
   const silent = all.filter(([, { kind }]) => kind === "silent");
   if (silent.length > 0) {
     const urls = silent.map(([url, { problem }]) => (problem ? `${url} (${problem})` : url));
     const advice = "start every listed member, and check its address and its peer certificate";
-    return unknown(`these addresses do not answer, and may have data: ${urls.join(", ")}`, advice);
+    return unknown(
+      `these addresses are not responding, and may have data: ${urls.join(", ")}`,
+      advice,
+    );
   }
   const plain = all.filter(([, { kind }]) => kind === "withoutAutopilot").map(([url]) => url);
   if (plain.length > 0) {
     const advice = "start at least one voter of that cluster with --quorate-autopilot";
-    return unknown(`servers without the autopilot run at ${plain.join(", ")}`, advice);
+    return unknown(`servers without the autopilot are running at ${plain.join(", ")}`, advice);
   }
   const reports = [self, ...all.map(([, { report }]) => report!)];
   const holder = reports.find(({ isEmpty }) => !isEmpty);
   if (holder !== undefined) return unknown(`${holder.name} has data`, "wait until it has started");
   const former = reports.find(({ hasOldData }) => hasOldData);
   if (former !== undefined) {
-    const advice = "restore a backup, or empty that data directory to begin without data";
-    return unknown(`${former.name} keeps files of an earlier cluster in member/removed`, advice);
+    const advice = "restore a backup, or empty that data directory to start without data";
+    return unknown(`${former.name} has files from an earlier cluster in member/removed`, advice);
   }
   if (rules.mayFound) return undefined;
   // The bootstrap guard has better advice, because it knows which backup to restore.
@@ -166,7 +169,7 @@ function foundingWait(view: EmptyView, reports: readonly Report[]): Wait | undef
   for (const { name } of self.list) {
     const named = all.filter((one) => one.name === name);
     if (named.length !== 1) {
-      const what = `no cluster is bootstrapped: ${named.length} members answer as ${name}`;
+      const what = `not bootstrapping a cluster: ${named.length} members are using the name ${name}`;
       return wait("conflict", what, "check each member's --name and --initial-advertise-peer-urls");
     }
   }
@@ -174,7 +177,7 @@ function foundingWait(view: EmptyView, reports: readonly Report[]): Wait | undef
     .map(({ name }) => all.find((one) => one.name === name)!)
     .filter((one) => listText(one.list) !== listText(self.list) || one.token !== self.token);
   if (differing.length > 0) {
-    const what = `no cluster is bootstrapped: ${self.name} has other flags than ${namesOf(differing)}`;
+    const what = `not bootstrapping a cluster: the flags of ${self.name} differ from those of ${namesOf(differing)}`;
     const advice = "give all members the same --initial-cluster and --initial-cluster-token";
     return wait("lists-differ", what, advice);
   }
@@ -185,6 +188,10 @@ function foundingWait(view: EmptyView, reports: readonly Report[]): Wait | undef
   const founder = self.list[0]!.name;
   const hasListened = listenedMs >= timeouts.listen * rules.electionMs;
   if (founder === self.name && isConfirmed && hasListened) return undefined;
-  const advice = `if this lasts, see what ${founder} waits for`;
-  return wait("founding", `all members are empty, and ${founder} bootstraps the cluster`, advice);
+  const advice = `if this persists, check what ${founder} is waiting for`;
+  return wait(
+    "founding",
+    `all members are empty, and ${founder} will bootstrap the cluster`,
+    advice,
+  );
 }

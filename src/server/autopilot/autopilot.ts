@@ -89,7 +89,7 @@ export class Autopilot {
     this.#isEmpty = found === "empty";
     if (found !== "cleared") return true;
     const kept = `${this.#options.directory}/removed`;
-    this.#options.log.warn("autopilot set the files of this member aside", { kept });
+    this.#options.log.warn("autopilot moved this member's files aside", { kept });
     return false;
   }
 
@@ -119,7 +119,10 @@ export class Autopilot {
       const { clusterId, members } = cluster;
       const local = members.find(({ id }) => id === this.#memory.id)!;
       const fields = { "cluster-id": id64Hex(clusterId), members: members.map(({ name }) => name) };
-      this.#options.log.info(`autopilot ${isFounder ? "bootstraps" : "joins"} a cluster`, fields);
+      this.#options.log.info(
+        `autopilot is ${isFounder ? "bootstrapping" : "joining"} a cluster`,
+        fields,
+      );
       done({ clusterId, members, local, isFounder });
     };
     const { founding } = this.#memory;
@@ -194,18 +197,18 @@ export class Autopilot {
     // Only the time before the stop counts. A shrink may have no leader while the first member restarts.
     const leaderlessMs = clock.nowMs() - (this.#leaderlessSinceMs ?? Infinity);
     if (leaderlessMs >= timeouts.leaderless * electionMs) return finish();
-    log.info("autopilot waits until the cluster can do without this member");
+    log.info("autopilot is waiting until the cluster no longer needs this member");
     this.#stopping = { sinceMs: clock.nowMs(), done: finish };
   }
 
   /** This member has drained its clients for a removal. If that does not come, it starts again to serve. */
   expectRemoval(): void {
     const { clock, electionMs, log } = this.#options;
-    log.info("autopilot drains the clients, because the member is being removed");
+    log.info("autopilot is draining clients because this member is being removed");
     this.#cancelReturn();
     this.#cancelReturn = clock.after(timeouts.removal * electionMs, () => {
       if (this.#stopping !== undefined) return;
-      log.warn("autopilot starts this member again, because it was not removed after all");
+      log.warn("autopilot is restarting this member because it was not removed after all");
       this.#restart();
     });
   }
@@ -217,7 +220,10 @@ export class Autopilot {
 
   /** Gives up this membership. The files are set aside at the next start. */
   leave(reason: string, { isRedundant = false } = {}): void {
-    this.#options.log.warn("autopilot leaves the cluster; this member starts empty", { reason });
+    this.#options.log.warn(
+      "autopilot is leaving the cluster; this member will restart without data",
+      { reason },
+    );
     this.#memory.leave({ isRedundant });
     this.#restart();
   }
@@ -266,7 +272,7 @@ export class Autopilot {
       } catch (error) {
         // A full disk must not stop a member that serves. The next poll writes again.
         if (!(error instanceof DiskError) || self.isEmpty) this.#hooks.fail(error as Error);
-        else log.warn("autopilot could not write its file", { error });
+        else log.warn("autopilot failed to write its state file", { error });
       }
     };
     this.#stopPolling = every(clock, timeouts.poll * electionMs, poll);
@@ -334,12 +340,12 @@ export class Autopilot {
         isListed([...list, ...cluster.members], name),
     );
     const objection = this.#memory.isForceSpent
-      ? "the last start had it too"
+      ? "the flag was also set at the previous start"
       : led && `the cluster of ${led.name} has a leader`;
     if (objection !== undefined) {
       this.#memory.setForceSpent(true);
-      const advice = "take the flag away; it counts again after a start without it";
-      log.warn("autopilot ignores --force-new-cluster", { reason: objection, advice });
+      const advice = "remove the flag; it takes effect again only after a start without it";
+      log.warn("autopilot is ignoring --force-new-cluster", { reason: objection, advice });
     } else if (listenedMs < timeouts.listen * electionMs) return;
     this.#forces = objection === undefined;
     if (this.#forces) this.#memory.update({ isForcing: true, split: undefined });
@@ -355,7 +361,7 @@ export class Autopilot {
     if (listenedMs < timeouts.listen * electionMs) return;
     if (!isSplitOver(this.#report(), this.#survey.answers)) return;
     this.#memory.update({ split: undefined });
-    log.info("autopilot resumes, because the other side has gone");
+    log.info("autopilot is resuming because the other side of the split is gone");
     this.stop();
     resume();
   }
@@ -371,7 +377,9 @@ export class Autopilot {
     const peers = reports.filter(({ cluster }) => cluster?.clusterId === clusterId);
     const isUnused = leaderId === zeroId && lastIndex <= (self.founding?.members.length ?? -1);
     if (isUnused && reports.some((one) => one.cluster?.isReady && !peers.includes(one)))
-      return this.leave("the others have bootstrapped a cluster without it", { isRedundant: true });
+      return this.leave("the other members have bootstrapped a cluster without it", {
+        isRedundant: true,
+      });
     if (this.#endsMembership(self)) return;
     const serve = this.#serve;
     this.#serve = undefined;
@@ -408,7 +416,7 @@ export class Autopilot {
     if (standing.kind === "split") {
       const split = splitOf(self, standing.other, answers);
       this.#memory.update({ split: standing.isReplaced ? { ...split, isReplaced: true } : split });
-      log.error("autopilot stops serving; this member keeps its data");
+      log.error("autopilot stopped serving clients; this member's data is preserved");
       this.#restart();
       return true;
     }
@@ -433,7 +441,7 @@ export class Autopilot {
     };
     if (hasListened && isDispensable(self, this.#survey.answers, context)) return true;
     if (waitedMs < stopTimeoutMs) return false;
-    log.warn("autopilot stops this member, although the cluster may still need its vote");
+    log.warn("autopilot is stopping this member, although the cluster may still need its vote");
     return true;
   }
 

@@ -63,20 +63,20 @@ export class Lists {
   /** Why the member should be removed; undefined if it should stay. */
   surplusReason({ member, name, report, silentMs }: MemberObservation): string | undefined {
     if (report?.isStopping && (member.isLearner || isLeftOut(name, this.reports))) {
-      return "it stops, and is a learner or missing from the list of a remaining member";
+      return "it is stopping, and is a learner or is missing from a remaining member's --initial-cluster";
     }
     if (wantsRejoin(report)) return undefined;
     const dropper = dropperOf(name, this.reports);
     const isUnwanted = dropper !== undefined || (report !== undefined && !listsItself(report));
     if (isUnwanted && this.agreed !== undefined && !isListed(this.agreed, name)) {
-      return "the list that the remaining members hold does not name it";
+      return "it is not in the --initial-cluster of the remaining members";
     }
     if (dropper !== undefined && silentMs >= timeouts.gone * this.#rules.electionMs) {
-      return `it does not answer, and was taken off the list of ${dropper.name}`;
+      return `it is not responding, and was removed from the --initial-cluster of ${dropper.name}`;
     }
     // As in etcd, a member that was added by hand keeps its place until it has started.
     if (member.name !== "" && silentMs >= this.#rules.deadAfterMs && !this.#isOnAnyList(name)) {
-      return "it does not answer, and no list names it";
+      return "it is not responding, and is not in any member's --initial-cluster";
     }
     return undefined;
   }

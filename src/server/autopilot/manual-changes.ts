@@ -17,11 +17,11 @@ export function objectionTo(
   const isFull = members.filter(isVoter).length >= votersMax;
   const full = `--quorate-autopilot-voters is ${votersMax}, so the autopilot would remove a voter again`;
   if (request.kind === "add")
-    return isFull && !request.isLearner ? `${full}: add a learner, or raise it` : undefined;
+    return isFull && !request.isLearner ? `${full}: add a learner, or raise the limit` : undefined;
   const target = members.find(({ member }) => member.id === request.id);
   if (request.kind === "promote")
     return isFull && target?.member.isLearner
-      ? `${full}: remove one first, or raise it`
+      ? `${full}: remove a voter first, or raise the limit`
       : undefined;
   // A report outlasts its member by a poll, but Raft's connection does not.
   const isRunning = request.id === self.id || connected.has(request.id);
@@ -30,13 +30,13 @@ export function objectionTo(
   if (request.kind === "remove") {
     if (refusalOf(report, reports) !== undefined) return undefined;
     return (
-      `${report.name} runs, and the autopilot would add it again: ` +
-      "stop it first, or take it off --initial-cluster"
+      `${report.name} is running, and the autopilot would add it again: ` +
+      "stop it first, or remove it from --initial-cluster"
     );
   }
   if (String(request.peerUrls.toSorted()) === String(report.peerUrls.toSorted())) return undefined;
   return (
-    `${report.name} runs at ${report.peerUrls.join(",")}, and the autopilot would record that again: ` +
+    `${report.name} is running at ${report.peerUrls.join(",")}, and the autopilot would record that address again: ` +
     "restart it with the new --initial-advertise-peer-urls, which the autopilot then records"
   );
 }

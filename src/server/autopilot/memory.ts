@@ -129,7 +129,7 @@ export class Memory {
     if (id === logged.id) return content;
     if (content.split === undefined && !content.forks?.length) return {};
     throw this.#notOfThisLog(
-      `it is of member ${id64Hex(id)}, and the log is of ${id64Hex(logged.id)}`,
+      `the file belongs to member ${id64Hex(id)}, but the log belongs to ${id64Hex(logged.id)}`,
     );
   }
 
@@ -144,14 +144,14 @@ export class Memory {
     const fork = this.forks.find((one) => one.id === id && one.index >= lastIndex);
     if (fork === undefined) return;
     throw this.#notOfThisLog(
-      `the fork follows entry ${fork.index}, and the log ends at ${lastIndex}`,
+      `the fork follows entry ${fork.index}, but the log ends at ${lastIndex}`,
     );
   }
 
   #notOfThisLog(why: string): Error {
     return new Error(
       `${this.#file.path} records a fork of the cluster, but not for this log: ${why}. ` +
-        "If you have put a copy back, put its autopilot file back too, or delete this one",
+        "If you restored a copy of the data, restore its autopilot file too, or delete this file",
     );
   }
 

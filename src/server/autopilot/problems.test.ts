@@ -22,7 +22,7 @@ test("a member with a mistyped address is not called absent", () => {
   });
   assert.equal(
     waitsOf(a, answers),
-    "b answers at http://b:2380, but not at http://x:2380, which it advertises: " +
+    "b responds at http://b:2380, but not at its advertised URL http://x:2380: " +
       "correct its --initial-advertise-peer-urls",
   );
 });

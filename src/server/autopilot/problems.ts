@@ -28,7 +28,7 @@ function otherClusters(self: Report, reports: readonly Report[]): Wait[] {
     if (cluster === undefined || cluster.clusterId === self.cluster!.clusterId) return [];
     if (!isListed(self.list, name) && !isListed(cluster.members, self.name)) return [];
     if (replacerOf(report, [self]) !== undefined)
-      return replacedWait(name, `${name} runs with data that a recovery has replaced`);
+      return replacedWait(name, `${name} is running with data that a recovery has replaced`);
     return differentDataWait(`${name} and ${self.name} belong to different clusters`);
   });
 }
@@ -41,12 +41,12 @@ function absentees(self: Report, answers: Answers, members: readonly MemberObser
       : { url, ...report },
   );
   const waits = misplaced.map(({ name, url, peerUrls }) => {
-    const what = `${name} answers at ${url}, but not at ${peerUrls.join(",")}, which it advertises`;
+    const what = `${name} responds at ${url}, but not at its advertised URL ${peerUrls.join(",")}`;
     return wait("member-absent", what, "correct its --initial-advertise-peer-urls");
   });
   const silent = members.filter(({ presence }) => presence === "silent");
   for (const { member } of silent.filter((one) => one.member.name === "")) {
-    const what = `the member at ${member.peerUrls.join(",")} was added, and has never started`;
+    const what = `the member at ${member.peerUrls.join(",")} was added but has never started`;
     const advice = `start it, or run: etcdctl member remove ${id64Hex(member.id)}`;
     waits.push(wait("member-absent", what, advice, advice));
   }
@@ -55,8 +55,8 @@ function absentees(self: Report, answers: Answers, members: readonly MemberObser
     ...self.list.filter(({ name }) => ![...members, ...reports].some((one) => one.name === name)),
   ].filter(({ name }) => !misplaced.some((one) => one.name === name));
   if (absent.length === 0) return waits;
-  const what = `these members do not answer: ${namesOf(absent)}`;
-  const advice = "start them with --quorate-autopilot, or take them off the list";
+  const what = `these members are not responding: ${namesOf(absent)}`;
+  const advice = "start them with --quorate-autopilot, or remove them from --initial-cluster";
   return [...waits, wait("member-absent", what, advice)];
 }
 
@@ -64,13 +64,17 @@ function twins(members: readonly MemberObservation[]): Wait[] {
   return members.flatMap((one) => {
     const { name, presence, report } = one;
     if (presence === "duplicated") {
-      const what = `two processes run on copies of the data of ${name}`;
-      return wait("conflict", what, "stop one of them at once");
+      const what = `two processes are running on copies of the data of ${name}`;
+      return wait("conflict", what, "stop one of them immediately");
     }
     const first = members.find((other) => other.report?.name === name);
     if (report === undefined || first === one) return [];
     const urls = [...first!.report!.peerUrls, ...report.peerUrls].join(", ");
-    return wait("conflict", `two members are named ${name}: ${urls}`, "correct the --name of one");
+    return wait(
+      "conflict",
+      `two members are named ${name}: ${urls}`,
+      "change the --name of one of them",
+    );
   });
 }
 
@@ -84,6 +88,8 @@ function differingLists(self: Report, members: readonly MemberObservation[]): Wa
     alone === undefined
       ? ""
       : `. ${alone.name} lists only itself: on an empty disk, ` +
-        "it bootstraps a second cluster if the others are down";
-  return [wait("lists-differ", what, `restart each member with the list that you want${risk}`)];
+        "it would bootstrap a second cluster if the others are down";
+  return [
+    wait("lists-differ", what, `restart each member with the intended --initial-cluster${risk}`),
+  ];
 }

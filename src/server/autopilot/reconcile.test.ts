@@ -36,7 +36,7 @@ test("a wiped voter is removed, added as a learner, and promoted when it has cau
 test("a member that is only down stays", () => {
   assert.match(
     decided(all("ab", "abc", "abc"), { silent: "c" }),
-    /^these members do not answer: c$/,
+    /^these members are not responding: c$/,
   );
 });
 
@@ -48,7 +48,7 @@ test("a newcomer joins before the others list it, and stays", () => {
 
 test("a dropped name stays out unless it has --quorate-autopilot-rejoin", () => {
   const shrunk = all("abc", "abc", "abc", { dropped: ["d"] });
-  assert.match(decided([...shrunk, empty("d", "abcd")]), /taken off the list of a/);
+  assert.match(decided([...shrunk, empty("d", "abcd")]), /removed from the --initial-cluster of a/);
   assert.equal(decided([...shrunk, empty("d", "abcd", { rejoins: true })]), "add d");
   const back = all("abc", "abc", "abcd", { dropped: ["d"] });
   assert.equal(decided([...back, running("d", "abcd", "abcd")]), "remove d");
@@ -71,13 +71,16 @@ test("the surplus goes when all that remain hold the list, and the leader goes l
 
 test("no removal costs the quorum, or comes before its replacement", () => {
   const weak = decided(all("ade", "abc", "abcde"), { silent: "bc" });
-  assert.match(weak, /e is not removed yet, because that would cost the quorum/);
-  assert.match(decided(all("abc", "abd", "abc"), { silent: "d" }), /c is removed when a listed/);
+  assert.match(weak, /e cannot be removed yet, because the cluster would lose its quorum/);
+  assert.match(
+    decided(all("abc", "abd", "abc"), { silent: "d" }),
+    /c will be removed when a listed/,
+  );
 });
 
 test("a mistyped name costs no member, also while that member restarts", () => {
   const mistyped = running("a", "abx", "abc", { dropped: ["c"] });
-  const waiting = /^c is removed when a listed member takes its place/;
+  const waiting = /^c will be removed when a listed member takes its place/;
   assert.match(decided([mistyped, running("b", "abc", "abc")], { silent: "cx" }), waiting);
   const everywhere = all("abc", "abx", "abc", { dropped: ["c"] });
   assert.match(decided(everywhere, { silent: "x" }), waiting);
@@ -112,7 +115,7 @@ test("twins, strangers and other clusters are reported and left alone", () => {
   const elsewhere = { peerUrls: [urlOf("x")] };
   assert.match(
     decided([...members, empty("b", "abc", elsewhere)]),
-    /a second process answers as b/,
+    /a second process is using the name b/,
   );
   assert.match(
     decided([...members, running("b", "abc", "ab", elsewhere)]),
@@ -120,7 +123,7 @@ test("twins, strangers and other clusters are reported and left alone", () => {
   );
   assert.match(
     decided([...members, empty("c", "abc", { token: "x" })]),
-    /another --initial-cluster-token/,
+    /a different --initial-cluster-token/,
   );
   const c = running("c", "abc", "c");
   const foreign = { ...c, cluster: { ...c.cluster!, clusterId: 2n } };

@@ -105,7 +105,7 @@ class Reconciliation {
     if (!isVoter(target) || rest.length - unhealthy.length >= quorumOf(rest.length)) {
       return changeOf("remove", target, reason);
     }
-    const what = `${target.name} is not removed yet, because that would cost the quorum`;
+    const what = `${target.name} cannot be removed yet, because the cluster would lose its quorum`;
     this.#waits.push(wait("member-absent", what, `start ${namesOf(unhealthy)}`));
     return undefined;
   }
@@ -122,7 +122,7 @@ class Reconciliation {
       if (one.presence !== "reports") continue;
       const peerUrls = this.#freeUrls(one.report!);
       if (String(peerUrls.toSorted()) === String(one.member.peerUrls.toSorted())) continue;
-      return { ...changeOf("update", one, "it runs at a new address"), peerUrls };
+      return { ...changeOf("update", one, "it is running at a new address"), peerUrls };
     }
     return undefined;
   }
@@ -145,8 +145,10 @@ class Reconciliation {
   #awaitsSuccessor(surplus: MemberObservation, joined: readonly MemberObservation[]): boolean {
     const missing = this.#lists.successorsOf(surplus, joined);
     if (missing.length === 0) return false;
-    const what = `${surplus.name} is removed when a listed member takes its place`;
-    this.#waits.push(wait("surplus", what, `start ${namesOf(missing)}, or correct the list`));
+    const what = `${surplus.name} will be removed when a listed member takes its place`;
+    this.#waits.push(
+      wait("surplus", what, `start ${namesOf(missing)}, or correct --initial-cluster`),
+    );
     return true;
   }
 
@@ -157,8 +159,8 @@ class Reconciliation {
     if (this.#staying.length < this.#lists.votersMax) {
       if (ready) return changeOf("promote", ready, "it has caught up and stayed healthy");
       if (learners.length > 0) {
-        const what = `these learners are promoted when they have caught up: ${namesOf(learners)}`;
-        this.#waits.push(wait("catching-up", what, "if this lasts, see their logs"));
+        const what = `these learners will be promoted when they have caught up: ${namesOf(learners)}`;
+        this.#waits.push(wait("catching-up", what, "if this persists, check their logs"));
       }
       return undefined;
     }
@@ -167,7 +169,7 @@ class Reconciliation {
     );
     if (ready === undefined || dead === undefined) return undefined;
     const silence = formatDuration(rules.deadAfterMs);
-    return this.#removal(dead, `it has not answered for ${silence}, and ${ready.name} is a spare`);
+    return this.#removal(dead, `it has not responded for ${silence}, and ${ready.name} is a spare`);
   }
 
   /** The empty processes that should become members. */
@@ -180,8 +182,8 @@ class Reconciliation {
       if (!isEmpty || this.#members.some(hasPlace)) return false;
       const namesake = this.#members.find((one) => one.name === name);
       if (namesake !== undefined && namesake.presence !== "wiped") {
-        const what = `a second process answers as ${name}, at ${report.peerUrls.join(",")}`;
-        this.#waits.push(wait("conflict", what, "stop it, or give it a name of its own"));
+        const what = `a second process is using the name ${name}, at ${report.peerUrls.join(",")}`;
+        this.#waits.push(wait("conflict", what, "stop it, or give it a unique name"));
       }
       const refusal = refusalOf(report, [self, ...this.#lists.reports]);
       if (refusal !== undefined) this.#waits.push(refusal);
@@ -200,11 +202,15 @@ class Reconciliation {
       return { kind: "add", id, name, peerUrls: this.#freeUrls(newcomer), reason };
     }
     const gone = learners.find(({ silentMs }) => silentMs >= timeouts.gone * electionMs);
-    if (gone) return this.#removal(gone, `it does not answer, and ${name} needs a learner's place`);
+    if (gone) return this.#removal(gone, `it is not responding, and ${name} needs a learner slot`);
     const unlisted = learners.find((one) => one.report !== undefined && !this.#lists.isWanted(one));
-    if (unlisted) return this.#removal(unlisted, `it does not list itself, and ${name} waits`);
-    const what = `${name} is not added yet, because --max-learners is ${maxLearners}`;
-    const advice = `raise it, or wait until a learner is promoted or removed: ${namesOf(learners)}`;
+    if (unlisted)
+      return this.#removal(
+        unlisted,
+        `it is not in its own --initial-cluster, and ${name} is waiting to join`,
+      );
+    const what = `${name} cannot be added yet, because --max-learners is ${maxLearners}`;
+    const advice = `raise the limit, or wait until a learner is promoted or removed: ${namesOf(learners)}`;
     this.#waits.push(wait("admission", what, advice));
     return undefined;
   }
@@ -229,6 +235,8 @@ class Reconciliation {
     const removal = this.#removal(target, this.#lists.surplusReason(target)!);
     if (removal === undefined || isOther(target)) return removal;
     const successor = this.#staying.find((one) => this.#isHealthy(one));
-    return successor && changeOf("transfer", successor, `the leader ${target.name} is surplus`);
+    return (
+      successor && changeOf("transfer", successor, `the leader ${target.name} needs to be removed`)
+    );
   }
 }

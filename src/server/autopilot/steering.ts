@@ -18,7 +18,7 @@ const logLines: Record<Change["kind"], string> = {
   promote: "autopilot promoted a learner",
   remove: "autopilot removed a member",
   update: "autopilot updated a member's peer URLs",
-  transfer: "autopilot transferred the leadership",
+  transfer: "autopilot transferred leadership",
 };
 
 /** A member drains its clients within two seconds. */
@@ -175,7 +175,10 @@ export class Steering {
   #askToLead({ name, reason }: Change): void {
     const { clock, electionMs, log } = this.#options;
     this.#nextChangeMs = clock.nowMs() + timeouts.gone * electionMs;
-    log.info("autopilot asks for the leadership, to make a change", { member: name, reason });
+    log.info("autopilot is requesting leadership in order to make a change", {
+      member: name,
+      reason,
+    });
     this.#member.loop.request((raft) => raft.transferLeader(this.id));
   }
 
@@ -207,8 +210,12 @@ export class Steering {
     this.#nextChangeMs = Infinity;
     const done = (outcome: unknown): void => {
       if (outcome instanceof EtcdError) {
-        const what = `the change "${kind} ${name}" has failed: ${outcome.message}`;
-        this.#refusal = wait("refused", what, "it is tried again; if this lasts, see the log");
+        const what = `the change "${kind} ${name}" failed: ${outcome.message}`;
+        this.#refusal = wait(
+          "refused",
+          what,
+          "it will be retried; if this persists, check the log",
+        );
         this.#nextChangeMs = clock.nowMs() + electionMs;
         return;
       }

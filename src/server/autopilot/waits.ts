@@ -30,12 +30,12 @@ export interface Wait {
 /** Returns why no cluster may be bootstrapped, although no member has data. */
 export type Objection = () => Wait | undefined;
 
-const checkPods = "see `kubectl get pods` for pods that are Pending or failing";
+const checkPods = "check `kubectl get pods` for pods that are Pending or failing";
 const chartAdvices: Partial<Record<Wait["reason"], string>> = {
   founding: `${checkPods}. To restore a backup, use restore.enabled`,
-  "member-absent": `${checkPods}. If a volume is gone for good, delete its claim and its pod`,
-  "lists-differ": `wait for the rolling update; if this lasts, ${checkPods}`,
-  surplus: "set replicaCount to the size that you want, and remove the value members",
+  "member-absent": `${checkPods}. If a volume is permanently lost, delete its claim and its pod`,
+  "lists-differ": `wait for the rolling update; if this persists, ${checkPods}`,
+  surplus: "set replicaCount to the size that you want, and unset the `members` value",
 };
 
 export const wait = (
@@ -61,34 +61,38 @@ export function leaderlessWait(observations: readonly MemberObservation[]): Wait
   const survivor = newest === undefined ? "a member that has data" : newest.name;
   const isSpent = newest?.report?.isForceSpent === true;
   const unannotate = isSpent
-    ? `restart the container of ${survivor} without its annotation, which counts once; then `
+    ? `restart the container of ${survivor} without its annotation, which takes effect only once; then `
     : "";
   const annotate =
     `${unannotate}restart the container of ${survivor} once with the annotation ` +
     'quorate/force-new-cluster=true ("After a loss" in docs/deploy.md)';
   const rearm = isSpent
-    ? `restart ${survivor} without its --force-new-cluster, which counts only once; then `
+    ? `restart ${survivor} without its --force-new-cluster, which takes effect only once; then `
     : "";
   const force =
     `${rearm}copy the data directory of ${survivor}, and start it once with --force-new-cluster; the ` +
-    "others then join it. Its newest writes may be missing. Or restore a backup";
+    "other members then join it. The most recent writes may be missing. Alternatively, restore a backup";
   if (wiped.length > 0 && voters.length - wiped.length < quorumOf(voters.length)) {
     const first =
       silent.length > 0 ? `start ${namesOf(silent)}, which may have newer data; then ` : "";
     const what =
       `${wiped.length} of ${voters.length} voters have lost their data (${namesOf(wiped)}), ` +
-      "so no leader can be elected; no new cluster is bootstrapped";
+      "so no leader can be elected; not bootstrapping a new cluster";
     return wait("quorum-lost", what, first + force, first + annotate);
   }
   if (silent.length === 0) {
-    return wait("no-quorum", "no leader is elected yet", "check the network between the members");
+    return wait(
+      "no-quorum",
+      "no leader has been elected yet",
+      "check the network between the members",
+    );
   }
   return wait(
     "no-quorum",
-    `there is no leader, and these voters do not answer: ${namesOf(silent)}`,
-    `start them. If they are gone for good, empty their data directories, ${force}`,
+    `there is no leader, and these voters are not responding: ${namesOf(silent)}`,
+    `start them. If they are permanently lost, empty their data directories, ${force}`,
     `${checkPods}. If replicaCount was lowered, set it back to ${voters.length} first, and keep all ` +
-      `claims. Only if their volumes are gone for good, delete their claims and pods, and ${annotate}`,
+      `claims. Only if their volumes are permanently lost, delete their claims and pods, and ${annotate}`,
   );
 }
 
@@ -126,30 +130,30 @@ export const splitWaits = (reports: readonly Report[]): Wait[] =>
     const { name, split } = report;
     if (split === undefined) return [];
     const stopped = `${name} has stopped serving, because`;
-    const sides = `Its side had ${describe(split.own)}, and the other ${describe(split.other)}`;
+    const sides = `Its side had ${describe(split.own)}, and the other side had ${describe(split.other)}`;
     if (split.isReplaced || replacerOf(report, reports) !== undefined)
       return replacedWait(name, `${stopped} a recovery has replaced its data. ${sides}`);
-    return differentDataWait(`${stopped} it may hold writes that the other side lacks. ${sides}`);
+    return differentDataWait(`${stopped} it may have writes that the other side lacks. ${sides}`);
   });
 
 export const unlistedWait = ({ name }: Report): Wait =>
   wait(
     "surplus",
     `${name} is not in its own --initial-cluster`,
-    "stop it, or add it to the list of every member",
+    "stop it, or add it to the --initial-cluster of every member",
   );
 
 export const droppedWait = (name: string, dropper: Report): Wait =>
   wait(
     "surplus",
-    `${name} runs, but was taken off the list of ${dropper.name}`,
-    "stop it, or add it to the list of every member",
+    `${name} is running, but was removed from the --initial-cluster of ${dropper.name}`,
+    "stop it, or add it to the --initial-cluster of every member",
   );
 
 export const tokenWait = (newcomer: Report, member: Report): Wait =>
   wait(
     "conflict",
-    `${newcomer.name} has another --initial-cluster-token than ${member.name}`,
+    `${newcomer.name} has a different --initial-cluster-token than ${member.name}`,
     "give all members of one cluster the same token",
   );
 
@@ -179,7 +183,7 @@ export class WaitLog {
       this.#dueMs.set(what, nowMs < dueMs ? dueMs : nowMs + reminderMs);
       if (nowMs < dueMs) continue;
       const level = reason === "quorum-lost" || reason === "conflict" ? "error" : "warn";
-      log[level]("autopilot waits", { reason, what, advice });
+      log[level]("autopilot is waiting", { reason, what, advice });
     }
   }
 }

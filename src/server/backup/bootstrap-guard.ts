@@ -28,8 +28,12 @@ export class BootstrapGuard {
   constructor(archive: Archive, options: GuardOptions) {
     this.#archive = archive;
     this.#options = options;
-    const what = `no cluster is bootstrapped until the backup store ${archive.location} has answered`;
-    this.#unread = wait("founding", what, "if this lasts, check that the store can be reached");
+    const what = `not bootstrapping a cluster until the backup storage ${archive.location} responds`;
+    this.#unread = wait(
+      "founding",
+      what,
+      "if this persists, check that the backup storage is reachable",
+    );
   }
 
   /** Returns why no cluster may be bootstrapped, by the last look at the store. It starts the next look. */
@@ -58,30 +62,35 @@ export class BootstrapGuard {
       let unrecorded = "";
       for (const { id } of awaited)
         await recordWaiting(this.#archive, id).catch((error: unknown) => {
-          unrecorded = `. That needs a store that members can write to: ${errorText(error)}`;
+          unrecorded = `. This requires backup storage that the members can write to: ${errorText(error)}`;
         });
       const [only, ...more] = [...awaited, ...others];
       const holds =
         more.length === 0
-          ? `timeline ${only!.id} in ${location} holds revision ${only!.newestRestorable!.revision}`
+          ? `timeline ${only!.id} in ${location} contains revision ${only!.newestRestorable!.revision}`
           : `${more.length + 1} clusters have written to ${location}, and \`quorate backup list\` tells them apart: ` +
             [only!, ...more].map((each) => identityText(each, this.#options.peerUrls)).join("; ");
       const commands = awaited.map(({ id }) => `quorate backup acknowledge ${id}`).join(" and ");
-      const orBegin = `To begin without data, run: ${commands}${unrecorded}`;
+      const orBegin = `To start without data, run: ${commands}${unrecorded}`;
       if (awaited.every(({ members }) => members === undefined)) {
-        const why = only!.unreadable ?? "it names no members";
-        const what = `no cluster is bootstrapped: ${holds}, and may be this cluster's: ${why}`;
-        return wait("backup-unknown", what, `check the encryption key, or restore it. ${orBegin}`);
+        const why = only!.unreadable ?? "it does not list its members";
+        const what = `not bootstrapping a cluster: ${holds}, and may belong to this cluster: ${why}`;
+        return wait(
+          "backup-unknown",
+          what,
+          `check the encryption key, or restore the backup. ${orBegin}`,
+        );
       }
       return wait(
         "data-loss",
-        `the cluster has lost data, and no empty one is bootstrapped: ${holds}`,
-        `start the members that still have data, or stop all and restore the backup (docs/recovery.md). ${orBegin}`,
+        `the cluster has lost data; not bootstrapping an empty cluster: ${holds}`,
+        `start the members that still have data, or stop all members and restore the backup (docs/recovery.md). ${orBegin}`,
         `restore the backup ("After a loss" in docs/deploy.md). ${orBegin}`,
       );
     } catch (error) {
-      const what = `no cluster is bootstrapped: the backup store ${location} cannot be read: ${errorText(error)}`;
-      const advice = "make the store readable; it may hold the only copy of this cluster's data";
+      const what = `not bootstrapping a cluster: the backup storage ${location} cannot be read: ${errorText(error)}`;
+      const advice =
+        "make the backup storage readable; it may contain the only copy of this cluster's data";
       return wait("backup-unknown", what, advice);
     }
   }
@@ -91,6 +100,6 @@ export class BootstrapGuard {
     const { reason, what, advice } = this.#objection;
     if (this.#logged?.what === what && nowMs - this.#logged.atMs < reminderMs) return;
     this.#logged = { what, atMs: nowMs };
-    this.#options.log.error("backup forbids a bootstrap", { reason, what, advice });
+    this.#options.log.error("backup guard is preventing bootstrap", { reason, what, advice });
   }
 }

@@ -78,11 +78,11 @@ function probeStore(
   let [isRunning, isStopped, mayBeEmpty] = [false, false, true];
   const fail = (error: unknown): void => {
     if (isUp !== false && !isStopped)
-      log.warn("backup store cannot be used", { location: archive.location, error });
+      log.warn("backup storage cannot be used", { location: archive.location, error });
     isUp = false;
   };
   const probe = (): void => {
-    if (isRunning) return fail("it does not answer");
+    if (isRunning) return fail("it is not responding");
     isRunning = true;
     void archive.store
       .call("folders")
@@ -93,12 +93,12 @@ function probeStore(
       )
       .finally(() => ([isRunning, mayBeEmpty] = [false, false]));
   };
-  const infoHelp = "1 for this member's store and the id of its key.";
+  const infoHelp = "Always 1. The labels give this member's backup location and encryption key ID.";
   const info = gauge("quorate_backup_store_info", infoHelp, { labels: ["location", "key"] });
   registry.addSamples(info, () => [{ labels: [archive.location, archive.keyId], value: 1 }]);
   const up = gauge(
     "quorate_backup_store_up",
-    "Whether this member found backups in its store in the last minute.",
+    "Whether this member found backups in its backup storage in the last minute.",
   );
   registry.addSamples(up, () => (isUp === undefined ? [] : [{ labels: [], value: Number(isUp) }]));
   probe();

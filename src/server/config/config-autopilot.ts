@@ -18,9 +18,7 @@ export function readAutopilot(
   const members = parseInitialCluster(list);
   const urls = [...members.values()].flat();
   if (urls.length === 0) {
-    throw new Error(
-      "--quorate-autopilot needs --initial-cluster, with every member that there should be",
-    );
+    throw new Error("--quorate-autopilot needs --initial-cluster, listing all intended members");
   }
   if (new Set(urls).size < urls.length)
     throw new Error(`initial cluster ${list} has duplicate url`);

@@ -24,6 +24,6 @@ export function historyRetentionMs(text: string): number {
   const ms = parseDuration(text);
   if (ms !== undefined && ms >= 0) return ms;
   throw new Error(
-    `--quorate-history-retention takes a duration, such as 720h for 30 days, not ${JSON.stringify(text)}`,
+    `--quorate-history-retention must be a duration, such as 720h for 30 days, not ${JSON.stringify(text)}`,
   );
 }

@@ -103,8 +103,8 @@ export function readConsole(flags: Flags): ConsoleConfig {
   const address = parseLoopbackAddress(listen);
   if (listen === "" || address !== undefined) return { console: address };
   throw new UsageError(
-    `--quorate-console takes off or a loopback address such as 127.0.0.1:2378, not "${listen}". ` +
-      "--quorate-console-public-url shares the console at another address",
+    `--quorate-console must be "off" or a loopback address such as 127.0.0.1:2378, not "${listen}". ` +
+      "To share the console at another address, set --quorate-console-public-url",
     1,
   );
 }

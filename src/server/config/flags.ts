@@ -155,7 +155,7 @@ function parseArguments(argv: readonly string[]): { values: Map<string, string>;
     }
     const kept = checked(spec, value, (why) => badFlag(name, value, why));
     const gone = successors.has(name) && removedFeatureOf({ name, source: "flag", value: kept });
-    if (gone) throw unknownFlag(name, `etcd 3.7 has no ${gone}: leave the flag out`);
+    if (gone) throw unknownFlag(name, `etcd 3.7 has no ${gone}: remove the flag`);
     const before = name === "feature-gates" ? values.get(name) : undefined;
     values.set(name, before === undefined ? kept : `${before},${kept}`);
   }
@@ -245,5 +245,5 @@ function retiredFlag(name: string): string | undefined {
   const plain = name.replace(/^experimental-/, "");
   const replacement =
     replacements[name] ?? (plain !== name && flagTable.has(plain) ? plain : undefined);
-  return replacement && `etcd 3.7 has --${replacement} for it`;
+  return replacement && `in etcd 3.7, use --${replacement} instead`;
 }

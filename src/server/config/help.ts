@@ -13,14 +13,14 @@ export const usageText = `Usage:
     Show the help information about etcd.
 
   etcd --config-file PATH
-    Start it by a YAML or JSON file. Flags and ETCD_ variables do not count then. The file has times as
+    Read the configuration from a YAML or JSON file, and ignore flags and ETCD_ variables. Durations are
     whole nanoseconds: 600000000000 for 10m.
 
   etcd gateway start
-    Hand TCP connections on to the members of a cluster.
+    Forward TCP connections to the members of a cluster.
 
   etcd grpc-proxy start
-    Hand gRPC calls on to the members of a cluster.
+    Forward gRPC calls to the members of a cluster.
 `;
 
 /** Every flag with its default and meaning, grouped as etcd groups them. */

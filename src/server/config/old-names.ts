@@ -143,10 +143,10 @@ function reasonToIgnore(
       ? values.given.has(successor.flag)
       : gates.some((pair) => pair.split("=")[0]!.trim() === successor.gate);
   const newName = "flag" in successor ? successor.flag : successor.gate;
-  if (isReplaced) return { isLost: false, why: `its new name ${newName} is given too` };
+  if (isReplaced) return { isLost: false, why: `its new name ${newName} is also set` };
   if (!isStray(old)) return undefined;
   if (values.old.some((other) => other.name === old.name && !isStray(other)))
-    return { isLost: false, why: "it is given as a flag too" };
+    return { isLost: false, why: "it is also set as a flag" };
   if (old.value === undefined) return { isLost: true, why: "its value is invalid" };
   if (newName !== "peer-skip-client-san-verification" || old.value === "false") return undefined;
   return {

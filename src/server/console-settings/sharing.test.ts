@@ -26,12 +26,12 @@ test("a URL is read as a browser would send it, and without one nothing is share
 test("settings that are incomplete or unsafe are refused with their flag", () => {
   const cases = [
     [{ url: "" }, /--p needs --u/],
-    [{ url: "http://config.example" }, /--u takes an https URL/],
+    [{ url: "http://config.example" }, /--u must be an https URL/],
     [{ url: "https://example.com/console" }, /without a path/],
     [{ listen: "" }, /needs --l with an address/],
     [{ proxies: "" }, /without TLS/],
-    [{ proxies: "proxy.example" }, /--p takes IP addresses/],
-    [{ proxies: "10.0.0.0/33" }, /--p takes IP addresses/],
+    [{ proxies: "proxy.example" }, /--p expects IP addresses/],
+    [{ proxies: "10.0.0.0/33" }, /--p expects IP addresses/],
     [{ certFile: "a.crt" }, /both --c and --k/],
   ] as const;
   for (const [change, message] of cases)

@@ -24,7 +24,7 @@ export function subnetsOf(entries: readonly string[]): BlockList {
     const [, address = "", length] = /^([^/]*)(?:\/(\d{1,3}))?$/.exec(entry) ?? [];
     const bits = isIP(address) === 6 ? 128 : 32;
     if (isIP(address) === 0 || Number(length) > bits)
-      throw new Error(`takes IP addresses or subnets such as 10.0.0.0/24, not "${entry}"`);
+      throw new Error(`expects IP addresses or subnets such as 10.0.0.0/24, not "${entry}"`);
     list.addSubnet(address, Number(length ?? bits), bits === 128 ? "ipv6" : "ipv4");
   }
   return list;
@@ -43,7 +43,7 @@ function originOf(text: string, flag: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url?.protocol === "https:" && url.href === `${url.origin}/`) return url.origin;
   throw new Error(
-    `${flag} takes an https URL without a path, such as https://config.example.com, not "${text}"`,
+    `${flag} must be an https URL without a path, such as https://config.example.com, not "${text}"`,
   );
 }
 
@@ -71,11 +71,11 @@ export function readSharing(
     throw new Error(`${flags.proxies} ${(error as Error).message}`, { cause: error });
   }
   if ((certFile === "") !== (keyFile === ""))
-    throw new Error(`give both ${flags.certFile} and ${flags.keyFile}`);
+    throw new Error(`set both ${flags.certFile} and ${flags.keyFile}`);
   if (certFile === "" && trustedProxies.length === 0)
     throw new Error(
-      `passwords must not travel without TLS: give ${flags.certFile} and ${flags.keyFile}, ` +
-        `or name the proxy that does TLS in ${flags.proxies}`,
+      `passwords must not be sent without TLS: set ${flags.certFile} and ${flags.keyFile}, ` +
+        `or list the proxy that terminates TLS in ${flags.proxies}`,
     );
   const tls = certFile === "" ? undefined : { certFile, keyFile };
   return { address, sharing: { origin, tls, trustedProxies } };

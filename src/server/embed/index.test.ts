@@ -34,8 +34,8 @@ test("an unknown flag is refused with the nearest name", () => {
   );
   assert.match(refusal(() => configOf("--port=3000")).message, /--listen-client-urls=http/);
   for (const [flag, hint] of [
-    ["experimental-max-learners", "etcd 3.7 has --max-learners for it"],
-    ["enable-v2", "etcd 3.7 has no API v2: leave the flag out"],
+    ["experimental-max-learners", "in etcd 3.7, use --max-learners instead"],
+    ["enable-v2", "etcd 3.7 has no API v2: remove the flag"],
   ] as const) {
     assert.ok(refusal(() => configOf(`--${flag}=true`)).message.endsWith(hint));
   }

@@ -24,7 +24,7 @@ export function openApi(version: string): Json {
       version,
       description:
         "Every method of etcd's gRPC API as JSON. Keys and values are base64; 64-bit numbers are " +
-        "strings in answers and may be numbers in requests; fields that are zero are left out.",
+        "strings in responses and may be numbers in requests; fields that are zero are omitted.",
       license: { name: "Apache-2.0", identifier: "Apache-2.0" },
     },
     paths,
@@ -35,7 +35,8 @@ export function openApi(version: string): Json {
           type: "apiKey",
           in: "header",
           name: "Authorization",
-          description: "The token /v3/auth/authenticate gave, when authentication is enabled.",
+          description:
+            "The token returned by /v3/auth/authenticate, when authentication is enabled.",
         },
       },
     },
@@ -65,11 +66,11 @@ function operation({
     requestBody: { content: { "application/json": { schema: reference(request) } } },
     responses: {
       "200": {
-        description: streams ? "One JSON object a line, as they come." : "The response.",
+        description: streams ? "A stream of JSON objects, one per line." : "The response.",
         content: { "application/json": { schema: streams ? chunk : reference(response) } },
       },
       default: {
-        description: "The gRPC status; the HTTP status follows from its code.",
+        description: "The gRPC status; the HTTP status is derived from its code.",
         content: {
           "application/json": {
             schema: streams ? chunk : reference("google.rpc.Status"),

@@ -35,7 +35,7 @@ const dialTimeoutMs = 5_000;
 export const runGrpcProxy = (argv: readonly string[]): Promise<void> =>
   runProxyCommand(argv, {
     name: "grpc-proxy",
-    short: "start the gRPC proxy, which joins watches and caches reads",
+    short: "start the gRPC proxy, which coalesces watches and caches reads",
     flags: proxyFlagSpecs,
     start: (given, log) => start(readProxyFlags(given), log),
   });

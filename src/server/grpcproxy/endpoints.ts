@@ -28,7 +28,7 @@ export async function syncEndpoints(channel: GrpcChannel, log: Log): Promise<voi
     const known = channel.endpoints.map(({ text }) => text);
     if (found.length === 0 || found.join() === known.join()) return;
     channel.setEndpoints(found.map(parseEndpoint));
-    log.info("endpoints are those of the cluster's members", { endpoints: found });
+    log.info("updated the endpoints from the cluster's member list", { endpoints: found });
   } catch (error) {
     log.warn("Auto sync endpoints failed.", { error });
   }

@@ -70,7 +70,7 @@ function forward(
   return upstream;
 }
 
-const noAnswer = { code: Code.Internal, message: "the member's answer has no message" };
+const noAnswer = { code: Code.Internal, message: "the member's response contains no message" };
 
 const unaryTo = (options: ForwardingOptions): MethodHandler => ({
   kind: "unary",

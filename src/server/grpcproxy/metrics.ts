@@ -28,7 +28,7 @@ export class ProxyMeters {
 export const families = {
   watchersCoalescing: gauge(
     "etcd_grpc_proxy_watchers_coalescing_total",
-    "Watchers that need no watcher of their own on a member.",
+    "Watchers that share another watcher's watch on a member.",
   ),
   eventsCoalescing: counter(
     "etcd_grpc_proxy_events_coalescing_total",
@@ -36,7 +36,7 @@ export const families = {
   ),
   renewalsCoalescing: counter(
     "quorate_grpc_proxy_renewals_coalescing_total",
-    "Lease renewals that were answered with another client's renewal.",
+    "Lease renewals that were coalesced with another client's renewal.",
   ),
   cacheKeys: gauge("etcd_grpc_proxy_cache_keys_total", "Ranges in the cache."),
   cacheHits: gauge("etcd_grpc_proxy_cache_hits_total", "Serializable reads that the cache served."),
@@ -47,11 +47,11 @@ export const families = {
   leasedKeys: gauge("quorate_grpc_proxy_leased_keys", "Keys that this proxy owns by leasing."),
   leasedReads: counter(
     "quorate_grpc_proxy_leased_reads_total",
-    "Reads that were answered from leased keys.",
+    "Reads that were served from leased keys.",
   ),
   orderViolations: counter(
     "quorate_grpc_proxy_order_violations_total",
-    "Serializable answers that were discarded because their revision was too old.",
+    "Serializable responses that were discarded because their revision was too old.",
   ),
 } satisfies Record<keyof ProxyMeters, unknown>;
 

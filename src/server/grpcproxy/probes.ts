@@ -98,7 +98,7 @@ function replyText(response: ServerResponse, status: number, text: string): void
 /** Replies with the metrics of the first endpoint that answers. */
 function replyMetrics(response: ServerResponse, deps: ProbeDeps, at: number): void {
   const endpoint = deps.cluster.endpoints[at];
-  if (endpoint === undefined) return replyText(response, 500, "no member answers\n");
+  if (endpoint === undefined) return replyText(response, 500, "no member is responding\n");
   const scheme = deps.isTls === true ? "https" : "http";
   const base = endpoint.text.includes("://") ? endpoint.text : `${scheme}://${endpoint.text}`;
   const chunks = new BytePieces();

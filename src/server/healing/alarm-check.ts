@@ -123,7 +123,7 @@ export class AlarmCheck {
     this.#verdict = verdict;
     if (verdict === "all agree") return mayDisarm() ? this.#disarm() : undefined;
     if (!isRepeated) return;
-    const damage = `alarm CORRUPT: this member has ${textOf(own)}; its peers agree on other data`;
+    const damage = `alarm CORRUPT: this member has ${textOf(own)}; its peers agree on different data`;
     if (verdict === "diverged") logNotReplaced(member.log, damage, "diverged");
     else if (canKeepFiles()) fail(new DamageError("content", damage));
     else logNotReplaced(member.log, damage, "no space");

@@ -19,7 +19,7 @@ export class FoundedAnewError extends Error {
       "the other members have bootstrapped this cluster again, or were restored without this one: they " +
         "have no record that it ever ran. Its data directory may be the only copy of the earlier " +
         "data, so copy it first. To keep the earlier data, stop the others and start this member " +
-        "with --force-new-cluster. To keep theirs, start it on an empty data directory",
+        "with --force-new-cluster. To keep their data, start this member on an empty data directory",
     );
   }
 }

@@ -146,7 +146,7 @@ export class Healer {
     if ((booted.storage.initialState().hardState?.term ?? 0) <= forgottenTerm) {
       throw new Error(
         `${this.#repairFile.path} records an unfinished repair, but the log is older than that repair. ` +
-          "If you have put a complete copy of this member back, delete that file",
+          "If you have restored a complete copy of this member's data, delete that file",
       );
     }
     return { ...booted, members, remotes: members };
@@ -155,9 +155,9 @@ export class Healer {
   /** Throws if the peers can replace a lost database, because an old etcd's log may give other data. */
   checkRebuildFromOldLog(): void {
     if (this.#isRefilling) return;
-    const damage = "the database is empty, and the log has entries of an older etcd";
+    const damage = "the database is empty, and the log has entries written by an older etcd";
     if (this.#canRepair) throw new DamageError("database", damage);
-    this.#options.log.warn(`${damage}; rebuilding the database by the rules of etcd 3.7`);
+    this.#options.log.warn(`${damage}; rebuilding the database using the rules of etcd 3.7`);
   }
 
   /** Fails if the peers have bootstrapped a new cluster. Call it before `start`. */
@@ -269,7 +269,7 @@ export class Healer {
     if (!this.#options.forceNewCluster) return repair;
     throw new Error(
       "--force-new-cluster would lose data: this member is being repaired and is incomplete. " +
-        "Use a sound member or a backup",
+        "Use a healthy member or a backup",
     );
   }
 

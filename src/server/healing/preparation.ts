@@ -103,6 +103,6 @@ function clear({ options, save, done }: Preparation, begin: () => Repair): void 
 function lockOf({ disk }: HealingOptions, path: string): DiskLock {
   const lock = disk.tryLock(path);
   if (lock === undefined)
-    throw new Error(`cannot repair this member: another process holds ${path}`);
+    throw new Error(`cannot repair this member: another process has locked ${path}`);
   return lock;
 }

@@ -11,9 +11,12 @@ import { databasePath, keptPaths } from "./set-aside.ts";
 export const damageText = (error: unknown): string => errorText(error).split(/\. [A-Z]/, 1)[0]!;
 
 export function logFound({ log }: HealingOptions, { damage }: Repair): void {
-  log.warn("found damage; this member serves no clients until its peers have repaired it", {
-    damage,
-  });
+  log.warn(
+    "found damage; this member will not serve clients until it has been repaired from its peers",
+    {
+      damage,
+    },
+  );
 }
 
 export function logWaiting(
@@ -21,13 +24,13 @@ export function logWaiting(
   { damage }: Repair,
   awaited: readonly Member[],
 ): void {
-  log.error("cannot repair this member yet; waiting for a sound quorum", {
+  log.error("cannot repair this member yet; waiting for a healthy quorum", {
     damage,
     "waiting-for": awaited.map(({ id, name }) => name || id64Hex(id)),
     advice:
       "start these members, or remove those that are gone with `etcdctl member remove`. If the " +
-      "quorum is lost for good, start a sound member with --force-new-cluster, or restore a backup. " +
-      "After putting back copies of all members, delete any member/repair that the copies did not have",
+      "quorum is permanently lost, start a healthy member with --force-new-cluster, or restore a backup. " +
+      "If you restored all members from copies, delete any member/repair file that was not in the copies",
   });
 }
 
@@ -51,17 +54,17 @@ export function logUnawarePeers(log: Log, peers: readonly Member[]): void {
 
 const notReplaced = {
   diverged: {
-    reason: "it is at another revision, so it may hold writes that the others lack",
+    reason: "it is at a different revision, so it may have writes that the other members lack",
     advice: "stop it and copy its data directory, then decide which side to keep",
   },
   "no space": {
-    reason: "the disk has no space to keep the present database beside a new one",
-    advice: "free some disk space; the repair then begins by itself",
+    reason: "there is not enough disk space for both the current database and a new one",
+    advice: "free some disk space; the repair then starts automatically",
   },
 };
 
 export function logNotReplaced(log: Log, damage: string, why: keyof typeof notReplaced): void {
-  log.error("this member differs from its peers and is not replaced", {
+  log.error("this member's data differs from its peers and will not be replaced", {
     damage,
     ...notReplaced[why],
   });
@@ -81,15 +84,15 @@ export function logUnrepaired(
 const whenOff = {
   reason:
     "healing is off (--quorate-heal=false, --force-new-cluster, or too many repairs in an hour)",
-  lost: "nothing, if the other members are sound",
+  lost: "nothing, if the other members are healthy",
   advice: "check the disk, then start this member with --quorate-heal=true",
 };
 
 const whenNeeded = {
-  reason: "the other members are no quorum without this one",
-  lost: "nothing, if another voting member is sound",
+  reason: "the other members cannot form a quorum without this member",
+  lost: "nothing, if another voting member is healthy",
   advice:
-    "start a healthy voter with --force-new-cluster and add this one again, or restore a backup",
+    "start a healthy voter with --force-new-cluster and add this member again, or restore a backup",
 };
 
 const withPeers = (roster: Roster): Record<string, string> =>
@@ -98,19 +101,19 @@ const withPeers = (roster: Roster): Record<string, string> =>
 function whenAlone(options: HealingOptions, part: DamagedPart): Record<string, string> {
   const isLog = part === "log";
   const fromBackup = options.hasBackup
-    ? "`quorate restore --data-dir NEW` with the flags that name its backup store"
+    ? "`quorate restore --data-dir NEW` with the flags for its backup storage"
     : "`etcdutl snapshot restore BACKUP --data-dir NEW`";
   const source = `${databasePath(options)} --skip-hash-check`;
   const fromDatabase = `\`etcdutl snapshot restore ${source} --data-dir NEW\``;
   const alternative = options.hasBackup ? `, or ${fromBackup} if that has a newer revision,` : "";
   const command = isLog ? fromDatabase + alternative : fromBackup;
   return {
-    reason: "it knows of no other member",
+    reason: "it does not know of any other member",
     lost: isLog
       ? "the writes after the last commit of the database"
       : "the writes after your last backup",
     advice:
-      `run ${command} and start on NEW. If it has peers ` +
+      `run ${command} and start the member with the data directory NEW. If it has peers ` +
       "after all, start it on an empty directory with --initial-cluster-state=existing instead",
   };
 }

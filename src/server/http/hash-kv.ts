@@ -11,7 +11,7 @@ export const hashKv = (member: EtcdMember): Handler =>
   onlyGet((request, response) => {
     // etcd's corruption checks ask learners too, and skip only a member that gives no hash.
     if (member.options.isObserver === true)
-      return replyError(response, 503, "this member only observes");
+      return replyError(response, 503, "this member is only an observer");
     const cluster = request.headers["x-etcd-cluster-id"] ?? "";
     if (cluster !== "" && cluster !== id64Hex(member.clusterId)) {
       return replyError(response, 412, "cluster ID mismatch");

@@ -119,5 +119,5 @@ export class ClusterDuties {
 }
 
 const noSha1: Sha1 = () => {
-  throw new Error("this member was given no SHA-1");
+  throw new Error("no SHA-1 implementation was provided to this member");
 };

@@ -58,7 +58,7 @@ export class LongReads {
     if (this.#isClosed) {
       throw new EtcdError(
         Code.Unavailable,
-        "quorate: a snapshot replaced the database during this answer",
+        "quorate: a snapshot replaced the database while this response was being sent",
       );
     }
     this.#stepMs = this.#deps.clock.nowMs();

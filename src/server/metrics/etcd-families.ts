@@ -7,48 +7,57 @@ const latency = (name: string, help: string): Family =>
   histogram(name, help, { bounds: [0.001, 2, 14] });
 
 export const etcdFamilies: readonly Family[] = [
-  gauge("etcd_cluster_version", "1 for the version the cluster works in.", {
+  gauge("etcd_cluster_version", "Always 1. The label gives the cluster version.", {
     labels: ["cluster_version"],
   }),
   gauge("etcd_debugging_auth_revision", "Revision of the auth store."),
   latency(
     "etcd_debugging_disk_backend_commit_rebalance_duration_seconds",
-    "Rebalancing in a database commit.",
+    "Time spent rebalancing in a database commit.",
   ),
   latency(
     "etcd_debugging_disk_backend_commit_spill_duration_seconds",
-    "Spilling in a database commit.",
+    "Time spent spilling in a database commit.",
   ),
   latency(
     "etcd_debugging_disk_backend_commit_write_duration_seconds",
-    "Writing in a database commit.",
+    "Time spent writing in a database commit.",
   ),
   counter("etcd_debugging_lease_granted_total", "Leases granted."),
   counter("etcd_debugging_lease_renewed_total", "Leases renewed on the leader."),
   counter("etcd_debugging_lease_revoked_total", "Leases revoked."),
-  histogram("etcd_debugging_lease_ttl_total", "Seconds granted to leases.", { bounds: [1, 2, 24] }),
+  histogram("etcd_debugging_lease_ttl_total", "TTLs of granted leases, in seconds.", {
+    bounds: [1, 2, 24],
+  }),
   gauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction."),
   gauge("etcd_debugging_mvcc_current_revision", "Revision of the store."),
   counter("etcd_debugging_mvcc_db_compaction_keys_total", "Records removed by compaction."),
   gauge("etcd_debugging_mvcc_db_compaction_last", "Unix time of the last compaction."),
   histogram(
     "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-    "Steps of compactions.",
+    "Duration of each step of a compaction.",
     { bounds: [1, 2, 13] },
   ),
-  histogram("etcd_debugging_mvcc_db_compaction_total_duration_milliseconds", "Whole compactions.", {
-    bounds: [100, 2, 14],
-  }),
+  histogram(
+    "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
+    "Total duration of each compaction.",
+    {
+      bounds: [100, 2, 14],
+    },
+  ),
   counter("etcd_debugging_mvcc_events_total", "Events sent to watchers."),
   histogram(
     "etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds",
-    "Steps of index compactions.",
+    "Duration of each step of an index compaction.",
     { bounds: [0.5, 2, 14] },
   ),
-  gauge("etcd_debugging_mvcc_keys_total", "Keys that exist."),
-  gauge("etcd_debugging_mvcc_pending_events_total", "Events that wait to be sent."),
+  gauge("etcd_debugging_mvcc_keys_total", "Current number of keys."),
+  gauge("etcd_debugging_mvcc_pending_events_total", "Events waiting to be sent."),
   gauge("etcd_debugging_mvcc_slow_watcher_total", "Watchers that are behind."),
-  gauge("etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of keys and values put."),
+  gauge(
+    "etcd_debugging_mvcc_total_put_size_in_bytes",
+    "Total size of the keys and values written by puts.",
+  ),
   gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams."),
   gauge("etcd_debugging_mvcc_watcher_total", "Watchers."),
   gauge("etcd_debugging_server_alarms", "1 for each alarm that is raised.", {
@@ -57,69 +66,72 @@ export const etcdFamilies: readonly Family[] = [
   counter("etcd_debugging_server_lease_expired_total", "Leases that expired."),
   latency(
     "etcd_debugging_server_watch_send_loop_control_stream_duration_seconds",
-    "Sending control responses of watches.",
+    "Time spent sending watch control responses.",
   ),
   latency(
     "etcd_debugging_server_watch_send_loop_progress_duration_seconds",
-    "Sending progress of watches.",
+    "Time spent sending watch progress notifications.",
   ),
   latency(
     "etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
-    "Sending one event of watches.",
+    "Time spent sending each watch event.",
   ),
   latency(
     "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
-    "Sending responses of watches.",
+    "Time spent sending watch responses.",
   ),
   latency(
     "etcd_debugging_snap_save_marshalling_duration_seconds",
-    "Encoding snapshots of the log.",
+    "Time spent encoding Raft snapshots.",
   ),
-  latency("etcd_debugging_snap_save_total_duration_seconds", "Saving snapshots of the log."),
-  counter("etcd_debugging_store_expires_total", "Of the store of API version 2; always zero."),
-  counter("etcd_debugging_store_reads_failed_total", "Of the store of API version 2.", {
+  latency("etcd_debugging_snap_save_total_duration_seconds", "Time spent saving Raft snapshots."),
+  counter("etcd_debugging_store_expires_total", "A v2 store metric; always zero."),
+  counter("etcd_debugging_store_reads_failed_total", "Failed reads from the v2 store.", {
     labels: ["action"],
   }),
-  counter("etcd_debugging_store_reads_total", "Of the store of API version 2.", {
+  counter("etcd_debugging_store_reads_total", "Reads from the v2 store.", {
     labels: ["action"],
   }),
-  counter(
-    "etcd_debugging_store_watch_requests_total",
-    "Of the store of API version 2; always zero.",
-  ),
-  gauge("etcd_debugging_store_watchers", "Of the store of API version 2; always zero."),
-  counter("etcd_debugging_store_writes_failed_total", "Of the store of API version 2.", {
+  counter("etcd_debugging_store_watch_requests_total", "A v2 store metric; always zero."),
+  gauge("etcd_debugging_store_watchers", "A v2 store metric; always zero."),
+  counter("etcd_debugging_store_writes_failed_total", "Failed writes to the v2 store.", {
     labels: ["action"],
   }),
-  counter("etcd_debugging_store_writes_total", "Of the store of API version 2.", {
+  counter("etcd_debugging_store_writes_total", "Writes to the v2 store.", {
     labels: ["action"],
   }),
-  latency("etcd_disk_backend_commit_duration_seconds", "Commits of the database."),
-  histogram("etcd_disk_backend_defrag_duration_seconds", "Defragmentations of the database.", {
+  latency("etcd_disk_backend_commit_duration_seconds", "Duration of database commits."),
+  histogram("etcd_disk_backend_defrag_duration_seconds", "Duration of database defragmentations.", {
     bounds: [0.1, 2, 13],
   }),
   histogram(
     "etcd_disk_backend_snapshot_duration_seconds",
-    "Copies of the database sent to clients and members.",
+    "Time spent sending database snapshots to clients and members.",
     { bounds: [0.01, 2, 17] },
   ),
-  gauge("etcd_disk_defrag_inflight", "Whether a defragmentation is under way."),
-  latency("etcd_disk_wal_fsync_duration_seconds", "Syncs of the write-ahead log."),
+  gauge("etcd_disk_defrag_inflight", "Whether a defragmentation is in progress."),
+  latency("etcd_disk_wal_fsync_duration_seconds", "Duration of write-ahead log syncs."),
   gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the write-ahead log."),
-  latency("etcd_disk_wal_write_duration_seconds", "Writes of the write-ahead log."),
-  gauge("etcd_grpc_proxy_cache_hits_total", "Of the gRPC proxy; always zero in a server."),
-  gauge("etcd_grpc_proxy_cache_keys_total", "Of the gRPC proxy; always zero in a server."),
-  gauge("etcd_grpc_proxy_cache_misses_total", "Of the gRPC proxy; always zero in a server."),
-  counter("etcd_grpc_proxy_events_coalescing_total", "Of the gRPC proxy; always zero in a server."),
-  gauge("etcd_grpc_proxy_watchers_coalescing_total", "Of the gRPC proxy; always zero in a server."),
+  latency("etcd_disk_wal_write_duration_seconds", "Duration of writes to the write-ahead log."),
+  gauge("etcd_grpc_proxy_cache_hits_total", "A gRPC proxy metric; always zero in a server."),
+  gauge("etcd_grpc_proxy_cache_keys_total", "A gRPC proxy metric; always zero in a server."),
+  gauge("etcd_grpc_proxy_cache_misses_total", "A gRPC proxy metric; always zero in a server."),
+  counter(
+    "etcd_grpc_proxy_events_coalescing_total",
+    "A gRPC proxy metric; always zero in a server.",
+  ),
+  gauge(
+    "etcd_grpc_proxy_watchers_coalescing_total",
+    "A gRPC proxy metric; always zero in a server.",
+  ),
   gauge("etcd_mvcc_db_open_read_transactions", "Database states that are pinned by readers."),
   gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the database."),
   gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Size of the database without its free pages."),
   counter("etcd_mvcc_delete_total", "Delete operations."),
-  histogram("etcd_mvcc_hash_duration_seconds", "Hashes of the database.", {
+  histogram("etcd_mvcc_hash_duration_seconds", "Time spent hashing the database.", {
     bounds: [0.01, 2, 15],
   }),
-  histogram("etcd_mvcc_hash_rev_duration_seconds", "Hashes of the store at a revision.", {
+  histogram("etcd_mvcc_hash_rev_duration_seconds", "Time spent hashing the store at a revision.", {
     bounds: [0.01, 2, 15],
   }),
   counter("etcd_mvcc_put_total", "Put operations."),
@@ -143,7 +155,7 @@ export const etcdFamilies: readonly Family[] = [
   counter("etcd_network_peer_received_failures_total", "Failures to receive from a peer.", {
     labels: ["From"],
   }),
-  histogram("etcd_network_peer_round_trip_time_seconds", "Round trips between peers.", {
+  histogram("etcd_network_peer_round_trip_time_seconds", "Round-trip time between peers.", {
     labels: ["To"],
     bounds: [0.0001, 2, 16],
   }),
@@ -156,7 +168,7 @@ export const etcdFamilies: readonly Family[] = [
     "Streams that ended because of an error in the server.",
     { labels: ["Type", "API"] },
   ),
-  counter("etcd_network_snapshot_receive_failures", "Snapshots received without success.", {
+  counter("etcd_network_snapshot_receive_failures", "Snapshots that could not be received.", {
     labels: ["From"],
   }),
   gauge("etcd_network_snapshot_receive_inflights_total", "Snapshots being received.", {
@@ -165,33 +177,33 @@ export const etcdFamilies: readonly Family[] = [
   counter("etcd_network_snapshot_receive_success", "Snapshots received.", { labels: ["From"] }),
   histogram(
     "etcd_network_snapshot_receive_total_duration_seconds",
-    "Snapshots received, from begin to end.",
+    "Total time taken to receive each snapshot.",
     { labels: ["From"], bounds: [0.1, 2, 10] },
   ),
-  counter("etcd_network_snapshot_send_failures", "Snapshots sent without success.", {
+  counter("etcd_network_snapshot_send_failures", "Snapshots that could not be sent.", {
     labels: ["To"],
   }),
   gauge("etcd_network_snapshot_send_inflights_total", "Snapshots being sent.", { labels: ["To"] }),
   counter("etcd_network_snapshot_send_success", "Snapshots sent.", { labels: ["To"] }),
   histogram(
     "etcd_network_snapshot_send_total_duration_seconds",
-    "Snapshots sent, from begin to end.",
+    "Total time taken to send each snapshot.",
     { labels: ["To"], bounds: [0.1, 2, 10] },
   ),
-  histogram("etcd_server_apply_duration_seconds", "Applying entries of the log.", {
+  histogram("etcd_server_apply_duration_seconds", "Time spent applying log entries.", {
     labels: ["version", "op", "success"],
     bounds: [0.0001, 2, 20],
   }),
-  counter("etcd_server_client_requests_total", "Requests by kind and version of the client.", {
+  counter("etcd_server_client_requests_total", "Client requests, by type and client API version.", {
     labels: ["type", "client_api_version"],
   }),
   gauge("etcd_server_feature_enabled", "Whether a feature gate is on.", {
     labels: ["name", "stage"],
   }),
-  gauge("etcd_server_go_version", "1 for what this server runs on.", {
+  gauge("etcd_server_go_version", "Always 1. The label gives the runtime version.", {
     labels: ["server_go_version"],
   }),
-  gauge("etcd_server_has_leader", "Whether this member knows a leader."),
+  gauge("etcd_server_has_leader", "Whether this member has a leader."),
   counter("etcd_server_health_failures", "Health checks that failed."),
   counter("etcd_server_health_success", "Health checks that succeeded."),
   gauge("etcd_server_healthcheck", "The last result of each check.", { labels: ["type", "name"] }),
@@ -200,29 +212,32 @@ export const etcdFamilies: readonly Family[] = [
   }),
   counter(
     "etcd_server_heartbeat_send_failures_total",
-    "Heartbeats sent too late, mostly for a slow disk.",
+    "Heartbeats sent too late, usually because of a slow disk.",
   ),
-  gauge("etcd_server_id", "1 for the id of this member.", { labels: ["server_id"] }),
-  gauge("etcd_server_is_leader", "Whether this member leads."),
+  gauge("etcd_server_id", "Always 1. The label gives this member's ID.", { labels: ["server_id"] }),
+  gauge("etcd_server_is_leader", "Whether this member is the leader."),
   gauge("etcd_server_is_learner", "Whether this member is a learner."),
-  counter("etcd_server_leader_changes_seen_total", "Leaders this member has seen."),
+  counter("etcd_server_leader_changes_seen_total", "Leader changes that this member has seen."),
   counter("etcd_server_learner_promote_failures", "Promotions of learners that failed.", {
     labels: ["Reason"],
   }),
-  counter("etcd_server_learner_promote_successes", "Learners promoted while this member led."),
+  counter(
+    "etcd_server_learner_promote_successes",
+    "Learners promoted while this member was the leader.",
+  ),
   gauge("etcd_server_proposals_applied_total", "Index of the last entry applied."),
   gauge("etcd_server_proposals_committed_total", "Index of the last entry committed."),
   counter("etcd_server_proposals_failed_total", "Proposals that failed."),
-  gauge("etcd_server_proposals_pending", "Proposals that wait for their answer."),
+  gauge("etcd_server_proposals_pending", "Proposals waiting for a result."),
   gauge("etcd_server_quota_backend_bytes", "Size of the database at which writes are refused."),
-  histogram("etcd_server_range_duration_seconds", "Range requests.", {
+  histogram("etcd_server_range_duration_seconds", "Duration of range requests.", {
     labels: ["success"],
     bounds: [0.0001, 2, 20],
   }),
   counter("etcd_server_read_indexes_failed_total", "Linearizable reads that were not confirmed."),
   histogram(
     "etcd_server_request_duration_seconds",
-    "Requests from their proposal to their answer.",
+    "Duration of requests, from proposal to response.",
     { labels: ["type", "success"], bounds: [0.001, 2, 14] },
   ),
   counter(
@@ -231,16 +246,22 @@ export const etcdFamilies: readonly Family[] = [
   ),
   counter(
     "etcd_server_slow_read_indexes_total",
-    "Linearizable reads that had to be asked for again.",
+    "Linearizable reads whose read index request had to be retried.",
   ),
   gauge(
     "etcd_server_snapshot_apply_in_progress_total",
-    "Whether a snapshot of a leader is being installed.",
+    "Whether a snapshot from the leader is being installed.",
   ),
-  gauge("etcd_server_version", "1 for the etcd release this is.", { labels: ["server_version"] }),
-  latency("etcd_snap_db_fsync_duration_seconds", "Syncs of database snapshots received."),
-  histogram("etcd_snap_db_save_total_duration_seconds", "Saving database snapshots received.", {
-    bounds: [0.1, 2, 10],
+  gauge("etcd_server_version", "Always 1. The label gives the etcd version.", {
+    labels: ["server_version"],
   }),
-  latency("etcd_snap_fsync_duration_seconds", "Syncs of snapshots of the log."),
+  latency("etcd_snap_db_fsync_duration_seconds", "Time spent syncing received database snapshots."),
+  histogram(
+    "etcd_snap_db_save_total_duration_seconds",
+    "Time spent saving received database snapshots.",
+    {
+      bounds: [0.1, 2, 10],
+    },
+  ),
+  latency("etcd_snap_fsync_duration_seconds", "Time spent syncing Raft snapshots."),
 ];

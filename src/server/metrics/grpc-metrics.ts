@@ -8,14 +8,14 @@ import type { MetricsRegistry } from "./registry.ts";
 const labels = ["grpc_method", "grpc_service", "grpc_type"];
 
 const families: readonly Family[] = [
-  counter("grpc_server_started_total", "Calls begun.", { labels }),
-  counter("grpc_server_handled_total", "Calls ended, by status.", {
+  counter("grpc_server_started_total", "RPCs started.", { labels }),
+  counter("grpc_server_handled_total", "RPCs completed, by status.", {
     labels: ["grpc_code", ...labels],
   }),
   counter("grpc_server_msg_received_total", "Request messages.", { labels }),
   counter("grpc_server_msg_sent_total", "Response messages.", { labels }),
 ];
-const handlingSeconds = histogram("grpc_server_handling_seconds", "How long calls took.", {
+const handlingSeconds = histogram("grpc_server_handling_seconds", "Duration of RPCs.", {
   labels,
 });
 

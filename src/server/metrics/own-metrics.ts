@@ -19,7 +19,9 @@ export function addRepairMetrics(registry: MetricsRegistry, status: () => Repair
   registry.add([
     counter("quorate_repairs_total", "Finished repairs of this data directory."),
     gauge("quorate_repair_last_timestamp_seconds", "When the last repair finished; 0 for never."),
-    gauge("quorate_repair_stage", "1 for the stage of a repair under way.", { labels: ["stage"] }),
+    gauge("quorate_repair_stage", "1 for the current stage of a repair in progress.", {
+      labels: ["stage"],
+    }),
     gauge("quorate_repair_damaged_files", "1 while the files from before a repair are kept."),
   ]);
   registry.feedValue("quorate_repairs_total", () => status().count);
@@ -45,7 +47,7 @@ export function addAutopilotMetrics(
 ): void {
   const waiting = gauge(
     "quorate_autopilot_waiting",
-    "1 for each thing that the autopilot waits for.",
+    "1 for each condition that the autopilot is waiting for.",
     { labels: ["advice", "reason", "what"] },
   );
   registry.addSamples(waiting, () =>
@@ -65,7 +67,8 @@ export function addHandshakeMetrics(
   registry: MetricsRegistry,
   byListener: Readonly<Record<string, HandshakeCounts>>,
 ): void {
-  const help = "TLS handshakes; crowded_out ones exceeded the listener's limit.";
+  const help =
+    "TLS handshakes. The result crowded_out means that the listener's limit was exceeded.";
   const family = counter("quorate_tls_handshakes_total", help, { labels: ["listener", "result"] });
   registry.addSamples(family, () =>
     Object.entries(byListener).flatMap(([listener, { completed, failed, crowdedOut }]) => [
@@ -86,7 +89,7 @@ export function addStorageMetrics(registry: MetricsRegistry, member: EtcdMember)
         labels: ["reason"],
       },
     ),
-    gauge(kept, "Memory of compacted records that unfinished reads still need."),
+    gauge(kept, "Memory used by compacted records that unfinished reads still need."),
   ]);
   registry.feed(waiting, () =>
     (["reads", "maintenance"] as const).map((reason) => ({
@@ -116,9 +119,9 @@ export function addHistoryMetrics(registry: MetricsRegistry, status: HistoryStat
   const [reach, retention] = ["quorate_history_reach_seconds", "quorate_history_retention_seconds"];
   const early = "quorate_history_early_compactions_total";
   registry.add([
-    gauge(reach, "How far back history and undo reach, at least."),
+    gauge(reach, "A lower bound on how far back history and undo are available."),
     gauge(retention, "The value of --quorate-history-retention; 0 if it is off."),
-    counter(early, "Compactions within that retention, for lack of quota or memory."),
+    counter(early, "Compactions within the retention period, caused by low quota or memory."),
   ]);
   registry.feedValue(reach, () => Math.floor(status.reachMs() / 1000));
   registry.feedValue(retention, () => status.retentionMs / 1000);

@@ -8,22 +8,27 @@ type Source = (stats: ProcessStats) => number;
 
 /** Name, kind, help and where the figure comes from. */
 const rows: readonly (readonly ["counter" | "gauge", string, string, Source])[] = [
-  ["counter", "process_cpu_seconds_total", "Processor time.", (s) => s.cpuSeconds],
-  ["gauge", "process_max_fds", "File descriptors allowed.", (s) => s.fileLimit],
-  ["gauge", "process_open_fds", "File descriptors open.", (s) => s.openFiles()],
+  ["counter", "process_cpu_seconds_total", "Total CPU time.", (s) => s.cpuSeconds],
+  ["gauge", "process_max_fds", "Limit on open file descriptors.", (s) => s.fileLimit],
+  ["gauge", "process_open_fds", "Open file descriptors.", (s) => s.openFiles()],
   ["gauge", "process_resident_memory_bytes", "Resident memory.", (s) => s.residentBytes],
-  ["gauge", "process_start_time_seconds", "Start, Unix time.", (s) => s.startedSeconds],
+  [
+    "gauge",
+    "process_start_time_seconds",
+    "Unix time at which the process started.",
+    (s) => s.startedSeconds,
+  ],
   ["gauge", "process_virtual_memory_bytes", "Virtual memory.", (s) => s.virtualBytes],
-  ["gauge", "process_virtual_memory_max_bytes", "Virtual memory allowed.", (s) => s.virtualLimit],
+  ["gauge", "process_virtual_memory_max_bytes", "Limit on virtual memory.", (s) => s.virtualLimit],
   ["counter", "process_network_receive_bytes_total", "Bytes received.", (s) => s.receivedBytes],
   ["counter", "process_network_transmit_bytes_total", "Bytes sent.", (s) => s.sentBytes],
-  ["gauge", "os_fd_limit", "File descriptors allowed.", (s) => s.fileLimit],
-  ["gauge", "os_fd_used", "File descriptors open.", (s) => s.openFiles()],
+  ["gauge", "os_fd_limit", "Limit on open file descriptors.", (s) => s.fileLimit],
+  ["gauge", "os_fd_used", "Open file descriptors.", (s) => s.openFiles()],
   ["gauge", "go_goroutines", "Resources that keep the event loop alive.", (s) => s.activeResources],
   ["gauge", "go_threads", "Threads of the process.", (s) => s.threads],
-  ["gauge", "go_sched_gomaxprocs_threads", "Processors available.", (s) => s.processors],
+  ["gauge", "go_sched_gomaxprocs_threads", "Number of available CPUs.", (s) => s.processors],
   ["gauge", "go_gc_gogc_percent", "Go only; always 100.", () => 100],
-  ["gauge", "go_gc_gomemlimit_bytes", "Largest heap.", (s) => s.heapLimitBytes],
+  ["gauge", "go_gc_gomemlimit_bytes", "Heap size limit.", (s) => s.heapLimitBytes],
   ["gauge", "go_memstats_alloc_bytes", "Heap in use.", (s) => s.heapUsedBytes],
   ["counter", "go_memstats_alloc_bytes_total", "Heap allocated.", (s) => s.allocatedBytes],
   ["gauge", "go_memstats_buck_hash_sys_bytes", "Go only; always zero.", () => 0],
@@ -40,13 +45,18 @@ const rows: readonly (readonly ["counter" | "gauge", string, string, Source])[] 
   ["gauge", "go_memstats_heap_objects", "Go only; always zero.", () => 0],
   ["gauge", "go_memstats_heap_released_bytes", "Go only; always zero.", () => 0],
   ["gauge", "go_memstats_heap_sys_bytes", "Heap.", (s) => s.heapBytes],
-  ["gauge", "go_memstats_last_gc_time_seconds", "Last collection.", (s) => s.lastGcSeconds],
+  [
+    "gauge",
+    "go_memstats_last_gc_time_seconds",
+    "Time of the last garbage collection.",
+    (s) => s.lastGcSeconds,
+  ],
   ["counter", "go_memstats_mallocs_total", "Go only; always zero.", () => 0],
   ["gauge", "go_memstats_mcache_inuse_bytes", "Go only; always zero.", () => 0],
   ["gauge", "go_memstats_mcache_sys_bytes", "Go only; always zero.", () => 0],
   ["gauge", "go_memstats_mspan_inuse_bytes", "Go only; always zero.", () => 0],
   ["gauge", "go_memstats_mspan_sys_bytes", "Go only; always zero.", () => 0],
-  ["gauge", "go_memstats_next_gc_bytes", "Largest heap.", (s) => s.heapLimitBytes],
+  ["gauge", "go_memstats_next_gc_bytes", "Heap size limit.", (s) => s.heapLimitBytes],
   ["gauge", "go_memstats_other_sys_bytes", "Buffers outside the heap.", (s) => s.externalBytes],
   ["gauge", "go_memstats_stack_inuse_bytes", "Go only; always zero.", () => 0],
   ["gauge", "go_memstats_stack_sys_bytes", "Go only; always zero.", () => 0],
@@ -54,30 +64,30 @@ const rows: readonly (readonly ["counter" | "gauge", string, string, Source])[] 
 ];
 
 const others: readonly Family[] = [
-  gauge("go_info", "What this server runs on.", { labels: ["version"] }),
+  gauge("go_info", "Always 1. The label gives the runtime version.", { labels: ["version"] }),
   summary("go_gc_duration_seconds", "Pauses of the garbage collector."),
   {
     ...histogram(
       "quorate_event_loop_delay_seconds",
-      "How late the event loop was, sampled at each heartbeat.",
+      "Event loop delay, sampled at each heartbeat.",
     ),
     bounds: stallBoundsSeconds,
   },
   {
     ...histogram(
       "quorate_event_loop_busy_seconds",
-      "Processor time of the event loop's thread between two samples of its delay.",
+      "CPU time used by the event loop's thread between two delay samples.",
     ),
     bounds: stallBoundsSeconds,
   },
-  counter("quorate_event_loop_active_seconds_total", "Time the event loop had something to do."),
+  counter("quorate_event_loop_active_seconds_total", "Total time that the event loop was active."),
   {
     ...histogram("quorate_gc_pause_seconds", "Pauses of the garbage collector.", {
       labels: ["kind"],
     }),
     bounds: gcBoundsSeconds,
   },
-  gauge("promhttp_metric_handler_requests_in_flight", "Scrapes under way."),
+  gauge("promhttp_metric_handler_requests_in_flight", "Scrapes in progress."),
   counter("promhttp_metric_handler_requests_total", "Scrapes, by HTTP status.", {
     labels: ["code"],
   }),

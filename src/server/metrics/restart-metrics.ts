@@ -23,10 +23,10 @@ export function addRestartMetrics(
   files: StartFiles,
   failures: PeerFailures,
 ): void {
-  const rejected = "Problems in the files that a start reads, such as certificates.";
+  const rejected = "Number of problems in files that are read at startup, such as certificates.";
   registry.addValue(gauge("quorate_rejected_files", rejected), () => files.problems().length);
   registry.addSamples(
-    gauge("quorate_rejected_file_info", "1 for each problem of quorate_rejected_files.", {
+    gauge("quorate_rejected_file_info", "1 for each problem counted by quorate_rejected_files.", {
       labels: ["effect", "flag", "reason"],
     }),
     () =>
@@ -37,7 +37,7 @@ export function addRestartMetrics(
   registry.addSamples(
     gauge(
       "quorate_tls_expiry_timestamp_seconds",
-      "When the file of this flag expires. For a CA file, that is the end of the CA in use.",
+      "When the file given by this flag expires. For a CA file, when the CA in use expires.",
       { labels: ["flag"] },
     ),
     () => files.ends().map(({ flag, endMs }) => ({ labels: [flag], value: endMs / 1000 })),
@@ -47,7 +47,7 @@ export function addRestartMetrics(
   registry.addSamples(
     gauge(
       "quorate_tls_peer_failure_info",
-      "1 for each host with such a failure in the last 15 s.",
+      "1 for each host with a failed peer handshake in the last 15 s.",
       {
         labels: ["direction", "host", "reason"],
       },

@@ -32,7 +32,9 @@ function feedMember(registry: MetricsRegistry, sources: ServerSources): void {
   registry.feed("etcd_server_go_version", () => one(runtime));
   const labels = ["version", "commit"];
   registry.add([
-    gauge("quorate_build_info", "1 for Quorate's own version and commit.", { labels }),
+    gauge("quorate_build_info", "Always 1. The labels give Quorate's version and commit.", {
+      labels,
+    }),
   ]);
   registry.feed("quorate_build_info", () => [{ labels: build, value: 1 }]);
   registry.feed("etcd_cluster_version", () => {

@@ -171,9 +171,12 @@ export class HistoryRetention {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     const { log, path } = this.#deps;
-    log.warn("cannot use the file of the running time; a restart may prolong history", {
-      path,
-      error,
-    });
+    log.warn(
+      "cannot use the file that records running time; history may be kept longer after a restart",
+      {
+        path,
+        error,
+      },
+    );
   }
 }

@@ -184,6 +184,9 @@ export class RevisionTimes {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     const { log, path } = this.#deps;
-    log.warn("cannot use the file of revision times; a restart may lose them", { path, error });
+    log.warn("cannot use the revision times file; revision times may be lost on restart", {
+      path,
+      error,
+    });
   }
 }

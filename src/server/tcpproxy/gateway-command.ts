@@ -13,10 +13,13 @@ export const runGateway = (argv: readonly string[]): Promise<void> =>
     name: "gateway",
     short: "start the gateway, which forwards TCP connections to members",
     flags: [
-      flags.string("discovery-srv", "domain whose SRV records name the endpoints"),
+      flags.string("discovery-srv", "domain to query for SRV records that list the endpoints"),
       flags.string("discovery-srv-name", "suffix of the SRV service name"),
       flags.bool("insecure-discovery", "accept SRV records without checking certificates"),
-      flags.string("trusted-ca-file", "CA of the discovered endpoints' certificates"),
+      flags.string(
+        "trusted-ca-file",
+        "CA file for verifying the discovered endpoints' certificates",
+      ),
       flags.strings("endpoints", "members to forward to", { default: ["127.0.0.1:2379"] }),
       flags.string("listen-addr", "listen address", { default: "127.0.0.1:23790" }),
       flags.duration("retry-delay", "delay before a failed endpoint is tried again", 60_000),

@@ -20,13 +20,13 @@ test("sizes take decimal and binary units, and an absent limit is none", () => {
 
 test("a mistake in the file is named", () => {
   for (const [document, message] of [
-    [[], /the file is no mapping/],
-    [{ prefix: {} }, /has "prefix", but takes only prefixes and users/],
-    [{ prefixes: { a: { byte: "1" } } }, /prefix "a" has "byte"/],
+    [[], /the file must be a mapping/],
+    [{ prefix: {} }, /has the unknown field "prefix"; it accepts only prefixes and users/],
+    [{ prefixes: { a: { byte: "1" } } }, /prefix "a" has the unknown field "byte"/],
     [{ prefixes: { a: { bytes: "5 parsecs" } } }, /bytes of prefix "a" must be a size/],
     [{ prefixes: { a: { keys: "-1" } } }, /keys of prefix "a" must be a number of 0 or more/],
     [{ prefixes: { "": { keys: "1" } } }, /a prefix is empty/],
-    [{ users: { u: "5" } }, /user "u" is no mapping/],
+    [{ users: { u: "5" } }, /user "u" must be a mapping/],
   ] as const) {
     assert.throws(() => parseLimits(document), message);
   }

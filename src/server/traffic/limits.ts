@@ -54,11 +54,12 @@ export function parseLimits(document: unknown): Limits {
 
 function mapping(value: unknown, where: string, names?: string[]): Record<string, unknown> {
   if (value === null || value === undefined) return {};
-  if (typeof value !== "object" || Array.isArray(value)) throw new Error(`${where} is no mapping`);
+  if (typeof value !== "object" || Array.isArray(value))
+    throw new Error(`${where} must be a mapping`);
   const unknown = names && Object.keys(value).find((name) => !names.includes(name));
   if (unknown === undefined) return value as Record<string, unknown>;
   throw new Error(
-    `${where} has ${JSON.stringify(unknown)}, but takes only ${names!.join(" and ")}`,
+    `${where} has the unknown field ${JSON.stringify(unknown)}; it accepts only ${names!.join(" and ")}`,
   );
 }
 

@@ -254,7 +254,7 @@ export class UserRates {
     for (const [name, perSecond] of callsPerSecond) {
       if (perSecond === Infinity) continue;
       const user = JSON.stringify(name);
-      const message = `quorate: user ${user} is over its limit of ${perSecond} calls a second`;
+      const message = `quorate: user ${user} is over its limit of ${perSecond} calls per second`;
       const refusal = new EtcdError(Code.ResourceExhausted, message);
       this.#buckets.set(name, { perSecond, refusal, tokens: burstOf(perSecond), filledMs: nowMs });
     }

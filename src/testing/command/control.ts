@@ -18,18 +18,20 @@ function durationOf(query: Query): Duration {
   const given = units.filter((unit) => query.has(unit));
   const duration = Object.fromEntries(given.map((unit) => [unit, Number(query.get(unit))]));
   const isSound = Object.values(duration).every((value) => value >= 0 && value < 1e9);
-  if (given.length === 0 || !isSound) throw new BadRequest(`say how long: ?${units.join("=, ?")}=`);
+  if (given.length === 0 || !isSound)
+    throw new BadRequest(`specify a duration: ?${units.join("=, ?")}=`);
   return duration;
 }
 
 function clusterOf(target: Target): TestCluster {
   if ("partition" in target) return target;
-  throw new BadRequest("there is one member: start the test server with --members 3");
+  throw new BadRequest("this action requires a cluster: start the test server with --members 3");
 }
 
 function memberOf(query: Query): number {
   const member = Number(query.get("member") ?? "");
-  if (!query.has("member") || !Number.isInteger(member)) throw new BadRequest("say ?member=0");
+  if (!query.has("member") || !Number.isInteger(member))
+    throw new BadRequest("specify a member, such as ?member=0");
   return member;
 }
 
@@ -43,7 +45,8 @@ const actions: Readonly<Record<string, Action>> = {
   "/reset": (target) => target.reset(),
   "/fail": (target, query) => {
     const [next, message] = [query.get("next"), query.get("message")];
-    if (next === null || message === null) throw new BadRequest("say ?next=Put&message=…");
+    if (next === null || message === null)
+      throw new BadRequest("specify a method and an error, such as ?next=Put&message=…");
     target.fail({ [`next${next}`]: message });
   },
   "/fill": (target) => single(target).fill(),
@@ -61,14 +64,15 @@ const actions: Readonly<Record<string, Action>> = {
 
 function single(target: Target): TestEtcd {
   if ("fill" in target) return target;
-  throw new BadRequest("this is for a single member");
+  throw new BadRequest("this action requires a single-member test server");
 }
 
 async function answer(target: Target, method: string, url: string): Promise<[number, string]> {
   const { pathname, searchParams } = new URL(url, "http://localhost");
   const action = actions[pathname];
-  if (action === undefined) return [404, `one of ${Object.keys(actions).join(" ")}`];
-  if (method !== "POST") return [405, "ask by POST"];
+  if (action === undefined)
+    return [404, `unknown action: use one of${Object.keys(actions).join(" ")}`];
+  if (method !== "POST") return [405, "method not allowed: use POST"];
   try {
     await action(target, searchParams);
     return [200, "ok"];

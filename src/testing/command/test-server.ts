@@ -35,7 +35,9 @@ interface TestServerOptions {
 export async function runTestServer({ command, ...options }: TestServerOptions): Promise<number> {
   const members = Number(options.members);
   if (!Number.isInteger(members) || members < 1 || members > membersMax) {
-    process.stderr.write(`quorate test-server: --members takes a number from 1 to ${membersMax}\n`);
+    process.stderr.write(
+      `quorate test-server: --members must be a number from 1 to ${membersMax}\n`,
+    );
     return 2;
   }
   const target: Target = await (members === 1 ? startTestEtcd() : startTestCluster(members));

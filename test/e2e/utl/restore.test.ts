@@ -132,7 +132,8 @@ test("no server starts with the log that guards an unfinished restore", async ()
     mkdirSync(walDirectory, { mode: 0o700 });
     writeFileSync(join(walDirectory, "0000000000000000-0000000000000000.wal"), "");
     const flags = [`--wal-dir=${walDirectory}`];
-    const reason = kind === "quorate" ? /a restore into it was not finished/ : /ended with 2/;
+    const reason =
+      kind === "quorate" ? /a restore into this directory did not finish/ : /ended with 2/;
     await assert.rejects(ServerProcess.start({ kind, flags }), reason);
   }
 });

@@ -31,7 +31,7 @@ void test("one volume: a pod that is deleted without its PVC stays Pending, and 
   assert.doesNotMatch(text, /critical/);
   await drill.loseNodes(1);
   await prometheus.fires("QuorateMemberDown");
-  await drill.doctorSays(2, /these members do not answer: db-quorate-1/);
+  await drill.doctorSays(2, /these members are not responding: db-quorate-1/);
   await operator.paste("kubectl delete pod db-quorate-1 --force");
   await drill.writes();
   await release.settles(2);
@@ -51,7 +51,7 @@ for (const isForgotten of [false, true])
     await prometheus.fires("QuorateClusterDown");
     await drill.doctorSays(
       2,
-      /voters do not answer: db-quorate-0, db-quorate-1[^]*container of db-quorate-2/,
+      /voters are not responding: db-quorate-0, db-quorate-1[^]*container of db-quorate-2/,
     );
     const forcedMs = Date.now();
     const [block = ""] = blocksUnder("The quorum is gone");
@@ -65,7 +65,7 @@ for (const isForgotten of [false, true])
     await Promise.all(dead.map((pod) => pod.end("KILL")));
     await operator.paste("kubectl exec db-quorate-2 -- sh -c 'kill 1'");
     await untilTrue("it has restarted", () => survivor.containers.length === 3 && survivor.isReady);
-    assert.equal(survivor.container.log.includes("ignores --force-new-cluster"), isForgotten);
+    assert.equal(survivor.container.log.includes("is ignoring --force-new-cluster"), isForgotten);
     await drill.hasRecovered(mayLose);
     await prometheus.clears("QuorateClusterDown");
   });
@@ -234,7 +234,7 @@ void test("an upgrade: a mistyped image is rolled back, also while another node 
   const [block = ""] = blocksUnder("A failed upgrade");
   await operator.paste(`${upgrade} --set image.tag=mistyped`);
   await prometheus.fires("QuorateMemberDown");
-  await drill.doctorSays(0, /these members do not answer: db-quorate-2/);
+  await drill.doctorSays(0, /these members are not responding: db-quorate-2/);
   await drill.writes();
   await operator.paste(block);
   await drill.hasRecovered();
@@ -244,7 +244,7 @@ void test("an upgrade: a mistyped image is rolled back, also while another node 
   first.setSilent(true);
   await prometheus.fires("QuorateMemberDown");
   await operator.paste(`${upgrade} --set image.tag=mistyped`);
-  await last.container.logs("waits until the cluster can do without this member");
+  await last.container.logs("is waiting until the cluster no longer needs this member");
   for (let round = 0; round < 8; round++) await drill.writes();
   assert.equal(last.finalCode, undefined);
   first.setSilent(false);

@@ -56,7 +56,7 @@ test("a page accepted by the check gives no element outside its memory", () => {
 
 test("a page is refused under another id, with two types, or with none", () => {
   const page = leafOf(["a"]);
-  assert.match(pageProblem(page, 8)!, /says it is page 7/);
+  assert.match(pageProblem(page, 8)!, /header identifies it as page 7/);
   for (const flags of [0, 3, 4, 16, 8]) {
     page.writeHeader(7, flags, 1, 0);
     assert.match(pageProblem(page, 7)!, /unexpected page type/);

@@ -139,7 +139,7 @@ export function writePageHeader(
  * in bounds, so later accesses need no checks. `id` is 0 for an inline bucket's page.
  */
 export function pageProblem(page: Page, id: number): string | undefined {
-  if (page.storedId !== id) return `page ${id}: says it is page ${page.storedId}`;
+  if (page.storedId !== id) return `page ${id}: header identifies it as page ${page.storedId}`;
   const { flags } = page;
   if (flags === pageFlag.leaf) return leafProblem(page, id);
   if (flags === pageFlag.branch) return branchProblem(page, id);

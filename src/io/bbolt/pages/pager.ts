@@ -7,7 +7,7 @@ import type { PageSums } from "./page-sums.ts";
 import { PageWriter } from "./page-writer.ts";
 
 const adviceOnDamage =
-  "the disk does not give back what was written. Restore this member from a snapshot, or remove it " +
+  "the disk returned different data than was written. Restore this member from a snapshot, or remove it " +
   "from its cluster and add it again with an empty data directory";
 
 /** Bytes a file grows by at once; etcd's files grow alike (bbolt/db.go, `AllocSize`). */
@@ -158,7 +158,7 @@ export class Pager {
 
   #loadLarge(first: Page, id: number, overflow: number): Page {
     if (first.storedId !== id)
-      throw this.corrupt(id, `page ${id}: says it is page ${first.storedId}`);
+      throw this.corrupt(id, `page ${id}: header identifies it as page ${first.storedId}`);
     if ((id + overflow + 1) * this.pageBytes > this.#fileBytes) {
       throw this.corrupt(id, `page ${id}: ${overflow} overflow pages lie outside the file`);
     }
@@ -191,7 +191,8 @@ export class Pager {
   rawPage(id: number): Page {
     this.#readWhole(this.#header, id, 0);
     const { overflow, storedId } = this.#header;
-    if (storedId !== id) throw this.corrupt(id, `page ${id}: says it is page ${storedId}`);
+    if (storedId !== id)
+      throw this.corrupt(id, `page ${id}: header identifies it as page ${storedId}`);
     if ((id + overflow + 1) * this.pageBytes > this.#fileBytes) {
       throw this.corrupt(id, `page ${id}: ${overflow} overflow pages lie outside the file`);
     }

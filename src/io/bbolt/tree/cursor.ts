@@ -14,7 +14,8 @@ export function leafFor(pager: Pager, bucket: Bucket, key: Uint8Array): Page {
   let page = pager.page(bucket.root);
   for (let height = 0; !page.isLeaf; height++) {
     const id = page.child(childFor(page, key));
-    if (height > heightMax) throw pager.corrupt(id, `page ${id}: a tree without end`);
+    if (height > heightMax)
+      throw pager.corrupt(id, `page ${id}: the tree is too deep or has a cycle`);
     page = pager.page(id);
   }
   return page;
@@ -128,7 +129,8 @@ export class Cursor {
       const child = key !== undefined ? childFor(page, key) : toLast ? page.count - 1 : 0;
       const below = page.child(child);
       this.#at[depth++] = child;
-      if (depth > heightMax) throw this.#pager.corrupt(below, `page ${below}: a tree without end`);
+      if (depth > heightMax)
+        throw this.#pager.corrupt(below, `page ${below}: the tree is too deep or has a cycle`);
       this.#ids[depth] = below;
       page = this.#page(depth);
     }

@@ -48,7 +48,7 @@ export function* walkTree(
     row.at++;
     pages += page.overflow + 1;
     if (pages > options.pagesMax || rows.length > heightMax) {
-      throw pager.corrupt(id, `page ${id}: a tree that leads back into itself`);
+      throw pager.corrupt(id, `page ${id}: the tree has a cycle`);
     }
     if (!visit(page)) return;
     if (page.isLeaf) {
@@ -84,7 +84,7 @@ export function* pathTo(
     if (page.isLeaf) return height;
     id = page.child(key === undefined ? 0 : childFor(page, key));
   }
-  throw pager.corrupt(root, `page ${root}: a tree without end`);
+  throw pager.corrupt(root, `page ${root}: the tree is too deep or has a cycle`);
 }
 
 /** Like `pathTo`, but yields only while a page on the way is being loaded. */

@@ -76,7 +76,7 @@ function lockDescriptor(descriptor: number, mode: LockMode): boolean {
   if (addon instanceof Error) return lockByProgram(descriptor, mode, addon);
   const code = errorCodeOf(addon.lockFile(descriptor, mode === "exclusive" ? 1 : 0));
   if (code === undefined || heldCodes.has(code)) return code === undefined;
-  throw new Error(`the file system answers ${code}`);
+  throw new Error(`the file system returned ${code}`);
 }
 
 /** The lock belongs to the open file, so it stays with this process after flock(1) has exited. */
@@ -117,13 +117,13 @@ function tryOpenLocked(
     if (failure.code === "EAGAIN") return undefined;
     // Node has no name for macOS's EOPNOTSUPP.
     const isUnsupported = failure.code === "ENOTSUP" || !/^E[A-Z]+$/.test(failure.code);
-    throw isUnsupported ? cannotLock(path, `the file system answers ${failure.code}`) : failure;
+    throw isUnsupported ? cannotLock(path, `the file system returned ${failure.code}`) : failure;
   }
 }
 
 /** The error for a lock that is neither taken nor held by somebody else. */
 export function cannotLock(path: string, reason: string): DiskError {
   const error = new DiskError("flock", path, "ENOLCK");
-  error.message += ` (${reason}); refusing to go on, because a second writer would destroy the data`;
+  error.message += ` (${reason}); refusing to continue, because a second writer would destroy the data`;
   return error;
 }

@@ -65,7 +65,7 @@ test("a reader that pauses gets every line, whole and in order", async () => {
 test("a reader that falls too far behind is told how many lines it missed", async () => {
   const lines = await readLate(logging(90, staying), (line) => line.lines !== undefined);
   const notice = lines.pop()!;
-  assert.equal(notice.msg, "dropped log lines; their reader was too slow");
+  assert.equal(notice.msg, "dropped log lines because the log reader was too slow");
   assert.deepEqual(
     lines.map(({ msg }) => msg),
     numbered(90 - notice.lines!),

@@ -27,7 +27,7 @@ const zapLevels: readonly string[] = ["debug", "info", "warn", "error", "dpanic"
 
 export function nodeLog(options: LogOptions): Log {
   const put = destination(options, (lines) =>
-    write("warn", "", "dropped log lines; their reader was too slow", { lines }),
+    write("warn", "", "dropped log lines because the log reader was too slow", { lines }),
   );
   const least = zapLevels.indexOf(options.level);
   const sampler = new Sampler();

@@ -68,7 +68,7 @@ function lockDirectory(path: string): DiskLock | undefined {
   const code = errorCodeOf(handle);
   // Another user's mutex answers "access denied".
   if (code === "EEXIST" || code === "EPERM") return undefined;
-  if (code !== undefined) throw cannotLock(path, `CreateMutex answers ${code}`);
+  if (code !== undefined) throw cannotLock(path, `CreateMutex returned ${code}`);
   let isHeld = true;
   return {
     release: () => {

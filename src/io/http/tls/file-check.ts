@@ -54,7 +54,7 @@ export function unusableTlsFiles(info: TlsInfo): TlsFileProblem[] {
   }
   attempt("trusted-ca-file", () => {
     if (info.trustedCaFile !== "" && readPool(info.trustedCaFile).length === 0)
-      throw new Error(`${info.trustedCaFile} holds no certificate`);
+      throw new Error(`${info.trustedCaFile} contains no certificate`);
   });
   const reason =
     info.crlFile === "" ? undefined : new RevocationFile(info.crlFile).whyRefused([], 0);
@@ -136,7 +136,7 @@ export function refusalsByPeers(
 const notAllowed = ({ allowedCommonNames, allowedHostnames }: TlsInfo, name: string): string =>
   allowedCommonNames.length > 0
     ? `its common name is "${name}", but --peer-cert-allowed-cn is ${allowedCommonNames.join()}`
-    : `it has no name of --peer-cert-allowed-hostname=${allowedHostnames.join()}`;
+    : `none of its names matches --peer-cert-allowed-hostname=${allowedHostnames.join()}`;
 
 /** A reason becomes a metric's label, so it must stay the same from one scrape to the next. */
 export const withoutTime = (reason: string): string =>

@@ -153,5 +153,5 @@ test("a list past its limit is read to its end, and the table stays right", () =
   assert.deepEqual(pairs(decoder, after), [`big: ${"v".repeat(900)}`]);
   assert.ok(!decoder.overflowed);
   const bomb2 = encoder.encode(Array.from({ length: 18 }, () => big[0]!));
-  assert.throws(() => decoder.decode(bomb2, 0, bomb2.length), /without measure/);
+  assert.throws(() => decoder.decode(bomb2, 0, bomb2.length), /header list too large/);
 });

@@ -52,7 +52,7 @@ export class HpackDecoder {
       listBytes += field.size;
       if (listBytes <= this.#listBytesMax) fields.push(field);
       else if (listBytes <= bombFactor * this.#listBytesMax) this.overflowed = true;
-      else throw new ConnectionError(errorCode.enhanceYourCalm, "hpack: a list without measure");
+      else throw new ConnectionError(errorCode.enhanceYourCalm, "hpack: header list too large");
     }
     return fields;
   }

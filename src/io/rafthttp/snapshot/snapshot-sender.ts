@@ -55,7 +55,7 @@ class StandstillError extends Error {
   override readonly name = "StandstillError";
 
   constructor() {
-    super("nothing moved since the member is back");
+    super("the transfer has made no progress since the member reconnected");
   }
 }
 

@@ -28,7 +28,7 @@ export function serveProfileRequests(dataDirectory: string, clock: Clock, log: L
       .readFile(request, "latin1")
       .finally(() => files.rm(request, { force: true }));
     const seconds = Math.min(Math.max(Number(asked) || 1, 1), profileSecondsMax);
-    log.info("taking a processor profile", { path: answer, seconds });
+    log.info("taking a CPU profile", { path: answer, seconds });
     const { ProcessProfiler } = await import("./profiler.ts");
     await writeWhole(answer, await ProcessProfiler.processorOnce(() => clock.wallMs(), seconds));
   };
@@ -36,7 +36,7 @@ export function serveProfileRequests(dataDirectory: string, clock: Clock, log: L
     if (isBusy || !existsSync(request)) return;
     isBusy = true;
     void serve()
-      .catch((error: unknown) => log.warn("failed to take a processor profile", { error }))
+      .catch((error: unknown) => log.warn("failed to take a CPU profile", { error }))
       .finally(() => (isBusy = false));
   });
 }
@@ -60,15 +60,17 @@ export async function requestProfile(
   try {
     if (!(await comesTrue(() => !existsSync(request), delayMsMax)))
       throw new Error(
-        "no member took the request: it is down, blocked, or too old for this command",
+        "no member picked up the request: the member is down, blocked, or too old for this command",
       );
     if (!(await comesTrue(() => existsSync(answer), seconds * 1000 + delayMsMax)))
-      throw new Error("the member wrote no profile; its log may say why");
+      throw new Error("the member did not write a profile; check its log for the reason");
     // Root runs this in a folder of another user, who could put a link there.
     return await files.readFile(answer, { flag: constants.O_RDONLY | constants.O_NOFOLLOW });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-    throw new Error("another command has taken the profile; run one at a time", { cause: error });
+    throw new Error("another command has collected the profile; run only one command at a time", {
+      cause: error,
+    });
   } finally {
     for (const path of [request, answer]) await files.rm(path, { force: true });
   }

@@ -120,7 +120,7 @@ class Discovery {
         return result;
       } catch (error) {
         if (error instanceof DiscoveryError) throw error;
-        this.#options.log.warn(`${step}: the discovery service gave no answer`, { error });
+        this.#options.log.warn(`${step}: the discovery service did not respond`, { error });
         await this.#pause(step);
       }
     }

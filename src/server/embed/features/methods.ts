@@ -58,7 +58,10 @@ async function openAudit(
     const file = new AuditFile(config.audit, { ...host, log });
     const audit = new AuditLog(member, file);
     member.leases.observeExpiries((id) => audit.expiring(id));
-    const dropped = counter("quorate_audit_dropped_lines_total", "Lines the audit log has lost.");
+    const dropped = counter(
+      "quorate_audit_dropped_lines_total",
+      "Number of audit log lines that were dropped.",
+    );
     metrics.registry.addValue(dropped, () => file.dropped);
     return { wrap: (path, handler) => audit.wrap(path, handler), close: () => file.close() };
   } catch (error) {

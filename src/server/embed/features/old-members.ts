@@ -13,7 +13,7 @@ export function warnOfOldMembers(member: EtcdMember, ask: AskPeer | undefined): 
       const { differences, safePatch } = mixedRiskOf(versions.running, { hasAuth });
       if (differences.length === 0) return;
       const stopped = "stop all members, and start all of them as Quorate";
-      log.warn("a member runs an older etcd, and some requests would make its data differ", {
+      log.warn("a member is running an older etcd, and some requests would make its data diverge", {
         "remote-member-name": peer.name,
         "remote-member-version": versions.running,
         requests: differences.map(({ request }) => request),

@@ -36,7 +36,7 @@ export function readRootPassword(
 /** @throws when bcrypt could not take it. `source` is the file or variable that holds it. */
 export function checkedPassword(password: string, source: string): string {
   if (password === "" || password.includes("\n") || Buffer.byteLength(password) > passwordBytesMax)
-    throw new Error(`${source} must hold one line of 1 to ${passwordBytesMax} bytes`);
+    throw new Error(`${source} must contain one line of 1 to ${passwordBytesMax} bytes`);
   return password;
 }
 
@@ -70,9 +70,9 @@ export function enableAuth(
 function warnUnlessRoots({ authenticator, log }: EtcdMember, password: string): void {
   authenticator.hasPassword(root, password, (matches) => {
     if (matches !== false) return;
-    log.warn("root's password is not that of --quorate-root-password-file", {
+    log.warn("the root password does not match --quorate-root-password-file", {
       advice:
-        "the file counts only while auth is off; change the password with etcdctl user passwd root",
+        "the file is used only while authentication is off; change the password with etcdctl user passwd root",
     });
   });
 }

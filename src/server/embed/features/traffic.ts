@@ -48,7 +48,7 @@ export async function openTraffic(
   const file = deps.config.limitsFile === "" ? undefined : await followLimits(deps, traffic);
   const rejected = gauge(
     "quorate_limits_file_rejected",
-    "1 while the limits file cannot be used. The member would not start with it.",
+    "1 if the limits file is invalid or unreadable, which would prevent a restart.",
   );
   deps.metrics.registry.addValue(rejected, () => file?.isRejected() === true);
   const stopTicks = member.loop.ticker.every(trafficTickMs, () => traffic.tick());
@@ -63,10 +63,10 @@ export async function openTraffic(
 }
 
 function addMemoryMetrics({ registry }: ServerMetrics, account: ByteAccount): void {
-  const held = gauge("quorate_request_memory_bytes", "Memory that clients' calls hold.");
+  const held = gauge("quorate_request_memory_bytes", "Memory used by client requests in progress.");
   const resets = counter(
     "quorate_request_memory_resets_total",
-    "Stalled calls that were reset to free memory.",
+    "Stalled requests that were reset to free memory.",
   );
   registry.addValue(held, () => account.bytes + account.cachedBytes);
   registry.addValue(resets, () => account.evictedCalls);
@@ -77,18 +77,26 @@ function addMetrics(
   traffic: TrafficAccounts,
   member: EtcdMember,
 ): void {
-  const overloaded = gauge("quorate_traffic_overloaded", "Whether clients overload this member.");
-  const waits = counter("quorate_traffic_wait_seconds_total", "Time that calls waited their turn.");
+  const overloaded = gauge(
+    "quorate_traffic_overloaded",
+    "Whether clients are overloading this member.",
+  );
+  const waits = counter(
+    "quorate_traffic_wait_seconds_total",
+    "Total time that requests spent queued.",
+  );
   registry.addValue(overloaded, () => traffic.isOverloaded);
   registry.addValue(waits, () => traffic.waitMs / 1000);
   const rates: Record<string, [help: string, amount: (row: TrafficRow) => number]> = {
     calls_per_second: ["Calls", (row) => row.calls],
     bytes_per_second: ["Bytes received and sent", (row) => row.receivedBytes + row.sentBytes],
-    cpu_cores: ["Estimated processor time", (row) => row.cpuUs / 1e6],
+    cpu_cores: ["Estimated CPU time", (row) => row.cpuUs / 1e6],
   };
   for (const [unit, [help, amount]] of Object.entries(rates)) {
     const name = `quorate_traffic_client_${unit}`;
-    const family = gauge(name, `${help} of the heaviest clients.`, { labels: ["client"] });
+    const family = gauge(name, `${help} per second, for each of the heaviest clients.`, {
+      labels: ["client"],
+    });
     registry.addSamples(family, () => {
       // Anybody may read metrics, and only root may see who calls.
       const rows = member.auth.isEnabled ? [] : traffic.rows(["client"]);
@@ -125,7 +133,7 @@ async function followLimits(
     const counts = { prefixes: limits.prefixes.length, users: limits.callsPerSecond.size };
     log.info("applied limits", { path, ...counts });
     for (const { prefix } of limits.prefixes.filter((one) => one.prefix.endsWith("*"))) {
-      log.warn("a prefix in the limits file ends in *, which is no wildcard", { path, prefix });
+      log.warn("a prefix in the limits file ends in *, which is not a wildcard", { path, prefix });
     }
   };
   try {

@@ -65,7 +65,7 @@ export async function awaitCluster(
   checkRestoredLog(config, run.host.disk);
   if (!autopilot.open()) {
     run.restart();
-    throw new Error("the member starts again on its emptied data directory");
+    throw new Error("the member is restarting with an empty data directory");
   }
   await prepareRepair(run, listening, dialer).catch((error: unknown) => {
     if (error instanceof RemovedError) autopilot.leave("it was removed while it was damaged");

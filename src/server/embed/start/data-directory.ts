@@ -79,7 +79,7 @@ function findBitnamiMember(disk: Disk): Observed<FileStat> {
 
 /** Logs the unused directory, and adds it to the settings, where the doctor finds it. */
 function withUnusedDirectory(config: Config, unused: string, log: Log): Config {
-  log.warn("two directories hold a member; set data-dir to choose one", {
+  log.warn("two directories contain member data; set data-dir to choose one", {
     "data-dir": config.dataDirectory,
     "unused-data-dir": unused,
   });
@@ -94,7 +94,9 @@ export function logDirectory(directory: string, disk: Disk, log: Log): void {
     log.warn("found invalid file under data directory", { filename, "data-dir": directory });
   }
   if (names.includes("proxy")) {
-    throw new Error(`${join(directory, "proxy")} is of etcd's v2 proxy, which 3.6 has removed`);
+    throw new Error(
+      `${join(directory, "proxy")} belongs to the v2 proxy, which was removed in etcd 3.6`,
+    );
   }
   const isMember = names.includes("member");
   const fields = { "data-dir": directory, "dir-type": isMember ? "member" : "empty" };

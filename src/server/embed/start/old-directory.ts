@@ -41,7 +41,7 @@ export async function checkOldDirectory(
       const causes = refusals.map(({ cause }) => cause).join(", and ");
       const remedies = [...new Set(refusals.map(({ remedy }) => remedy))].join("; ");
       throw new Error(
-        `cannot use ${dataDirectory}: ${causes}. Nothing was changed. To go on, ${remedies}`,
+        `cannot use ${dataDirectory}: ${causes}. Nothing was changed. To continue, ${remedies}`,
       );
     }
     const { v2Keys, v2Writes } = report;

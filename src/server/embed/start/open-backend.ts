@@ -179,7 +179,8 @@ async function whenUnlocked<Opened>(open: () => Opened, path: string, log: Log):
     } catch (error) {
       if (!isDiskError(error, "EWOULDBLOCK")) throw error;
     }
-    if (waitedMs === 0) log.warn("another process uses the data; waiting for the lock", { path });
+    if (waitedMs === 0)
+      log.warn("another process is using the data; waiting for the lock", { path });
     if (waitedMs === lockWarningMs) {
       log.info("db file is flocked by another process, or taking too long", { path });
     }

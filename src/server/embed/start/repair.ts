@@ -20,7 +20,7 @@ import type { Intercept } from "../listen/serving.ts";
 
 const noSnapshots = {
   receiveDatabase: (): never => {
-    throw new Error("a member that does not listen receives no database");
+    throw new Error("cannot receive a database because this member is not listening");
   },
 };
 

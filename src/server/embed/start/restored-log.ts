@@ -50,8 +50,8 @@ export function checkRestoredLog(config: Config, disk: Disk): void {
   const inside = join(dataDirectory, "member/wal");
   const remedy =
     inside !== walDirectory && walExists(disk, inside)
-      ? `Its own log is in ${inside}: move that to ${walDirectory}, in place of what is there`
-      : `Start with the --wal-dir of the restore, or move both directories aside and restore again with --wal-dir ${walDirectory}`;
+      ? `The matching log is in ${inside}: move it to ${walDirectory}, replacing what is there`
+      : `Start with the --wal-dir that was used for the restore, or move both directories aside and restore again with --wal-dir ${walDirectory}`;
   throw new Error(`the database in ${dataDirectory} ${problem}. Nothing was changed. ${remedy}`);
 }
 
@@ -82,7 +82,7 @@ function problemOf(files: MemberFiles): string | undefined {
   const hasOtherLog =
     unused !== undefined && unused.clusterId !== owner.clusterId && ids.includes(unused.id);
   if (!isJustRestored && (!hasOtherLog || removedIds.includes(owner.id))) return undefined;
-  return `${foreign}, which is of member ${id64Hex(owner.id)} in cluster ${id64Hex(owner.clusterId)}`;
+  return `${foreign}, which belongs to member ${id64Hex(owner.id)} in cluster ${id64Hex(owner.clusterId)}`;
 }
 
 function readDatabase(disk: Disk, path: string): Database {

@@ -46,8 +46,8 @@ export function readRootLogin(config: Config, disk: Disk, log: Log): RootLogin {
           disk.syncDirectoryNow(folder);
         } else if (!member.auth.isEnabled) {
           log.warn(
-            `${name} counts only at the first start, so auth stays off and anybody can read and ` +
-              "write; --quorate-root-password-file enables it",
+            `${name} applies only at the first start, so authentication remains off and anyone can read and ` +
+              "write; use --quorate-root-password-file to enable authentication",
           );
         }
         ready();

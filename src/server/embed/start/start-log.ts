@@ -29,9 +29,9 @@ export function logStarting(config: Config, log: Log, disk: Disk): void {
     });
   }
   const reason = whyInternalsAreOff();
-  if (reason !== "") log.info("not using Node's internals, which costs some speed", { reason });
+  if (reason !== "") log.info("not using Node's internals, which reduces performance", { reason });
   if (config.memoryMlock) {
-    log.warn("--memory-mlock locks nothing in memory here; keep this process from being swapped", {
+    log.warn("--memory-mlock has no effect in Quorate; disable swap for this process instead", {
       systemd: "MemorySwapMax=0",
       cgroup: "memory.swap.max",
     });

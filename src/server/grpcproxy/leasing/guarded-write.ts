@@ -63,7 +63,8 @@ export async function guardedWrite(
         if (key.markerRevision > 0) keys.update(key, rangeAt(answer, index + 1));
       }
       const response = answer.responses[0]?.response;
-      if (response === undefined) throw new proto.MalformedError("the write's answer is missing");
+      if (response === undefined)
+        throw new proto.MalformedError("the response to the write is missing");
       response.value.header = answer.header;
       return response;
     }

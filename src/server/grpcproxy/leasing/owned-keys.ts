@@ -289,7 +289,7 @@ export class LeasingSession {
         if (isRefusal(error)) this.suspend();
         else pauseMs = sessionRetryMs;
         if (error.message !== lastError)
-          this.#log.warn("failed to keep the leasing session", { error });
+          this.#log.warn("failed to keep the leasing session alive", { error });
         lastError = error.message;
       }
       await sleep(this.#clock, pauseMs);

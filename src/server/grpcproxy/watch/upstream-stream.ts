@@ -185,7 +185,7 @@ export class UpstreamStream {
     batch.add(response);
     watcher.fragments = response.fragment ? batch : undefined;
     if (batch.bytes > batchBytesMax) {
-      const message = `the fragments of a watch response have more than ${batchBytesMax} bytes`;
+      const message = `the fragments of a watch response exceed ${batchBytesMax} bytes`;
       return this.#lose({ code: Code.ResourceExhausted, message });
     }
     if (response.fragment) return;

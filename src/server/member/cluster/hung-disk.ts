@@ -40,7 +40,7 @@ export class HungDisk {
     const voters = [...progress].filter(([id, { isLearner }]) => id !== memberId && !isLearner);
     const [successor] = voters.toSorted(([, one], [, other]) => other.match - one.match)[0] ?? [];
     if (successor === undefined) return;
-    log.warn("the disk of the write-ahead log hangs; handing leadership over");
+    log.warn("the write-ahead log's disk is not responding; transferring leadership");
     leadership.move(successor, (error) => {
       if (error !== undefined) log.warn("leadership transfer failed", { error });
     });

@@ -80,7 +80,9 @@ export class Peers implements RaftPort {
     if (!this.#sharesHistory(message.from)) {
       const sender = id64Hex(message.from);
       return settled(
-        new Error(`member ${sender} is not known to share the history of this forced member`),
+        new Error(
+          `member ${sender} is not known to share the history of this member, which was started with --force-new-cluster`,
+        ),
       );
     }
     const loop = this.#deps.loop();

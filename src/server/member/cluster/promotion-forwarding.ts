@@ -52,7 +52,7 @@ export class PromotionForwarding {
     const named = leader === undefined ? "" : `, ${leader.name} at ${leader.clientUrls.join(",")}`;
     return new EtcdError(
       Code.FailedPrecondition,
-      "quorate: a follower cannot pass on the user of a certificate: " +
+      "quorate: a follower cannot forward a request that is authenticated by a certificate: " +
         `log in with a password, or send this promotion to the leader${named}`,
     );
   }

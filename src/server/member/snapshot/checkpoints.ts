@@ -45,7 +45,7 @@ export class Checkpoints {
     this.#lastCompacted = deps.store.compactedRevision;
     this.#lastMs = deps.clock.nowMs();
     if (this.#lastRevision === 0) return;
-    deps.log.debug("the index begins at a checkpoint", { revision: this.#lastRevision });
+    deps.log.debug("loaded the index from a checkpoint", { revision: this.#lastRevision });
   }
 
   /** Writes a last checkpoint synchronously, if the existing one is outdated. */

@@ -53,8 +53,8 @@ export function checkLogReaches(
   if (members.some((member) => member.id !== id && !member.isLearner)) return;
   throw new DamageError(
     "log",
-    `the database is ahead of the log: it holds all up to entry ${consistentIndex}, ` +
-      `the log ends at ${logIndex}. Restore the matching log, or start over from the ` +
+    `the database is ahead of the log: it contains everything up to entry ${consistentIndex}, ` +
+      `but the log ends at ${logIndex}. Restore the matching log, or start over from the ` +
       "database with `etcdutl snapshot restore --skip-hash-check`",
   );
 }

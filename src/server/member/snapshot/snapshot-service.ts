@@ -99,8 +99,8 @@ export class SnapshotService {
     const key = old?.keys[0];
     if (key === undefined || this.#deps.options.discardsV2Data === true) return undefined;
     return new Error(
-      `the leader's snapshot holds v2 keys, such as ${JSON.stringify(key)}, which only etcd 3.5 and older ` +
-        "keep. Start the old etcd again, or give them up with --quorate-discard-v2-data",
+      `the leader's snapshot contains v2 keys, such as ${JSON.stringify(key)}, which only etcd 3.5 and older ` +
+        "support. Start the old etcd again, or discard the keys with --quorate-discard-v2-data",
     );
   }
 
@@ -108,7 +108,7 @@ export class SnapshotService {
   install(snapshot: Snapshot, restore: (backend: BackendHost, prepared?: Prepared) => void): void {
     const index = snapshotIndex(snapshot);
     const { installDatabase, failpoint, log } = this.#deps;
-    if (installDatabase === undefined) throw new Error("this member takes no snapshots");
+    if (installDatabase === undefined) throw new Error("this member does not accept snapshots");
     failpoint?.("applyBeforeOpenSnapshot");
     const backend = installDatabase(index);
     failpoint?.("applyAfterOpenSnapshot");

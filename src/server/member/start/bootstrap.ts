@@ -151,8 +151,11 @@ const foundersOf = (members: readonly Member[]): Peer[] =>
 function restart(options: BootstrapOptions, walOptions: WalOptions): Booted {
   const base = newestSnapshotEntry(walOptions);
   if (base === undefined) {
-    const why = "a restore into it was not finished, or its files are damaged";
-    throw new DamageError("log", `the log in ${options.walDirectory} has no beginning: ${why}`);
+    const why = "a restore into this directory did not finish, or its files are damaged";
+    throw new DamageError(
+      "log",
+      `the beginning of the log in ${options.walDirectory} is missing: ${why}`,
+    );
   }
   const consistentIndex = options.recoverDatabase?.(base.index) ?? 0;
   const { wal, content } = openOrRepairWal(walOptions, {

@@ -17,6 +17,6 @@ test("a learner is refused in words, unless its promotion was committed", () => 
       { hardState: { term: 1, vote: 0n, commit }, entries: [promotion] },
       0,
     );
-  assert.throws(() => force(5), /needs a voter, and this member is a learner/);
+  assert.throws(() => force(5), /needs a voter, but this member is a learner/);
   assert.equal(force(6).added.length, 1);
 });

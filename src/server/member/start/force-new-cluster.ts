@@ -34,8 +34,8 @@ export function forceNewCluster(
   // Go's etcd writes the removals and then panics at every start, because no voter is left.
   if (ids.get(self) === "learner")
     throw new Error(
-      "--force-new-cluster needs a voter, and this member is a learner. Use a voter's data directory, or " +
-        "make a new one with: etcdutl snapshot restore DATA-DIR/member/snap/db --skip-hash-check",
+      "--force-new-cluster needs a voter, but this member is a learner. Use a voter's data directory, or " +
+        "create a new one with: etcdutl snapshot restore DATA-DIR/member/snap/db --skip-hash-check",
     );
   const added: Entry[] = [];
   const append = (change: Uint8Array): void => {

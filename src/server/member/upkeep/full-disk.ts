@@ -59,7 +59,9 @@ export class FullDiskPolicy {
     const rank = cluster.members().filter(({ id }) => id < memberId).length;
     if (nowMs - this.#fullSinceMs < exitDelayMs + rank * rankDelayMs) return;
     if (!this.#othersAreEnough(nowMs)) return;
-    this.#host.fail(new Error("no space left on device; the other members go on without this one"));
+    this.#host.fail(
+      new Error("no space left on device; the other members continue without this one"),
+    );
   }
 
   #isFull(): boolean {

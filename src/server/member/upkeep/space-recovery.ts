@@ -85,7 +85,7 @@ class SpaceRecovery {
   /** Members that do this at the same time ask for the same revision, and all but one are refused. */
   #compact(revision: number): void {
     const { loop, log, auth } = this.#member;
-    log.warn("forgetting history to end NOSPACE", { "compact-revision": revision });
+    log.warn("compacting history to clear the NOSPACE alarm", { "compact-revision": revision });
     this.#isBusy = true;
     const request = encodeCompactionRequest(makeCompactionRequest({ revision }));
     loop.propose("upkeep", "compaction", request, () => (this.#isBusy = false), auth.rootInfo());

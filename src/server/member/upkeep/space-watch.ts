@@ -33,7 +33,7 @@ export function watchSpace(member: Watched): Cancel {
     const mayClear = alarms.list(alarm).some(isOwn) && !member.isOverQuota(margin);
     polls = mayClear ? polls + 1 : 0;
     if (polls < pollsNeeded || isAsking) return;
-    log.info("space is back; disarming the NOSPACE alarm of this member");
+    log.info("space is available again; disarming the NOSPACE alarm of this member");
     isAsking = true;
     polls = 0;
     loop.propose("upkeep", "alarm", encodeAlarmRequest(request), () => {

@@ -66,7 +66,7 @@ export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth">
 
 function checkName(name: string): void {
   if (encodeUtf8(name).length <= nameBytesMax) return;
-  const text = `quorate: the name of a user or role has at most ${nameBytesMax} bytes`;
+  const text = `quorate: a user or role name must be at most ${nameBytesMax} bytes`;
   throw new EtcdError(Code.InvalidArgument, text);
 }
 

@@ -85,7 +85,7 @@ function runDefragment(
       cancelCheck = member.clock.after(pauseCheckMs, checkPause);
       return;
     }
-    member.log.info("defragmentation moves no pages while a snapshot is being read");
+    member.log.info("defragmentation cannot move pages while a snapshot is being read");
     // The reader may stall for any time, and must not keep clients away from this member.
     health?.setServing(true);
   };
