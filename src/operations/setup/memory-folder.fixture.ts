@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { decodeUtf8, encodeUtf8, type Observed } from "../../base/index.ts";
 import type { Decision } from "../machine/index.ts";
-import type { CertificateFacts, FileFacts } from "./file-facts.ts";
+import { backdatedMs, type CertificateFacts, type FileFacts } from "./file-facts.ts";
 import { dayMs } from "./folder/certificates.ts";
 import type { FolderFacts, FolderStep, Identity, Responses, Survey } from "./folder/draft.ts";
 import { planAdoption } from "./folder/folder-history.ts";
@@ -44,7 +44,7 @@ function describeCertificate(pem: string): CertificateFacts & Pick<Fields, "sign
     hasOtherNames: false,
     issuerName: "",
     isAuthority: signer === pem,
-    notBeforeMs: issuedMs,
+    notBeforeMs: issuedMs - backdatedMs,
     notAfterMs: issuedMs + days * dayMs,
     flaw: undefined,
   };

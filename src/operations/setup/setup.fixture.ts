@@ -87,6 +87,7 @@ export class TestSetup {
 
   /** Returns the notes. */
   run(command: FolderCommand, folder = this.folder): string {
+    this.time.nowMs += 60_000;
     return succeeds(folder.run(command)).notes.join("\n");
   }
 
@@ -123,6 +124,12 @@ export class TestSetup {
         `${name}.setup`,
         JSON.stringify({ ...folder.machineFile(name), origin: undefined }),
       );
+    }
+    this.downgradeRecords();
+  }
+
+  downgradeRecords(): void {
+    for (const name of names) {
       const { settings, digests, writtenMs } = this[name].record!;
       this[name].record = { settings, digests, writtenMs };
     }

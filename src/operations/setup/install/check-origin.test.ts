@@ -27,7 +27,7 @@ for (const isOld of [false, true]) {
 
   test(`a renewal installs the pending changes of a folder ${version}`, () => {
     const setup = new TestSetup();
-    setup.rollOut(isOld ? set("log-level", "debug") : set(age, "30d"));
+    if (!isOld) setup.rollOut(set(age, "30d"));
     setup.run(rotate("trust"));
     setup.run(set(age, "60d"));
     setup.run(set(age, "90d"));
@@ -55,6 +55,56 @@ test("a copy cannot bring back a setting that was later undone", () => {
   setup.rollOut(set(age, "7d"));
   setup.run(renewAll, from);
   refuses(setup.install({ from }), /is 7d on this machine, and 1d/);
+});
+
+for (const [what, change, reset, difference] of [
+  ["a setting", set(age, "1d"), set(age, "7d"), /cannot tell[^]*is 7d on this machine, and 1d/],
+  [
+    "an S3 key",
+    initCommand({ credentials: "second" }),
+    initCommand({ credentials: "first" }),
+    /cannot tell[^]*s3.credentials has different contents/,
+  ],
+] as const)
+  for (const folder of ["with an uninstalled file of 0.5.0", "with a history"])
+    test(`a copy ${folder} cannot bring back ${what} that an install of 0.5.0 has reset`, () => {
+      const setup = new TestSetup();
+      setup.rollOut(change);
+      const from = setup.folder.copy();
+      setup.rollOut(reset);
+      setup.run(renewAll, from);
+      if (folder === "with a history") setup.downgradeRecords();
+      else setup.downgrade(from);
+      setup.run(renewAll, from);
+      refuses(setup.install({ from }), difference);
+    });
+
+test("the current folder installs its changes after any installs of 0.5.0", () => {
+  for (const downgrade of ["downgrade", "downgradeRecords"] as const) {
+    const setup = new TestSetup();
+    setup.rollOut(set(age, "1d"), set(age, "7d"), renewAll);
+    setup[downgrade]();
+    setup.run(set(age, "60d"));
+    setup.rollOut(set(age, "90d"));
+    assert.equal(ageOf(setup), "90d");
+  }
+});
+
+test("a later pending change of 0.5.0 installs, and needs --allow-older only once its file is rewritten", () => {
+  const setup = new TestSetup();
+  setup.rollOut(set("log-level", "debug"));
+  setup.run(set(age, "90d"));
+  setup.downgrade();
+  setup.run(initCommand());
+  assert.ok(restarts(setup.install({ on: "m2" })));
+  setup.run(renewAll);
+  succeeds(setup.install({ on: "m2" }));
+  refuses(
+    setup.install(),
+    /90d in the file\nIf you want every one of these changes, add --allow-older/,
+  );
+  succeeds(setup.install({ allowsOlder: true }));
+  assert.equal(ageOf(setup), "90d");
 });
 
 test("a copy is usable again once it has the machine's settings", () => {

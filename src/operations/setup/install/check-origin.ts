@@ -3,13 +3,23 @@ import { redactValue } from "../../../io/host/index.ts";
 import { whyNotValidFor } from "../../../io/x509/index.ts";
 import { refuse } from "../../machine/index.ts";
 import { onWorkstation, refuseWith } from "../deciding.ts";
-import { commonNamesOf, type FileFacts } from "../file-facts.ts";
+import { backdatedMs, commonNamesOf, type FileFacts } from "../file-facts.ts";
 import { isVersioned } from "../file-kinds.ts";
-import { descends, digestOf, hasVersion, settingsDigest, settingsItem } from "../history.ts";
+import {
+  descends,
+  digestOf,
+  hasVersion,
+  settingsDigest,
+  settingsItem,
+  type Version,
+} from "../history.ts";
 import { variablesIn } from "../member-list.ts";
 import { urlsIn } from "./check-certificates.ts";
 import type { Placed, Slot } from "./facts.ts";
 import { type Context, linesOf } from "./place-files.ts";
+
+/** A certificate's time is rounded down to a second, and the machine files are written just after it. */
+const commandMsMax = 3000;
 
 /** One line for each setting or file in which the machine file differs without being based on the machine's. */
 export function divergences({ file, plan, slots }: Context): string[] {
@@ -18,19 +28,20 @@ export function divergences({ file, plan, slots }: Context): string[] {
   const { versions } = file.origin.history;
   const item = settingsItem(file.name);
   // A folder of version 0.5.0 may have pending changes, but it only knows its first state and its last.
-  // Such a change is accepted if the machine has the first value, although it may have returned to it.
   const hasGap =
     last.origin === undefined &&
     versions.some((one) => one.isImported && item in one.digests && one.atMs > last.writtenMs);
+  // The first value alone proves nothing, because another copy may have reset the machine to it.
+  const isPending = hasGap && wasWrittenWithCa(last.writtenMs, slots);
   const installed = variablesIn(last.settings);
-  const seen = last.origin?.history.versions ?? [];
+  const seen = last.origin?.history.versions ?? versionsBefore(plan, versions);
   const isBasedOn = (name: string, ...digests: string[]): boolean =>
     descends(name, versions, { versions: seen, digests });
   const machine = variablesIn(own);
   const lines = olderSigners(slots);
   if (!isBasedOn(item, settingsDigest(installed), settingsDigest(machine))) {
     for (const [name, value] of Object.entries({ ...plan.changes, ...plan.left })) {
-      if (hasGap && installed[name] === variablesIn(file.original.settings)[name]) continue;
+      if (isPending && installed[name] === variablesIn(file.original.settings)[name]) continue;
       const shown = (text: string | undefined): string =>
         text === undefined ? "not set" : String(redactValue(name, text));
       lines.push(
@@ -41,12 +52,30 @@ export function divergences({ file, plan, slots }: Context): string[] {
   for (const slot of slots.filter(isVersioned)) {
     if (slot.own === undefined || slot.given === undefined || slot.installed === undefined)
       continue;
-    if (hasGap && slot.installed === file.original.digests[slot.name]) continue;
+    if (isPending && slot.installed === file.original.digests[slot.name]) continue;
     if (hasGap && slot.kind === "authorities" && continuesRotation(slot, file)) continue;
     if (!isBasedOn(slot.name, slot.installed, digestOf(slot.own.text)))
       lines.push(fileDifference(slot));
   }
   return [...new Set(lines)];
+}
+
+/** Every copy of the folder that knows a CA is based on the files of the command that created that CA. */
+function wasWrittenWithCa(writtenMs: number, slots: readonly Slot[]): boolean {
+  const authorities = slots.find(({ kind }) => kind === "authorities")?.given?.certificates ?? [];
+  return authorities.some(({ notBeforeMs }) => {
+    const elapsedMs = writtenMs - (notBeforeMs + backdatedMs);
+    return elapsedMs >= 0 && elapsedMs <= commandMsMax;
+  });
+}
+
+/**
+ * A record of 0.5.0 has only the date of the installed file, so the folder must have matched the machine at
+ * that date or later. The date says nothing about changes that are still left to the operator.
+ */
+function versionsBefore({ last, left }: Context["plan"], versions: readonly Version[]): Version[] {
+  if (Object.keys(left).length > 0) return [];
+  return versions.filter(({ atMs }) => atMs <= last!.writtenMs);
 }
 
 /** Whether the file only appends CAs to those of the machine, or retires some of them. */
@@ -136,15 +165,27 @@ export function checkOrigin(
   const newer = newerThanFile(context);
   const override =
     "To install this file anyway, and undo the machine's later changes, add --allow-older.";
+  const shown = differences.map((line) => `  ${line}`);
+  const rebuild = [
+    `Or rebuild the folder: copy /etc/etcd of ${name} into a new directory, add ca.key, and run quorate init there.`,
+    'See "Rebuild a lost or outdated folder" in docs/production.md.',
+  ];
+  if (differences.length > 0 && newer === undefined && context.plan.last?.origin === undefined)
+    refuse(
+      "cannot tell whether this file has pending changes or comes from an outdated setup folder, because the last install recorded no history. Nothing was changed.",
+      ...shown,
+      "If you want every one of these changes, add --allow-older.",
+      "Otherwise repeat your change in the folder that was used for the last install, and install its file.",
+      ...rebuild,
+    );
   if (differences.length > 0)
     refuse(
       newer === undefined
         ? "this file comes from a setup folder that has diverged from this machine. Nothing was changed."
         : `this file is older than ${newer}. Nothing was changed.`,
-      ...differences.map((line) => `  ${line}`),
+      ...shown,
       "Repeat your change in the folder that was used for the last install, and install its file.",
-      `Or rebuild the folder: copy /etc/etcd of ${name} into a new directory, add ca.key, and run quorate init there.`,
-      'See "Rebuild a lost or outdated folder" in docs/production.md.',
+      ...rebuild,
       override,
     );
   if (newer !== undefined)
