@@ -19,6 +19,10 @@ export const newCa: Drills = {
           !isOk && output.startsWith("Error: m3 does not") && !/^m\d /m.test(output),
           output,
         );
+        assert.doesNotMatch(await site.doctor(/^certificates /m), /retired CA/);
+      } else {
+        const report = await site.doctor(/^warning: m3.* still trusts the retired CA etcd-ca/m);
+        assert.doesNotMatch(report, /m[12].* still trusts the retired/);
       }
       await site.update(m3);
       await site.renewWriter();

@@ -37,6 +37,7 @@ export {
   refusalsByPeers,
   tlsFileEnds,
   type TlsFileProblem,
+  trustedFingerprints,
   unusableTlsFiles,
 } from "./tls/file-check.ts";
 export { PeerFailures } from "./tls/peer-failures.ts";

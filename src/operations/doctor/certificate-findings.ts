@@ -8,6 +8,7 @@ import { urlOf } from "../metrics/index.ts";
 import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
 import type { MemberMetrics } from "./pages.ts";
 import { endFindings, type FileFindings, reportsFiles } from "./restart-findings.ts";
+import { retiredCaFindings } from "./retired-ca-findings.ts";
 
 export async function checkCertificates(
   members: readonly SeenMember[],
@@ -43,6 +44,11 @@ export async function checkCertificates(
     detail: [...own, ...(dated.length === 0 ? [] : [`expiry of ${dated.join(", ")}`])].join("; "),
     findings: [
       ...reported.certificates,
+      ...retiredCaFindings(
+        members.map(({ member }) => nameOf(member)),
+        pages,
+        tls?.cacert ?? "",
+      ),
       ...visited.flatMap((url, at) => servedFindings(url, served[at]!)),
       ...ownFindings(tls?.cert ?? "", tls?.cacert ?? "", served),
       ...(read.length === 0 ? [] : [unchecked(what, advice, "note")]),

@@ -14,6 +14,8 @@ export interface FileProblem {
 /** The files that a start reads, as they are now. */
 export interface StartFiles {
   problems(): readonly FileProblem[];
+  /** The fingerprints of the trusted CAs. */
+  authorities(): readonly string[];
   ends(): readonly { readonly flag: string; readonly endMs: number }[];
 }
 
@@ -41,6 +43,14 @@ export function addRestartMetrics(
       { labels: ["flag"] },
     ),
     () => files.ends().map(({ flag, endMs }) => ({ labels: [flag], value: endMs / 1000 })),
+  );
+  registry.addSamples(
+    gauge(
+      "quorate_tls_trusted_ca_info",
+      "1 for each CA that the member trusts for clients or peers.",
+      { labels: ["sha256"] },
+    ),
+    () => files.authorities().map((fingerprint) => ({ labels: [fingerprint], value: 1 })),
   );
   const failed = "Handshakes with peers in which either side refused a certificate.";
   registry.addValue(counter("quorate_tls_peer_failures_total", failed), () => failures.count);

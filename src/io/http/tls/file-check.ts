@@ -61,21 +61,29 @@ export function unusableTlsFiles(info: TlsInfo): TlsFileProblem[] {
   return reason === undefined ? problems : [...problems, { file: "crl-file", reason }];
 }
 
+function readableIn(path: string): CertificatePool {
+  try {
+    return new CertificatePool(path === "" ? [] : readValidCertificates(path));
+  } catch {
+    // `unusableTlsFiles` reports it.
+    return new CertificatePool([]);
+  }
+}
+
+/** The SHA-256 fingerprints of the CAs that any of these settings trust. */
+export function trustedFingerprints(...infos: TlsInfo[]): string[] {
+  const paths = new Set(infos.map(({ trustedCaFile }) => trustedCaFile));
+  const authorities = [...paths].flatMap((path) => readableIn(path).certificates);
+  return [...new Set(authorities.map(({ x509 }) => x509.fingerprint256))];
+}
+
 /** When each readable file expires. A chain expires at the earliest expiry date of its certificates. */
 export function tlsFileEnds(info: TlsInfo, nowMs = Date.now()): { file: TlsFile; endMs: number }[] {
-  const read = (path: string): CertificatePool => {
-    try {
-      return new CertificatePool(path === "" ? [] : readValidCertificates(path));
-    } catch {
-      // `unusableTlsFiles` reports it.
-      return new CertificatePool([]);
-    }
-  };
   const chains = pairsOf(info)
-    .map(({ file, cert }) => ({ file, chain: read(cert).certificates }))
+    .map(({ file, cert }) => ({ file, chain: readableIn(cert).certificates }))
     .filter(({ chain }) => chain.length > 0);
   const ends = chains.map(({ file, chain }) => ({ file, endMs: Math.min(...endsOf(chain)) }));
-  const pool = read(info.trustedCaFile);
+  const pool = readableIn(info.trustedCaFile);
   if (pool.certificates.length === 0) return ends;
   const inUse = chains.flatMap(({ chain }) => pool.trustEndMs(chain) ?? []);
   const endMs = inUse.length > 0 ? Math.min(...inUse) : nextEndMs(pool, nowMs);

@@ -11,7 +11,7 @@ import {
   isSignedBy,
   pemOf,
 } from "../file-facts.ts";
-import { membersOf, urlsOf } from "../member-list.ts";
+import { urlsOf } from "../member-list.ts";
 import {
   authoritiesOf,
   isGenerated,
@@ -79,9 +79,7 @@ export function rotateCa(folder: Draft, rotation: Rotation, responses: Responses
   folder.notes.push(...afterwards[step]);
   const following = rotationSteps[rotationSteps.indexOf(step) + 1];
   if (following !== undefined) folder.advice.push(onWorkstation("certs", "rotate-ca", following));
-  else
-    for (const name of membersOf(folder.variables).keys())
-      folder.advice.push(onMachine(name, "quorate", "certs", "show", "--folder", "/etc/etcd"));
+  else folder.advice.push(onWorkstation("doctor"));
 }
 
 function isDone(folder: Draft, step: Step): boolean {
@@ -127,8 +125,8 @@ const afterwards: Record<Step, string[]> = {
   ],
   finish: [
     "Give the new ca.crt to every client, so that they stop trusting the old CA too.",
-    "This command has not checked which CAs the machines trust. Each trusts the old CA until its new file is installed.",
-    "Afterwards, check as root that no machine still lists the old CA:",
+    "Each machine trusts the old CA until its new file is installed.",
+    "Afterwards, load admin.env and run the doctor, which reports any member that still trusts the old CA:",
   ],
 };
 

@@ -10,6 +10,7 @@ import {
   refusalsByPeers,
   tlsFileEnds,
   type TlsFileProblem,
+  trustedFingerprints,
   unusableTlsFiles,
 } from "../../../io/http/index.ts";
 import { type Config, configFileReader, configFrom } from "../../config/index.ts";
@@ -61,6 +62,7 @@ export async function watchStartFiles(
       ];
       return [...new Map(all.map((problem) => [keyOf(problem), problem])).values()];
     }),
+    authorities: briefly(() => trustedFingerprints(client, peer)),
     ends: briefly(() => [
       ...tlsFileEnds(client).map(({ file, endMs }) => ({ flag: clientFlag(file), endMs })),
       ...tlsFileEnds(peer).map(({ file, endMs }) => ({ flag: peerFlag(file), endMs })),
