@@ -21,6 +21,8 @@ export class Judge {
   #kept = new Set<Write>();
   /** For each directory, the history that it held when it met the restore that replaced it. */
   readonly #replaced = new Map<Data, Lineage>();
+  /** The machines that were not set up yet when the history was chosen. */
+  #later: readonly Machine[] = [];
 
   constructor(machines: readonly Machine[], storage: Storage) {
     this.#machines = machines;
@@ -36,6 +38,7 @@ export class Judge {
     );
     this.#chosen = lineage;
     this.#required = [];
+    this.#later = this.#machines.filter(({ settings }) => settings === undefined);
   }
 
   acknowledged(write: Write, lineage: Lineage): void {
@@ -75,6 +78,7 @@ export class Judge {
       const { name, data, process, isServing } = machine;
       if (data === undefined || process === undefined || chosen.includes(machine)) continue;
       const meets = chosen.some((one) => machine.reaches(one) && knowEachOther(machine, one));
+      if (meets && this.#isReportedInstead(machine)) continue;
       if (meets && this.#chosen!.origin === "restore") this.#replaced.set(data, data.log.lineage);
       // The old side of a force may continue until its first write, or until the forced side serves.
       const isOldCopy = ({ data: theirs }: Machine): boolean =>
@@ -89,6 +93,13 @@ export class Judge {
         () => `${name} serves data that was replaced`,
       );
     }
+  }
+
+  /** A restore cannot name a machine that is added to the old side afterwards. The doctor must report that conflict. */
+  #isReportedInstead(machine: Machine): boolean {
+    if (this.#chosen!.origin !== "restore" || !this.#later.includes(machine)) return false;
+    const waits = this.#machines.flatMap(({ process }) => process?.waits ?? []);
+    return waits.some(({ reason }) => reason === "conflict");
   }
 
   /** Call it for each member of the healthy cluster at the end. */

@@ -3,7 +3,7 @@ import { id64Hex } from "../../src/base/index.ts";
 import { judgeStore } from "../../src/operations/doctor/store-findings.ts";
 import { type Advice, adviceText, type Decision } from "../../src/operations/machine/decision.ts";
 import { runInstall } from "./install.ts";
-import type { Machine } from "./machine.ts";
+import type { Data, Machine } from "./machine.ts";
 import { type Disturbance, runRecover } from "./recover.ts";
 import { Setup } from "./setup.ts";
 import type { World } from "./world.ts";
@@ -20,6 +20,13 @@ export const recoverOn = (machine: Machine, ...words: string[]): Advice =>
 
 export const lostFlag = (machines: readonly Machine[]): string[] =>
   machines.length === 0 ? [] : ["--lost", machines.map(({ name }) => name).join()];
+
+function dropLostName(words: string[], name: string): void {
+  const at = words.lastIndexOf("--lost") + 1;
+  words[at] = words[at]!.split(",")
+    .filter((one) => one !== name)
+    .join();
+}
 
 const attemptsMax = 5;
 
@@ -56,7 +63,7 @@ export class Operator {
       if (verb === "disable") this.#retire(machine);
       return undefined;
     }
-    if (program === "journalctl" || words[0] === "show") return undefined;
+    if (program === "journalctl") return undefined;
     if (verb === "doctor") {
       await this.consultDoctor();
       return undefined;
@@ -74,9 +81,16 @@ export class Operator {
     throw new Error(`the simulation has no command ${command.join(" ")}`);
   }
 
+  /** The leaders of the members that admin.env names. Retired machines may have a leader of their own. */
+  get #leaders(): Machine[] {
+    const { world, setup } = this;
+    const followed = setup.names.map((name) => world.machine(name).process?.leader);
+    return world.leaders.filter((one) => followed.length === 0 || followed.includes(one));
+  }
+
   /** The advice says to wait until the cluster no longer lists the member. */
   #retire(machine: Machine): void {
-    const members = this.world.leaders.flatMap(({ data }) => data!.log.members);
+    const members = this.#leaders.flatMap(({ data }) => data!.log.members);
     if (members.length === 0 || members.some(({ name }) => name === machine.name)) return;
     machine.stop();
     machine.settings = undefined;
@@ -97,8 +111,10 @@ export class Operator {
       const result = await this.follow({ on: place, command: words });
       if (result?.kind !== "refuse") return result !== undefined;
       const text = result.lines.join("\n");
-      const offer = /(?:add|give) (--accept-loss|--again|--lost \S+)/.exec(text)?.[1];
+      const offer = /add (--accept-loss|--again|--lost \S+)/.exec(text)?.[1];
+      const wrongName = /--lost takes .*, not "(\w+)"/.exec(text)?.[1];
       if (offer !== undefined) words.push(...offer.split(" "));
+      else if (wrongName !== undefined) dropLostName(words, wrongName);
       else if (text.includes("choose one with --timeline"))
         words.push("--timeline", this.world.storage.timelines.at(-1)!.id);
       else if (result.advice.length === 0) return false;
@@ -122,7 +138,7 @@ export class Operator {
     const advice = waits.map((wait) => wait.advice).join("\n");
     const named = /run `quorate recover disk` on (\w+)/.exec(advice)?.[1];
     if (named !== undefined && (await this.insist(recoverOn(world.machine(named), "disk")))) return;
-    if (advice.includes("Members hold different data")) await this.#giveUpStoppedSide(machines);
+    if (advice.includes("Members hold different data")) await this.#giveUpOtherSide(machines);
     else if (world.leaders.length === 0) await this.#regainQuorum(machines);
   }
 
@@ -145,8 +161,14 @@ export class Operator {
     this.world.judge.check();
   }
 
-  async #giveUpStoppedSide(machines: readonly Machine[]): Promise<void> {
-    const side = machines.filter(({ data }) => data?.split !== undefined);
+  /** Keeps a side that serves. The autopilot has usually stopped the other side, but not always. */
+  async #giveUpOtherSide(machines: readonly Machine[]): Promise<void> {
+    const keptId = this.#leaders[0]?.data!.log.lineage.clusterId;
+    const isOtherCluster = ({ log }: Data): boolean =>
+      keptId !== undefined && log.lineage.clusterId !== keptId;
+    const side = machines.filter(
+      ({ data }) => data && (data.split !== undefined || isOtherCluster(data)),
+    );
     for (const machine of side) await this.type(on(machine, "systemctl", "stop", "etcd"));
     if (this.world.leaders.length === 0) await this.#regainQuorum(machines);
     for (const machine of side) await this.type(recoverOn(machine, "disk"));

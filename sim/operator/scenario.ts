@@ -8,6 +8,7 @@ import { World } from "./world.ts";
 
 const actionsPerSequence = 12;
 const consultationsMax = 12;
+const stuckAfter = 4;
 
 /** Sequences with the setup commands take much longer, so only every tenth seed has them. */
 const setupEvery = 10;
@@ -40,7 +41,7 @@ async function runSequence(world: World, { hasSetup }: { hasSetup: boolean }): P
   let isTidy = false;
   for (let count = 0; !isTidy || !isHealthy(world); count++) {
     hold(count < consultationsMax, invariants.advice, () => "the cluster is still not healthy");
-    isTidy = !hasSetup || (await tidySetup(operator));
+    isTidy = !hasSetup || (await tidySetup(operator, { isStuck: count >= stuckAfter }));
     await operator.consultDoctor();
     world.write();
     world.settle();

@@ -120,25 +120,31 @@ export const setupActions: readonly (readonly [number, Action])[] = [
 ];
 
 /**
- * Rebuilds the folder from the machine with the latest changes. That folder is the one that the
+ * Rebuilds the folder from the member with the latest changes. That folder is the one that the
  * operator wants, so it is installed with --allow-older where a refusal offers that flag.
  */
-export async function tidySetup(operator: Operator): Promise<boolean> {
+export async function tidySetup(
+  operator: Operator,
+  { isStuck }: { isStuck: boolean },
+): Promise<boolean> {
   const { world, setup } = operator;
   let isTidy = true;
   if (!setup.isChosen) {
     const writtenMs = ({ name }: Machine): number => setup.etc(name).record!.writtenMs;
-    await rebuild(operator, world.installed.toSorted((a, b) => writtenMs(b) - writtenMs(a))[0]!);
+    const serving = world.installed.filter(({ isServing }) => isServing);
+    const members = serving.length > 0 ? serving : world.installed;
+    await rebuild(operator, members.toSorted((a, b) => writtenMs(b) - writtenMs(a))[0]!);
     await operator.type(onWorkstation("init", "--set", "log-outputs="));
     setup.isChosen = true;
   }
-  await listMembersWithData(operator);
+  await listMembersWithData(operator, { isStuck });
   for (const machine of setup.names.map((name) => world.machine(name))) {
     let result = await operator.type(installOn(machine));
     if (result?.kind === "refuse" && result.lines.join().includes("add --allow-older"))
       result = await operator.type(installOn(machine, "--allow-older"));
     if (result?.kind === "run") continue;
     isTidy = false;
+    if (result?.lines.join().includes("or remove that setting")) machine.hasAddedForce = false;
     if (result?.lines.join().includes("etcdctl member remove")) removeDeadMembers(operator);
     for (const next of result?.advice ?? []) await operator.follow(next);
   }
@@ -172,11 +178,16 @@ function removeDeadMembers({ world, setup }: Operator): void {
   world.settle();
 }
 
-/** The manual says to add the old machines again if the new ones wait without data. */
-async function listMembersWithData(operator: Operator): Promise<void> {
+/** The manual says to add the old machines again if they do not leave, or if the new ones wait without data. */
+async function listMembersWithData(
+  operator: Operator,
+  { isStuck }: { isStuck: boolean },
+): Promise<void> {
   const { world, setup } = operator;
-  if (setup.names.some((name) => world.machine(name).data !== undefined)) return;
-  const old = world.installed.filter(({ data }) => data !== undefined);
+  if (!isStuck && setup.names.some((name) => world.machine(name).data !== undefined)) return;
+  const old = world.installed.filter(
+    ({ name, data }) => data !== undefined && !setup.names.includes(name),
+  );
   if (old.length > 0)
     await operator.follow(onWorkstation("init", ...old.map(({ name }) => `${name}=${name}`)));
 }
