@@ -31,7 +31,7 @@ export const sequences: Drills = {
     for (const kills of rounds(3)) {
       await m3.paste("systemctl stop etcd");
       await m2.paste("systemctl stop etcd");
-      await refuses(m3, disk, /no quorum of the other members serves/);
+      await refuses(m3, disk, /the other members have no quorum/);
       await m2.paste("systemctl start etcd");
       await withKills(m3, disk, kills);
       await site.writer.more();

@@ -156,14 +156,14 @@ test("bad input is refused with its cause", async () => {
   const folder = newFolder();
   for (const [line, reason] of [
     [`init ${store}`, /name the machines/],
-    ["init m1=10.0.0.1", /name the place for the backups/],
-    ["init m1=10.0.0.1 --s3-bucket etcd", /give the store's key/],
+    ["init m1=10.0.0.1", /specify where to store the backups/],
+    ["init m1=10.0.0.1 --s3-bucket etcd", /specify the S3 credentials/],
     [`init 10.0.0.1 ${store}`, /is not NAME=ADDRESS/],
     [`init m1=10.0.0.256 ${store}`, /not a machine's IP address/],
     [`init m1=https://10.0.0.1:2380 ${store}`, /without a scheme/],
     [`init m1=10.0.0.1 m2=10.0.0.1 ${store}`, /would both be at/],
-    [`init ../m1=10.0.0.1 ${store}`, /is no name/],
-    [`init backup=10.0.0.1 ${store}`, /another use for backup.key/],
+    [`init ../m1=10.0.0.1 ${store}`, /is not a valid name/],
+    [`init backup=10.0.0.1 ${store}`, /backup.key or backup.crt is reserved/],
     [`${three} --set quota=1`, /no flag --quota/],
     [`${three} --set snapshot-count=many`, /would not start.*SNAPSHOT_COUNT/],
     [`${three} --set quorate-backup-retention-age=week`, /a duration such as/],
@@ -177,8 +177,8 @@ test("bad input is refused with its cause", async () => {
   for (const [line, reason] of [
     ["certs issue member", /peer port/],
     ["certs issue m1", /is a member/],
-    ["certs issue CA", /another use/],
-    ["certs issue app --nameless", /is something else/],
+    ["certs issue CA", /is reserved/],
+    ["certs issue app --nameless", /has another purpose/],
     ["init app=10.0.0.9", /not a member's certificate/],
     ["init --remove m9", /no member "m9"/],
     ["certs renew m9", /it has m1, m2, m3, app, root/],
@@ -199,7 +199,7 @@ test("a secret that the folder has lost is not made anew", async () => {
   await folder.refuses("init m5=10.0.0.5", /has no ca.key/);
   await folder.run("init --set snapshot-count=5000");
   rmSync(join(folder.path, "ca.crt"));
-  await folder.refuses(three, /has lost its ca.crt/);
+  await folder.refuses(three, /is missing its ca.crt/);
 });
 
 test("the next command finishes one that ended between a certificate and its key", async () => {

@@ -109,7 +109,7 @@ export function planOwnership(
 ): "nothing" | "give" | "check" {
   if (directory.state === "unknown") refuse(`cannot examine ${path}: ${directory.reason}`);
   if (directory.state === "absent") {
-    if (isShared) refuse(`${path} does not exist. Mount the shared folder for the backups there`);
+    if (isShared) refuse(`${path} does not exist. Mount the shared backup directory there`);
     return "give";
   }
   const { uid, content, access, isGroupWritable } = directory.value;

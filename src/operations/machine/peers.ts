@@ -172,7 +172,7 @@ async function metricsOf({ clientUrls }: Member, target: Target): Promise<Metric
   const ownUrls = target.isOwn ? target.config.listenMetricsUrls : [];
   const plainUrl = ownUrls.find(({ text }) => text.startsWith("http:"))?.text;
   const { status, text } = await get("client", plainUrl ?? clientUrls[0] ?? "", "/metrics", target);
-  if (status !== 200) throw new Error(`/metrics answers with status ${status}`);
+  if (status !== 200) throw new Error(`/metrics responded with status ${status}`);
   return new Metrics(text);
 }
 
@@ -279,9 +279,9 @@ export function peerText(peer: Peer): string {
     case "stopped":
       return `${name} is stopped, and its machine is up`;
     case "silent":
-      return `${name} does not answer: ${peer.reason}`;
+      return `${name} does not respond: ${peer.reason}`;
     case "unknown":
-      return `what ${name} holds is unknown: ${peer.reason}`;
+      return `the state of ${name} is unknown: ${peer.reason}`;
   }
 }
 

@@ -90,6 +90,6 @@ export async function run(program: string, ...words: string[]): Promise<void> {
   const [code] = await once(child, "exit").catch((error: unknown) =>
     refuse(`cannot run ${command}: ${errorText(error)}`),
   );
-  const hint = program === "systemctl" ? "; journalctl -u etcd says why" : "";
+  const hint = program === "systemctl" ? "; see journalctl -u etcd for the cause" : "";
   if (code !== 0) refuse(`${command} failed${hint}`);
 }

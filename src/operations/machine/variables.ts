@@ -25,6 +25,7 @@ export function withVariables(
 
 /** Both systemd and a shell read the file, and they agree only on single quotes. */
 function quoted(name: string, value: string): string {
-  if (/['\p{Cc}]/u.test(value)) refuse(`${name} cannot hold an apostrophe or a control character`);
+  if (/['\p{Cc}]/u.test(value))
+    refuse(`${name} cannot contain an apostrophe or a control character`);
   return /^[\w@%+=:,./[\]-]*$/.test(value) ? value : `'${value}'`;
 }

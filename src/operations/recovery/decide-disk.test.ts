@@ -34,7 +34,7 @@ test("a stopped member is emptied only while the others have a quorum", () => {
   const flags = { isAgain: true, acceptsLoss: true };
   assert.match(
     textOf(decide([stopped, serving("b")], {}, flags)),
-    /^refused no quorum.*start --no-block etcd {2}# on c$/,
+    /^refused the other members have no quorum.*start --no-block etcd {2}# on c$/,
   );
 });
 
@@ -91,7 +91,7 @@ test("two sides that serve under one cluster id are not taken for a healthy clus
   const forced = serving("c", { members: membersOf("c") });
   assert.match(
     textOf(decide([serving("a"), serving("b"), forced], { hasAutopilot: false })),
-    /^refused c and b are of different clusters/,
+    /^refused c and b belong to different clusters/,
   );
 });
 

@@ -43,7 +43,7 @@ export function decideDisk(request: DiskRequest, facts: Facts): Plan | Refusal {
   const rival = rivalOf(source, others);
   if (rival !== undefined)
     return refusal([
-      `${rival.name} and ${source.name} are of different clusters. First run systemctl stop etcd on every machine of the one that you give up`,
+      `${rival.name} and ${source.name} belong to different clusters. First run systemctl stop etcd on every machine of the cluster that you want to discard`,
     ]);
   const objection = checkRestoreIsKept(request, facts, [source]) ?? checkSelfIsKnown(facts);
   if (objection !== undefined) return objection;
@@ -81,7 +81,7 @@ function planWithoutLoss(facts: Facts, others: readonly Peer[]): Plan | undefine
   const hasFellow = others.some((one) => hasLeader(one) && areTogether(self, one));
   if (!hasFellow || rivalOf(self, others) !== undefined) return undefined;
   const notes = [
-    `${self.name} serves with its cluster's data, so there is nothing to do. To replace that data all the same, add --again.`,
+    `${self.name} serves with its cluster's data, so there is nothing to do. To replace that data anyway, add --again.`,
   ];
   const unseen = others.filter((one) => isDown(one) || one.kind === "unknown");
   if (unseen.length > 0)
@@ -124,7 +124,7 @@ function giveUpSide(request: DiskRequest, facts: Facts): Plan | Refusal {
 
 function noSourceRefusal({ self, others }: Facts): Refusal {
   const lines = [
-    `no quorum of the other members serves, so ${self.name} could not get its data back, and its own may be needed.`,
+    `the other members have no quorum, so ${self.name} could not copy the data from them, and its own data may still be needed.`,
   ];
   const replaced = [self, ...others].filter((one) => one.kind === "split" && one.isReplaced);
   if (replaced.length > 0)
@@ -132,7 +132,7 @@ function noSourceRefusal({ self, others }: Facts): Refusal {
       `A recovery has replaced the data of ${namesOf(replaced)}. To use that data again, see ${goBackPage}.`,
     );
   lines.push(
-    "Start the others. If most are gone for good, run quorate recover quorum on a survivor, or quorate recover restore",
+    "Start the others. If most of them are permanently lost, run quorate recover quorum on a survivor, or quorate recover restore",
   );
   return refusal(lines, onEach(others.filter(isDown), commands.start));
 }

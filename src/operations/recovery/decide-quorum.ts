@@ -77,7 +77,7 @@ export function decideQuorum(request: QuorumRequest, facts: Facts): Outcome {
   if (doubts.length > 0 && !request.acceptsLoss)
     return refusal([
       ...doubts,
-      `${self.name} has revision ${survivor.revision}. Use quorate recover restore, or add --accept-loss to force it all the same`,
+      `${self.name} has revision ${survivor.revision}. Use quorate recover restore, or add --accept-loss to force it anyway`,
     ]);
   if (self.kind === "split")
     doubts.push(`All writes that only the side of ${self.otherSide.join(", ")} has.`);
@@ -85,7 +85,7 @@ export function decideQuorum(request: QuorumRequest, facts: Facts): Outcome {
     found: compared.found,
     lost: [
       `Writes after revision ${Math.max(survivor.revision, knownRevision(facts))}, if there were any. As in etcd, that includes those which are in the log of ${self.name}, but which it did not know to be committed.`,
-      "Their revisions are used again, so restart the programs that watch keys or hold locks.",
+      "Their revisions will be reused, so restart the applications that watch keys or hold locks.",
       ...doubts,
     ],
     record: { force: forceRecordOf(request, facts, survivor) },
@@ -217,9 +217,9 @@ function withoutSurvivor(facts: Facts): Outcome {
       onEach([self], commands.stop),
     );
   if (self.kind !== "stopped")
-    return refusal([`${peerText(self)}.`, "Only a member that runs with its data can be forced"]);
+    return refusal([`${peerText(self)}.`, "Only a running member that has its data can be forced"]);
   const otherwise = refusal(
-    [`${peerText(self)}.`, "Start it, so that it can tell how far its data goes:"],
+    [`${peerText(self)}.`, "Start it, so that it can report its latest revision:"],
     onEach([self], commands.start),
   );
   const wasBegun = ownData(facts)?.force !== undefined && !facts.hasForceFlag;
@@ -237,7 +237,7 @@ function checkSelf(
     ]);
   if (hasForceFlag)
     return refusal([
-      `${self.name} has --force-new-cluster from an earlier time. Remove it from the member's settings, and try again`,
+      `${self.name} still has --force-new-cluster from an earlier recovery. Remove it from the member's settings, and try again`,
     ]);
   if (self.kind !== "split" || acceptsLoss) return undefined;
   const otherSide = self.otherSide.join(", ");
@@ -245,7 +245,7 @@ function checkSelf(
     `${peerText(self)}.`,
     self.isReplaced
       ? `To keep the recovered data, start ${otherSide} or run quorate recover restore. To go back to the data of ${self.name} and lose all writes since that recovery, add --accept-loss`
-      : `To keep its data, stop ${otherSide} and run quorate recover disk there; ${self.name} then serves again. If that side is gone for good, add --accept-loss`,
+      : `To keep its data, stop ${otherSide} and run quorate recover disk there; ${self.name} then serves again. If that side is permanently lost, add --accept-loss`,
   ]);
 }
 
@@ -295,7 +295,7 @@ function checkOthers(
   if (obstacle !== undefined)
     return refusal([
       `${peerText(obstacle)}.`,
-      "It is not lost while it answers. Bring it back, or run systemctl stop etcd there and name it in --lost",
+      "A member that still responds does not count as lost. Bring it back, or run systemctl stop etcd there and name it in --lost",
     ]);
   const memberOf = ({ name, url }: Peer) =>
     survivor.members.find((one) => one.name === name || one.peerUrls.includes(url));
@@ -305,8 +305,8 @@ function checkOthers(
   if (unnamed.length > 0)
     return refusal(
       [
-        `${namesOf(unnamed)} may have newer data, or may serve behind a network partition.`,
-        `If they are gone for good, give --lost ${[...lost, ...unnamed.map(({ name }) => name)].join()}`,
+        `${namesOf(unnamed)} may have newer data, or may still be serving behind a network partition.`,
+        `If they are permanently lost, add --lost ${[...lost, ...unnamed.map(({ name }) => name)].join()}`,
         "Otherwise start every member that has data:",
       ],
       onEach(unnamed, commands.start),
@@ -327,7 +327,7 @@ function compareBackup(
   backup: Observed<Backup>,
 ): { found: string[]; doubts: string[] } {
   if (backup.state === "absent")
-    return { found: ["the member's settings name no backup, so none was compared"], doubts: [] };
+    return { found: ["no backup is configured for this member, so none was compared"], doubts: [] };
   if (backup.state === "unknown")
     return { found: [], doubts: [`The backup may be newer, but cannot be read: ${backup.reason}`] };
   const restorable = backup.value.timelines.filter(({ newestRestorable }) => newestRestorable);
@@ -340,7 +340,7 @@ function compareBackup(
     doubts.unshift(`The backup is newer: it restores revision ${revision}.`);
   const found =
     own.length === 0
-      ? "the store has no backup of this cluster"
+      ? "the backup storage has no backup of this cluster"
       : `the backup restores revision ${revision}`;
   return { found: [found], doubts };
 }
@@ -365,6 +365,6 @@ function doubtAbout(
     hasPeerUrl(other, urls) &&
     other.newestRestorable!.revision > revision;
   return isSuccessor
-    ? `The backup is newer: timeline ${other.id} is of a later cluster at these addresses.`
+    ? `The backup is newer: timeline ${other.id} belongs to a later cluster at these addresses.`
     : undefined;
 }

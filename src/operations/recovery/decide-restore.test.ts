@@ -61,7 +61,7 @@ test("no flag restores while a member may serve the old data", () => {
     assert.match(textOf(decide(factsOf([stopped, other]), flags)), /^refused.*stop etcd on b/);
   assert.match(
     textOf(decide(factsOf([stopped]), { ...flags, lost: ["b"] })),
-    /^refused c may serve/,
+    /^refused c may still be serving/,
   );
   assert.match(textOf(decide(factsOf([peer("a", "unknown")]), flags)), /^refused the state of a/);
   assert.equal(

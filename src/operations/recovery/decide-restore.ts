@@ -56,7 +56,7 @@ export function decideRestore(request: RestoreRequest, facts: Facts): Outcome {
   if (early !== undefined) return early;
   const { backup } = facts;
   if (backup === undefined) return { kind: "read-backup" };
-  if (backup.state === "absent") return refusal(["the member's settings name no backup"]);
+  if (backup.state === "absent") return refusal(["no backup is configured for this member"]);
   if (backup.state === "unknown") return refusal(backup.reason.split("\n"));
   const { timelines, isWrittenElsewhere, target } = backup.value;
   if (isWrittenElsewhere) return partitionRefusal(facts);
@@ -118,7 +118,7 @@ export function checkOthersAreDown(
   if (wrongName !== undefined) return wrongName;
   if (bump !== undefined && facts.hasAutopilot)
     return refusal([
-      "with the autopilot, only one member is restored, and chooses the bump. On the others, run quorate recover disk",
+      "with the autopilot, only one member is restored, and it chooses the revision bump itself. On the others, run quorate recover disk",
     ]);
   // The first member has checked this, and runs with the restored data now.
   if (bump !== undefined) return undefined;
@@ -144,7 +144,7 @@ export function checkOthersAreDown(
   const silent = others.filter(({ kind, name }) => kind === "silent" && !lost.includes(name));
   if (silent.length === 0) return undefined;
   return refusal([
-    `${namesOf(silent)} may serve behind a network partition. If they are gone for good, give --lost ${[...lost, ...silent.map(({ name }) => name)].join()}`,
+    `${namesOf(silent)} may still be serving behind a network partition. If they are permanently lost, add --lost ${[...lost, ...silent.map(({ name }) => name)].join()}`,
   ]);
 }
 
@@ -161,7 +161,7 @@ function checkTarget(
     ]);
   if (timeline !== "" || acceptsLoss) return undefined;
   const { name } = facts.self;
-  const override = "To restore all the same, add --accept-loss";
+  const override = "To restore anyway, add --accept-loss";
   const revision = ownRevision(facts);
   if (revision.state === "absent") return undefined;
   if (revision.state === "unknown")
@@ -209,11 +209,11 @@ function planRestore(
   const found = [
     ...interruptionNotes(choice, facts.pendingRestore),
     `the backup has ${target.text}`,
-    `that is of ${timelineText(report)}, ${peerUrlsText(report, facts.listedUrls)}`,
+    `that timeline belongs to ${timelineText(report)}, ${peerUrlsText(report, facts.listedUrls)}`,
   ];
   if (report.peerUrls !== undefined && !hasPeerUrl(report, facts.listedUrls))
     found.push(
-      "warning: that cluster had other addresses than this one, so it may be another cluster",
+      "warning: that cluster had different addresses, so the backup may belong to another cluster",
     );
   const lost = [`All writes after revision ${revision}, and the history for undo and watches.`];
   if (choice.ownRevision > revision)

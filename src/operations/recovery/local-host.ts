@@ -181,7 +181,7 @@ export class LocalHost implements RecoveryHost {
     // systemd does not wait for a process that was ready before, and has since left its cluster.
     const self = await pollSelf(member, Infinity, (one) => !isOnItsWay(one));
     if (self.kind === "split" || self.kind === "stopped")
-      refuse(`${peerText(self)}; journalctl -u etcd says more`);
+      refuse(`${peerText(self)}; see journalctl -u etcd for details`);
   }
 
   async #build({ choice, restore }: Extract<Step, { kind: "build" }>): Promise<void> {

@@ -32,7 +32,7 @@ export async function readLocalMember(): Promise<LocalMember | undefined> {
     [config.name, ...paths].find((one) => /[%$#]/.test(one));
   if (unclear !== undefined)
     refuse(
-      `cannot tell what "${unclear}" stands for. Give the member's name, and its directories as absolute paths`,
+      `cannot tell what "${unclear}" stands for. Set the member's name literally, and use absolute paths for its directories`,
       ...service.settings.unknown,
     );
   const dataDirectory = resolve(config.dataDirectory);

@@ -91,7 +91,7 @@ export const goBackPage = '"Go back to the data from before a restore" in docs/r
 export function checkLostNames({ others }: Peers, lost: readonly string[]): Refusal | undefined {
   const wrong = lost.find((name) => !others.some((one) => one.name === name));
   if (wrong === undefined) return undefined;
-  return refusal([`--lost takes ${namesOf(others) || "the other members"}; not "${wrong}"`]);
+  return refusal([`--lost takes ${namesOf(others) || "the other members"}, not "${wrong}"`]);
 }
 
 /** The data of a member is not replaced while nobody knows what that member is doing. */
@@ -108,6 +108,6 @@ export function checkSelfIsKnown({ self }: Peers): Refusal | undefined {
 
 export const partitionRefusal = ({ others }: Peers): Refusal =>
   refusal([
-    `the backup gets new writes right now, so a quorum serves among ${namesOf(others)}: this is a network partition.`,
+    `the backup is still receiving new writes, so a quorum is serving among ${namesOf(others)}: this is a network partition.`,
     "Fix the network. To give up that side, first stop its members",
   ]);

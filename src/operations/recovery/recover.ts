@@ -64,7 +64,7 @@ export async function recover(
     );
     section("What is lost:", outcome.lost);
     if (isDryRun) {
-      say("This was a dry run, and has changed nothing.");
+      say("This was a dry run, so nothing was changed.");
       return outcome;
     }
     await confirm?.();

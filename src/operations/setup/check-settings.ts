@@ -18,7 +18,7 @@ export async function checkSettings(
     const { backup } = config;
     if (backup === undefined) return config;
     if (backup["dir"] && backup["s3-bucket"])
-      throw new Error("the backups can go to a folder or to a bucket, not to both");
+      throw new Error("the backups can go to a directory or to a bucket, not to both");
     readPolicy({
       text: (name) => backup[name]!,
       prefix: memberFlagPrefix,

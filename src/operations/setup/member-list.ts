@@ -26,10 +26,10 @@ export const withoutBrackets = (host: string): string => host.replaceAll(/[[\]]/
 export function checkName(name: string): void {
   if (!/^[a-z0-9][\w.@-]{0,62}$/i.test(name))
     refuse(
-      `"${name}" is no name: use up to 63 letters, digits and ._@-, and begin with a letter or digit`,
+      `"${name}" is not a valid name: use up to 63 letters, digits and ._@-, and begin with a letter or digit`,
     );
   if (/^(?:ca|ca\..*|s3-ca|backup)$/i.test(name))
-    refuse(`the setup has another use for ${name}.key or ${name}.crt; choose another name`);
+    refuse(`${name}.key or ${name}.crt is reserved for the setup's own use; choose another name`);
 }
 
 /** Reads an argument such as `m1=10.0.0.1`. */
@@ -52,7 +52,7 @@ export function patternOf(text: string): string {
   if (model === "@name@") return text;
   const listed =
     membersOf(variables).get(model) ??
-    refuse(`etcd.conf is that of ${model}, which its ETCD_INITIAL_CLUSTER does not name`);
+    refuse(`etcd.conf belongs to ${model}, but its ETCD_INITIAL_CLUSTER does not list that member`);
   // The list may already have a new address for this machine.
   const advertised = variables["ETCD_INITIAL_ADVERTISE_PEER_URLS"]?.split(",") ?? [];
   const isMoved = URL.canParse(advertised[0] ?? "") && !advertised.includes(listed[0]!);

@@ -51,7 +51,7 @@ export function hasCurrentKey(folder: Draft): boolean {
 
 export function requireAuthority(folder: Draft, keyName: string): CertificateFacts {
   const key = folder.file(keyName);
-  const missing = `${folder.path} has no ${keyName}. Run this in the setup's folder, with the CA's key in it`;
+  const missing = `${folder.path} has no ${keyName}. Run this in the setup folder, with the CA's key in it`;
   if (key === undefined && !folder.has("ca.crt")) refuse(missing);
   const rotation = onWorkstation(
     "certs",
@@ -136,14 +136,16 @@ export function issueUser(
       onWorkstation("certs", "renew", name),
     );
   if (["member", ...peerNamesOf(folder)].includes(name))
-    refuse(`the peer port would take the user "${name}" for a member`);
+    refuse(`the peer port would mistake the user "${name}" for a member`);
   const existing = certificateOf(folder, name);
   if (existing?.names.commonName === (isNameless ? "" : name)) {
     folder.notes.push(`${name}.crt exists. For a new one, run: quorate certs renew ${name}`);
     return;
   }
   if (folder.has(`${name}.crt`) || folder.has(`${name}.key`))
-    refuse(`${name}.crt or ${name}.key exists, and is something else; choose another name`);
+    refuse(
+      `${name}.crt or ${name}.key already exists and has another purpose; choose another name`,
+    );
   const subject = isNameless ? { organization: name } : { commonName: name };
   issueInto(folder, name, { subject, usages: ["clientAuth"], hosts: [] }, days);
   folder.notes.push(`Give the client ca.crt, ${name}.crt and ${name}.key.`);
@@ -159,12 +161,14 @@ export function renewCertificates(folder: Draft, names: readonly string[], days?
   const chosen = named.length === 0 ? known : named;
   for (const name of chosen) {
     if (!known.includes(name))
-      refuse(`this folder has no certificate "${name}" of its CA; it has ${known.join(", ")}`);
+      refuse(
+        `this folder has no certificate "${name}" that its CA has signed; it has ${known.join(", ")}`,
+      );
     const urls = members.get(name);
     const last = issued.get(name);
     if (last?.hasOtherNames)
       folder.notes.push(
-        `The new ${name}.crt has only the host names and addresses of the old one's alternative names.`,
+        `The new ${name}.crt keeps the old certificate's host names and IP addresses, but not its other alternative names.`,
       );
     const identity =
       urls === undefined ? identityOf(last!) : memberIdentity(folder, name, hostOf(urls));

@@ -33,7 +33,7 @@ export function issueMissingConsole(folder: Draft): void {
   if (variables[`${prefix}_CERT`] === "/etc/etcd/console.crt" && last?.names.commonName !== "") {
     if (folder.has("console.crt") || folder.has("console.key"))
       refuse(
-        "the console needs a certificate without a name, but console.crt or console.key is something else",
+        "the console needs a certificate without a name, but console.crt or console.key already has another purpose",
       );
     issueInto(folder, "console", {
       subject: { organization: "console" },

@@ -65,7 +65,7 @@ export function initSetup(folder: Draft, options: InitOptions, responses: Respon
   const variables = variablesIn(text);
   if (existing === undefined && !hasStore(variables))
     refuse(
-      "name the place for the backups: --s3-bucket, or --dir for a folder that all machines share",
+      "specify where to store the backups: --s3-bucket, or --dir for a directory that all machines share",
     );
   if (isInUse && isListChanged) {
     requireAutopilot(variables);
@@ -87,7 +87,9 @@ export function initSetup(folder: Draft, options: InitOptions, responses: Respon
       "Keep a copy of this folder in a safe place. Without backup.key, no backup can be restored.",
     );
   if (members.size % 2 === 0)
-    folder.notes.push(`${members.size} members survive no more losses than ${members.size - 1}.`);
+    folder.notes.push(
+      `${members.size} members tolerate no more failures than ${members.size - 1}.`,
+    );
   retireMachines(folder, options.removed);
 }
 
@@ -134,7 +136,7 @@ function variablesOfFlags(flags: InitOptions["flags"]): Variables {
   for (const [flag, value] of flags) {
     if (!flagTable.has(flag)) refuse(`a member has no flag --${flag}`);
     if (["name", "initial-cluster", "force-new-cluster", "config-file"].includes(flag))
-      refuse(`--${flag} is no setting for all machines`);
+      refuse(`--${flag} cannot be set for all machines`);
     if (
       /(?:^|-)dir$/.test(flag) &&
       value !== "" &&
@@ -193,7 +195,7 @@ function writeSecrets(
   if (options.storeCa !== undefined) folder.edit(nameOf(storeCa), options.storeCa);
   if (isDue(credentials))
     refuse(
-      "give the store's key: --s3-access-key and --s3-secret-key, --s3-credentials-file, or --s3-instance-role",
+      "specify the S3 credentials: --s3-access-key and --s3-secret-key, --s3-credentials-file, or --s3-instance-role",
     );
 }
 
@@ -205,7 +207,7 @@ function writeCertificates(folder: Draft, members: MemberList, installed: Member
       folder.has("ca.key") ||
       [...members.keys()].some((name) => folder.has(`${name}.crt`))
     )
-      refuse(`${folder.path} has lost its ca.crt. Copy it back, from /etc/etcd of a machine`);
+      refuse(`${folder.path} is missing its ca.crt. Copy it from /etc/etcd on one of the machines`);
     folder.steps.push({ kind: "create-authority", keyName: "ca.key" });
   }
   const canIssue = installed.size === 0 || hasCurrentKey(folder);

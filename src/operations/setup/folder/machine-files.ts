@@ -47,7 +47,7 @@ export function planMachineFiles(facts: FolderFacts): Decision<FolderStep> {
     }
     if (missing.size > 0)
       folder.notes.push(
-        `This folder lacks ${[...missing].join(", ")}. A machine keeps its own, and a new one needs a copy in /etc/etcd.`,
+        `This folder lacks ${[...missing].join(", ")}. Existing machines keep their own copies. For a new machine, copy the missing files into /etc/etcd yourself.`,
       );
     for (const name of [...newMachines, ...others])
       folder.advice.push(onMachine(name, "quorate", "install", `${name}.setup`));

@@ -49,7 +49,7 @@ export function rotationSurvey(folder: Draft, { step, skipped }: Rotation): Surv
   const urls = urlsOf(folder.read("etcd.conf") ?? "", "ETCD_ADVERTISE_CLIENT_URLS");
   const unknown = skipped.find((name) => !urls.has(name));
   if (unknown !== undefined)
-    refuse(`--skip takes ${[...urls.keys()].join(", ")}; not "${unknown}"`);
+    refuse(`--skip takes ${[...urls.keys()].join(", ")}, not "${unknown}"`);
   if (urls.size === 0) refuse("etcd.conf has no client URLs at which the members could be asked");
   for (const name of skipped) urls.delete(name);
   return { question: step === "switch" ? "trusts the new CA" : "uses the new CA", urls };
@@ -59,7 +59,7 @@ export function rotateCa(folder: Draft, rotation: Rotation, responses: Responses
   const { step } = rotation;
   if (!folder.has("ca.crt") || !folder.has("etcd.conf"))
     refuse(
-      `${folder.path} lacks ca.crt or etcd.conf. Run this in the setup's folder, after quorate init`,
+      `${folder.path} lacks ca.crt or etcd.conf. Run this in the setup folder, after quorate init`,
     );
   const next = nextStep(folder);
   // Without the key, the remaining steps of an earlier rotation are impossible.
@@ -93,8 +93,8 @@ function isDone(folder: Draft, step: Step): boolean {
 function requireConfirmed(survey: Survey, responses: Responses): void {
   const failure =
     survey.question === "trusts the new CA"
-      ? "does not take a certificate of the new CA"
-      : "does not serve with a certificate of the new CA";
+      ? "does not accept certificates from the new CA"
+      : "does not present a certificate from the new CA";
   const problems = unconfirmed(survey, responses, failure);
   if (problems.length === 0) return;
   const names = [...survey.urls.keys()].filter((name) => responses.get(name)?.state !== "known");

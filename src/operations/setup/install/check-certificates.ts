@@ -41,12 +41,12 @@ export function certificateProblem(
     return "does not match its private key";
   for (const { protocol, hostname } of urlsIn(flags, urlFlags[flag] ?? "")) {
     const why = protocol === "https:" ? whyNotValidFor(leaf.names, hostname) : undefined;
-    if (why !== undefined) return `does not fit the machine's settings: ${why}`;
+    if (why !== undefined) return `does not match the machine's settings: ${why}`;
   }
   const allowed = flags.get("peer-cert-allowed-cn");
   const { commonName } = leaf.names;
   if (flag === "peer-cert-file" && allowed && !allowed.split(",").includes(commonName))
-    return `is for "${commonName}", but the peers take only ${allowed}`;
+    return `is for "${commonName}", but the peers accept only ${allowed}`;
   return undefined;
 }
 

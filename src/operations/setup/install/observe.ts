@@ -46,7 +46,9 @@ import { directoriesOf } from "./system-steps.ts";
 
 export const readMachineFile = (path: string): MachineFile =>
   parseMachineFile(readIfExists(path) ?? refuse(`${path} does not exist`)) ??
-  refuse(`${path} is not a whole machine file of this version's quorate init, such as m1.setup`);
+  refuse(
+    `${path} is not a complete machine file that this version can read. Use a file that quorate init wrote, such as m1.setup`,
+  );
 
 /** The installed unit, or else the unit of this release. */
 export const observeService = (): Service =>

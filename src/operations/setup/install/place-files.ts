@@ -39,7 +39,7 @@ export function slotsOf({ file }: InstallRequest, facts: InstallFacts, plan: Set
 }
 
 function refuseMissing({ kind, name }: NamedFile, path: string): never {
-  const problem = `the member needs ${path}, which the workstation's folder lacked.`;
+  const problem = `the member needs ${path}, which was missing from the setup folder.`;
   if (kind !== "certificate" && kind !== "privateKey")
     refuse(`${problem} Copy it from another machine`);
   refuseWith(
@@ -54,7 +54,7 @@ type Rule = (slot: Differing, context: Context) => Outcome;
 
 const keep = ({ own, path, name }: Differing): Outcome => ({
   result: own,
-  note: `${path} stays as it is, but differs from the workstation's ${name}. Find out which is right, and copy that over the other.`,
+  note: `${path} stays as it is, but differs from the workstation's ${name}. Find out which file is correct, and copy it over the other.`,
 });
 
 const keepBackupKeys = ({ own, path, name }: Differing): Outcome => ({
@@ -145,7 +145,7 @@ function mergeAuthorities(
   );
   if (!isKnown)
     refuse(
-      `${path} holds another CA than this file, so the file is for another cluster or from before a change of the CA.`,
+      `${path} has no CA in common with this file, so the file is for another cluster or was written before the CA was replaced.`,
       "Use the current folder of this machine's cluster, or rebuild the folder as docs/production.md describes",
     );
   const endsRotation =

@@ -37,7 +37,7 @@ export function planSettings(file: MachineFile, facts: MachineFacts): SettingsPl
     if (own === undefined) {
       if (hasData)
         refuse(
-          `${facts.dataDirectory} holds the data of a member that was set up without ${settingsFile}. If that member is given up, move its data aside`,
+          `${facts.dataDirectory} contains the data of a member that was set up without ${settingsFile}. If you no longer need that member, move its data aside`,
         );
       if (!isRead) refuse(`${service.path} does not read ${settingsFile}; remove that unit`);
       return { ...plan, last: undefined, baseline: baselineByHand(file, {}), changes: wanted };

@@ -63,7 +63,7 @@ test("a certificate that would not work is refused", () => {
     [{ notBeforeMs: Infinity }, /not valid yet/],
     [{ publicKey: "other" }, /does not match its private key/],
     [{ names: { ...leaf.names, dnsNames: ["db9"] } }, /valid for db9, not db1/],
-    [{ names: { ...leaf.names, commonName: "app" } }, /peers take only member/],
+    [{ names: { ...leaf.names, commonName: "app" } }, /peers accept only member/],
   ] as const)
     refuses(install({ ...good, certificates: [{ ...leaf, ...change }] }), reason);
   refuses(install({ ...good, signers: [] }), /not signed by a CA of ca.crt/);

@@ -233,7 +233,7 @@ function notesOf(
     notes.push(
       facts.flags.get("initial-cluster-state") === "existing"
         ? `${file.name} serves once the existing cluster has added it. Check that with quorate doctor.`
-        : "A new cluster serves once all its machines run and reach the backup store.",
+        : "A new cluster starts serving once all its members are running and can reach the backup storage.",
     );
   if (due !== undefined && awaited === undefined)
     notes.push(

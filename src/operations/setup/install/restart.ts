@@ -66,7 +66,7 @@ function refuseWithoutQuorum({ self, others }: Peers): never {
     [
       `the new settings need a restart, but the cluster has no quorum without ${self.name}:`,
       ...others.map((peer) => `  ${peerText(peer)}`),
-      "Bring the others back first. Remove one that is gone for good with etcdctl member remove.",
+      "Bring the others back first. If a member is permanently lost, remove it with etcdctl member remove.",
     ],
     onWorkstation("doctor"),
   );

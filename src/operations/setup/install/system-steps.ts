@@ -18,7 +18,7 @@ export function programSteps({ system, hasUnit }: InstallFacts): InstallStep[] {
   if (valueOf(system.current, currentRelease) === undefined) {
     if (!release.isArchive)
       refuse(
-        "unpack the Linux archive on this machine, and run its bin/quorate. It has the Node that the member runs on",
+        "unpack the Linux archive on this machine, and run its bin/quorate. The archive includes the Node runtime that the member needs",
       );
     if (!release.isCopied)
       steps.push({ kind: "copy-release", source: release.path, target: `/opt/${release.name}` });
