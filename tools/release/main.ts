@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { projectRoot as root } from "../../test/project-root.ts";
 import { folderOf, lastRelease, releases } from "../../test/released/releases.ts";
+import { lacksNamespaces } from "../../test/released/scratch-machine.ts";
 import { checkRelease, output } from "./installed.ts";
 import { recordData } from "./record-data.ts";
 import { recordNames } from "./record-names.ts";
@@ -76,6 +77,7 @@ function addFixtures(recorded: string, version: string, commit: string): void {
 }
 
 async function release(version: string, systems: readonly string[]): Promise<void> {
+  if (lacksNamespaces) throw new Refusal(`recording the fixtures ${lacksNamespaces}`);
   const commit = git("rev-parse", "HEAD");
   const files = join(root, "release");
   node("tools/package/release.mjs", files, ...systems);
