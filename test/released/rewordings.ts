@@ -6,6 +6,29 @@ type Rewording = { readonly file: string; readonly from: string; readonly to: st
 
 export const rewordings: readonly Rewording[] = [
   {
+    file: "test/operations/setup.test.ts",
+    from: "name the place for the backups",
+    to: "specify where to store the backups",
+  },
+  {
+    file: "test/operations/setup.test.ts",
+    from: "give the store's key",
+    to: "specify the S3 credentials",
+  },
+  { file: "test/operations/setup.test.ts", from: "is no name", to: "is not a valid name" },
+  {
+    file: "test/operations/setup.test.ts",
+    from: "another use for backup.key",
+    to: "backup.key or backup.crt is reserved",
+  },
+  { file: "test/operations/setup.test.ts", from: "is something else", to: "has another purpose" },
+  {
+    file: "test/operations/setup.test.ts",
+    from: "has lost its ca.crt",
+    to: "is missing its ca.crt",
+  },
+  { file: "test/operations/setup.test.ts", from: "/another use/", to: "/is reserved/" },
+  {
     file: "src/testing/index.test.ts",
     from: "a duration looks like",
     to: "a duration must be an object",
