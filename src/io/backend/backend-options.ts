@@ -40,3 +40,19 @@ export interface BackendMeter {
   /** A defragmentation ended after `seconds`. */
   defragmented(seconds: number): void;
 }
+
+export function databaseOptionsOf(options: BackendOptions): DatabaseOptions {
+  const { disk, path } = options;
+  return {
+    disk,
+    path,
+    noSync: options.noSync === true,
+    readOnly: options.readOnly === true,
+    isLocked: options.isLocked === true,
+    onlyGrows: options.onlyGrows === true,
+    sumsPath: options.sumsPath,
+    // A damaged file must serve nothing more, whichever read found the damage.
+    onDamage: options.onFailure,
+    ...(options.cacheBytesMax === undefined ? {} : { cacheBytesMax: options.cacheBytesMax }),
+  };
+}

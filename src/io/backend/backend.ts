@@ -14,7 +14,7 @@ import {
   type FileImage,
 } from "../bbolt/index.ts";
 import { DiskError, type Failpoint, isOutOfSpace } from "../host/index.ts";
-import type { BackendOptions } from "./backend-options.ts";
+import { type BackendOptions, databaseOptionsOf } from "./backend-options.ts";
 import { CommitPace } from "./commit-pace.ts";
 import { CommitSchedule } from "./commit-schedule.ts";
 import { CommitTimer } from "./commit-timer.ts";
@@ -110,19 +110,7 @@ export class FileBackend implements Backend {
 
   /** Opens or creates the file. Throws DiskError, InvalidDatabaseError, CorruptFileError. */
   static open(options: BackendOptions): FileBackend {
-    const { disk, path } = options;
-    const database = Database.open({
-      disk,
-      path,
-      noSync: options.noSync === true,
-      readOnly: options.readOnly === true,
-      isLocked: options.isLocked === true,
-      onlyGrows: options.onlyGrows === true,
-      sumsPath: options.sumsPath,
-      // A damaged file must serve nothing more, whichever read found the damage.
-      onDamage: options.onFailure,
-      ...(options.cacheBytesMax === undefined ? {} : { cacheBytesMax: options.cacheBytesMax }),
-    });
+    const database = Database.open(databaseOptionsOf(options));
     try {
       return new FileBackend(options, database);
     } catch (error) {

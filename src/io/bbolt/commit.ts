@@ -11,6 +11,21 @@ import { type NewRoot, TreeUpdate } from "./tree/tree.ts";
 import type { DatabaseView } from "./view.ts";
 import type { Prefetch, Work } from "./tree/work.ts";
 
+/**
+ * The stage of the running commit. `broken` means that a sync or the meta page failed. The disk's
+ * content is then unknown, and the file must be checked and reopened.
+ */
+export type CommitStage =
+  | "idle"
+  | "listing free pages"
+  | "building"
+  | "syncing pages"
+  | "syncing meta"
+  | "truncating"
+  | "broken";
+
+export type Committed = (error: Error | undefined) => void;
+
 export interface CommitOptions {
   /** The page fill factor for a bucket. The default is 0.5, as in bbolt. */
   readonly fillOf?: ((bucket: string) => number) | undefined;

@@ -2,36 +2,22 @@ import { assert } from "../../base/index.ts";
 import { DiskError, type DiskFile, type DiskLock, type Synced } from "../host/index.ts";
 import type { Batch } from "./batch.ts";
 import { checkFile } from "./check.ts";
-import { Commit, type CommitOptions } from "./commit.ts";
+import { Commit, type CommitOptions, type CommitStage, type Committed } from "./commit.ts";
 import type { DatabaseOptions } from "./database-options.ts";
 import { CorruptFileError } from "./errors.ts";
 import { type Meta, noFreelist } from "./format/meta.ts";
-import { addUnreachablePages, freelistFromFile } from "./free-pages.ts";
+import { addUnreachablePages, eraseFreePages, freelistFromFile } from "./free-pages.ts";
 import type { FileImage } from "./image.ts";
 import { createDatabaseFile, readMeta, readStamp, takeLock } from "./open.ts";
 import { Freelist } from "./pages/freelist.ts";
 import { PageLoader, type PageRequest } from "./pages/page-loader.ts";
 import { PageSums } from "./pages/page-sums.ts";
 import { Pager } from "./pages/pager.ts";
+import { Readers } from "./readers.ts";
 import { type MoveOptions, type MovePlan, planMoves } from "./tree/move-plan.ts";
 import { planSlide, type SlidePlan } from "./tree/slide-plan.ts";
 import { ReadTransaction, DatabaseView } from "./view.ts";
 import type { Prefetch, Work } from "./tree/work.ts";
-
-/**
- * The stage of the running commit. `broken` means that a sync or the meta page failed. The disk's
- * content is then unknown, and the file must be checked and reopened.
- */
-export type CommitStage =
-  | "idle"
-  | "listing free pages"
-  | "building"
-  | "syncing pages"
-  | "syncing meta"
-  | "truncating"
-  | "broken";
-
-export type Committed = (error: Error | undefined) => void;
 
 interface Running {
   readonly batch: Batch;
@@ -65,8 +51,7 @@ export class Database {
   /** Pages that commits have allocated since, less those that they have freed. */
   #addedPages = 0;
   readonly #work: Work = { left: 0 };
-  /** Open read transactions by the transaction id they see. */
-  readonly #readers = new Map<number, { count: number; highWater: number }>();
+  readonly #readers = new Readers();
   #openImages = 0;
   #stage: CommitStage = "idle";
   #running: Running | undefined;
@@ -140,7 +125,7 @@ export class Database {
   /** `size` without the pages that neither this state nor a reader needs. See `knowsSizeInUse`. */
   get sizeInUse(): number {
     const used = this.#usedPages ?? this.meta.highWater - this.freePages;
-    const pinned = this.#readers.size > 0 ? this.pendingPages : 0;
+    const pinned = this.#readers.count > 0 ? this.pendingPages : 0;
     return Math.min(this.size, (used + pinned) * this.meta.pageBytes);
   }
   /** If another program wrote the file, `sizeInUse` is too high until the free pages are listed. */
@@ -184,9 +169,7 @@ export class Database {
     return readStamp(this.#file, "checkpoint", this.meta);
   }
   get openReaders(): number {
-    let count = 0;
-    for (const reader of this.#readers.values()) count += reader.count;
-    return count;
+    return this.#readers.count;
   }
   /** The readers that `beginImage` has opened. Unlike the others, they can last for minutes. */
   get openImages(): number {
@@ -218,17 +201,13 @@ export class Database {
 
   /** Pins the last committed state until it is closed. */
   beginRead(onClosed?: () => void): ReadTransaction {
-    const { txid, highWater } = this.meta;
-    const reader = this.#readers.get(txid) ?? { count: 0, highWater };
-    reader.count++;
-    this.#readers.set(txid, reader);
+    const { txid } = this.meta;
+    this.#readers.add(this.meta);
     const isSeen = (id: number): boolean => this.#isSeenBy(txid, id);
     const isListed = (): boolean => this.hasListedFreePages;
     return new ReadTransaction(this.#pager, this.meta, { isSeen, isListed }, () => {
       onClosed?.();
-      if (--reader.count > 0) return;
-      this.#readers.delete(txid);
-      this.#freelist.readerEnded();
+      if (this.#readers.remove(txid)) this.#freelist.readerEnded();
     });
   }
 
@@ -385,25 +364,13 @@ export class Database {
   }
 
   #unusedFrom(): number {
-    let mark = Math.max(this.meta.highWater, this.#previousHighWater);
-    for (const { highWater } of this.#readers.values()) mark = Math.max(mark, highWater);
-    return mark;
+    return Math.max(this.meta.highWater, this.#previousHighWater, this.#readers.highWater);
   }
 
-  /**
-   * Overwrites up to `pages` free pages with zeros, from page `from` on. Returns where to go on, or
-   * undefined at the end.
-   */
+  /** See `eraseFreePages`. */
   eraseFreePages(from: number, pages: number): number | undefined {
     assert(this.#stage === "idle", "no commit runs while free pages are erased");
-    const { highWater, pageBytes } = this.meta;
-    const zeros = new Uint8Array(pageBytes);
-    for (let id = from, left = pages; id < highWater; id++) {
-      if (!this.#freelist.isFree(id)) continue;
-      if (left-- === 0) return id;
-      this.#file.write(zeros, id * pageBytes);
-    }
-    return undefined;
+    return eraseFreePages(this.#file, this.meta, this.#freelist, { from, pages });
   }
 
   /** See `Freelist.freeAfter`. */
@@ -430,7 +397,7 @@ export class Database {
       pager: this.#pager,
       freelist: this.#freelist,
       view: this.#view,
-      readers: [...this.#readers.keys(), ...(this.#unlisted ? [this.#unlisted.txid] : [])],
+      readers: [...this.#readers.txids, ...(this.#unlisted ? [this.#unlisted.txid] : [])],
       sums: this.#sums,
       usedPages: this.#usedPages,
     };

@@ -1,4 +1,5 @@
-// Builds a freelist: from the stored page, or in steps by walking the tree.
+// Finds a file's free pages, from the stored list or in steps by walking the tree, and erases them.
+import type { DiskFile } from "../host/index.ts";
 import { type Meta, noFreelist } from "./format/meta.ts";
 import { Freelist } from "./pages/freelist.ts";
 import type { Pager } from "./pages/pager.ts";
@@ -46,4 +47,23 @@ export function* addUnreachablePages(
     id = end + 1;
   }
   return freelist.freeCount - freeBefore;
+}
+
+/**
+ * Overwrites up to `pages` free pages with zeros, from page `from` on. Returns where to go on, or
+ * undefined at the end.
+ */
+export function eraseFreePages(
+  file: DiskFile,
+  { highWater, pageBytes }: Meta,
+  freelist: Freelist,
+  { from, pages }: { from: number; pages: number },
+): number | undefined {
+  const zeros = new Uint8Array(pageBytes);
+  for (let id = from, left = pages; id < highWater; id++) {
+    if (!freelist.isFree(id)) continue;
+    if (left-- === 0) return id;
+    file.write(zeros, id * pageBytes);
+  }
+  return undefined;
 }
