@@ -8,7 +8,10 @@ import { seedOr, seedsFrom } from "../seed.ts";
 import { ApiServer } from "./clients/kubernetes/api-server.ts";
 import { condaProgram } from "./conda.ts";
 
-for (const seed of seedsFrom(1, { count: 30 })) {
+/** This story promotes a learner of etcd 3.5.16 while auth is enabled. */
+const promotionSeed = 180694469;
+
+for (const seed of [promotionSeed, ...seedsFrom(1, { count: 30 })]) {
   const story = storyOf(seed);
   test(`seed ${seed}: ${JSON.stringify(story)}`, () => tell(story));
 }

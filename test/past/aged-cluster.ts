@@ -133,6 +133,11 @@ export class AgedCluster {
 
   async promote(member: AgedMember): Promise<void> {
     const ID = await this.idOf(member);
+    // With auth, old versions cannot forward a promotion to the leader (etcd issue 20757).
+    const hasOldVoter = this.voters.some(({ settings }) =>
+      /^3\.(4\.|5\.16)/.test(settings.program),
+    );
+    if (this.hasAuth && hasOldVoter) await this.lead(this.voters[0]!);
     await this.change("cluster/member/promote", { ID }, /can only promote a learner member"/);
     member.isLearner = false;
     await until("the learner knows of its promotion", async () => {
