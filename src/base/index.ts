@@ -35,6 +35,8 @@ export { isLoopbackHost, parseLoopbackAddress } from "./loopback.ts";
 export { MinHeap } from "./min-heap.ts";
 export { type RandomSource, seededRandom } from "./random.ts";
 export { decodeUtf8, encodeUtf8, sizeUtf8, writeUtf8 } from "./utf8.ts";
+export { counted } from "./counted.ts";
+export { shellLine } from "./shell-line.ts";
 export { humanSize } from "./human-size.ts";
 export { type WasmExports, wasmModule, wasmPageBytes } from "./wasm-module.ts";
 export { escapeForTerminal, terminalSafeJson } from "./escape-for-terminal.ts";

@@ -33,14 +33,14 @@ test("a stale backup, a hole and an emptied store fail, and a saved snapshot is 
   );
 
   await etcd.put("a", "not backed up");
-  await site.refuses(/is 1 revisions behind: it ends at revision 6/, "backup", "verify", cluster);
+  await site.refuses(/is 1 revision behind: it ends at revision 6/, "backup", "verify", cluster);
   await site.refuses(
     /the backup is \w+ old, which is more than 1ms/,
     "backup",
     "verify",
     "--max-age=1ms",
   );
-  assert.match(await site.run("backup", "verify", cluster, "--max-age=1h"), /is 1 revisions ahead/);
+  assert.match(await site.run("backup", "verify", cluster, "--max-age=1h"), /is 1 revision ahead/);
   await site.refuses(/--max-age must be a duration/, "backup", "verify", "--max-age=5");
 
   for (const path of site.objects("changes-*-*-2-*")) rmSync(path);

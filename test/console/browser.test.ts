@@ -106,7 +106,10 @@ test("the leadership is handed over, and the console outlives the member that it
   await inTab(browser, `${testConsole.url}#cluster`, async (page) => {
     await page.emulateMedia({ colorScheme: "dark" });
     await button(page, "Make leader").nth(1).waitFor();
-    await sees(page, /The members have the same data. Compared: revisions, and HashKV of m0, m1/);
+    await sees(
+      page,
+      /The members have the same data. Details: compared the revisions, and the HashKV of m0, m1/,
+    );
     assert.deepEqual(
       await Promise.all(
         ["Quorate", "Go etcd"].map((text) =>

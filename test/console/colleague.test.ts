@@ -67,7 +67,7 @@ async function writesNothing(
       assert.notEqual((await state())["prod/a"], before["prod/a"]);
       return;
     }
-    assert.match(String(failure), /somebody.*prod\/a/, `step ${step}`);
+    assert.match(String(failure), /(somebody|another client).*prod\/a/, `step ${step}`);
     assert.deepEqual(await state(), { ...before, "prod/a": "theirs" }, `step ${step}`);
     await root.delete({ prefix: "" });
   }

@@ -144,7 +144,7 @@ test("quorate diff compares two prefixes, and quorate promote names the undo", a
   assert.equal((await quorate("promote", "staging/", "prod/", "--all", `--at=${at}`)).code, 1);
   assert.deepEqual(await state(), production);
   const { stderr } = await quorate("promote", "staging/", "prod/", "--all");
-  assert.match(stderr, /prod\/removed stays/);
+  assert.match(stderr, /prod\/removed is kept/);
   assert.deepEqual(await state(), { ...staging, removed: "r" });
   assert.equal((await quorate(.../quorate (undo \d+ \S+)/.exec(stderr)![1]!.split(" "))).code, 0);
   assert.deepEqual(await state(), production);

@@ -229,3 +229,24 @@ test("a rename says that later keys stay under the old prefix", async () => {
   await run("rename", { ...args, at });
   assert.deepEqual([await state("early/"), await state("late/")], [{ b: "2" }, { a: "1" }]);
 });
+
+for (const action of ["rename", "copy", "undo"]) {
+  test(`${action} refuses if a key that already had the right value is deleted after the preview`, async () => {
+    const source = `equal-${action}/source`;
+    const target = `equal-${action}/target`;
+    await etcd.put(target, "1");
+    const { revision } = await etcd.txn().then(op.delete(target), op.put(source, "1")).commit();
+    await etcd.put(target, "1");
+    const args =
+      action === "undo"
+        ? { revision, selection: { prefix: "" } }
+        : { selection: { key: source }, target };
+    const { at } = await preview(action, args);
+    await etcd.delete(target);
+    await assert.rejects(run(action, { ...args, at }), /somebody changed \S+target/);
+    assert.deepEqual(await state(`equal-${action}/`), { source: "1" });
+    await etcd.put(target, "1");
+    await run(action, action === "rename" ? args : { ...args, at });
+    assert.equal(await etcd.count(source), action === "copy" ? 1 : 0);
+  });
+}

@@ -122,7 +122,7 @@ test("v2 keys and a refused flag block the swap, and the check leaves every file
   const variables = fileBeside(server, `ETCD_DATA_DIR=${server.dataDirectory}\n`);
   const { concerns } = await check(`--endpoints=${server.endpoint}`, "--settings", variables);
   assert.equal(concerns.find(({ what }) => what.includes("enable-v2"))?.kind, "blocker");
-  assert.match(running.text, /has served 1 writes and 0 reads through the v2 API/);
+  assert.match(running.text, /has served 1 write and 0 reads through the v2 API/);
   await server.end("SIGTERM");
   const before = digestOf(server.dataDirectory);
   const flags = ["--", `--data-dir=${server.dataDirectory}`];

@@ -125,7 +125,7 @@ test("undelete puts the last values back, and says which lose a lease", async (e
   const { revision } = await etcd.delete({ prefix: "u/" });
   assert.match(await refusalOf(etcd, "undelete", "u/a", "--since", revision + 1), /no deletion/);
   await etcd.put("v", "1");
-  assert.match(await refusalOf(etcd, "undelete", "v"), /the key exists\nhint: quorate revert/);
+  assert.match(await refusalOf(etcd, "undelete", "v"), /the key exists\nhint: .*quorate revert/);
   assert.match(await refusalOf(etcd, "undelete", "never"), /the key never existed/);
   const dryRun = ["undelete", "u/", "--prefix", "--dry-run"];
   assert.equal(await outputOf(etcd, ...dryRun), "put    u/a  2\n");

@@ -7,7 +7,7 @@ import { connect } from "../../src/client/index.ts";
 import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { outputOf, refusalOf } from "./quorate.ts";
-import { Workspace } from "./render-workspace.ts";
+import { recipe, Workspace } from "./render-workspace.ts";
 
 const server = await ServerProcess.start({ kind: backingKind });
 const etcd = connect({ endpoints: [server.endpoint], timeoutMs: waitMsMax });
@@ -91,7 +91,7 @@ test("mistakes at the start are errors that name their cause", async () => {
     ["render app --format=env", /as in "app\/"/],
     ["render app/", /choose a --format/],
     ["render app/ --format=env --watch", /--watch needs --output/],
-    ["render app/ --format=env --optional=x/", /also list the optional "x\/"/],
+    ["render app/ --format=env --optional=x/", /--optional names "x\/"/],
     [`render app/ -o ${space.path("no/a.env")}`, /Create its directory/],
     [`render app/ --format=env -o ${space.directory}`, /not a regular file/],
     ["run app/ -- true", /specify which variables/],
@@ -242,4 +242,13 @@ test("a file keeps its ACL, or a warning says that it may not", { skip: lacksAcl
   assert.equal(await python(`print(os.getxattr(${attribute}).hex())`), `${acl}\n`);
   await space.run("echo old > a.env; ln -s /bin/false cp");
   assert.match(await space.run('PATH="$PWD:$PATH" quorate render app/ -o a.env'), /has an ACL/);
+});
+
+test("the guide's recipe applies NODE_OPTIONS to the program only", async () => {
+  await using space = new Workspace(server.endpoint);
+  await etcd.put("prod/port", "80");
+  space.write("preload.cjs", 'console.log("preloaded")');
+  space.write("app.js", "console.log(process.env.APP_PORT)");
+  const script = `export NODE_OPTIONS='-r ./preload.cjs'; ${recipe("NODE_OPTIONS")}`;
+  assert.equal(await space.run(script), "preloaded\n80\n");
 });

@@ -129,7 +129,7 @@ for (const format of ["ndjson", "yaml"])
     const instance = await etcd.registry(`${prefix}api`).register("one", "here");
     const exported = await outputOf(etcd, "export", prefix, "--format", format);
     const file = fileOf(`keys.${format}`, exported);
-    assert.match((await quorate(etcd, "import", file)).err, /0 keys put, 3 had their values/);
+    assert.match((await quorate(etcd, "import", file)).err, /0 keys put, 3 already up to date/);
     await leadership.release();
     await instance.close();
     await etcd.delete({ prefix });

@@ -42,7 +42,7 @@ test("it finds equal data under load, and cleans up after a kill", async () => {
     report.comparisons.map(({ result }) => result),
     ["equal", "equal"],
   );
-  assert.match(report.comparisons[1]!.detail, /HashKV and [1-9]\d* keys/);
+  assert.match(report.comparisons[1]!.detail, /HashKV and [1-9]\d* key/);
   assert.deepEqual(
     report.flags.map(({ result }) => result),
     ["accepted"],

@@ -119,7 +119,7 @@ test("a move into or out of a lease is taken back whole, or not at all", async (
           await refusalOf(etcd, ...argv, ...flags),
           /nothing was changed.* part of a transaction\nhint: add --live-leases/,
         );
-    assert.match(await refusalOf(etcd, ...undelete, "--leased"), /moved.*y\/todo.*quorate undo/);
+    assert.match(await refusalOf(etcd, ...undelete, "--leased"), /a move.*y\/todo.*quorate undo/);
     assert.deepEqual(await state(), ["y/done"]);
     await outputOf(
       etcd,
@@ -139,7 +139,7 @@ test("a move into or out of a lease is taken back whole, or not at all", async (
   await etcd.delete("y/done");
   assert.match(
     (await quorate(etcd, "undelete", "y/", "--prefix", "--partial", "--dry-run")).err,
-    new RegExp(`deleted in 2 revisions.* --since ${revision + 3} `),
+    new RegExp(`deleted in 2 revisions.* --since ${revision + 3}\n`),
   );
 });
 
@@ -373,8 +373,15 @@ void testOnce("a refusal leaves a report, and a user who may only write can impo
   const file = fileOf([...numbered("a", 128), "b"].map((key) => ({ key, value: "1" })));
   assert.match(
     await refusalOf(etcd, "import", file, "--user=ann:secret"),
-    /not compared[^]*128 keys put\n.*permission denied\n1 key not yet changed: b\n/,
+    /not compared[^]*128 keys put\n.*permission denied\n1 key not yet changed: b\nhint: ask for permission/,
   );
+  const dryRun = await quorate(etcd, "import", file, "--user=ann:secret", "--dry-run");
+  assert.match(dryRun.err, /do not let you write b\n/);
+  for (const line of ["render own/ x/ --format=env", "promote own/ x/ a", "diff x/ own/"])
+    assert.match(
+      await refusalOf(etcd, ...line.split(" "), "--user=ann:secret"),
+      /permission denied.*read all of x\//,
+    );
   const { err } = await quorate(etcd, "revert", "own/a", "--to", revision, "--user=ann:secret");
   assert.match(err, /could not check whether .* other keys[^]*1 key changed/);
   assert.match(
@@ -430,7 +437,7 @@ void testOnce("Ctrl-C leaves a report, and a closed pipe does not stop the work"
   assert.equal(status, 130);
   assert.match(
     err,
-    new RegExp(`${done} keys changed\nError: stopped by SIGINT\n${3000 - done} keys still`),
+    new RegExp(`${done} keys changed\nError: stopped by SIGINT\n${3000 - done} keys not yet`),
   );
   assert.equal(out.split("\n").length - 1, done);
 
@@ -440,4 +447,14 @@ void testOnce("Ctrl-C leaves a report, and a closed pipe does not stop the work"
   assert.match(report, new RegExp(`${3000 - done} keys changed\n$`));
   assert.deepEqual(exit, [0, null]);
   assert.equal(await countOf(etcd, "m/", "good"), 3000);
+});
+
+test("a promotion refuses if a named key was equal in the preview, and has changed since", async (etcd) => {
+  for (const key of ["from/host", "to/host"]) await etcd.put(key, "a");
+  const { revision } = await etcd.put("from/port", "1");
+  const promote = ["promote", "from/", "to/", "host", "port", "--at", revision];
+  await etcd.put("to/host", "b");
+  assert.match(await refusalOf(etcd, ...promote), /changed to\/host/);
+  await etcd.put("to/host", "a");
+  await outputOf(etcd, ...promote);
 });

@@ -33,6 +33,7 @@ const byFile: Readonly<Record<string, readonly Pair[]>> = {
     ["must choose among these", "choose one of these"],
   ],
   "test/backup/verify.test.ts": [
+    ["1 revisions", "1 revision"],
     ["no backup holds", "no backup covers"],
     ["holds no complete", "contains no complete"],
     ["takes a duration", "must be a duration"],
@@ -65,9 +66,11 @@ const byFile: Readonly<Record<string, readonly Pair[]>> = {
     ["no change of it", "no changes were found"],
     ["oldest revision left", "oldest available revision"],
     ["it never existed", "the key never existed"],
+    ["hint: quorate revert", "hint: .*quorate revert"],
   ],
   "test/operations/restart.test.ts": [["members run, so", "members are running, so"]],
   "test/operations/settings-accidents.test.ts": [
+    ["had their values", "already up to date"],
     ["stay in env\\/c", "to env\\/c are kept"],
     ["marks no lease", "does not specify a lease"],
     ["Choose among", "Choose from"],
@@ -82,6 +85,7 @@ const byFile: Readonly<Record<string, readonly Pair[]>> = {
     ["Go's etcd does not", "Go's etcd never does"],
   ],
   "test/operations/trial.test.ts": [
+    ["\\d* keys/", "\\d* key/"],
     ["has no room", "is out of space"],
     ["repeat it with", "run it again with"],
     ["cannot run here", "cannot run on this machine"],
@@ -110,6 +114,9 @@ const byFile: Readonly<Record<string, readonly Pair[]>> = {
   "test/operations/undo.test.ts": [
     ["half of a transaction", "part of a transaction"],
     ["still to do", "not yet changed"],
+    ["/moved.*y", "/a move.*y"],
+    ["keys still`", "keys not yet`"],
+    ["+ 3} `", "+ 3}\\n`"],
     ["for belonging to", "as part of"],
     ["no revision \\d+ yet", "revision \\d+ does not exist yet"],
     ["takes a revision", "requires a revision"],

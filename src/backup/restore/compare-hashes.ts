@@ -64,7 +64,7 @@ export function compareHashes(
     .map(({ name, hash }) => difference(hash, `the cluster's member ${name}`));
   if (lines.length > 0 && members.length > 0)
     lines.push(
-      `the backup matches ${members.join(", ")}, so the members have different data: run quorate doctor`,
+      `the backup matches ${members.join(", ")}, so the members have different data: run quorate doctor with the same connection flags`,
     );
   if (lines.length > 0) throw new Error(lines.join("\n"));
 

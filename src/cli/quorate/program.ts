@@ -167,8 +167,8 @@ const usualFlags = new Set(["endpoints", "user", "cacert", "cert", "key"]);
 export const program: Program = {
   use: "quorate",
   short:
-    "etcd on Node, with tools that work with any etcd.\n" +
-    "They take etcdctl's connection flags, which `quorate ctl options` lists.",
+    "An etcd-compatible server, and tools for any etcd cluster.\n" +
+    "The tools take etcdctl's connection flags, which `quorate ctl options` lists.",
   flags: [flags.bool("version", "show the version", { shorthand: "v" })],
   sharedFlags: connectionFlags.map((flag) => ({ ...flag, hidden: !usualFlags.has(flag.name) })),
   usageExitCode: 2,

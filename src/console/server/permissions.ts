@@ -57,6 +57,6 @@ export function labelOf(range: KeyRange): string {
 export function hiddenKeyWarnings(selection: Selection, ranges: RangeSet): string[] {
   if (covers(ranges, rangeOf({ scope: undefined }, selection))) return [];
   return [
-    `Your roles may not let you see all keys here. This includes only: ${ranges.map(labelOf).join(", ")}.`,
+    `Your roles may not let you see all keys here. Only the keys that you may read are included: ${ranges.map(labelOf).join(", ")}.`,
   ];
 }

@@ -30,6 +30,6 @@ export async function withEtcd(
   } catch (error) {
     if (error instanceof OperationError) throw new ExitError(1, error.message);
     if (!(error instanceof EtcdError)) throw error;
-    throw new ExitError(1, escapeForTerminal(error.message), hintFor(error));
+    throw new ExitError(1, escapeForTerminal(error.message), hintFor(call, error));
   }
 }

@@ -1,5 +1,4 @@
 // Lists the deletions that `undelete --prefix` does not take back, each with a command that does.
-import { variableOfFlag } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { type Call } from "../../io/command-line/index.ts";
 import {
@@ -10,28 +9,12 @@ import {
   rangeOf,
   timesFrom,
 } from "../../operations/history/index.ts";
-import { shellLine } from "../../operations/values/index.ts";
+import { repeatedFlag, suggestedCommand } from "../printing/index.ts";
 import { exclusionsOf } from "./exclusions.ts";
 import { timeWords } from "./moments.ts";
 
 /** A job queue has a deletion for each job. `--full` lists them all. */
 const listedMax = 20;
-
-/** The flags that a printed command repeats. Passwords and tokens are never printed. */
-const repeatedFlags = [
-  "leased",
-  "live-leases",
-  "endpoints",
-  "discovery-srv",
-  "discovery-srv-name",
-  "insecure-discovery",
-  "insecure-transport",
-  "insecure-skip-tls-verify",
-  "cacert",
-  "cert",
-  "key",
-  "user",
-];
 
 /** Returns the text for standard error, which is empty if there are no deletions. */
 export async function deletionList(
@@ -105,17 +88,7 @@ function commandOf(
   const flags = [
     ...ownFlags,
     ...excludes.map((text) => `--exclude=${text}`),
-    ...repeatedFlags.flatMap((name) => repeated(call, name)),
+    ...["leased", "live-leases"].flatMap((name) => repeatedFlag(call, name)),
   ];
-  const words = prefix.startsWith("-") ? [...flags, "--", prefix] : [prefix, ...flags];
-  return shellLine(["quorate", ...command, ...words]);
-}
-
-/** A flag that came from a variable is not repeated, because setting both is an error. */
-function repeated({ flags, environment }: Call, name: string): string[] {
-  if (!flags.isChanged(name) || environment[variableOfFlag(name, "ETCDCTL")]) return [];
-  if (name === "endpoints") return [`--endpoints=${flags.strings(name).join(",")}`];
-  if (name === "user") return [`--user=${flags.string(name).split(":")[0]}`];
-  const { text } = flags.get(name)!;
-  return [text === "true" ? `--${name}` : `--${name}=${text}`];
+  return suggestedCommand(call, ["quorate", ...command], { key: prefix, flags });
 }

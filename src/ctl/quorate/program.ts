@@ -20,7 +20,7 @@ const writeFlags = [
   ),
   bool("live-leases", "include keys whose lease is still active, except for locks and elections"),
   flags.strings("exclude", "keys to leave unchanged; a trailing * matches a prefix"),
-  bool("force", "overwrite keys that somebody else changed meanwhile"),
+  bool("force", "overwrite keys that another client has changed in the meantime"),
   full,
   json,
 ];
@@ -186,7 +186,8 @@ const exportKeys: CommandSpec = {
 const importKeys: CommandSpec = {
   use: "import [options] <file>...",
   short: "Import keys from files, or from standard input with -",
-  long: `Import keys from files, or from standard input with -. The format is detected from the content:
+  long: `Import keys from files, or from standard input with -. An import never deletes keys.
+The format is detected from the file's extension and content:
 
   list       {"key":"app/color","value":"green"} on each line, or a list of these in JSON or YAML
   etcdctl    the output of etcdctl get -w json
@@ -221,7 +222,8 @@ A directory is imported with one value for each file.`,
     string("separator", "the separator that joins nested names into a key", { default: "/" }),
     flags.strings("profile", "the Spring profiles to import; use default for the main settings"),
     bool("if-absent", "do not overwrite existing keys"),
-    ...writeFlags,
+    bool("force", "has no effect: an import overwrites existing keys by default"),
+    ...writeFlags.filter(({ name }) => name !== "force"),
   ],
   arguments: atLeast(1),
   run: async (call) => (await import("./run/transfer.ts")).importKeys(call),

@@ -1,5 +1,5 @@
 // Shows a plan, applies it, and reports what is done and what remains.
-import type { Etcd } from "../../client/index.ts";
+import { type Etcd, isPermissionDenied } from "../../client/index.ts";
 import {
   type ApplyOptions,
   applyPlan,
@@ -7,23 +7,26 @@ import {
   checkLimits,
   isTooLarge,
   keyCount,
+  keyList,
   leaseNote,
+  partialText,
+  type Permissions,
   type Plan,
   type PlanNote,
   planNotes,
   type PlanOptions,
-  partialText,
   type Remedy,
   remedyOf,
   type Report,
   reportNotes,
   splitText,
+  unwritable,
 } from "../../operations/history/index.ts";
 import { escapeBytes } from "../../operations/values/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { differenceLines, valueFormatter } from "./arguments.ts";
 import { planJson } from "./json.ts";
-import { isJson, jsonLine } from "../printing/index.ts";
+import { isJson, jsonLine, withConnection } from "../printing/index.ts";
 import { exclusionsOf, checkExclusions } from "./exclusions.ts";
 
 /** Reads the flags that all writing commands share. */
@@ -40,8 +43,8 @@ function includeLeasedOf({ flags }: Call): PlanOptions["includeLeased"] {
 
 const hints: Partial<Record<PlanNote["kind"], string>> = {
   leased: "add --live-leases to include them",
-  moved: "use quorate undo REVISION to undo a whole transaction",
-  otherKeys: "use quorate undo REVISION to undo a whole transaction",
+  moved: "use `quorate undo REVISION` to undo a whole transaction",
+  otherKeys: "use `quorate undo REVISION` to undo a whole transaction",
 };
 
 interface RunOptions {
@@ -64,7 +67,12 @@ export async function runPlan(
   await checkExclusions(call, etcd, plan);
   const split = splitText(plan);
   if (split !== undefined)
-    refusePlan(call, plan, `nothing was changed, because ${split}`, splitHint(plan));
+    refusePlan(
+      call,
+      plan,
+      `nothing was changed, because ${split}`,
+      withConnection(call, splitHint(plan)),
+    );
   if (call.flags.bool("dry-run")) {
     showPlan(call, plan, options);
     await checkLimits(etcd, plan);
@@ -97,6 +105,8 @@ export async function runPlan(
 function failureHint({ conflicts, error }: Report): string {
   if (error instanceof Error && isTooLarge(error.cause))
     return "make that value smaller, leave it out, or raise the server's limit. Then run the command again";
+  if (isPermissionDenied(error))
+    return "ask for permission to write the remaining keys, or skip the forbidden keys with --exclude KEY";
   return conflicts.length > 0
     ? "run the command again. For a key that keeps changing, " +
         "add --exclude KEY to skip it, or --force to overwrite it"
@@ -109,7 +119,7 @@ function splitHint(plan: Plan): string {
     partial: `--partial ${partialText(plan)}`,
     revert:
       "later transactions built on this one. To undo them too, " +
-      "run quorate revert PREFIX --prefix --to REVISION",
+      "run `quorate revert PREFIX --prefix --to REVISION`",
     none: "those keys are in use. Run the command again when their owners have removed them",
   };
   return texts[remedyOf(plan) ?? "none"];
@@ -131,7 +141,9 @@ function showPlan(call: Call, plan: Plan, { isQuiet = false }: RunOptions): void
 
 function printNotes(call: Call, plan: Plan): void {
   for (const { kind, text } of planNotes(plan))
-    call.err(`${text}${hints[kind] === undefined ? "" : ` (${hints[kind]})`}\n`);
+    call.err(
+      `${text}${hints[kind] === undefined ? "" : ` (${withConnection(call, hints[kind])})`}\n`,
+    );
   if (plan.changes.length === 0) call.err("nothing to do\n");
 }
 
@@ -154,4 +166,13 @@ export function linesOf(
     );
   };
   return changes.map(lineOf).join("");
+}
+
+/** etcd would refuse only the transaction with such a key, after the earlier ones have been written. */
+export function checkWritable(call: Call, plan: Plan, permissions: Permissions | undefined): void {
+  const forbidden = unwritable(plan.changes, permissions);
+  if (forbidden.length === 0) return;
+  const reason = `your roles do not let you write ${keyList(forbidden)}`;
+  if (call.flags.bool("dry-run")) call.err(`${reason}\n`);
+  else refusePlan(call, plan, `permission denied: nothing was changed, because ${reason}`);
 }

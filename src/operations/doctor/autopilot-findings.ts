@@ -2,7 +2,13 @@
 import { escapeForTerminal } from "../../base/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import type { Metrics } from "../metrics/index.ts";
-import { type Finding, notApplicable, type Outcome, type Severity } from "./finding.ts";
+import {
+  type Finding,
+  membersText,
+  notApplicable,
+  type Outcome,
+  type Severity,
+} from "./finding.ts";
 import { type MemberMetrics, readMetrics } from "./pages.ts";
 
 const severities = new Map<string | undefined, Severity>([
@@ -46,5 +52,5 @@ export function autopilotOf(pages: readonly MemberMetrics[]): Outcome {
   if (piloted.length === 0) return notApplicable("no member reports that the autopilot is enabled");
   const names = piloted.map(({ name }) => name).toSorted();
   const findings = autopilotFindings(piloted.map(({ metrics }) => metrics));
-  return { detail: names.join(", "), findings };
+  return { detail: `read the autopilot status of ${membersText(names.join(", "))}`, findings };
 }

@@ -5,7 +5,7 @@ import { type Certificate, CertificatePool, peerCertificates } from "../../io/x5
 import type { ClusterAccess } from "../connection/index.ts";
 import { nameOf, type SeenMember } from "../members/index.ts";
 import { urlOf } from "../metrics/index.ts";
-import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
+import { type Finding, membersText, notApplicable, type Outcome, unchecked } from "./finding.ts";
 import type { MemberMetrics } from "./pages.ts";
 import { endFindings, type FileFindings, reportsFiles } from "./restart-findings.ts";
 import { retiredCaFindings } from "./retired-ca-findings.ts";
@@ -38,10 +38,16 @@ export async function checkCertificates(
   const advice =
     "search those members' logs for `rejected connection` before you restart any of them";
   const names = reporting.map(({ name }) => name).toSorted();
-  const own = names.length === 0 ? [] : [`files and handshakes of ${names.join(", ")}`];
+  const own =
+    names.length === 0
+      ? []
+      : [`checked the TLS files and handshakes of ${membersText(names.join(", "))}`];
   const dated = [...read, ...files];
   return {
-    detail: [...own, ...(dated.length === 0 ? [] : [`expiry of ${dated.join(", ")}`])].join("; "),
+    detail: [
+      ...own,
+      ...(dated.length === 0 ? [] : [`checked the expiry date for ${dated.join(", ")}`]),
+    ].join("; "),
     findings: [
       ...reported.certificates,
       ...retiredCaFindings(

@@ -62,7 +62,7 @@ function demotionFindings(members: readonly SeenMember[]): Finding[] {
     .map(({ member }) => member)
     .filter(({ isLearner, name }) => isLearner && name !== "" && name !== "quorate-trial");
   if (learners.length < 2) return [];
-  const commands = learners.map(({ id }) => `etcdctl member promote ${id.toString(16)}`);
+  const commands = learners.map(({ id }) => `\`etcdctl member promote ${id.toString(16)}\``);
   return [
     {
       severity: "warning",
@@ -71,7 +71,7 @@ function demotionFindings(members: readonly SeenMember[]): Finding[] {
         "so writes are acknowledged without waiting for them",
       advice:
         "if they were voters on etcd 3.5, the migration to Quorate 0.4.0 " +
-        `or older has undone their promotion. Run ${commands.join("; ")}`,
+        `or older has undone their promotion. Run ${commands.join(" and ")}`,
     },
   ];
 }
@@ -249,7 +249,7 @@ const alarmFindings = (members: readonly SeenMember[], alarms: readonly RaisedAl
           severity: "critical",
           member,
           what: "is out of space, so the cluster rejects writes",
-          advice: "quorate space recover --dry-run",
+          advice: "run `quorate space recover --dry-run` to see how to free space",
         }
       : {
           severity: "critical",
@@ -286,7 +286,7 @@ function holdFindings(versions: readonly string[], pages: readonly MemberMetrics
       severity: "warning",
       what: `the cluster version is still ${held}, so members can be rolled back to etcd ${held}`,
       advice:
-        "when you no longer need to roll back, run quorate migrate confirm, " +
+        "when you no longer need to roll back, run `quorate migrate confirm`, " +
         "which releases --quorate-hold-cluster-version. " +
         "If a downgrade is in progress, finish or cancel the downgrade instead",
     },

@@ -1,12 +1,19 @@
 // Whether the members hold the same data: equal revisions at an equal index, HashKV, the keys that they
 // serve, and auth revisions.
 import { createHash } from "node:crypto";
-import { errorText } from "../../base/index.ts";
+import { counted, errorText } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { hashTimeoutMs } from "../../client/wire/index.ts";
 import { type ClusterAccess, connectWith } from "../connection/index.ts";
 import { nameOf, namesOf, refreshMembers } from "../members/index.ts";
-import { type Finding, notApplicable, type Outcome, splitAdvice, unchecked } from "./finding.ts";
+import {
+  type Finding,
+  membersText,
+  notApplicable,
+  type Outcome,
+  splitAdvice,
+  unchecked,
+} from "./finding.ts";
 import { answering, type AnsweringMember, type Observation, observe } from "./observation.ts";
 import { type MemberMetrics, readMetrics } from "./pages.ts";
 
@@ -17,10 +24,14 @@ export async function checkData(
   access: ClusterAccess,
 ): Promise<Outcome> {
   const { members, caughtUp } = observation;
-  if (members.length === 1) return notApplicable("a single member");
+  if (members.length === 1)
+    return notApplicable("there is only one member, so there is nothing to compare");
   const revisions = revisionFinding(observation);
   if (revisions !== undefined)
-    return { detail: `revisions of ${namesOf(caughtUp)}`, findings: [revisions] };
+    return {
+      detail: `compared the revisions of ${membersText(namesOf(caughtUp))}`,
+      findings: [revisions],
+    };
   // A learner refuses HashKV.
   const voters = members.filter(({ member }) => !member.isLearner);
   const comparable = caughtUp.filter(({ member }) => !member.isLearner);
@@ -32,7 +43,8 @@ export async function checkData(
       unchecked(what, "run the doctor again when all members respond and have caught up"),
     );
   }
-  if (comparable.length < 2) return { detail: `revisions of ${namesOf(caughtUp)}`, findings };
+  if (comparable.length < 2)
+    return { detail: `compared the revisions of ${membersText(namesOf(caughtUp))}`, findings };
   const hashes = await compareHashes(etcd, comparable, access.commandTimeoutMs);
   const users = await userFindings(etcd, observation, pages, access);
   const served = hashes.findings.length > 0 ? [] : await servedFindings(etcd, comparable, access);
@@ -82,7 +94,7 @@ async function describeKeys(
   for await (const pair of member.list(all, { ...options, keysOnly: true })) {
     hash.update(pair.keyBytes).update(` ${pair.modRevision} `);
   }
-  return `${await member.count(all, options)} keys (digest ${hash.digest("hex").slice(0, 8)})`;
+  return `${counted(await member.count(all, options), "key")} (digest ${hash.digest("hex").slice(0, 8)})`;
 }
 
 const authRevisionOf = (page: MemberMetrics | string): number | undefined =>
@@ -163,7 +175,7 @@ async function compareHashes(
       const sides = sidesOf(hashed, ({ hash }) => `hash ${hash}`);
       const what = `members have different data at revision ${revision}: ${sides.join("; ")}`;
       return {
-        detail: `revisions, and HashKV of ${namesOf(members)} at revision ${revision}`,
+        detail: `compared the revisions, and the HashKV of ${namesOf(members)} at revision ${revision}`,
         findings: sides.length > 1 ? [{ severity: "critical", what, advice: splitAdvice }] : [],
       };
     } catch (error) {
@@ -173,7 +185,7 @@ async function compareHashes(
   const advice =
     "run the doctor again, or compare the hashes with `etcdctl endpoint hashkv --cluster --rev N`";
   return {
-    detail: `revisions of ${namesOf(members)}`,
+    detail: `compared the revisions of ${membersText(namesOf(members))}`,
     findings: [unchecked(`the members' hashes could not be compared: ${problem}`, advice)],
   };
 }

@@ -52,10 +52,13 @@ export async function judgeDeletions(newest: number, count: Count): Promise<Outc
     const what = `most keys were deleted after revision ${before}: ${now} of ${keys} keys remain`;
     const advice =
       'if that was not intended, follow "Wrong writes" in docs/recovery.md; the deletions may have begun earlier';
-    return { detail: "key counts", findings: [{ severity: "note", what, advice }] };
+    return {
+      detail: "compared the number of keys with earlier revisions",
+      findings: [{ severity: "note", what, advice }],
+    };
   }
   return {
-    detail: `key counts at sampled revisions since ${after}; values were not checked`,
+    detail: `compared the number of keys with samples back to revision ${after}; values were not checked`,
     findings: [],
   };
 }

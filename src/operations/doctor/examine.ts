@@ -1,5 +1,5 @@
 // Runs the doctor's checks.
-import { errorText, escapeForTerminal } from "../../base/index.ts";
+import { counted, errorText, escapeForTerminal } from "../../base/index.ts";
 import { Code, type Etcd, EtcdError } from "../../client/index.ts";
 import { connectionFailureOf, HandshakeError } from "../../client/wire/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
@@ -18,7 +18,7 @@ import {
 import { quorumFindings } from "./quorum-findings.ts";
 import { checkData } from "./data-findings.ts";
 import { checkDeletions } from "./deletion-findings.ts";
-import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
+import { type Finding, membersText, notApplicable, type Outcome, unchecked } from "./finding.ts";
 import { listOf } from "./flag-findings.ts";
 import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
 import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
@@ -50,9 +50,12 @@ export async function examine(etcd: Etcd, options: ExamineOptions): Promise<Repo
       return [name, await checks[name]()];
     } catch (error) {
       const what = `the check "${name}" could not run: ${errorText(error)}`;
+      const remedy = isAboutCredentials(error)
+        ? "log in as a user with the root role"
+        : "resolve this error";
       return [
         name,
-        { detail: "", findings: [unchecked(what, "fix the cause, and run the doctor again")] },
+        { detail: "", findings: [unchecked(what, `${remedy}, and run the doctor again`)] },
       ];
     }
   });
@@ -117,8 +120,8 @@ async function checksWithoutCluster(
   return {
     ...(Object.fromEntries(checkNames.map((name) => [name, outcome])) as Checks),
     ...(quorum && {
-      members: () => ({ detail: "based on their metrics", findings: quorum.members }),
-      leader: () => ({ detail: "based on the metrics", findings: [quorum.leader] }),
+      members: () => ({ detail: "based on the members' metrics", findings: quorum.members }),
+      leader: () => ({ detail: "based on the members' metrics", findings: [quorum.leader] }),
     }),
     space: () => ({ detail: "", findings: [finding, ...freeSpaceOf(pages).findings] }),
     certificates: () => checkCertificates([], { pages, reported }, access),
@@ -150,29 +153,29 @@ async function clusterChecks(
   const { pages, missing, silent, causes, repairs, reported, configured, freeSpace, limits } =
     readings;
   const readsStore = readStore !== undefined && skip?.includes("backup-store") !== true;
-  const present = namesOf(answering(members));
+  const present = membersText(namesOf(answering(members)));
   const releaseNames = listOf(pages.filter((page) => releaseOf(page) !== undefined));
   const byMetrics = (findings: readonly Finding[]): Outcome => ({
-    detail: listOf(pages),
+    detail: `read the metrics of ${membersText(listOf(pages))}`,
     findings: [...findings, ...missing],
   });
   return {
     members: () => ({
-      detail: `${answering(members).length} of ${members.length} respond`,
+      detail: `${answering(members).length} of ${counted(members.length, "member")} responded`,
       findings: [...memberFindings(members, causes), ...endpointFindings(otherEndpoints)],
     }),
     leader: () => ({
-      detail: `as seen by ${present}`,
+      detail: `asked ${present} who the leader is`,
       findings: [...leaderFindings(members), ...positionFindings(members)],
     }),
     progress: () => checkProgress(etcd, observation, access.commandTimeoutMs),
     data: () => checkData(etcd, observation, pages, access),
     space: () => ({
-      detail: `alarms and quotas of ${present}; ${freeSpace.detail}`,
+      detail: `checked the alarms and quotas of ${present}; ${freeSpace.detail}`,
       findings: [...spaceFindings(members), ...freeSpace.findings],
     }),
     versions: () => ({
-      detail: `etcd version of ${present}; Quorate release of ${releaseNames || "no member"}`,
+      detail: `read the etcd version of ${present}, and the Quorate release of ${membersText(releaseNames)}`,
       findings: versionFindings(members, pages),
     }),
     certificates: () => checkCertificates(members, { pages, reported }, access),

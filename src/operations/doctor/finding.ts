@@ -43,3 +43,9 @@ export const notApplicable = (detail: string): Outcome => ({
 export const splitAdvice =
   "stop all clients that write, and copy every data directory before you replace a member, " +
   "because the majority may have the wrong data (see docs/recovery.md)";
+
+/** Labels a comma-separated list of names, because a name such as `default` reads like an ordinary word. */
+export function membersText(names: string): string {
+  if (names === "") return "no member";
+  return names.includes(", ") ? `members ${names}` : `member "${names}"`;
+}

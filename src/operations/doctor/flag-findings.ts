@@ -3,7 +3,7 @@
 import type { ClusterAccess } from "../connection/index.ts";
 import { nameOf } from "../members/index.ts";
 import { Metrics } from "../metrics/index.ts";
-import { type Finding, type Outcome, unchecked } from "./finding.ts";
+import { type Finding, membersText, type Outcome, unchecked } from "./finding.ts";
 import { historyDetail, historyFindings } from "./history-findings.ts";
 import type { AnsweringMember } from "./observation.ts";
 import { type MemberMetrics, readVariables, type Variables } from "./pages.ts";
@@ -93,8 +93,9 @@ export function flagsOutcome(
   const whole = listOf(configured.filter(({ settings }) => settings !== undefined));
   const partial = listOf(configured.filter(({ settings }) => settings === undefined));
   const details = [
-    whole && `effective settings of ${whole}`,
-    partial && `command lines of ${partial}, but not their environment variables`,
+    whole && `checked the effective settings of ${membersText(whole)}`,
+    partial &&
+      `checked the command line of ${membersText(partial)}, but not the environment variables`,
     historyDetail(pages.map(({ metrics }) => metrics)),
   ];
   const ofRestart = configured.flatMap(forceFindings);

@@ -151,6 +151,8 @@ test("several learners may be voters of etcd 3.5, and the advice has the command
     });
     return memberFindings(members).flatMap(({ advice }) => /Run .*/.exec(advice) ?? []);
   };
-  assert.deepEqual(adviceFor("b", "c"), ["Run etcdctl member promote b; etcdctl member promote c"]);
+  assert.deepEqual(adviceFor("b", "c"), [
+    "Run `etcdctl member promote b` and `etcdctl member promote c`",
+  ]);
   assert.deepEqual(adviceFor("b", "quorate-trial", ""), []);
 });

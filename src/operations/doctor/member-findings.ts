@@ -1,6 +1,6 @@
 // Judges a member's clock and disk by its metrics.
 import { humanSize } from "../../base/index.ts";
-import { type Finding, type Outcome, unchecked } from "./finding.ts";
+import { type Finding, membersText, type Outcome, unchecked } from "./finding.ts";
 import type { MemberMetrics } from "./pages.ts";
 
 const clockDifferenceMsMax = 1000;
@@ -86,5 +86,5 @@ export function freeSpaceOf(pages: readonly MemberMetrics[]): Outcome {
     }),
   );
   const names = known.map(({ name }) => name).toSorted();
-  return { detail: `free disk space of ${names.join(", ") || "no member"}`, findings };
+  return { detail: `checked the free disk space of ${membersText(names.join(", "))}`, findings };
 }

@@ -2,7 +2,7 @@
 import { errorText, formatDuration } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { nameOf, namesOf } from "../members/index.ts";
-import { type Finding, type Outcome, splitAdvice, unchecked } from "./finding.ts";
+import { type Finding, membersText, type Outcome, splitAdvice, unchecked } from "./finding.ts";
 import { answering, type AnsweringMember, followsLeader, type Observation } from "./observation.ts";
 
 export async function checkProgress(
@@ -18,7 +18,7 @@ export async function checkProgress(
       async (seen) => indexFinding(seen, observation) ?? (await readFinding(etcd, seen, timeoutMs)),
     ),
   );
-  const detail = `index ${goalIndex} and a linearizable read at ${namesOf(following) || "no member"}`;
+  const detail = `waited for ${membersText(namesOf(following))} to reach Raft index ${goalIndex} and serve a linearizable read`;
   if (following.length > 0) {
     const found = findings.flatMap((one) => one ?? []);
     return {

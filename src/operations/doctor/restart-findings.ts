@@ -1,8 +1,8 @@
 // Whether each member would come back after a restart, by what it reports of its files and handshakes.
-import { escapeForTerminal, splitHostPort } from "../../base/index.ts";
+import { counted, escapeForTerminal, splitHostPort } from "../../base/index.ts";
 import type { ClusterMember } from "../../client/index.ts";
 import { nameOf, namesOf, type SeenMember } from "../members/index.ts";
-import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
+import { type Finding, membersText, notApplicable, type Outcome, unchecked } from "./finding.ts";
 import type { MemberMetrics } from "./pages.ts";
 
 const dayMs = 86_400_000;
@@ -58,7 +58,8 @@ const expiryFindings = ({ name: member, metrics }: MemberMetrics) =>
 export function endFindings(subject: string, endMs: number): Finding[] {
   const days = Math.floor((endMs - Date.now()) / dayMs);
   if (days >= 30) return [];
-  const what = days < 0 ? `${subject} has expired` : `${subject} expires in ${days} days`;
+  const what =
+    days < 0 ? `${subject} has expired` : `${subject} expires in ${counted(days, "day")}`;
   const advice =
     "renew the certificate; members reload their own certificate files at each handshake";
   return [{ severity: days < 7 ? "critical" : "warning", what, advice }];
@@ -106,7 +107,7 @@ export function restartOutcome(
     return notApplicable("no member reports the state of its files");
   return {
     detail:
-      `files, handshakes and flags of ${namesOf(known) || "no member"}; ` +
+      `checked the files, TLS handshakes and flags of ${membersText(namesOf(known))}; ` +
       "later edits to flags or variables were not checked",
     findings: unknown.length === 0 ? findings : [...findings, unchecked(what, advice, "note")],
   };

@@ -6,7 +6,7 @@ import {
   hasPeerUrl,
   type TimelineReport,
 } from "../../backup/index.ts";
-import { escapeForTerminal, formatDuration, id64Hex } from "../../base/index.ts";
+import { counted, escapeForTerminal, formatDuration, id64Hex } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { nextPoll, refreshMembers, type SeenMember } from "../members/index.ts";
 import { lateness, lossAdvice, sharedFolderAdvice } from "./backup-findings.ts";
@@ -101,7 +101,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
   const last = timelines.at(-1);
   // Without its key, the last timeline may well be this cluster's.
   if (timeline === undefined && last?.unreadable !== undefined && last.newestRestorable)
-    return { detail: `${timelines.length} timelines`, findings };
+    return { detail: `the backup storage has ${counted(timelines.length, "timeline")}`, findings };
   const restorable = timeline?.newestRestorable;
   if (timeline === undefined || restorable === undefined) {
     const others =
@@ -112,7 +112,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
     const advice =
       "run `quorate backup save` now; `quorate backup list` shows the existing backups";
     return {
-      detail: `${timelines.length} timelines`,
+      detail: `the backup storage has ${counted(timelines.length, "timeline")}`,
       findings: [{ severity: "critical", what, advice }, ...findings],
     };
   }

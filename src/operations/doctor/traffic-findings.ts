@@ -3,7 +3,7 @@ import type { Etcd, PrefixQuota } from "../../client/index.ts";
 import type { SeenMember } from "../members/index.ts";
 import { culpritText, trafficOfMembers } from "../traffic/index.ts";
 import { escapeBytes } from "../values/index.ts";
-import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.ts";
+import { type Finding, membersText, notApplicable, type Outcome, unchecked } from "./finding.ts";
 import type { MemberMetrics } from "./pages.ts";
 
 const nearlyFull = 0.9;
@@ -61,6 +61,9 @@ export async function checkTraffic(
       byPrefix.set(prefix, { severity: "warning", what, advice });
     }
   }
-  const detail = asked.map(({ member }) => member).toSorted();
-  return { detail: detail.join(", "), findings: [...findings, ...byPrefix.values()] };
+  const names = asked.map(({ member }) => member).toSorted();
+  return {
+    detail: `read the traffic report of ${membersText(names.join(", "))}`,
+    findings: [...findings, ...byPrefix.values()],
+  };
 }

@@ -1,8 +1,9 @@
 // Pairs the keys of two prefixes by the rest of their names.
 import { compareBytes, equalBytes } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
-import { OperationError } from "../connection/index.ts";
+import { explainDenied, OperationError } from "../connection/index.ts";
 import { contains, rangeOf } from "../history/index.ts";
+import { escapeBytes } from "../values/index.ts";
 
 export interface Environments {
   readonly source: Uint8Array;
@@ -42,8 +43,12 @@ export async function* compareEnvironments(
 ): AsyncGenerator<KeyComparison> {
   checkApart(environments);
   async function* named(prefix: Uint8Array) {
-    for await (const pair of etcd.list({ prefix }, options))
-      yield { name: pair.keyBytes.subarray(prefix.length), pair };
+    try {
+      for await (const pair of etcd.list({ prefix }, options))
+        yield { name: pair.keyBytes.subarray(prefix.length), pair };
+    } catch (error) {
+      explainDenied(`read all of ${escapeBytes(prefix)}`)(error);
+    }
     return undefined;
   }
   const [sources, targets] = [named(environments.source), named(environments.target)];

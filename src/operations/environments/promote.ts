@@ -1,8 +1,8 @@
 // Makes chosen keys of the target what they are in the source.
 import { concatBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, op, when } from "../../client/index.ts";
-import { OperationError } from "../connection/index.ts";
-import { batchesOf, type Change, keyCount } from "../history/index.ts";
+import { explainDenied, OperationError } from "../connection/index.ts";
+import { batchesOf, type Change, keyCount, keyList } from "../history/index.ts";
 import { escapeBytes } from "../values/index.ts";
 import { compareEnvironments, type Environments, type KeyComparison } from "./compare.ts";
 
@@ -41,7 +41,9 @@ export async function planPromotion(
   const [source, target] = [environments.source, environments.target].map((prefix) =>
     escapeBytes(concatBytes([prefix, unknown])),
   );
-  throw new OperationError(`neither ${source} nor ${target} exists`);
+  throw new OperationError(
+    `neither ${source} nor ${target} exists as a key. Name each key individually, without the prefix of its environment`,
+  );
 }
 
 /** Undefined if the promotion fits into one transaction, and its undo does too. */
@@ -72,7 +74,8 @@ export async function applyPromotion(etcd: Etcd, changes: readonly Change[]): Pr
       ...changes.map(({ key, wanted }) => (wanted ? op.put(key, wanted.value) : op.delete(key))),
     )
     .else(...changes.map(({ key }) => op.list(key, { keysOnly: true })))
-    .commit();
+    .commit()
+    .catch(explainDenied(`write at least one of these keys: ${keyList(changes)}`));
   if (answer.succeeded) return answer.revision;
   const written = changes.filter(
     (change, at) => (answer.results[at]?.[0]?.modRevision ?? 0) !== expected(change),

@@ -2,6 +2,7 @@
 import { bytesFromLatin1, compareBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair, Target } from "../../client/index.ts";
 import { currentRevision, isOneKey, rangeOf, withPairs } from "./ranges.ts";
+import { isSameState, stateOf } from "./plan-builder.ts";
 
 export type Difference = readonly [before: Pair | undefined, after: Pair | undefined];
 
@@ -85,6 +86,19 @@ export async function keysWrittenSince<Item extends { readonly key: Uint8Array }
   for await (const [item, pair] of withPairs(etcd, items, { keysOnly: true }))
     if (pair?.modRevision !== before.get(item)) written.push(item);
   return written;
+}
+
+/** Like `keysWrittenSince`, but ignores a key that was written again with the same value and lease. */
+export async function keysDifferentSince<Item extends { readonly key: Uint8Array }>(
+  etcd: Etcd,
+  items: readonly Item[],
+  revision: number,
+): Promise<Item[]> {
+  const written = await keysWrittenSince(etcd, items, revision);
+  const different: Item[] = [];
+  for await (const [item, before] of withPairs(etcd, written, { revision }))
+    if (!isSameState(stateOf(before), stateOf(await etcd.get(item.key)))) different.push(item);
+  return different;
 }
 
 /** Merges both states in key order, without holding either in memory. */

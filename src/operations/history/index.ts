@@ -17,7 +17,7 @@ export {
   readPermissions,
   unwritable,
 } from "./permissions.ts";
-export { changesBetween, keysWrittenSince, sideBySide } from "./differences.ts";
+export { changesBetween, keysDifferentSince, keysWrittenSince, sideBySide } from "./differences.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
 export {
   keyCount,

@@ -1,7 +1,7 @@
 // Finds what happened to the keys of a transaction afterwards, which their present state does not show.
 import { compareBytes, keyAfter, latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Target, WatchEvent } from "../../client/index.ts";
-import { unreadHistory } from "./notes.ts";
+import { hiddenHistory, unreadHistory } from "./notes.ts";
 import { allKeys, mayHideKeys, readableParts } from "./permissions.ts";
 import type { SplitKey } from "./plan.ts";
 import { historyOf } from "./range-sets.ts";
@@ -59,5 +59,6 @@ export async function searchLater(
   const sawReadableKeys = await searchHistory(etcd, allKeys, revisions, visit);
   if (sawReadableKeys && !mayHideKeys(allKeys, revisions.permissions)) return [];
   if (!sawReadableKeys) await searchHistory(etcd, target, revisions, visit);
-  return [`could not check whether later transactions built on this one: ${unreadHistory}`];
+  const reason = sawReadableKeys ? hiddenHistory : unreadHistory;
+  return [`could not check whether later transactions built on this one: ${reason}`];
 }

@@ -1,5 +1,5 @@
 // The sentences about plans and reports that the commands and the console both show.
-import { errorText, escapeForTerminal } from "../../base/index.ts";
+import { counted, errorText, escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { kubernetesMetadata, escapeBytes } from "../values/index.ts";
 import type { Change, LeftOutReason, Plan, Report } from "./plan.ts";
@@ -8,9 +8,10 @@ import { batchesOf } from "./batches.ts";
 export const namedKeysMax = 5;
 
 export const unreadHistory =
-  "the history of all keys is too long, or you do not have permission to read it";
+  "part of the cluster's history is compacted, unreadable or too long to search";
+export const hiddenHistory = "your roles may hide keys, and hidden keys are not changed";
 
-export const keyCount = (count: number): string => `${count} ${count === 1 ? "key" : "keys"}`;
+export const keyCount = (count: number): string => counted(count, "key");
 
 /** A lease id as etcdctl prints it. */
 export const leaseText = (lease: bigint): string => lease.toString(16).padStart(16, "0");
@@ -33,7 +34,7 @@ export function leaseNote({ current, wanted, endedLease }: Change): string | und
   const [now, next] = [current?.lease ?? 0n, wanted?.lease ?? 0n];
   if (wanted === undefined) return now === 0n ? undefined : `has lease ${leaseText(now)}`;
   if (next !== 0n)
-    return `${next === now ? "keeps" : "with"} lease ${leaseText(next)}: it expires with it`;
+    return `${next === now ? "keeps" : "with"} lease ${leaseText(next)}: the key expires with that lease`;
   if (now !== 0n) return `detached from lease ${leaseText(now)}: it will not expire`;
   return endedLease === undefined ? undefined : "without its lease: it will not expire";
 }
@@ -98,12 +99,12 @@ export function planNotes(plan: Plan): PlanNote[] {
         `${keyList(otherKeys.keys, otherKeys.count)}`,
     );
   }
-  const unread =
-    otherKeys.mayBeHidden === true
-      ? "your roles may hide keys, and hidden keys are not changed"
-      : unreadHistory;
+  const unread = otherKeys.mayBeHidden === true ? hiddenHistory : unreadHistory;
   if (!otherKeys.isComplete)
-    add("warning", `could not check whether the same transactions changed other keys: ${unread}`);
+    add(
+      "warning",
+      `could not check whether the changes being undone also affected other keys: ${unread}`,
+    );
   const transactions = [...batchesOf(changes)].length;
   if (transactions > 1)
     add(

@@ -46,7 +46,7 @@ export class PlanBuilder {
   readonly #isRange: boolean;
   readonly #excluded: readonly KeyRange[];
   readonly #liveLeases = new Map<bigint, boolean>();
-  #unchanged = 0;
+  readonly #unchangedKeys: { readonly key: Uint8Array }[] = [];
   #bytes = 0;
 
   constructor(etcd: Etcd, target: Target | undefined, options: PlanOptions) {
@@ -62,14 +62,14 @@ export class PlanBuilder {
     const current = pair && { value: pair.bytes, lease: pair.lease, modRevision: pair.modRevision };
     // Use the wanted lease, or else the one that the key has now.
     const lease = (value === undefined ? undefined : asked.lease) ?? current?.lease ?? 0n;
-    if (isSameState(current, value && { value, lease })) return void this.#unchanged++;
+    if (this.#skipsEqual(key, current, value && { value, lease })) return;
     if (this.#isExcluded(key)) return this.leaveOut(key, "excluded");
     const askedLease = value === undefined ? 0n : (asked.lease ?? 0n);
     const hasEnded = askedLease !== 0n && !(await this.#isLive(askedLease));
     if (lease !== 0n && this.#leavesOutLeased(key, lease, { hasEnded, exists: pair !== undefined }))
       return;
     const wanted = value && { value, lease: hasEnded ? 0n : askedLease };
-    if (isSameState(current, wanted)) return void this.#unchanged++;
+    if (this.#skipsEqual(key, current, wanted)) return;
     const endedLease = hasEnded ? askedLease : undefined;
     this.changes.push({ key, current, wanted, endedLease, isChangedSince, origin });
     this.#count(key.length + (value?.length ?? 0) + (current?.value.length ?? 0));
@@ -95,8 +95,20 @@ export class PlanBuilder {
     const later = split.filter(({ reason }) => reason === "later");
     if (this.#options.partial === true && changes.length > 0 && later.length > 0)
       warnings.push(laterChangesStay(later));
-    const unchanged = this.#unchanged;
-    return { revision, changes, leftOut, splitKeys, unchanged, otherKeys, warnings };
+    const unchangedKeys = this.#unchangedKeys;
+    const unchanged = unchangedKeys.length;
+    return { revision, changes, leftOut, splitKeys, unchanged, unchangedKeys, otherKeys, warnings };
+  }
+
+  #skipsEqual(
+    key: Uint8Array,
+    current: KeyState | undefined,
+    wanted: KeyState | undefined,
+  ): boolean {
+    if (wanted !== undefined && this.#options.putsEqualValues === true) return false;
+    if (!isSameState(current, wanted)) return false;
+    this.#unchangedKeys.push({ key: Uint8Array.from(key) });
+    return true;
   }
 
   #leavesOutLeased(

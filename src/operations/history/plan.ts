@@ -88,6 +88,8 @@ export interface Plan {
   readonly splitKeys: readonly SplitKey[];
   /** How many of the keys that were asked for are as wanted already. */
   readonly unchanged: number;
+  /** Those keys. They are not written, but the result is only right while they keep their values. */
+  readonly unchangedKeys: readonly { readonly key: Uint8Array }[];
   readonly otherKeys: OtherKeys;
   /** Further sentences for the person who decides. `planNotes` includes them. */
   readonly warnings: readonly string[];
@@ -104,6 +106,8 @@ export interface PlanOptions {
   readonly includeLeased?: boolean | "live" | undefined;
   /** Allows taking back a part of a transaction: the plan has no `splitKeys`. */
   readonly partial?: boolean | undefined;
+  /** Also puts a key that already has the wanted value, so that the transaction guards it. */
+  readonly putsEqualValues?: boolean | undefined;
   /** Keys and ranges to leave as they are. */
   readonly exclude?: readonly Target[] | undefined;
   /** An undo, undelete or revert then covers the readable parts of its target, and searches only readable keys. */

@@ -1,4 +1,5 @@
 // Judges the running cluster: its health, its members' versions and flags, and clients of the v2 API.
+import { counted } from "../../base/index.ts";
 import { apiVersion, mixedRiskOf } from "../../release/index.ts";
 import { type Finding, twoVotersAdvice } from "../doctor/index.ts";
 import type { MemberSettings } from "../member-settings/index.ts";
@@ -59,7 +60,7 @@ function apiFindings({ name, program, v2Api }: MemberFacts, facts: MigrationFact
     findings.push({
       severity: writes > 0 ? "not-rolling" : "note",
       member: name,
-      what: `has served ${writes} writes and ${reads} reads through the v2 API since it started`,
+      what: `has served ${counted(writes, "write")} and ${counted(reads, "read")} through the v2 API since it started`,
       advice:
         "Quorate has no v2 API: move those clients to v3, and restart the member without --enable-v2",
     });

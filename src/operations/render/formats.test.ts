@@ -112,3 +112,10 @@ test("--allow must match a key, unless all prefixes are optional and empty", () 
   );
   assert.equal(rendered("env", [{}], { allowed: ["A"] }).text, "");
 });
+
+test("an item that replaces a stored list is reported, and an empty section has a remedy", () => {
+  const item = { "hosts[0]": "z" };
+  assert.match(rendered("json", [{ hosts: '["a"]' }, item]).notes, /removes all of/);
+  assert.equal(rendered("json", [item, item]).notes, "");
+  assert.throws(() => json({ db: "" }, { "db/host": "h" }), /empty section, delete it/);
+});

@@ -4,8 +4,8 @@ import { envText } from "./env.ts";
 import type { Layer } from "./layers.ts";
 import { jsonText, yamlText } from "./nested.ts";
 import { propertiesText } from "./properties.ts";
-import { mergeLayers, quotedKey, spellingNotes, valueText } from "./settings.ts";
-import { isCompactList, isList } from "./value-types.ts";
+import { mergeLayers, quotedKey, replacedListNotes, spellingNotes, valueText } from "./settings.ts";
+import { isCompactList, isList } from "../values/index.ts";
 import { type VariableOptions, variablesOf } from "./variables.ts";
 
 export const renderFormats = ["env", "properties", "json", "yaml", "raw"] as const;
@@ -35,7 +35,8 @@ export function renderLayers(layers: readonly Layer[], options: RenderOptions): 
   const { format, separator } = options;
   if (format === "raw") return renderRaw(layers);
   if (format === "env") return renderEnv(layers, options);
-  const settings = mergeLayers(layers, { separator, nameOf: (property) => property });
+  const naming = { separator, nameOf: (property: string) => property };
+  const settings = mergeLayers(layers, naming);
   const lists = settings.filter((setting) => isList(valueText(setting)));
   if (format === "properties") {
     const notes = lists.map(
@@ -55,7 +56,7 @@ export function renderLayers(layers: readonly Layer[], options: RenderOptions): 
   const write = format === "json" ? jsonText : yamlText;
   return {
     content: Buffer.from(write(settings, options)),
-    notes: [...spellingNotes(settings), ...notes],
+    notes: [...spellingNotes(settings), ...replacedListNotes(layers, settings, naming), ...notes],
   };
 }
 

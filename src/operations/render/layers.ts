@@ -1,7 +1,7 @@
 // Reads and watches the keys that settings come from.
 import { escapeForTerminal } from "../../base/index.ts";
-import { type Etcd, EtcdError, op, type Target } from "../../client/index.ts";
-import { OperationError } from "../connection/index.ts";
+import { type Etcd, EtcdError, isPermissionDenied, op, type Target } from "../../client/index.ts";
+import { explainDenied, OperationError } from "../connection/index.ts";
 
 export interface Source {
   readonly kind: "prefix" | "key";
@@ -39,7 +39,11 @@ export async function readLayers(
   const { revision, results } = await etcd
     .txn()
     .then(...reads)
-    .commit({ signal });
+    .commit({ signal })
+    .catch(async (error: unknown) => {
+      if (isPermissionDenied(error)) await checkReadable(etcd, sources, signal);
+      throw error;
+    });
   const layers = sources.map((source, index) => {
     const prefixBytes = Buffer.byteLength(source.key);
     const keys = results[index]!.map(({ keyBytes, bytes }) => ({
@@ -50,6 +54,18 @@ export async function readLayers(
     return layerOf(source, keys);
   });
   return { revision, layers };
+}
+
+/** etcd does not say which part of a transaction it has refused. */
+async function checkReadable(
+  etcd: Etcd,
+  sources: readonly Source[],
+  signal?: AbortSignal,
+): Promise<void> {
+  for (const source of sources)
+    await etcd
+      .count(targetOf(source), { signal })
+      .catch(explainDenied(`read all of ${escapeForTerminal(source.key)}`));
 }
 
 function layerOf(source: Source, keys: readonly StoredKey[]): Layer {

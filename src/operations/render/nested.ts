@@ -1,7 +1,7 @@
 // Writes nested JSON and YAML. Every string in YAML is quoted, so YAML 1.1 and 1.2 read the same values.
 import { unicodeEscape } from "./properties.ts";
 import { quotedKey, refuse, type Setting, valueText } from "./settings.ts";
-import { isCompactList, isLiteral, jsonTokens } from "./value-types.ts";
+import { isTypedValue, jsonTokens } from "../values/index.ts";
 
 interface Node {
   /** The setting of a leaf, or the first setting below a map. */
@@ -43,13 +43,17 @@ function treeOf(settings: readonly Setting[]): Tree {
 /** Defaults often have an empty map, such as `resources: {}`, for a later layer to fill. */
 function checkPlaceholder(leaf: Setting, below: Setting): void {
   if (leaf.layer < below.layer && valueText(leaf) === "{}") return;
-  refuse(leaf, `collides with ${quotedKey(below)}: a name cannot be both a value and a map`);
+  const remedy = leaf.value.length === 0 ? ". If the first key is an empty section, delete it" : "";
+  refuse(
+    leaf,
+    `collides with ${quotedKey(below)}: a name cannot be both a value and a map${remedy}`,
+  );
 }
 
 /** Returns the value as tokens of JSON. */
 function tokensOf(setting: Setting, { isAllStrings }: NestedOptions): string[] {
   const text = valueText(setting);
-  const isTyped = !isAllStrings && (isLiteral(text) || text === "{}" || isCompactList(text));
+  const isTyped = !isAllStrings && isTypedValue(text);
   const tokens = isTyped ? jsonTokens(text) : [JSON.stringify(text)];
   let depth = setting.path.length;
   for (const token of tokens) {

@@ -103,3 +103,23 @@ export function spellingNotes(settings: readonly Setting[]): string[] {
   }
   return notes;
 }
+
+/** In JSON and YAML, only Spring reads the name `hosts[0]` as an item of the list `hosts`. */
+export function replacedListNotes(
+  layers: readonly Layer[],
+  settings: readonly Setting[],
+  naming: Naming,
+): string[] {
+  const stems = new Map(settings.map((each) => [each.name.replace(/\[\d+\].*/s, ""), each]));
+  return layers
+    .slice(0, -1)
+    .flatMap((layer, index) => settingsOf(layer, index, naming))
+    .flatMap((list) => {
+      const item = stems.get(list.name);
+      if (item === undefined || item.name === list.name || item.layer <= list.layer) return [];
+      return (
+        `${quotedKey(item)} removes all of ${quotedKey(list)}, and only Spring reads it as a list item. ` +
+        "For other programs, override the whole list"
+      );
+    });
+}

@@ -1,6 +1,6 @@
 // Settings as environment variables, and the rules for which of them may be set.
 import { escapeForTerminal } from "../../base/index.ts";
-import { escapeBytes, textOf } from "../values/index.ts";
+import { escapeBytes, isList, textOf } from "../values/index.ts";
 import type { Layer, StoredKey } from "./layers.ts";
 import {
   mappedName,
@@ -11,7 +11,6 @@ import {
   spellingNotes,
   valueText,
 } from "./settings.ts";
-import { isList } from "./value-types.ts";
 
 export interface VariableOptions {
   readonly separator: string;

@@ -31,7 +31,9 @@ export async function planRecovery(
   const members = await recovery.healthyMembers();
   const alarms = await etcd.maintenance.alarms();
   if (alarms.some(({ alarm }) => alarm === "CORRUPT")) {
-    throw new OperationError("members have different data (CORRUPT alarm); run quorate doctor");
+    throw new OperationError(
+      "members have different data (CORRUPT alarm); run quorate doctor with the same connection flags",
+    );
   }
   const steps: RecoveryStep[] = [];
   const add = (what: string, run: RecoveryStep["run"]): void => void steps.push({ what, run });

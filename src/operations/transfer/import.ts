@@ -11,6 +11,7 @@ import { chooseSettings } from "./profiles.ts";
 import { readProperties } from "./properties.ts";
 import { adviceForOtherFormat } from "./other-formats.ts";
 import { hasFlatValues, tomlTree } from "./toml.ts";
+import { isRenderWarning, noteRenderLosses } from "./render-warnings.ts";
 
 export const importFormats = [
   "list",
@@ -112,11 +113,12 @@ function preferToml(
   });
   const values = guessed.keys.map(({ value }) => Buffer.from(value!).toString());
   if (!hasFlatValues(text, values)) return toml;
-  return guessedWith(
+  const flat = guessedWith(
     `${differing.origin}: this TOML has no tables, so its names, lists and numbers are stored as written. ` +
       "To split names at dots and store lists as JSON, choose the format toml. " +
       "Adding a table has the same effect, and the keys with the old names then remain until you delete them",
   );
+  return { ...flat, notes: [...flat.notes, ...toml.notes.filter(isRenderWarning)] };
 }
 
 function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
@@ -159,8 +161,9 @@ function read(
     .slice(0, 4096);
   if (start.startsWith("```")) file.refuse(1, "remove the Markdown ``` lines around the content");
   if (format === "properties") {
-    for (const { line, key, value } of chooseSettings(file, readProperties(file), profiles))
-      file.add(line, key, value);
+    const settings = chooseSettings(file, readProperties(file), profiles);
+    noteRenderLosses(file, settings);
+    for (const { line, key, value } of settings) file.add(line, key, value);
     return format;
   }
   if (format === "toml") {

@@ -1,8 +1,9 @@
 // JSON and YAML whose names are the keys. The names of nested maps are joined by a separator.
 import { type ImportFile, quoted } from "./import-file.ts";
 import { isRecord } from "./records.ts";
-import { jsonLiteral, type Tree } from "./syntax-tree.ts";
+import { literalInList, type Tree } from "./syntax-tree.ts";
 import { chooseSettings, type Setting } from "./profiles.ts";
+import { noteRenderLosses } from "./render-warnings.ts";
 
 interface NestedOptions {
   readonly separator: string;
@@ -17,7 +18,9 @@ export function readNested(file: ImportFile, trees: readonly Tree[], options: Ne
       ? ". With --profile default, a later document overrides an earlier one"
       : "";
   const lines = new Map<string, number>();
-  for (const { line, key, value } of chooseSettings(file, documents, options.profiles)) {
+  const settings = chooseSettings(file, documents, options.profiles);
+  noteRenderLosses(file, settings);
+  for (const { line, key, value } of settings) {
     if (lines.has(key))
       file.refuse(line, `the key ${quoted(key)} also appears on line ${lines.get(key)}${hint}`);
     lines.set(key, line);
@@ -43,7 +46,7 @@ function settingsOf(
           file.note(
             inner.line,
             `a name contains the separator ${quoted(separator)}, so quorate render would split it. ` +
-              "To prevent this, pass a different --separator to import and render",
+              "To prevent this, use the command line, and pass a different --separator to import and render",
           );
         read(join(key, name), `${property}.${name}`, inner);
       }
@@ -56,7 +59,7 @@ function settingsOf(
         `${quoted(key)} is null, which etcd cannot store. Write "" for an empty value, or "null"`,
       );
     const value = tree.kind === "scalar" ? tree.text : jsonOf(file, tree);
-    settings.push({ line: tree.line, key, property, value });
+    settings.push({ line: tree.line, key, property, value, tree });
   };
   if (document.kind !== "map")
     file.refuse(
@@ -88,10 +91,8 @@ function jsonOf(file: ImportFile, tree: Tree): string {
     return `{${members.join(",")}}`;
   }
   if (tree.style === "string") return JSON.stringify(tree.text);
-  // YAML has more ways than JSON to write null and the booleans.
-  if (/^(?:|~|Null|NULL)$/.test(tree.text)) return "null";
-  if (/^(?:True|TRUE|False|FALSE)$/.test(tree.text)) return tree.text.toLowerCase();
-  if (jsonLiteral.test(tree.text)) return tree.text;
+  const literal = literalInList(tree.text);
+  if (literal !== undefined) return literal;
   if (!Number.isNaN(Number(tree.text)))
     file.note(tree.line, "in a list, a number such as .5 or 010 becomes text");
   return JSON.stringify(tree.text);

@@ -1,6 +1,7 @@
 // Chooses among the documents of a Spring file, of which some apply only under a profile.
 import { OperationError } from "../connection/index.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
+import type { Tree } from "./syntax-tree.ts";
 
 export interface Setting {
   readonly line: number;
@@ -8,6 +9,8 @@ export interface Setting {
   /** The name that Spring gives it, with dots. */
   readonly property: string;
   readonly value: string;
+  /** The value as it was parsed, in a format that has types. */
+  readonly tree?: Tree;
 }
 
 type Document = readonly Setting[];

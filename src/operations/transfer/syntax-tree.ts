@@ -39,7 +39,7 @@ export const depthMax = 100;
 /** Aliases can make a small file stand for billions of values. */
 const aliasedNodesMax = 1_000_000;
 
-export const jsonLiteral = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/;
+const jsonLiteral = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/;
 
 /** Any number of values, one after the other. Comments and trailing commas are allowed. */
 export function jsonTrees(file: ImportFile): Tree[] {
@@ -230,4 +230,12 @@ function mappingOf(
     for (const entry of other.entries) if (!names.has(entry[0])) entries.push(entry);
   }
   return { kind: "map", line, entries };
+}
+
+/** The JSON for an unquoted item of a list, or undefined if the item becomes a string. */
+export function literalInList(text: string): string | undefined {
+  // YAML has more ways than JSON to write null and the booleans.
+  if (/^(?:|~|Null|NULL)$/.test(text)) return "null";
+  if (/^(?:True|TRUE|False|FALSE)$/.test(text)) return text.toLowerCase();
+  return jsonLiteral.test(text) ? text : undefined;
 }

@@ -1,5 +1,5 @@
 // Compares the learner's data with one member's, at one revision.
-import { equalBytes, errorText } from "../../base/index.ts";
+import { counted, equalBytes, errorText } from "../../base/index.ts";
 import type { CallOptions, Etcd, Pair } from "../../client/index.ts";
 import { hashTimeoutMs } from "../../client/wire/index.ts";
 import { ByteWriter } from "../../core/mvcc/index.ts";
@@ -98,7 +98,10 @@ async function compareOnce(
     if (!isSame(pair, learner.store.recordAt(key, revision)))
       return different(`the key ${summarizeValue(key)} differs`);
   }
-  return { result: "equal", detail: `HashKV and ${keys.length} keys at revision ${revision}` };
+  return {
+    result: "equal",
+    detail: `HashKV and ${counted(keys.length, "key")} at revision ${revision}`,
+  };
 }
 
 /** Keys at even distances through the whole key space. */

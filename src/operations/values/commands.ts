@@ -1,4 +1,5 @@
 // Builds text that users copy out of the console: commands for bash or a program, and lines of CSV.
+import { shellLine } from "../../base/index.ts";
 import { textOf } from "./escape.ts";
 
 /** One request, as each tool names it. */
@@ -46,7 +47,7 @@ export function commandsOf(recipe: Recipe, { endpoints, tls, user }: Connection)
   ];
   // etcdctl cannot prompt for a password when its input is a pipe.
   const password = "input" in recipe ? ' --password "$PASSWORD"' : "";
-  const login = user === "" ? "" : ` --user ${shellWord(user)}${password}`;
+  const login = user === "" ? "" : ` --user ${shellLine([user])}${password}`;
   if ("quorate" in recipe)
     return { quorate: `quorate ${shellLine([...recipe.quorate, ...flags])}${login}` };
   const pipe = recipe.input === undefined ? "" : `printf '%s\\n' ${shellLine(recipe.input)} | `;
@@ -73,19 +74,6 @@ function gatewayValue(this: Record<string, unknown>, name: string, value: unknow
   const original = this[name];
   if (original instanceof Uint8Array) return Buffer.from(original).toString("base64");
   return typeof value === "bigint" ? String(value) : value;
-}
-
-/** The words of a command, quoted for a shell. */
-export const shellLine = (words: Request["etcdctl"]): string => words.map(shellWord).join(" ");
-
-function shellWord(word: string | Uint8Array): string {
-  const bytes = Buffer.from(word);
-  const text = textOf(bytes);
-  if (text === undefined || /\p{C}/u.test(text)) {
-    const escape = (byte: string): string => `\\x${Buffer.from(byte, "latin1").toString("hex")}`;
-    return `$'${bytes.toString("latin1").replaceAll(/[^\w ./-]/g, escape)}'`;
-  }
-  return /^[\w./-][\w./:,=-]*$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 /** A TypeScript expression for these bytes. */

@@ -96,6 +96,7 @@ export function PlanView(props: PlanProps) {
   const { plan, request, values, onChange } = props;
   const { prompt, warnings = [], options = [], count, edits, leftOut, steps, commands } = plan;
   const { deletedCount = 0 } = plan;
+  const deletions = deletedCount > 0 ? `, including ${counted(deletedCount, "deletion")}` : "";
   return (
     <>
       {deletedCount > 0 && (
@@ -130,7 +131,7 @@ export function PlanView(props: PlanProps) {
         <p>
           {count === 0
             ? "There is nothing to change."
-            : `This will change ${counted(count, "key")}:`}
+            : `This will change ${counted(count, "key")} in total${deletions}:`}
         </p>
       )}
       {edits && (

@@ -76,7 +76,7 @@ const Reach = ({ reach }: Pick<Answer<"changes">, "reach">) => (
   <p class="muted">
     You can undo changes back to{" "}
     {reach === undefined ? (
-      "the first change"
+      "the creation of this cluster"
     ) : reach.time === undefined ? (
       `revision ${reach.revision}`
     ) : (

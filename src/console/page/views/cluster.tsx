@@ -91,7 +91,7 @@ function Comparison() {
       <div class="row">
         <p class="grow muted">
           {result === "ok" && "The members have the same data. "}
-          {detail && `Compared: ${detail}.`}
+          {detail && `Details: ${detail}.`}
         </p>
         <button type="button" onClick={() => setVersion(version + 1)}>
           Compare again
@@ -223,6 +223,9 @@ const Findings = ({ findings }: Pick<Answer<"cluster">, "findings">) => (
           {what}
         </b>
         <p>Advice: {advice}</p>
+        {/`(?:quorate|etcdctl) /.test(advice) && (
+          <p>Add this cluster's --endpoints, TLS flags and --user to the command.</p>
+        )}
       </div>
     ))}
   </>

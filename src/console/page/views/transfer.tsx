@@ -60,7 +60,12 @@ export const ImportButton = ({ prefix }: { prefix: string }) => (
       },
       { name: "format", label: "Read as", input: importFormats },
       { name: "encoding", label: "Encoding", placeholder: "UTF-8", isOptional: true },
-      { name: "profile", label: "Spring profiles", placeholder: "none", isOptional: true },
+      {
+        name: "profile",
+        label: "Spring profiles (--profile)",
+        placeholder: "none",
+        isOptional: true,
+      },
     ]}
     needsPreview
   >

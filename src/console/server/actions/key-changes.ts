@@ -7,6 +7,7 @@ import {
   checkLimits,
   keyCount,
   keyList,
+  keysDifferentSince,
   keysWrittenSince,
   leaseNote,
   namedKeysMax,
@@ -105,6 +106,11 @@ export const recipeOf = (changes: readonly Change[]): Plan["recipe"] =>
     })),
   );
 
+const changedKeysOf = async ({ etcd }: Context, plan: KeyPlan) => [
+  ...(await keysWrittenSince(etcd, plan.changes, plan.revision)),
+  ...(await keysDifferentSince(etcd, plan.unchangedKeys, plan.revision)),
+];
+
 interface Extras extends Pick<ApplyOptions, "onConflict"> {
   readonly permissions: Permissions | undefined;
   readonly warnings?: readonly string[];
@@ -155,7 +161,7 @@ export async function actionPlanOf(
   const skips = maySkip && args.skipsChanged === true;
   return {
     ...describeChanges(changes, permissions),
-    changedKeys: skips ? undefined : () => keysWrittenSince(context.etcd, changes, plan.revision),
+    changedKeys: skips ? undefined : () => changedKeysOf(context, plan),
     at: plan.revision,
     warnings: [
       ...refusal,

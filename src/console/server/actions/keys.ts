@@ -79,7 +79,9 @@ async function put({ etcd }: Context, args: Put): Promise<Plan> {
       ? write(lease)
       : withNewLease(etcd, ttlSeconds, write));
     if (!isWritten)
-      throw new Error(`The key was not saved, because somebody else had written ${args.key}.`);
+      throw new Error(
+        `The key was not saved, because somebody else changed ${args.key} while you were editing.`,
+      );
   };
   if (key.length === 0) return { run };
   const now = await etcd.get(key);

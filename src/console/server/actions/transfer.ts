@@ -109,6 +109,8 @@ const moveAction =
       ...planOptions(context, { at }),
       // One rule must hold for a key and its new name, or a rename would do only one of its two writes.
       includeLeased: args.includeLeased === true || "key" in selection,
+      // The original may only be deleted if its copy still exists.
+      putsEqualValues: isRename,
     };
     const plan = await planState(
       context.etcd,

@@ -1,9 +1,10 @@
 // What differs between two prefixes.
 import { compareEnvironments, type Environments } from "../../../operations/environments/index.ts";
 import { rangeOf } from "../../../operations/history/index.ts";
-import { unescaped } from "../../../operations/values/index.ts";
+import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { type Edit, editOf } from "./edit.ts";
+import { explainDenied } from "../../../operations/connection/index.ts";
 
 const listedKeysMax = 128;
 
@@ -26,7 +27,10 @@ export async function readPrefixes(context: Context, asked: Prefixes) {
     target: unescaped(asked.target),
   };
   const revision =
-    asked.at ?? (await currentRevision(context, rangeOf({ prefix: prefixes.source })));
+    asked.at ??
+    (await currentRevision(context, rangeOf({ prefix: prefixes.source })).catch(
+      explainDenied(`read all of ${escapeBytes(prefixes.source)}`),
+    ));
   return { prefixes, options: { revision, signal: context.signal } };
 }
 

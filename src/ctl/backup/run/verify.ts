@@ -1,4 +1,5 @@
 // `quorate backup verify`.
+import { counted } from "../../../base/index.ts";
 import {
   type Archive,
   awaitRevision,
@@ -30,7 +31,7 @@ import { hashTimeoutMs } from "../../../client/wire/index.ts";
 import { connectWith } from "../../../operations/connection/index.ts";
 import { nameOf, nextPoll, pollMs, seenMembers } from "../../../operations/members/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { isJson, ProgressLine } from "../../printing/index.ts";
+import { isJson, ProgressLine, suggestedCommand } from "../../printing/index.ts";
 import { clusterOf, momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 export const verify = (call: Call): Promise<void> =>
@@ -65,7 +66,7 @@ export const verify = (call: Call): Promise<void> =>
     const plan = await planRestore(workspace, timelines, at);
     const report = await inspectTimeline(archive, plan.timeline);
     if (maxAgeMs !== undefined) checkAge(report, host.clock.wallMs(), maxAgeMs);
-    const losses = isNewest ? await lossesText(archive, position ?? report) : [];
+    const losses = isNewest ? await lossesText(call, archive, position ?? report) : [];
     if (position === undefined) for (const loss of losses) call.err(`warning: ${loss}\n`);
     const damage = [
       ...(flags.bool("all") ? await findDamage(archive, plan.timeline) : []),
@@ -94,12 +95,14 @@ export const verify = (call: Call): Promise<void> =>
       return call.out(`${JSON.stringify(json)}\n`);
     }
     printResult(call, verified);
-    if (behind !== undefined && behind > 0) call.out(`the cluster is ${behind} revisions ahead\n`);
+    if (behind !== undefined && behind > 0)
+      call.out(`the cluster is ${counted(behind, "revision")} ahead\n`);
     if (lacksUsers === true) call.out("the cluster has newer users, roles or auth\n");
     call.err(`timeline ${report.id}: ${timelineText(report)}\n`);
   });
 
 const lossesText = async (
+  call: Call,
   archive: Archive,
   cluster: { clusterId: string | undefined },
 ): Promise<string[]> =>
@@ -108,7 +111,7 @@ const lossesText = async (
     .map(
       ({ timeline }) =>
         `the cluster has lost writes that timeline ${timeline} contains; ` +
-        `restore that timeline, or run quorate backup acknowledge ${timeline}`,
+        `restore that timeline, or run ${suggestedCommand(call, ["quorate", "backup", "acknowledge", timeline])}`,
     );
 
 /** The timeline that was written last, of the given cluster if it has one. */

@@ -14,6 +14,7 @@ import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { logText } from "../client-log.ts";
 import { loadDescriptions, render, type Style, type View } from "../print/view.ts";
 import { loadTls, readSettings, type Settings } from "./settings.ts";
+import { withConnection } from "../../printing/index.ts";
 
 export interface AskOptions {
   /** Default: `--command-timeout`. An explicit undefined means no limit. */
@@ -79,10 +80,10 @@ export class Client implements Disposable {
         throw new ExitError(
           2,
           this.#loginFailed.signal.aborted ? deadlineText : text,
-          hintFor(error),
+          hintFor(this.call, error),
         );
       }
-      throw new ExitError(exitCode, wrapError(text), hintFor(error));
+      throw new ExitError(exitCode, wrapError(text), hintFor(this.call, error));
     }
   }
 
@@ -191,7 +192,7 @@ const hints: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns the line that follows a failed call's error, if there is more to say. */
-export function hintFor(error: unknown): string | undefined {
+export function hintFor(call: Call, error: unknown): string | undefined {
   const hint = connectionFailureOf(error) ?? hints.get(errorText(error));
-  return hint === undefined ? undefined : escapeForTerminal(hint);
+  return hint === undefined ? undefined : withConnection(call, escapeForTerminal(hint));
 }

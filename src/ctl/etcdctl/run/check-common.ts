@@ -5,6 +5,7 @@ import { methods, prefixEnd } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
+import { suggestedCommand } from "../../printing/index.ts";
 
 export type Load = "s" | "m" | "l" | "xl";
 const loads: Readonly<Record<string, Load>> = {
@@ -36,7 +37,13 @@ export const belowPrefix = (prefix: string): { key: Uint8Array; rangeEnd: Uint8A
 /** The prefix is deleted afterwards, so it must hold no user's keys. */
 export async function mustBeEmpty(client: Client, prefix: string, advice: string): Promise<void> {
   const { kvs } = await client.ask(methods.range, { ...belowPrefix(prefix), limit: 1 });
-  if (kvs.length > 0) throw new ExitError(3, `prefix ${quoteText(prefix)} has keys. ${advice}`);
+  if (kvs.length === 0) return;
+  const command = suggestedCommand(client.call, ["etcdctl", "del", "--prefix"], { key: prefix });
+  throw new ExitError(
+    3,
+    `prefix ${quoteText(prefix)} has keys. ${advice}`,
+    `for this cluster, the command is: ${command}`,
+  );
 }
 
 export async function compactAt(client: Client, revision: number): Promise<void> {

@@ -4,10 +4,10 @@ import { atLeast, type CommandSpec, flags } from "../../../io/command-line/index
 const { bool, duration, string, strings } = flags;
 
 const sharedFlags = [
-  strings("optional", "the prefixes that are allowed to be empty"),
+  strings("optional", "the prefixes that are allowed to have no keys"),
   string("separator", "the separator between key segments", { default: "/" }),
-  strings("allow", "the variables that may be set; a name that ends in _* is a prefix"),
-  string("env-prefix", "a prefix for every variable name, such as APP_"),
+  strings("allow", "the variables that may be set, such as PORT or the pattern DB_*"),
+  string("env-prefix", "text to put before every variable name, such as APP_"),
   bool("keep-case", "do not convert the names of variables to upper case"),
 ];
 

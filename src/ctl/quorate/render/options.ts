@@ -21,7 +21,7 @@ export function sourcesOf(call: Call, keys: readonly string[], kind: Source["kin
   const stray = optional.find((key) => !keys.includes(key));
   if (stray !== undefined)
     wrongUsage(
-      `also list the optional "${escapeForTerminal(stray)}" as an argument, because its position decides what it overrides`,
+      `--optional names "${escapeForTerminal(stray)}", which is not among the arguments. Add it there too, after the prefixes that it overrides`,
     );
   // An unset shell variable must not select every key of the cluster.
   if (keys.includes("")) wrongUsage(`a ${kind} cannot be an empty string`);

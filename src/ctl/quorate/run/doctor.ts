@@ -9,6 +9,7 @@ import {
 import { inspectNamedStore } from "../../backup/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
+import { withConnection } from "../../printing/index.ts";
 
 /** The exit codes that Nagios and its successors expect. */
 const exitCodes = { critical: 2, warning: 1, note: 0 } as const;
@@ -22,7 +23,7 @@ export const doctor = (call: Call): Promise<number | void> =>
     else if (call.flags.bool("json")) call.out(`${terminalSafeJson(findings)}\n`);
     else {
       call.err(`${checks.map(checkText).join("")}\n`);
-      for (const finding of findings) call.out(findingText(finding));
+      for (const finding of findings) call.out(findingText(call, finding));
     }
     if (findings.length === 0) call.err("nothing to do\n");
     return exitCodes[findings[0]?.severity ?? "note"];
@@ -44,7 +45,7 @@ const skippedChecks = ({ flags }: Call): CheckName[] =>
   });
 
 const checkText = ({ name, result, detail }: Check): string =>
-  `${`${name.padEnd(14)}${result.padEnd(16)}${escapeForTerminal(detail)}`.trimEnd()}\n`;
+  `${`${name.padEnd(14)}${(result === "found" ? "see below" : result).padEnd(16)}${escapeForTerminal(detail)}`.trimEnd()}\n`;
 
-const findingText = ({ severity, member, what, advice }: Finding): string =>
-  `${severity}: ${member === undefined ? "" : `${member} `}${escapeForTerminal(what)}\n  → ${advice}\n`;
+const findingText = (call: Call, { severity, member, what, advice }: Finding): string =>
+  `${severity}: ${member === undefined ? "" : `${member} `}${escapeForTerminal(what)}\n  → ${withConnection(call, advice)}\n`;

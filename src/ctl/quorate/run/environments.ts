@@ -9,14 +9,20 @@ import {
   planPromotion,
   whyTooLarge,
 } from "../../../operations/environments/index.ts";
-import { type Change, keyCount, keyList } from "../../../operations/history/index.ts";
-import { escapeBytes, shellLine } from "../../../operations/values/index.ts";
-import { isJson, jsonLine } from "../../printing/index.ts";
+import {
+  type Change,
+  keyCount,
+  keyList,
+  keysDifferentSince,
+} from "../../../operations/history/index.ts";
+import { escapeBytes } from "../../../operations/values/index.ts";
+import { isJson, jsonLine, suggestedCommand } from "../../printing/index.ts";
 import { differenceLines, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, versionJson } from "../json.ts";
 import { revisionOf } from "../moments.ts";
 import { linesOf } from "../run-plan.ts";
+import { explainDenied } from "../../../operations/connection/index.ts";
 
 function environmentsOf({ arguments: [source = "", target = ""], err }: Call): Environments {
   if (source.endsWith("/") !== target.endsWith("/"))
@@ -26,7 +32,12 @@ function environmentsOf({ arguments: [source = "", target = ""], err }: Call): E
 
 const revisionFor = async (call: Call, etcd: Etcd, { source }: Environments): Promise<number> =>
   (await revisionOf(call, etcd, "at")) ??
-  (await etcd.list({ prefix: source }, { keysOnly: true, limit: 1 }).first()).revision;
+  (
+    await etcd
+      .list({ prefix: source }, { keysOnly: true, limit: 1 })
+      .first()
+      .catch(explainDenied(`read all of ${escapeBytes(source)}`))
+  ).revision;
 
 /** Yields the keys that differ, and then says what was left out or could not be compared. */
 async function* differences(call: Call, etcd: Etcd, environments: Environments, revision: number) {
@@ -94,13 +105,29 @@ async function checkSource(
   if (deleted.length > 0 && !call.flags.bool("delete"))
     throw new ExitError(
       1,
-      `nothing was promoted, because ${escapeBytes(source)} has no counterpart of ${keyList(deleted)}`,
+      `nothing was promoted, because it would delete ${keyList(deleted)}, which ${escapeBytes(source)} does not have`,
       "check the source prefix. To delete keys that exist only in the target, add --delete",
     );
   if (call.flags.bool("all") && (await etcd.count({ prefix: source }, { revision: at })) === 0)
     throw new ExitError(
       1,
       `nothing was promoted, because no key begins with ${escapeBytes(source)}`,
+    );
+}
+
+/** A named key that was equal on both sides is not written, but the other keys may depend on its value. */
+async function checkEqualKeys(
+  etcd: Etcd,
+  { target }: Environments,
+  names: readonly Uint8Array[],
+  at: number,
+): Promise<void> {
+  const keys = names.map((name) => ({ key: Buffer.concat([target, name]) }));
+  const changed = await keysDifferentSince(etcd, keys, at);
+  if (changed.length > 0)
+    throw new ExitError(
+      1,
+      `nothing was promoted, because another client changed ${keyList(changed)} in the meantime`,
     );
 }
 
@@ -123,6 +150,7 @@ export const promote = (call: Call): Promise<number | void> =>
     const tooLarge = whyTooLarge(changes);
     if (tooLarge !== undefined) throw new ExitError(1, `nothing was promoted: ${tooLarge}`);
     const writes = changes.length > 0 && !call.flags.bool("dry-run");
+    if (writes) await checkEqualKeys(etcd, environments, names, at);
     const revision = writes ? await applyPromotion(etcd, changes) : undefined;
     const listed = changes.map(({ key, wanted }) => ({
       type: wanted ? "put" : "delete",
@@ -134,6 +162,6 @@ export const promote = (call: Call): Promise<number | void> =>
     else
       call.err(
         `${keyCount(changes.length)} promoted; ` +
-          `run quorate undo ${revision} ${shellLine([call.arguments[1]!])} to undo this\n`,
+          `to undo this, run: ${suggestedCommand(call, ["quorate", "undo", String(revision)], { key: call.arguments[1]! })}\n`,
       );
   });

@@ -8,7 +8,7 @@ import {
   settingsOfFlags,
 } from "../../../operations/member-settings/index.ts";
 import { checkMigration, type MigrationReport } from "../../../operations/migrate/index.ts";
-import { isJson, jsonLine } from "../../printing/index.ts";
+import { isJson, jsonLine, withConnection } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 
 const ways: Readonly<Record<MigrationReport["way"], readonly [exitCode: number, text: string]>> = {
@@ -28,7 +28,7 @@ export async function check(call: Call): Promise<number | void> {
     walDirectory: flags.string("wal-dir") || undefined,
   };
   const finish = (report: MigrationReport): number => {
-    call.out(isJson(call) ? jsonLine(report) : textOf(report));
+    call.out(isJson(call) ? jsonLine(report) : withConnection(call, textOf(report)));
     return ways[report.way][0];
   };
   const namesCluster = ["endpoints", "discovery-srv"].some(

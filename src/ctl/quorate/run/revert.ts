@@ -10,7 +10,6 @@ import { type Etcd, isPermissionDenied, type Target } from "../../../client/inde
 import {
   allKeys,
   contains,
-  keyList,
   mayHideKeys,
   type Permissions,
   parseMoment,
@@ -24,7 +23,6 @@ import {
   readPermissions,
   scan,
   type UndeletePlan,
-  unwritable,
 } from "../../../operations/history/index.ts";
 import { type ClusterAccess, userNameOf } from "../../../operations/connection/index.ts";
 import { readNamedStore, type StoredMoment } from "../../backup/index.ts";
@@ -33,8 +31,9 @@ import { suggestPrefix, targetOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { deletionList } from "../deletion-list.ts";
 import { neededRevisionOf, revisionOf, sinceOf } from "../moments.ts";
-import { planOptionsOf, refusePlan, runPlan } from "../run-plan.ts";
+import { checkWritable, planOptionsOf, refusePlan, runPlan } from "../run-plan.ts";
 import { checkExclusions } from "../exclusions.ts";
+import { withConnection } from "../../printing/index.ts";
 
 /** Unless `mayNarrow` is set, a target that is only partly readable is not narrowed, so etcd refuses it. */
 async function permissionsFor(
@@ -45,15 +44,6 @@ async function permissionsFor(
 ): Promise<Permissions | undefined> {
   const permissions = await readPermissions(etcd, await userNameOf(access));
   return mayNarrow || !mayHideKeys(target, permissions) ? permissions : undefined;
-}
-
-/** etcd would refuse only the transaction with such a key, after the earlier ones have been written. */
-function checkWritable(call: Call, plan: Plan, permissions: Permissions | undefined): void {
-  const forbidden = unwritable(plan.changes, permissions);
-  if (forbidden.length === 0) return;
-  const reason = `your roles do not let you write ${keyList(forbidden)}`;
-  if (call.flags.bool("dry-run")) call.err(`${reason}\n`);
-  else refusePlan(call, plan, `permission denied: nothing was changed, because ${reason}`);
 }
 
 export const revert = (call: Call): Promise<number | void> =>
@@ -137,8 +127,11 @@ export const revertNamespace = (call: Call): Promise<number | void> =>
     );
   });
 
-const revertHint =
-  "to restore an earlier value of an existing key, run quorate revert KEY --to REVISION";
+const revertHint = (call: Call): string =>
+  withConnection(
+    call,
+    "to restore an earlier value of an existing key, run `quorate revert KEY --to REVISION`",
+  );
 
 export const undelete = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, settings) => {
@@ -169,12 +162,13 @@ async function runUndelete(call: Call, etcd: Etcd, plan: UndeletePlan): Promise<
       "choose one of the commands above",
     );
   const status = await runPlan(call, etcd, plan);
-  if (plan.leftOut.some(({ reason }) => reason === "exists")) call.err(`hint: ${revertHint}\n`);
+  if (plan.leftOut.some(({ reason }) => reason === "exists"))
+    call.err(`hint: ${revertHint(call)}\n`);
   if (plan.changes.length > 0) return status;
   if (plan.leftOut.length > 0) throw new ExitError(1, "every deleted key was left out");
   await suggestPrefix(call, etcd);
   if (!call.flags.bool("prefix") && (await etcd.count(targetOf(call))) > 0) {
-    throw new ExitError(1, "no deletion was found: the key exists", revertHint);
+    throw new ExitError(1, "no deletion was found: the key exists", revertHint(call));
   }
   throw new ExitError(
     1,
@@ -190,7 +184,7 @@ export const undo = (call: Call): Promise<number | void> =>
       throw new ExitError(
         128,
         `undo requires a revision, not "${escapeForTerminal(text)}"`,
-        "run quorate history KEY to list revisions",
+        withConnection(call, "run `quorate history KEY` to list revisions"),
       );
     const target = prefix === undefined ? allKeys : { prefix };
     const mayNarrow = call.flags.bool("readable");
@@ -199,11 +193,11 @@ export const undo = (call: Call): Promise<number | void> =>
     const options = { ...planOptionsOf(call), target, force, permissions };
     const plan = await planUndo(etcd, moment.revision, options).catch((error: unknown) => {
       if (!isPermissionDenied(error)) throw error;
-      const byPrefix = `specify a prefix that you may read: quorate undo ${moment.revision} PREFIX`;
+      const byPrefix = `specify a prefix that you may read: \`quorate undo ${moment.revision} PREFIX\``;
       const hint = mayNarrow
         ? byPrefix
         : `your roles may hide keys of this revision. Add --readable to undo all keys that you may read, or ${byPrefix}`;
-      throw new ExitError(1, errorText(error), hint);
+      throw new ExitError(1, errorText(error), withConnection(call, hint));
     });
     checkWritable(call, plan, permissions);
     if (plan.changes.length + plan.unchanged === 0) {

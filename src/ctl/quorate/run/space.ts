@@ -2,7 +2,7 @@
 import { errorText, escapeForTerminal, humanSize } from "../../../base/index.ts";
 import { planRecovery } from "../../../operations/space/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine, tableText } from "../../printing/index.ts";
+import { isJson, jsonLine, tableText, withConnection } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { nameOf, seenMembers } from "../../../operations/members/index.ts";
 import { type StoredSize, storedSizes } from "../../../operations/sizes/index.ts";
@@ -45,15 +45,15 @@ export const space = (call: Call): Promise<number | void> =>
     const free = members.map(({ status }) =>
       status === undefined ? 0 : status.databaseBytes - status.databaseBytesInUse,
     );
-    call.out(`${keys} keys take ${humanSize(liveBytes)}.\n`);
+    call.out(`${keys} ${keys === 1 ? "key takes" : "keys take"} ${humanSize(liveBytes)}.\n`);
     call.out(
-      `${versions - keys} older versions take ${humanSize(bytes - liveBytes)}: ` +
+      `${versions - keys} older ${versions - keys === 1 ? "version takes" : "versions take"} ${humanSize(bytes - liveBytes)}: ` +
         "compaction frees this space.\n",
     );
     call.out(
       `Free pages take up to ${humanSize(Math.max(0, ...free))}: defragmentation releases this disk space.\n`,
     );
-    call.err("run quorate space recover to compact and then defragment\n");
+    call.err(withConnection(call, "to compact and then defragment, run `quorate space recover`\n"));
   });
 
 export const top = (call: Call): Promise<number | void> =>

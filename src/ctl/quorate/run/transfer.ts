@@ -1,12 +1,13 @@
 // import and export.
 import { readFile, stat } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
-import { errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
+import { counted, errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
 import {
   isLeaseReason,
   keyCount,
   keyList,
   planWrites,
+  readPermissions,
   type Report,
 } from "../../../operations/history/index.ts";
 import {
@@ -23,13 +24,14 @@ import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { readDirectory } from "../import-directory.ts";
 import { exportPages } from "../export-pages.ts";
-import { planOptionsOf, runPlan } from "../run-plan.ts";
+import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
+import { userNameOf } from "../../../operations/connection/index.ts";
 
 type Input = Pick<Imported, "keys" | "profiles">;
 
 /** All files are read and checked before the first key is put. */
 export const importKeys = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd) => {
+  withEtcd(call, async (etcd, settings) => {
     const files: Input[] = [];
     for (const path of call.arguments) files.push(await readImport(call, path));
     checkProfiles(
@@ -47,13 +49,15 @@ export const importKeys = (call: Call): Promise<number | void> =>
     const existing = plan.leftOut.filter(({ reason }) => reason === "exists").length;
     const leased = plan.leftOut.filter(({ reason }) => isLeaseReason(reason));
     const summaryOf = (count: number, verb: string, appeared = 0): string =>
-      `${count} keys ${verb}` +
-      (existing + appeared > 0 ? `, ${existing + appeared} were there and are left alone` : "") +
-      (leased.length > 0 ? `, ${leased.length} were skipped for their leases` : "") +
-      (plan.unchanged > 0 ? `, ${plan.unchanged} had their values already` : "");
+      `${keyCount(count)} ${verb}` +
+      (existing + appeared > 0 ? `, ${counted(existing + appeared, "existing key")} kept` : "") +
+      (leased.length > 0 ? `, ${counted(leased.length, "leased key")} skipped` : "") +
+      (plan.unchanged > 0 ? `, ${plan.unchanged} already up to date` : "");
     const overwritten = plan.changes.filter(({ current }) => current !== undefined);
     if (call.flags.bool("dry-run") && overwritten.length > 0)
       call.err(`this would overwrite ${keyCount(overwritten.length)}: ${keyList(overwritten)}\n`);
+    if (call.flags.bool("dry-run"))
+      checkWritable(call, plan, await readPermissions(etcd, await userNameOf(settings)));
     const status = await runPlan(call, etcd, plan, {
       // An import sets the file's values, even if a key has changed meanwhile.
       onConflict: ifAbsent ? "skip" : "overwrite",

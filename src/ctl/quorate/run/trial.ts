@@ -12,7 +12,7 @@ import {
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { interruption } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
-import { isJson, jsonLine } from "../../printing/index.ts";
+import { isJson, jsonLine, withConnection } from "../../printing/index.ts";
 
 const peerFlagNames = [
   "listen-peer-urls",
@@ -31,7 +31,7 @@ export const trial = (call: Call): Promise<number | void> =>
     const say = isJson(call) ? call.err : call.out;
     say(`The trial will:\n${plan.steps.map((step) => `- ${escapeForTerminal(step)}\n`).join("")}`);
     for (const warning of await versionWarnings(etcd, plan.members))
-      call.err(`warning: ${warning}\n`);
+      call.err(`warning: ${withConnection(call, warning)}\n`);
     if (call.flags.bool("dry-run")) return checkTrial(etcd, plan, options);
     // The learner must leave, also when the terminal closes or Ctrl-C ends the reader of a pipe.
     using _ = call.trapSignals?.();

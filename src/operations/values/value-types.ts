@@ -1,7 +1,7 @@
 // Decides which stored texts become numbers, booleans and lists in JSON and YAML.
 
 /** True for a boolean, and for a number that JavaScript, Python and Java all print as it is stored. */
-export function isLiteral(text: string): boolean {
+function isLiteral(text: string): boolean {
   if (text === "true" || text === "false") return true;
   const number = Number(text);
   if (String(number) !== text) return false;
@@ -29,3 +29,7 @@ export function isCompactList(text: string): boolean {
   );
   return tokens.join("") === text;
 }
+
+/** True if the text is rendered as something other than a string. */
+export const isTypedValue = (text: string): boolean =>
+  isLiteral(text) || text === "{}" || isCompactList(text);

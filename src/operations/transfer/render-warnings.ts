@@ -1,0 +1,60 @@
+// etcd stores neither types nor the order of names. Only an import can see that a file relied on them.
+import { escapeForTerminal } from "../../base/index.ts";
+import { isTypedValue } from "../values/index.ts";
+import type { ImportFile } from "./import-file.ts";
+import type { Setting } from "./profiles.ts";
+import { literalInList, type Tree } from "./syntax-tree.ts";
+
+const namedKeysMax = 20;
+
+const warnings = {
+  boolean:
+    "will write these booleans as strings, and a program may treat any string as true. Use true or false for",
+  number:
+    "will write these numbers or dates as strings, to keep their spelling. Check how your program reads",
+  empty: "will write an empty string instead of null. Check how your program reads",
+  string:
+    "will write these strings without their quotes, which changes their type, unless you pass --strings",
+  order: "does not keep the order of names. If the first matching pattern wins, use a list for",
+};
+type Loss = keyof typeof warnings;
+
+/** These include the forms of YAML 1.1, which Spring and PyYAML read. */
+const boolean = /^(?:true|false|yes|no|on|off)$/i;
+const number =
+  /^[-+]?(?:(?:\d[\d_]*(?::[0-5]?\d)*(?:\.[\d_]*)?|\.\d+)(?:e[-+]?\d+)?|0[box][\da-f_]+|\.?inf|\.?nan)$/i;
+const date = /^\d{4}-\d\d-\d\d(?:$|[Tt ]\d)/;
+
+function lossesOf(tree: Tree, { isInList } = { isInList: false }): Loss[] {
+  if (tree.kind !== "scalar") {
+    const items = tree.kind === "list" ? tree.items : tree.entries.map(([, item]) => item);
+    return items.flatMap((item) => lossesOf(item, { isInList: true }));
+  }
+  const { text, style } = tree;
+  if (style === "string") return !isInList && isTypedValue(text) ? ["string"] : [];
+  if (isInList ? literalInList(text) !== undefined : isTypedValue(text)) return [];
+  if (text === "") return ["empty"];
+  if (boolean.test(text)) return ["boolean"];
+  return number.test(text) || date.test(text) ? ["number"] : [];
+}
+
+/** The warnings name keys but no values, which may be secrets. */
+export function noteRenderLosses(file: ImportFile, settings: readonly Setting[]): void {
+  const affected = new Map<Loss, Setting[]>();
+  for (const setting of settings) {
+    const losses = new Set(setting.tree && lossesOf(setting.tree));
+    if (settings.length > 1 && /[*^]/.test(setting.key)) losses.add("order");
+    for (const loss of losses) {
+      if (!affected.has(loss)) affected.set(loss, []);
+      affected.get(loss)!.push(setting);
+    }
+  }
+  for (const [loss, all] of affected) {
+    const names = all.slice(0, namedKeysMax).map(({ key }) => `"${escapeForTerminal(key)}"`);
+    const more = all.length > names.length ? ` and ${all.length - names.length} more` : "";
+    file.note(all[0]!.line, `quorate render ${warnings[loss]}: ${names.join(", ")}${more}`);
+  }
+}
+
+export const isRenderWarning = (note: string): boolean =>
+  Object.values(warnings).some((text) => note.includes(text));
