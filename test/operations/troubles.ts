@@ -275,7 +275,7 @@ const troubles: readonly Trouble[] = [
       }
       await expectFindings(
         cluster.endpoints,
-        /^critical: m2 (cannot serve a linearizable read|has no leader|is still \d+ entries behind)/m,
+        /^critical: m2 (cannot serve a linearizable read|has no leader|is still \d+ entr(y|ies) behind)/m,
       );
     },
   },

@@ -100,7 +100,7 @@ const byFile: Readonly<Record<string, readonly Pair[]>> = {
     ["m[01] leads", "m[01] is the leader"],
     ["voters run", "voters are running"],
     ["one more loss", "one more failure"],
-    ["is \\d+ entries behind", "is still \\d+ entries behind"],
+    ["is \\d+ entries behind", "is still \\d+ entr(y|ies) behind"],
     ["leads to member", "belongs to member"],
     ["does not show", "does not serve"],
     ["/unknown/", "/unknown|could not (be )?check/"],

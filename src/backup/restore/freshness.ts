@@ -1,5 +1,5 @@
 // Judges whether a backup is whole and current.
-import { formatDuration } from "../../base/index.ts";
+import { counted, formatDuration } from "../../base/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import { heartbeatMs } from "../archive/batch.ts";
@@ -105,7 +105,7 @@ export async function awaitRevision(
     if (newest.revision >= revision || isOnTime) return timeline;
     if (clock.nowMs() >= untilMs) {
       throw new Error(
-        `the backup is ${revision - newest.revision} revisions behind: it ends at ${pointText(newest)}, ` +
+        `the backup is ${counted(revision - newest.revision, "revision")} behind: it ends at ${pointText(newest)}, ` +
           `and the cluster is at revision ${revision}`,
       );
     }

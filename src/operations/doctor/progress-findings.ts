@@ -54,7 +54,7 @@ function indexFinding(
     severity: isStuck && !member.isLearner ? "critical" : "warning",
     member: nameOf(member),
     what:
-      `is still ${gap} entries behind the other members after ` +
+      `is still ${gap} ${gap === 1 ? "entry" : "entries"} behind the other members after ` +
       `${after}${isStuck ? ", and has not applied any entries in that time" : ""}`,
     advice:
       "check the member's disk, CPU usage and connection to the leader; it may be receiving a snapshot",
