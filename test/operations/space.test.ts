@@ -136,7 +136,7 @@ test("space recover can be repeated after all members lost power", async (t) => 
   }
 });
 
-test("a recovery that an open snapshot prevents names the snapshot, and works after it", async (t) => {
+test("a recovery waits for an open snapshot, as on etcd", async (t) => {
   await using server = await ServerProcess.start({ kind: "quorate", flags: smallQuota });
   await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
   await fill(etcd);
@@ -148,12 +148,12 @@ test("a recovery that an open snapshot prevents names the snapshot, and works af
     "content-type": "application/grpc",
   });
   await once(snapshot.end(Buffer.alloc(5)), "response");
-  assert.match(await refusalOf(etcd, "space", "recover"), /still full: .*is reading a snapshot/);
+  const recovered = outputOf(etcd, "space", "recover");
   await until(
     "the log says why",
-    async () => /could not free.*snapshot/.test(server.log) || undefined,
+    async () => /cannot move pages while a snapshot/.test(server.log) || undefined,
   );
   await once(snapshot.resume(), "end");
-  await outputOf(etcd, "space", "recover");
+  await recovered;
   await etcd.put("after", "1");
 });

@@ -130,9 +130,10 @@ class Run {
       this.cluster.pass(1500);
     },
     defragmentation: (): void => {
-      const error = this.cluster.call(this.follower, ({ backend }, done) =>
-        backend.durable.defragment(done),
-      );
+      const { durable } = this.follower.server!.backend;
+      // It waits for the open copy, and so is still running during the later mishaps.
+      if (durable.openSnapshots > 0) return durable.defragment(() => {});
+      const error = this.cluster.call(this.follower, (_server, done) => durable.defragment(done));
       assert.equal(error, undefined);
     },
     snapshot: (): void => {
@@ -156,9 +157,11 @@ class Run {
   }
 }
 
-for (let count = 0; count < scaled(4); count++) {
-  const seed = seedOr(1) + count;
-  test(`long reads outlive compactions, defragmentations and snapshots (seed ${seed})`, () => {
+for (let count = 0; count < 2 * scaled(4); count++) {
+  const seed = seedOr(1) + Math.floor(count / 2);
+  // A defragmentation moves pages only while no client copies the file.
+  const copyCount = count % 2;
+  test(`long reads outlive compactions, defragmentations and snapshots (seed ${seed}, copies: ${copyCount})`, () => {
     const run = new Run(seed);
     const { cluster, follower } = run;
     const { store, backend } = follower.server!;
@@ -172,7 +175,9 @@ for (let count = 0; count < scaled(4); count++) {
     const expectedHashes = seed % 4 < 2 ? [runToEnd(store.hashByRevision(0))] : [];
     const pace = { stepUs: () => 10, pauseMs: () => 2000 };
     if (seed % 4 < 2) hashAt(follower.server!, 0, (hash) => hashes.push(hash), pace);
-    const copy = run.open("Maintenance/Snapshot", new Uint8Array(0));
+    const copies = Array.from({ length: copyCount }, () =>
+      run.open("Maintenance/Snapshot", new Uint8Array(0)),
+    );
     const reads = Object.entries(lists).map(([name, [method, request, kvsOf]]) => ({
       name,
       kvsOf,
@@ -185,7 +190,7 @@ for (let count = 0; count < scaled(4); count++) {
     const open = reads.filter(({ call }) => call.outcome === undefined);
     assert.ok(open.length >= reads.length - 1 && hashes.length === 0, "the reads are still open");
     run.pace.bytesPerTick = Infinity;
-    cluster.passUntil(() => [copy, ...reads].every(({ call }) => call.outcome !== undefined));
+    cluster.passUntil(() => [...copies, ...reads].every(({ call }) => call.outcome !== undefined));
     cluster.passUntil(() => hashes.length === expectedHashes.length);
 
     for (const { name, kvsOf, call, parts } of reads) {
@@ -200,8 +205,10 @@ for (let count = 0; count < scaled(4); count++) {
       assert.equal(digestOf(kvs), digestOf(isCut ? expected.slice(0, kvs.length) : expected), name);
     }
     assert.deepEqual(hashes, expectedHashes);
-    const blobs = messagesOf(copy.parts).map((one) => proto.decodeSnapshotResponse(one).blob);
-    assert.equal(Buffer.from(blobs.at(-1)!).toString("hex"), digestOf(blobs.slice(0, -1)));
+    for (const copy of copies) {
+      const blobs = messagesOf(copy.parts).map((one) => proto.decodeSnapshotResponse(one).blob);
+      assert.equal(Buffer.from(blobs.at(-1)!).toString("hex"), digestOf(blobs.slice(0, -1)));
+    }
 
     cluster.pass(200);
     assert.equal(store.isPinned, false);

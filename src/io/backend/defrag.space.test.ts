@@ -200,12 +200,14 @@ function openSnapshot(store: Store): FileImage {
   return image;
 }
 
-test("under an open snapshot the file does not grow, and the caller learns the reason", () => {
+test("a defragmentation waits for an open snapshot, and the file does not grow meanwhile", () => {
   const store = withoutRoom();
   const before = store.backend.sizeBytes();
   const image = openSnapshot(store);
   assert.equal(store.backend.measuredInUseBytes, undefined);
-  assert.match(store.defragment()!, /snapshot/);
+  store.backend.defragment(assert.ifError);
+  for (let turn = 0; turn < 1000; turn++) store.turn();
+  assert.ok(store.backend.isDefragmenting);
   assert.ok(store.backend.sizeBytes() <= before);
   image.close();
   assert.equal(store.defragment(), undefined);

@@ -141,7 +141,7 @@ test("reads and writes go on during a defragmentation, and a crash at any moment
   assert.deepEqual(backend.check(), []);
 });
 
-test("a defragmentation beside a pinned snapshot ends, and the snapshot stays whole", () => {
+test("a defragmentation ends after a pinned snapshot, which stays whole", () => {
   const disk = new ManualDisk();
   const { backend, kept } = aged(disk, 0.3);
   let image: Uint8Array | undefined;
@@ -150,10 +150,13 @@ test("a defragmentation beside a pinned snapshot ends, and the snapshot stays wh
     let isDone = false;
     backend.defragment(() => (isDone = true));
     queueMicrotask(() => {
-      work(disk, backend, () => isDone);
+      let turns = 0;
+      work(disk, backend, () => ++turns > 100);
+      assert.equal(isDone, false);
       image = new Uint8Array(snapshot.size);
       snapshot.read(image);
       snapshot.close();
+      work(disk, backend, () => isDone);
     });
   });
   work(disk, backend, () => backend.isDefragmenting);

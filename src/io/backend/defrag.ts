@@ -153,18 +153,13 @@ export class Defragmentation {
 
   *#run(): Steps<string | undefined> {
     const database = this.#database;
-    let isPinned: boolean;
     do {
-      isPinned = database.openImages > 0;
       this.#runsAgain = false;
       this.#hasDeletions = false;
-      // Under a snapshot, this only gives up the free pages at the end of the file.
-      if (isPinned) yield "commit";
-      else yield* this.#shrink();
+      yield* this.#shrink();
       yield* this.#truncate();
       yield* this.#erase();
     } while (this.#runsAgain);
-    if (isPinned) return "a snapshot of the database is being read";
     const { highWater, pageBytes } = database.meta;
     const used = usedPages(database);
     if ((highWater - used - 2 * slackFor(used)) * pageBytes < reportedBytesMin) return undefined;

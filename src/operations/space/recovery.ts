@@ -16,17 +16,13 @@ const fullShare = 0.95;
 export const successorOf = (members: readonly SeenMember[]): SeenMember | undefined =>
   members.find(({ member, isLeader }) => !isLeader && !member.isLearner);
 
-/** The size in use includes the old pages that a snapshot keeps, so it cannot rule a snapshot out. */
 function adviceFor(full: readonly HealthyMember[]): string {
-  const retry =
-    "The database file cannot shrink while a backup or a new member " +
-    "is reading a snapshot of it. If the member's log reports this, " +
-    "run this command again when the snapshot has finished";
   const dataFits = full.every(
     ({ status }) => status.databaseBytesInUse < status.databaseBytesMax * fullShare,
   );
-  if (dataFits) return `The data fits into the quota, but the file has not shrunk enough. ${retry}`;
-  return `${retry}. Otherwise delete keys (see quorate space), keep less history, or raise --quota-backend-bytes`;
+  if (dataFits)
+    return "The data fits into the quota, but the file has not shrunk enough. Run this command again";
+  return "Delete keys (see quorate space), keep less history, or raise --quota-backend-bytes";
 }
 
 export class Recovery {

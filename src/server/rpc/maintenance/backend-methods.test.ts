@@ -105,19 +105,6 @@ test("a defragmentation waits for the accepted compactions, however long they ta
   assert.equal(begun.length, 1);
 });
 
-test("a defragmentation waits for a short snapshot, but not for a stalled one", () => {
-  for (const isStalled of [false, true]) {
-    const { durable, begun, clock, defragment } = defragmenting(false);
-    Object.assign(durable, { openSnapshots: 1 });
-    defragment();
-    clock.advance(2000);
-    assert.equal(begun.length, 0);
-    if (!isStalled) Object.assign(durable, { openSnapshots: 0 });
-    clock.advance(isStalled ? 1000 : 50);
-    assert.equal(begun.length, 1);
-  }
-});
-
 test("health returns to SERVING when a snapshot pauses a defragmentation", () => {
   const { durable, clock, defragment, heard } = defragmenting(true);
   defragment();

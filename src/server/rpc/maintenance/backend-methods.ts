@@ -31,9 +31,6 @@ const jsonBlobBytes = 32 * 1024;
 const blobTag = 0x1a;
 /** Time for health watchers to switch members before a defragmentation begins. */
 const healthNoticeMs = 50;
-/** How long a defragmentation waits for open snapshots before it begins. etcdctl gives up after 5 s. */
-const snapshotWaitMsMax = 3000;
-const snapshotPollMs = 50;
 const pauseCheckMs = 1000;
 
 export const backendHandlers = (
@@ -57,20 +54,11 @@ const defragment =
     };
     const { clock, compactions } = context.member;
     // It can only free what the accepted compactions have deleted.
-    const run = (): void =>
-      compactions.whenDone(() =>
-        afterSnapshots(context, () => runDefragment(context, health, answer)),
-      );
+    const run = (): void => compactions.whenDone(() => runDefragment(context, health, answer));
     if (health === undefined) return run();
     health.setServing(false, "defrag is active");
     clock.after(healthNoticeMs, run);
   };
-
-function afterSnapshots(context: RpcContext, then: () => void, waitedMs = 0): void {
-  const { backend, clock } = context.member;
-  if (backend.durable.openSnapshots === 0 || waitedMs >= snapshotWaitMsMax) return then();
-  clock.after(snapshotPollMs, () => afterSnapshots(context, then, waitedMs + snapshotPollMs));
-}
 
 function runDefragment(
   { member }: RpcContext,
