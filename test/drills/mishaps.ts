@@ -101,5 +101,7 @@ export const mishaps: Drills = {
     await m1.paste("rm /mnt/wal/foreign");
     assert.match(await site.update(m1), /^give \/mnt\/wal to the user etcd/);
     await m1.paste("systemctl start etcd");
+    await m1.paste("systemctl stop etcd; chown -R 887:887 /mnt/wal");
+    assert.match(await m1.paste("quorate recover disk --yes"), /m1 serves/);
   },
 };

@@ -62,6 +62,38 @@ export const returnAfterRestore: Drills = {
 };
 
 export const returns: Drills = {
+  "a staging copy with the same CA, which then lists production's machines": async (site) => {
+    const { machines, spare, writer } = site;
+    const revision = await backedUp(site);
+    const timeline = (await site.admin("ls s3/data/etcd/production | grep Z- | tail -1")).trim();
+    await site.admin(`mkdir staging; cp ca.crt ca.key backup.key s3.credentials s3-ca.crt staging
+      sed '/^ETCD_INITIAL_CLUSTER=/d' etcd.conf > staging/etcd.conf
+      quorate init --folder staging m4=${spare.address} --set quorate-backup-s3-folder=staging; cp staging/m4.setup .`);
+    await site.install(spare);
+    await spare.paste("systemctl start etcd");
+    const output = await agree(
+      spare,
+      `quorate recover restore --s3-folder production --timeline ${timeline} --at ${revision}`,
+    );
+    assert.match(output, /^warning: this restore does not stop the members at/m);
+    const logged = machines.map(({ journal }) => journal.length);
+    const list = machines.map(({ name, address }) => `${name}=https://${address}:2380`).join();
+    await spare.paste(`sed -i '/^ETCD_INITIAL_CLUSTER=/s|$|,${list}|' /etc/etcd/etcd.conf
+      systemctl restart --no-block etcd`);
+    await untilTrue("the copy has met every member", () =>
+      machines.every(({ name }) =>
+        spare.journal.includes(`${name} and m4 belong to different clusters`),
+      ),
+    );
+    assert.match(await machines[0].paste("quorate recover --rehearse"), /a member served after/);
+    await writer.more();
+    await site.doctor(/^members +ok +3 of 3/m);
+    for (const [at, { journal }] of machines.entries())
+      assert.doesNotMatch(journal.slice(logged[at]), /stopped serving/);
+    await spare.powerOff();
+    await site.admin("rm -r staging m4.setup");
+  },
+
   "two restores on different machines, after which both older histories return": async (site) => {
     const [m1, m2, m3] = site.machines;
     await restoreAlone(site);
