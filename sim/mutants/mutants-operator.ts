@@ -55,8 +55,8 @@ export const operatorMutants: readonly Mutant[] = mutantsOf("operator", [
     "operator-trusts-old-plan",
     "recover does not look again after its question",
     "operations/recovery/recover.ts",
-    "confirm && (await checkUnchanged(request, host, outcome))",
-    "undefined",
+    "confirm ? await decideAgain(request, host, outcome) : outcome",
+    "outcome",
   ],
   [
     "operator-doctor-deletes-backup",

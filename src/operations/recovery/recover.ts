@@ -57,23 +57,24 @@ export async function recover(
   section("Found:", [...factLines(facts), ...(outcome.kind === "run" ? outcome.found : [])]);
   if (outcome.kind === "start-member") return outcome.otherwise;
   if (outcome.kind === "refuse") return outcome;
-  if (outcome.steps.length > 0) {
-    section(
-      "Plan:",
-      outcome.steps.map((step) => host.describe(step)),
-    );
-    section("What is lost:", outcome.lost);
-    if (isDryRun) {
-      say("This was a dry run, so nothing was changed.");
-      return outcome;
-    }
-    await confirm?.();
-    const change = confirm && (await checkUnchanged(request, host, outcome));
-    const failure = change ?? (await runSteps(request, host, { facts, plan: outcome, say }));
-    if (failure !== undefined) return failure;
+  const finish = (done: Plan): Plan => {
+    for (const line of [...done.notes, ...adviceLines(done.advice)]) say(line);
+    return done;
+  };
+  if (outcome.steps.length === 0) return finish(outcome);
+  section(
+    "Plan:",
+    outcome.steps.map((step) => host.describe(step)),
+  );
+  section("What is lost:", outcome.lost);
+  if (isDryRun) {
+    say("This was a dry run, so nothing was changed.");
+    return outcome;
   }
-  for (const line of [...outcome.notes, ...adviceLines(outcome.advice)]) say(line);
-  return outcome;
+  await confirm?.();
+  const plan = confirm ? await decideAgain(request, host, outcome) : outcome;
+  if (plan.kind === "refuse") return plan;
+  return (await runSteps(request, host, { facts, plan, say })) ?? finish(plan);
 }
 
 function outcomeOf(request: Request, facts: Facts): Outcome {
@@ -96,15 +97,19 @@ async function decide(request: Request, host: RecoveryHost, facts: Facts): Promi
   });
 }
 
+const losesNothing = ({ steps }: Plan): boolean => steps.every(({ kind }) => kind === "start");
+
 /** The question may have been open for hours, so a plan that loses anything is decided a second time. */
-async function checkUnchanged(
+async function decideAgain(
   request: Request,
   host: RecoveryHost,
   shown: Plan,
-): Promise<Refusal | undefined> {
-  if (shown.steps.every(({ kind }) => kind === "start")) return undefined;
+): Promise<Plan | Refusal> {
+  if (losesNothing(shown)) return shown;
   const { facts, outcome } = await decide(request, host, await host.observe());
   if (outcome.kind === "refuse") return outcome;
+  // systemd may have restarted the member, which then has joined and must keep its data.
+  if (outcome.kind === "run" && request.kind === "disk" && losesNothing(outcome)) return outcome;
   // A member that has begun to join by itself can still be emptied, because the others serve.
   if (
     outcome.kind === "run" &&
@@ -112,11 +117,11 @@ async function checkUnchanged(
     outcome.lost.length <= shown.lost.length &&
     servingWithout(facts)
   )
-    return undefined;
+    return shown;
   // The revisions in the text keep changing while the only member of a cluster serves.
   const summary = ({ steps, lost }: Plan): string =>
     JSON.stringify([steps.map(({ kind }) => kind), hasLeader(facts.self) ? [] : lost]);
-  if (outcome.kind === "run" && summary(outcome) === summary(shown)) return undefined;
+  if (outcome.kind === "run" && summary(outcome) === summary(shown)) return shown;
   return refusal([
     "the cluster has changed since the plan was shown, so nothing was done. Run the command again",
   ]);
