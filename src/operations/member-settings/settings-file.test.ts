@@ -4,6 +4,7 @@ import { hostname, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import {
+  configFileProblem,
   configOf,
   flagValuesOf,
   readEnvironmentFile,
@@ -200,4 +201,15 @@ test("drop-ins for a prefix of the unit's name apply, and a longer prefix wins",
     }
     assert.deepEqual((await readMemberSettings(path)).environment, { A: "short", B: "long" });
   }
+});
+
+test("a service's relative configuration file is not looked up in the current directory", async () => {
+  const unit = fileOf("[Service]\nExecStart=/usr/bin/etcd --config-file package.json\n");
+  assert.match(configFileProblem(await readMemberSettings(unit))!, /service's working directory/);
+  assert.equal(configFileProblem(settingsOfFlags(["--config-file=package.json"])), undefined);
+});
+
+test("an environment file with only DAEMON_ARGS is reported as unread", async () => {
+  const { unread } = await readMemberSettings(fileOf('DAEMON_ARGS="--name a"\n'));
+  assert.match(unread.join(), /DAEMON_ARGS were not read/);
 });

@@ -14,7 +14,8 @@ const kinds = "an environment file, a systemd unit, etcd's configuration file or
 export async function readMemberSettings(path: string): Promise<MemberSettings> {
   const text = readText(path);
   if (/^[ \t]*\[Service\]/m.test(text)) return unitSettings(new UnitFile(path, { text }));
-  if (/^[ \t]*(?:export[ \t]+)?ETCD_\w+[ \t]*=/m.test(text)) return environmentSettings(text, path);
+  if (/^[ \t]*(?:export[ \t]+)?(?:ETCD_\w+|DAEMON_ARGS)[ \t]*=/m.test(text))
+    return environmentSettings(text, path);
   const parse = await loadYamlParser();
   let root: unknown;
   try {

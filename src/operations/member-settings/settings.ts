@@ -43,6 +43,9 @@ export const settingsOfFlags = (argv: readonly string[]): MemberSettings => ({
 /** Says why the configuration file that the settings name cannot be read here. @throws UsageError */
 export function configFileProblem(settings: MemberSettings): string | undefined {
   const path = parseFlags(settings.argv, settings.environment).text.get("config-file")!;
+  const isService = settings.kind !== "flags" && settings.kind !== "configuration file";
+  if (isService && path !== "" && !posix.isAbsolute(path))
+    return `the configuration file ${path} is relative to the service's working directory; pass that file itself`;
   try {
     if (path !== "") accessSync(hostPathOf(settings, path), constants.R_OK);
     return undefined;
