@@ -98,6 +98,23 @@ test("large values after many small gaps do not stop the writes of a member near
   assertNear("the member", after, (await defragmentCopy(server, peer("etcdutl"))).bytes);
 });
 
+for (const kind of bothKinds) {
+  test(`a compaction of a file at 94 % of its quota does not stop writes (${kind})`, async () => {
+    await using server = await ServerProcess.start({ kind: "etcd", flags: ["--unsafe-no-fsync"] });
+    const random = seededRandom(seedOr(1));
+    await using filler = clientOf(server);
+    for (let count = 0; count < 6000; count++)
+      await filler.put(`key/${random.below(3000)}`, new Uint8Array(1000 + random.below(15_000)));
+    await server.end("SIGTERM");
+    const { bytes } = await inspect(server.dataDirectory);
+    server.kind = kind;
+    await server.restart(`--quota-backend-bytes=${Math.round(bytes / 0.94)}`);
+    await using etcd = clientOf(server);
+    await etcd.compact((await statusOf(server)).revision, { physical: true });
+    await etcd.put("after", "1");
+  });
+}
+
 for (const seed of seeds(1)) {
   test(`compact, defragment and disarm end NOSPACE right after a start (QUORATE_SEED=${seed})`, async () => {
     const flags = [`--quota-backend-bytes=${32 * MiB}`];

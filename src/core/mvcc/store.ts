@@ -245,8 +245,8 @@ export class Store {
   }
 
   /** Deletes what the accepted compactions have made unreadable. Only one such job runs at a time. */
-  compacting(budget: Budget): Job {
-    return this.#compactor.compacting(budget);
+  compacting(budget: Budget, onDeleted?: () => void): Job {
+    return this.#compactor.compacting(budget, onDeleted);
   }
 
   /** Compactions accepted and not done. */

@@ -23,6 +23,7 @@ export interface DurableBackend {
   readonly openReaders: number;
   /** The open copies alone. */
   readonly openSnapshots: number;
+  readonly isDefragmenting: boolean;
   /** What the quota counts: the file's size, or the size in use during a defragmentation. */
   readonly chargedBytes: number;
   /** The bytes in use. Undefined until the free pages are known, and while a snapshot is being read. */

@@ -138,6 +138,7 @@ export class EtcdMember implements MemberState {
       ...deps,
       sleepMs: options.compactionSleepMs,
       batchLimit: options.compactionBatchLimit,
+      quota: { bytes: options.quotaBackendBytes, host: deps.backend },
     });
     checkLogReaches(booted, this.cluster.members(), this.#records.consistentIndex());
     this.raft = startRaft(deps);

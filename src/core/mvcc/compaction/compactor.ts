@@ -41,6 +41,7 @@ export class Compactor {
   readonly #delays = new Set<{ readonly after: number }>();
   #deleted = 0;
   #isRunning = false;
+  #onDeleted: (() => void) | undefined;
 
   constructor(backend: Backend, index: TreeIndex, hashes: HashStorage, sums: RecordSums) {
     this.pins = new Pins(index, backend.records.borrowingCursor());
@@ -85,9 +86,10 @@ export class Compactor {
   }
 
   /** Runs until no compaction is left. A job that is canceled halfway cannot be started again. */
-  *compacting(budget: Budget): Job {
+  *compacting(budget: Budget, onDeleted?: () => void): Job {
     assert(!this.#isRunning, "one job does all compactions of a store");
     this.#isRunning = true;
+    this.#onDeleted = onDeleted;
     for (; this.#accepted.length > 0; this.#accepted.shift()) {
       yield* stepWhen(() => !this.isDelayed, this.#compact(this.#accepted[0]!, budget));
     }
@@ -197,5 +199,6 @@ export class Compactor {
     this.#backend.records.remove(main, sub, tombstone);
     this.#sums.remove(main, sub);
     this.#deleted++;
+    this.#onDeleted?.();
   }
 }

@@ -38,14 +38,14 @@ export class CompactionPace {
 
   constructor(deps: CompactionPaceDeps) {
     this.#deps = deps;
-    this.#written = this.#writtenSoFar();
+    this.#written = this.writtenSoFar();
     this.#writtenMs = deps.clock.nowMs();
   }
 
   nextBudget(): number {
     const { clock, batchLimit = batchLimitDefault, isAwaited } = this.#deps;
     const nowMs = clock.nowMs();
-    const written = this.#writtenSoFar() - this.#written;
+    const written = this.writtenSoFar() - this.#written;
     this.#written += written;
     if (written > 0) this.#writtenMs = nowMs;
     // An operator who lowers the limit wants short slices, and gets no more records than in etcd.
@@ -60,7 +60,8 @@ export class CompactionPace {
     return isFree ? most : Math.min(most, Math.floor(slow) + slowPutBudget * written);
   }
 
-  #writtenSoFar(): number {
+  /** The store's puts plus their KiB. */
+  writtenSoFar(): number {
     const { puts, putBytes } = this.#deps.counts;
     return puts + Math.floor(putBytes / 1024);
   }

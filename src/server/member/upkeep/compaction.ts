@@ -17,6 +17,8 @@ import {
   type Log,
 } from "../../../io/host/index.ts";
 import { type DatabaseSize, sizeFields } from "../../../io/backend/index.ts";
+import type { BackendHost } from "../backend-host.ts";
+import { deletionsPerCommit } from "./compaction-commits.ts";
 import { CompactionPace } from "./compaction-pace.ts";
 
 export interface CompactionOptions {
@@ -24,6 +26,8 @@ export interface CompactionOptions {
   /** etcd's `--compaction-batch-limit`: records looked at between two pauses. */
   readonly batchLimit?: number | undefined;
   readonly backend?: DatabaseSize;
+  /** With a quota, the compaction commits often enough to keep the file below it. */
+  readonly quota?: { readonly bytes: number; readonly host: BackendHost };
   readonly failpoint?: Failpoint | undefined;
 }
 
@@ -111,7 +115,14 @@ export class CompactionRunner {
       batchLimit,
       isAwaited,
     });
-    const job = store.compacting(new Budget(() => pace.nextBudget()));
+    const budget = new Budget(() => pace.nextBudget());
+    let deletionsLeft: number | undefined;
+    const job = store.compacting(budget, () => {
+      // The quota ignores free pages during a defragmentation, and its commits are slow.
+      if (this.#options.quota?.host.durable.isDefragmenting === true) return;
+      deletionsLeft ??= this.#deletionsPerCommit(0);
+      if (--deletionsLeft <= 0) budget.left = 0;
+    });
     for (;;) {
       failpoint?.("compactBeforeCommitBatch");
       const fromMs = this.#clock.nowMs();
@@ -120,8 +131,22 @@ export class CompactionRunner {
       this.pauses.observe(this.#clock.nowMs() - fromMs);
       failpoint?.("compactAfterCommitBatch");
       if (step.done === true) return;
-      yield step.value;
+      if (step.value === undefined && deletionsLeft !== undefined && deletionsLeft <= 0) {
+        const writtenBefore = pace.writtenSoFar();
+        // The backend itself reports a failed commit.
+        yield (task) => this.#options.quota!.host.durable.commit(() => task.resume());
+        deletionsLeft = this.#deletionsPerCommit(pace.writtenSoFar() - writtenBefore);
+      } else yield step.value;
     }
+  }
+
+  #deletionsPerCommit(written: number): number {
+    const { quota } = this.#options;
+    if (quota === undefined) return Infinity;
+    const { size, superseded } = this.#store.index;
+    const records = size + superseded.size;
+    const inUseBytes = quota.host.inUseBytes();
+    return deletionsPerCommit({ quotaBytes: quota.bytes, inUseBytes, records, written });
   }
 
   #logFinished(tookMs: number, records: number): void {

@@ -33,6 +33,7 @@ function defragmenting(stopsOnDefrag: boolean) {
   const durable: DurableBackend = {
     isBacklogged: false,
     mayPause: false,
+    isDefragmenting: false,
     maybeCommit: () => false,
     commit: (done) => done(undefined),
     snapshot: (done) => done(new Error("none")),
