@@ -32,7 +32,7 @@ test("an option that is wrong or misspelt is a TypeError that names it", async (
     [() => etcd.delete(any({ from: "a", until: "b" })), /a range must be/],
     [
       () => etcd.update("k", () => "", any({ ifAbsent: true })),
-      /ifAbsent of update must be absent/,
+      /ifAbsent of update must be omitted/,
     ],
     [() => etcd.delete("k", any({ ifPresent: true })), /does not support that condition/],
     [() => op.put("k", "v", any({ ifUnchanged: 1 })), /does not support that condition/],

@@ -35,7 +35,7 @@ test("etcd's steps after a lost quorum work, and a change that would be undone i
   const refusal = async (...words: string[]): Promise<string> =>
     (await etcdctl(c.endpoint, ["member", ...words])).stderr;
   assert.match(await refusal("remove", id), /c is running, and the autopilot would add it again/);
-  assert.match(await refusal("update", id, "--peer-urls=http://127.0.0.1:1"), /c runs at /);
+  assert.match(await refusal("update", id, "--peer-urls=http://127.0.0.1:1"), /c is running at /);
   await c.stop("SIGTERM");
   await fleet.ctl("a", "member", "remove", id);
   await fleet.settled("ab");

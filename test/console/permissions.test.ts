@@ -28,7 +28,7 @@ async function undoesBothParts({ signIn, write, state }: Office): Promise<void> 
     const filtered = await person.review("undo", { selection: { prefix: "live/pay/" }, revision });
     assert.match(filtered.options[0]!.warning, /also changed 1 key.*live\/cart\/x/);
     const whole = await person.review("undo", { selection, revision });
-    assert.match(whole.warnings.join(), /roles may (hide|not let you see all) keys/);
+    assert.match(whole.warnings.join(), /roles may hide keys/);
     await whole.confirm();
     assert.deepEqual(await state(), { "live/cart/x": "moved" });
   }
@@ -71,7 +71,7 @@ async function deletesAndRestores({ signIn, write, state, revision: now }: Offic
     assert.deepEqual(await state(), { "live/hush": "1" });
     const plan = await person.review(action, { selection, revision: await now(), to });
     for (const each of [deletion, plan]) {
-      assert.match(each.warnings.join(), /roles may (hide|not let you see all) keys/);
+      assert.match(each.warnings.join(), /roles may hide keys/);
       assert.doesNotMatch(JSON.stringify(each), /hush/);
     }
     await plan.confirm();
@@ -185,7 +185,7 @@ async function commands({ endpoint, write, state }: Office): Promise<void> {
       [code, (stdout + stderr).match(/live[\w/]*/g)],
       [0, ["live/cart/a", "live/pay/a"]],
     );
-    assert.match(stderr, /roles may (hide|not let you see all) keys/);
+    assert.match(stderr, /roles may hide keys/);
   }
   assert.deepEqual(await state(), { "live/hush": "1" });
 }

@@ -5,6 +5,7 @@ import { commandRewordings } from "./reworded-commands.ts";
 type Rewording = { readonly file: string; readonly from: string; readonly to: string };
 
 export const rewordings: readonly Rewording[] = [
+  { file: "test/autopilot/member-commands.test.ts", from: "c runs at", to: "c is running at" },
   {
     file: "test/operations/setup.test.ts",
     from: "name the place for the backups",

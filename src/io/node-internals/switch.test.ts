@@ -28,5 +28,5 @@ test("the variable turns them off, and on for an untested Node whose sockets loo
   assert.equal(objection("on", "28.0.0"), "");
   assert.equal(objection("on", "28.0.0", {}), "sockets in this version of Node have no _handle");
   const withoutSymbols = { _handle: null, _server: null, _parent: null };
-  assert.match(objection(undefined, "26.0.0", withoutSymbols), /has no kBuffer$/);
+  assert.match(objection(undefined, "26.0.0", withoutSymbols), /have no kBuffer$/);
 });

@@ -14,7 +14,7 @@ const [b, c] = [empty("b", "abc"), empty("c", "abc")];
 
 test("the first member by name founds a cluster when all are empty and hold its list", () => {
   assert.equal(stepOf(answersOf([b, c])), "propose");
-  assert.match(stepOf(answersOf([empty("a", "abc"), c]), { self: b }), /a bootstraps/);
+  assert.match(stepOf(answersOf([empty("a", "abc"), c]), { self: b }), /a will bootstrap/);
   assert.match(stepOf(answersOf([b, empty("c", "abcd")])), /the flags of a differ from those of c/);
 });
 
@@ -31,9 +31,9 @@ test("whatever may have data prevents a founding", () => {
 
 test("a founder first listens, and hears every member once more after the last has appeared", () => {
   const answers = answersOf([b, c]);
-  assert.match(stepOf(answers, { listenedMs: 1999 }), /a bootstraps/);
+  assert.match(stepOf(answers, { listenedMs: 1999 }), /a will bootstrap/);
   answers.set(urlOf("c"), { kind: "report", report: c, sinceMs: 60_100, askedMs: 60_500 });
-  assert.match(stepOf(answers), /a bootstraps/);
+  assert.match(stepOf(answers), /a will bootstrap/);
 });
 
 test("two members of one name found nothing", () => {

@@ -40,7 +40,7 @@ test("a running member's URLs are updated only to those at which it runs", () =>
     id: idOf("c"),
     peerUrls: [urlOf(to)],
   });
-  assert.match(objectionTo(update("x"), viewOf(three, "bc"))!, /c runs at http:\/\/c:2380/);
+  assert.match(objectionTo(update("x"), viewOf(three, "bc"))!, /c is running at http:\/\/c:2380/);
   assert.equal(objectionTo(update("c"), viewOf(three, "bc")), undefined);
   assert.equal(objectionTo(update("x"), viewOf(three, "b")), undefined);
 });
