@@ -71,7 +71,7 @@ async function deletesAndRestores({ signIn, write, state, revision: now }: Offic
     assert.deepEqual(await state(), { "live/hush": "1" });
     const plan = await person.review(action, { selection, revision: await now(), to });
     for (const each of [deletion, plan]) {
-      assert.match(each.warnings.join(), /roles may hide keys/);
+      assert.match(each.warnings.join(), /roles may (hide|not let you see all) keys/);
       assert.doesNotMatch(JSON.stringify(each), /hush/);
     }
     await plan.confirm();
