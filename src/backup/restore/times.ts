@@ -206,7 +206,7 @@ const backwards = (timeMs: number, revisions: readonly number[]): Error =>
   new Error(
     `the timestamps in the backup run backwards or jump near ${timeText(timeMs)}, ` +
       "because the clock of a backup process was wrong. " +
-      `Choose --at with a revision near ${revisions.slice(0, 10).join(" or ")}`,
+      `Choose a revision near ${revisions.slice(0, 10).join(" or ")} with --at`,
   );
 
 /**

@@ -6,6 +6,7 @@ import { type Finding, splitAdvice } from "./finding.ts";
 import { answering, followsLeader } from "./observation.ts";
 import { type MemberMetrics, releaseOf } from "./pages.ts";
 
+const trialName = "quorate-trial";
 export const silenceAdvice =
   "if its machine is up, check the member's log and start the member; " +
   "otherwise replace the member (see docs/recovery.md)";
@@ -60,7 +61,7 @@ export function memberFindings(
 function demotionFindings(members: readonly SeenMember[]): Finding[] {
   const learners = members
     .map(({ member }) => member)
-    .filter(({ isLearner, name }) => isLearner && name !== "" && name !== "quorate-trial");
+    .filter(({ isLearner, name }) => isLearner && name !== "" && name !== trialName);
   if (learners.length < 2) return [];
   const commands = learners.map(({ id }) => `\`etcdctl member promote ${id.toString(16)}\``);
   return [
@@ -102,7 +103,7 @@ function silenceFinding({ member }: SeenMember): Finding {
       advice: "start the member, or remove it from the cluster",
     };
   }
-  if (member.isLearner && member.name === "quorate-trial") {
+  if (member.isLearner && member.name === trialName) {
     const advice =
       "if that trial was killed, run the same trial command again or remove this member";
     return {
@@ -335,7 +336,9 @@ function roleFindings(member: string, status: MemberStatus): Finding[] {
       member,
       what: "is a learner, so it does not vote",
       advice:
-        "promote it when it has caught up; this is also necessary if it was a voter on etcd 3.5",
+        member === trialName
+          ? "do not promote it; `quorate trial` removes it when the trial ends"
+          : "promote it when it has caught up; this is also necessary if it was a voter on etcd 3.5",
     });
   }
   return found;
