@@ -13,6 +13,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { minifySync } from "rolldown/utils";
 import { root } from "../runtime.mjs";
 import { builtSeparately, bundle } from "./bundle.mjs";
 import { writeDeclarations } from "./declarations.mjs";
@@ -105,10 +106,22 @@ function commit() {
   return spawnSync("git", args, { cwd: root, encoding: "utf8" }).stdout?.trim() || "unknown";
 }
 
+/** Only for the chunks of libraries, because stack traces are mapped to our own sources by line. */
+function withoutWhitespace(fileName, text) {
+  const { code, errors } = minifySync(fileName, text, { compress: false, mangle: false });
+  if (errors.length > 0) throw new Error(`cannot minify ${fileName}: ${errors[0].message}`);
+  return code;
+}
+
 function write(directory, chunks, pageChunks) {
   const put = (name, text) => writeFileSync(join(directory, name), text);
   const textOf = (code) => code.replace(/\n\/\/# sourceMappingURL=.*\n?$/, "\n");
-  for (const { fileName, code } of chunks) put(fileName, inAscii(withPlainExports(textOf(code))));
+  for (const { fileName, code, map } of chunks) {
+    const text = withPlainExports(textOf(code));
+    const isLibrary =
+      map?.sources.length > 0 && map.sources.every((path) => path.includes("node_modules"));
+    put(fileName, inAscii(isLibrary ? withoutWhitespace(fileName, text) : text));
+  }
   for (const { fileName, code } of executables) {
     const text = `#!/usr/bin/env node\n${textOf(code)}`;
     writeFileSync(join(directory, fileName), text, { mode: 0o755 });
