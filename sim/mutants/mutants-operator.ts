@@ -24,6 +24,20 @@ export const operatorMutants: readonly Mutant[] = mutantsOf("operator", [
     "true || replacedBySelf",
   ],
   [
+    "operator-disk-undoes-force",
+    "recover disk gives up forced data without --accept-loss",
+    "operations/recovery/decide-disk.ts",
+    "=> supersedes(ownHistory",
+    "=> replaces(ownHistory",
+  ],
+  [
+    "operator-install-starts-recovered",
+    "install starts a recovered member while the old members serve",
+    "operations/setup/install/restart.ts",
+    "isRunning(peers.value.self)) return [];",
+    "true) return [];",
+  ],
+  [
     "operator-resumes-old-restore",
     "a restore uses the time that an abandoned run chose at an earlier incident",
     "operations/recovery/restore-scope.ts",

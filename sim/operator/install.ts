@@ -15,6 +15,7 @@ import { invariants } from "./judge.ts";
 import type { Machine, Settings } from "./machine.ts";
 import { elect } from "./members.ts";
 import type { Disturbance } from "./recover.ts";
+import { dataOf } from "./recovery-host.ts";
 import { peersOf } from "./reports.ts";
 import type { Setup } from "./setup.ts";
 import type { World } from "./world.ts";
@@ -53,11 +54,18 @@ export function runInstall(
   if (file === undefined) return undefined;
   const etc = setup.etc(machine.name);
   const before = etc.variables;
+  const wasDown = unitOf(machine).phase === "stopped";
   const wasServing = machine.isServing;
   etc.environment = machine.hasAddedForce ? { ETCD_FORCE_NEW_CLUSTER: "true" } : {};
+  const data = dataOf(machine);
+  const history = data.state === "known" ? known(data.value.history) : data;
   const decision = etc.decide(
     { file, allowsOlder },
-    { ...observeMember(world, machine), data: machine.data ? known(true) : { state: "absent" } },
+    {
+      ...observeMember(world, machine),
+      history,
+      data: machine.data ? known(true) : { state: "absent" },
+    },
   );
   if (decision.kind === "refuse") return decision;
   for (const [at, step] of decision.steps.entries()) {
@@ -76,7 +84,18 @@ export function runInstall(
     invariants.exit,
     () => `${machine.name} has not come back`,
   );
-  hold(unitOf(machine).phase !== "crashed", invariants.exit, () => `${machine.name} crashes`);
+  const wasStopped = decision.steps.some(
+    (step) => step.kind === "systemctl" && step.verb === "stop",
+  );
+  const isLeftDown =
+    wasStopped ||
+    (wasDown &&
+      !decision.steps.some((step) => step.kind === "systemctl" && step.verb === "restart"));
+  hold(
+    isLeftDown || unitOf(machine).phase !== "crashed",
+    invariants.exit,
+    () => `${machine.name} crashes`,
+  );
   checkInstalled(etc, file);
   return decision;
 }
@@ -84,6 +103,19 @@ export function runInstall(
 function restart(world: World, machine: Machine, etc: MemoryMachine): void {
   const voters = machine.data?.log.members.filter(({ isLearner }) => !isLearner) ?? [];
   const mustKeepQuorum = machine.isServing && voters.length > 2;
+  const own = machine.process === undefined ? machine.data?.log.lineage : undefined;
+  const displaced = (machine.settings ? peersOf(machine, world.machines).others : []).find(
+    (peer) =>
+      own !== undefined &&
+      peer.kind === "running" &&
+      peer.hasLeader &&
+      world.machine(peer.name).data!.log.lineage.beganMs < own.beganMs,
+  );
+  hold(
+    displaced === undefined,
+    invariants.writes,
+    () => `starting ${machine.name} replaces the data of ${displaced!.name}`,
+  );
   machine.stop();
   elect(world.machines);
   hold(

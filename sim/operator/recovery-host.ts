@@ -183,13 +183,13 @@ export class SimulatedHost implements RecoveryHost {
     const { lineage } = data.log;
     const { kind, acceptsLoss } = this.#request;
     const sources = this.#world.leaders.filter((one) => this.#machine.reaches(one));
-    const undoesRestore =
-      lineage.origin === "restore" &&
+    const undoesRecovery =
+      lineage.origin !== "bootstrap" &&
       sources.some((one) => one.data!.log.lineage.beganMs < lineage.beganMs);
     hold(
-      kind !== "disk" || acceptsLoss || !undoesRestore,
+      kind !== "disk" || acceptsLoss || !undoesRecovery,
       invariants.writes,
-      () => `${name} gave up a restore without --accept-loss`,
+      () => `${name} gave up a recovery without --accept-loss`,
     );
     this.#machine.moveAside();
     this.#world.judge.excuseLoss();
@@ -225,7 +225,7 @@ export class SimulatedHost implements RecoveryHost {
   }
 }
 
-function dataOf({ data, url }: Machine): Observed<OwnData> {
+export function dataOf({ data, url }: Machine): Observed<OwnData> {
   if (data === undefined) return { state: "absent" };
   const { log, restore, forks, restored, force } = data;
   const history = {

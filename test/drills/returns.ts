@@ -62,6 +62,25 @@ export const returnAfterRestore: Drills = {
 };
 
 export const returns: Drills = {
+  "an install on a stopped, restored member while the old majority serves": async (site) => {
+    const [m1, ...others] = site.machines;
+    const output = await restoreAlone(site);
+    await site.writer.more();
+    await site.writer.stop();
+    await backedUp(site);
+    await m1.paste("systemctl stop etcd");
+    await Promise.all(others.map((machine) => machine.powerOn()));
+    await site.doctor(/do not start m1 until/);
+    for (const value of ["warn", ""]) {
+      await site.admin(`quorate init --set log-level=${value}`);
+      assert.match(await site.update(m1), /does not start it[^]*in use on m2, m3/);
+    }
+    assert.match(await site.admin("etcdctl get mode"), /^bad$/m);
+    await m1.paste("systemctl start etcd");
+    await follow(site, output, others);
+    await expectMode(site, "good");
+  },
+
   "a staging copy with the same CA, which then lists production's machines": async (site) => {
     const { machines, spare, writer } = site;
     const revision = await backedUp(site);

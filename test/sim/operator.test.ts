@@ -17,6 +17,7 @@ for (const [seed, what] of [
   [3280, "a removed machine returns after a restore"],
   [20271420, "removed machines form a quorum after a force"],
   [20272521, "a member joins while recover disk waits for its confirmation"],
+  [20271990, "a restored member crashes while the old members run"],
   [20274640, "removed machines form a quorum after a restore"],
   [20274140, "the replaced side moves to new machines"],
   [20283490, "a removed member does not leave"],

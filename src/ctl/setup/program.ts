@@ -144,7 +144,7 @@ The backup storage flags of quorate restore override the member's settings.`,
       use: "disk [options]",
       short: "Move this member's data aside, and fetch a copy from its peers",
       flags: [
-        bool("accept-loss", "abandon the restored data, and return to the data that it replaced"),
+        bool("accept-loss", "abandon the recovered data, and return to the data that it replaced"),
         ...recoverFlags,
       ],
       arguments: exactly(0),

@@ -1,4 +1,5 @@
 // Where a cluster is, and how to sign in to it.
+import { errorText, escapeForTerminal } from "../../base/index.ts";
 import { connect, type Etcd, type TlsOptions } from "../../client/index.ts";
 import { defaultRoots } from "../../io/http/index.ts";
 
@@ -19,17 +20,25 @@ export interface ClusterAccess {
   readonly commandTimeoutMs: number;
 }
 
-export const connectWith = ({ endpoints, login, tls, commandTimeoutMs }: ClusterAccess): Etcd =>
-  connect({
-    endpoints,
-    username: login.username || undefined,
-    password: login.password || undefined,
-    token: login.token || undefined,
-    timeoutMs: commandTimeoutMs,
-    // The server's own limit decides how large a value may be.
-    sendBytesMax: 2 ** 31 - 1,
-    tls: tlsOptionsOf({ endpoints, tls }),
-  });
+export function connectWith({ endpoints, login, tls, commandTimeoutMs }: ClusterAccess): Etcd {
+  try {
+    return connect({
+      endpoints,
+      username: login.username || undefined,
+      password: login.password || undefined,
+      token: login.token || undefined,
+      timeoutMs: commandTimeoutMs,
+      // The server's own limit decides how large a value may be.
+      sendBytesMax: 2 ** 31 - 1,
+      tls: tlsOptionsOf({ endpoints, tls }),
+    });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
+    throw new OperationError(
+      `cannot read --cacert, --cert or --key: ${escapeForTerminal(errorText(error))}`,
+    );
+  }
+}
 
 /** Without a CA file the machine's roots are trusted, as by etcdctl. */
 function tlsOptionsOf({

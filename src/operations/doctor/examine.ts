@@ -30,7 +30,7 @@ import { type MemberMetrics, readMetrics, releaseOf } from "./pages.ts";
 import { readMembers } from "./readings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
 import { fileFindings, restartOutcome } from "./restart-findings.ts";
-import { checkStore, describeStore, type ReadStore } from "./store-findings.ts";
+import { checkStore, deferStarts, describeStore, type ReadStore } from "./store-findings.ts";
 
 export interface ExamineOptions {
   readonly access: ClusterAccess;
@@ -59,7 +59,7 @@ export async function examine(etcd: Etcd, options: ExamineOptions): Promise<Repo
       ];
     }
   });
-  return reportOf(new Map(await Promise.all(outcomes)));
+  return reportOf(deferStarts(new Map(await Promise.all(outcomes))));
 }
 
 async function checksOf(etcd: Etcd, options: ExamineOptions): Promise<Checks> {

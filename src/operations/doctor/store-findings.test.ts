@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TimelineReport } from "../../backup/index.ts";
-import { describeStore, judgeStore } from "./store-findings.ts";
+import { notListening } from "./cluster-findings.ts";
+import { deferStarts, describeStore, judgeStore } from "./store-findings.ts";
 
 const nowMs = Date.UTC(2026, 0, 1);
 const minutesAgo = (minutes: number): number => nowMs - minutes * 60_000;
@@ -130,4 +131,30 @@ test("an absent member that holds a later restore is named before somebody start
     /^decide which data to keep before you start this member/,
   );
   assert.deepEqual(criticalWithout("m2"), []);
+});
+
+test("no check advises simply starting an absent member that may have been forced", () => {
+  const adviceFor = (name: string): string => {
+    const store = judgeStore({
+      timelines: [
+        timeline(20, minutesAgo(20), { id: "t0", lostBy: "c1", lastWriter: "member m" }),
+        timeline(10, nowMs),
+      ],
+      clusterId: "c1",
+      revisionBefore: 10,
+      revisionAfter: 10,
+      hasWaited: false,
+      nowMs,
+      absent: [{ name, peerUrls: [] }],
+    });
+    const members = { detail: "", findings: [notListening(name)] };
+    return deferStarts(
+      new Map([
+        ["backup-store", store],
+        ["members", members],
+      ]),
+    ).get("members")!.findings[0]!.advice;
+  };
+  assert.match(adviceFor("m"), /^do not start m until/);
+  assert.match(adviceFor("other"), /^start the member/);
 });

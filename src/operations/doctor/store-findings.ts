@@ -12,6 +12,7 @@ import { nextPoll, refreshMembers, type SeenMember } from "../members/index.ts";
 import { lateness, lossAdvice, sharedFolderAdvice } from "./backup-findings.ts";
 import { type Finding, type Outcome, unchecked } from "./finding.ts";
 import { answering } from "./observation.ts";
+import type { CheckName } from "./report.ts";
 
 /** Reports on every timeline of the store; the one written last comes last. */
 export type ReadStore = () => Promise<readonly TimelineReport[]>;
@@ -27,7 +28,14 @@ const gapAgeMsMax = 86_400_000;
 const gapAdvice =
   "run `quorate backup list` to see what can be restored, and keep more history when you compact";
 const separateAdvice =
-  "use separate backup storage for each cluster that has the same bootstrap flags";
+  "use separate backup storage for each cluster that has the same bootstrap flags. " +
+  "If old members served after a forced start, name the current timeline with --timeline when you restore or rehearse";
+const chooseAdvice =
+  "decide which data to keep before you start this member. " +
+  "If it still has the recovered data, the autopilot will stop the running members, " +
+  "and their newer writes will no longer be served. " +
+  'See "Old machines return after a restore" and ' +
+  '"Go back to the data from before a restore" in docs/recovery.md';
 const checkWriter =
   "check that the backup process is running and uses this backup storage, " +
   "and check its log for failures";
@@ -151,7 +159,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
   };
 }
 
-/** An absent member is normally just started. If it holds a restore, that stops the members that serve now. */
+/** An absent member is normally just started. If it was restored or forced, that stops the members that serve now. */
 function restoreFindings(
   first: TimelineReport,
   { timelines, revisionAfter, absent = [] }: StoreFacts,
@@ -165,16 +173,34 @@ function restoreFindings(
   );
   return absent.flatMap(({ name, peerUrls }): Finding[] => {
     const restored = later.findLast((one) => hasPeerUrl(one, peerUrls));
-    if (restored === undefined) return [];
-    const what = `was restored from the backup, and wrote timeline ${endText(restored)}; the running members have the data from before that restore`;
-    const advice =
-      "decide which data to keep before you start this member. " +
-      "If it still has the restored data, the autopilot will stop the running members, " +
-      "and their newer writes will no longer be served. " +
-      'See "Old machines return after a restore" and ' +
-      '"Go back to the data from before a restore" in docs/recovery.md';
-    return [{ severity: "critical", member: escapeForTerminal(name), what, advice }];
+    const forced = timelines.findLast(
+      (one) =>
+        one.clusterId === first.clusterId &&
+        one.lostBy === first.clusterId &&
+        one.lastWriter === `member ${name}`,
+    );
+    const timeline = restored ?? forced;
+    if (timeline === undefined) return [];
+    const what = restored
+      ? `was restored from the backup, and wrote timeline ${endText(timeline)}; the running members have the data from before that restore`
+      : `may have been forced into a new cluster: it wrote timeline ${endText(timeline)}, which has writes that the running members lack`;
+    return [{ severity: "critical", member: escapeForTerminal(name), what, advice: chooseAdvice }];
   });
+}
+
+/** Other checks advise starting every absent member. That must wait while one of them may hold a recovery. */
+export function deferStarts(outcomes: Map<CheckName, Outcome>): Map<CheckName, Outcome> {
+  const held =
+    outcomes.get("backup-store")?.findings.filter(({ advice }) => advice === chooseAdvice) ?? [];
+  if (held.length === 0) return outcomes;
+  const first = `do not start ${held.map(({ member }) => member).join(", ")} until you have decided which data to keep. After that, `;
+  const defer = (one: Finding): Finding =>
+    !held.includes(one) && /\b(?:start|bring) the/.test(one.advice)
+      ? { ...one, advice: first + one.advice }
+      : one;
+  return new Map(
+    [...outcomes].map(([name, one]) => [name, { ...one, findings: one.findings.map(defer) }]),
+  );
 }
 
 /** Other clusters whose backups a restore of this one would have to tell apart. */

@@ -36,6 +36,7 @@ export {
   askPeer,
   askPeers,
   askSelf,
+  historyAt,
   isRunning,
   namesOf,
   type Peer,
@@ -43,6 +44,7 @@ export {
   peerText,
   type RunningPeer,
   servingWithout,
+  startWarning,
 } from "./peers.ts";
 export {
   type Advice,

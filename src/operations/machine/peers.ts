@@ -13,6 +13,7 @@ import {
   parseReport,
   type Report,
   reportPath,
+  supersedes,
 } from "../../server/autopilot/index.ts";
 import type { Config } from "../../server/config/index.ts";
 import { fetchPage, Metrics, type Page } from "../metrics/index.ts";
@@ -71,6 +72,8 @@ export interface Peers {
 }
 
 export const isRunning = (peer: Peer): peer is RunningPeer => peer.kind === "running";
+export const historyAt = (peer: Peer): History | undefined =>
+  peer.kind === "running" || peer.kind === "split" ? peer.history : undefined;
 export const namesOf = (peers: readonly Peer[]): string => peers.map(({ name }) => name).join(", ");
 
 /** Asks the members of --initial-cluster, and those that only a running member knows of. */
@@ -79,24 +82,30 @@ export async function askPeers(config: Config): Promise<Peers> {
     [...parseInitialCluster(config.initialCluster)].map(([name, all]) => [name, all[0]!]),
   );
   urls.set(config.name, config.advertisePeerUrls[0]!.text);
-  const ask = ([name, url]: [string, string]): Promise<Peer> => askPeer(config, name, url);
-  const listed = await Promise.all([...urls].map(ask));
+  return await findPeers(config.name, urls, (name, url) => askPeer(config, name, url));
+}
+
+/** A name appears twice if a machine and its replacement at another address both run. */
+export async function findPeers(
+  ownName: string,
+  urls: ReadonlyMap<string, string>,
+  ask: (name: string, url: string) => Promise<Peer>,
+): Promise<Peers> {
+  const peers = await Promise.all([...urls].map(([name, url]) => ask(name, url)));
+  const self = peers.find(({ name }) => name === ownName)!;
+  const asked = peers.flatMap((peer) => [peer.url, ...(historyAt(peer)?.peerUrls ?? [])]);
   const further = new Map<string, string>();
-  for (const { id, name, peerUrls } of listed.filter(isRunning).flatMap(({ members }) => members)) {
-    const [url = ""] = peerUrls;
-    const isAsked = [...urls.values()].some((one) => peerUrls.includes(one));
-    // A member that has moved is asked at both addresses, unless one has answered.
-    const hasAnswered = listed.some(
-      (peer) => peer.name === name && !["silent", "stopped"].includes(peer.kind),
-    );
-    if (!isAsked && !hasAnswered) further.set(name || id64Hex(id), url);
+  for (const { id, name, peerUrls } of peers.filter(isRunning).flatMap(({ members }) => members))
+    if (!peerUrls.some((url) => asked.includes(url)))
+      further.set(peerUrls[0] ?? "", name || id64Hex(id));
+  for (const peer of await Promise.all([...further].map(([url, name]) => ask(name, url)))) {
+    const namesake = peers.find(({ name }) => name === peer.name);
+    if (namesake === undefined) peers.push(peer);
+    else if (namesake !== self && ["silent", "stopped"].includes(namesake.kind)) {
+      if (peer.kind !== "silent") peers[peers.indexOf(namesake)] = peer;
+    } else if (historyAt(peer)?.peerUrls.includes(peer.url)) peers.push(peer);
   }
-  const more = await Promise.all([...further].map(ask));
-  const peers = new Map(listed.map((peer) => [peer.name, peer]));
-  for (const peer of more)
-    if (!peers.has(peer.name) || peer.kind !== "silent") peers.set(peer.name, peer);
-  const self = peers.get(config.name)!;
-  return { self, others: [...peers.values()].filter((peer) => peer !== self) };
+  return { self, others: peers.filter((peer) => peer !== self) };
 }
 
 /** Asks only this machine's member. */
@@ -297,4 +306,14 @@ export function servingWithout({ others }: Peers): RunningPeer | undefined {
     );
     return up.length >= quorumOf(voters.length);
   });
+}
+
+/** The choice that the operator must make before a member with the history `own` starts. Empty if there is none. */
+export function startWarning({ self, others }: Peers, own: History | undefined): string[] {
+  const old = others.filter((one) => isRunning(one) && supersedes(own, one.history));
+  if (old.length === 0 || historyAt(self) !== undefined) return [];
+  return [
+    `${self.name} holds recovered data, but the data from before that recovery is in use on ${namesOf(old)}. Starting ${self.name} takes that data, and any new writes to it, out of service.`,
+    `If you want that, run systemctl enable --now etcd here. To give up the recovered data instead, run quorate recover disk --accept-loss here.`,
+  ];
 }

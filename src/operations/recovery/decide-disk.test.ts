@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Peer } from "../machine/index.ts";
 import { decideDisk } from "./decide-disk.ts";
+import { decideQuorum } from "./decide-quorum.ts";
 import type { DiskRequest, Facts } from "./facts.ts";
 import type { Outcome } from "./plan.ts";
 import {
@@ -109,4 +110,31 @@ test("a member that the others have taken off their list keeps its data, unless 
   const peers = [stopped, serving("b", { dropped: ["a"] }), serving("c")];
   assert.match(textOf(decide(peers)), /^refused a was taken off the member list of b/);
   assert.equal(stepsOf(decide(peers, { rejoins: true })), refill);
+});
+
+test("a force is undone only with --accept-loss, and no advice starts its member unannounced", () => {
+  const history = { ...running("a").history!, forcedMs: 5000 };
+  const facts = { data: dataOf({ history }) };
+  const peers = [stopped, ...quorum];
+  assert.match(textOf(decide(peers, facts)), /^refused a holds the recovered data/);
+  assert.match(textOf(decide(peers, facts, { acceptsLoss: true })), /^All writes since/);
+  assert.match(textOf(decide([stopped, split("b", "a")], facts)), /^All writes since/);
+  const joined = [stopped, serving("b", { history }), serving("c", { history })];
+  assert.equal(stepsOf(decide(joined, facts)), refill);
+  const force = (all: Peer[]): string =>
+    textOf(decideQuorum({ kind: "quorum", ...common, lost: [] }, factsOf(all, facts)));
+  assert.match(force(peers), /Starting a takes that data.*--accept-loss here.$/);
+  assert.match(force(joined), /start --no-block etcd {2}# on a$/);
+});
+
+test("a machine whose name has moved is told to disable etcd, and its replacement is not", () => {
+  const url = "https://new:2380";
+  const old = decide([split("a", "b", { isReplaced: true })], {
+    others: [restored("b"), restored("a", { url })],
+  });
+  assert.match(textOf(old), /^refused another machine serves as a, at https:..new.*disable --now/);
+  assert.equal(
+    stepsOf(decide([{ ...stopped, url }], { others: [restored("b"), serving("a")] })),
+    refill,
+  );
 });

@@ -1,6 +1,7 @@
 // Decides `recover disk`: a member gives up its own data, and gets the cluster's data from the others.
-import { replaces } from "../../server/autopilot/index.ts";
+import { replaces, supersedes } from "../../server/autopilot/index.ts";
 import {
+  historyAt,
   isRunning,
   namesOf,
   type Peer,
@@ -9,9 +10,10 @@ import {
   type RunningPeer,
   servingWithout,
 } from "../machine/index.ts";
-import { type DiskRequest, type Facts, historyAt, ownData, ownHistory } from "./facts.ts";
+import { type DiskRequest, type Facts, ownData, ownHistory } from "./facts.ts";
 import {
   areTogether,
+  checkNameIsFree,
   checkSelfIsKnown,
   commands,
   goBackPage,
@@ -30,6 +32,8 @@ const startStep: Step = { kind: "start", until: "serving" };
 export function decideDisk(request: DiskRequest, facts: Facts): Plan | Refusal {
   const { self } = facts;
   const others = facts.others.filter((one) => !isReplacedByAny(one, facts.others));
+  const moved = checkNameIsFree({ ...facts, others });
+  if (moved !== undefined) return moved;
   const droppers = others.filter((one) => hasLeader(one) && hasDropped(one, self));
   if (droppers.length > 0 && !facts.rejoins)
     return refusal([
@@ -45,7 +49,7 @@ export function decideDisk(request: DiskRequest, facts: Facts): Plan | Refusal {
     return refusal([
       `${rival.name} and ${source.name} belong to different clusters. First run systemctl stop etcd on every machine of the cluster that you want to discard`,
     ]);
-  const objection = checkRestoreIsKept(request, facts, [source]) ?? checkSelfIsKnown(facts);
+  const objection = checkRecoveryIsKept(request, facts, [source]) ?? checkSelfIsKnown(facts);
   if (objection !== undefined) return objection;
   const last = facts.hasAutopilot ? startStep : joinStep(facts, source);
   if (last.kind === "refuse") return last;
@@ -108,7 +112,9 @@ function giveUpSide(request: DiskRequest, facts: Facts): Plan | Refusal {
     (one) => one.kind === "split" && !one.isReplaced && one.otherSide.includes(self.name),
   );
   if (opposed.length === 0) return noSourceRefusal(facts);
-  const objection = checkRestoreIsKept(request, facts, opposed) ?? checkSelfIsKnown(facts);
+  // After a force, the autopilot reports the split and asks the operator to give up either side with this command.
+  const restoredOver = opposed.filter((one) => replaces(ownHistory(facts), historyAt(one)));
+  const objection = checkRecoveryIsKept(request, facts, restoredOver) ?? checkSelfIsKnown(facts);
   if (objection !== undefined) return objection;
   const running = others.filter(isRunning);
   if (running.length > 0)
@@ -138,10 +144,10 @@ function noSourceRefusal({ self, others }: Facts): Refusal {
 }
 
 const replacedBySelf = (facts: Facts, peers: readonly Peer[]): Peer[] =>
-  peers.filter((one) => replaces(ownHistory(facts), historyAt(one)));
+  peers.filter((one) => supersedes(ownHistory(facts), historyAt(one)));
 
 /** `sources` hold the data that this member would get. */
-function checkRestoreIsKept(
+function checkRecoveryIsKept(
   { acceptsLoss }: DiskRequest,
   facts: Facts,
   sources: readonly Peer[],
@@ -151,7 +157,7 @@ function checkRestoreIsKept(
   return refusal(
     [
       `${facts.self.name} holds the recovered data, which has replaced the data of ${namesOf(replaced)}.`,
-      "To undo that recovery and lose all writes since, add --accept-loss. To keep the recovered data, run:",
+      "To undo that recovery and lose all writes since, add --accept-loss. To keep the recovered data, and lose any writes that the other side has accepted since, run:",
     ],
     [...onEach([facts.self].filter(isDown), commands.start), ...onEach(replaced, commands.disk)],
   );
@@ -160,7 +166,7 @@ function checkRestoreIsKept(
 function lossOf(facts: Facts, sources: readonly Peer[]): string[] {
   if (!facts.hasFiles) return ["Nothing."];
   const kept = "They stay in the files that are moved aside.";
-  if (sources.some((one) => replaces(historyAt(one), ownHistory(facts))))
+  if (sources.some((one) => supersedes(historyAt(one), ownHistory(facts))))
     return [
       `The replaced data of ${facts.self.name}, including any writes that its side acknowledged after the recovery. ${kept} To get them back, see "Save the keys of a stopped member" in docs/recovery-by-hand.md.`,
     ];

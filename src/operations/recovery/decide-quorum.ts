@@ -5,6 +5,7 @@ import { quorumOf } from "../../core/membership/index.ts";
 import { chosenMs, replaces } from "../../server/autopilot/index.ts";
 import {
   type Advice,
+  historyAt,
   isRunning,
   namesOf,
   type Peer,
@@ -19,13 +20,13 @@ import {
   type Backup,
   type Facts,
   type ForceRecord,
-  historyAt,
   knownRevision,
   ownData,
   type QuorumRequest,
 } from "./facts.ts";
 import {
   checkLostNames,
+  checkNameIsFree,
   commands,
   dateText,
   hasLeader,
@@ -38,6 +39,7 @@ import {
   partitionRefusal,
   type Plan,
   plan,
+  startRefusal,
   type Step,
 } from "./plan.ts";
 
@@ -48,7 +50,10 @@ const restartSteps: readonly Step[] = [{ kind: "stop" }, { kind: "start", until:
 
 export function decideQuorum(request: QuorumRequest, facts: Facts): Outcome {
   const { self } = facts;
-  const early = (request.isAgain ? undefined : planAfterForce(facts)) ?? checkNoLeader(facts);
+  const early =
+    checkNameIsFree(facts) ??
+    (request.isAgain ? undefined : planAfterForce(facts)) ??
+    checkNoLeader(facts);
   if (early !== undefined) return early;
   const survivor = survivorOf(self) ?? stoppedSurvivor(facts);
   if (survivor === undefined) return withoutSurvivor(facts);
@@ -145,7 +150,8 @@ function rejoining(
   return { notes: [note], advice };
 }
 
-export function checkNoLeader({ self, others }: Peers): Refusal | undefined {
+export function checkNoLeader(facts: Facts): Refusal | undefined {
+  const { self, others } = facts;
   const led = [self, ...others].filter(hasLeader);
   if (led.length === 0) return undefined;
   const own = historyAt(self);
@@ -161,13 +167,11 @@ export function checkNoLeader({ self, others }: Peers): Refusal | undefined {
       ],
       onEach(led, commands.stop),
     );
-  return refusal(
-    [
-      `the cluster has a quorum: ${namesOf(led)} can see a leader. Nothing needs to be forced.`,
-      "For a member without data, run quorate recover disk on its machine",
-    ],
-    self.kind === "stopped" ? onEach([self], commands.start) : [],
-  );
+  const lines = [
+    `the cluster has a quorum: ${namesOf(led)} can see a leader. Nothing needs to be forced.`,
+    "For a member without data, run quorate recover disk on its machine",
+  ];
+  return self.kind === "stopped" ? startRefusal(facts, lines) : refusal(lines);
 }
 
 function survivorOf(peer: Peer): Survivor | undefined {
@@ -218,12 +222,12 @@ function withoutSurvivor(facts: Facts): Outcome {
     );
   if (self.kind !== "stopped")
     return refusal([`${peerText(self)}.`, "Only a running member that has its data can be forced"]);
-  const otherwise = refusal(
-    [`${peerText(self)}.`, "Start it, so that it can report its latest revision:"],
-    onEach([self], commands.start),
-  );
+  const otherwise = startRefusal(facts, [
+    `${peerText(self)}.`,
+    "Start it, so that it can report its latest revision:",
+  ]);
   const wasBegun = ownData(facts)?.force !== undefined && !facts.hasForceFlag;
-  return wasBegun ? { kind: "start-member", otherwise } : otherwise;
+  return wasBegun && otherwise.advice.length > 0 ? { kind: "start-member", otherwise } : otherwise;
 }
 
 function checkSelf(

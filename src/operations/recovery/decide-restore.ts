@@ -10,6 +10,7 @@ import {
 } from "../../backup/index.ts";
 import { replaces, type Restore } from "../../server/autopilot/index.ts";
 import {
+  historyAt,
   isRunning,
   namesOf,
   type Peer,
@@ -19,7 +20,6 @@ import {
 } from "../machine/index.ts";
 import {
   type Facts,
-  historyAt,
   knownRevision,
   ownData,
   ownHistory,
@@ -30,6 +30,7 @@ import {
 } from "./facts.ts";
 import {
   checkLostNames,
+  checkNameIsFree,
   checkSelfIsKnown,
   commands,
   dateText,
@@ -42,6 +43,7 @@ import {
   partitionRefusal,
   type Plan,
   plan,
+  startRefusal,
   type Step,
 } from "./plan.ts";
 import { backupStateOf, hasExpired, requestedMoment, restoreRecord } from "./restore-scope.ts";
@@ -50,6 +52,7 @@ export function decideRestore(request: RestoreRequest, facts: Facts): Outcome {
   const restored = ownData(facts)?.restored;
   const earlier = restored?.command === request.command && !request.isAgain ? restored : undefined;
   const early =
+    checkNameIsFree(facts) ??
     (earlier?.hasStarted ? afterFinishedRestore(request, facts, earlier) : undefined) ??
     checkOthersAreDown(request, facts) ??
     checkSelfIsKnown(facts);
@@ -92,10 +95,7 @@ function afterFinishedRestore(
   const done = plan({ ...next, notes: [`${text}.`, ...next.notes] });
   if (self.kind === "unknown" && self.isStarting && !hasAutopilot) return done;
   if (self.kind === "stopped")
-    return refusal(
-      [`${text}.`, "To use the data that it has, start it:"],
-      onEach([self], commands.start),
-    );
+    return startRefusal(facts, [`${text}.`, "To use the data that it has, start it:"]);
   if (!isRunning(self)) return refusal([text]);
   const hasNewWrites = self.revision > choice.revision + choice.bump;
   if (self.hasLeader && self.isReady) {
@@ -243,7 +243,7 @@ function uncoveredWarnings({ peerUrls = [] }: TimelineReport, restore: Restore):
   const urls = peerUrls.filter((url) => !restore.peerUrls.includes(url));
   if (urls.length === 0) return [];
   return [
-    `warning: this restore does not stop the members at ${urls.join(", ")}. If it is meant to replace them, disable etcd on those machines before they return, or they serve the old data.`,
+    `warning: this restore does not stop the members at ${urls.join(", ")}. If it is meant to replace them, disable etcd on those machines. Otherwise they serve as a second cluster whenever they run.`,
   ];
 }
 

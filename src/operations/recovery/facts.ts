@@ -3,7 +3,7 @@ import type { Moment, TimelineReport } from "../../backup/index.ts";
 import type { Observed } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { History } from "../../server/autopilot/index.ts";
-import type { Peer, Peers } from "../machine/index.ts";
+import { historyAt, type Peer, type Peers } from "../machine/index.ts";
 
 interface CommonRequest {
   /** When the command began. */
@@ -120,9 +120,6 @@ export interface Facts extends Peers {
 
 export const ownData = ({ data }: Facts): OwnData | undefined =>
   data.state === "known" ? data.value : undefined;
-
-export const historyAt = (peer: Peer): History | undefined =>
-  peer.kind === "running" || peer.kind === "split" ? peer.history : undefined;
 
 export const ownHistory = (facts: Facts): History | undefined =>
   historyAt(facts.self) ?? ownData(facts)?.history;

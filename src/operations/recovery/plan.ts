@@ -1,5 +1,5 @@
 // What the decisions return, and the advice that they share.
-import type { Restore } from "../../server/autopilot/index.ts";
+import { type Restore, supersedes } from "../../server/autopilot/index.ts";
 import {
   type Advice,
   type Decision,
@@ -10,8 +10,9 @@ import {
   type Refusal,
   refusal,
   type RunningPeer,
+  startWarning,
 } from "../machine/index.ts";
-import type { ForceRecord, RestoreChoice } from "./facts.ts";
+import { type Facts, type ForceRecord, ownHistory, type RestoreChoice } from "./facts.ts";
 
 export type Step =
   | { readonly kind: "stop" }
@@ -104,6 +105,28 @@ export function checkSelfIsKnown({ self }: Peers): Refusal | undefined {
     ],
     onEach([self], commands.stop),
   );
+}
+
+/** A machine whose name has moved cannot join, and a force or a restore there would make a second cluster. */
+export function checkNameIsFree(facts: Facts): Refusal | undefined {
+  const { self, others } = facts;
+  const namesake = others.find(
+    (one) =>
+      one.name === self.name && hasLeader(one) && !supersedes(ownHistory(facts), one.history),
+  );
+  if (namesake === undefined) return undefined;
+  return refusal([
+    `another machine serves as ${self.name}, at ${namesake.url}. This machine is at ${self.url}.`,
+    "If that machine has replaced this one, run systemctl disable --now etcd here. Otherwise run it there first",
+  ]);
+}
+
+/** Advises starting this member, unless that would change which data is served. */
+export function startRefusal(facts: Facts, lines: readonly string[]): Refusal {
+  const warning = startWarning(facts, ownHistory(facts));
+  return warning.length > 0
+    ? refusal([lines[0]!, ...warning])
+    : refusal(lines, onEach([facts.self], commands.start));
 }
 
 export const partitionRefusal = ({ others }: Peers): Refusal =>

@@ -134,7 +134,7 @@ async function checkBefore(
   host: RecoveryHost,
   facts: Facts,
 ): Promise<Refusal | undefined> {
-  if (step.kind === "force") return checkNoLeader(await host.observePeers());
+  if (step.kind === "force") return checkNoLeader({ ...facts, ...(await host.observePeers()) });
   if (step.kind !== "place" || request.kind !== "restore") return undefined;
   const { others } = await host.observePeers();
   const lost = request.lost.filter((name) => others.some((one) => one.name === name));

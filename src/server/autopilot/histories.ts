@@ -52,6 +52,14 @@ export function replaces(winner: History | undefined, loser: History | undefined
   return wasRestoredOver(loser, winner) && winner.forcedMs > chosenMs(loser);
 }
 
+/** Whether the members of `loser` stop serving their data when they reach `winner`, after a restore or a force. */
+export function supersedes(winner: History | undefined, loser: History | undefined): boolean {
+  if (winner === undefined || loser === undefined) return false;
+  return winner.clusterId === loser.clusterId
+    ? winner.forcedMs > loser.forcedMs
+    : replaces(winner, loser);
+}
+
 /** Whether `rival` may stop `own` by having more members. That is left for clusters that nobody chose between. */
 export function mayOutnumber(rival: History, own: History): boolean {
   if (replaces(own, rival) || namesCluster(own, rival)) return false;

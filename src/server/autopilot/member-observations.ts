@@ -1,6 +1,6 @@
 // What is known about each member of a cluster, from the answers of the peer addresses.
 import type { Member } from "../../core/membership/index.ts";
-import type { ClusterView, Report } from "./report.ts";
+import { type ClusterView, isListedAt, type Report } from "./report.ts";
 import { type Answers, bareUrl, byName, reportsOf } from "./survey.ts";
 
 export interface MemberObservation {
@@ -10,7 +10,7 @@ export interface MemberObservation {
    * - reports: one process answers under the member's id.
    * - duplicated: several do, so a disk was copied.
    * - withoutAutopilot: a server without the autopilot answers at its address.
-   * - wiped: an empty process has its name or its address.
+   * - wiped: an empty process has its address, or succeeds it under its name.
    * - silent: none of these.
    */
   readonly presence: "reports" | "duplicated" | "withoutAutopilot" | "wiped" | "silent";
@@ -36,6 +36,7 @@ export function observeMembers(
   cluster: ClusterView,
   self: Report,
   answers: Answers,
+  deadAfterMs = 0,
 ): MemberObservation[] {
   const reports = [self, ...reportsOf(answers)];
   const observe = (member: Member): MemberObservation => {
@@ -53,14 +54,28 @@ export function observeMembers(
     const atAddress = urls.flatMap((url) => answers.get(url) ?? []);
     if (atAddress.some(({ kind }) => kind === "withoutAutopilot"))
       return { ...common, presence: "withoutAutopilot" };
+    const times = atAddress.map(({ askedMs, sinceMs }) => Math.max(0, askedMs - sinceMs));
+    const silentMs = times.length === 0 ? 0 : Math.min(...times);
+    const isExpected = reports.some(
+      (one) =>
+        one.cluster?.clusterId === cluster.clusterId &&
+        isListedAt(one.list, { name, peerUrls: urls }),
+    );
+    // A namesake that was removed before, or was already waiting, may be the machine that this member replaced.
+    const isSuccessor = ({ hasOldData, peerUrls }: Report): boolean => {
+      if (!isExpected) return true;
+      const appearedMs = answers.get(peerUrls[0]!)?.sinceMs ?? -Infinity;
+      const isNew = atAddress.every(({ sinceMs }) => sinceMs < appearedMs);
+      return !hasOldData && (isNew || silentMs >= deadAfterMs);
+    };
     const isReplacement = (other: Report): boolean =>
       other.isEmpty &&
       !isAddedFor(member, other) &&
       !cluster.members.some(({ id }) => id === other.id) &&
-      (other.name === name || other.peerUrls.some((url) => urls.includes(url)));
+      ((other.name === name && isSuccessor(other)) ||
+        other.peerUrls.some((url) => urls.includes(url)));
     if (reports.some(isReplacement)) return { ...common, presence: "wiped" };
-    const times = atAddress.map(({ askedMs, sinceMs }) => Math.max(0, askedMs - sinceMs));
-    return { ...common, presence: "silent", silentMs: times.length === 0 ? 0 : Math.min(...times) };
+    return { ...common, presence: "silent", silentMs };
   };
   return cluster.members.map(observe).toSorted(byName);
 }

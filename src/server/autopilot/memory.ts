@@ -53,6 +53,10 @@ export function readHistory(location: Location, clusterId: Id64): Omit<History, 
   return { clusterId: id64Hex(clusterId), restore: own.restore, forcedMs: lastForceMs(own.forks) };
 }
 
+/** The cluster that the file belongs to. This needs no readable log. */
+export const recordedClusterId = (location: Location): Id64 | undefined =>
+  new RecordFile<Content>(location, fileName).read()?.owner?.clusterId;
+
 export class Memory {
   readonly #options: AutopilotOptions;
   readonly #file: RecordFile<Content>;

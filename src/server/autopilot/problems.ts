@@ -28,7 +28,11 @@ function otherClusters(self: Report, reports: readonly Report[]): Wait[] {
     if (cluster === undefined || cluster.clusterId === self.cluster!.clusterId) return [];
     if (!isListed(self.list, name) && !isListed(cluster.members, self.name)) return [];
     if (replacerOf(report, [self]) !== undefined)
-      return replacedWait(name, `${name} is running with data that a recovery has replaced`);
+      return replacedWait(
+        report,
+        `${name} is running with data that a recovery has replaced`,
+        self,
+      );
     return differentDataWait(`${name} and ${self.name} belong to different clusters`);
   });
 }

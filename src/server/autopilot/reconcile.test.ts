@@ -129,3 +129,53 @@ test("twins, strangers and other clusters are reported and left alone", () => {
   const foreign = { ...c, cluster: { ...c.cluster!, clusterId: 2n } };
   assert.match(decided([...members, foreign]), /c and a belong to different clusters/);
 });
+
+test("an empty namesake at another address succeeds a lost member, but not one that restarts", () => {
+  const changeWith = ({
+    silentMs = 1000,
+    waitedMs = 60_000,
+    hasOldData = false,
+    listedAt = "c",
+  }): string | undefined => {
+    const list = [...empty("a", "ab").list, { name: "c", peerUrls: [urlOf(listedAt)] }];
+    const [self, b] = all("ab", "abc", "abc", { list });
+    const report = empty("c", "abc", { peerUrls: [urlOf("x")], hasOldData });
+    const answers = answersOf([b!])
+      .set(urlOf("c"), { kind: "silent", sinceMs: -silentMs, askedMs: 0 })
+      .set(urlOf("x"), { kind: "report", report, sinceMs: -waitedMs, askedMs: 0 });
+    return reconcile({
+      self: self!,
+      answers,
+      rules,
+      connected: new Set([b!.id]),
+      caughtUp: new Set(),
+    }).change?.kind;
+  };
+  assert.equal(changeWith({}), undefined);
+  assert.equal(changeWith({ hasOldData: true, silentMs: 3_600_000 }), undefined);
+  assert.equal(changeWith({ waitedMs: 500 }), "remove");
+  assert.equal(changeWith({ silentMs: rules.deadAfterMs }), "remove");
+  assert.equal(changeWith({ hasOldData: true, listedAt: "x" }), "remove");
+});
+
+test("a member that moves with its data, or is emptied at its address, does not wait", () => {
+  const members = all("ab", "abc", "abc");
+  const moved = running("c", "abc", "abc", { peerUrls: [urlOf("x")], hasOldData: true });
+  assert.equal(decided([...members, moved], { silent: "c" }), "update c");
+  assert.equal(decided([...members, empty("c", "abc", { hasOldData: true })]), "remove c");
+});
+
+test("of two empty namesakes, the one at the listed address is added", () => {
+  const answers = answersOf([
+    empty("b", "ab", { peerUrls: [urlOf("x")], id: 7n }),
+    empty("b", "ab"),
+  ]);
+  const { change } = reconcile({
+    self: running("a", "ab", "a"),
+    answers,
+    rules,
+    connected: new Set(),
+    caughtUp: new Set(),
+  });
+  assert.deepEqual(change?.peerUrls, [urlOf("b")]);
+});

@@ -4,7 +4,7 @@ import { quorumOf } from "../../core/membership/index.ts";
 import { Lists, refusalOf } from "./lists.ts";
 import { findProblems } from "./problems.ts";
 import { type Rules, timeouts } from "./options.ts";
-import type { Report } from "./report.ts";
+import { isListedAt, type Report } from "./report.ts";
 import { type Answers, reportsOf } from "./survey.ts";
 import {
   isAddedFor,
@@ -13,7 +13,7 @@ import {
   namesOf,
   observeMembers,
 } from "./member-observations.ts";
-import { wait, type Wait } from "./waits.ts";
+import { namesakeWait, wait, type Wait } from "./waits.ts";
 
 export interface Change {
   /** "transfer" hands the leadership to the member. */
@@ -66,7 +66,7 @@ class Reconciliation {
   constructor(view: MemberView) {
     const { self, answers, rules } = view;
     this.#view = view;
-    this.#members = observeMembers(self.cluster!, self, answers);
+    this.#members = observeMembers(self.cluster!, self, answers, rules.deadAfterMs);
     this.#voters = this.#members.filter(isVoter);
     this.#lists = new Lists(this.#members, rules);
     this.#staying = this.#voters.filter((one) => this.#lists.surplusReason(one) === undefined);
@@ -181,10 +181,8 @@ class Reconciliation {
         member.id === id || isAddedFor(member, report);
       if (!isEmpty || this.#members.some(hasPlace)) return false;
       const namesake = this.#members.find((one) => one.name === name);
-      if (namesake !== undefined && namesake.presence !== "wiped") {
-        const what = `a second process is using the name ${name}, at ${report.peerUrls.join(",")}`;
-        this.#waits.push(wait("conflict", what, "stop it, or give it a unique name"));
-      }
+      if (namesake !== undefined && namesake.presence !== "wiped")
+        this.#waits.push(namesakeWait(report, namesake));
       const refusal = refusalOf(report, [self, ...this.#lists.reports]);
       if (refusal !== undefined) this.#waits.push(refusal);
       return refusal === undefined && namesake === undefined;
@@ -193,7 +191,8 @@ class Reconciliation {
 
   #admit(): Change | undefined {
     const { maxLearners, electionMs } = this.#view.rules;
-    const [newcomer] = this.#newcomers();
+    const newcomers = this.#newcomers();
+    const newcomer = newcomers.find((one) => isListedAt(this.#view.self.list, one)) ?? newcomers[0];
     if (newcomer === undefined) return undefined;
     const { id, name } = newcomer;
     const learners = this.#members.filter((one) => !isVoter(one));

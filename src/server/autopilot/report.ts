@@ -102,6 +102,9 @@ export interface Report {
 export const isListed = (list: readonly Listed[], name: string): boolean =>
   list.some((one) => one.name === name);
 
+export const isListedAt = (list: readonly Listed[], { name, peerUrls: urls }: Listed): boolean =>
+  list.some((one) => one.name === name && one.peerUrls.some((url) => urls.includes(url)));
+
 export const hasMember = (cluster: Founding | undefined, id: Id64): boolean =>
   cluster?.members.some((member) => member.id === id) === true;
 

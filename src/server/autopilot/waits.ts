@@ -3,7 +3,7 @@ import { id64Hex } from "../../base/index.ts";
 import { quorumOf } from "../../core/membership/index.ts";
 import { replacerOf } from "./histories.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
-import type { ClusterView, Report, Side } from "./report.ts";
+import { type ClusterView, isListed, isListedAt, type Report, type Side } from "./report.ts";
 import { byName } from "./survey.ts";
 import { isVoter, type MemberObservation, namesOf } from "./member-observations.ts";
 
@@ -116,12 +116,28 @@ function describe({ clusterId, members, revision, keyCount }: Side): string {
 }
 
 /** An operator has already chosen a side, so this advice names the member that gives up its data. */
-export const replacedWait = (name: string, what: string): Wait =>
-  wait(
+export function replacedWait(report: Report, what: string, replacer: Report | undefined): Wait {
+  const { name, peerUrls } = report;
+  const members = replacer?.cluster?.members ?? [];
+  const step =
+    isListed(members, name) && !isListedAt(members, report)
+      ? `run \`systemctl disable --now etcd\` on the old machine at ${peerUrls.join(",")}, because another machine is ${name} now`
+      : `run \`quorate recover disk\` on ${name} at ${peerUrls.join(",")}, which moves its files aside`;
+  return wait(
     "conflict",
     what,
-    `run \`quorate recover disk\` on ${name}, which moves its files aside. If clients wrote to it after the recovery, first save those keys. ` +
+    `${step}. If clients wrote to it after the recovery, first save those keys. ` +
       'See "Old machines return after a restore" in docs/recovery.md',
+  );
+}
+
+/** Either of the two may be the machine that the operator wants. */
+export const namesakeWait = ({ name, peerUrls }: Report, { member }: MemberObservation): Wait =>
+  wait(
+    "conflict",
+    `a second process is using the name ${name}, at ${peerUrls.join(",")}`,
+    `if it should replace the member at ${member.peerUrls.join(",")}, disable etcd there and run ` +
+      `\`etcdctl member remove ${id64Hex(member.id)}\`. Otherwise stop it, or give it a unique name`,
   );
 
 /** One wait for each member that has stopped for a split. */
@@ -131,8 +147,13 @@ export const splitWaits = (reports: readonly Report[]): Wait[] =>
     if (split === undefined) return [];
     const stopped = `${name} has stopped serving, because`;
     const sides = `Its side had ${describe(split.own)}, and the other side had ${describe(split.other)}`;
-    if (split.isReplaced || replacerOf(report, reports) !== undefined)
-      return replacedWait(name, `${stopped} a recovery has replaced its data. ${sides}`);
+    const replacer = replacerOf(report, reports);
+    if (split.isReplaced || replacer !== undefined)
+      return replacedWait(
+        report,
+        `${stopped} a recovery has replaced its data. ${sides}`,
+        replacer,
+      );
     return differentDataWait(`${stopped} it may have writes that the other side lacks. ${sides}`);
   });
 

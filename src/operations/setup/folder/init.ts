@@ -90,6 +90,11 @@ export function initSetup(folder: Draft, options: InitOptions, responses: Respon
     folder.notes.push(
       `${members.size} members tolerate no more failures than ${members.size - 1}.`,
     );
+  for (const [name, urls] of membersOf(old))
+    if (isInUse && hostOf(members.get(name) ?? urls) !== hostOf(urls))
+      folder.notes.push(
+        `If ${name} moves to another machine, disable etcd on the old one at ${hostOf(urls)}, now or when it returns.`,
+      );
   retireMachines(folder, options.removed);
 }
 

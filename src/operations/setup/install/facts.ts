@@ -1,5 +1,6 @@
 // What `quorate install` observes, and the steps that it can take. All of it is plain data.
 import type { Observed } from "../../../base/index.ts";
+import type { History } from "../../../server/autopilot/index.ts";
 import type { Directory, Peers, Service, UnitState } from "../../machine/index.ts";
 import type { CertificateFacts, FileFacts } from "../file-facts.ts";
 import type { NamedFile } from "../file-kinds.ts";
@@ -28,6 +29,8 @@ export interface MachineFacts {
   readonly name: string;
   readonly dataDirectory: string;
   readonly data: Observed<true>;
+  /** What the autopilot has recorded about the data. */
+  readonly history: Observed<History>;
 }
 
 export interface SystemFacts {
@@ -101,7 +104,7 @@ export type InstallStep =
       readonly text: string;
       readonly summary: string;
     }
-  | { readonly kind: "systemctl"; readonly verb: "daemon-reload" | "enable" | "restart" }
+  | { readonly kind: "systemctl"; readonly verb: "daemon-reload" | "enable" | "restart" | "stop" }
   | AwaitStep;
 
 /** A file that one flag names: the machine's version, and the machine file's. */

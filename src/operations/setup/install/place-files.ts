@@ -59,7 +59,7 @@ const keep = ({ own, path, name }: Differing): Outcome => ({
 
 const keepBackupKeys = ({ own, path, name }: Differing): Outcome => ({
   result: own,
-  note: `${path} stays as it is, but differs from the workstation's ${name}. Add the missing lines to both. Never delete a key while a backup may need it.`,
+  note: `${path} stays as it is, but differs from the workstation's ${name}. Add the missing lines to both. Never delete a key while a backup may need it. Once none does, delete its line on each machine too.`,
 });
 
 const rules: Record<(typeof fileKinds)[Slot["kind"]]["replaced"], Rule> = {

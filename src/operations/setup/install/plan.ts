@@ -21,7 +21,7 @@ import {
 } from "./facts.ts";
 import { type Context, placeFiles, slotsOf } from "./place-files.ts";
 import { planSettings } from "./plan-settings.ts";
-import { checkRestart, phaseOf } from "./restart.ts";
+import { checkRestart, phaseOf, reasonToStayDown } from "./restart.ts";
 import {
   accessSteps,
   closedOf,
@@ -56,8 +56,11 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Decis
       { kind: "record", record: { ...presentRecord(context), due, pending } },
       ...programSteps(facts),
     ];
+    // systemd would start a crashing member as soon as its files are repaired.
+    if (phaseOf(facts) === "crashed" && staysDown(facts))
+      steps.unshift({ kind: "systemctl", verb: "stop" });
     if (closed.length > 0) steps.push({ kind: "open-directories", paths: closed });
-    if (due !== undefined || !isEmpty(plan.kept))
+    if (due !== undefined || closed.length > 0 || !isEmpty(plan.kept))
       steps.push({ kind: "systemctl", verb: "daemon-reload" });
     steps.push(...fileSteps(placed), ...settingsSteps(context), ...serviceSteps(context, pending));
     steps.push({ kind: "record", record: next });
@@ -75,8 +78,12 @@ const isReturning = ({ file, facts, plan }: Context): boolean =>
   file.origin?.history.joining.includes(file.name) === true &&
   file.writtenMs !== plan.last?.writtenMs;
 
+const staysDown = (facts: InstallFacts): boolean =>
+  ["stopped", "crashed"].includes(phaseOf(facts)) && reasonToStayDown(facts).length > 0;
+
 function dueOf(context: Context, placed: readonly Placed[]): Due {
   const { facts, plan } = context;
+  if (staysDown(facts)) return undefined;
   if (isReturning(context)) return "start";
   if (plan.own === undefined || !facts.hasUnit || plan.last?.due === "start") return "start";
   const needsRestart =
@@ -92,7 +99,8 @@ function dueOf(context: Context, placed: readonly Placed[]): Due {
 /** Undefined if there is nothing to wait for. */
 function goalOf(context: Context, due: Due): Goal | undefined {
   const { facts, plan } = context;
-  if (due === undefined) return phaseOf(facts) === "stopped" ? undefined : plan.last?.awaited;
+  if (due === undefined)
+    return phaseOf(facts) === "stopped" || staysDown(facts) ? undefined : plan.last?.awaited;
   const goal = facts.hasUnit ? checkRestart(facts) : "started";
   // A returning member is admitted only after the others have installed the new list.
   if (plan.hasData && !isReturning(context)) return goal;
@@ -243,8 +251,10 @@ function notesOf(
     notes.push(
       `No quorum was seen before the restart, so ${file.name} may not serve yet. Run quorate doctor.`,
     );
-  if (due === undefined && phaseOf(facts) === "stopped")
+  if (due === undefined && (phaseOf(facts) === "stopped" || staysDown(facts)))
     notes.push("The member is stopped, and this install does not start it.");
+  const warning = reasonToStayDown(facts);
+  if (warning.length > 0) return [...notes, ...warning];
   if (due !== "start" && isDisabled(facts))
     notes.push(
       "The unit is disabled. To start the member now and at boot, run: systemctl enable --now etcd",

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Peer } from "../../machine/index.ts";
+import { known } from "../memory-folder.fixture.ts";
 import {
   memberFacts,
   refuses,
@@ -77,3 +78,34 @@ test("a member is back only when its new process has reached the goal", () => {
     assert.equal(typeof verdict === "string" ? verdict : verdict.kind, expected);
   }
 });
+
+const old = { clusterId: "1", peerUrls: ["db"], forcedMs: 0 };
+
+for (const [what, recovered] of [
+  ["forced", { ...old, forcedMs: 5 }],
+  [
+    "restored",
+    { ...old, clusterId: "2", restore: { wallMs: 5, clusterIds: ["1"], peerUrls: ["db"] } },
+  ],
+] as const)
+  test(`a ${what} member is started unless the others run with the data from before`, () => {
+    const install = (phase: "stopped" | "crashed" | "unknown", others: Peer[]) => {
+      const setup = new TestSetup();
+      setup.run(set("log-level", "debug"));
+      return setup.install({ ...memberFacts(phase, stopped, others), history: known(recovered) });
+    };
+    const pairWith = (history: typeof recovered | typeof old): Peer[] =>
+      ["m2", "m3"].map((name) => ({ ...serving(name), history }));
+    const held = succeeds(install("stopped", pairWith(old)));
+    assert.ok(!restarts(held));
+    assert.ok(held.steps.some(({ kind }) => kind === "change-settings"));
+    assert.match(held.notes.join(), /does not start it.*in use on m2, m3/);
+    const repaired = succeeds(install("crashed", pairWith(old)));
+    assert.deepEqual(repaired.steps[0], { kind: "systemctl", verb: "stop" });
+    assert.ok(!restarts(repaired));
+    refuses(install("unknown", pairWith(old)), /systemctl stop etcd/);
+    for (const phase of ["stopped", "crashed"] as const) {
+      assert.ok(restarts(install(phase, pairWith(recovered))));
+      assert.ok(restarts(install(phase, [{ ...silent, name: "m2" }])));
+    }
+  });

@@ -7,9 +7,10 @@ import {
   refusal,
   refuse,
   servingWithout,
+  startWarning,
   type UnitState,
 } from "../../machine/index.ts";
-import { onMachine, onWorkstation, refuseWith } from "../deciding.ts";
+import { onMachine, onWorkstation, refuseWith, valueOf } from "../deciding.ts";
 import type { Goal } from "../machine-file.ts";
 import type { AwaitStep, InstallFacts, MemberFacts } from "./facts.ts";
 
@@ -34,6 +35,12 @@ function isServing(facts: MemberFacts): boolean | "unknown" {
   return phase === "active" ? "unknown" : false;
 }
 
+/** Why the member must not be started. Empty if it may be. */
+export function reasonToStayDown({ peers, history }: InstallFacts): string[] {
+  if (peers.state !== "known" || isRunning(peers.value.self)) return [];
+  return startWarning(peers.value, valueOf(history, "the member's autopilot file"));
+}
+
 /** Refuses a restart that could stop the cluster. Returns what a member with data must reach afterwards. */
 export function checkRestart(facts: InstallFacts): Goal {
   const { name, flags } = facts;
@@ -43,6 +50,12 @@ export function checkRestart(facts: InstallFacts): Goal {
     refuse(
       `${name} needs a restart, but its settings include --force-new-cluster, which would remove the other members.`,
       "Finish the recovery, or remove that setting, and then install again",
+    );
+  const [reason] = reasonToStayDown(facts);
+  if (reason !== undefined)
+    refuseWith(
+      [reason, "Stop it, and install again:"],
+      onMachine(name, "systemctl", "stop", "etcd"),
     );
   const serves = isServing(facts);
   if (serves === "unknown")

@@ -32,7 +32,7 @@ import {
 } from "./observe.ts";
 import { planInstall } from "./plan.ts";
 import { planSettings } from "./plan-settings.ts";
-import { judgeComeback } from "./restart.ts";
+import { judgeComeback, phaseOf } from "./restart.ts";
 
 const dropInFile = `${unitFile}.d/quorate-folders.conf`;
 const pollMs = 500;
@@ -40,6 +40,7 @@ const pollMs = 500;
 /** A blocking restart would wait forever for a member that cannot reach a quorum. */
 const systemctlWords = {
   "daemon-reload": ["daemon-reload"],
+  stop: ["stop", "etcd"],
   enable: ["enable", "etcd"],
   restart: ["--no-block", "restart", "etcd"],
 } as const;
@@ -62,8 +63,11 @@ export async function decideInstall(
   if (settings.kind === "refuse") return settings;
   const facts = { ...machine, ...(await observeTargets(request.file, service, settings)) };
   const decision = planInstall(request, facts);
+  // The advice for a stopped member depends on the others too.
   const isQuiet =
-    decision.kind === "run" && !decision.steps.some(({ kind }) => kind === "systemctl");
+    phaseOf(facts) !== "stopped" &&
+    decision.kind === "run" &&
+    !decision.steps.some(({ kind }) => kind === "systemctl");
   if (isQuiet || settings.own === undefined) return decision;
   const peers = await observePeers(service, askPeers);
   return planInstall(request, { ...facts, peers, unit: observeUnit() });
