@@ -68,8 +68,8 @@ function addFixtures(recorded: string, version: string, commit: string): void {
   edit("test/released/releases.ts", (text) =>
     text.replace(/^\};$/m, `  "${version}": "${commit}",\n};`),
   );
-  for (const list of ["exceptions", "rewordings"])
-    edit(`test/released/${list}.ts`, (text) => text.replace(/(?<=\[\] = )\[[^]*/, "[];\n"));
+  edit("test/released/rewordings.json", () => "{}\n");
+  edit("test/released/exceptions.ts", (text) => text.replace(/(?<=\[\] = )\[[^]*/, "[];\n"));
   node("tools/package/build.mjs", "--types");
   node("--test", "--test-concurrency=1", "--test-reporter=spec", "test/released/*.test.ts");
   git("add", "test/released");

@@ -18,7 +18,6 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { exceptions } from "../../test/released/exceptions.ts";
 import { lastRelease } from "../../test/released/releases.ts";
-import { rewordings } from "../../test/released/rewordings.ts";
 import { conclude, root, runStages, type Stage } from "./stages.ts";
 import { e2eStage, patternOf, selected } from "./test-files.ts";
 
@@ -43,11 +42,18 @@ const folder = join(root, ".cache/released-tests");
 const git = (...args: string[]): string =>
   execFileSync("git", args, { cwd: root, encoding: "utf8" });
 
+/** For each file of the release, the old and the new text of the reworded messages that it quotes. */
+type Rewordings = Record<string, [from: string, to: string][]>;
+
 function applyRewordings(): void {
-  for (const { file, from, to } of rewordings) {
-    const parts = readFileSync(join(folder, file), "utf8").split(from);
-    if (parts.length === 1) throw new Error(`the release's ${file} does not contain: ${from}`);
-    writeFileSync(join(folder, file), parts.join(to));
+  const list = readFileSync(join(root, "test/released/rewordings.json"), "utf8");
+  for (const [file, pairs] of Object.entries(JSON.parse(list) as Rewordings)) {
+    let text = readFileSync(join(folder, file), "utf8");
+    for (const [from, to] of pairs) {
+      if (!text.includes(from)) throw new Error(`the release's ${file} does not contain: ${from}`);
+      text = text.replaceAll(from, () => to);
+    }
+    writeFileSync(join(folder, file), text);
   }
 }
 
