@@ -31,6 +31,8 @@ async function breakDisk(site: Site, machine: Machine): Promise<void> {
   await machine.powerOn();
   await fires("MemberDown", machine.address);
   await site.doctor(notRunning(machine.name), /one more failure will stop all writes/);
+  // The mount outside the machine has its own flag, which the next boot inherits.
+  machine.replaceDisk("rw");
   await machine.paste("mount -o remount,rw /var/lib/etcd");
 }
 
