@@ -43,6 +43,13 @@ async function returnAndStop(site: Site, machines: readonly Machine[]): Promise<
   assert.doesNotMatch(await site.doctor(...machines.map(stopped)), /backup delete/);
 }
 
+async function deleteAbandonedTimeline(site: Site): Promise<void> {
+  const abandoned = /backed up into the same folder: timeline (\S+):/;
+  await site.writer.more();
+  const timeline = abandoned.exec(await site.doctor(abandoned))![1];
+  await site.admin(`quorate backup delete ${timeline} --force`);
+}
+
 async function expectMode(site: Site, mode: string): Promise<void> {
   await site.isRecovered();
   assert.match(await site.admin("etcdctl get mode"), new RegExp(`^mode\n${mode}$`, "m"));
@@ -78,6 +85,7 @@ export const returns: Drills = {
     assert.match(await site.admin("etcdctl get mode"), /^bad$/m);
     await m1.paste("systemctl start etcd");
     await follow(site, output, others);
+    await deleteAbandonedTimeline(site);
     await expectMode(site, "good");
   },
 
@@ -211,10 +219,7 @@ export const returns: Drills = {
     await m1.powerOff();
     await returnAndStop(site, [m1]);
     await follow(site, output, [m1, m3]);
-    const abandoned = /backed up into the same folder: timeline (\S+):/;
-    await site.writer.more();
-    const timeline = abandoned.exec(await site.doctor(abandoned))![1];
-    await site.admin(`quorate backup delete ${timeline} --force`);
+    await deleteAbandonedTimeline(site);
     await expectMode(site, "bad");
   },
 };
