@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { untilTrue } from "../until.ts";
 import type { Machine } from "./machine.ts";
+import { refuses } from "./recover.ts";
 import { block } from "./shell.ts";
 import type { Drills } from "./site.ts";
 
@@ -36,6 +37,20 @@ export const newCa: Drills = {
   },
 };
 
+/** The lost machine returns, and its replacement keeps the name through a restart. */
+async function returnInVain(site: Site, lost: Machine, next: Machine): Promise<void> {
+  const members = await site.admin("etcdctl member list");
+  await lost.powerOn();
+  await site.doctor(/a second process is using the name/);
+  for (const kind of ["disk", "restore"])
+    await refuses(lost, `quorate recover ${kind}`, /another machine serves as/);
+  await next.paste("systemctl stop etcd");
+  await site.doctor(/these members are not responding/);
+  await next.paste("systemctl start etcd");
+  assert.equal(await site.admin("etcdctl member list"), members);
+  await lost.powerOff();
+}
+
 export const growth: Drills = {
   "the console, which is turned on, and gets new certificates": async (site) => {
     const { machines, workstation } = site;
@@ -66,6 +81,7 @@ export const growth: Drills = {
       await site.doctor(/^members +ok +3 of 3/m);
       for (const machine of [m1, m2]) assert.match(await site.update(machine), /restart etcd/);
       await site.writer.more();
+      if (lost === m3) await returnInVain(site, lost, next);
     }
   },
 
