@@ -4,7 +4,7 @@ import { untilTrue } from "../until.ts";
 import type { Machine } from "./machine.ts";
 import { refuses } from "./recover.ts";
 import { block } from "./shell.ts";
-import type { Drills } from "./site.ts";
+import type { Drills, Site } from "./site.ts";
 
 export const newCa: Drills = {
   "a new CA, with a machine forgotten at each step": async (site) => {
