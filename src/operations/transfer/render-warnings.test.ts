@@ -9,7 +9,10 @@ test("an import names each key whose type render would change", () => {
     [["False", "no", "ON", "[{a: off}]"], /booleans as strings.*"a", "b"$/m],
     [["30.0", "0.0005", "1e3", "0x1F", "1_000", ".inf", "2026-01-01"], /numbers.*"a", "b"$/],
     [[""], /instead of null.*"a", "b"$/],
-    [['"123456"', '"false"', '"[]"'], /--strings: "a", "b"$/],
+    [
+      ['"123456"', '"false"', '"[]"'],
+      /changes their type\. Check how your program reads: "a", "b"$/,
+    ],
   ] as const)
     for (const value of values) assert.match(notesOf(`a: ${value}\nb: ${value}\nc: 1`), warning);
   assert.match(notesOf('{"a":30.0}', "a.json"), /numbers.*"a"/);

@@ -9,12 +9,12 @@ const namedKeysMax = 20;
 
 const warnings = {
   boolean:
-    "will write these booleans as strings, and a program may treat any string as true. Use true or false for",
+    "will write these booleans as strings, and a program may treat any string as true. Use true or false, or add quotes if you mean text, for",
   number:
     "will write these numbers or dates as strings, to keep their spelling. Check how your program reads",
   empty: "will write an empty string instead of null. Check how your program reads",
   string:
-    "will write these strings without their quotes, which changes their type, unless you pass --strings",
+    "will write these strings without their quotes, which changes their type. Check how your program reads",
   order: "does not keep the order of names. If the first matching pattern wins, use a list for",
 };
 type Loss = keyof typeof warnings;

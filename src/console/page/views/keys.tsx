@@ -7,11 +7,6 @@ import { KeyPanel, leaseField, valueField } from "./key-panel.tsx";
 import { KeyList } from "./key-tree.tsx";
 import { ExportButtons, ImportButton, MoveButtons } from "./transfer.tsx";
 
-function folderOf(key: string, separator: string): string {
-  const at = separator === "" ? -1 : key.lastIndexOf(separator);
-  return at === -1 ? "" : key.slice(0, at + separator.length);
-}
-
 export function Keys() {
   const [key, prefix] = [setting("key"), setting("prefix")];
   const search = useSettled({ text: setting("text"), mode: setting("mode", "key") });
@@ -19,7 +14,7 @@ export function Keys() {
     <>
       <Heading title="Keys" hint="Browse and edit keys, and view their earlier versions.">
         <button onClick={refresh}>Refresh</button>
-        <ImportButton prefix={prefix || folderOf(key, setting("separator", "/"))} />
+        <ImportButton prefix={prefix} />
         <Action
           action="put"
           args={{ key: prefix, text: "", encoding: "text", lease: "", ttl: "", modRevision: 0 }}
