@@ -115,6 +115,25 @@ for (const kind of bothKinds) {
   });
 }
 
+test("a compaction of small records between large ones does not stop writes", async () => {
+  await using server = await ServerProcess.start({ kind: "etcd", flags: ["--unsafe-no-fsync"] });
+  await using filler = clientOf(server);
+  for (let count = 0; count < 300; count++) {
+    await filler.put(`large/${count}`, new Uint8Array(50_000));
+    await filler.put("status", `${count}`);
+    await Promise.all(
+      Array.from({ length: 10 }, (_, at) => filler.put(`small/${count}/${at}`, "1")),
+    );
+  }
+  await server.end("SIGTERM");
+  const { bytes } = await inspect(server.dataDirectory);
+  server.kind = "quorate";
+  await server.restart(`--quota-backend-bytes=${Math.round(bytes / 0.85)}`);
+  await using etcd = clientOf(server);
+  await etcd.compact((await statusOf(server)).revision, { physical: true });
+  await etcd.put("after", "1");
+});
+
 for (const seed of seeds(1)) {
   test(`compact, defragment and disarm end NOSPACE right after a start (QUORATE_SEED=${seed})`, async () => {
     const flags = [`--quota-backend-bytes=${32 * MiB}`];

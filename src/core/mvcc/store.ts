@@ -245,7 +245,7 @@ export class Store {
   }
 
   /** Deletes what the accepted compactions have made unreadable. Only one such job runs at a time. */
-  compacting(budget: Budget, onDeleted?: () => void): Job {
+  compacting(budget: Budget, onDeleted?: (main: number, sub: number) => void): Job {
     return this.#compactor.compacting(budget, onDeleted);
   }
 

@@ -22,6 +22,7 @@ import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer, valueOf, visitRange } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
+import { type Leaf, leafOfRecord } from "./record-leaf.ts";
 import { FileRecordLoader } from "./record-loader.ts";
 import { fillOf } from "./size-fields.ts";
 
@@ -210,6 +211,10 @@ export class FileBackend implements Backend {
 
   get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined {
     return valueOf(this.#buffer, bucket, key);
+  }
+
+  leafOf(main: number, sub: number): Leaf | undefined {
+    return leafOfRecord(this.#database, main, sub);
   }
 
   visit(

@@ -7,7 +7,7 @@ import type { PageRequest } from "./pages/page-loader.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Cursor, leafFor, positionOf } from "./tree/cursor.ts";
 import { bucketAt, walkTree } from "./tree/walk.ts";
-import { pagesAhead, pagesOfKeys } from "./tree/scan-ahead.ts";
+import { leafSize, pagesAhead, pagesOfKeys } from "./tree/scan-ahead.ts";
 
 /**
  * Called with each element of a bucket that is not itself a bucket, in key order; the value follows
@@ -77,6 +77,11 @@ export class DatabaseView {
     if (bucket.inline !== undefined) return void onPage(bucket.inline);
     const options = { pagesMax: this.meta.highWater };
     runToEnd(walkTree(this.#pager, bucket.root, options, { left: Infinity }, onPage));
+  }
+
+  /** See `leafSize`. */
+  leafSize(bucket: Bucket, key: Uint8Array): { id: number; bytes: number } {
+    return leafSize(this.#pager, bucket, key);
   }
 
   /** See `pagesAhead`. The view must stay valid until it returns. */

@@ -138,7 +138,11 @@ export class EtcdMember implements MemberState {
       ...deps,
       sleepMs: options.compactionSleepMs,
       batchLimit: options.compactionBatchLimit,
-      quota: { bytes: options.quotaBackendBytes, host: deps.backend },
+      quota: {
+        bytes: options.quotaBackendBytes,
+        host: deps.backend,
+        isAlarmRaised: () => this.alarms.isRaised(AlarmType.NOSPACE),
+      },
     });
     checkLogReaches(booted, this.cluster.members(), this.#records.consistentIndex());
     this.raft = startRaft(deps);

@@ -41,7 +41,7 @@ export class Compactor {
   readonly #delays = new Set<{ readonly after: number }>();
   #deleted = 0;
   #isRunning = false;
-  #onDeleted: (() => void) | undefined;
+  #onDeleted: ((main: number, sub: number) => void) | undefined;
 
   constructor(backend: Backend, index: TreeIndex, hashes: HashStorage, sums: RecordSums) {
     this.pins = new Pins(index, backend.records.borrowingCursor());
@@ -86,7 +86,7 @@ export class Compactor {
   }
 
   /** Runs until no compaction is left. A job that is canceled halfway cannot be started again. */
-  *compacting(budget: Budget, onDeleted?: () => void): Job {
+  *compacting(budget: Budget, onDeleted?: (main: number, sub: number) => void): Job {
     assert(!this.#isRunning, "one job does all compactions of a store");
     this.#isRunning = true;
     this.#onDeleted = onDeleted;
@@ -199,6 +199,6 @@ export class Compactor {
     this.#backend.records.remove(main, sub, tombstone);
     this.#sums.remove(main, sub);
     this.#deleted++;
-    this.#onDeleted?.();
+    this.#onDeleted?.(main, sub);
   }
 }

@@ -11,6 +11,8 @@ import { pathTo } from "./walk.ts";
 const aheadPages = 1024;
 /** Branch pages to load ahead of a scan. */
 const aheadBranches = 32;
+/** Only a damaged tree is deeper. */
+const depthMax = 64;
 
 /** A page and its position in its parent branch. */
 interface Child {
@@ -45,7 +47,7 @@ export function* pagesAhead(
       end = child;
       break;
     }
-    pages += pager.isCached(child.id) ? pager.page(child.id).overflow + 1 : pager.spanOf(child.id);
+    pages += spanOf(pager, child.id);
   }
   return end && ownBytes(pager.page(end.parent).key(end.position));
 }
@@ -68,6 +70,26 @@ export function* pagesOfKeys(
     yield height === 1 ? { ids, pagesMax } : { ids, spanMax: 1 };
   }
 }
+
+/** Finds a key's leaf, and reads only the header of a large one. The bucket's keys must be short, so that no branch overflows. */
+export function leafSize(
+  pager: Pager,
+  bucket: Bucket,
+  key: Uint8Array,
+): { id: number; bytes: number } {
+  if (bucket.inline !== undefined) return { id: 0, bytes: 0 };
+  let id = bucket.root;
+  for (let depth = 0; depth < depthMax; depth++) {
+    const span = spanOf(pager, id);
+    if (span > 1 || pager.page(id).isLeaf) return { id, bytes: span * pager.pageBytes };
+    const branch = pager.page(id);
+    id = branch.child(childFor(branch, key));
+  }
+  throw pager.corrupt(id, `page ${id}: the tree is too deep`);
+}
+
+const spanOf = (pager: Pager, id: number): number =>
+  pager.isCached(id) ? pager.page(id).overflow + 1 : pager.spanOf(id);
 
 function branchAt(pager: Pager, id: number): Page {
   const page = pager.page(id);

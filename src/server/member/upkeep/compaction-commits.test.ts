@@ -1,21 +1,58 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { deletionsPerCommit } from "./compaction-commits.ts";
+import type { BackendHost } from "../backend-host.ts";
+import { CompactionCommits } from "./compaction-commits.ts";
 
-const GiB = 2 ** 30;
-const full = { quotaBytes: 2 * GiB, inUseBytes: 2 * GiB, written: 0 };
+const MiB = 2 ** 20;
+const usual = {
+  quota: 100 * MiB,
+  size: 84 * MiB,
+  leafBytes: 4096,
+  perLeaf: 1,
+  written: 0,
+  isCached: true,
+  isDefragmenting: false,
+  hasAlarm: false,
+};
 
-test("a full database of small records deletes as many in one commit as etcd does", () => {
-  assert.equal(deletionsPerCommit({ ...full, records: 10e6 }), 1000);
+function deletionsUntilCommit(changes: Partial<typeof usual>): number {
+  const { quota, size, leafBytes, perLeaf, written, isCached, isDefragmenting, hasAlarm } = {
+    ...usual,
+    ...changes,
+  };
+  const leafOf = (main: number) =>
+    isCached ? { id: Math.floor(main / perLeaf), bytes: leafBytes } : undefined;
+  const host = {
+    sizeBytes: () => size,
+    durable: { isDefragmenting, leafOf },
+  } as unknown as BackendHost;
+  const commits = new CompactionCommits({ bytes: quota, host, isAlarmRaised: () => hasAlarm });
+  commits.committed(written);
+  for (let main = 0; main < 100_000; main++) {
+    commits.deleted(main, 0);
+    if (commits.isDue) return main + 1;
+  }
+  return Infinity;
+}
+
+test("a commit is due when the changed leaves take a quarter of the room", () => {
+  assert.equal(deletionsUntilCommit({}), 1024);
+  assert.equal(deletionsUntilCommit({ leafBytes: MiB }), 4);
+  assert.equal(deletionsUntilCommit({ perLeaf: 10 }), 10_231);
+  assert.equal(deletionsUntilCommit({ isCached: false }), 64);
 });
 
-test("a full database of large records deletes fewer, but always some", () => {
-  assert.equal(deletionsPerCommit({ ...full, records: 102_400 }), 100);
-  assert.equal(deletionsPerCommit({ ...full, inUseBytes: 3 * GiB, records: 3000 }), 16);
+test("a compaction makes progress without any room, and speeds up with the writers", () => {
+  assert.equal(deletionsUntilCommit({ size: 101 * MiB }), 256);
+  assert.equal(deletionsUntilCommit({ written: 2000 }), 2024);
 });
 
-test("free space and writers allow more deletions, and without a quota there is no limit", () => {
-  assert.equal(deletionsPerCommit({ ...full, inUseBytes: 0, records: 0 }), 8192);
-  assert.equal(deletionsPerCommit({ ...full, records: 10e6, written: 5000 }), 16_000);
-  assert.equal(deletionsPerCommit({ ...full, quotaBytes: -1, records: 1 }), Infinity);
+test("a compaction does not wait where growth cannot stop any writes", () => {
+  for (const changes of [
+    { quota: -1 },
+    { size: 10 * MiB },
+    { isDefragmenting: true },
+    { hasAlarm: true },
+  ])
+    assert.equal(deletionsUntilCommit(changes), Infinity);
 });

@@ -1,32 +1,53 @@
 // A commit copies every leaf that has lost a record, and only the next commit can reuse the old leaves.
 // So a compaction that deletes too much in one commit makes the file grow, which can raise NOSPACE.
+import type { BackendHost } from "../backend-host.ts";
 
-/** A generous estimate of what one deletion copies, unless the records are very large. */
-const leafBytesMin = 256 * 1024;
-const recordsPerLargeLeaf = 4;
-/** Even without any room, a commit may delete records of about this total size. */
-const batchBytes = 2 * 1024 * 1024;
-const batchRecordsMin = 16;
-/** etcd commits after this many records. */
-const batchRecordsMax = 1000;
-/** For each put and each KiB. This keeps the compaction ahead of the writers. */
-const deletionsPerPut = 3;
+/** One commit may copy this share of the room between the file's end and the quota. */
+const roomShare = 1 / 4;
+const copiedBytesMin = 1024 * 1024;
+/** For each put and each KiB that clients have written during the last commit. It keeps the compaction ahead of them. */
+const bytesPerWritten = 2048;
+/** The assumed size of a leaf that is not in the system's cache. */
+const unknownLeafBytes = 64 * 1024;
 
-interface Space {
+export interface Quota {
   /** Zero or less means that there is no quota. */
-  readonly quotaBytes: number;
-  readonly inUseBytes: number;
-  readonly records: number;
-  /** The puts, plus their KiB, that were applied while the compaction waited for its last commit. */
-  readonly written: number;
+  readonly bytes: number;
+  readonly host: BackendHost;
+  readonly isAlarmRaised: () => boolean;
 }
 
-/** How many records a compaction may delete before it waits for a commit. */
-export function deletionsPerCommit({ quotaBytes, inUseBytes, records, written }: Space): number {
-  if (quotaBytes <= 0) return Infinity;
-  const recordBytes = inUseBytes / Math.max(1, records);
-  const leafBytes = Math.max(leafBytesMin, recordsPerLargeLeaf * recordBytes);
-  const fitting = (quotaBytes - inUseBytes) / leafBytes;
-  const batch = Math.min(batchBytes / recordBytes, batchRecordsMax);
-  return Math.floor(Math.max(fitting, batch, batchRecordsMin)) + deletionsPerPut * written;
+/** Counts the leaves that a compaction has changed, and says when it must wait for a commit. */
+export class CompactionCommits {
+  readonly #quota: Quota;
+  #copiedBytes = 0;
+  #lastLeaf: number | undefined;
+  #written = 0;
+  isDue = false;
+
+  constructor(quota: Quota) {
+    this.#quota = quota;
+  }
+
+  deleted(main: number, sub: number): void {
+    const { bytes: quotaBytes, host, isAlarmRaised } = this.#quota;
+    // The quota ignores free pages during a defragmentation. Under NOSPACE, one has to follow anyway.
+    if (quotaBytes <= 0 || host.durable.isDefragmenting || isAlarmRaised()) return;
+    const size = host.sizeBytes();
+    const allowed = Math.max(copiedBytesMin, (quotaBytes - size) * roomShare);
+    if (size <= allowed) return;
+    const leaf = host.durable.leafOf(main, sub);
+    if (leaf !== undefined && leaf.id === this.#lastLeaf) return;
+    this.#lastLeaf = leaf?.id;
+    this.#copiedBytes += leaf?.bytes ?? unknownLeafBytes;
+    this.isDue = this.#copiedBytes >= allowed + bytesPerWritten * this.#written;
+  }
+
+  /** `written` is the number of puts, plus their KiB, during the wait for that commit. */
+  committed(written: number): void {
+    this.#copiedBytes = 0;
+    this.#lastLeaf = undefined;
+    this.#written = written;
+    this.isDue = false;
+  }
 }

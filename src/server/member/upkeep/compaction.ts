@@ -17,8 +17,7 @@ import {
   type Log,
 } from "../../../io/host/index.ts";
 import { type DatabaseSize, sizeFields } from "../../../io/backend/index.ts";
-import type { BackendHost } from "../backend-host.ts";
-import { deletionsPerCommit } from "./compaction-commits.ts";
+import { CompactionCommits, type Quota } from "./compaction-commits.ts";
 import { CompactionPace } from "./compaction-pace.ts";
 
 export interface CompactionOptions {
@@ -27,7 +26,7 @@ export interface CompactionOptions {
   readonly batchLimit?: number | undefined;
   readonly backend?: DatabaseSize;
   /** With a quota, the compaction commits often enough to keep the file below it. */
-  readonly quota?: { readonly bytes: number; readonly host: BackendHost };
+  readonly quota?: Quota;
   readonly failpoint?: Failpoint | undefined;
 }
 
@@ -106,7 +105,7 @@ export class CompactionRunner {
 
   /** The store's steps, each with etcd's failpoints and metric around it. */
   *#slices(): Job {
-    const { failpoint, batchLimit } = this.#options;
+    const { failpoint, batchLimit, quota } = this.#options;
     const store = this.#store;
     const isAwaited = (): boolean => this.#waiting.length > 0 || store.pendingCompactions > 1;
     const pace = new CompactionPace({
@@ -116,12 +115,10 @@ export class CompactionRunner {
       isAwaited,
     });
     const budget = new Budget(() => pace.nextBudget());
-    let deletionsLeft: number | undefined;
-    const job = store.compacting(budget, () => {
-      // The quota ignores free pages during a defragmentation, and its commits are slow.
-      if (this.#options.quota?.host.durable.isDefragmenting === true) return;
-      deletionsLeft ??= this.#deletionsPerCommit(0);
-      if (--deletionsLeft <= 0) budget.left = 0;
+    const commits = quota && new CompactionCommits(quota);
+    const job = store.compacting(budget, (main, sub) => {
+      commits?.deleted(main, sub);
+      if (commits?.isDue === true) budget.left = 0;
     });
     for (;;) {
       failpoint?.("compactBeforeCommitBatch");
@@ -131,22 +128,13 @@ export class CompactionRunner {
       this.pauses.observe(this.#clock.nowMs() - fromMs);
       failpoint?.("compactAfterCommitBatch");
       if (step.done === true) return;
-      if (step.value === undefined && deletionsLeft !== undefined && deletionsLeft <= 0) {
+      if (step.value === undefined && commits?.isDue === true) {
         const writtenBefore = pace.writtenSoFar();
         // The backend itself reports a failed commit.
-        yield (task) => this.#options.quota!.host.durable.commit(() => task.resume());
-        deletionsLeft = this.#deletionsPerCommit(pace.writtenSoFar() - writtenBefore);
+        yield (task) => quota!.host.durable.commit(() => task.resume());
+        commits.committed(pace.writtenSoFar() - writtenBefore);
       } else yield step.value;
     }
-  }
-
-  #deletionsPerCommit(written: number): number {
-    const { quota } = this.#options;
-    if (quota === undefined) return Infinity;
-    const { size, superseded } = this.#store.index;
-    const records = size + superseded.size;
-    const inUseBytes = quota.host.inUseBytes();
-    return deletionsPerCommit({ quotaBytes: quota.bytes, inUseBytes, records, written });
   }
 
   #logFinished(tookMs: number, records: number): void {

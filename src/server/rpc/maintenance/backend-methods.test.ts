@@ -33,6 +33,7 @@ function defragmenting(stopsOnDefrag: boolean) {
   const durable: DurableBackend = {
     isBacklogged: false,
     mayPause: false,
+    leafOf: () => undefined,
     isDefragmenting: false,
     maybeCommit: () => false,
     commit: (done) => done(undefined),

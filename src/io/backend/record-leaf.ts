@@ -1,0 +1,25 @@
+import { revisionKey } from "../../core/mvcc/index.ts";
+import { CorruptFileError, type Database } from "../bbolt/index.ts";
+import { DiskError } from "../host/index.ts";
+
+export interface Leaf {
+  readonly id: number;
+  readonly bytes: number;
+}
+
+/** The leaf that a commit rewrites to delete this record. Undefined if it cannot be found without waiting for the disk. */
+export function leafOfRecord(database: Database, main: number, sub: number): Leaf | undefined {
+  let leaf: Leaf | undefined;
+  const find = (): void => {
+    const bucket = database.view.bucket("key");
+    leaf = bucket && database.view.leafSize(bucket, revisionKey(main, sub, false));
+  };
+  try {
+    if (database.prefetches) database.withoutWaiting(find);
+    else find();
+  } catch (error) {
+    // The commit reads the same page, and reports the error.
+    if (!(error instanceof CorruptFileError || error instanceof DiskError)) throw error;
+  }
+  return leaf;
+}
