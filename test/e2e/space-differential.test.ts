@@ -120,10 +120,9 @@ test("a compaction of small records between large ones does not stop writes", as
   await using filler = clientOf(server);
   for (let count = 0; count < 300; count++) {
     await filler.put(`large/${count}`, new Uint8Array(50_000));
-    await filler.put("status", `${count}`);
-    await Promise.all(
-      Array.from({ length: 10 }, (_, at) => filler.put(`small/${count}/${at}`, "1")),
-    );
+    // The rewritten key shares a leaf with a large value, or has a small leaf that will absorb one.
+    const keys = Array.from({ length: 10 }, (_, at) => `small/${count}/${at}`);
+    await Promise.all(keys.with(count % 10, "status").map((key) => filler.put(key, "1")));
   }
   await server.end("SIGTERM");
   const { bytes } = await inspect(server.dataDirectory);

@@ -4,6 +4,7 @@ import { DiskError } from "../host/index.ts";
 
 export interface Leaf {
   readonly id: number;
+  /** With the neighbour that it may absorb. */
   readonly bytes: number;
 }
 

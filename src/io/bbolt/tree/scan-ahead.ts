@@ -71,7 +71,10 @@ export function* pagesOfKeys(
   }
 }
 
-/** Finds a key's leaf, and reads only the header of a large one. The bucket's keys must be short, so that no branch overflows. */
+/**
+ * Finds a key's leaf. The size includes its right neighbour, which a leaf absorbs when it becomes small. Only the
+ * header of a large leaf is read, so the bucket's keys must be short enough that no branch overflows.
+ */
 export function leafSize(
   pager: Pager,
   bucket: Bucket,
@@ -79,11 +82,17 @@ export function leafSize(
 ): { id: number; bytes: number } {
   if (bucket.inline !== undefined) return { id: 0, bytes: 0 };
   let id = bucket.root;
+  let neighbour: number | undefined;
   for (let depth = 0; depth < depthMax; depth++) {
     const span = spanOf(pager, id);
-    if (span > 1 || pager.page(id).isLeaf) return { id, bytes: span * pager.pageBytes };
+    if (span > 1 || pager.page(id).isLeaf) {
+      const absorbed = neighbour === undefined ? 0 : spanOf(pager, neighbour);
+      return { id, bytes: (span + absorbed) * pager.pageBytes };
+    }
     const branch = pager.page(id);
-    id = branch.child(childFor(branch, key));
+    const at = childFor(branch, key);
+    id = branch.child(at);
+    neighbour = at + 1 < branch.count ? branch.child(at + 1) : undefined;
   }
   throw pager.corrupt(id, `page ${id}: the tree is too deep`);
 }
