@@ -22,7 +22,7 @@ import { Defragmentation, type Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer, valueOf, visitRange } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
-import { type Leaf, leafOfRecord } from "./record-leaf.ts";
+import { type LeafSpace, leafSpaceOf } from "./leaf-space.ts";
 import { FileRecordLoader } from "./record-loader.ts";
 import { fillOf } from "./size-fields.ts";
 
@@ -49,6 +49,7 @@ const closedError = (): Error => new Error("the backend is closed");
  */
 export class FileBackend implements Backend {
   readonly records: FileRecords;
+  readonly leaves: LeafSpace;
   /** While set, no batch is closed. A running commit continues. */
   isHeld = false;
   readonly #options: BackendOptions;
@@ -94,6 +95,7 @@ export class FileBackend implements Backend {
     this.#buffer = { active: new Batch(), committing: undefined, view, epoch: 0 };
     this.#pace = new CommitPace(this.#buffer, this.#schedule, this.#stepPages);
     this.#loader = new FileRecordLoader(database, this.#buffer);
+    this.leaves = leafSpaceOf(database);
     this.records = new FileRecords(this.#buffer, {
       putSlice: (key, bytes, start, end) => {
         if (key.length === tombstoneKeyLength) this.#schedule.keyDeleted();
@@ -211,10 +213,6 @@ export class FileBackend implements Backend {
 
   get(bucket: BucketName, key: Uint8Array): Uint8Array | undefined {
     return valueOf(this.#buffer, bucket, key);
-  }
-
-  leafOf(main: number, sub: number): Leaf | undefined {
-    return leafOfRecord(this.#database, main, sub);
   }
 
   visit(

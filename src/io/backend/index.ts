@@ -9,4 +9,4 @@ export { committingAll, committingUntil } from "./committing.ts";
 export { type Defragmented, defragmentNow } from "./defrag.ts";
 export { IndexFile } from "./index-file.ts";
 export { type DatabaseSize, logDefragmenting, sizeFields } from "./size-fields.ts";
-export type { Leaf } from "./record-leaf.ts";
+export type { LeafSpace } from "./leaf-space.ts";

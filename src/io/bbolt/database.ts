@@ -373,6 +373,11 @@ export class Database {
     return eraseFreePages(this.#file, this.meta, this.#freelist, { from, pages });
   }
 
+  /** The free space that nodes of this size can use. */
+  freeBytesFor(nodeBytes: number): number {
+    return nodeBytes * this.#freelist.countFitting(Math.ceil(nodeBytes / this.meta.pageBytes));
+  }
+
   /** See `Freelist.freeAfter`. */
   freePageAfter(skipped: number): number {
     return this.#freelist.freeAfter(skipped);

@@ -1,6 +1,6 @@
 // The member's interface to its database.
 import type { Backend, IndexCheckpoint } from "../../core/mvcc/index.ts";
-import type { Defragmented, FileImage, Leaf } from "../../io/backend/index.ts";
+import type { Defragmented, FileImage, LeafSpace } from "../../io/backend/index.ts";
 
 export type BackendDone = (error: Error | undefined) => void;
 
@@ -23,6 +23,7 @@ export interface DurableBackend {
   readonly openReaders: number;
   /** The open copies alone. */
   readonly openSnapshots: number;
+  readonly leaves: LeafSpace;
   readonly isDefragmenting: boolean;
   /** What the quota counts: the file's size, or the size in use during a defragmentation. */
   readonly chargedBytes: number;
@@ -34,8 +35,6 @@ export interface DurableBackend {
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;
   snapshot(done: (copy: BackendCopy | Error) => void): void;
-  /** The leaf that holds a record, if it can be found without waiting for the disk. */
-  leafOf(main: number, sub: number): Leaf | undefined;
   /** Frees cached pages that were not used since the last call. */
   trimCaches(): void;
   defragment(done: Defragmented): void;

@@ -74,3 +74,13 @@ test("the lowest free pages come first when pages are moved down, and the top ca
   assert.equal(freelist.trimBelow(164, 4), 101);
   assert.equal(freelist.freeCount, 0);
 });
+
+test("only adjacent free pages count as room for a large node", () => {
+  const freelist = new Freelist(1);
+  freelist.addFree(5, 2);
+  freelist.addFree(30, 7);
+  assert.deepEqual(
+    [1, 3, 8].map((pages) => freelist.countFitting(pages)),
+    [9, 2, 0],
+  );
+});

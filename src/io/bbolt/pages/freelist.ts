@@ -196,6 +196,17 @@ export class Freelist {
     return isAvoided ? this.#nextFree(avoided.to) : id;
   }
 
+  /** How many nodes of `pages` adjacent pages fit into the free runs. */
+  countFitting(pages: number): number {
+    let count = 0;
+    for (let start = this.#nextFree(0); start < this.#limit;) {
+      const end = this.nextUsed(start);
+      count += Math.floor((end - start) / pages);
+      start = this.#nextFree(end);
+    }
+    return count;
+  }
+
   /** The lowest free page apart from the first `skipped` ones, or Infinity if there is none. */
   freeAfter(skipped: number): number {
     if (skipped >= this.#freeCount) return Infinity;

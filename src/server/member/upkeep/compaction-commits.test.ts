@@ -9,6 +9,7 @@ const usual = {
   size: 84 * MiB,
   leafBytes: 4096,
   perLeaf: 1,
+  free: 0,
   written: 0,
   isCached: true,
   isDefragmenting: false,
@@ -16,7 +17,7 @@ const usual = {
 };
 
 function deletionsUntilCommit(changes: Partial<typeof usual>): number {
-  const { quota, size, leafBytes, perLeaf, written, isCached, isDefragmenting, hasAlarm } = {
+  const { quota, size, free, leafBytes, perLeaf, written, isCached, isDefragmenting, hasAlarm } = {
     ...usual,
     ...changes,
   };
@@ -24,7 +25,7 @@ function deletionsUntilCommit(changes: Partial<typeof usual>): number {
     isCached ? { id: Math.floor(main / perLeaf), bytes: leafBytes } : undefined;
   const host = {
     sizeBytes: () => size,
-    durable: { isDefragmenting, leafOf },
+    durable: { isDefragmenting, leaves: { leafOf, freeBytesFor: () => free } },
   } as unknown as BackendHost;
   const commits = new CompactionCommits({ bytes: quota, host, isAlarmRaised: () => hasAlarm });
   commits.committed(written);
@@ -39,7 +40,7 @@ test("a commit is due when the changed leaves take a quarter of the room", () =>
   assert.equal(deletionsUntilCommit({}), 1024);
   assert.equal(deletionsUntilCommit({ leafBytes: MiB }), 4);
   assert.equal(deletionsUntilCommit({ perLeaf: 10 }), 10_231);
-  assert.equal(deletionsUntilCommit({ isCached: false }), 64);
+  assert.equal(deletionsUntilCommit({ isCached: false }), 16);
 });
 
 test("a compaction makes progress without any room, and speeds up with the writers", () => {
@@ -52,7 +53,12 @@ test("a compaction does not wait where growth cannot stop any writes", () => {
     { quota: -1 },
     { size: 10 * MiB },
     { isDefragmenting: true },
-    { hasAlarm: true },
+    { hasAlarm: true, size: 99 * MiB },
   ])
     assert.equal(deletionsUntilCommit(changes), Infinity);
+});
+
+test("free pages allow larger commits, but an alarm on a file that has room does not", () => {
+  assert.equal(deletionsUntilCommit({ free: 4 * MiB }), 2048);
+  assert.equal(deletionsUntilCommit({ hasAlarm: true }), 1024);
 });

@@ -2,13 +2,15 @@
 // So a compaction that deletes too much in one commit makes the file grow, which can raise NOSPACE.
 import type { BackendHost } from "../backend-host.ts";
 
-/** One commit may copy this share of the room between the file's end and the quota. */
+/** One commit may use the free pages, and this share of the room between the file's end and the quota. */
 const roomShare = 1 / 4;
 const copiedBytesMin = 1024 * 1024;
 /** For each put and each KiB that clients have written during the last commit. It keeps the compaction ahead of them. */
 const bytesPerWritten = 2048;
 /** The assumed size of a leaf that is not in the system's cache. */
-const unknownLeafBytes = 64 * 1024;
+const unknownLeafBytes = 256 * 1024;
+/** A file with less room than the largest usual request counts as full. */
+const fullRoomBytes = 1536 * 1024;
 
 export interface Quota {
   /** Zero or less means that there is no quota. */
@@ -23,6 +25,9 @@ export class CompactionCommits {
   #copiedBytes = 0;
   #lastLeaf: number | undefined;
   #written = 0;
+  /** The largest leaf since the last commit, and the free space for leaves of that size once it is needed. */
+  #largestBytes = 1;
+  #freeBytes: number | undefined;
   isDue = false;
 
   constructor(quota: Quota) {
@@ -31,22 +36,34 @@ export class CompactionCommits {
 
   deleted(main: number, sub: number): void {
     const { bytes: quotaBytes, host, isAlarmRaised } = this.#quota;
-    // The quota ignores free pages during a defragmentation. Under NOSPACE, one has to follow anyway.
-    if (quotaBytes <= 0 || host.durable.isDefragmenting || isAlarmRaised()) return;
+    const { leaves, isDefragmenting } = host.durable;
     const size = host.sizeBytes();
+    const isFull = quotaBytes - size < fullRoomBytes && isAlarmRaised();
+    // The quota ignores free pages during a defragmentation, and a full file needs one anyway.
+    if (quotaBytes <= 0 || isDefragmenting || isFull) return;
     const allowed = Math.max(copiedBytesMin, (quotaBytes - size) * roomShare);
     if (size <= allowed) return;
-    const leaf = host.durable.leafOf(main, sub);
+    const leaf = leaves.leafOf(main, sub);
     if (leaf !== undefined && leaf.id === this.#lastLeaf) return;
     this.#lastLeaf = leaf?.id;
-    this.#copiedBytes += leaf?.bytes ?? unknownLeafBytes;
-    this.isDue = this.#copiedBytes >= allowed + bytesPerWritten * this.#written;
+    const bytes = leaf?.bytes ?? unknownLeafBytes;
+    this.#copiedBytes += bytes;
+    if (bytes > this.#largestBytes) {
+      this.#largestBytes = bytes;
+      this.#freeBytes = undefined;
+    }
+    const excess = this.#copiedBytes - allowed - bytesPerWritten * this.#written;
+    if (excess < 0) return;
+    this.#freeBytes ??= leaves.freeBytesFor(this.#largestBytes);
+    this.isDue = excess >= this.#freeBytes;
   }
 
   /** `written` is the number of puts, plus their KiB, during the wait for that commit. */
   committed(written: number): void {
     this.#copiedBytes = 0;
     this.#lastLeaf = undefined;
+    this.#largestBytes = 1;
+    this.#freeBytes = undefined;
     this.#written = written;
     this.isDue = false;
   }

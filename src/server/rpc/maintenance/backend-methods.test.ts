@@ -33,7 +33,7 @@ function defragmenting(stopsOnDefrag: boolean) {
   const durable: DurableBackend = {
     isBacklogged: false,
     mayPause: false,
-    leafOf: () => undefined,
+    leaves: { leafOf: () => undefined, freeBytesFor: () => 0 },
     isDefragmenting: false,
     maybeCommit: () => false,
     commit: (done) => done(undefined),
