@@ -34,6 +34,7 @@ const chooseAdvice =
   "decide which data to keep before you start this member. " +
   "If it still has the recovered data, the autopilot will stop the running members, " +
   "and their newer writes will no longer be served. " +
+  "To keep the running members' data, run `quorate recover disk --accept-loss` on this member's machine before you acknowledge any loss. " +
   'See "Old machines return after a restore" and ' +
   '"Go back to the data from before a restore" in docs/recovery.md';
 const checkWriter =
@@ -193,9 +194,9 @@ export function deferStarts(outcomes: Map<CheckName, Outcome>): Map<CheckName, O
   const held =
     outcomes.get("backup-store")?.findings.filter(({ advice }) => advice === chooseAdvice) ?? [];
   if (held.length === 0) return outcomes;
-  const first = `do not start ${held.map(({ member }) => member).join(", ")} until you have decided which data to keep. After that, `;
+  const first = `do not start ${held.map(({ member }) => member).join(", ")} until you have decided which data to keep, and followed the advice for that member. After that, `;
   const defer = (one: Finding): Finding =>
-    !held.includes(one) && /\b(?:start|bring) the/.test(one.advice)
+    !held.includes(one) && /\b(?:start|bring) the|backup acknowledge/.test(one.advice)
       ? { ...one, advice: first + one.advice }
       : one;
   return new Map(

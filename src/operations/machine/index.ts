@@ -55,3 +55,4 @@ export {
   refusal,
   throwRefusal,
 } from "./decision.ts";
+export { historyIn } from "./history.ts";

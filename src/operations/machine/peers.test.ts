@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findPeers, type Peer } from "./peers.ts";
+import { findPeers, type Peer, startWarning, withReplacedPeers } from "./peers.ts";
 
 /** The settings of a list a1, b1 and c1, but the cluster has a2, b2 and c1. Each process advertises its last address. */
 async function found(...processes: string[][]): Promise<string> {
@@ -45,4 +45,26 @@ test("old machines do not hide their replacements, and a replacement is not take
 
 test("a process that responds at two addresses counts once", async () => {
   assert.equal(await found(["a2", "a1"], ["b1", "b2"], ["c1"]), "a1 b1 c1");
+});
+
+test("a stopped restored member finds the replaced data at a former address, but ignores a stranger there", async () => {
+  const restore = { wallMs: 1, clusterIds: ["1"], peerUrls: ["a1", "b1"] };
+  const own = { clusterId: "2", peerUrls: ["a1"], forcedMs: 0, restore };
+  const self: Peer = { kind: "stopped", name: "a", url: "a1" };
+  const members = [{ id: 1n, name: "b", peerUrls: ["b1"], clientUrls: [], isLearner: false }];
+  const state = { members, hasLeader: true, isReady: true, isLearner: false, revision: 1 };
+  const warningFor = async (clusterId: string): Promise<string> => {
+    const history = { clusterId, peerUrls: ["b1"], forcedMs: 0 };
+    const ask = async (name: string, url: string): Promise<Peer> => ({
+      kind: "running",
+      name,
+      url,
+      clusterId,
+      history,
+      ...state,
+    });
+    return startWarning(await withReplacedPeers({ self, others: [] }, own, ask), own).join();
+  };
+  assert.match(await warningFor("1"), /is in use on b\./);
+  assert.equal(await warningFor("9"), "");
 });

@@ -17,6 +17,7 @@ import {
 } from "../../server/autopilot/index.ts";
 import type { Config } from "../../server/config/index.ts";
 import { fetchPage, Metrics, type Page } from "../metrics/index.ts";
+import { historyIn } from "./history.ts";
 
 const answerTimeoutMs = 10_000;
 
@@ -82,14 +83,45 @@ export async function askPeers(config: Config): Promise<Peers> {
     [...parseInitialCluster(config.initialCluster)].map(([name, all]) => [name, all[0]!]),
   );
   urls.set(config.name, config.advertisePeerUrls[0]!.text);
-  return await findPeers(config.name, urls, (name, url) => askPeer(config, name, url));
+  const ask: Ask = (name, url) => askPeer(config, name, url);
+  const peers = await findPeers(config.name, urls, ask);
+  let own: History | undefined;
+  try {
+    own = historyIn(config);
+  } catch {
+    // The commands observe that file themselves, and report it as unknown.
+  }
+  return await withReplacedPeers(peers, own, ask);
+}
+
+type Ask = (name: string, url: string) => Promise<Peer>;
+
+/** While a restored member is down, the machines that it replaced may serve at addresses that no list has any more. */
+export async function withReplacedPeers(
+  { self, others }: Peers,
+  own: History | undefined,
+  ask: Ask,
+): Promise<Peers> {
+  const formerUrls = isRunning(self) ? [] : (own?.restore?.peerUrls ?? []);
+  const asked = new Set(
+    [self, ...others].flatMap((peer) => [peer.url, ...(historyAt(peer)?.peerUrls ?? [])]),
+  );
+  const former = await Promise.all(
+    formerUrls.filter((url) => !asked.has(url)).map((url) => ask(url, url)),
+  );
+  const replaced = former.filter(isRunning).filter(({ history }) => supersedes(own, history));
+  const named = replaced.map((peer) => ({
+    ...peer,
+    name: peer.members.find(({ peerUrls }) => peerUrls.includes(peer.url))?.name || peer.url,
+  }));
+  return { self, others: [...others, ...named] };
 }
 
 /** A name appears twice if a machine and its replacement at another address both run. */
 export async function findPeers(
   ownName: string,
   urls: ReadonlyMap<string, string>,
-  ask: (name: string, url: string) => Promise<Peer>,
+  ask: Ask,
 ): Promise<Peers> {
   const peers = await Promise.all([...urls].map(([name, url]) => ask(name, url)));
   const self = peers.find(({ name }) => name === ownName)!;
@@ -315,5 +347,6 @@ export function startWarning({ self, others }: Peers, own: History | undefined):
   return [
     `${self.name} holds recovered data, but the data from before that recovery is in use on ${namesOf(old)}. Starting ${self.name} takes that data, and any new writes to it, out of service.`,
     `If you want that, run systemctl enable --now etcd here. To give up the recovered data instead, run quorate recover disk --accept-loss here.`,
+    "Until you have decided, run systemctl disable etcd here, so that a reboot does not start it.",
   ];
 }

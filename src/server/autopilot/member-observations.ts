@@ -63,7 +63,8 @@ export function observeMembers(
     );
     // A namesake that was removed before, or was already waiting, may be the machine that this member replaced.
     const isSuccessor = ({ hasOldData, peerUrls }: Report): boolean => {
-      if (!isExpected) return true;
+      // The lists may be outdated, so an earlier member must not take over during a mere restart.
+      if (!isExpected) return !hasOldData || silentMs >= deadAfterMs;
       const appearedMs = answers.get(peerUrls[0]!)?.sinceMs ?? -Infinity;
       const isNew = atAddress.every(({ sinceMs }) => sinceMs < appearedMs);
       return !hasOldData && (isNew || silentMs >= deadAfterMs);

@@ -155,7 +155,10 @@ test("an empty namesake at another address succeeds a lost member, but not one t
   assert.equal(changeWith({ hasOldData: true, silentMs: 3_600_000 }), undefined);
   assert.equal(changeWith({ waitedMs: 500 }), "remove");
   assert.equal(changeWith({ silentMs: rules.deadAfterMs }), "remove");
-  assert.equal(changeWith({ hasOldData: true, listedAt: "x" }), "remove");
+  assert.equal(changeWith({ listedAt: "x" }), "remove");
+  const relisted = { hasOldData: true, listedAt: "x" };
+  assert.equal(changeWith(relisted), undefined);
+  assert.equal(changeWith({ ...relisted, silentMs: rules.deadAfterMs }), "remove");
 });
 
 test("a member that moves with its data, or is emptied at its address, does not wait", () => {

@@ -4,11 +4,10 @@ import { accessSync, constants, existsSync, lstatSync, realpathSync, statSync } 
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { errorText, type Observed, variableOfFlag } from "../../../base/index.ts";
-import { nodeDisk } from "../../../io/host/node/index.ts";
 import { canonicalIp } from "../../../io/x509/index.ts";
-import { type History, readHistory, recordedClusterId } from "../../../server/autopilot/index.ts";
 import { type Config, flagTable } from "../../../server/config/index.ts";
 import {
+  historyIn,
   isWithin,
   observeDirectory,
   observeUnit,
@@ -80,16 +79,6 @@ export async function observeMachine(service: Service): Promise<MachineFacts> {
         ["snap/db", "wal"].some((path) => isThere(join(dataDirectory, "member", path))) ||
         undefined,
     ),
-  };
-}
-
-function historyIn({ dataDirectory, advertisePeerUrls }: Config): History | undefined {
-  const location = { disk: nodeDisk, directory: join(dataDirectory, "member") };
-  const clusterId = recordedClusterId(location);
-  if (clusterId === undefined) return undefined;
-  return {
-    ...readHistory(location, clusterId),
-    peerUrls: advertisePeerUrls.map(({ text }) => text),
   };
 }
 
