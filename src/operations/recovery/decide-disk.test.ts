@@ -123,7 +123,10 @@ test("a force is undone only with --accept-loss, and no advice starts its member
   assert.equal(stepsOf(decide(joined, facts)), refill);
   const force = (all: Peer[]): string =>
     textOf(decideQuorum({ kind: "quorum", ...common, lost: [] }, factsOf(all, facts)));
-  assert.match(force(peers), /Starting a takes that data.*--accept-loss here.$/);
+  assert.match(
+    force(peers),
+    /Starting a takes that data.*--accept-loss here. Until .* does not start it.$/,
+  );
   assert.match(force(joined), /start --no-block etcd {2}# on a$/);
 });
 
