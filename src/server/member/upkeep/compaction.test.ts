@@ -5,6 +5,7 @@ import { ManualClock } from "../../../../test/manual-clock.ts";
 import { type Budget, encodeUtf8, type Job, zeroId } from "../../../base/index.ts";
 import { finishedCompaction, Store } from "../../../core/mvcc/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
+import type { BackendHost } from "../backend-host.ts";
 import { type AutoCompactionOptions, CompactionRunner, startAutoCompaction } from "./compaction.ts";
 
 const minuteMs = 60_000;
@@ -25,9 +26,10 @@ function sliced(slices: number): SlicedStore {
       return 10 * (slices - store.left);
     },
     budgets: [] as number[],
-    *compacting(budget: Budget): Job {
+    *compacting(budget: Budget, onDeleted: (main: number, sub: number) => void): Job {
       for (; ; yield* budget.pause()) {
         store.budgets.push(budget.left);
+        onDeleted(store.left, 0);
         if (--store.left <= 0) return;
       }
     },
@@ -61,6 +63,25 @@ test("a compaction is at full speed as soon as a caller waits for it", () => {
   runner.whenDone(() => {});
   clock.advance(10);
   assert.deepEqual(store.budgets, [256, 8, 2000]);
+});
+
+test("near the quota, a compaction pauses until a snapshot ends or a caller waits", () => {
+  for (const isAwaited of [false, true]) {
+    const clock = new ManualClock();
+    const store = sliced(3);
+    const leaves = { leafOf: (id: number) => ({ id, bytes: 2e6 }), freeBytesFor: () => 0 };
+    const durable = { leaves, openSnapshots: 1, commit: (done: () => void) => done() };
+    const host = { durable, sizeBytes: () => 99e6 } as unknown as BackendHost;
+    const quota = { bytes: 100e6, host, isAlarmRaised: () => false };
+    const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10, quota });
+    runner.run();
+    clock.advance(5000);
+    assert.equal(store.left, 2);
+    if (isAwaited) runner.whenDone(() => {});
+    else durable.openSnapshots = 0;
+    clock.advance(1000);
+    assert.equal(store.left, 0);
+  }
 });
 
 test("a compaction logs the same lines as in etcd", () => {
