@@ -141,3 +141,11 @@ test("a machine whose name has moved is told to disable etcd, and its replacemen
     refill,
   );
 });
+
+test("a replacement that gives up its recovered data does not wait to join beside its namesake", () => {
+  const history = { ...running("a").history!, forcedMs: 5000 };
+  const facts = { data: dataOf({ history }), others: [serving("a"), ...quorum] };
+  const outcome = decide([{ ...stopped, url: "https://new:2380" }], facts, { acceptsLoss: true });
+  assert.match(textOf(outcome), /stays stopped, because .* serves as a/);
+  assert.doesNotMatch(stepsOf(outcome), /start/);
+});

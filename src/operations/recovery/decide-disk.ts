@@ -51,6 +51,11 @@ export function decideDisk(request: DiskRequest, facts: Facts): Plan | Refusal {
     ]);
   const objection = checkRecoveryIsKept(request, facts, [source]) ?? checkSelfIsKnown(facts);
   if (objection !== undefined) return objection;
+  const namesake = others.find((one) => one.name === self.name && hasLeader(one));
+  if (namesake !== undefined) {
+    const note = `This member stays stopped, because ${namesake.url} serves as ${self.name}. Run systemctl disable etcd here.`;
+    return plan({ steps: emptySteps, lost: lossOf(facts, [source]), notes: [note] });
+  }
   const last = facts.hasAutopilot ? startStep : joinStep(facts, source);
   if (last.kind === "refuse") return last;
   return plan({

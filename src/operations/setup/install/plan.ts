@@ -21,7 +21,7 @@ import {
 } from "./facts.ts";
 import { type Context, placeFiles, slotsOf } from "./place-files.ts";
 import { planSettings } from "./plan-settings.ts";
-import { checkRestart, phaseOf, reasonToStayDown } from "./restart.ts";
+import { checkRestart, isDisabled, phaseOf, reasonToStayDown } from "./restart.ts";
 import {
   accessSteps,
   closedOf,
@@ -67,9 +67,6 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Decis
     return { kind: "run", steps, notes: notesOf(context, placed, pending), advice: [] };
   });
 }
-
-const isDisabled = ({ unit }: InstallFacts): boolean =>
-  unit.state === "known" && unit.value.isDisabled === true;
 
 /** The machine was retired, and the folder has added it again. */
 const isReturning = ({ file, facts, plan }: Context): boolean =>

@@ -109,3 +109,23 @@ for (const [what, recovered] of [
       assert.ok(restarts(install(phase, [{ ...silent, name: "m2" }])));
     }
   });
+
+test("a disabled member with recovered data is started only if that data is seen to serve", () => {
+  const isStarted = (history: typeof old, others: Peer[]): boolean => {
+    const setup = new TestSetup();
+    setup.run(set("log-level", "debug"));
+    const unit = known({ phase: "stopped", pid: 0, isDisabled: true } as const);
+    const facts = { ...memberFacts("stopped", stopped, others), unit, history: known(history) };
+    return restarts(succeeds(setup.install(facts)));
+  };
+  const forced = { ...old, forcedMs: 5 };
+  const unseen = [{ ...silent, name: "m2" }];
+  assert.ok(!isStarted(forced, unseen));
+  assert.ok(isStarted(old, unseen));
+  assert.ok(
+    isStarted(
+      forced,
+      ["m2", "m3"].map((name) => ({ ...serving(name), history: forced })),
+    ),
+  );
+});

@@ -1,4 +1,5 @@
 // Decides whether the member may be restarted, and whether it has come back.
+import { chosenMs } from "../../../server/autopilot/index.ts";
 import {
   isRunning,
   type Peers,
@@ -35,10 +36,24 @@ function isServing(facts: MemberFacts): boolean | "unknown" {
   return phase === "active" ? "unknown" : false;
 }
 
+export const isDisabled = ({ unit }: InstallFacts): boolean =>
+  unit.state === "known" && unit.value.isDisabled === true;
+
 /** Why the member must not be started. Empty if it may be. */
-export function reasonToStayDown({ peers, history }: InstallFacts): string[] {
-  if (peers.state !== "known" || isRunning(peers.value.self)) return [];
-  return startWarning(peers.value, valueOf(history, "the member's autopilot file"));
+export function reasonToStayDown(facts: InstallFacts): string[] {
+  const peers = facts.peers.state === "known" ? facts.peers.value : undefined;
+  if (peers === undefined || isRunning(peers.self)) return [];
+  const own = valueOf(facts.history, "the member's autopilot file");
+  const warning = startWarning(peers, own);
+  if (warning.length > 0) return warning;
+  // Old members may serve at addresses that this machine cannot reach, or does not know.
+  const isRecovered = own !== undefined && chosenMs(own) > 0;
+  const isHeld = isDisabled(facts) && phaseOf(facts) === "stopped";
+  if (!isRecovered || !isHeld || servingWithout(peers) !== undefined) return [];
+  return [
+    `${facts.name} holds recovered data, and its unit is disabled. If machines from before that recovery serve, starting it takes their data out of service.`,
+    "If none do, or if you want that, run systemctl enable --now etcd here.",
+  ];
 }
 
 /** Refuses a restart that could stop the cluster. Returns what a member with data must reach afterwards. */
