@@ -75,6 +75,7 @@ export interface Peers {
 export const isRunning = (peer: Peer): peer is RunningPeer => peer.kind === "running";
 export const historyAt = (peer: Peer): History | undefined =>
   peer.kind === "running" || peer.kind === "split" ? peer.history : undefined;
+const urlsOf = (peer: Peer): string[] => [peer.url, ...(historyAt(peer)?.peerUrls ?? [])];
 export const namesOf = (peers: readonly Peer[]): string => peers.map(({ name }) => name).join(", ");
 
 /** Asks the members of --initial-cluster, and those that only a running member knows of. */
@@ -103,9 +104,7 @@ export async function withReplacedPeers(
   ask: Ask,
 ): Promise<Peers> {
   const formerUrls = isRunning(self) ? [] : (own?.restore?.peerUrls ?? []);
-  const asked = new Set(
-    [self, ...others].flatMap((peer) => [peer.url, ...(historyAt(peer)?.peerUrls ?? [])]),
-  );
+  const asked = new Set([self, ...others].flatMap(urlsOf));
   const former = await Promise.all(
     formerUrls.filter((url) => !asked.has(url)).map((url) => ask(url, url)),
   );
@@ -125,7 +124,7 @@ export async function findPeers(
 ): Promise<Peers> {
   const peers = await Promise.all([...urls].map(([name, url]) => ask(name, url)));
   const self = peers.find(({ name }) => name === ownName)!;
-  const asked = peers.flatMap((peer) => [peer.url, ...(historyAt(peer)?.peerUrls ?? [])]);
+  const asked = peers.flatMap(urlsOf);
   const further = new Map<string, string>();
   for (const { id, name, peerUrls } of peers.filter(isRunning).flatMap(({ members }) => members))
     if (!peerUrls.some((url) => asked.includes(url)))

@@ -5,14 +5,12 @@ import { childFor } from "../format/inode.ts";
 import type { Page } from "../format/page.ts";
 import type { PageRequest } from "../pages/page-loader.ts";
 import type { Pager } from "../pages/pager.ts";
-import { pathTo } from "./walk.ts";
+import { heightMax, pathTo } from "./walk.ts";
 
 /** The pages loaded ahead of a scan at once. One step of a scan reads about half as many. */
 const aheadPages = 1024;
 /** Branch pages to load ahead of a scan. */
 const aheadBranches = 32;
-/** Only a damaged tree is deeper. */
-const depthMax = 64;
 
 /** A page and its position in its parent branch. */
 interface Child {
@@ -83,7 +81,7 @@ export function leafSize(
   if (bucket.inline !== undefined) return { id: 0, bytes: 0 };
   let id = bucket.root;
   let neighbour: number | undefined;
-  for (let depth = 0; depth < depthMax; depth++) {
+  for (let depth = 0; depth <= heightMax; depth++) {
     const span = spanOf(pager, id);
     if (span > 1 || pager.page(id).isLeaf) {
       const absorbed = neighbour === undefined ? 0 : spanOf(pager, neighbour);
