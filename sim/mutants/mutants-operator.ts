@@ -34,7 +34,7 @@ export const operatorMutants: readonly Mutant[] = mutantsOf("operator", [
     "operator-install-starts-recovered",
     "install starts a recovered member while the old members serve",
     "operations/setup/install/restart.ts",
-    "isRunning(peers.value.self)) return [];",
+    "isRunning(peers.self)) return [];",
     "true) return [];",
   ],
   [

@@ -129,3 +129,15 @@ test("a disabled member with recovered data is started only if that data is seen
     ),
   );
 });
+
+test("a disabled member with recovered data stays stopped if the members cannot be asked", () => {
+  const isStarted = (history: typeof old): boolean => {
+    const setup = new TestSetup();
+    setup.run(set("log-level", "debug"));
+    const unit = known({ phase: "stopped", pid: 0, isDisabled: true } as const);
+    const peers = { state: "unknown", reason: "the present settings are invalid" } as const;
+    return restarts(succeeds(setup.install({ peers, unit, history: known(history) })));
+  };
+  assert.ok(!isStarted({ ...old, forcedMs: 5 }));
+  assert.ok(isStarted(old));
+});

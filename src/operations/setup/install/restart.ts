@@ -42,14 +42,15 @@ export const isDisabled = ({ unit }: InstallFacts): boolean =>
 /** Why the member must not be started. Empty if it may be. */
 export function reasonToStayDown(facts: InstallFacts): string[] {
   const peers = facts.peers.state === "known" ? facts.peers.value : undefined;
-  if (peers === undefined || isRunning(peers.self)) return [];
+  const isHeld = isDisabled(facts) && phaseOf(facts) === "stopped";
+  if (peers === undefined ? !isHeld : isRunning(peers.self)) return [];
   const own = valueOf(facts.history, "the member's autopilot file");
-  const warning = startWarning(peers, own);
+  const warning = peers === undefined ? [] : startWarning(peers, own);
   if (warning.length > 0) return warning;
   // Old members may serve at addresses that this machine cannot reach, or does not know.
   const isRecovered = own !== undefined && chosenMs(own) > 0;
-  const isHeld = isDisabled(facts) && phaseOf(facts) === "stopped";
-  if (!isRecovered || !isHeld || servingWithout(peers) !== undefined) return [];
+  const isServed = peers !== undefined && servingWithout(peers) !== undefined;
+  if (!isRecovered || !isHeld || isServed) return [];
   return [
     `${facts.name} holds recovered data, and its unit is disabled. If machines from before that recovery serve, starting it takes their data out of service.`,
     "If none do, or if you want that, run systemctl enable --now etcd here.",
