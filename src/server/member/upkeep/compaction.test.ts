@@ -65,23 +65,16 @@ test("a compaction is at full speed as soon as a caller waits for it", () => {
   assert.deepEqual(store.budgets, [256, 8, 2000]);
 });
 
-test("near the quota, a compaction pauses until a snapshot ends or a caller waits", () => {
-  for (const isAwaited of [false, true]) {
-    const clock = new ManualClock();
-    const store = sliced(3);
-    const leaves = { leafOf: (id: number) => ({ id, bytes: 2e6 }), freeBytesFor: () => 0 };
-    const durable = { leaves, openSnapshots: 1, commit: (done: () => void) => done() };
-    const host = { durable, sizeBytes: () => 99e6 } as unknown as BackendHost;
-    const quota = { bytes: 100e6, host, isAlarmRaised: () => false };
-    const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10, quota });
-    runner.run();
-    clock.advance(5000);
-    assert.equal(store.left, 2);
-    if (isAwaited) runner.whenDone(() => {});
-    else durable.openSnapshots = 0;
-    clock.advance(1000);
-    assert.equal(store.left, 0);
-  }
+test("near the quota, a compaction does not wait for a snapshot, because writers would fill the file", () => {
+  const clock = new ManualClock();
+  const store = sliced(3);
+  const leaves = { leafOf: (id: number) => ({ id, bytes: 2e6 }), freeBytesFor: () => 0 };
+  const durable = { leaves, openSnapshots: 1, commit: (done: () => void) => done() };
+  const host = { durable, sizeBytes: () => 99e6 } as unknown as BackendHost;
+  const quota = { bytes: 100e6, host, isAlarmRaised: () => false };
+  new CompactionRunner(store, clock, silentLog, { sleepMs: 10, quota }).run();
+  clock.advance(5000);
+  assert.equal(store.left, 0);
 });
 
 test("a compaction logs the same lines as in etcd", () => {

@@ -20,8 +20,6 @@ import { type DatabaseSize, sizeFields } from "../../../io/backend/index.ts";
 import { CompactionCommits, type Quota } from "./compaction-commits.ts";
 import { CompactionPace } from "./compaction-pace.ts";
 
-const snapshotPollMs = 100;
-
 export interface CompactionOptions {
   readonly sleepMs: number;
   /** etcd's `--compaction-batch-limit`: records looked at between two pauses. */
@@ -135,9 +133,6 @@ export class CompactionRunner {
         // The backend itself reports a failed commit.
         yield (task) => quota!.host.durable.commit(() => task.resume());
         commits.committed(pace.writtenSoFar() - writtenBefore);
-        // A snapshot keeps the old leaves, so further commits would only make the file grow.
-        while (quota!.host.durable.openSnapshots > 0 && this.#waiting.length === 0)
-          yield (task) => this.#clock.after(snapshotPollMs, () => task.resume());
       } else yield step.value;
     }
   }
