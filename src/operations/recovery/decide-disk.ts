@@ -133,7 +133,7 @@ function giveUpSide(request: DiskRequest, facts: Facts): Plan | Refusal {
   });
 }
 
-function noSourceRefusal({ self, others }: Facts): Refusal {
+function noSourceRefusal({ self, others, hasFiles }: Facts): Refusal {
   const lines = [
     `the other members have no quorum, so ${self.name} could not copy the data from them, and its own data may still be needed.`,
   ];
@@ -141,6 +141,11 @@ function noSourceRefusal({ self, others }: Facts): Refusal {
   if (replaced.length > 0)
     lines.push(
       `A recovery has replaced the data of ${namesOf(replaced)}. To use that data again, see ${goBackPage}.`,
+    );
+  // An emptied machine no longer knows where the members from before a recovery serve.
+  if (!hasFiles)
+    lines.push(
+      "If you disabled the others to go back to older data, leave them stopped: this machine is already empty.",
     );
   lines.push(
     "Start the others. If most of them are permanently lost, run quorate recover quorum on a survivor, or quorate recover restore",

@@ -21,7 +21,7 @@ import {
 } from "./facts.ts";
 import { type Context, placeFiles, slotsOf } from "./place-files.ts";
 import { planSettings } from "./plan-settings.ts";
-import { checkRestart, isDisabled, phaseOf, reasonToStayDown } from "./restart.ts";
+import { checkRestart, isDisabled, isDown, phaseOf, reasonToStayDown } from "./restart.ts";
 import {
   accessSteps,
   closedOf,
@@ -76,7 +76,7 @@ const isReturning = ({ file, facts, plan }: Context): boolean =>
   file.writtenMs !== plan.last?.writtenMs;
 
 const staysDown = (facts: InstallFacts): boolean =>
-  ["stopped", "crashed"].includes(phaseOf(facts)) && reasonToStayDown(facts).length > 0;
+  isDown(facts) && reasonToStayDown(facts).length > 0;
 
 function dueOf(context: Context, placed: readonly Placed[]): Due {
   const { facts, plan } = context;

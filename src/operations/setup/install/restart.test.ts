@@ -110,34 +110,22 @@ for (const [what, recovered] of [
     }
   });
 
-test("a disabled member with recovered data is started only if that data is seen to serve", () => {
-  const isStarted = (history: typeof old, others: Peer[]): boolean => {
-    const setup = new TestSetup();
-    setup.run(set("log-level", "debug"));
-    const unit = known({ phase: "stopped", pid: 0, isDisabled: true } as const);
-    const facts = { ...memberFacts("stopped", stopped, others), unit, history: known(history) };
-    return restarts(succeeds(setup.install(facts)));
-  };
+test("a disabled member with recovered data stays down, whatever the others do", () => {
   const forced = { ...old, forcedMs: 5 };
-  const unseen = [{ ...silent, name: "m2" }];
-  assert.ok(!isStarted(forced, unseen));
-  assert.ok(isStarted(old, unseen));
-  assert.ok(
-    isStarted(
-      forced,
-      ["m2", "m3"].map((name) => ({ ...serving(name), history: forced })),
-    ),
-  );
-});
-
-test("a disabled member with recovered data stays stopped if the members cannot be asked", () => {
-  const isStarted = (history: typeof old): boolean => {
-    const setup = new TestSetup();
-    setup.run(set("log-level", "debug"));
-    const unit = known({ phase: "stopped", pid: 0, isDisabled: true } as const);
-    const peers = { state: "unknown", reason: "the present settings are invalid" } as const;
-    return restarts(succeeds(setup.install({ peers, unit, history: known(history) })));
-  };
-  assert.ok(!isStarted({ ...old, forcedMs: 5 }));
-  assert.ok(isStarted(old));
+  for (const phase of ["stopped", "crashed"] as const)
+    for (const history of [old, forced])
+      for (const peers of [
+        { state: "unknown", reason: "the present settings are invalid" } as const,
+        known({ self: stopped, others: [{ ...silent, name: "m2" }] }),
+        known({
+          self: stopped,
+          others: ["m2", "m3"].map((name) => ({ ...serving(name), history })),
+        }),
+      ]) {
+        const setup = new TestSetup();
+        setup.run(set("log-level", "debug"));
+        const unit = known({ phase, pid: 0, isDisabled: true } as const);
+        const plan = succeeds(setup.install({ peers, unit, history: known(history) }));
+        assert.equal(restarts(plan), history === old);
+      }
 });

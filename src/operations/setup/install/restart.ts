@@ -39,18 +39,20 @@ function isServing(facts: MemberFacts): boolean | "unknown" {
 export const isDisabled = ({ unit }: InstallFacts): boolean =>
   unit.state === "known" && unit.value.isDisabled === true;
 
+export const isDown = (facts: MemberFacts): boolean =>
+  ["stopped", "crashed"].includes(phaseOf(facts));
+
 /** Why the member must not be started. Empty if it may be. */
 export function reasonToStayDown(facts: InstallFacts): string[] {
   const peers = facts.peers.state === "known" ? facts.peers.value : undefined;
-  const isHeld = isDisabled(facts) && phaseOf(facts) === "stopped";
+  const isHeld = isDisabled(facts) && isDown(facts);
   if (peers === undefined ? !isHeld : isRunning(peers.self)) return [];
   const own = valueOf(facts.history, "the member's autopilot file");
   const warning = peers === undefined ? [] : startWarning(peers, own);
   if (warning.length > 0) return warning;
   // Old members may serve at addresses that this machine cannot reach, or does not know.
   const isRecovered = own !== undefined && chosenMs(own) > 0;
-  const isServed = peers !== undefined && servingWithout(peers) !== undefined;
-  if (!isRecovered || !isHeld || isServed) return [];
+  if (!isRecovered || !isHeld) return [];
   return [
     `${facts.name} holds recovered data, and its unit is disabled. If machines from before that recovery serve, starting it takes their data out of service.`,
     "If none do, or if you want that, run systemctl enable --now etcd here.",
