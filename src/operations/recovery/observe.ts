@@ -38,8 +38,10 @@ export async function pollSelf(
 
 export async function observePeers(member: LocalMember): Promise<Peers> {
   let peers = await askPeers(member.config);
-  if (peers.self.kind === "unknown") {
-    await pollSelf(member, unknownMsMax, ({ kind }) => kind !== "unknown");
+  const endMs = performance.now() + unknownMsMax;
+  // A member that learns of its removal starts twice in a row.
+  while (peers.self.kind === "unknown" && performance.now() < endMs) {
+    await pollSelf(member, endMs - performance.now(), ({ kind }) => kind !== "unknown");
     peers = await askPeers(member.config);
   }
   const { self, others } = peers;
