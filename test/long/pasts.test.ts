@@ -8,10 +8,10 @@ import { seedOr, seedsFrom } from "../seed.ts";
 import { ApiServer } from "./clients/kubernetes/api-server.ts";
 import { condaProgram } from "./conda.ts";
 
-/** This story promotes a learner of etcd 3.5.16 while auth is enabled. */
-const promotionSeed = 180694469;
+/** These stories promote a learner beside etcd 3.5.16: while auth is enabled, and under writes. */
+const promotionSeeds = [180694469, 269640878];
 
-for (const seed of [promotionSeed, ...seedsFrom(1, { count: 30 })]) {
+for (const seed of [...promotionSeeds, ...seedsFrom(1, { count: 30 })]) {
   const story = storyOf(seed);
   test(`seed ${seed}: ${JSON.stringify(story)}`, () => tell(story));
 }

@@ -139,11 +139,11 @@ export class AgedCluster {
     );
     if (this.hasAuth && hasOldVoter) await this.lead(this.voters[0]!);
     await this.change("cluster/member/promote", { ID }, /can only promote a learner member"/);
-    member.isLearner = false;
     await until("the learner knows of its promotion", async () => {
       const status = await this.call<{ isLearner?: boolean }>("maintenance/status", {}, member);
       return status.isLearner === true ? undefined : true;
     });
+    member.isLearner = false;
   }
 
   async remove(member: AgedMember): Promise<void> {
