@@ -118,7 +118,7 @@ ends backup
 
 lose 2 3; on 1; sleep 3
 quorate doctor > quorum.log || [ $? = 2 ]
-grep 'm1:2379 runs without a leader, as a voter' quorum.log
+grep 'm1:2379 is running without a leader, as a voter' quorum.log
 stop 1
 ${block("Force a new cluster 1")}
 write alone; on 2
