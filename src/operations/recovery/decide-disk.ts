@@ -145,7 +145,7 @@ function noSourceRefusal({ self, others, hasFiles }: Facts): Refusal {
   // An emptied machine no longer knows where the members from before a recovery serve.
   if (!hasFiles)
     lines.push(
-      "If you disabled the others to go back to older data, leave them stopped: this machine is already empty.",
+      "If you disabled the others to go back to older data, leave them stopped: this machine is already empty. Otherwise:",
     );
   lines.push(
     "Start the others. If most of them are permanently lost, run quorate recover quorum on a survivor, or quorate recover restore",
