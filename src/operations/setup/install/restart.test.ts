@@ -110,22 +110,22 @@ for (const [what, recovered] of [
     }
   });
 
-test("a disabled member with recovered data stays down, whatever the others do", () => {
-  const forced = { ...old, forcedMs: 5 };
-  for (const phase of ["stopped", "crashed"] as const)
-    for (const history of [old, forced])
-      for (const peers of [
+for (const phase of ["stopped", "crashed"] as const)
+  test(`a disabled member with recovered data stays ${phase}, whatever the others do`, () => {
+    const unit = known({ phase, pid: 0, isDisabled: true } as const);
+    const startsWith = (history: typeof old): boolean[] =>
+      [
         { state: "unknown", reason: "the present settings are invalid" } as const,
         known({ self: stopped, others: [{ ...silent, name: "m2" }] }),
         known({
           self: stopped,
           others: ["m2", "m3"].map((name) => ({ ...serving(name), history })),
         }),
-      ]) {
+      ].map((peers) => {
         const setup = new TestSetup();
         setup.run(set("log-level", "debug"));
-        const unit = known({ phase, pid: 0, isDisabled: true } as const);
-        const plan = succeeds(setup.install({ peers, unit, history: known(history) }));
-        assert.equal(restarts(plan), history === old);
-      }
-});
+        return restarts(succeeds(setup.install({ peers, unit, history: known(history) })));
+      });
+    assert.deepEqual(startsWith({ ...old, forcedMs: 5 }), [false, false, false]);
+    assert.deepEqual(startsWith(old), [true, true, true]);
+  });
