@@ -7,6 +7,7 @@ import { connectWith, OperationError } from "../connection/index.ts";
 import { nextPoll } from "../members/index.ts";
 import { compare, type Comparison } from "./compare.ts";
 import { learnerName, startLearner } from "./learner.ts";
+import { addLearner, removeLearner } from "./membership.ts";
 import { cannotRunHere, checkTrial, type TrialOptions, type TrialPlan } from "./plan.ts";
 import { openWorkFolder } from "./work-folder.ts";
 import {
@@ -16,9 +17,6 @@ import {
   type Usage,
   usageBetween,
 } from "./members-report.ts";
-
-/** How long a change of the members is tried. etcd refuses one for 5 s after a member has connected. */
-const changeMsMax = 30_000;
 
 export interface TrialReport {
   /** "equal" only for a trial that ran to its end. */
@@ -160,50 +158,5 @@ class TrialRun {
     }
     this.#progress("the learner has caught up");
     return this.#learner;
-  }
-}
-
-async function addLearner(
-  etcd: Etcd,
-  { members }: TrialPlan,
-  { peerUrl }: TrialOptions,
-  signal: AbortSignal,
-): Promise<void> {
-  const other = members.find(({ member }) => member.name === learnerName)?.member.peerUrls[0];
-  const advice =
-    other === undefined
-      ? ""
-      : `. If the other trial was killed, run it again with --peer-url ${escapeForTerminal(other)}`;
-  const endMs = performance.now() + changeMsMax;
-  for (;;) {
-    try {
-      return void (await etcd.cluster.add([peerUrl], { isLearner: true }));
-    } catch (error) {
-      const text = escapeForTerminal(errorText(error));
-      if (!text.includes("unhealthy cluster") || performance.now() > endMs || signal.aborted)
-        throw new OperationError(`could not add a learner to the cluster: ${text}${advice}`);
-    }
-    for (let poll = 0; poll < 10; poll++) await nextPoll();
-  }
-}
-
-/** Removes the member with the trial's peer URL, if there is one. */
-async function removeLearner(etcd: Etcd, { peerUrl }: TrialOptions): Promise<void> {
-  const endMs = performance.now() + changeMsMax;
-  for (;;) {
-    try {
-      const member = (await etcd.cluster.members()).find(({ peerUrls }) =>
-        peerUrls.includes(peerUrl),
-      );
-      return member && (await etcd.cluster.remove(member.id));
-    } catch (error) {
-      if (performance.now() > endMs) {
-        const text = escapeForTerminal(errorText(error));
-        throw new OperationError(
-          `the learner is still a member: ${text}. Run this command again to remove it`,
-        );
-      }
-    }
-    for (let poll = 0; poll < 10; poll++) await nextPoll();
   }
 }

@@ -1,0 +1,18 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { connect } from "../../client/index.ts";
+import { startTestEtcd } from "../../testing/index.ts";
+import { addLearner, removeLearner } from "./membership.ts";
+
+test("the learner can be added, removed and added again within one second", async () => {
+  await using server = await startTestEtcd({ flags: { "strict-reconfig-check": false } });
+  await using etcd = connect({ endpoints: server.endpoint });
+  const options = { peerUrl: "http://127.0.0.1:1" };
+  // Two of three quick additions fall into the same second, and so get the same member ID.
+  for (let round = 0; round < 3; round++) {
+    await addLearner(etcd, { members: [] }, options, new AbortController().signal);
+    assert.equal((await etcd.cluster.members()).length, 2);
+    await removeLearner(etcd, options);
+    assert.equal((await etcd.cluster.members()).length, 1);
+  }
+});
