@@ -40,7 +40,10 @@ export async function addLearner(
 }
 
 /** Removes the member with the trial's peer URL, if there is one. */
-export async function removeLearner(etcd: Etcd, { peerUrl }: Pick<TrialOptions, "peerUrl">): Promise<void> {
+export async function removeLearner(
+  etcd: Etcd,
+  { peerUrl }: Pick<TrialOptions, "peerUrl">,
+): Promise<void> {
   const endMs = performance.now() + changeMsMax;
   for (;;) {
     try {
