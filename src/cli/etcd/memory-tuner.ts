@@ -3,7 +3,12 @@
 import { performance } from "node:perf_hooks";
 import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 import { every } from "../../io/host/index.ts";
-import { memoryLimitBytes, nodeClock, trimMalloc } from "../../io/host/node/index.ts";
+import {
+  memoryLimitBytes,
+  nodeClock,
+  residentBytes,
+  trimMalloc,
+} from "../../io/host/node/index.ts";
 import { setHeapGrowth } from "../../io/node-internals/index.ts";
 import { heapGrowthPercent, type HeapUsage } from "./heap-growth.ts";
 
@@ -20,8 +25,8 @@ const trimmedBytesMin = 4 * 1024 * 1024;
 export interface TunedProcess {
   /** The event loop's utilization since the last call, from 0 to 1. */
   utilization(): number;
-  /** Resident memory outside V8's heap and the buffers. It includes what malloc holds free. */
-  otherBytes(): number;
+  /** Resident memory outside V8's heap and the buffers, if it is known. It includes what malloc holds free. */
+  otherBytes(): number | undefined;
   trimMalloc(): void;
   heapUsage(): HeapUsage;
   setHeapGrowth(percent: number): void;
@@ -59,10 +64,11 @@ export class MemoryTuner {
 
   #trim(): void {
     const otherBytes = this.#process.otherBytes();
+    if (otherBytes === undefined) return;
     this.#otherBytesMin = Math.min(this.#otherBytesMin, otherBytes);
     if (otherBytes - this.#otherBytesMin < trimmedBytesMin) return;
     this.#process.trimMalloc();
-    this.#otherBytesMin = this.#process.otherBytes();
+    this.#otherBytesMin = this.#process.otherBytes() ?? otherBytes;
   }
 }
 
@@ -71,12 +77,7 @@ function heapUsage(limitBytes: number): HeapUsage {
     .filter((space) => !space.space_name.startsWith("new_"))
     .reduce((sum, space) => sum + space.space_used_size, 0);
   const bufferBytes = getHeapStatistics().external_memory;
-  try {
-    return { oldBytes, bufferBytes, freeBytes: limitBytes - process.memoryUsage.rss() };
-  } catch {
-    // Reading the resident memory needs a file descriptor, and a busy server may have none left.
-    return { oldBytes, bufferBytes, freeBytes: 0 };
-  }
+  return { oldBytes, bufferBytes, freeBytes: limitBytes - (residentBytes() ?? limitBytes) };
 }
 
 /**
@@ -93,8 +94,8 @@ export function tuneMemory(): void {
       return performance.eventLoopUtilization(now, earlier).utilization;
     },
     otherBytes: () => {
-      const { rss, heapTotal, external } = process.memoryUsage();
-      return rss - heapTotal - external;
+      const [rss, heap] = [residentBytes(), getHeapStatistics()];
+      return rss === undefined ? undefined : rss - heap.total_heap_size - heap.external_memory;
     },
     trimMalloc,
     heapUsage: () => heapUsage(limitBytes),

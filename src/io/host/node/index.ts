@@ -8,7 +8,12 @@ export { nodeLog } from "./node-log.ts";
 export { nodeClock } from "./node-clock.ts";
 export { nodeDisk } from "./node-disk.ts";
 export { nodeHost, nodeRandom } from "./node-host.ts";
-export { nodeProcessStats, openFilesMax, threadCpuMs } from "./node-process-stats.ts";
+export {
+  nodeProcessStats,
+  openFilesMax,
+  residentBytes,
+  threadCpuMs,
+} from "./node-process-stats.ts";
 export { notifyReady } from "./notify-ready.ts";
 export { drainLogPipes, logPipe } from "./log-pipe.ts";
 export type { RotationOptions } from "./rotating-file.ts";

@@ -79,6 +79,15 @@ export function nodeProcessStats(): () => ProcessStats {
   };
 }
 
+/** The resident memory, if it can be read. That needs a file descriptor, and a busy server may have none left. */
+export function residentBytes(): number | undefined {
+  try {
+    return process.memoryUsage.rss();
+  } catch {
+    return undefined;
+  }
+}
+
 type Heap = ReturnType<typeof getHeapStatistics> & { readonly total_allocated_bytes?: number };
 
 function readStats(): Omit<
@@ -86,20 +95,19 @@ function readStats(): Omit<
   keyof ReturnType<typeof readProc> | "gcPauses" | "gcSeconds" | "lastGcSeconds"
 > {
   const { user, system } = process.cpuUsage();
-  const memory = process.memoryUsage();
   // Node 20 does not count what was allocated.
   const heap: Heap = getHeapStatistics();
   return {
     version: `node ${process.version}`,
     cpuSeconds: (user + system) / 1e6,
-    residentBytes: memory.rss,
+    residentBytes: residentBytes() ?? NaN,
     startedSeconds: Math.floor(performance.timeOrigin) / 1000,
     activeResources: process.getActiveResourcesInfo().length,
     processors: availableParallelism(),
-    heapBytes: memory.heapTotal,
-    heapUsedBytes: memory.heapUsed,
+    heapBytes: heap.total_heap_size,
+    heapUsedBytes: heap.used_heap_size,
     heapLimitBytes: heap.heap_size_limit,
-    externalBytes: memory.external,
+    externalBytes: heap.external_memory,
     allocatedBytes: heap.total_allocated_bytes ?? 0,
     loopActiveSeconds: performance.eventLoopUtilization().active / 1000,
     openFiles: () => readdirOf("/proc/self/fd"),
