@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { freePorts } from "../free-ports.ts";
 import { hasPeer, peer } from "../peers/peers.ts";
 import { projectRoot } from "../project-root.ts";
@@ -65,6 +65,8 @@ export interface Exit {
 }
 
 const readyLine = "ready to serve client requests";
+/** Go's etcd installs its signal handlers just before this line. Until then, SIGTERM acts like SIGKILL. */
+const signalsLine = "notifying init daemon";
 const logCharactersMax = 4_000_000;
 /** The kernel counts processor time in hundredths of a second (USER_HZ). */
 const millisecondsPerTick = 10;
@@ -169,11 +171,8 @@ export class ServerProcess {
       ...(this.#options.flagsAt?.(`http://127.0.0.1:${client}`) ?? []),
       ...more,
     ];
-    const [command = "", ...args] = [
-      ...(this.#options.wrapper ?? []),
-      this.program ?? executable(this.kind),
-      ...flags,
-    ];
+    const program = this.program ?? executable(this.kind);
+    const [command = "", ...args] = [...(this.#options.wrapper ?? []), program, ...flags];
     const child = spawn(command, args, {
       stdio: ["ignore", "pipe", "pipe"],
       env: { ...process.env, ...this.#options.environment },
@@ -187,7 +186,9 @@ export class ServerProcess {
       );
       child.once("error", () => resolve({ code: -1, signal: null, milliseconds: 0 }));
     });
-    await this.#ready(child);
+    // etcd 3.4 does not log that line.
+    const awaitsSignals = this.kind === "etcd" && !basename(program).startsWith("etcd-3.4.");
+    await this.#ready(child, awaitsSignals ? [readyLine, signalsLine] : [readyLine]);
   }
 
   /** Starts the given implementation on the ports and data of this stopped server. */
@@ -196,7 +197,8 @@ export class ServerProcess {
     await this.restart();
   }
 
-  #ready(child: ChildProcess): Promise<void> {
+  /** Resolves when the child has logged all of `lines`, in any order. */
+  #ready(child: ChildProcess, lines: readonly string[]): Promise<void> {
     const waitLimit = this.#options.readyMilliseconds ?? waitMsMax;
     return new Promise((resolve, reject) => {
       let seen = "";
@@ -209,15 +211,15 @@ export class ServerProcess {
       child.once("error", (error) => fail(`did not start: ${error.message}`));
       // At "exit" the last lines of its log may still be unread.
       child.once("close", (code, signal) => fail(`ended with ${code ?? signal}`));
-      let ready = false;
+      let missing = lines;
       const take = (chunk: Buffer): void => {
         const text = chunk.toString("utf8");
         this.#log = (this.#log + text).slice(-logCharactersMax);
-        if (ready) return;
-        // The line may span two chunks, or stand anywhere in a long one.
+        if (missing.length === 0) return;
+        // A line may span two chunks, or stand anywhere in a long one.
         seen = seen.slice(-readyLine.length) + text;
-        if (!seen.includes(readyLine)) return;
-        ready = true;
+        missing = missing.filter((line) => !seen.includes(line));
+        if (missing.length > 0) return;
         clearTimeout(timer);
         resolve();
       };
