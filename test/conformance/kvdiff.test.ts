@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 import { run } from "../e2e/command.ts";
 import { type Kind, ServerProcess, targetKind } from "../e2e/server-process.ts";
-import { untilTrue } from "../until.ts";
+import { versionsDecided } from "../e2e/progress.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { peer } from "../peers/peers.ts";
 import { scaled } from "../scale.ts";
@@ -23,11 +23,7 @@ async function compare(
   await using subject = await ServerProcess.start({ kind, flags: kind === "etcd" ? noSync : [] });
   // Go's etcd can serve for a few seconds before it updates the storage version that Status reports.
   for (const server of [reference, subject].filter((one) => one.kind === "etcd"))
-    await untilTrue("etcd has updated its storage version", async () =>
-      (await (await fetch(`http://${server.endpoint}/version`)).text()).includes(
-        '"storage":"3.7.0"',
-      ),
-    );
+    await versionsDecided(server.endpoint);
   const endpoints = [`-a=${reference.endpoint}`, `-b=${subject.endpoint}`];
   let hasReferenceDied = false;
   void reference.exited.then(() => (hasReferenceDied = true));

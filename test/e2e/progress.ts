@@ -2,11 +2,14 @@
 import { until } from "../until.ts";
 import { etcdctl } from "./command.ts";
 
-/** A new member is ready before it has decided the versions of its cluster and its storage. */
+/**
+ * A new member is ready before it has decided the versions of its cluster and its storage. Go's etcd may
+ * report the storage version 3.5.0 for a few seconds, so this waits until the two agree.
+ */
 export async function versionsDecided(endpoint: string): Promise<void> {
   await until("the versions are decided", async () => {
     const text = await (await fetch(`http://${endpoint}/version`)).text();
-    return /"etcdcluster":"\d.*"storage":"\d/.test(text) || undefined;
+    return /"etcdcluster":("[\d.]+").*"storage":\1/.test(text) || undefined;
   });
 }
 

@@ -1,17 +1,12 @@
 // Compares our etcdctl with Go's for leases, members, endpoints, alarms and versions.
 import { after, before, test } from "node:test";
-import { until } from "../../until.ts";
+import { versionsDecided } from "../progress.ts";
 import { inEveryFormat, onOneServer, Twin } from "./twin.ts";
 
 let twin: Twin;
 before(async () => {
   twin = await Twin.start(["--quota-backend-bytes=1000000"]);
-  for (const { server } of [twin.theirs, twin.ours]) {
-    await until("the storage version is set", async () => {
-      const versions = await (await fetch(`http://${server.endpoint}/version`)).text();
-      return versions.includes('"storage":"3.7') || undefined;
-    });
-  }
+  for (const { server } of [twin.theirs, twin.ours]) await versionsDecided(server.endpoint);
 });
 after(() => twin[Symbol.asyncDispose]());
 
