@@ -47,7 +47,7 @@ const notForProcesses: ReadonlyMap<string, string> = new Map([
   ["TestUnresolvableOrderViolation", withoutQuorum],
 ]);
 
-const inPieces = "history comes in responses of at most 256 KiB";
+const inPieces = "history comes in responses of at most 64 KiB";
 const chosen: ReadonlyMap<string, string> = new Map([
   ["TestDropReadUnderNetworkPartition", "the read is answered with the help of the new leader"],
   ["TestWatchFragmentDisable", inPieces],
