@@ -1,5 +1,6 @@
 // What a trial reports about the cluster's own members: their flags, processor time and memory.
 import { errorText } from "../../base/index.ts";
+import { residentBytes } from "../../io/host/node/index.ts";
 import { parseFlags } from "../../server/embed/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import { readCommandLine } from "../doctor/index.ts";
@@ -85,7 +86,7 @@ export async function readUsage(
     {
       member: learnerName,
       cpuSeconds: (user + system) / 1e6,
-      residentBytes: process.memoryUsage.rss(),
+      residentBytes: residentBytes(),
     },
   ];
 }

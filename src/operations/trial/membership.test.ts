@@ -16,3 +16,18 @@ test("the learner can be added, removed and added again within one second", asyn
     assert.equal((await etcd.cluster.members()).length, 1);
   }
 });
+
+test("an interruption between two attempts prevents the second", async (context) => {
+  await using server = await startTestEtcd();
+  await using etcd = connect({ endpoints: server.endpoint });
+  const interruption = new AbortController();
+  const add = context.mock.method(etcd.cluster, "add", () => {
+    setImmediate(() => interruption.abort());
+    return Promise.reject(new Error("etcdserver: unhealthy cluster"));
+  });
+  await assert.rejects(
+    addLearner(etcd, { members: [] }, { peerUrl: "http://127.0.0.1:1" }, interruption.signal),
+    /could not add a learner to the cluster: etcdserver: unhealthy cluster/,
+  );
+  assert.equal(add.mock.callCount(), 1);
+});

@@ -32,10 +32,11 @@ export async function addLearner(
       return void (await etcd.cluster.add([peerUrl], { isLearner: true }));
     } catch (error) {
       const text = escapeForTerminal(errorText(error));
-      if (!temporaryRefusal.test(text) || performance.now() > endMs || signal.aborted)
+      const mayRetry = temporaryRefusal.test(text) && performance.now() <= endMs;
+      for (let poll = 0; mayRetry && poll < 10; poll++) await nextPoll();
+      if (!mayRetry || signal.aborted)
         throw new OperationError(`could not add a learner to the cluster: ${text}${advice}`);
     }
-    for (let poll = 0; poll < 10; poll++) await nextPoll();
   }
 }
 
@@ -55,7 +56,7 @@ export async function removeLearner(
       if (performance.now() > endMs) {
         const text = escapeForTerminal(errorText(error));
         throw new OperationError(
-          `the learner is still a member: ${text}. Run this command again to remove it`,
+          `the learner may still be a member: ${text}. Run this command again to remove it`,
         );
       }
     }
