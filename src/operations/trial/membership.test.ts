@@ -27,7 +27,7 @@ test("an interruption between two attempts prevents the second", async (context)
   });
   await assert.rejects(
     addLearner(etcd, { members: [] }, { peerUrl: "http://127.0.0.1:1" }, interruption.signal),
-    /could not add a learner to the cluster: etcdserver: unhealthy cluster/,
+    /the trial was interrupted before it began/,
   );
   assert.equal(add.mock.callCount(), 1);
 });

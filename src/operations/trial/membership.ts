@@ -34,7 +34,8 @@ export async function addLearner(
       const text = escapeForTerminal(errorText(error));
       const mayRetry = temporaryRefusal.test(text) && performance.now() <= endMs;
       for (let poll = 0; mayRetry && poll < 10; poll++) await nextPoll();
-      if (!mayRetry || signal.aborted)
+      if (signal.aborted) throw new OperationError("the trial was interrupted before it began");
+      if (!mayRetry)
         throw new OperationError(`could not add a learner to the cluster: ${text}${advice}`);
     }
   }
