@@ -1,7 +1,7 @@
 // A store that is used through a thread of its own. Listings, compression, encryption and the requests then
 // cost a member's thread one message, and their buffers stay out of its heap.
 import { Worker } from "node:worker_threads";
-import { mayBlockExit } from "../io/host/node/index.ts";
+import { checkThreadDescriptors, mayBlockExit } from "../io/host/node/index.ts";
 import { withSmallYoungGeneration } from "../io/node-internals/index.ts";
 import type { StoreMethod } from "./archive/store-calls.ts";
 import { lengthOf } from "./archive/compression.ts";
@@ -78,6 +78,8 @@ export class StoreThread {
   }
 
   #start(): Worker {
+    const shortage = checkThreadDescriptors();
+    if (shortage !== undefined) throw shortage;
     const url = new URL("store-worker.ts", import.meta.url);
     let failure = new Error(`the thread for ${this.location} has exited`);
     const forget = mayBlockExit(() => this.#waiting.size > 0);

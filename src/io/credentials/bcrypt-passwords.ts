@@ -2,6 +2,7 @@
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import { errors } from "../../core/errors/index.ts";
+import { checkThreadDescriptors } from "../host/node/index.ts";
 import { after, type Cancel } from "../timer/index.ts";
 import type { PasswordAnswer, PasswordTask } from "./password-task.ts";
 import { RecentMatches } from "./recent-matches.ts";
@@ -93,8 +94,15 @@ export class BcryptPasswords {
     return true;
   }
 
+  /** Starts another thread if it can. If there is none at all, the waiting tasks fail. */
   #open(): Thread | undefined {
     if (this.#pool.length >= this.threads) return undefined;
+    const shortage = checkThreadDescriptors();
+    if (shortage !== undefined) {
+      if (this.#pool.length === 0)
+        for (const { done } of this.#waiting.splice(0)) setImmediate(done, shortage);
+      return undefined;
+    }
     const worker = new Worker(new URL("bcrypt-worker.ts", import.meta.url), {
       workerData: this.#cost,
     });

@@ -20,3 +20,4 @@ export type { RotationOptions } from "./rotating-file.ts";
 export { setProcessTitle } from "./process-title.ts";
 export { memoryLimitBytes } from "./memory-limit.ts";
 export { logCrashes, printCrashes } from "./log-crashes.ts";
+export { checkThreadDescriptors } from "./thread-descriptors.ts";

@@ -6,6 +6,7 @@ import { Worker } from "node:worker_threads";
 import type { Cancel } from "../clock.ts";
 import type { Extent } from "../disk.ts";
 import { nodeClock } from "./node-clock.ts";
+import { checkThreadDescriptors } from "./thread-descriptors.ts";
 
 export interface PrefetchTask {
   readonly descriptor: number;
@@ -56,6 +57,7 @@ export function prefetch(task: PrefetchTask, done: () => void): void {
       done();
     });
   }
+  if (thread === undefined && checkThreadDescriptors() !== undefined) return nodeClock.later(done);
   try {
     thread ??= new PrefetchThread();
     thread.run(task, done);
