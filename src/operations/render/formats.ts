@@ -5,7 +5,7 @@ import type { Layer } from "./layers.ts";
 import { jsonText, yamlText } from "./nested.ts";
 import { propertiesText } from "./properties.ts";
 import { mergeLayers, quotedKey, replacedListNotes, spellingNotes, valueText } from "./settings.ts";
-import { isCompactList, isList } from "../values/index.ts";
+import { isCompactList, isList } from "../settings/index.ts";
 import { type VariableOptions, variablesOf } from "./variables.ts";
 
 export const renderFormats = ["env", "properties", "json", "yaml", "raw"] as const;

@@ -1,7 +1,7 @@
 // Writes nested JSON and YAML. Every string in YAML is quoted, so YAML 1.1 and 1.2 read the same values.
 import { unicodeEscape } from "./properties.ts";
 import { quotedKey, refuse, type Setting, valueText } from "./settings.ts";
-import { isTypedValue, jsonTokens } from "../values/index.ts";
+import { isTypedValue, jsonTokens } from "../settings/index.ts";
 
 interface Node {
   /** The setting of a leaf, or the first setting below a map. */

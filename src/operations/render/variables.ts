@@ -1,6 +1,7 @@
 // Settings as environment variables, and the rules for which of them may be set.
 import { escapeForTerminal } from "../../base/index.ts";
-import { escapeBytes, isList, textOf } from "../values/index.ts";
+import { isList } from "../settings/index.ts";
+import { escapeBytes, textOf } from "../values/index.ts";
 import type { Layer, StoredKey } from "./layers.ts";
 import {
   mappedName,

@@ -1,6 +1,6 @@
 // etcd stores neither types nor the order of names. Only an import can see that a file relied on them.
 import { escapeForTerminal } from "../../base/index.ts";
-import { isTypedValue } from "../values/index.ts";
+import { isTypedValue } from "../settings/index.ts";
 import type { ImportFile } from "./import-file.ts";
 import type { Setting } from "./profiles.ts";
 import { literalInList, type Tree } from "./syntax-tree.ts";

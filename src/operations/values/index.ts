@@ -7,4 +7,3 @@ export { escapeBytes, textOf } from "./escape.ts";
 export { type Format, formatted, indentJson, isJson, render } from "./formats.ts";
 export { isEncryptedByKubernetes, kubernetesMetadata } from "./kubernetes.ts";
 export { summarizeValue, describeValue, furtherDifferences } from "./summary.ts";
-export { isCompactList, isList, isTypedValue, jsonTokens } from "./value-types.ts";
