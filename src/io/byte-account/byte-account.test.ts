@@ -37,7 +37,7 @@ function setUp() {
   return { clock, account, evictions, holding: (bytes: number) => new Call(account, bytes) };
 }
 
-test("the longer a message is, the earlier it does not fit", () => {
+test("a longer message stops fitting at a lower memory usage", () => {
   const sizes = [100 * MiB, MiB, 200_000, 16 * KiB];
   const fitting = (heldMiB: number): number[] => {
     const { holder } = setUp().holding(heldMiB * MiB);
@@ -49,7 +49,7 @@ test("the longer a message is, the earlier it does not fit", () => {
   );
 });
 
-test("the longest wait overdraws, one at a time, and the shortest is resumed first when memory is freed", () => {
+test("the oldest waiter gets the only overdraft, and the shortest is resumed first when memory is freed", () => {
   const { clock, holding } = setUp();
   const full = holding(60 * MiB);
   const waiters = [2 * MiB, MiB, 200_000].map((bytes) => holding(1).wait(bytes));
@@ -70,7 +70,7 @@ test("the longest wait overdraws, one at a time, and the shortest is resumed fir
   assert.ok(waiters[1]!.isResumed, "it overdraws next");
 });
 
-test("a shorter message in the middle of a crowd of stopped uploads overdraws within three turns", () => {
+test("a shorter message among many stopped uploads gets one of the first three overdrafts", () => {
   const { clock, holding } = setUp();
   holding(60 * MiB);
   const lengths = Array.from({ length: 101 }, (_, at) => (at === 50 ? MiB : 2 * MiB));
@@ -82,7 +82,7 @@ test("a shorter message in the middle of a crowd of stopped uploads overdraws wi
   assert.ok(waiters[50]!.isResumed);
 });
 
-test("a call keeps the overdraft for its answer, though it holds nothing for a moment", () => {
+test("a call keeps its overdraft for the response, although it briefly holds no memory", () => {
   const { clock, holding } = setUp();
   holding(64 * MiB);
   const [first, second] = [holding(1).wait(0), holding(1).wait(0)];
@@ -96,7 +96,7 @@ test("a call keeps the overdraft for its answer, though it holds nothing for a m
   assert.ok(second.isResumed);
 });
 
-test("slow calls that overdraw hold up no others, up to a number and until the budget is used up", () => {
+test("slow calls with overdrafts do not block others, until there are 16 or the budget is used up", () => {
   const resumedBeside = (heldMiB: number, isSlow = true): number => {
     const { clock, holding } = setUp();
     holding(heldMiB * MiB).progress = undefined;
@@ -111,7 +111,7 @@ test("slow calls that overdraw hold up no others, up to a number and until the b
   assert.equal(resumedBeside(48, false), 1, "it is the member that is slow");
 });
 
-test("a new call does not queue behind a crowd of slow ones", () => {
+test("a new call does not queue behind many slow ones", () => {
   const { clock, holding } = setUp();
   holding(30 * MiB).progress = undefined;
   const crowd = Array.from({ length: 150 }, () => holding(1).wait(400_000));
@@ -124,7 +124,7 @@ test("a new call does not queue behind a crowd of slow ones", () => {
   assert.ok(newcomer.isResumed);
 });
 
-test("a new call does not queue behind a crowd of frozen ones", () => {
+test("a new call does not queue behind many frozen ones", () => {
   const { clock, holding } = setUp();
   holding(30 * MiB).progress = undefined;
   const crowd = Array.from({ length: 150 }, () => holding(1).wait(MiB));
@@ -136,7 +136,7 @@ test("a new call does not queue behind a crowd of frozen ones", () => {
   assert.ok(newcomer.isResumed);
 });
 
-test("calls that overdraw and then stop keep their places, so that they cannot fill the budget", () => {
+test("stopped calls still count against the limit on overdrafts, so they cannot fill the budget", () => {
   const { clock, holding } = setUp();
   holding(30 * MiB).progress = undefined;
   const crowd = Array.from({ length: 150 }, () => holding(1).wait(MiB));
@@ -148,7 +148,7 @@ test("calls that overdraw and then stop keep their places, so that they cannot f
   assert.equal(crowd.filter(({ isResumed }) => isResumed).length, 16);
 });
 
-test("a client that reads in bursts has 20 s for each", () => {
+test("a client that reads in bursts is reset after 20 s without progress, instead of 5 s", () => {
   const secondsUntilReset = (readsInBursts: boolean): number => {
     const { clock, holding } = setUp();
     const reader = Object.assign(holding(40 * MiB), { readsInBursts });
@@ -159,7 +159,7 @@ test("a client that reads in bursts has 20 s for each", () => {
   assert.deepEqual([secondsUntilReset(true), secondsUntilReset(false)], [20, 5]);
 });
 
-test("only stalled calls give way to one that waits, the largest first, and no more than must", () => {
+test("only stalled calls are reset for a waiting call, largest first, and only as many as needed", () => {
   const { clock, holding, evictions } = setUp();
   const [small, large, reading] = [holding(4 * MiB), holding(10 * MiB), holding(14 * MiB)];
   holding(1).wait(MiB);
@@ -176,7 +176,7 @@ test("only stalled calls give way to one that waits, the largest first, and no m
   assert.deepEqual([small.isEvicted, reading.isEvicted], [true, false]);
 });
 
-test("below a quarter of the budget nobody is reset, and no timer runs", () => {
+test("below a quarter of the budget, no call is reset and no timer runs", () => {
   const { clock, holding } = setUp();
   const stalled = holding(15 * MiB);
   assert.equal(clock.timerCount, 0);
@@ -197,7 +197,7 @@ test("caches are dropped, the least recently used first, and never make memory s
   assert.deepEqual([dropped, account.cachedBytes], [[0, 1, 2], 0]);
 });
 
-test("shared bytes count once, always fit, and are free when their last holder has ended", () => {
+test("shared bytes are charged once, fit for further holders, and are freed with the last holder", () => {
   const { account, holding } = setUp();
   const [one, other, run] = [holding(0).holder, holding(0).holder, {}];
   one.retain(run, 100 * MiB);

@@ -6,30 +6,45 @@ import { Overdrafts } from "./overdrafts.ts";
 const MiB = 1024 * 1024;
 const budgetBytesMin = 64 * MiB;
 const budgetBytesDefault = 320 * MiB;
-/** Above this share of the budget, memory is scarce. */
+/** Memory counts as scarce once this fraction of the budget is in use. */
 const scarceShare = 1 / 4;
-/** A message of this length fits up to halfway between that share and the whole budget. */
+/**
+ * Sets how quickly the admission threshold falls with a message's length (see `#fits`). For a
+ * message of this length, the threshold is halfway between `scarceShare` and the whole budget.
+ */
 const halfwayBytes = 128 * 1024;
-/** The share of the budget that may be out as wide windows, whose bytes are charged only when they come. */
+/**
+ * The fraction of the budget that may be lent out to widen flow-control windows. It needs its own
+ * limit, because the bytes that a window allows are not charged until they arrive.
+ */
 const lentShare = 1 / 4;
-/** Stalls are counted in checks, so that a stall of our own process is not held against a client. */
+/**
+ * The interval between checks for stalled calls. A stall is measured by counting checks rather than
+ * by reading the clock, so that a pause of our own process is not blamed on a client.
+ */
 const checkMs = 250;
-/** A stalled call gives way after this long if another call needs its memory. */
+/** A call that has stalled for this long is reset if another call needs its memory. */
 const stalledMsMax = 5000;
-/** A client's system can buffer half a megabyte, and takes no more until that is read: 10 s at 50 kB/s. */
+/**
+ * Replaces `stalledMsMax` for a client that reads in bursts. Its operating system can buffer half a
+ * megabyte, and accepts no more until the client has read that, which takes 10 s at 50 kB/s.
+ */
 const burstGapMsMax = 20_000;
-/** It gives way after this long if memory is scarce, because nobody can buffer ahead meanwhile. */
+/**
+ * A call that has stalled for this long is reset whenever memory is scarce, even if no call is
+ * waiting, because the scarcity keeps all other calls from buffering ahead of their clients.
+ */
 const idleMsMax = 60_000;
 
-/** What the client of an evicted call is told. */
+/** The error message that the client of an evicted call receives. */
 export const stalledText =
   "quorate: the server is low on memory, and this call's client has stopped sending or reading";
 
-/** A quarter of the memory that the process may use, within fixed bounds. */
+/** Returns the default budget: a quarter of the process's memory limit, within fixed bounds. */
 export const budgetBytesFor = (memoryLimitBytes: number): number =>
   Math.max(budgetBytesMin, Math.min(budgetBytesDefault, Math.floor(memoryLimitBytes / 4)));
 
-/** The calls that one check has reset. `largest` held most. */
+/** Summarizes the calls that one check has reset. `largest` is the one that held the most memory. */
 export interface Eviction {
   readonly calls: number;
   readonly bytes: number;
@@ -58,29 +73,43 @@ interface Waiter {
   readonly resume: () => void;
 }
 
-/** The memory that all calls of a server hold. */
+/**
+ * ByteAccount tracks the memory that a server's calls hold, and keeps it near a budget.
+ *
+ * Each call opens a `Holder` and reports its bytes through it. Before a call receives or builds a
+ * large message, it asks whether the message fits, and waits if it does not. Waiting calls are
+ * resumed as memory is freed, shortest message first, or when they are granted an overdraft (see
+ * overdrafts.ts). While memory is scarce, a periodic check resets the calls whose clients have
+ * stopped sending or reading.
+ */
 export class ByteAccount {
   readonly budgetBytes: number;
-  /** The sum of all holders' bytes, with shared ones counted once. */
+  /** The total charged to all holders. Bytes that several holders share are counted once. */
   bytes = 0;
-  /** Bytes that are dropped before they would make memory scarce. */
+  /** The total size of the holders' caches, which are dropped before they would make memory scarce. */
   cachedBytes = 0;
   evictedCalls = 0;
   readonly #options: AccountOptions;
-  /** The holders that have bytes. A Set's outgrown tables would keep ended calls until a full collection. */
+  /**
+   * The holders that are charged for any bytes. This is an array rather than a Set, because the
+   * tables that a Set has outgrown would keep finished calls alive until a full garbage collection.
+   */
   readonly #holders: Holder[] = [];
   /** The holders that have a cache, the least recently used first. */
   readonly #caches = new Set<Holder>();
   /** The number of holders of each shared object. */
   readonly #shared = new Map<object, number>();
-  /** Oldest first. */
+  /** The calls that are waiting for memory, oldest first. */
   readonly #waiters = new Set<Waiter>();
-  /** The same, shortest first. It also has some that wait no longer. */
+  /** The same waiters, shortest message first. Those that have stopped waiting are removed lazily. */
   readonly #shortest = new MinHeap<Waiter>((a, b) => a.bytes < b.bytes);
   readonly #overdrafts = new Overdrafts();
   #lentBytes = 0;
   #opened = 0;
-  /** Bytes freed since waiters were last resumed. Theirs come later, so only this much is resumed. */
+  /**
+   * The bytes freed since waiters were last resumed. A resumed waiter is not charged until its
+   * bytes arrive, so without this limit, one release could resume every waiter at once.
+   */
   #freedBytes = 0;
   #isResumeDue = false;
   #isCheckDue = false;
@@ -98,7 +127,7 @@ export class ByteAccount {
     this.budgetBytes = options.budgetBytes ?? budgetBytesDefault;
   }
 
-  /** While this is true, calls buffer nothing ahead of their clients. */
+  /** True if at least `scarceShare` of the budget is in use. Calls then stop buffering ahead. */
   get isScarce(): boolean {
     return this.bytes >= scarceShare * this.budgetBytes;
   }
@@ -107,7 +136,10 @@ export class ByteAccount {
     return this.bytes >= this.budgetBytes;
   }
 
-  /** The first bytes of an upload cannot be held back. If even they are too many, uploads must be refused. */
+  /**
+   * True if new uploads must be rejected. Flow control cannot hold back the first bytes of an
+   * upload, so enough uploads can exceed the budget even though all of them are waiting.
+   */
   get isOverrun(): boolean {
     return this.bytes >= 2 * Math.max(this.budgetBytes, budgetBytesMin);
   }
@@ -116,17 +148,24 @@ export class ByteAccount {
     return this.#waiters.size;
   }
 
-  /** A count that changes when any client that is waited for sends or reads. */
+  /** A counter that changes when any client that a call is waiting for sends or reads. */
   get progress(): number {
     return this.#holders.reduce((sum, { owner }) => sum + (owner.progress ?? 0), 0);
   }
 
-  /** While this is true, wide windows that are not in use should be given back. */
+  /**
+   * True if over half of the window allowance is lent out. Unused wide windows should then be
+   * returned.
+   */
   get isShortOfWindow(): boolean {
     return 2 * this.#lentBytes > lentShare * this.budgetBytes;
   }
 
-  /** Allows a window to be this much wider, while memory is plentiful. A refusal costs only round trips. */
+  /**
+   * Asks to widen a flow-control window by `bytes`, and returns true if that is allowed. It is
+   * allowed only while memory is plentiful, since a refusal merely costs the client more round
+   * trips.
+   */
   lendWindow(bytes: number): boolean {
     if (this.isScarce || this.#lentBytes + bytes > lentShare * this.budgetBytes) return false;
     this.#lentBytes += bytes;
@@ -143,8 +182,9 @@ export class ByteAccount {
   }
 
   /**
-   * The longer a message is, the earlier it waits. So a flood leaves room for all that is shorter, and
-   * an upload that is nearly complete gets further than one that has just begun.
+   * Returns true if a message of this length may be admitted now. The longer the message, the lower
+   * the usage at which it has to wait. A flood of large messages therefore leaves room for shorter
+   * ones, and an upload that is nearly complete is admitted before one that has just begun.
    */
   #fits(bytes: number): boolean {
     const share = scarceShare + ((1 - scarceShare) * halfwayBytes) / (halfwayBytes + bytes);
@@ -171,7 +211,7 @@ export class ByteAccount {
     }
   }
 
-  /** The last holder takes its place. */
+  /** Removes a holder from `#holders` in constant time, by moving the last one into its slot. */
   #remove(holder: Holder): void {
     const last = this.#holders.pop()!;
     if (last === holder) return;
@@ -227,7 +267,10 @@ export class ByteAccount {
     });
   }
 
-  /** Resumes the shortest waiters that fit, up to `bytesMax` in all, and lets one more overdraw. */
+  /**
+   * Resumes the shortest waiters that fit, up to `bytesMax` in total, and then tries to grant an
+   * overdraft to one of the rest.
+   */
   #resume(bytesMax: number): void {
     this.#freedBytes = 0;
     for (let left = bytesMax; left > 0;) {
@@ -272,7 +315,7 @@ export class ByteAccount {
     this.#resume(Math.max(1, this.budgetBytes - this.bytes));
   }
 
-  /** Resets stalled calls for as long as their memory is needed. */
+  /** Resets stalled calls, largest first, until their memory is no longer needed. */
   #evict(largestFirst: readonly Holder[]): void {
     const before = { bytes: this.bytes, calls: this.evictedCalls };
     let largest: HolderOwner | undefined;

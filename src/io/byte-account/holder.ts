@@ -1,24 +1,27 @@
 import { assert } from "../../base/index.ts";
 
-/** The call for which bytes are held. */
+/** The call that a `Holder` belongs to, as the account sees it. */
 export interface HolderOwner {
   /**
-   * A count that changes when the client sends or reads. It is undefined while the call does not wait
-   * for its client.
+   * A counter that changes when the client sends or reads. It is undefined while the call is not
+   * waiting for its client, so that a call that waits for the member never counts as stalled.
    */
   readonly progress: number | undefined;
-  /** Its client has no window to send, so its progress shows only when its system takes a further burst. */
+  /**
+   * True if the protocol has no flow-control window, as in HTTP/1. The client's progress is then
+   * visible only when its operating system accepts another burst of bytes.
+   */
   readonly readsInBursts?: boolean;
-  /** Ends the call, because its client has stalled. This must close the holder. */
+  /** Resets the call because its client has stalled. The implementation must close the holder. */
   evict(): void;
-  /** Names the call in the log. */
+  /** Identifies the call in the log, together with `peer`. */
   readonly path?: string;
   readonly peer?: { readonly address: string };
-  /** Where its unread bytes are reported. */
+  /** The usage record to which the call's unread bytes are added. */
   readonly usage?: { unreadBytes: number } | undefined;
 }
 
-/** What a holder needs of its account. */
+/** The part of `ByteAccount` that a `Holder` calls. */
 export interface Ledger {
   charge(holder: Holder, change: number): void;
   chargeCache(holder: Holder, change: number): void;
@@ -28,20 +31,20 @@ export interface Ledger {
   wait(holder: Holder, bytes: number, resume: () => void): () => void;
 }
 
-/** One call's part of the account. After `close` it holds nothing, whatever is set. */
+/** Tracks the memory of one call. `close` releases all of it, and later updates are ignored. */
 export class Holder {
   readonly owner: HolderOwner;
   /** Newer holders have higher numbers. */
   readonly serial: number;
-  /** All that it is charged for, except its cache. The account advances it. */
+  /** The bytes charged to this holder, excluding its cache. The account maintains this field. */
   bytes = 0;
   cachedBytes = 0;
-  /** Its place in the account's list, while it has bytes. */
+  /** The holder's position in the account's list. It is valid only while `bytes` is not zero. */
   index = 0;
-  /** The owner's progress at the account's last check, and the checks for which it has not changed. */
+  /** The owner's progress at the last check. `idleChecks` counts the checks since it last changed. */
   progress: number | undefined = undefined;
   idleChecks = 0;
-  /** Frees the cache, when the account needs its memory. */
+  /** Set by the owner. The account calls it to free the cache when it needs the memory. */
   dropCache: (() => void) | undefined = undefined;
   readonly #ledger: Ledger;
   #received = 0;
@@ -64,7 +67,7 @@ export class Holder {
     this.#received = bytes;
   }
 
-  /** Sets the bytes that wait in the transport for the client. */
+  /** Sets the bytes that the transport has buffered because the client has not read them yet. */
   setUnread(bytes: number): void {
     if (this.#isClosed) return;
     const { usage } = this.owner;
@@ -73,19 +76,22 @@ export class Holder {
     this.#unread = bytes;
   }
 
-  /** Sets the bytes that the handler holds, such as an answer that it is building. */
+  /** Sets the bytes that the handler holds, such as a response that it is building. */
   setHandlerBytes(bytes: number): void {
     if (this.#isClosed) return;
     this.#ledger.charge(this, bytes - this.#handlerBytes);
     this.#handlerBytes = bytes;
   }
 
-  /** Sets the bytes that the handler could read again. This may call `dropCache` at once. */
+  /**
+   * Sets the bytes that the handler caches and could read again. This may call `dropCache`
+   * synchronously.
+   */
   setCached(bytes: number): void {
     if (!this.#isClosed) this.#ledger.chargeCache(this, bytes - this.cachedBytes);
   }
 
-  /** Holds bytes that other calls may hold too. The account counts them once. */
+  /** Charges for an object that other calls may also hold. The account counts it only once. */
   retain(shared: object, bytes: number): void {
     if (this.#isClosed) return;
     const known = (this.#shared ??= new Map()).get(shared);
@@ -101,14 +107,20 @@ export class Holder {
     this.#ledger.chargeShared(this, shared, -known.bytes);
   }
 
-  /** Whether a message of this length may be received or made now. A `shared` one may be held already. */
+  /**
+   * Returns true if a message of this length may be received or allocated now. A `shared` object
+   * that is already charged always fits, because it takes no further memory.
+   */
   fits(bytes: number, shared?: object): boolean {
     return (
       this.#ledger.fits(this, bytes) || (shared !== undefined && this.#ledger.isCharged(shared))
     );
   }
 
-  /** Calls `resume` in a later round, when such a message fits, unless the wait is cancelled or the holder closed. */
+  /**
+   * Calls `resume` asynchronously once a message of this length fits. Returns a function that
+   * cancels the wait. Closing the holder also cancels it.
+   */
   wait(bytes: number, resume: () => void): () => void {
     if (this.#isClosed) return () => {};
     const waits = (this.#cancelWaits ??= new Set());

@@ -1,6 +1,7 @@
-// io/byte-account: bounds the memory that clients make a server hold (docs/internals/scheduling.md). Each call is
-// charged for bytes that have arrived or have been made. A call that keeps up never waits for one that has
-// stalled: the stalled one gives way.
+// io/byte-account: limits the memory that clients can make a server hold
+// (docs/internals/scheduling.md). Each call is charged for the bytes that have been received or
+// allocated for it. When memory runs short, calls whose clients have stalled are reset, so a client
+// that keeps up never has to wait for one that does not.
 export {
   budgetBytesFor,
   ByteAccount,

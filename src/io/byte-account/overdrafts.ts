@@ -11,17 +11,23 @@
 //    call gets one.
 import type { Holder } from "./holder.ts";
 
-/** An upload that overdraws is charged only as it arrives, so their number needs a limit. */
+/**
+ * The limit of rule 3. An upload is charged only as its bytes arrive, so the budget alone would not
+ * limit the number of overdrafts.
+ */
 const slowCallsMax = 16;
-/** A client that has moved nothing for this many checks has stopped. */
+/** A client that has neither sent nor read for this many checks counts as stopped. */
 const stoppedChecks = 2;
 
 interface Overdraft {
-  /** What its call holds when the whole message is there. */
+  /** The bytes that the call will hold once the whole message has arrived. */
   readonly wholeBytes: number;
-  /** Its call has given back all that it held. That may be only the moment between request and answer. */
+  /**
+   * True once the call has released all its memory. It may not have finished: a call also holds
+   * nothing for a moment between its request and its response.
+   */
   isSpent: boolean;
-  /** A check has found it waiting for its client. */
+  /** True once a check has found the call waiting for its client (rule 2). */
   isSlow: boolean;
 }
 
@@ -29,18 +35,21 @@ export class Overdrafts {
   readonly #open = new Map<Holder, Overdraft>();
   #grants = 0;
 
-  /** Whether any message fits for this holder. */
+  /** Returns true if the holder has an unspent overdraft, which admits a message of any length. */
   covers(holder: Holder): boolean {
     return this.#open.get(holder)?.isSpent === false;
   }
 
-  /** The holder has given back all that it held. */
+  /** Records that the holder has released all its memory. */
   spend(holder: Holder): void {
     const overdraft = this.#open.get(holder);
     if (overdraft !== undefined) overdraft.isSpent = true;
   }
 
-  /** Gives an overdraft to one of the waiters, which come oldest first, if the rules allow it. */
+  /**
+   * Grants an overdraft to one of `waiters`, if the rules allow it. They must be ordered oldest
+   * first.
+   */
   grant<Waiter extends { readonly holder: Holder; readonly bytes: number }>(
     waiters: ReadonlySet<Waiter>,
     { freeBytes, shortest }: { readonly freeBytes: number; readonly shortest: Waiter },
@@ -68,7 +77,7 @@ export class Overdrafts {
     return next;
   }
 
-  /** What the clients that have not stopped will still send. */
+  /** Returns the bytes still expected under open overdrafts, ignoring clients that have stopped. */
   #comingBytes(): number {
     let bytes = 0;
     for (const [holder, { wholeBytes, isSpent }] of this.#open) {
@@ -78,7 +87,10 @@ export class Overdrafts {
     return bytes;
   }
 
-  /** Follows each check of the holders. */
+  /**
+   * Called after each check for stalls. Marks slow calls, and closes the overdrafts of empty
+   * holders.
+   */
   check(): void {
     for (const [holder, overdraft] of this.#open) {
       overdraft.isSlow ||= holder.progress !== undefined;

@@ -1,4 +1,10 @@
-// Start-time fair queueing on several levels. The children of a share divide it equally, by cost.
+// A hierarchical queue that uses start-time fair queueing.
+//
+// Items are stored in the leaves of a tree of shares, such as client, then method, then connection.
+// Each share has a tag, which grows by the cost of the items that have run below it. To pick the
+// next item, the queue descends from the root, and follows the child with the lowest tag on each
+// level. Siblings therefore get equal parts of their parent's share, measured by cost rather than
+// by the number of items.
 import { MinHeap } from "../../base/index.ts";
 
 interface Link<Item> {
@@ -8,13 +14,16 @@ interface Link<Item> {
 
 class Share<Item> {
   readonly key: object;
-  /** The virtual time at which its items so far are paid for. The lowest among siblings runs next. */
+  /** The share's virtual start time, which grows by each item's cost. The lowest sibling runs next. */
   tag: number;
   /** Breaks ties between tags, in order of arrival. */
   readonly number: number;
-  /** The tag of the child that ran last. A new child starts here. */
+  /**
+   * The start tag of the child that ran last. A new child starts here, so idle time earns no
+   * credit.
+   */
   virtualTime = 0;
-  /** The items at or below it. */
+  /** The number of items queued in this share and its descendants. */
   size = 0;
   children: MinHeap<Share<Item>> | undefined = undefined;
   first: Link<Item> | undefined = undefined;
@@ -36,7 +45,7 @@ export class FairQueue<Item> {
   #root = new Share<Item>(this, 0, 0);
   #numbers = 0;
 
-  /** A share stays at the head of the queue until its items have cost `quantum`. */
+  /** Once a leaf is picked, its items keep running until they have cost `quantum` in total. */
   constructor(quantum: number) {
     this.#quantum = quantum;
   }
@@ -45,12 +54,12 @@ export class FairQueue<Item> {
     return this.#root.size;
   }
 
-  /** Whether any item waits at or below this share. */
+  /** Returns true if any item is queued in this share or its descendants. */
   has(key: object): boolean {
     return (this.#shares.get(key)?.size ?? 0) > 0;
   }
 
-  /** `path` names the item's share on each level. A key must always have the same parent. */
+  /** Queues an item. `path` names its share on each level. A key must always have the same parent. */
   push(path: readonly object[], item: Item): void {
     let share = this.#root;
     share.size++;
@@ -64,7 +73,10 @@ export class FairQueue<Item> {
     share.last = link;
   }
 
-  /** Runs items of the share at the head. `run` returns an item's cost, and may push items. */
+  /**
+   * Runs up to one quantum of items from the next leaf. `run` returns an item's cost, and may push
+   * more items.
+   */
   runNext(run: (item: Item) => number): void {
     this.#runBelow([this.#root], run);
     if (this.size > 0) return;
@@ -84,7 +96,8 @@ export class FairQueue<Item> {
     const { children } = parent;
     if (children === undefined) return this.#runItems(path, run);
     let child = children.pop()!;
-    // An empty share stays queued until it reaches the head, so that a client with one costly call at a time pays.
+    // An empty share is not removed until it reaches the head. Otherwise a client that sends one
+    // expensive request at a time would get a fresh tag for each, and never pay for any.
     for (; child.size === 0; child = children.pop()!) this.#forget(child);
     parent.virtualTime = child.tag;
     path.push(child);
@@ -100,7 +113,7 @@ export class FairQueue<Item> {
     do {
       const link = leaf.first!;
       leaf.first = link.next;
-      // Once it is in V8's old generation, it would keep all later items alive.
+      // Unlink it: once a link is in V8's old generation, it would keep all later items alive.
       link.next = undefined;
       for (const share of path) share.size--;
       cost += run(link.item);

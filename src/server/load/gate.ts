@@ -2,10 +2,13 @@ import { assert } from "../../base/index.ts";
 import type { CallUsage, ServerCall } from "../../io/grpc/index.ts";
 import { FairQueue } from "./fair-queue.ts";
 
-/** Something of a call that waits in a queue. */
+/** A piece of a call's work that can wait in a gate's queue. */
 export interface Step {
   readonly call: Pick<ServerCall, "usage">;
-  /** Whether its call has had a step before. It then queues by itself, and not behind its connection. */
+  /**
+   * True if the call has already run a step. It then gets its own share in the queue, so that a
+   * long call does not delay the short ones on its connection.
+   */
   readonly isLong: boolean;
   run(): void;
 }
@@ -16,19 +19,22 @@ interface Queued {
 }
 
 interface GateLimits {
-  /** Queued steps run until this much is used. */
+  /** Queued steps are admitted until this much is in use. */
   readonly limit: number;
-  /** Nothing is queued before this much is used. */
+  /** While the queue is empty, calls are admitted without queueing until this much is in use. */
   readonly burstLimit: number;
 }
 
 export interface GateHost {
   nowMs(): number;
-  /** Asks for a call of `drain`. */
+  /** Asks the host to call `drain` soon. */
   wake(): void;
 }
 
-/** The usage of work that belongs to no connection. It has a client's share. */
+/**
+ * Creates a usage record for work that belongs to no connection. It is scheduled as a separate
+ * client.
+ */
 export const anonymousUsage = (): CallUsage => ({
   client: {},
   group: {},
@@ -41,10 +47,13 @@ export const anonymousUsage = (): CallUsage => ({
 
 /** The member's own calls, such as the transactions of a lock, count as one client. */
 const own = anonymousUsage();
-/** A share stays at the front of the queue for this part of the limit, so that its answers leave in one write. */
+/**
+ * The fair queue's quantum, as a fraction of the limit. Running several steps of one connection in
+ * a row lets their responses share one socket write.
+ */
 const quantumFraction = 1 / 8;
 
-/** A part of a gate's limit. Its owner releases it exactly once. */
+/** A reservation of part of a gate's limit. Its owner must release it exactly once. */
 export class Permit {
   readonly #weight: number;
   #giveBack: ((weight: number) => void) | undefined;
@@ -63,19 +72,26 @@ export class Permit {
 }
 
 /**
- * A limit, with a fair queue before it. A job calls `acquire`, and later releases the permit. Time is known
- * only after it is used, so its gate has `admits` or `enqueue`, then `spend`, and `reset` in each round.
+ * Gate limits the use of a resource, and queues the calls that exceed the limit fairly. It can be
+ * used in two ways.
+ *
+ * If the amount is known in advance, as for the bytes of a write, a job calls `acquire` and later
+ * releases the permit.
+ *
+ * The CPU time of a step is known only afterwards. The scheduler therefore checks `admits`, runs or
+ * enqueues the step, and reports its cost with `spend`. It calls `reset` at the start of each
+ * round.
  */
 export class Gate {
   #limit: number;
   #burstLimit: number;
-  /** What the admitted steps have taken, and not given back. */
+  /** The amount that admitted steps have taken and not yet released. */
   #used = 0;
   readonly #host: GateHost;
   readonly #queue: FairQueue<Queued>;
-  /** What has passed the queue since it last moved. */
+  /** The amount taken by calls that have overtaken the queue since it last advanced. */
   #passed = 0;
-  /** Grows with each `spend`, to find what a step has cost. */
+  /** The total ever taken. `drain` compares it before and after a step to find the step's cost. */
   #taken = 0;
 
   constructor({ limit, burstLimit }: GateLimits, host: GateHost) {
@@ -91,7 +107,7 @@ export class Gate {
   get used(): number {
     return this.#used;
   }
-  /** All that has ever been given back. */
+  /** The total ever released. */
   get returned(): number {
     return this.#taken - this.#used;
   }
@@ -105,15 +121,18 @@ export class Gate {
   }
 
   /**
-   * Whether a call may go on without queueing. A method and prefix that has nothing queued may overtake
-   * the others, and use the limit a second time.
+   * Returns true if a call may proceed without queueing.
+   *
+   * While others are queued, a call may overtake them if nothing is queued for its own group (the
+   * same client, method and prefix). This keeps light traffic fast during a flood. Overtaking calls
+   * may take one extra `limit` between two advances of the queue, so they cannot starve it.
    */
   admits({ usage = own }: Step["call"]): boolean {
     if (this.#queue.size === 0) return this.#used < this.#burstLimit;
     return this.#passed < this.#limit && !this.#queue.has(usage.group);
   }
 
-  /** Waits until the queue reaches the call, and takes `weight`. */
+  /** Waits in the queue if necessary, and returns a permit for `weight`. */
   *acquire(call: Step["call"], weight: number): Generator<(step: Step) => void, Permit, void> {
     if (!this.admits(call)) yield this.enqueue;
     return this.#permit(weight);
@@ -124,7 +143,10 @@ export class Gate {
     return this.admits(call) ? this.#permit(weight) : undefined;
   }
 
-  /** Only whole numbers add up and subtract to exactly zero. */
+  /**
+   * Rounds the weight up, because with fractions, rounding errors would keep `#used` from returning
+   * to zero.
+   */
   #permit(weight: number): Permit {
     const whole = Math.ceil(weight);
     this.spend(whole);
@@ -147,7 +169,7 @@ export class Gate {
     if (this.#queue.size > 0 && this.#used < this.#limit) this.#host.wake();
   };
 
-  /** Runs the step when the queue reaches it. It then takes what it needs. */
+  /** Queues a step. Nothing is reserved for it: when it runs, it must take a permit or call `spend`. */
   readonly enqueue = (step: Step): void => {
     const { usage = own } = step.call;
     const queued = { step, sinceMs: this.#host.nowMs() };

@@ -9,7 +9,7 @@ import { type Job, Task } from "./task.ts";
 
 const checkMs = 70;
 
-/** One thread that checks passwords, behind the queue. */
+/** A fake member with a login queue and one thread that checks passwords. */
 class Member {
   readonly clock = new ManualClock();
   readonly queue = new LoginQueue({
@@ -20,7 +20,10 @@ class Member {
   checks = 0;
   #idleAtMs = 0;
 
-  /** `done` gets nothing if the login succeeded, and else the reason. */
+  /**
+   * Starts a login. `done` is called without an argument on success, or with the reason for the
+   * failure.
+   */
   logIn(
     done: (failure?: unknown) => void,
     { patienceMs = Infinity, usage = anonymousUsage(), isLoggedIn = false } = {},
@@ -54,7 +57,7 @@ class Member {
   }
 }
 
-test("400 clients that give up after five seconds and try again get in at the rate of the checks", () => {
+test("400 clients that time out after 5 s and retry are admitted as fast as passwords are checked", () => {
   const member = new Member();
   let admitted = 0;
   for (let client = 0; client < 400; client++) {
@@ -73,7 +76,7 @@ test("400 clients that give up after five seconds and try again get in at the ra
   assert.deepEqual([member.queue.used, member.queue.waiting], [0, 0]);
 });
 
-test("400 patient clients get in, in their order, long after the request timeout", () => {
+test("400 clients without a timeout are admitted in order, even long after the request timeout", () => {
   const member = new Member();
   const admitted: unknown[] = [];
   for (let client = 0; client < 400; client++) {
@@ -93,7 +96,7 @@ test("a connection with a thousand logins delays another by a few checks", () =>
   assert.deepEqual(outcomes, [undefined]);
 });
 
-test("a patient client that a lasting crowd overtakes times out", () => {
+test("a login times out if newer logins keep overtaking it", () => {
   const member = new Member();
   for (let at = 0; at < 500; at++) {
     member.clock.after(at * 20, () => member.logIn(() => {}, { patienceMs: 500 }));
@@ -105,7 +108,7 @@ test("a patient client that a lasting crowd overtakes times out", () => {
   assert.deepEqual(outcomes, [errors.timeout()]);
 });
 
-test("a client that is logged in goes before a crowd, to open its stream of renewals", () => {
+test("a client that is already logged in overtakes many new clients", () => {
   const member = new Member();
   for (let at = 0; at < 500; at++) {
     member.clock.after(at * 10, () => member.logIn(() => {}, { patienceMs: 500 }));
@@ -117,7 +120,7 @@ test("a client that is logged in goes before a crowd, to open its stream of rene
   assert.deepEqual(outcomes, [undefined]);
 });
 
-test("a logged-in fleet that shares one user gets half of the checks beside a crowd", () => {
+test("logged-in clients that share one user get half of the checks while many new clients wait", () => {
   const member = new Member();
   for (let at = 0; at < 500; at++) {
     member.clock.after(at * 10, () => member.logIn(() => {}, { patienceMs: 500 }));
@@ -141,7 +144,7 @@ test("a logged-in client with a thousand logins delays a new client by a few che
   assert.deepEqual(outcomes, [undefined]);
 });
 
-test("leaving early saves no check that has begun, and frees no place", () => {
+test("a client that disconnects during its password check keeps its slot until the check finishes", () => {
   const member = new Member();
   for (let at = 0; at < 1000; at++) {
     member.clock.after(at, () => member.logIn(() => {}, { patienceMs: 1 }));

@@ -1,20 +1,21 @@
-// The order in which logins get their password checked. A check takes about 0.1 s of a core.
+// Decides the order in which logins have their passwords checked. The order matters because one
+// check takes about 0.1 s of a core, so a burst of logins can queue for longer than clients wait.
 import { errors } from "../../core/errors/index.ts";
 import { Permit, type Step } from "./gate.ts";
 import type { Job } from "./task.ts";
 
-/** How long one client's giving up, or its last admission, affects the order. */
+/** How long the order is affected by an abandoned login, or by a client's last admission. */
 const recentMs = 1000;
 
 export interface LoginQueueDeps {
   readonly nowMs: () => number;
-  /** The checks that may be under way. */
+  /** The maximum number of password checks in progress. */
   readonly limit: number;
   readonly requestTimeoutMs: number;
 }
 
 interface Login {
-  /** The user of a valid token, or else the host. */
+  /** Identifies the client: by its user if it has a valid token, and otherwise by its host. */
   readonly client: object;
   readonly sinceMs: number;
   readonly isLoggedIn: boolean;
@@ -23,11 +24,15 @@ interface Login {
 }
 
 /**
- * The oldest login goes first. But while clients give up waiting, the oldest is about to give up too, and its check
- * would be wasted. The newest then goes first (adaptive LIFO). A client that was just admitted yields to others.
+ * LoginQueue limits the number of concurrent password checks.
  *
- * A client that is logged in already goes before a new one. clientv3 logs in again before it opens a stream, so its
- * lease is not renewed while it waits here. A whole fleet may share that user, so it still gets every second admission.
+ * Normally the oldest login goes first. But while clients are giving up, the oldest is about to
+ * give up too, and its check would be wasted, so the newest goes first (adaptive LIFO). In either
+ * order, a client that was admitted recently yields to the others.
+ *
+ * A client that is already logged in has priority over a new one. clientv3 logs in again before it
+ * opens a stream, so its leases are not renewed while it waits here. Many processes may share one
+ * user, so such a client gets every second admission even if it was admitted recently.
  */
 export class LoginQueue {
   readonly #deps: LoginQueueDeps;
@@ -50,7 +55,11 @@ export class LoginQueue {
     return this.#waiting.size;
   }
 
-  /** @throws timeout, once a login that came a request timeout later has overtaken this one */
+  /**
+   * Waits for a free slot, and returns its permit.
+   * @throws timeout, if this login is overtaken by one that arrived at least a request timeout
+   * later
+   */
   *acquire({ usage }: Step["call"], { isLoggedIn = false } = {}): Job<Permit> {
     if (this.#used >= this.#deps.limit) yield* this.#wait(usage?.client ?? this, isLoggedIn);
     this.#used++;
@@ -66,7 +75,7 @@ export class LoginQueue {
         this.#waiting.add(login);
       };
     } finally {
-      // The job is closed when its client leaves.
+      // If the login is still queued, its job was closed because the client gave up.
       if (login !== undefined && this.#waiting.delete(login))
         this.#abandonedMs = this.#deps.nowMs();
     }
@@ -75,7 +84,7 @@ export class LoginQueue {
 
   readonly #giveBack = (): void => {
     this.#used--;
-    // A check may end before it returns.
+    // A check can finish synchronously, and so re-enter this function from the loop below.
     if (this.#isAdmitting) return;
     this.#isAdmitting = true;
     while (this.#waiting.size > 0 && this.#used < this.#deps.limit) this.#admitNext();

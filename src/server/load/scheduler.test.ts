@@ -17,7 +17,10 @@ class Rig {
     fail: (_call, error) => void this.failures.push(error),
   });
 
-  /** Somebody else has just called, so nobody is alone. */
+  /**
+   * Starts with a call from another client, so that the higher limits for a lone client do not
+   * apply.
+   */
   constructor() {
     this.start(anonymousUsage(), function* () {});
   }
@@ -41,7 +44,7 @@ class Rig {
     });
   }
 
-  /** Starts a write. Its function in `underWay` completes it. */
+  /** Starts a write. Once it is admitted, it adds a function to `underWay` that completes it. */
   write(name: string, usage: CallUsage, bytes: number, underWay: (() => void)[]): void {
     const { ran, scheduler } = this;
     const { writes } = scheduler;
@@ -94,7 +97,7 @@ test("one client's prefixes share its time, whatever the connections of each", (
   assert.equal(rig.count("leases", 220), 100);
 });
 
-test("a job that may outlive its call waits for its turn, and runs although its client has left", () => {
+test("a detached job is queued like any other, and runs although its client has disconnected", () => {
   const [rig, usage] = [new Rig(), anonymousUsage()];
   for (const name of "abcde") rig.work(name, usage, 1);
   const call = rig.start(usage, function* () {});
@@ -110,7 +113,7 @@ test("a job that may outlive its call waits for its turn, and runs although its 
   assert.equal(rig.ran.join(""), "abcdefg");
 });
 
-test("a round takes watch events up to a limit, and the next round takes them again", () => {
+test("the budget for watch events runs out within a round, and is restored in the next", () => {
   const { scheduler, clock } = new Rig();
   scheduler.countEvents(20 * MiB);
   assert.ok(scheduler.hasEventBudget);
@@ -128,7 +131,7 @@ test("a short read does not wait for the long read that its own connection began
   assert.ok(rig.ran.indexOf("get") <= 2);
 });
 
-test("a job whose call is cancelled, or that throws, gives back what it holds at once", () => {
+test("a job that is cancelled or throws releases its resources immediately", () => {
   const rig = new Rig();
   const freed: string[] = [];
   const holding = (name: string) =>
@@ -164,7 +167,7 @@ test("heavy writers wait for room in the log and in the database, and a light on
   assert.equal(rig.ran.length, 7);
 });
 
-test("a client that has been alone for ten seconds gets all that Raft takes", () => {
+test("a client that has been alone for ten seconds gets four times the limit on writes", () => {
   const [rig, heavy] = [new Rig(), anonymousUsage()];
   for (const ms of [0, 10_000]) {
     rig.clock.advance(ms);
@@ -189,7 +192,7 @@ test("writers that keep overtaking cannot starve one that has queued", () => {
   assert.ok(rig.ran.includes("queued"));
 });
 
-test("writes in flight follow the distance between members, but not on a narrow link", () => {
+test("the limit on writes in flight grows with the round-trip time, unless bandwidth is low", () => {
   /** Returns how many of 64 writers of 200 kB are in the log after a while. */
   const inFlight = (roundTripMs: number, appliedPerTrip: number): number => {
     const rig = new Rig();
@@ -208,7 +211,7 @@ test("writes in flight follow the distance between members, but not on a narrow 
   assert.deepEqual([inFlight(0, 64), inFlight(80, 64), inFlight(80, 2)], [12, 64, 11]);
 });
 
-test("permits whose weights have fractions give back exactly what they took", () => {
+test("permits with fractional weights release exactly what they took", () => {
   const rig = new Rig();
   const underWay: (() => void)[] = [];
   for (const bytes of [0.3, 0.6, 0.1]) rig.write("write", anonymousUsage(), bytes, underWay);

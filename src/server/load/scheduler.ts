@@ -3,67 +3,91 @@ import type { Clock } from "../../io/host/index.ts";
 import { Gate, type Step } from "./gate.ts";
 import { type Job, Task, type TaskHost } from "./task.ts";
 
-/** The time that queued steps get in one round of the event loop. */
+/** The time that queued steps may use in one round of the scheduler. */
 const roundMs = 2;
 /**
- * A light call that arrived during a round needs one iteration of the event loop for raft's turn, and
- * one to write its answer. Both are left free. An empty iteration takes a few microseconds.
+ * The iterations of the event loop that are left free between two rounds. A light request that
+ * arrived during a round needs one for the Raft turn, and one to write its response. An empty
+ * iteration takes only a few microseconds.
  */
 const freeIterations = 2;
 /** A job should end its step after this long. */
 export const stepMs = 0.5;
 /**
- * The writes that may be in the log and not yet applied. A light client's write waits behind at most
- * twice this.
+ * The limit on the bytes of writes that are proposed but not yet applied. Bursts may double it, so
+ * a light client's write waits behind at most twice this amount.
  */
 const writeBytesMax = 2 * 1024 * 1024;
 /**
- * Between distant members, that limit would cap the rate. It grows to this many times what the members
- * apply in one round trip, so a narrow link does not raise it.
+ * When members are far apart, `writeBytesMax` would cap the throughput. The limit therefore grows
+ * to this multiple of the bytes that are applied during one round trip. It is based on the measured
+ * rate, so it does not grow on a link with little bandwidth.
  */
 const distantFactor = 4;
 const distantWriteBytesMax = 16 * 1024 * 1024;
 /** The rate of writes is measured for at least this long. */
 const rateMs = 100;
 /**
- * Fairness has a price: queueing takes time, and on a slow disk the limit on writes caps their rate. So
- * while only one method and prefix of one client has called for this long, its bursts and its writes may
- * be four times as large.
+ * Fairness has a cost: queueing takes time, and on a slow disk the limit on writes caps their rate.
+ * If all requests for this long have had the same client, method and prefix, there is no other
+ * traffic to protect, so the limits on bursts and writes are multiplied by `aloneFactor`.
  */
 const aloneAfterMs = 10_000;
 const aloneFactor = 4;
 const abandonedBytesMax = 16 * 1024 * 1024;
 /** Hashes delay compaction, so only this many run at a time. */
 const hashesMax = 2;
-/** Parsing a request and writing its answer happen outside its steps, so they are estimated. */
+/**
+ * Estimates for parsing a request and writing its response, which happen outside the measured
+ * steps.
+ */
 const msPerStep = 0.003;
 const msPerSentByte = 1e-6;
 /**
- * Watch events are sent as their writes are applied, without a queue, until they have cost this much in a
- * round. It is generous, because a watcher that must catch up from history costs more than a delivery.
+ * Watch events bypass the queue and are sent as their writes are applied, until their estimated
+ * cost in one round reaches this limit. The limit is generous, because a watcher that falls behind
+ * must catch up from history, which costs more than delivering the events now.
  */
 const eventsMsMax = 24;
-/** The database says nothing when its backlog shrinks, so writes that wait for that look this often. */
+/** How often blocked writes poll the database, which does not signal when its backlog shrinks. */
 const backlogPollMs = 10;
 
 export interface SchedulerDeps {
   readonly clock: Pick<Clock, "nowMs" | "later" | "after">;
-  /** While this is true, queued writes wait, and leave the database's remaining room to light clients. */
+  /**
+   * True if the database has nearly as many uncommitted changes as it allows. Queued writes then
+   * keep waiting, which leaves the remaining room to light clients.
+   */
   readonly isNearBacklog: () => boolean;
-  /** The time on the network that a write takes. */
+  /** The time that a write spends on the network before it is committed. */
   readonly commitRoundTripMs: () => number;
-  /** Ends a call whose job has thrown. */
+  /** Fails a call whose job has thrown. */
   readonly fail: (call: ServerCall, error: unknown) => void;
 }
 
-/** Decides when the work of each call runs. */
+/**
+ * Scheduler decides when each step of a call's job runs.
+ *
+ * Under light load, a step runs immediately. Once steps have used up the burst limit, further ones
+ * wait in a fair queue, which is drained in rounds of `roundMs`. Between rounds, the event loop is
+ * free for Raft and for I/O. The scheduler also owns the gates that limit writes and hashes.
+ */
 export class Scheduler {
-  /** In bytes. A proposal holds its permit until it finishes, or may be lost. */
+  /**
+   * Limits the bytes of writes in flight. A proposal holds its permit until it finishes or may have
+   * been lost.
+   */
   readonly writes: Gate;
-  /** In bytes. Queued writes whose clients have left, and which the memory budget no longer covers. */
+  /**
+   * Limits the bytes of queued writes whose clients have left, which the memory budget no longer
+   * covers.
+   */
   readonly abandonedWrites: Gate;
   readonly hashes: Gate;
-  /** In milliseconds. The sum spans rounds until it reaches the limit, so a light load sets no callback. */
+  /**
+   * Limits the milliseconds spent on steps. No round is requested until the total reaches the
+   * limit, so a light load rarely schedules a callback.
+   */
   readonly #time: Gate;
   readonly #deps: SchedulerDeps;
   readonly #host: TaskHost;
@@ -96,7 +120,7 @@ export class Scheduler {
     };
   }
 
-  /** Steps that are queued. */
+  /** The number of steps that are queued for time, for a write permit or for a hash permit. */
   get waiting(): number {
     return this.#time.waiting + this.writes.waiting + this.hashes.waiting;
   }
@@ -112,12 +136,19 @@ export class Scheduler {
     if (task !== undefined) call.onEnd(() => task.close());
   }
 
-  /** Runs the first step at once. A job that owns a pin or a copy needs that, because its `finally` runs only once it has begun. */
+  /**
+   * Like `start`, but never queues the first step. Use it for a job that already owns a resource,
+   * such as a pin or a copy of the database: a generator that is closed before it has started does
+   * not run its `finally` blocks.
+   */
   startNow(call: ServerCall, job: Job): void {
     this.start(call, job, true);
   }
 
-  /** For a job that may outlive its call. Returns the task, which the caller closes, unless it is done. */
+  /**
+   * Like `start`, but the job is not closed when its call ends. Returns the task, which the caller
+   * must close, or undefined if the job has already finished.
+   */
   startDetached(call: ServerCall, job: Job): Task | undefined {
     const task = new Task(this.#host, call, job);
     task.isDetached = true;
@@ -133,7 +164,10 @@ export class Scheduler {
     return task.isDone ? undefined : task;
   }
 
-  /** Runs one step in a later round. `extraMs` is the time of work that it sets off. */
+  /**
+   * Queues a single step for a later round. `extraMs` is added to its cost, for work that it causes
+   * elsewhere.
+   */
   later(call: Step["call"], run: () => void, extraMs = 0): void {
     const timed = (): void => {
       const mark = this.#costSoFarMs(call) - extraMs;
@@ -172,7 +206,10 @@ export class Scheduler {
     this.#rateSince = { ms: nowMs, bytes, roundTripMs };
   }
 
-  /** Only the difference between two of these means something. */
+  /**
+   * Returns a running total of time and estimated sending cost. A step costs the difference between
+   * two readings.
+   */
   #costSoFarMs({ usage }: Step["call"]): number {
     return this.#deps.clock.nowMs() + (usage?.sentBytes ?? 0) * msPerSentByte;
   }

@@ -10,7 +10,7 @@ const host: TaskHost = {
   fail: (_call, error) => assert.ifError(error),
 };
 
-test("a job whose own step has ended its call gives back what it holds after that step", () => {
+test("a job that ends its own call finishes the current step, and then releases its resources", () => {
   const call = { ended: false };
   const steps: string[] = [];
   function* job(): Job {

@@ -2,30 +2,35 @@ import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Step } from "./gate.ts";
 
 /**
- * A call's work, in steps of about half a millisecond. A bare `yield` ends a step. A job that yields a
- * `Suspension` is in no queue until that wakes it. It is closed when its call ends, so `finally` can release
- * what it holds.
+ * A call's work, written as a generator whose steps take about half a millisecond each.
+ *
+ * A bare `yield` ends the step and queues the next one. Yielding a `Suspension` takes the job out
+ * of all queues until the suspension wakes it. The job is closed when its call ends, so it can
+ * release its resources in a `finally` block.
  */
 export type Job<Result = void> = Generator<Suspension | void, Result, void>;
 
-/** Arranges for the job to go on: by `resume` through the queue, or by `run` at once. */
+/**
+ * Arranges for a suspended job to be woken: `resume` queues its next step, and `run` runs it
+ * immediately.
+ */
 export type Suspension = (task: Step & { resume(): void }) => void;
 
 export interface TaskHost {
   /** Runs the step in a later round. */
   enqueue(step: Step): void;
-  /** Returns a mark for `endStep`. */
+  /** Starts measuring a step. Returns the mark that must be passed to `endStep`. */
   beginStep(call: Step["call"]): number;
   endStep(call: Step["call"], mark: number): void;
-  /** A job has thrown. */
+  /** Called when a job throws. */
   fail(call: ServerCall, error: unknown): void;
 }
 
-/** A job that has been started. */
+/** Task drives one job, a step at a time, until the job returns, throws or is closed. */
 export class Task implements Step {
   readonly call: ServerCall;
   isLong = false;
-  /** It goes on after its call has ended. */
+  /** True if the job continues after its call has ended. */
   isDetached = false;
   readonly #host: TaskHost;
   #job: Job | undefined;
@@ -62,7 +67,10 @@ export class Task implements Step {
     }
   }
 
-  /** Stops the job. If one of its own steps has ended the call, that step completes first. */
+  /**
+   * Stops the job and runs its `finally` blocks. A running generator cannot be closed, so if one of
+   * the job's own steps has ended the call, `run` closes the job after that step.
+   */
   close(): void {
     if (this.#isRunning) return;
     const job = this.#job;

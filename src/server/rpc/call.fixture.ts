@@ -1,4 +1,5 @@
-// Hands requests to handlers as a transport does: their bytes are overwritten when the handler returns.
+// Passes requests to handlers as a transport does: the bytes are overwritten when the handler
+// returns.
 import {
   type MethodHandler,
   type RequestSink,
@@ -41,7 +42,7 @@ export function invoke(
   return sink;
 }
 
-/** The end of a fake call, and its listeners. */
+/** The base of fake calls. It records how the call ended, and notifies the listeners. */
 export class FakeCallEnd {
   ended = false;
   status: { code: number; message: string } | undefined;
@@ -61,7 +62,7 @@ export class FakeCallEnd {
     if (!this.ended) this.end(status, "reset");
   }
 
-  /** The client leaves. The handler may still give a status. */
+  /** Simulates a client that leaves. The handler may still set a status. */
   cancel(reason: CancelReason = "reset"): void {
     this.#listeners.notify(abandonedStatus(reason), reason);
     this.ended = true;

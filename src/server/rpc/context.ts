@@ -1,4 +1,4 @@
-// What every service of a member needs, and how a call ends with an error.
+// The context that all services share, and helpers to build a response header or fail a call.
 import { errorText, InvariantError } from "../../base/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import {
@@ -30,7 +30,7 @@ export const contextOf = (
   account,
   logins: new LoginQueue({
     nowMs: () => member.clock.nowMs(),
-    // Each thread has its next password ready.
+    // Two per thread, so that each thread has its next password ready.
     limit: 2 * member.authenticator.threads,
     requestTimeoutMs: member.loop.settings.requestTimeoutMs,
   }),
@@ -42,7 +42,7 @@ export const contextOf = (
   }),
 });
 
-/** Header with the current revision, as most responses carry. */
+/** Returns a response header with the given revision, or by default the store's current revision. */
 export const headerOf = ({ member }: ServerContext, revision?: number): ResponseHeader =>
   makeResponseHeader({
     clusterId: member.clusterId,
@@ -52,12 +52,13 @@ export const headerOf = ({ member }: ServerContext, revision?: number): Response
   });
 
 /**
- * Ends the call with an error. An etcd error keeps its status; any other is logged and sent as Unknown.
- * @throws a failed assertion, because a member that contradicts itself must stop
+ * Fails the call. An etcd error keeps its status, and a malformed request gets Internal. Any other
+ * error is logged and sent as Unknown.
+ * @throws InvariantError, which is rethrown because a failed assertion must stop the member
  */
 export function fail(context: ServerContext, call: ServerCall, error: unknown): void {
   if (error instanceof EtcdError) return call.end(error);
-  // The files of a member that has stopped are closed under the reads that were still going on.
+  // Assertions are expected to fail after a stop, which closes the files under unfinished reads.
   if (error instanceof InvariantError && !context.member.loop.isStopped) throw error;
   if (error instanceof MalformedError) {
     const what = isStreaming(call.path)

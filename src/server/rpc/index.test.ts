@@ -92,7 +92,7 @@ test("a malformed request gives Internal with grpc-go's message, for unary calls
   }
 });
 
-test("a put is answered when it is applied, with the header of that moment", () => {
+test("a put responds when it is applied, with the revision and term of that moment", () => {
   const test = leadingServer();
   const one = call(testServices(test), "/etcdserverpb.KV/Put", put);
   assert.equal(one.ended, false);
@@ -105,7 +105,7 @@ test("a put is answered when it is applied, with the header of that moment", () 
   );
 });
 
-test("a physical compaction answers when the database has committed it", () => {
+test("a physical compaction responds after the database has committed it", () => {
   const test = leadingServer();
   const all = testServices(test);
   for (let count = 0; count < 2; count++) call(all, "/etcdserverpb.KV/Put", put);
@@ -124,7 +124,7 @@ test("a physical compaction answers when the database has committed it", () => {
   assert.deepEqual([steps.slice(-2), one.status], [["committed", "answered"], ok]);
 });
 
-test("a cancelled call gets no answer, and its entry is still applied", () => {
+test("a call that is ended after its proposal gets no response, but its entry is still applied", () => {
   const test = leadingServer();
   const one = call(testServices(test), "/etcdserverpb.KV/Put", put);
   one.end({ code: Code.Canceled, message: "gone" });
@@ -133,7 +133,7 @@ test("a cancelled call gets no answer, and its entry is still applied", () => {
   assert.equal(test.server.store.currentRevision, 2);
 });
 
-test("an error etcd does not know is Unknown, with its text, and logged", () => {
+test("an unexpected error is logged, and returned as Unknown with its text", () => {
   const test = leadingServer();
   const all = testServices(test);
   Object.defineProperty(test.server.writes, "put", {
@@ -177,7 +177,7 @@ test("a range end that is sent but empty means one key, as permission checks ass
   assert.equal(decodeRangeResponse(answerTo("Range", encodeRangeRequest(everything))).count, 1);
 });
 
-test("a put beyond the quota raises the alarm, and the next one meets it", () => {
+test("a put that would exceed the quota is rejected and raises NOSPACE", () => {
   const test = leadingServer({ quotaBackendBytes: 1 });
   const one = call(testServices(test), "/etcdserverpb.KV/Put", put);
   test.clock.settle();
@@ -204,7 +204,7 @@ test("a put in a nested transaction counts against the quota", () => {
   assert.equal(test.server.store.currentRevision, 1);
 });
 
-test("a put that meets the quota only when applied is answered once the alarm is raised", () => {
+test("a put that is over the quota only when applied is stored, and fails after NOSPACE is raised", () => {
   const test = leadingServer({ quotaBackendBytes: 1 });
   const seen: unknown[] = [];
   test.server.loop.propose("upkeep", "put", put, (outcome) =>
@@ -222,7 +222,7 @@ const healthOf = (service: string): Uint8Array =>
 const statusOf = (bytes: Uint8Array | undefined): number =>
   decodeHealthCheckResponse(bytes!).status;
 
-test("the whole server is healthy by the empty name; any other service is unknown", () => {
+test("the empty service name reports the server's health, and any other name is unknown", () => {
   const all = testServices(leadingServer());
   const one = call(all, "/grpc.health.v1.Health/Check", healthOf(""));
   assert.equal(statusOf(one.messages[0]), ServingStatus.SERVING);
@@ -276,7 +276,7 @@ test("Status reports the leader, the log's indexes, the database size and errors
   assert.equal(status.downgradeInfo?.enabled, false);
 });
 
-test("Status without a leader says so", () => {
+test("Status reports an error when there is no leader", () => {
   const test = testServer({}, { peerIds: [testMemberId, 2n, 3n] });
   const { messages } = call(testServices(test), "/etcdserverpb.Maintenance/Status");
   const { leader, errors } = decodeStatusResponse(messages[0]!);
@@ -284,7 +284,7 @@ test("Status without a leader says so", () => {
   assert.deepEqual(errors, ["etcdserver: no leader"]);
 });
 
-test("without a leader only serializable reads are answered, also in a transaction", () => {
+test("without a leader, only serializable reads are served, including those in transactions", () => {
   const test = testServer({}, { peerIds: [testMemberId, 2n, 3n] });
   const all = testServices(test);
   for (const serializable of [true, false]) {
@@ -299,7 +299,7 @@ test("without a leader only serializable reads are answered, also in a transacti
   }
 });
 
-test("the hash of an empty store is that of its bucket's name, at revision one", () => {
+test("an empty store hashes to the checksum of its bucket's name, at revision 1", () => {
   const test = leadingServer();
   const one = call(testServices(test), "/etcdserverpb.Maintenance/HashKV");
   test.clock.settle();
@@ -318,7 +318,7 @@ test("MemberList names every member and carries no revision", () => {
   );
 });
 
-test("a linearizable read on a member that is stopped ends with its error", () => {
+test("a waiting linearizable read fails when the member stops", () => {
   const test = leadingServer();
   const all = testServices(test);
   const one = call(all, "/etcdserverpb.KV/Range", Uint8Array.of(0x0a, 1, 0x61));
@@ -329,7 +329,7 @@ test("a linearizable read on a member that is stopped ends with its error", () =
   });
 });
 
-test("a large answer is sent in parts, as the client takes them", () => {
+test("a large response is sent in parts, as the client reads them", () => {
   const test = leadingServer();
   const tx = test.server.store.write();
   const value = new Uint8Array(6000);
@@ -386,7 +386,7 @@ test("keepalive streams that require a leader end when there is none; others sta
   );
 });
 
-test("a failed assertion in a handler is not answered, but thrown on to stop the member", () => {
+test("a failed assertion in a handler is rethrown, so that it stops the member", () => {
   const test = leadingServer();
   test.server.store.ranges.write = () => {
     throw new InvariantError("the store contradicts itself");

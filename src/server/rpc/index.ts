@@ -1,5 +1,5 @@
-// server/rpc: etcd's gRPC services on a running member. A service checks the shape of a request, asks
-// the member, and encodes the answer. It keeps no state of the cluster.
+// server/rpc: etcd's gRPC services for a running member. Each handler validates its request, passes
+// it to the member, and encodes the response. The services hold no replicated state.
 import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { LoginQueue, Scheduler } from "../load/index.ts";
@@ -38,9 +38,8 @@ export interface Services {
   readonly scheduler: Scheduler;
   readonly logins: LoginQueue;
   /**
-   * Ends the streams whose callers require a leader: watches, keepalives and observers of elections. To
-   * be called when three polls in a row, an election timeout apart, saw none (monitorLeader in
-   * v3rpc/interceptor.go).
+   * Cancels the watches, keepalives and election observers whose clients require a leader.
+   * `monitorLeader` calls this when the member has been without one for a while.
    */
   endStreamsRequiringLeader(): void;
 }
@@ -55,7 +54,7 @@ export interface ServiceOptions extends KvOptions {
   readonly watchFailpoints?: WatchFailpoints | undefined;
   /** The times of revisions, where the member records them. */
   readonly timeline?: RevisionTimeline;
-  /** Wraps each method, also where locks and elections call it. */
+  /** Wraps each method's handler. This includes the inner calls that locks and elections make. */
   readonly wrap?: (path: string, handler: MethodHandler) => MethodHandler;
 }
 

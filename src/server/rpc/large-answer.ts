@@ -1,5 +1,6 @@
-// Sends messages that are too large to build or hold at once. They go out in parts as the client's window
-// opens. What has not gone out is a cache, so a client that reads slowly or not at all holds nearly nothing.
+// Sends responses that are too large to build or hold in one piece. They are sent in parts as the
+// client's flow-control window opens. The unsent parts are only cached, and can be read again from
+// the store, so a client that reads slowly or not at all holds almost no memory.
 import { emptyBytes } from "../../base/index.ts";
 import { encodeHead, encodeResponse, isPieced } from "../../core/apply/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
@@ -14,26 +15,35 @@ import type { MethodCall } from "./service.ts";
 
 export interface LargeAnswer {
   readonly body: PiecedWriter;
-  /** What goes before the body, once that is complete. */
+  /** Returns the bytes that precede the body. It is called once the body is complete. */
   head(): Uint8Array;
   /** The steps that complete the body. */
   readonly rest?: Job | undefined;
-  /** What `rest` and the body read. It must be readable when the job begins. */
+  /**
+   * The ranges that `rest` and the body read, which are pinned against compaction. They must not
+   * have been compacted when the job begins.
+   */
   readonly ranges?: readonly PinnedRange[] | undefined;
-  /** Memory that it holds beside the body. */
+  /** The memory that the response holds in addition to its body. */
   readonly extraBytes?: number;
 }
 
-/** Answers up to this size are sent in one piece. */
+/** Responses up to this size are sent in one piece. */
 export const wholeBytesMax = 256 * 1024;
-/** This much is sent even if the client's window is closed. The transport says when it has left. */
+/**
+ * The smallest part. It is sent even if the client's window is closed, so that the transport has
+ * something to drain and will call `onDrain`.
+ */
 export const partBytesMin = 1024;
 
-/** The longest answer that may be made and sent at once. */
+/** Returns the size of the largest response that may be built and sent in one piece now. */
 export const wholeBytes = ({ account }: RpcContext, call: ServerCall): number =>
   account.isScarce ? Math.min(wholeBytesMax, Math.max(partBytesMin, call.room)) : wholeBytesMax;
 
-/** Completes and sends the answer of a unary call, which `begin` makes of the member's store. */
+/**
+ * Completes and sends the response to a unary call. `begin` starts building it from the member's
+ * store.
+ */
 export function* replyLarge(
   context: RpcContext,
   call: ServerCall,
@@ -46,8 +56,9 @@ export function* replyLarge(
 }
 
 /**
- * Completes and sends one message, within a long read of `store`. A short one goes to `sendWhole`. Returns
- * false if `onDrain` will follow.
+ * Completes and sends one message. It must run within a long read of `store`. A short message is
+ * passed to `sendWhole`. Returns false if the caller should wait for `onDrain` before it sends
+ * more.
  */
 export function* sendLarge(
   context: RpcContext,
@@ -113,14 +124,14 @@ function* sendParts(call: ServerCall, held: HeldAnswer, head: Uint8Array): Job<b
   return takesMore;
 }
 
-/** The memory and the history that an answer holds until it is sent. Its call is charged for both. */
+/** Holds a response's memory and pins its history until it is sent. The call is charged for both. */
 class HeldAnswer {
   readonly store: Store;
   readonly body: PiecedWriter;
   readonly #holder: ServerCall["holder"];
   readonly #extraBytes: number;
   readonly #attempts = new ReadAttempts();
-  /** Records that a compaction has moved into memory for this answer. */
+  /** The records that a compaction has moved into memory because this response still needs them. */
   readonly #kept: object[] = [];
   readonly #unpin: () => void;
 
@@ -130,7 +141,8 @@ class HeldAnswer {
     this.#holder = holder;
     this.#extraBytes = answer.extraBytes ?? 0;
     if (holder !== undefined) holder.dropCache = () => answer.body.cache.drop();
-    // When compaction has to wait, the account is full, and stalled readers give way.
+    // Compaction waits once the kept records reach this limit. Setting it to the budget means that
+    // the account is full by then, so stalled readers are reset and compaction can continue.
     this.store.pins.keptBytesMax = context.account.budgetBytes;
     this.#unpin = this.store.pin(answer.ranges ?? [], (record, bytes) => {
       this.#kept.push(record);
@@ -143,7 +155,10 @@ class HeldAnswer {
     this.#holder?.setCached(this.body.cache.bytes);
   }
 
-  /** Has a piece in memory. Returns false if one of its records is cold. */
+  /**
+   * Brings the piece at index `at` into memory. Returns false if one of its records must be loaded
+   * from disk first.
+   */
   read(at: number): boolean {
     const { body } = this;
     const read = (): unknown => body.piece(at);
@@ -176,7 +191,7 @@ export function replyBytes<Path extends MethodPath>(
   );
 }
 
-/** Answers a call with the result of applying its entry. */
+/** Responds to a call with the result of applying its entry. */
 function replyOutcome(context: RpcContext, call: ServerCall, outcome: Settled): void {
   if (call.ended) return;
   if (outcome instanceof EtcdError) return call.end(outcome);

@@ -4,7 +4,7 @@ import type { MethodHandler, ServerCall } from "../../io/grpc/index.ts";
 import { leadingServer } from "../member/member.fixture.ts";
 import { OpenCalls } from "./open-calls.ts";
 
-test("each step of a drain ends further streams, although the last step's have not ended yet", () => {
+test("each drain step picks new streams, even if those of the previous step are still open", () => {
   const { clock } = leadingServer();
   const openCalls = new OpenCalls(clock);
   const handler = openCalls.track({ kind: "stream", open: () => ({}) } as unknown as MethodHandler);

@@ -1,21 +1,25 @@
-// The calls that do not end by themselves, so that a member that stops can end them. Locks and elections
-// wait in watches of their own. They leave their queues when those end.
+// Tracks the calls that never finish by themselves, so that a stopping member can cancel them. Lock
+// and election calls wait in inner watch streams, and leave their queues when those are cancelled.
 import { errors } from "../../core/errors/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { KeepAliveStream } from "./lease/keep-alive.ts";
 
-/** These streams have an end, so a stop gives them as long as it gives a call with one answer. */
+/** These streams finish by themselves, so a shutdown gives them as much time as a unary call. */
 const finitePaths = ["/etcdserverpb.Maintenance/Snapshot", "/etcdserverpb.KV/RangeStream"];
-/** A stream that has just opened gets this long to bring its request, such as a single renewal. */
+/**
+ * The delay before a stream is cancelled, so that a new one can still deliver a request, such as a
+ * single renewal.
+ */
 const lingerMs = 50;
 const sweepSizeMin = 64;
 
 export class OpenCalls {
   readonly #clock: Clock;
   /**
-   * Streams that have ended stay here until the list has doubled in length. A Map's outgrown tables would
-   * keep them all until a full collection.
+   * The tracked streams. Finished ones are swept out when the list has doubled in length. This is
+   * not a Map, because the tables that a Map has outgrown would keep them alive until a full
+   * garbage collection.
    */
   #streams: [ServerCall, RequestSink][] = [];
   #sweepAtSize = sweepSizeMin;
@@ -41,7 +45,10 @@ export class OpenCalls {
     return { ...handler, open };
   }
 
-  /** A call of a lock or an election has begun. It may still delete its key after its client has left. */
+  /**
+   * Counts a lock or election call. It must be tracked, because it may still delete its key after
+   * its client has left.
+   */
   scriptBegan(): void {
     this.#scripts++;
   }
@@ -50,7 +57,7 @@ export class OpenCalls {
     if (--this.#scripts === 0) this.#onIdle?.();
   }
 
-  /** Calls `done` when no call of a lock or an election is running. */
+  /** Calls `done` once no lock or election call is running. */
   afterScripts(done: () => void): void {
     if (this.#scripts === 0) done();
     else this.#onIdle = done;
@@ -62,7 +69,10 @@ export class OpenCalls {
     return this.#streams.length;
   }
 
-  /** Ends so many more of the endless streams with Unavailable, the oldest first. */
+  /**
+   * Cancels the next `count` streams with Unavailable, oldest first. Finite streams are left to
+   * finish.
+   */
   drainSome(count: number): void {
     const some = this.#streams
       .filter(([call]) => !call.ended && !this.#ending.has(call))
@@ -71,7 +81,7 @@ export class OpenCalls {
     this.#endSoon(some);
   }
 
-  /** Ends the endless streams with Unavailable, including those that open from now on. */
+  /** Cancels all streams except the finite ones with Unavailable, including those that open later. */
   drain(): void {
     this.#isDraining = true;
     this.#endSoon([...this.#streams]);

@@ -8,7 +8,7 @@ import { type Handlers, implement } from "./service.ts";
 
 type Lock = Handlers<"v3lockpb.Lock">;
 
-/** The errors of these tests need nothing of a member. */
+/** The errors in these tests are handled without a member. */
 const context = {} as ServerContext;
 const lock: Lock = {
   Lock: (call, { name }) => call.reply(proto.encodeLockResponse({ header: undefined, key: name })),
@@ -30,7 +30,7 @@ function answerOf(
   return answer!;
 }
 
-test("a handler gets its decoded request, and its exception or bad bytes become the status", () => {
+test("a handler gets the decoded request, and an exception or a malformed request sets the status", () => {
   const name = Uint8Array.of(1, 2);
   const request = proto.encodeLockRequest({ name, lease: 0n });
   const expected = proto.encodeLockResponse({ header: undefined, key: name });
@@ -53,7 +53,7 @@ test("only a handler that keeps its request gets a copy", () => {
   );
 });
 
-/** The type check runs these; each fails it if the mistake compiles. */
+/** Never called. The type check fails if any of these mistakes compiles. */
 export function mistakes(cluster: Handlers<"etcdserverpb.Cluster">): unknown[] {
   const unlocked = proto.encodeUnlockResponse({ header: undefined });
   return [

@@ -1,5 +1,6 @@
-// Makes gRPC methods from the handlers of a service. The descriptors give each method its path, its kind and
-// its decoder, and the compiler refuses a handler with a wrong name or a wrong message.
+// Builds gRPC methods from a service's handlers. The generated descriptors supply each method's
+// path, kind and decoder, and their types make the compiler reject a handler with the wrong name or
+// message.
 import { ownBytes } from "../../base/index.ts";
 import {
   messageDescriptors,
@@ -17,13 +18,16 @@ import {
 import type { MethodHandler, RequestSink, ServerCall } from "../../io/grpc/index.ts";
 import { fail, type ServerContext } from "./context.ts";
 
-/** A call that takes only the response of its method. */
+/** A call whose `reply` and `send` accept only its method's response type. */
 export interface MethodCall<Path extends MethodPath> extends ServerCall {
   reply(message: ResponseBytes<Path>): void;
   send(message: ResponseBytes<Path>): boolean;
 }
 
-/** Handles a call with one request, which is borrowed until it returns. An exception becomes the status. */
+/**
+ * Handles a call that has one request. The request's bytes are valid only until the handler
+ * returns. An exception becomes the call's status.
+ */
 type Handle<Path extends MethodPath> = (
   call: MethodCall<Path>,
   request: RequestOf<Path>,

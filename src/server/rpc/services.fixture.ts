@@ -1,4 +1,5 @@
-// A member's services for unit tests. After each test, whatever its calls held must have been given back.
+// A member's services for unit tests. After each test, it checks that the calls have released all
+// their resources.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { afterEach } from "node:test";

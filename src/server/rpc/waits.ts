@@ -1,17 +1,21 @@
-// What a call's job can wait for beside the scheduler: the disk, memory, its client, or a gate.
+// The things that a job can wait for, other than CPU time: the disk, memory, its client, or a
+// callback.
 import { type Operation, visitRecordsRead } from "../../core/apply/index.ts";
 import { ReadAttempts, type Store, whenLoaded } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Job, Suspension } from "../load/index.ts";
 import type { RpcContext } from "./context.ts";
 
-/** Ends a step. If that met a cold record, the next one waits until the record is loaded. */
+/** Ends the step. If the step needed a cold record, the job resumes once that record is loaded. */
 export const loaded =
   (store: Store): Suspension =>
   (task) =>
     whenLoaded(store, () => task.resume());
 
-/** Waits until the transport has taken what was sent. A send must have returned false. */
+/**
+ * Suspends the job until the transport has flushed its buffer. Use it only after a send has
+ * returned false.
+ */
 export const drained =
   (call: ServerCall): Suspension =>
   (task) => {
@@ -21,27 +25,33 @@ export const drained =
     };
   };
 
-/** Whether this many bytes may be made for the call now. What its client takes at once always may. */
+/**
+ * Returns true if the call may allocate this many bytes now. A response that fits into the client's
+ * flow-control window is always allowed, because it is sent at once.
+ */
 export const fits = (
   { account }: Pick<RpcContext, "account">,
   call: ServerCall,
   bytes: number,
 ): boolean => !account.isScarce || bytes <= call.room || call.holder?.fits(bytes) !== false;
 
-/** Waits until bytes fit that did not. The job goes on at once, so that it is charged before the next. */
+/**
+ * Suspends the job until the memory budget has room for `bytes`. The job then resumes
+ * synchronously, so that it reserves the bytes before the next waiting job is considered.
+ */
 export const memory =
   (call: ServerCall, bytes: number): Suspension =>
   (task) =>
     call.holder!.wait(bytes, () => task.run());
 
-/** Charges bytes that the job is about to make, once they fit. */
+/** Waits until `bytes` fit into the budget, and charges them to the call. Call it before allocating. */
 export function* charge(context: RpcContext, call: ServerCall, bytes: number): Job {
   if (bytes === 0) return;
   while (!fits(context, call, bytes)) yield memory(call, bytes);
   call.holder?.setHandlerBytes(bytes);
 }
 
-/** Waits for work that calls back. */
+/** Starts a callback-style operation, and suspends the job until it delivers its result. */
 export function* awaited<Result>(begin: (done: (result: Result) => void) => void): Job<Result> {
   let result: Result | undefined;
   yield (task) =>
@@ -53,8 +63,9 @@ export function* awaited<Result>(begin: (done: (result: Result) => void) => void
 }
 
 /**
- * Runs `read`, which must change nothing, and runs it again until none of its records is cold. The member
- * serves others meanwhile. `operation` is asked anew each time, because a request that waits is copied.
+ * Runs `read` without blocking on the disk. If it needs a cold record, the job is suspended while
+ * the record is loaded, and `read` runs again, so it must have no side effects. `operation` is a
+ * function because a request that has to wait is replaced by a copy.
  */
 export function* withRecords<Result>(
   { member }: RpcContext,

@@ -109,7 +109,7 @@ function begin(path: string, request: Uint8Array, who: Who, commonName?: string)
   return call;
 }
 
-/** How the call ended; "ok" also for a stream that was answered. */
+/** Makes a call and returns its status message, or "ok" for an open stream that has sent a response. */
 function ask(path: string, request: Uint8Array, who: Who, commonName?: string): string {
   const call = begin(path, request, who, commonName);
   test_.clock.settle();
@@ -189,7 +189,7 @@ test("a token is accepted in token or authorization, with or without Bearer", ()
   assert.equal(ask(kv("Range"), range("r"), nobody), empty);
 });
 
-test("a wrong password, a user that is not there and one without a password cost the same work", () => {
+test("a wrong password, an unknown user and a user without a password each cost one comparison", () => {
   const options = makeUserAddOptions({ noPassword: true });
   const bare = makeAuthUserAddRequest({ name: "bare", options, password: "planted" });
   auth("UserAdd", encodeAuthUserAddRequest(bare), root());
@@ -217,7 +217,7 @@ test("a login fails if the password changes during the comparison", () => {
   assert.match(call.status!.message, /authentication failed/);
 });
 
-test("a login goes first only with a valid token of the same user", (context) => {
+test("a login has priority only if it carries a valid token of the same user", (context) => {
   const asked = context.mock.method(LoginQueue.prototype, "acquire").mock;
   const request = encodeAuthenticateRequest({ name: "alice", password: "alice" });
   for (const who of [nobody, root(), { token: "forged.1" }, alice()])
@@ -226,7 +226,7 @@ test("a login goes first only with a valid token of the same user", (context) =>
   assert.deepEqual(firsts, [false, false, false, true]);
 });
 
-test("no password is in any log entry or line", () => {
+test("passwords appear neither in Raft entries nor in log lines", () => {
   const { wal, lines } = test_;
   const written: string[] = [];
   const save = wal.save.bind(wal);
@@ -247,7 +247,7 @@ test("no password is in any log entry or line", () => {
   assert.doesNotMatch(JSON.stringify(lines), /planted|detnalp/);
 });
 
-test("a token of an entry far ahead is refused at once, of a near one after a second", () => {
+test("an unknown token is rejected at once if its index is far ahead, and otherwise after a wait", () => {
   const { appliedIndex } = test_.server.loop;
   for (const index of ["18446744073709551615", String(appliedIndex + 5001)]) {
     const call = begin(kv("Put"), put({ key: bytes("w") }), { token: `abcdefghijklmnop.${index}` });
@@ -276,7 +276,7 @@ test("unary and streaming calls wait for the entry that their token names", () =
   assert.equal(stream.isPaused, false);
 });
 
-test("a verified certificate's name is a user's, unless a token or the gateway says otherwise", () => {
+test("a verified certificate's common name is the user, unless there is a token or a gateway", () => {
   const read = (who: Who, name: string | undefined): string =>
     ask(kv("Range"), range("r"), who, name);
   assert.equal(read(nobody, "alice"), "ok");
@@ -427,7 +427,7 @@ test("CVE-2026-73499: an open-ended watch needs permission for the whole range",
 
 // Changes while a request is in flight ------------------------------------------------------------
 
-test("a write proposed before users changed is refused when it is applied after", () => {
+test("a write is rejected if the auth revision changes between its proposal and its application", () => {
   const { server, clock } = test_;
   const outcomes: string[] = [];
   const info = { username: "alice", revision: server.auth.revision - 1 };
@@ -439,7 +439,7 @@ test("a write proposed before users changed is refused when it is applied after"
   assert.deepEqual(outcomes, ["etcdserver: revision of auth store is old"]);
 });
 
-test("a stream of keys ends when users change while it is read", () => {
+test("a RangeStream fails if the auth revision changes while it is being read", () => {
   for (let key = 10; key < 40; key++) {
     assert.equal(ask(kv("Put"), put({ key: bytes(`r${key}`) }), root()), "ok");
   }
@@ -456,7 +456,7 @@ test("a stream of keys ends when users change while it is read", () => {
   assert.match(call.status!.message, /revision of auth store is old/);
 });
 
-test("a long read that has waited for memory is refused if its permission went meanwhile", () => {
+test("a long read is rejected if its permission was removed while it waited for memory", () => {
   const value = new Uint8Array(3000);
   for (let key = 100; key < 200; key++) {
     assert.equal(ask(kv("Put"), put({ key: bytes(`r${key}`), value }), root()), "ok");

@@ -1,4 +1,4 @@
-// etcdserverpb.Auth: logging in, users and roles. All of it goes through the log, reads too.
+// etcdserverpb.Auth: logins, users and roles. Every request goes through the Raft log, even a read.
 import { encodeUtf8 } from "../../../base/index.ts";
 import { Code, EtcdError } from "../../../core/errors/index.ts";
 import type {
@@ -15,12 +15,15 @@ import type { Handlers } from "../service.ts";
 import { identify, tokenOf, userNameOf } from "./identity.ts";
 import { replying } from "../large-answer.ts";
 
-/** A name is a key of bbolt. An entry with a longer one would crash every member that applies it, also Go's. */
+/**
+ * Names are stored as bbolt keys, which have this limit. An entry with a longer name would crash
+ * every member that applies it, including members that run Go's etcd.
+ */
 const nameBytesMax = 32_768;
 
 export function authHandlers(context: RpcContext): Handlers<"etcdserverpb.Auth"> {
   const { loop, authenticator } = context.member;
-  /** Handles a method whose request bytes become the log entry. The entry is named after the request. */
+  /** Creates a handler that proposes the request's bytes unchanged, as an entry of the given kind. */
   const proposing =
     <Kind extends InternalRaftRequestRequestCase>(kind: Kind) =>
     (
@@ -72,12 +75,13 @@ function checkName(name: string): void {
 
 function* loggingIn(context: RpcContext, call: ServerCall, request: AuthenticateRequest): Job {
   const { loop, authenticator } = context.member;
-  // The read comes before the queue, so that without a quorum all logins fail together.
+  // Wait for the read index before queueing, so that without a quorum, all logins fail together
+  // rather than one after another.
   const error = yield* awaited<Error | undefined>((done) => loop.readIndex(done));
   if (error !== undefined) throw error;
   const isLoggedIn = tokenOf(call) !== undefined && userNameOf(context, call) === request.name;
   const permit = yield* context.logins.acquire(call, { isLoggedIn });
-  // bcrypt goes on even if the client leaves.
+  // The permit is held until the check finishes, because bcrypt keeps running if the client leaves.
   authenticator.logIn(call, request, settling(context, call), () => permit.release());
 }
 

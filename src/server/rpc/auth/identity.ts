@@ -11,7 +11,7 @@ import type { ServerContext } from "../context.ts";
 export const ownPeer: Peer = { address: "in-process", commonName: undefined };
 
 const bearer = "Bearer ";
-/** Metadata of a call that the JSON gateway makes for somebody else. */
+/** The metadata key that marks a call that the JSON gateway makes on behalf of its client. */
 const gatewayMark = "grpcgateway-accept";
 
 /** Returns the call's token. Clients send it as `token`, the gateway as `authorization`. */
@@ -37,7 +37,7 @@ export function identify(context: ServerContext, call: ServerCall): AuthInfo | u
   throw errors.invalidAuthToken();
 }
 
-/** The name that `identify` finds, without refusing or logging a bad token. */
+/** Returns the user name that `identify` would find, but does not reject or log an invalid token. */
 export function userNameOf(context: ServerContext, call: ServerCall): string | undefined {
   const { auth } = context.member;
   if (!auth.isEnabled) return undefined;
@@ -78,7 +78,7 @@ export function requireAdmin(context: ServerContext, call: ServerCall): AuthInfo
   return info;
 }
 
-/** Any user will do. @throws userEmpty, invalidAuthToken */
+/** Requires an authenticated user, with any roles. @throws userEmpty, invalidAuthToken */
 export function requireUser(context: ServerContext, call: ServerCall): AuthInfo | undefined {
   if (!context.member.auth.isEnabled) return undefined;
   const info = identify(context, call);
@@ -100,7 +100,7 @@ export function requireRange(
   requireCurrent(auth, info);
 }
 
-/** May the caller do what this transaction reads? @throws as requireRange */
+/** Requires permission for everything that a read-only transaction reads. @throws as requireRange */
 export function requireReadTxn(
   context: ServerContext,
   call: ServerCall,
@@ -121,7 +121,10 @@ function requireCurrent(auth: AuthStore, info: AuthInfo | undefined): void {
   if (info !== undefined && info.revision !== auth.revision) throw errors.authOldRevision();
 }
 
-/** The cancel reason if the caller may not watch, or undefined (v3rpc/watch.go). */
+/**
+ * Returns the cancel reason if the caller may not watch the range, or else undefined
+ * (v3rpc/watch.go).
+ */
 export function watchRefusal(
   context: ServerContext,
   call: ServerCall,

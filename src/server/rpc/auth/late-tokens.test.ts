@@ -5,7 +5,7 @@ import { invoke } from "../call.fixture.ts";
 import type { RpcContext } from "../context.ts";
 import { LateTokens } from "./late-tokens.ts";
 
-/** How long a call waits for the entry after 10,000, which a slow disk applies after `appliedAtMs`. */
+/** Returns how long a call waits for entry 10,001, which is applied at `appliedAtMs`. */
 function waitedMs(committedIndex: number, appliedAtMs: number): number | undefined {
   const clock = new ManualClock();
   const loop = { appliedIndex: 1, committedIndex, settings: { requestTimeoutMs: 7000 } };
@@ -23,6 +23,6 @@ test("a token whose entry is committed waits for a slow member, up to the reques
   assert.deepEqual([waitedMs(10_001, 3000), waitedMs(10_001, 9000)], [3000, 7000]);
 });
 
-test("a token of an unknown entry waits a second, and not at all if it is far ahead", () => {
+test("a token of an unknown entry waits for a second, or not at all if its index is far ahead", () => {
   assert.deepEqual([waitedMs(10_000, 3000), waitedMs(4999, 3000)], [1000, 0]);
 });

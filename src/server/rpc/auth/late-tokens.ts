@@ -1,7 +1,10 @@
-// A simple token names the log entry before the one that created it. A lagging member makes the call
-// wait for that entry. etcd waits without limit, so unauthenticated clients can pin calls
-// (auth/simple_token.go, isValidSimpleToken). We limit the distance, the time and the number of
-// waiters.
+// A client may log in at one member and use its token at another that has not applied the login
+// yet. A simple token contains the index of the log entry before the one that created it, so the
+// lagging member can hold the call until it has caught up.
+//
+// etcd waits without a limit, so unauthenticated clients can keep calls open with invented tokens
+// (auth/simple_token.go, isValidSimpleToken). We limit how far ahead the index may be, how long a
+// call waits, and how many calls wait.
 import { ownBytes } from "../../../base/index.ts";
 import { tokenIndex } from "../../../core/auth/index.ts";
 import type { MethodHandler, RequestSink, ServerCall } from "../../../io/grpc/index.ts";
@@ -10,7 +13,10 @@ import { tokenOf } from "./identity.ts";
 
 /** How far a token's index may be ahead of the commit index that this member knows. */
 const entriesAheadMax = 5000;
-/** The wait for an entry that is not known to exist. A committed one gets the request timeout. */
+/**
+ * How long to wait for an entry that is not known to be committed. For a committed entry, the
+ * request timeout applies.
+ */
 const waitMsMax = 1000;
 const retryMs = 5;
 const waitingCallsMax = 1000;
@@ -46,7 +52,7 @@ export class LateTokens {
 
   #openLater(handler: MethodHandler & { kind: "stream" }, call: ServerCall): RequestSink {
     let sink: RequestSink | undefined;
-    // An in-process call brings its request along, and cannot be paused.
+    // An in-process call cannot be paused and delivers its request at once, so keep that request.
     let first: Uint8Array | undefined;
     call.pause();
     this.#wait(call, () => {

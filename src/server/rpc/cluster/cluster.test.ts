@@ -132,7 +132,7 @@ test("peer URLs can be updated, and invalid ones that would crash etcd are refus
   assert.deepEqual([member?.peerURLs, member?.name], [["http://new:2380"], "default"]);
 });
 
-test("a learner that has nothing of the log is not promoted", () => {
+test("a learner that has not received the log is not promoted", () => {
   const server = alone();
   const added = decodeMemberAddResponse(
     call(server, "Cluster/MemberAdd", adding(["http://a:1"], true)).reply,
@@ -160,7 +160,7 @@ test("the only member cannot be removed; a learner can", () => {
   );
 });
 
-test("leadership goes to a voter only, and from the leader only", () => {
+test("only the leader can transfer the leadership, and only to a voter", () => {
   const move = (server: TestServer, targetID: bigint): unknown =>
     call(
       server,
@@ -174,7 +174,7 @@ test("leadership goes to a voter only, and from the leader only", () => {
   assert.deepEqual(move(follower, 2n), statusOf(errors.notLeader()));
 });
 
-test("a downgrade is prepared for one minor version below, once, and cancelled", () => {
+test("a downgrade must target the previous minor version, is enabled once, and can be cancelled", () => {
   const server = alone();
   assert.equal(server.server.cluster.version, "3.7.0");
   const downgrade = (action: number, version = ""): Heard => {

@@ -43,7 +43,7 @@ const listingOf = (context: RpcContext, members: readonly Member[]): MemberListi
   members: members.map(messageOf),
 });
 
-/** Answers a call with the member list after a change, or with the error. */
+/** Returns a callback that responds with the member list after a change, or with the error. */
 const changing =
   <Path extends MethodPath>(
     context: RpcContext,
@@ -90,7 +90,7 @@ const list =
 const add =
   (context: RpcContext): Cluster["MemberAdd"] =>
   (call, { peerURLs, isLearner }) => {
-    // The URLs are checked before the caller, as in ClusterServer.MemberAdd.
+    // As in etcd's ClusterServer.MemberAdd, the URLs are validated before the caller's permissions.
     const urls = peerUrls(peerURLs);
     if (urls === undefined) throw errors.memberBadURLs();
     requireAdmin(context, call);

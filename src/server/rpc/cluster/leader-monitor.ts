@@ -1,8 +1,12 @@
-// Ends the streams that require a leader after a while without one (monitorLeader in
-// api/v3rpc/interceptor.go). It waits because reopening a stream costs more than refusing a new one.
+// Cancels the streams that require a leader once the member has had none for a while (monitorLeader
+// in api/v3rpc/interceptor.go). New streams are rejected at once, but open ones get this grace
+// period, because they are expensive to reopen.
 import type { EtcdMember } from "../../member/index.ts";
 
-/** Consecutive checks without a leader, one election timeout apart. */
+/**
+ * Streams are cancelled after this many consecutive checks without a leader, one election timeout
+ * apart.
+ */
 const checksMax = 3;
 
 export function monitorLeader(

@@ -4,7 +4,7 @@ import type { ServerCall } from "../../../io/grpc/index.ts";
 export const requiresLeader = (call: ServerCall): boolean =>
   call.metadata.get("hasleader") === "true";
 
-/** The open streams whose callers asked to be cut off when there is no leader. */
+/** The open streams whose clients asked for them to be cancelled when there is no leader. */
 export class LeaderStreams {
   readonly #calls = new Set<ServerCall>();
 
@@ -16,7 +16,7 @@ export class LeaderStreams {
     this.#calls.delete(call);
   }
 
-  /** Ends them all with "no leader". Each handler cleans up as if its client had left. */
+  /** Fails all the streams with "no leader". Each handler cleans up as if its client had left. */
   endAll(): void {
     const calls = [...this.#calls];
     this.#calls.clear();

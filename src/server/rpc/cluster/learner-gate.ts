@@ -11,7 +11,7 @@ const always: ReadonlySet<string> = new Set<MethodPath>([
 ]);
 const rangePath: MethodPath = "/etcdserverpb.KV/Range";
 
-/** Whether this member is a learner, looked up again when the configuration has changed. */
+/** Wraps methods so that a learner rejects them. The role is cached until the configuration changes. */
 export class LearnerGate {
   readonly #context: RpcContext;
   #known: unknown;

@@ -9,7 +9,7 @@ import { InnerCalls, type Methods } from "./inner-calls.ts";
 import { runScript, type Script } from "./script.ts";
 import type { Caller } from "./steps.ts";
 
-/** The member and its other services. */
+/** The context of the Lock and Election services, which also call the member's other services. */
 export interface ConcurrencyContext extends RpcContext {
   readonly methods: Methods;
   readonly leaderStreams: LeaderStreams;
@@ -24,8 +24,10 @@ export const callerOf = ({ methods, member }: ConcurrencyContext, call: ServerCa
 });
 
 /**
- * etcd's in-process client loses the gRPC code of an etcd error, so callers see Unknown with the text.
- * Other errors keep their code, and so does a stop, after which a client should try another member.
+ * Converts an error to the form in which etcd's Lock and Election services return it. etcd's
+ * in-process client loses the gRPC code of an etcd error, so clients see Unknown with the original
+ * text. Other errors keep their code. So does "server stopped", because it tells the client to try
+ * another member.
  */
 export const outward = (error: unknown): unknown =>
   error instanceof EtcdError &&
@@ -34,7 +36,7 @@ export const outward = (error: unknown): unknown =>
     ? new EtcdError(Code.Unknown, error.message)
     : error;
 
-/** Makes a unary method from a script that returns the response. */
+/** Creates a unary handler from a script that returns the response. */
 export const scripted = <Path extends MethodPath>(
   context: ConcurrencyContext,
   script: (

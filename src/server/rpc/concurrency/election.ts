@@ -1,5 +1,6 @@
-// v3electionpb.Election (etcdserver/api/v3election over client/v3/concurrency): candidates queue under
-// `name/`, the oldest key leads, and its value is what the leader proclaims.
+// v3electionpb.Election (etcd's etcdserver/api/v3election, built on client/v3/concurrency). Each
+// candidate creates a key under `name/`. The candidate with the oldest key is the leader, and that
+// key's value is what it has proclaimed.
 import { equalBytes, type Id64 } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import {
@@ -64,19 +65,24 @@ function* campaign(
     try {
       yield* announce(caller, { key, revision, lease }, value);
     } catch (error) {
-      // As in etcd, this is a step of the client's call, and is left out if the client has gone.
+      // As in etcd, this deletion is part of the client's call, so it is skipped if the client has
+      // left.
       yield* ignoringFailure(withdraw(caller, key, revision));
       throw error;
     }
   }
   yield* untilElected(caller, { prefix, key, revision, isNew: entered.succeeded });
   const elected = makeLeaderKey({ name, key, rev: revision, lease });
-  // The header is that of the entry into the queue, however long the wait was (Election.Campaign).
+  // As in etcd's Election.Campaign, the header is from the transaction that joined the queue,
+  // however long the candidate has waited since.
   const { header } = entered;
   return encodeCampaignResponse({ header, leader: elected });
 }
 
-/** Waits until all earlier candidates are gone. Unlike etcd, it then checks that this one is still there. */
+/**
+ * Waits until all earlier candidates are gone. Unlike etcd, it then checks that this candidate's
+ * key still exists.
+ */
 function* untilElected(caller: Caller, entry: QueueEntry): Script<void> {
   const { prefix, key, revision } = entry;
   try {
@@ -89,7 +95,7 @@ function* untilElected(caller: Caller, entry: QueueEntry): Script<void> {
   if (kv?.createRevision !== revision) throw errors.electionNotLeader();
 }
 
-/** Whether the caller has stopped waiting, or is sent away by a member that stops. */
+/** Returns true if the wait was interrupted because the client left or the member is stopping. */
 const isGone = (error: unknown): boolean =>
   error === errors.contextCanceled() || error === errors.stopped();
 

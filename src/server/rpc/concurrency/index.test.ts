@@ -139,7 +139,7 @@ const campaignRequest = (lease: bigint): Uint8Array =>
 const campaignPath = "/v3electionpb.Election/Campaign";
 const expired = { code: Code.Unknown, message: "mutex: session is expired" };
 
-test("a lock goes to the sessions in the order in which they asked", () => {
+test("sessions get a lock in the order in which they requested it", () => {
   const world = new World();
   world.grant(1n, 2n, 3n);
   const calls = [1n, 2n, 3n].map((lease) => world.call(lockPath, lockRequest(lease)));
@@ -169,7 +169,7 @@ test("a cancelled waiter leaves the queue, and its watch ends", () => {
   assert.deepEqual(second!.messages, []);
 });
 
-test("a call that is cancelled before raft has its transaction never joins the queue", () => {
+test("a Lock call that is cancelled before Raft accepts its transaction never joins the queue", () => {
   const world = new World();
   world.grant(1n, 2n);
   const first = world.begin(lockPath, lockRequest(1n));
@@ -183,7 +183,7 @@ test("a call that is cancelled before raft has its transaction never joins the q
   assert.deepEqual(world.keys(), ["q/1"]);
 });
 
-test("a session keeps its lock when a second Lock call of it is cancelled", () => {
+test("a session keeps its lock when its second Lock call is cancelled", () => {
   const world = new World();
   world.grant(1n);
   world.call(lockPath, lockRequest(1n));
@@ -192,7 +192,7 @@ test("a session keeps its lock when a second Lock call of it is cancelled", () =
   assert.deepEqual(world.keys(), ["q/1"]);
 });
 
-test("a lock is not granted to a session whose lease is gone when its turn comes", () => {
+test("a lock is not granted to a session whose lease was revoked while it waited", () => {
   const world = new World();
   world.grant(1n, 2n);
   world.call(lockPath, lockRequest(1n));
@@ -236,7 +236,7 @@ const proclaim = (world: World, leader: LeaderKey | undefined, value: string): C
   return world.call("/v3electionpb.Election/Proclaim", encodeProclaimRequest(request));
 };
 
-test("an observer that reads slowly is sent no more until it reads, and misses nothing", () => {
+test("an observer that stops reading is paused, and misses nothing when it continues", () => {
   const world = new World();
   world.grant(1n);
   const campaign = world.call(campaignPath, campaignRequest(1n));

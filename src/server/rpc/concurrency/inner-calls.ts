@@ -1,6 +1,6 @@
-// Lets one service call another on a client's behalf, without a socket. An inner call carries the client's
-// metadata, so the same permissions, quota and limits apply (as in etcd's v3client). It ends with the
-// client's call.
+// Lets one service call another on a client's behalf, without a socket. An inner call carries the
+// client's metadata, so the same permissions, quota and limits apply (as in etcd's v3client). It is
+// cancelled when the client's call ends.
 import { Code, errors, EtcdError } from "../../../core/errors/index.ts";
 import { ownBytes } from "../../../base/index.ts";
 import type { PathOfKind } from "../../../core/proto/index.ts";
@@ -12,11 +12,14 @@ export type Purpose = OwningCall["purpose"];
 
 interface Events {
   readonly onMessage: (message: Uint8Array) => boolean;
-  /** Called once, unless the inner call is cancelled. The end of the client's call comes as an error. */
+  /**
+   * Called once, unless the inner call is cancelled. If the client's call ends first, that is
+   * reported as an error.
+   */
   readonly onEnd: (error: EtcdError | undefined) => void;
 }
 
-/** The calls that are made for one call of a client. */
+/** Makes and tracks the inner calls for one call of a client. */
 export class InnerCalls {
   readonly #methods: Methods;
   readonly #outer: ServerCall;
@@ -29,12 +32,16 @@ export class InnerCalls {
     this.#hasEnded = outer.ended;
     outer.onEnd(() => {
       this.#hasEnded = true;
-      // A closed connection withdraws these writes too: a late one could give a lock two holders.
+      // Always pass "reset", even if the connection has closed. Ordinary writes briefly outlive
+      // their connection, but a late write here could give a lock two holders.
       for (const call of this.#open) call.fail(errors.contextCanceled(), "reset");
     });
   }
 
-  /** `done` gets the response or the error. Only a clean-up runs after the client's call has ended. */
+  /**
+   * Makes a unary call, and passes its response or error to `done`. After the client's call has
+   * ended, every call fails at once unless its purpose is a clean-up.
+   */
   unary(
     path: PathOfKind<"unary">,
     request: Uint8Array,

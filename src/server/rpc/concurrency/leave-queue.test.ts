@@ -1,4 +1,5 @@
-// Clients of locks and elections that give up at a follower, whose leaders the test plays.
+// Tests of lock and election clients that give up while connected to a follower. The test acts as
+// the leader.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decodeUtf8, encodeUtf8 } from "../../../base/index.ts";
@@ -39,7 +40,7 @@ class Rig {
     this.apply("leaseGrant", proto.encodeLeaseGrantRequest({ ID: 2n, TTL: 600 }));
   }
 
-  /** The leader commits a write that came through another member. */
+  /** Commits and applies a write, as if it had come through another member. */
   apply(kind: proto.InternalRaftRequestRequestCase, value: Uint8Array): void {
     const authRevision = this.member.server.auth.revision;
     const header = proto.makeRequestHeader({ ID: 1n, username: "root", authRevision });
@@ -79,7 +80,7 @@ class Rig {
     return call;
   }
 
-  /** Returns a call that has its key behind that of a holder. */
+  /** Starts a call and commits its first transaction, so that its key is in the queue. */
   waiter(request: Request): InProcessCall {
     const call = this.call(request);
     this.commitLast();
@@ -99,7 +100,7 @@ class Rig {
     this.member.commit(2, this.sent(2).at(-1));
   }
 
-  /** The next leader begins its term, and no moment without a leader comes before. */
+  /** Starts a new term, without a leaderless period in between. */
   replaceLeader(): void {
     this.member.commit(3);
   }
@@ -166,7 +167,7 @@ for (const request of [lock, campaign]) {
     }
   });
 
-  test(`a waiter of ${path} leaves the queue ahead of other writes, even if its turn has come`, () => {
+  test(`a cancelled ${path} deletes its key ahead of other writes, even if it is next in line`, () => {
     for (const reason of reasons) {
       const rig = new Rig();
       rig.put("q/1");
@@ -181,7 +182,7 @@ for (const request of [lock, campaign]) {
     }
   });
 
-  test(`a waiter of ${path} that found its key there removes it, unless it holds by then`, () => {
+  test(`a cancelled ${path} deletes a key that it did not create, unless that is now the oldest`, () => {
     for (const isHeld of [false, true]) {
       const rig = new Rig();
       rig.put("q/1");
@@ -193,7 +194,7 @@ for (const request of [lock, campaign]) {
     }
   });
 
-  test(`with auth on, a waiter of ${path} leaves the queue, unless it holds by then`, () => {
+  test(`with auth on, a cancelled ${path} deletes its key, unless that is now the oldest`, () => {
     for (const isHeld of [false, true]) {
       const rig = new Rig();
       rig.enableAuth();

@@ -1,18 +1,21 @@
-// The one write that is made for a client after it has given up: its waiting key is deleted, so that others
-// do not wait behind it (Mutex.Lock and Election.Campaign in client/v3/concurrency).
+// When a client stops waiting for a lock or an election, the member deletes its key, so that others
+// do not wait behind it (Mutex.Lock and Election.Campaign in client/v3/concurrency). This is the
+// only write that is started for a client after it has given up.
 //
-// The key belongs to the lease, not to the call. A repeated call with that lease finds the same key, and may
-// get the lock before this deletion is applied. The lock then has two holders. etcd has that race, and these
-// rules keep ours within it:
+// The deletion is risky, because the key belongs to the lease rather than to the call. If the
+// client retries with the same lease, it finds the same key, and may get the lock before the
+// deletion is applied. The deletion then passes the lock to the next waiter, so it has two holders.
+// etcd has this race too. These rules keep our window no wider than etcd's:
 //
 // - Nothing is deleted for a call that ends during its first transaction.
-// - A deletion that spares the oldest key cannot remove a holder. It waits for a leader like any other write.
-// - A deletion that does not spare it goes to the current leader at once, or nowhere
-//   (`server/member/turn/owner.ts`). It is made only if this call created the key and auth is off. With auth on,
-//   etcd's deletion has no user, and is refused.
+// - The safe deletion does nothing if the key is the oldest, so it cannot remove a holder. It may
+//   wait for a leader like any other write.
+// - The unconditional deletion is sent to the current leader immediately or not at all
+//   (`server/member/turn/owner.ts`). It is used only if this call created the key and auth is off.
+//   With auth on, etcd's deletion carries no user and is rejected.
 //
-// Both deletions are proposed together. If the safe one waited for the other to fail, the client's next call
-// could overtake it, and would then lose its place in the queue.
+// Both deletions are proposed together. If the safe one waited for the other to fail, the client's
+// next call could overtake it, and would then lose its place in the queue.
 import { prefixEnd } from "../../../base/index.ts";
 import { EtcdError } from "../../../core/errors/index.ts";
 import {
@@ -29,7 +32,7 @@ import { type Caller, deleteOp, txnIfCreatedAt } from "./steps.ts";
 export interface QueueEntry {
   readonly prefix: Uint8Array;
   readonly key: Uint8Array;
-  /** When the key was created. */
+  /** The key's create revision. */
   readonly revision: number;
   /** Whether this call created the key. */
   readonly isNew: boolean;
@@ -42,7 +45,7 @@ export function* leaveQueue(caller: Caller, entry: QueueEntry): Script<void> {
       success: [deleteOp(key)],
       purpose: "cleanUp",
     });
-    // Its outcome changes nothing, because the safe deletion follows in any case.
+    // Its outcome is ignored, because the safe deletion follows in any case.
     runScript(deletion, () => {});
   }
   const success = [deleteUnlessOldest(entry)];
@@ -51,7 +54,7 @@ export function* leaveQueue(caller: Caller, entry: QueueEntry): Script<void> {
   );
 }
 
-/** The client is told why its call failed, and not what became of the deletion. */
+/** Runs a clean-up script and ignores its etcd errors, so that the client sees the original failure. */
 export function* ignoringFailure(script: Script<unknown>): Script<void> {
   try {
     yield* script;

@@ -1,5 +1,5 @@
-// v3lockpb.Lock (etcdserver/api/v3lock over client/v3/concurrency): sessions queue under `name/` in the
-// order in which their keys were created, and whoever's key is the oldest holds the lock.
+// v3lockpb.Lock (etcd's etcdserver/api/v3lock, built on client/v3/concurrency). Each session
+// creates a key under `name/`, and the session with the oldest key holds the lock.
 import { emptyBytes, type Id64 } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import {
@@ -37,7 +37,7 @@ export const lockHandlers = (context: ConcurrencyContext): Handlers<"v3lockpb.Lo
 });
 
 interface Queued extends QueueEntry {
-  /** The header of the answer, if the key was the oldest already. */
+  /** The response header if the lock was acquired immediately, or undefined if the call must wait. */
   readonly headerIfHeld: ResponseHeader | undefined;
 }
 

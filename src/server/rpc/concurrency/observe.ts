@@ -58,7 +58,10 @@ const sendLeader = (
   kv: Uint8Array,
 ): boolean => call.send(encodeLeaderResponse({ header, kv }));
 
-/** Waits for the first key under the prefix and reports it; undefined when the watch is lost. */
+/**
+ * Waits for the first key under the prefix, and sends it to the client. Returns undefined if the
+ * watch is lost.
+ */
 function* firstLeader(caller: Caller, prefix: Uint8Array, from: number): Script<Seen | undefined> {
   let seen: Seen | undefined;
   const range = { key: prefix, rangeEnd: prefixEnd(prefix), startRevision: from };
@@ -78,7 +81,7 @@ function* firstLeader(caller: Caller, prefix: Uint8Array, from: number): Script<
   return seen;
 }
 
-/** Reports every value of a leader until its key is gone; false when the watch is lost. */
+/** Sends each new value of the leader's key until it is deleted. Returns false if the watch is lost. */
 function* untilDeleted(caller: Caller, { key, revision }: Seen): Script<boolean> {
   let isDeleted = false;
   yield watching(caller, { key, startRevision: revision + 1 }, (response) => {
@@ -96,7 +99,10 @@ function* untilDeleted(caller: Caller, { key, revision }: Seen): Script<boolean>
   return isDeleted;
 }
 
-/** Watches until `take` says done, or the watch is lost. A slow client slows the watch alone. */
+/**
+ * Passes watch responses to `take` until it returns "done" or the watch is lost. If it returns
+ * "full", the watch pauses until the client has read what was sent.
+ */
 function watching(
   caller: Caller,
   range: { key: Uint8Array; rangeEnd?: Uint8Array; startRevision: number },

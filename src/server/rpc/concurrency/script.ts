@@ -1,10 +1,14 @@
-// A service method that makes several calls one after another, written as a generator: each `yield`
-// is one thing waited for. It runs on callbacks alone, so that a simulator steps through it.
+// A script is a service method that makes several calls in sequence. It is written as a generator
+// that yields each operation that it waits for. Scripts use callbacks instead of promises, so that
+// the simulator controls when each step runs.
 import { EtcdError } from "../../../core/errors/index.ts";
 
 type Answer = Uint8Array | EtcdError;
 
-/** Starts something to wait for. Only the first call of `done` counts. An error is thrown into the script. */
+/**
+ * Starts an operation that a script waits for. Only the first call of `done` counts. If it passes
+ * an error, that error is thrown in the script.
+ */
 export type Step = (done: (answer: Answer) => void) => void;
 
 export type Script<Result> = Generator<Step, Result, Uint8Array>;

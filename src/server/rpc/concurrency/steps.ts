@@ -72,7 +72,10 @@ function* unary<Path extends PathOfKind<"unary">>(
   return yield (done) => inner.unary(path, request, purpose, done);
 }
 
-/** The key of one session under a name: `name/` and the lease in hexadecimal, signed as Go prints it. */
+/**
+ * Returns a session's key: the prefix, followed by the lease ID in signed hexadecimal, as Go prints
+ * it.
+ */
 export const sessionKey = (prefix: Uint8Array, lease: Id64): Uint8Array =>
   concatBytes([prefix, bytesFromLatin1(id64Signed(lease).toString(16))]);
 
@@ -88,7 +91,10 @@ const byCreation = (prefix: Uint8Array, sortOrder: SortOrder): RangeRequest =>
     sortTarget: SortTarget.CREATE,
   });
 
-/** The oldest key under a prefix: whoever put it holds the lock or leads. */
+/**
+ * Builds a request for the oldest key under a prefix, which belongs to the lock's holder or the
+ * leader.
+ */
 export const oldest = (prefix: Uint8Array): RangeRequest => byCreation(prefix, SortOrder.ASCEND);
 
 export const getOp = (value: RangeRequest): RequestOp => ({
@@ -110,7 +116,7 @@ const createdAt = (key: Uint8Array, revision: number): Compare =>
     targetUnion: { case: "createRevision", value: revision },
   });
 
-/** Returns the first key of a range inside a transaction. */
+/** Returns the first key found by the range operation at position `at` of a transaction. */
 export function foundIn(response: TxnResponse, at: number): KeyValue | undefined {
   const op = response.responses[at]?.response;
   const bytes = op?.case === "responseRange" ? op.value.kvs[0] : undefined;
@@ -130,7 +136,7 @@ export function* txnIfCreatedAt(
   return decodeTxnResponse(answer);
 }
 
-/** Deletes a session's key if it still is the one that was created at `revision`. */
+/** Deletes a session's key, unless it has been recreated since `revision`. */
 export const withdraw = (caller: Caller, key: Uint8Array, revision: number): Script<TxnResponse> =>
   txnIfCreatedAt(caller, key, revision, { success: [deleteOp(key)] });
 
@@ -150,7 +156,10 @@ export function* deleteLock(caller: Caller, key: Uint8Array): Script<ResponseHea
 /** The TTL in seconds for a call without a lease (concurrency.defaultSessionTTL). */
 const sessionTtl = 60;
 
-/** A session's lease: the caller's, or a new one of 60 seconds that the caller must keep alive. */
+/**
+ * Returns the caller's lease. If the caller gave none, grants a new one, which the caller must keep
+ * alive.
+ */
 export function* sessionLease(caller: Caller, lease: Id64): Script<Id64> {
   if (lease !== 0n) return lease;
   const request = encodeLeaseGrantRequest(makeLeaseGrantRequest({ TTL: sessionTtl }));
@@ -183,7 +192,8 @@ function* waitForDelete(caller: Caller, key: Uint8Array, revision: number): Scri
       return true;
     };
     const onEnd = (error: EtcdError | undefined): void => {
-      // The clean-up must be ahead of a repeated call that has come in the same packet.
+      // Report a cancellation synchronously, so that the clean-up is proposed before a retry that
+      // arrived in the same packet.
       if (error === errors.contextCanceled()) done(error);
       else caller.soon(() => done(error ?? errors.lostWatcher()));
     };
@@ -193,7 +203,7 @@ function* waitForDelete(caller: Caller, key: Uint8Array, revision: number): Scri
 
 const isDeletion = (bytes: Uint8Array): boolean => decodeEvent(bytes).type === EventType.DELETE;
 
-/** Why a watch ended, as a client reads it out of the response (clientv3.WatchResponse.Err). */
+/** Returns the error that a watch response reports, if any (like clientv3.WatchResponse.Err). */
 export function refusalOf(response: WatchResponse): EtcdError | undefined {
   if (response.compactRevision !== 0) return errors.compacted();
   if (!response.canceled) return undefined;

@@ -49,7 +49,7 @@ function estimate(
   return inValues(txnAnswerBytes(context as unknown as RpcContext, makeTxnRequest(txn)));
 }
 
-test("a range's estimate is the size of the records that it answers", () => {
+test("a range's estimate is the size of the records that it returns", () => {
   const beginsShort = { key: encodeUtf8("m"), rangeEnd: encodeUtf8("n") };
   const ranges = [one, twenty, { ...twenty, limit: 5 }, { ...twenty, keysOnly: true }, beginsShort];
   assert.deepEqual(
@@ -58,7 +58,7 @@ test("a range's estimate is the size of the records that it answers", () => {
   );
 });
 
-test("a deletion counts its previous values only if it answers them", () => {
+test("a deletion counts its previous values only if it returns them", () => {
   const bytesOf = (prevKv: boolean): number =>
     deletions.reads!.answerBytes(store, makeDeleteRangeRequest({ ...twenty, prevKv }));
   assert.deepEqual([true, false].map(bytesOf).map(inValues), [20, 0]);
@@ -87,7 +87,7 @@ test("a few single keys are looked up only when memory is scarce or many writes 
   );
 });
 
-test("an update's read is not counted while its comparison holds", () => {
+test("an update's fallback read is not counted while its comparison is true", () => {
   const update = (value: number, result: CompareResult, failure = get(one)): number => {
     const targetUnion = { case: "modRevision", value } as const;
     const compare = [makeCompare({ key: one.key, target: CompareTarget.MOD, result, targetUnion })];
@@ -103,7 +103,7 @@ test("an update's read is not counted while its comparison holds", () => {
   );
 });
 
-test("an update counts its own value only if that is long, and is not slow", () => {
+test("an update counts its new value only if that is large, and is not classed as slow", () => {
   const targetUnion = { case: "modRevision", value: 2 } as const;
   const compare = [makeCompare({ key: one.key, target: CompareTarget.MOD, targetUnion })];
   const update = (values: number): TxnRequest => {

@@ -1,4 +1,4 @@
-// Estimates the memory of an answer before it is made.
+// Estimates how much memory a response will need, so that a request can wait for it in advance.
 import { emptyBytes, equalBytes } from "../../../base/index.ts";
 import { KeyState, rangeEndOf, SlicedSort, type Store } from "../../../core/mvcc/index.ts";
 import {
@@ -13,25 +13,31 @@ import {
 import type { RpcContext } from "../context.ts";
 import { wholeBytesMax } from "../large-answer.ts";
 
-/** A write's answer holds no more than this (`cachedBytesDefault`). */
+/**
+ * The cap on estimates, because a response keeps at most this much in memory
+ * (`cachedBytesDefault`).
+ */
 const heldBytesMax = 32 * 1024 * 1024;
-/** The records of longer ranges are extrapolated from this many. */
+/** The size of a longer range is extrapolated from this many records. */
 const sampledKeys = 64;
-/** Fewer are sampled if they are long. */
+/** The size of a first, smaller sample. If its records are large, no more are read. */
 const sampledLongKeys = 2;
 /** Measuring reads the records, so it stops after about this many bytes. */
 const measuredBytesMax = 2 * 1024 * 1024;
 /** Approximate size of a record without its value. */
 const keyOnlyBytes = 128;
-/** Up to this many single keys of a write are not looked up, unless many proposals wait. */
+/**
+ * The single keys of a transaction are assumed to be small, and are not looked up, if it has at
+ * most this many operations and at most `uncheckedProposalsMax` proposals are pending.
+ */
 const uncheckedKeysMax = 4;
 const uncheckedProposalsMax = 8;
 
 const shortSortBytesMax = 512 * 1024;
-/** The values that a sort holds at a time. */
+/** The most bytes of values that a sort by value holds at a time. */
 const sortedValueBytes = 1024 * 1024;
 
-/** Memory that sorting the ranges of either branch takes. */
+/** Returns the memory needed to sort the ranges in both branches of a transaction. */
 export function sortBytesOf(store: Store, { success, failure }: TxnRequest): number {
   let bytes = 0;
   for (const { request } of [...success, ...failure]) {
@@ -60,15 +66,16 @@ export function rangeBytes(store: Store, { key, rangeEnd, limit = 0, keysOnly }:
   return Math.min(heldBytesMax, Math.ceil((sampled * count) / keys));
 }
 
-/** The bytes of the stored record that a put answers or copies. */
+/** Returns the size of the stored record that a put returns (`prevKv`) or copies (`ignoreValue`). */
 export const storedBytesOf = (store: Store, { key, prevKv, ignoreValue }: PutRequest): number =>
   prevKv || ignoreValue ? rangeBytes(store, { key, rangeEnd: emptyBytes }) : 0;
 
 const state = new KeyState();
 
 /**
- * The put of kube-apiserver's update (compare `mod_revision`, put, or else get), if the comparison holds
- * now. It can then fail only after another write of that key, so the stored record need not be read.
+ * Recognizes kube-apiserver's update: compare `mod_revision`, then put, or else get. Returns the
+ * put if the comparison is true now. The get can then run only if another write changes the key
+ * first, so there is no point in measuring the record that is stored now.
  */
 function currentUpdateOf(
   store: Store,
@@ -89,19 +96,22 @@ function currentUpdateOf(
   return state.main === targetUnion.value ? put.value : undefined;
 }
 
-/** A shorter sort, such as a lock's search for its owner, is not worth counting. */
+/**
+ * Returns the memory for a range's sort. Small sorts, such as a lock's search for its holder, count
+ * as zero.
+ */
 function longSortBytes(store: Store, range: RangeRequest): number {
   const bytes = SlicedSort.bytesNeeded(store, range);
   if (bytes === 0 || range.sortTarget !== SortTarget.VALUE)
     return bytes > shortSortBytesMax ? bytes : 0;
-  // A sort by value reads every value, whatever it answers.
+  // A sort by value reads every value in the range, even if it returns only a few.
   const { key, rangeEnd } = range;
   return bytes + Math.min(sortedValueBytes, rangeBytes(store, { key, rangeEnd }));
 }
 
 /**
- * Estimates the bytes of a writing transaction's response. Short ones may count as nothing, unless memory
- * is scarce.
+ * Estimates the size of the response to a transaction that writes. Unless memory is scarce, a
+ * response that is likely to be small may count as zero.
  */
 export function txnAnswerBytes(
   { member: { store, loop }, account: { isScarce } }: RpcContext,

@@ -1,5 +1,5 @@
-// etcdserverpb.KV. A handler checks the shape of its request. A read then waits for the read index, and a
-// write is proposed.
+// etcdserverpb.KV. Each handler first validates its request. A linearizable read then waits for the
+// read index, and a write is proposed to Raft.
 import { ownBytes } from "../../../base/index.ts";
 import {
   checkDeleteRangeRequest,
@@ -73,9 +73,11 @@ const put =
   };
 
 /**
- * Whether the client's own bytes may go into the log. Go's etcd encodes each request again, which drops
- * empty fields, and its older versions rely on that: they read an empty range_end in the log as "to the
- * last key". A delete of one key would then remove all later keys on those members.
+ * Returns true if the client's bytes may go into the log without being re-encoded.
+ *
+ * Go's etcd re-encodes each request, which drops empty fields, and its older versions rely on that:
+ * they read an empty range_end in the log as "to the last key". On those members, a deletion of one
+ * key would also remove all later keys.
  */
 const keepsBytes = ({ member }: RpcContext): boolean => !member.cluster.mayHaveOldMembers;
 
@@ -115,7 +117,8 @@ const compact =
       if (hasFailed || !physical) return reply(outcome);
       context.member.compactions.whenDone(() => {
         const { backend } = context.member;
-        // The commit makes the size in use true. On a full disk it would keep the operator waiting.
+        // Commit first, so that Status reports the new size in use. Skip that on a full disk, where
+        // the commit would keep the operator waiting.
         if (backend.isDiskFull?.() === true) reply(outcome);
         else backend.durable.commit(() => reply(outcome));
       });
@@ -143,7 +146,8 @@ function whenReadable(
   makeJob: () => Job,
 ): void {
   const { loop } = context.member;
-  // Without a quorum the wait is long, and must not keep calls whose clients have given up.
+  // Without a quorum, the wait can be long. The callback reaches the call only through this
+  // variable, so that a call whose client has given up can be garbage collected.
   let waiting: { call: ServerCall; makeJob: () => Job } | undefined = { call, makeJob };
   call.onEnd(() => (waiting = undefined));
   const start = (error?: EtcdError): void => {
@@ -155,14 +159,20 @@ function whenReadable(
   else loop.readIndex(start);
 }
 
-/** The request outlives the frame it came in. `ownBytes` would make Buffers, which takes longer. */
+/**
+ * Copies the request's keys, which point into a frame that will be reused. This avoids `ownBytes`,
+ * which creates Buffers and is slower.
+ */
 const ownRange = (request: RangeRequest): RangeRequest => {
   request.key = new Uint8Array(request.key);
   if (request.rangeEnd.length > 0) request.rangeEnd = new Uint8Array(request.rangeEnd);
   return request;
 };
 
-/** etcd refuses a transaction that is nested this deeply as having too many operations. */
+/**
+ * Decodes a transaction. If it is nested too deeply for our decoder, reports "too many operations",
+ * as etcd does.
+ */
 function decodeTxn(bytes: Uint8Array): TxnRequest {
   try {
     return decodeTxnRequest(bytes);

@@ -1,4 +1,5 @@
-// A client's write at a follower: each way of leaving, in each state of its proposal.
+// Tests of a client's write at a follower, for each way in which the client can leave and each
+// state of the proposal.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errors } from "../../../core/errors/index.ts";
@@ -31,7 +32,7 @@ class Rig {
     this.served = testServices(this.member, options);
   }
 
-  /** Returns the function by which the client leaves. */
+  /** Starts a call. Returns a function that makes its client leave. */
   call(method: string, request: Uint8Array, deadlineMs?: number): (reason: CancelReason) => void {
     const path = `/etcdserverpb.${method}`;
     const call = new InProcessCall({
@@ -44,7 +45,7 @@ class Rig {
     return (reason) => call.cancel(reason);
   }
 
-  /** Time passes under a healthy leader. */
+  /** Advances the clock while the leader keeps sending heartbeats. */
   pass(ms: number): void {
     for (let left = ms; left > 0; left -= 100) {
       this.member.clock.advance(100);
@@ -52,7 +53,7 @@ class Rig {
     }
   }
 
-  /** Writes queue while `act` runs. */
+  /** Runs `act` while the write gate is full, so that its writes are queued. */
   behindFullGate(act: () => void): void {
     const permit = this.served.scheduler.writes.tryAcquire({}, 2 ** 30)!;
     act();
@@ -105,7 +106,7 @@ for (const [method, kind, request] of writes) {
     }
   });
 
-  test(`${method} outlives its connection after a short pause, and once a freeze is over`, () => {
+  test(`${method} survives its connection's close after a short pause, or once a freeze is over`, () => {
     for (const pauseMs of [999, 5000]) {
       const rig = new Rig();
       const { clock, forwarded } = rig.member;
@@ -128,7 +129,7 @@ for (const [method, kind, request] of writes) {
   });
 }
 
-test("the rule for a freeze lasts while connections or writes keep arriving, and no longer", () => {
+test("after a freeze, writes count as possibly old only while connections or writes keep arriving", () => {
   for (const backlog of ["nothing", "connections", "writes"]) {
     const rig = new Rig();
     const { clock, forwarded, server } = rig.member;
@@ -147,7 +148,7 @@ test("the rule for a freeze lasts while connections or writes keep arriving, and
   }
 });
 
-test("on a slow machine, the rule for a freeze outlasts a second only while connections are queued", () => {
+test("a second after a freeze, writes count as possibly old only while connections are queued", () => {
   for (const hasQueue of [true, false]) {
     const rig = new Rig();
     const { clock, server } = rig.member;
@@ -215,7 +216,7 @@ test("a queued revoke is carried out however its client leaves", () => {
   }
 });
 
-test("a queued revoke whose client has left does not outlast an outage or its leader", () => {
+test("a queued revoke whose client has left is dropped if the leader is lost or replaced", () => {
   for (const reason of reasons) {
     for (const outageMs of [0, 2000]) {
       const rig = new Rig();
@@ -255,7 +256,7 @@ test("the request timeout counts from the request, whether the write is queued o
   }
 });
 
-test("writes pass as soon as the link to the leader is back, and the lost ones are not sent again", () => {
+test("writes continue when the link to the leader is restored, and lost ones are not resent", () => {
   const rig = new Rig();
   const { server, clock, forwarded, commit } = rig.member;
   for (let count = 0; count < 16; count++) rig.call("KV/Put", put(MiB));
@@ -270,7 +271,7 @@ test("writes pass as soon as the link to the leader is back, and the lost ones a
   assert.deepEqual(rig.answers, ["ok", "ok"], "one that has arrived after all is answered");
 });
 
-test("a follower times its writes", () => {
+test("a follower records the duration of its writes", () => {
   const rig = new Rig();
   const { server, forwarded, commit } = rig.member;
   rig.call("KV/Put", put());
@@ -279,7 +280,7 @@ test("a follower times its writes", () => {
   assert.equal(server.loop.meters.requestSeconds.ok.get("put")?.sum, 0.5);
 });
 
-test("a write that a quota refuses gives its room back at once", () => {
+test("a write that a quota rejects releases its permit immediately", () => {
   const reserve = (): never => {
     throw errors.noSpace();
   };
@@ -291,7 +292,7 @@ test("a write that a quota refuses gives its room back at once", () => {
   );
 });
 
-test("a write's reservation in a quota ends with it, however it ends", () => {
+test("a write releases its quota reservation whether it is cancelled, rejected or timed out", () => {
   let reserved = 0;
   const reserve = (): (() => void) => {
     reserved++;

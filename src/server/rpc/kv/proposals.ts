@@ -1,5 +1,7 @@
-// The way of a client's write from its handler to the log. Its bytes go into the log unchanged. It waits
-// here for all that it needs, because in the log it would hold up everybody's writes.
+// Takes a client's write from its handler to the Raft log, without re-encoding it. The write first
+// waits here for everything that it will need, such as cold records and memory for its response.
+// Entries are applied in order, so a write that waited after entering the log would delay all
+// others.
 import { ownBytes } from "../../../base/index.ts";
 import { mayReadRecords, type Operation, readRecordsOf } from "../../../core/apply/index.ts";
 import type { AuthInfo } from "../../../core/auth/index.ts";
@@ -12,7 +14,10 @@ import { fits, memory, withRecords } from "../waits.ts";
 import { fail, type RpcContext } from "../context.ts";
 import { replying } from "../large-answer.ts";
 
-/** One write. Its request is borrowed until the handler returns, and is replaced by a copy if it waits. */
+/**
+ * One write. Its request points into the transport's buffer, and is replaced by a copy if it has to
+ * wait.
+ */
 export interface Write<Request> {
   request: Request;
   bytes: Uint8Array;
@@ -22,22 +27,28 @@ export interface Write<Request> {
 export interface WriteKind<Request> {
   readonly name: ProposalKind;
   readonly decode: (bytes: Uint8Array) => Request;
-  /** For a write of keys: what it reads when it is applied. */
+  /** For a write to keys, describes what it reads when it is applied. */
   readonly reads?: {
     operation(request: Request): Operation;
-    /** Estimates the bytes of its answer. */
+    /** Estimates the size of the response. */
     answerBytes(store: Store, request: Request): number;
-    /** Whether applying it takes many steps, for which later writes wait. */
+    /** Returns true if applying it takes many steps, during which later writes must wait. */
     isSlow?(store: Store, request: Request): boolean;
   };
-  /** For a write that is checked once more when the scheduler runs it. It throws, or submits or finishes the proposal. */
+  /**
+   * Replaces the default submission, for a write that needs a last check after queueing. It must
+   * throw, submit the proposal, or finish it.
+   */
   submit?(write: Write<Request>, proposal: Proposal): void;
 }
 
-/** A write takes as much time in the log as this many bytes more would. */
+/** The fixed cost of a log entry, expressed in bytes and added to each write's weight. */
 const entryBytes = 2048;
 
-/** Proposes a checked write when the scheduler allows it, and answers its call. */
+/**
+ * Proposes a validated write when the scheduler allows it, and sends the response when it is
+ * applied.
+ */
 export function propose<Request>(
   context: RpcContext,
   call: ServerCall,
@@ -46,7 +57,8 @@ export function propose<Request>(
 ): void {
   const { member, scheduler } = context;
   const proposal = member.loop.proposer.open(call, kind.name, replying(context, call));
-  // No closure here keeps `write`: decoded requests would fill V8's old generation.
+  // The closures below must not capture `write`, or decoded requests would fill V8's old
+  // generation.
   const weight = entryBytes + write.bytes.length;
   whenCancelled(call, () => {
     if (proposal.state !== "queued") return;
@@ -76,7 +88,8 @@ function* proposing<Request>(
     const answerBytes = mayRead ? yield* measuring(context, reads, write) : 0;
     const isSlow = reads?.isSlow?.(context.member.store, write.request) === true;
     const weight = isSlow ? 2 * writes.limit : entryBytes + write.bytes.length + answerBytes;
-    // The answer is made when the write is applied, and cannot wait then.
+    // The response is built when the write is applied, which cannot wait, so wait for its memory
+    // now.
     for (;;) {
       proposal.holdPermit(yield* writes.acquire(call, weight));
       if (answerBytes === 0 || fits(context, call, answerBytes)) break;
@@ -101,13 +114,14 @@ function submit<Request>(
   else kind.submit(write, proposal);
 }
 
-/** Loads the records that the write reads, and estimates its answer. */
+/** Loads the records that the write will read, and estimates the size of its response. */
 function measuring<Request>(
   context: RpcContext,
   reads: NonNullable<WriteKind<Request>["reads"]>,
   write: Write<Request>,
 ): Job<number> {
-  // Not a getter: V8 makes those in its old generation, where they keep the request until a full collection.
+  // This is a function rather than a getter, because V8 allocates getters in its old generation,
+  // where they would keep the request alive until a full collection.
   const operation = (): Operation => reads.operation(write.request);
   return withRecords(context, operation, (store) => {
     if (store.loader !== undefined) readRecordsOf(store, operation());

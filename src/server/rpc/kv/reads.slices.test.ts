@@ -38,7 +38,7 @@ import { compactStep } from "../../../../test/jobs.ts";
 const everything = (more: Partial<RangeRequest> = {}): RangeRequest =>
   makeRangeRequest({ ...span, ...more });
 
-test("a range is read and sent in slices, be it of many keys or of long values, in any order", () => {
+test("a range is read and sent in slices, with many keys or long values, sorted or not", () => {
   const byValue = { sortTarget: SortTarget.VALUE, sortOrder: SortOrder.DESCEND };
   for (const [keys, valueBytes] of [
     [60_000, 60],
@@ -68,7 +68,7 @@ const slowlyRead = [
   },
 ];
 
-/** Asks for 60 MiB, and takes no more than the first part until `readOn` is called. */
+/** Requests 60 MiB, and reads only the first part until `readOn` is called. */
 function unread(
   method: string,
   request: Uint8Array,
@@ -93,7 +93,7 @@ function unread(
 }
 
 for (const { method, request, kvsOf } of slowlyRead) {
-  test(`an unread answer of ${method} stays as it was, and holds up compaction only at a limit`, () => {
+  test(`an unread ${method} response survives compaction, and delays it only at the memory limit`, () => {
     for (const fits of [true, false]) {
       const { turns, readOn } = unread(method, request);
       const { store } = turns.test.server;
@@ -108,7 +108,7 @@ for (const { method, request, kvsOf } of slowlyRead) {
   });
 }
 
-test("an answer outlives a snapshot, unless its client then takes nothing for a minute", (context) => {
+test("a response survives a snapshot from the leader, unless its client stops reading for a minute", (context) => {
   for (const pauseMs of [59_000, 61_000]) {
     const { turns, call, readOn } = unread("Range", encodeRangeRequest(everything()));
     const { clock, server } = turns.test;
@@ -148,7 +148,7 @@ test("a stream that outlives a snapshot pins the store that it reads", () => {
   assert.ok(call.ended && pinnedRounds > 60, `${pinnedRounds} rounds`);
 });
 
-test("an answer whose rest cannot be read fails its call, and nothing else", (context) => {
+test("a read error in the middle of a response fails only that call", (context) => {
   const { turns, call, readOn } = unread("Range", encodeRangeRequest(everything()));
   const { store } = turns.test.server;
   const end = context.mock.method(call, "end", () => {});
@@ -163,7 +163,7 @@ test("many reads of one long value at once are spread over turns", () => {
   const { clock } = turns.test;
   turns.put(1, 200_000);
   const answers: Uint8Array[] = [];
-  // Each answer takes a millisecond.
+  // Each response takes a millisecond.
   const nowMs = clock.nowMs.bind(clock);
   clock.nowMs = () => nowMs() + answers.length;
   const path = "/etcdserverpb.KV/Range";
@@ -212,7 +212,7 @@ test("a transaction of many reads is read and sent in slices", () => {
   turns.check();
 });
 
-test("a deletion of many keys, or of long values, answers with the previous ones in slices", () => {
+test("a deletion of many keys or long values returns the previous values in slices", () => {
   for (const [keys, valueBytes] of [
     [40_000, 100],
     [40, MiB],
@@ -237,7 +237,7 @@ test("a deletion of many keys, or of long values, answers with the previous ones
 });
 
 for (const leaves of [false, true]) {
-  test(`writes pass a deletion's previous values, whose client ${leaves ? "leaves" : "gets them"}`, () => {
+  test(`a deletion's previous values do not block later writes if its client ${leaves ? "leaves" : "reads them"}`, () => {
     const turns = new Turns();
     const { clock, server } = turns.test;
     turns.put(20, MiB);
@@ -282,7 +282,7 @@ test("ticks during a long change add no turns to a round of the event loop", (co
   assert.equal(server.store.keyCount, 0);
 });
 
-test("a lagging watcher gains on thousands of puts in every turn", () => {
+test("a lagging watcher catches up although each turn applies thousands of puts", () => {
   const turns = new Turns();
   const { clock, server } = turns.test;
   const write = (): void => {
@@ -356,7 +356,7 @@ test("leases, and the keys of one, are listed in slices", () => {
   assert.ok(turns.mostSent <= MiB + 200_000);
 });
 
-test("an unread answer has no time limit, and releases the store when its client leaves", () => {
+test("an unread response has no time limit, and unpins the store when its client leaves", () => {
   const { turns, call } = unread("Range", encodeRangeRequest(everything()));
   const { clock, server } = turns.test;
   clock.advance(120_000);
@@ -365,7 +365,10 @@ test("an unread answer has no time limit, and releases the store when its client
   assert.equal(server.store.isPinned, false);
 });
 
-/** Begins calls together, the last of another client. Returns their positions, ordered by answer. */
+/**
+ * Starts the requests together, the last one from a different client. Returns their indexes in the
+ * order of their responses.
+ */
 function together(turns: Turns, requests: [method: string, request: Uint8Array][]): number[] {
   const answered: number[] = [];
   const heavy = anonymousUsage();
@@ -404,7 +407,7 @@ test("a small write waits for one transaction with long comparisons, not for all
   assert.deepEqual(answered, [0, 3, 1, 2]);
 });
 
-test("a small write passes puts that copy long stored values", () => {
+test("a small write overtakes puts that copy long stored values", () => {
   const turns = new Turns();
   turns.put(1, MiB);
   const copy = encodePutRequest(makePutRequest({ key: encodeUtf8("k100000"), ignoreValue: true }));

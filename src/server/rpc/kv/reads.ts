@@ -22,7 +22,7 @@ import { requireRange, requireReadTxn } from "../auth/identity.ts";
 import { sortBytesOf } from "./answer-size.ts";
 import { replyLarge, sendLarge, wholeBytes } from "../large-answer.ts";
 
-/** A range, or a transaction that only reads. It owns its bytes. */
+/** A range or a read-only transaction. The request is a private copy. */
 export interface Read {
   readonly operation:
     | { readonly case: "requestRange"; readonly value: RangeRequest }
@@ -32,12 +32,16 @@ export interface Read {
   readFromMs: number;
 }
 
-/** Answers at once if the answer is short, and else reads it again in steps. */
+/**
+ * Runs a read. It first tries to respond in one step, and starts again in several steps if the
+ * response is too large.
+ */
 export function* reading(context: RpcContext, call: ServerCall, read: Read): Job {
   const { member } = context;
   read.readFromMs = member.clock.nowMs();
   authorize(context, call, read);
-  // A range counts once, however often it starts over. A transaction counts when its branch is known.
+  // For the metrics, count a range once, even if it is retried. A transaction's ranges are counted
+  // when its branch is known.
   if (read.operation.case === "requestRange") member.store.counts.ranges++;
   try {
     const authRevision = member.auth.revision;
@@ -57,7 +61,7 @@ export function* reading(context: RpcContext, call: ServerCall, read: Read): Job
   }
 }
 
-/** Returns undefined if the answer is longer than `lengthMax`, or has too many keys. */
+/** Returns undefined if the response would be longer than `lengthMax`, or has too many keys. */
 const readShort = (store: Store, { operation }: Read, lengthMax: number): KvResponse | undefined =>
   operation.case === "requestRange"
     ? readShortRange(store, operation.value, lengthMax)
@@ -98,7 +102,7 @@ function* readingInSteps(context: RpcContext, call: ServerCall, read: Read): Job
   });
 }
 
-/** Sends one chunk at a time, as fast as the client reads. */
+/** Serves a RangeStream, one chunk at a time and as fast as the client reads. */
 export function* streaming(
   context: RpcContext,
   call: ServerCall,
@@ -130,7 +134,7 @@ function authorize(context: RpcContext, call: ServerCall, { operation }: Read): 
   else requireRange(context, call, operation.value.key, operation.value.rangeEnd);
 }
 
-/** Permissions may have changed since the read began (etcdserver.doSerialize). */
+/** Fails the read if permissions may have changed since it began (etcdserver.doSerialize). */
 function checkUnchanged({ isEnabled, revision }: AuthStore, since: number): void {
   if (isEnabled && revision !== since) throw errors.authOldRevision();
 }

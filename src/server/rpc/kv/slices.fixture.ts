@@ -20,7 +20,7 @@ export const MiB = 1024 * 1024;
 /** The most that one turn may read or send: two milliseconds' worth, plus the step that crosses the limit. */
 const turnBytesMax = 3.7 * MiB;
 
-/** What was done in each turn of the event loop. */
+/** Records the most bytes that were read and sent in any one iteration of the event loop. */
 export class Turns {
   readonly test: TestServer;
   readonly all: Services;
@@ -56,7 +56,7 @@ export class Turns {
       this.#reading(writer, () => writeRecordsAt(range, tag, writer, most));
     const options = { maxTxnOps: 128, maxRequestBytes: 8 * MiB };
     this.all = testServices(this.test, { ...options, sha256: () => createHash("sha256") });
-    // Another client has just called, so that nobody counts as alone.
+    // Make a call from another client, so that the higher limits for a lone client do not apply.
     const other = Object.assign(this.call("", []), { usage: anonymousUsage() });
     this.all.scheduler.start(other, (function* () {})());
   }
@@ -85,7 +85,7 @@ export class Turns {
     this.mostSent = Math.max(this.mostSent, this.#sent);
   }
 
-  /** A client that reads at once. */
+  /** Creates a call whose client reads everything immediately. */
   call(path: string, parts: Uint8Array[]): ServerCall {
     const take = (part: Uint8Array): boolean => {
       this.sent(part.length);
@@ -106,7 +106,7 @@ export class Turns {
     return call as unknown as ServerCall;
   }
 
-  /** The whole answer of a unary method. */
+  /** Calls a unary method, and returns its whole response. */
   answer(method: string, request: Uint8Array): Uint8Array {
     const parts: Uint8Array[] = [];
     const handler = this.all.methods.get(method)!;

@@ -3,7 +3,10 @@ import { test } from "node:test";
 import { sizeCount, writeCount } from "../../../base/index.ts";
 import { isDecodedByGo } from "./txn-depth.ts";
 
-/** A transaction whose only operation is a transaction, `depth` times. It is written from its end. */
+/**
+ * Encodes `depth` nested transactions, each the only operation of its parent. The bytes are written
+ * back to front.
+ */
 function nested(depth: number): Uint8Array {
   const bytes = new Uint8Array(8 * depth);
   let start = bytes.length;

@@ -4,7 +4,10 @@
 const goNestingMax = 10_000;
 const nestedTxnTag = 0x22;
 
-/** Whether Go would decode a TxnRequest whose outermost first operations nest like this. */
+/**
+ * Returns true if a TxnRequest is within Go's nesting limit. Only the first field on each level is
+ * followed.
+ */
 export function isDecodedByGo(bytes: Uint8Array): boolean {
   let [start, end] = [0, bytes.length];
   let level = 0;
@@ -18,7 +21,10 @@ export function isDecodedByGo(bytes: Uint8Array): boolean {
   return level < goNestingMax;
 }
 
-/** The content of the first field in [start, end), when it has one of the tags. */
+/**
+ * Returns the bounds of the first field's content in [start, end), if that field has one of the
+ * tags.
+ */
 function firstField(
   bytes: Uint8Array,
   start: number,

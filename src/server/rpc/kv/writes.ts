@@ -1,4 +1,4 @@
-// The writes of etcdserverpb.KV: what each reads, and how it is proposed.
+// The writes of etcdserverpb.KV: what each one reads, and how it is proposed.
 import { checkPutAuth, checkTxnAuth } from "../../../core/apply/index.ts";
 import {
   choosePathInSteps,
@@ -57,7 +57,10 @@ export const txns = (context: RpcContext, quotas: Quotas | undefined): WriteKind
   },
 });
 
-/** Many comparisons of a long range end at their first key. */
+/**
+ * Returns true if the comparisons take more than one step. A comparison over a long range often
+ * fails at its first key, so this runs the first step to find out.
+ */
 function hasLongComparisons(store: Store, request: TxnRequest): boolean {
   if (!comparesRange(request) || comparisonSteps(store, request) <= 1) return false;
   return choosePathInSteps(store, request).next().done !== true;

@@ -12,7 +12,7 @@ import { KeepAliveStream } from "./keep-alive.ts";
 
 type Renewed = (outcome: number | ReturnType<typeof errors.noLeader>) => void;
 
-/** A stream on a member whose renewals are answered when the test says so. */
+/** Opens a keepalive stream whose renewals the test completes by hand. */
 function stream(): {
   ask: (id: bigint) => void;
   renewals: Map<bigint, Renewed>;
@@ -45,7 +45,7 @@ function stream(): {
   return { ask, renewals, seen, sink, isPaused: () => isPaused, settle: () => clock.settle() };
 }
 
-test("renewals of one stream go to the leader side by side, and are answered in order", () => {
+test("the renewals of one stream run concurrently, and their responses are sent in order", () => {
   const { ask, renewals, seen, sink, isPaused, settle } = stream();
   const most = 1000;
   for (let step = 1; step <= 10; step++) {
@@ -70,7 +70,7 @@ test("renewals of one stream go to the leader side by side, and are answered in 
   assert.deepEqual(seen.slice(most), ["0: 0", "end: "]);
 });
 
-test("a renewal that fails ends the stream when those before it are answered", () => {
+test("a failed renewal ends the stream after the responses to the earlier ones", () => {
   const { ask, renewals, seen } = stream();
   for (const id of [1n, 2n, 3n]) ask(id);
   renewals.get(2n)!(errors.noLeader());

@@ -1,6 +1,6 @@
-// One LeaseKeepAlive stream. etcd handles one request at a time, and a follower needs a round trip to
-// the leader for each. A client with hundreds of leases can then lose them. We run many renewals at
-// once and answer in order.
+// Serves one LeaseKeepAlive stream. etcd handles a stream's requests one at a time, and on a
+// follower each takes a round trip to the leader, so a client with hundreds of leases can fall
+// behind and lose them. We run many renewals concurrently, and send the responses in order.
 import type { Id64 } from "../../../base/index.ts";
 import { checkLeaseWrite } from "../../../core/apply/index.ts";
 import { EtcdError } from "../../../core/errors/index.ts";
@@ -14,7 +14,10 @@ import { requireUser } from "../auth/identity.ts";
 
 /** The most renewals in flight on one stream. At the limit, the stream is not read. */
 const renewalsMax = 1000;
-/** After this many, the rest waits for the next iteration of the event loop, but in no queue. */
+/**
+ * After this many requests, the stream pauses until the next iteration of the event loop. It does
+ * not go through the scheduler, because renewals must not queue behind other clients.
+ */
 const renewalsPerStep = 100;
 
 /** A queued request. `answer` is set when its renewal has completed. */
@@ -61,7 +64,7 @@ export class KeepAliveStream implements RequestSink {
     this.endAfterAnswers({ code: 0, message: "" });
   }
 
-  /** Ends the stream when the renewals that it has brought so far are answered. */
+  /** Ends the stream after responding to all the renewals received so far. */
   endAfterAnswers(status: { code: number; message: string }): void {
     this.#settle(this.#enqueue(), () => this.#end(status));
   }
@@ -72,9 +75,13 @@ export class KeepAliveStream implements RequestSink {
     return renewal;
   }
 
-  /** An unknown or expired lease is answered with TTL 0, and the stream stays open. */
+  /**
+   * Renews a lease. An unknown or expired lease gets a response with TTL 0, and the stream stays
+   * open.
+   */
   #renew(renewal: Renewal, ID: Id64): void {
-    // Made before the renewal: a client must not see that a lease lived at a later revision.
+    // Take the header before renewing. A later revision could suggest that the lease was still
+    // alive at a revision at which it had already been revoked.
     const header = headerOf(this.#context);
     this.#check(ID);
     this.#context.member.leases.renew(
@@ -121,7 +128,7 @@ export class KeepAliveStream implements RequestSink {
     this.#call.end(status);
   }
 
-  /** Records an answer, and sends all that are ready in order. */
+  /** Records a renewal's outcome, and sends all the responses that are ready, in order. */
   #settle(renewal: Renewal, answer: () => void): void {
     renewal.answer = answer;
     while (this.#renewals[0]?.answer !== undefined && !this.#call.ended)

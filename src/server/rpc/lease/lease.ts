@@ -1,5 +1,5 @@
-// etcdserverpb.Lease. Granting and revoking go through the log; only the leader, the primary lessor,
-// renews and knows how much time is left.
+// etcdserverpb.Lease. Grants and revocations go through the Raft log. Only the leader, which is the
+// primary lessor, renews leases and knows their remaining time.
 import { type Id64, id64High, id64Low } from "../../../base/index.ts";
 import { checkLeaseRead, encodeHead } from "../../../core/apply/index.ts";
 import type { AuthInfo } from "../../../core/auth/index.ts";
@@ -41,7 +41,10 @@ export const leaseHandlers = (context: RpcContext, streams: LeaderStreams): Leas
   LeaseLeases: leases(context),
 });
 
-/** A request without an id gets one: a request id without its sign bit (etcdserver.LeaseGrant). */
+/**
+ * Generates an ID for a grant that has none: a request ID without its sign bit
+ * (etcdserver.LeaseGrant).
+ */
 function freshLeaseId(context: RpcContext): Id64 {
   for (;;) {
     const id = context.member.loop.ids.next();
@@ -115,7 +118,10 @@ function* tellingTime(
   yield* replyList(context, call, timeFields({ ID, ...fields }, time?.keys ?? []), listBytes);
 }
 
-/** Answers with a message that is built in steps. Each of `parts` has some fields after the header. */
+/**
+ * Responds with a message that is built in steps. Each of `parts` encodes some of the fields that
+ * follow the header.
+ */
 function replyList(
   context: RpcContext,
   call: ServerCall,
@@ -136,10 +142,10 @@ function replyList(
   return replyLarge(context, call, () => ({ body, rest: rest(), head, extraBytes }));
 }
 
-/** The memory that listing one key of a lease, or one lease, takes, about. */
+/** The approximate memory needed to list one key of a lease, and one lease. */
 const leaseKeyBytes = 128;
 const leaseIdBytes = 32;
-/** Keys in one part of a list, and parts in one step. */
+/** The number of keys in one part of a list, and the number of parts in one step. */
 const partKeys = 1024;
 const stepParts = 3;
 

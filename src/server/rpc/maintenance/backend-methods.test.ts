@@ -27,7 +27,7 @@ class KeptCall extends FakeCallEnd {
   }
 }
 
-/** A member whose database is defragmented when the test says so. */
+/** Creates a member whose defragmentations the test completes by hand. */
 function defragmenting(stopsOnDefrag: boolean) {
   const begun: BackendDone[] = [];
   const durable: DurableBackend = {

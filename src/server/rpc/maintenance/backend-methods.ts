@@ -25,7 +25,10 @@ type Maintenance = Pick<Handlers<"etcdserverpb.Maintenance">, "Defragment" | "Sn
 
 /** Four times etcd's blob size. Every gRPC client accepts it, and it needs fewer messages. */
 const blobBytes = 128 * 1024;
-/** etcd's size. Its JSON fits into the 64 KiB that many readers of lines allow. */
+/**
+ * etcd's blob size, used for the JSON gateway. Its JSON fits into the 64 KiB that many line readers
+ * allow.
+ */
 const jsonBlobBytes = 32 * 1024;
 /** The tag of SnapshotResponse.blob. */
 const blobTag = 0x1a;
@@ -53,7 +56,7 @@ const defragment =
       call.reply(encodeDefragmentResponse(makeDefragmentResponse()));
     };
     const { clock, compactions } = context.member;
-    // It can only free what the accepted compactions have deleted.
+    // Wait for pending compactions, because a defragmentation can only free what they have deleted.
     const run = (): void => compactions.whenDone(() => runDefragment(context, health, answer));
     if (health === undefined) return run();
     health.setServing(false, "defrag is active");
@@ -74,7 +77,8 @@ function runDefragment(
       return;
     }
     member.log.info("defragmentation cannot move pages while a snapshot is being read");
-    // The reader may stall for any time, and must not keep clients away from this member.
+    // The snapshot's reader may stall indefinitely, and must not keep clients away from this
+    // member.
     health?.setServing(true);
   };
   let cancelCheck = member.clock.after(pauseCheckMs, checkPause);

@@ -36,7 +36,10 @@ export const downgrade =
     }
   };
 
-/** Every action is answered with the cluster's major and minor version. */
+/**
+ * Returns a callback that responds with the cluster's major and minor version, as every action
+ * does.
+ */
 const answeringVersion =
   (context: RpcContext, call: MethodCall<"/etcdserverpb.Maintenance/Downgrade">): Done =>
   (error) => {
@@ -115,7 +118,10 @@ function cancel(
   });
 }
 
-/** `quorate migrate confirm`. The members and the downgrade state must be current. */
+/**
+ * Serves `quorate migrate confirm`. It waits for the read index, because the member list and the
+ * downgrade state must be current.
+ */
 function endHold({ member }: RpcContext, call: ServerCall, done: Done): void {
   member.loop.readIndex((error) =>
     error ? done(error) : member.duties.versions.endHold(call, done),

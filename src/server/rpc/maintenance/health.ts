@@ -1,4 +1,5 @@
-// grpc.health.v1.Health: the overall service only, by the empty name (grpc-go's health server).
+// grpc.health.v1.Health, modelled on grpc-go's health server. It reports only the overall status,
+// whose service name is the empty string.
 import { errors } from "../../../core/errors/index.ts";
 import {
   encodeHealthCheckResponse,
@@ -36,7 +37,7 @@ export class HealthService {
     this.#announce();
   }
 
-  /** Turns the status to NOT_SERVING without a log line, because a stop is no cause for a warning. */
+  /** Sets the status to NOT_SERVING without logging a warning, because a shutdown is not a problem. */
   shutdown(): void {
     this.#status = ServingStatus.NOT_SERVING;
     this.#announce();

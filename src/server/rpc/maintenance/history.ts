@@ -34,7 +34,10 @@ export const historyHandlers = (
   }),
 });
 
-/** A member that is behind would take its own last revision for the cluster's. */
+/**
+ * Makes a handler linearizable. A lagging member would otherwise report its own last revision as
+ * the cluster's.
+ */
 const linearizable =
   <Path extends MethodPath>(
     context: RpcContext,

@@ -74,7 +74,7 @@ const moveLeader =
     });
   };
 
-/** Runs a hash when the scheduler allows it, and replies with what `encode` makes of it. */
+/** Computes a hash when the scheduler allows it, and responds with the encoded result. */
 function* hashing<Hash>(
   { scheduler, member: { clock } }: RpcContext,
   call: ServerCall,

@@ -1,4 +1,5 @@
-// Watchers read a large change from history. To their clients they must still look synced, as in etcd.
+// Watchers read a large change from history instead of receiving it directly. To their clients they
+// must still behave like synced watchers, as in etcd.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { concatBytes, encodeUtf8 } from "../../../base/index.ts";
@@ -35,7 +36,7 @@ test("a compaction right after a large deletion cancels no watcher that was sync
   assert.equal(server.store.compactedRevision, revision);
 });
 
-test("writes behind such a compaction wait for no watcher, and the records go afterwards", () => {
+test("writes behind such a compaction do not wait for watchers, and the records are deleted later", () => {
   const turns = new Turns();
   const { server, clock } = turns.test;
   turns.put(20_000, 1);

@@ -98,7 +98,7 @@ test("a compacted start is acknowledged, then canceled without reason or header 
   assert.equal(cancel?.header?.clusterId, 7n);
 });
 
-test("a cancel is answered once, with the header filled; an unknown id with silence", () => {
+test("a cancel gets one response with a full header, and an unknown id gets none", () => {
   const { world, connect } = start();
   const client = connect();
   client.create("a");
@@ -116,7 +116,7 @@ test("a cancel is answered once, with the header filled; an unknown id with sile
   assert.deepEqual(client.call.take(), []);
 });
 
-test("after a half-close events go on", () => {
+test("events continue after a half-close", () => {
   const { world, connect } = start();
   const client = connect();
   client.create("a");
@@ -127,7 +127,7 @@ test("after a half-close events go on", () => {
   assert.equal(client.call.ended, false);
 });
 
-test("a client's cancellation ends the stream as Canceled and takes its watchers", () => {
+test("a client's cancellation ends the stream as Canceled and removes its watchers", () => {
   const { world, account, connect } = start();
   const client = connect();
   client.create("a");
@@ -175,7 +175,7 @@ test("filters drop their event types, and unknown filters are ignored", () => {
   );
 });
 
-test("progress comes with id -1, no events and the revision everything was sent up to", () => {
+test("a progress response has id -1, no events, and the revision up to which events were sent", () => {
   const { world, connect } = start();
   const client = connect();
   client.requestProgress();
@@ -192,7 +192,7 @@ test("progress comes with id -1, no events and the revision everything was sent 
   assert.equal(progress?.canceled, false);
 });
 
-test("a client that does not read holds 8 MiB and a response, and loses nothing", () => {
+test("a stream that is not read buffers at most 8 MiB plus one response, and loses no events", () => {
   const { world, account, connect } = start();
   const [slow, fast] = [connect(), connect()];
   slow.create("a");
@@ -245,7 +245,7 @@ test("a long event waits for memory that others hold, and a short one does not",
   assert.deepEqual(eventTexts(long.call.take()), ["a@2"]);
 });
 
-test("a client that asks without reading the answers is not read from until it does", () => {
+test("a stream stops reading requests while its client does not read the responses", () => {
   const { account, connect } = start();
   connect().call.holder.setHandlerBytes(account.budgetBytes / 4);
   const client = connect();
@@ -266,7 +266,7 @@ test("a call whose deadline passes ends as DeadlineExceeded", () => {
   assert.deepEqual(client.call.status, { code: 4, message: "context deadline exceeded" });
 });
 
-test("streams that require a leader end when told there is none; others stay", () => {
+test("only streams that require a leader are cancelled when there is none", () => {
   const leaderStreams = new LeaderStreams();
   const { connect } = start({ leaderStreams });
   const [strict, easy] = [connect(new Map([["hasleader", "true"]])), connect()];

@@ -26,8 +26,9 @@ const filterNoPut = 0;
 const filterNoDelete = 1;
 const invalidWatchId = -1;
 /**
- * While memory is not scarce, a stream buffers this much before its watchers pause. That holds several
- * turns of large writes with previous values, because catching up costs more than a delivery.
+ * While memory is not scarce, a stream buffers this much before its watchers pause. It is enough
+ * for several turns of large writes with previous values, because catching up from history costs
+ * more than delivering events directly.
  */
 const streamBytesMax = 8 * 1024 * 1024;
 
@@ -47,7 +48,7 @@ class WatchCall implements WatchSink {
   readonly #watchers: WatchStream;
   readonly #outbox: WatchOutbox;
   #accounts: WatcherAccounts | undefined;
-  /** What its watchers wait for. They catch up from history afterwards. */
+  /** Why the stream's watchers are paused, if they are. They catch up from history afterwards. */
   #waitsFor: "client" | "scheduler" | "memory" | undefined;
   #requestsLeft = turnRequests;
   #closed = false;
@@ -172,7 +173,7 @@ class WatchCall implements WatchSink {
     if (!this.call.ended) this.call.end({ code: status.code, message: status.message });
   }
 
-  /** Leaves further requests for a later round. A client may send thousands in one packet. */
+  /** Defers further requests to a later round, because a client may send thousands in one packet. */
   #yield(): void {
     this.call.pause();
     this.#options.scheduler.later(this.call, () => {
@@ -181,7 +182,7 @@ class WatchCall implements WatchSink {
     });
   }
 
-  /** As in etcd, a client that does not read its answers gets no further request handled. */
+  /** As in etcd, the stream stops reading requests while its client is not reading the responses. */
   #paceRequests(): void {
     if (this.#waitsFor === "client") this.call.pause();
     else if (!this.#closed && this.#requestsLeft > 0) this.call.resume();
@@ -230,7 +231,7 @@ class WatchCall implements WatchSink {
     if (this.#waitsFor === "client") this.call.pause();
   }
 
-  /** Makes the watchers wait for the client if the stream has buffered all that it may. */
+  /** Pauses the watchers until the client reads, if the stream has reached its buffer limit. */
   #checkBuffer(): void {
     const outbox = this.#outbox;
     if (!outbox.isBehind) return;
@@ -241,11 +242,14 @@ class WatchCall implements WatchSink {
 const idOf = ({ watchId }: { readonly watchId: number }, request: Uint8Array): WatchId =>
   Number.isSafeInteger(watchId) ? watchId : exactWatchId(request);
 
-/** Counts the watchers of one stream, and their events, each under its own key prefix. */
+/** Attributes each watcher of a stream, and its events, to the usage record of its own key prefix. */
 class WatcherAccounts {
   readonly #call: ServerCall;
   readonly #byWatcher = new Map<WatchId, CallUsage>();
-  /** Some watcher counts under another account than the call, to which the transport adds all bytes. */
+  /**
+   * True if some watcher has a different usage record than the call. The transport adds all sent
+   * bytes to the call's record, so `countEvents` must then move them.
+   */
   #isMixed = false;
 
   constructor(call: ServerCall) {
@@ -254,7 +258,8 @@ class WatcherAccounts {
 
   add(watchId: WatchId, usage: CallUsage): void {
     const call = this.#call;
-    // Unread bytes must be taken from the account that they were added to.
+    // Switch the call's record only while nothing is buffered, because unread bytes must be
+    // subtracted from the record that they were added to.
     if (this.#byWatcher.size === 0 && call.bufferedBytes === 0) call.usage = usage;
     if (usage !== call.usage) this.#isMixed = true;
     this.#byWatcher.set(watchId, usage);

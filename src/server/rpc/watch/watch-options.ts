@@ -1,4 +1,3 @@
-// The options of the Watch service.
 import type { ResponseHeader } from "../../../core/proto/index.ts";
 import type { CallUsage, ServerCall } from "../../../io/grpc/index.ts";
 import type { WatchHub } from "../../../core/mvcc/watch/index.ts";
@@ -8,7 +7,7 @@ import type { LeaderStreams } from "../cluster/leader-streams.ts";
 
 /** The failpoint by which fault tests delay streams. It is reached before each response with events. */
 export interface WatchFailpoints {
-  /** `sleep` is called when the stream is to wait for so long. */
+  /** Calls `sleep` with a duration if the stream should be delayed. */
   reach(name: "beforeSendWatchResponse", sleep: (ms: number) => void): void;
   after(ms: number, fn: () => void): void;
 }
@@ -19,11 +18,12 @@ export interface WatchServiceOptions {
   readonly hub: WatchHub;
   /** The store's current revision, for create and cancel responses. */
   readonly currentRevision: () => number;
-  /** The header of a response at a revision, 0 included. */
+  /** Returns the response header for a revision, which may be 0. */
   readonly header: (revision: number) => ResponseHeader;
   /**
-   * Returns one of `watchCancelReasons` if the caller may not read [key, rangeEnd), or else undefined.
-   * It is checked only at creation, so losing a permission ends no watch.
+   * Returns one of `watchCancelReasons` if the caller may not read [key, rangeEnd), or else
+   * undefined. It is checked only at creation, so revoking a permission does not cancel existing
+   * watches.
    */
   readonly checkPermission: (
     call: ServerCall,
@@ -36,6 +36,6 @@ export interface WatchServiceOptions {
   readonly failpoints?: WatchFailpoints | undefined;
   /** etcd counts each previous value of an event in etcd_mvcc_range_total. */
   readonly countRanges?: (count: number) => void;
-  /** The account under which a watcher of this key counts. */
+  /** Returns the usage record to which a watcher of this key is attributed. */
   readonly usageOf?: ((call: ServerCall, key: Uint8Array) => CallUsage) | undefined;
 }

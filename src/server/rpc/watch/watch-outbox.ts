@@ -19,17 +19,23 @@ export class WatchOutbox {
   readonly #call: ServerCall;
   readonly #scheduler: Pick<Scheduler, "later">;
   readonly #onEmpty: () => void;
-  /** Its stream stops sending at a limit of bytes, which can be a hundred thousand responses. */
+  /**
+   * Has no limit on its length, because `WatchCall` limits its bytes. That can be 100,000
+   * responses.
+   */
   readonly #queue = new BoundedQueue<Queued>(Infinity);
   #queuedBytes = 0;
-  /** The part of `#queuedBytes` that is this stream's own copy. */
+  /** The part of `#queuedBytes` that was copied for this stream, rather than shared with others. */
   #copiedBytes = 0;
   /** What is left of the piece that is being sent. */
   #piece: ResponsePiece | undefined;
-  /** Every state but `open` and `closed` ends by itself, or when the client reads. */
+  /**
+   * `open` sends directly. `draining` waits for the client to read, `scheduled` waits for the
+   * scheduler, and `held` waits for a failpoint's delay.
+   */
   #state: "open" | "draining" | "scheduled" | "held" | "closed" = "open";
 
-  /** `onEmpty` is called when all has left, after `isBehind` was true. */
+  /** `onEmpty` is called when the outbox has caught up, after `isBehind` was true. */
   constructor(call: ServerCall, scheduler: Pick<Scheduler, "later">, onEmpty: () => void) {
     this.#call = call;
     this.#scheduler = scheduler;
@@ -43,14 +49,17 @@ export class WatchOutbox {
     return this.#state !== "open";
   }
 
-  /** The bytes that wait, without the long revision that is being sent, because that can be of any size. */
+  /**
+   * The buffered bytes. This excludes the long revision that is being sent, which can be of any
+   * size.
+   */
   get bytes(): number {
     const { first } = this.#queue;
     const sending = first === undefined || first instanceof Uint8Array ? 0 : first.run.byteLength;
     return this.#call.bufferedBytes + this.#queuedBytes - sending;
   }
 
-  /** `message` is borrowed. */
+  /** Sends or queues a response. The caller may reuse `message` afterwards. */
   send(message: Uint8Array): void {
     if (this.#state === "closed") return;
     if (this.#queue.size === 0 && this.#state !== "held") {

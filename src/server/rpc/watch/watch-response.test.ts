@@ -34,7 +34,7 @@ function runOf(sizes: readonly number[]): { run: EventRun; events: Uint8Array[] 
   return { run, events };
 }
 
-test("for every id the bytes are those of the generated codec", () => {
+test("responses are encoded exactly as by the generated codec, for ids of every length", () => {
   const { run, events } = runOf([10, 200, 0]);
   const responses = new RunResponses(run, encodeResponseHeader(header));
   const ids = [0, 1, 127, 128, 16383, 16384, 2097151, 2097152, 268435455, 268435456];
@@ -57,7 +57,7 @@ test("interleaved runs keep their own events", () => {
   }
 });
 
-test("a large response splits below the limit, whole events each, and only the last says it ends", () => {
+test("a large response is split between events, and all parts but the last are marked as fragments", () => {
   const { run, events } = runOf([400, 400, 400, 1500, 100, 700]);
   const responses = new RunResponses(run, encodeResponseHeader(header));
   for (const bytesMax of [300, 500, 1000, 1300, 2000, 3000]) {
@@ -87,7 +87,7 @@ test("a response of one event, or one below the limit, is not split", () => {
   assert.equal(decodeWatchResponse(two.fragments(0, 2000)[0]!).fragment, false);
 });
 
-test("pieces make the same responses, whole or in fragments", () => {
+test("joined pieces equal the response, with or without fragmentation", () => {
   const { run } = runOf([400, 200_000, 400, 1500, 100, 700, 1]);
   const responses = new RunResponses(run, encodeResponseHeader(header));
   const joined = (bytesMax?: number): Uint8Array[] => {

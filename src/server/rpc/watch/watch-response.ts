@@ -15,7 +15,7 @@ import type { EventRun, WatchId } from "../../../core/mvcc/watch/index.ts";
 const headerTag = 0x0a;
 const watchIdTag = 0x10;
 const fragmentField = Uint8Array.of(0x38, 0x01);
-/** The least size of a piece of a long response. */
+/** A long response is cut into pieces of at least this size, except for the last. */
 const pieceBytes = 128 * 1024;
 // Ids past this are rare, and encoded the slow way.
 const smallIdMax = 0x0fffffff;
@@ -27,7 +27,7 @@ function smallIdLength(watchId: number): number {
   return watchId < 0x200000 ? 4 : 5;
 }
 
-/** `header` as field 1, then the id, then the fields that follow. */
+/** Builds a response from the encoded header, the encoded id field, and the remaining fields. */
 function response(
   header: Uint8Array,
   idField: Uint8Array,
@@ -68,13 +68,13 @@ function writeParts(parts: readonly Uint8Array[], bytes: Uint8Array, start: numb
 
 /** Space before the events for the longest header and id. */
 const headBytesMax = 64;
-/** The events of the last run sent, at offset `headBytesMax`. */
+/** A scratch buffer that holds the events of the last run sent, at offset `headBytesMax`. */
 const shared = { bytes: emptyBytes, owner: undefined as RunResponses | undefined };
 const sharedBytesMax = 320 * 1024;
 /** A run gets its own buffer after being displaced from the shared one this often. */
 const joinsMax = 4;
 
-/** One run's responses, for every watcher that receives it. */
+/** Encodes the responses for one run of events, sharing the work among all watchers that receive it. */
 export class RunResponses {
   readonly #header: Uint8Array;
   readonly #run: EventRun;
@@ -92,7 +92,7 @@ export class RunResponses {
     this.#idAt = 1 + sizeCount(header.length) + header.length;
   }
 
-  /** The response for one watcher; valid until the next one of any run is asked for. */
+  /** Returns the response for one watcher. It is valid only until the next call, on any instance. */
   for(watchId: WatchId): Uint8Array {
     if (typeof watchId === "bigint" || watchId < 0 || watchId > smallIdMax) {
       return response(this.#header, watchIdField(watchId), this.#run.frames);
@@ -113,7 +113,7 @@ export class RunResponses {
     return bytes;
   }
 
-  /** Copies the events together. */
+  /** Copies the events into one buffer, leaving room for the header before them. */
   #join(): Uint8Array {
     const length = headBytesMax + this.#run.byteLength;
     if (length > sharedBytesMax || ++this.#joins > joinsMax) this.#own = Buffer.allocUnsafe(length);
@@ -175,7 +175,7 @@ export class RunResponses {
     }
   }
 
-  /** The frames of each fragment. */
+  /** Yields the range of frames that goes into each fragment, and its size. */
   *#cut(
     overhead: number,
     bytesMax: number,
