@@ -1,18 +1,18 @@
-// Formats answers as etcd's log lines do, by their counts and sizes (server/etcdserver/txn/util.go). It
-// reads the encoded bytes, to avoid decoding them again.
+// Formats responses for the log as etcd does, by their counts and sizes
+// (server/etcdserver/txn/util.go). It scans the encoded bytes rather than decoding them.
 
 import { emptyBytes, readCount, sizeCount, varintEnd } from "../../../base/index.ts";
 
-/** An answer without its header, which carries this revision. */
+/** An encoded response without its header, and the revision that the header will carry. */
 export interface PlainAnswer {
   readonly revision: number;
-  /** It is buffer[start, at). */
+  /** The encoded bytes are buffer[start, at). */
   readonly body:
     | { readonly buffer: Uint8Array; readonly start: number; readonly at: number }
     | undefined;
 }
 
-/** The length of an answer's body, and how many pairs each of its ranges has. */
+/** The length of a response's body, and the number of key-value pairs in each of its ranges. */
 export interface AnswerSize {
   readonly revision: number;
   readonly bytes: number;
@@ -29,7 +29,7 @@ export function rangeAnswerText(answer: PlainAnswer | AnswerSize): string {
   return `${rangesText(counts)} size:${sizeOf(revision, bytes)}`;
 }
 
-/** The log text for a write's answer. */
+/** Returns the log text for a write's response. */
 export const writeAnswerText = (answer: {
   readonly revision: number;
   readonly body: { readonly length: number } | undefined;
@@ -62,10 +62,10 @@ const pairsIn = (answer: Uint8Array): number => [...submessages(answer, kvsField
 const rangesText = (counts: readonly number[]): string =>
   counts.map((count) => `range_response_count:${count}`).join(" ");
 
-/** The header holds nothing but the revision at that point. */
+/** Returns the size that etcd logs. At that point, etcd's header contains only the revision. */
 const sizeOf = (revision: number, bytes: number): number => 3 + sizeCount(revision) + bytes;
 
-/** The messages of one field, in order. */
+/** Yields each embedded message that has the given field number. */
 function* submessages(bytes: Uint8Array, field: number): Generator<Uint8Array> {
   let at = 0;
   while (at < bytes.length) {

@@ -50,7 +50,7 @@ const append = (fields: Partial<Message>): Message => ({
 const snapshot = { data: new Uint8Array(0), metadata: { confState: undefined, index: 9, term: 2 } };
 const entries = [newEntry(EntryType.EntryNormal, new Uint8Array(0))];
 
-test("a vote is saved before its answer, also by a member that has committed nothing", () => {
+test("a vote is saved before its response is sent, even if nothing has been committed yet", () => {
   const { thread, steps, sync } = opened();
   thread.append(append({ term: 2, vote: 3n }));
   assert.deepEqual(steps, ["save 0 entries, 2/3/0"]);
@@ -64,7 +64,7 @@ test("entries without a new hard state leave the saved one alone", () => {
   assert.deepEqual(steps, ["save 1 entries, "]);
 });
 
-test("a snapshot is saved, synced and installed before its answer, and later entries wait for it", () => {
+test("a snapshot is saved, synced and installed before its response, and later entries wait for it", () => {
   const { thread, steps, sync } = opened();
   thread.append(append({ term: 2, commit: 9, snapshot }));
   thread.append(append({ entries }));

@@ -1,4 +1,5 @@
-// The work of raft's append thread: it makes entries, hard states and snapshots durable, in order.
+// Handles Raft's MsgStorageAppend messages: it makes entries, hard states and snapshots durable, in
+// order. etcd-io/raft calls this role the append thread, but here it runs on the main thread.
 import type { Message, Snapshot } from "../../../core/raft/index.ts";
 import type { ApplyThread } from "./apply-thread.ts";
 import type { RaftLoopDeps } from "./raft-loop-deps.ts";
@@ -26,19 +27,26 @@ export class AppendThread {
     this.#loop = loop;
   }
 
-  /** Hands entries and hard state to the log; answers go out when they are durable. */
+  /**
+   * Writes the message's entries and hard state to the log, and delivers its responses once they
+   * are durable.
+   */
   append(message: Message): void {
     if (this.#behindSnapshot !== undefined) this.#behindSnapshot.push(message);
     else if (message.snapshot !== undefined) this.#saveSnapshot(message, message.snapshot);
     else this.#save(message, undefined);
   }
 
-  /** The snapshot's file and record are saved before the entries after it (raft.go `start`). */
+  /**
+   * Saves the snapshot's file and its log record before any later entries (etcdserver/raft.go,
+   * `start`).
+   */
   #saveSnapshot(message: Message, snapshot: Snapshot): void {
     this.#behindSnapshot = [];
     this.#deps.saveSnapshot(snapshot, (error) => {
       if (error !== undefined) return this.#loop.fail(error);
-      // Earlier entries may still be waiting to be applied. Raft hands out no later ones meanwhile.
+      // Earlier entries may still be waiting to be applied. Raft hands out no later ones until the
+      // snapshot is installed.
       this.#loop.applying.whenIdle(() => {
         if (!this.#loop.state.isStopped) this.#loop.orFail(() => this.#save(message, snapshot));
       });
@@ -73,7 +81,7 @@ export class AppendThread {
       if (!isCommitOnly || raft.hasReady()) this.#loop.state.turn();
     };
     if (snapshot === undefined) return wal.save(state, message.entries, saved);
-    // The commit index must be on disk before older segments may go (etcd issue 10219).
+    // The commit index must be synced before older log segments may be deleted (etcd issue 10219).
     wal.save(state, message.entries, () => {});
     wal.sync(saved);
   }

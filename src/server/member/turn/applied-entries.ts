@@ -1,4 +1,4 @@
-// Applies committed entries and answers their local proposers.
+// Applies committed entries in order, and finishes the proposals that this member made for them.
 import { assert, type Id64 } from "../../../base/index.ts";
 import type { EntryOutcome } from "../../../core/apply/index.ts";
 import { errors } from "../../../core/errors/index.ts";
@@ -39,7 +39,10 @@ export class AppliedEntries {
   #index: number;
   #term = 0;
   #confState: ConfState;
-  /** The entry being applied, its start time, and the entries after it. */
+  /**
+   * The batch being applied. `#at` is the position of the current entry, which began at
+   * `#startedMs`.
+   */
   #entries = noEntries;
   #at = 0;
   #startedMs = 0;
@@ -58,7 +61,7 @@ export class AppliedEntries {
   get index(): number {
     return this.#index;
   }
-  /** Term of the last entry applied since the start; 0 before. */
+  /** The term of the last applied entry, or 0 if none has been applied since startup. */
   get term(): number {
     return this.#term;
   }
@@ -66,7 +69,10 @@ export class AppliedEntries {
     return this.#confState;
   }
 
-  /** Returns false if an entry needs several steps. `step` then finishes it and the rest. */
+  /**
+   * Applies a batch. Returns false if an entry needs several steps; call `step` until it returns
+   * true.
+   */
   apply(entries: readonly Entry[]): boolean {
     assert(this.#entries === noEntries, "entries are applied one after another");
     this.#entries = entries;
@@ -131,7 +137,8 @@ export class AppliedEntries {
           applier.applyEmpty(entry.index, entry.term);
           this.#deps.termBegan();
           this.#advance(entry);
-          // This is a leader's first entry. Reads requested before it were not answered, so ask again.
+          // An empty entry starts a leader's term. Read index requests sent before it may have been
+          // dropped, so repeat them.
           this.#reads.askAgain();
           return true;
         }
@@ -156,7 +163,7 @@ export class AppliedEntries {
     return this.#advance(entry);
   }
 
-  /** Answers the local proposer. */
+  /** Passes an entry's outcome to its proposal, if this member made it. */
   #settle(entry: Entry, { requestId, outcome }: EntryOutcome): void {
     const proposal = this.#proposalOf(entry, requestId);
     proposal?.applied();
@@ -165,22 +172,25 @@ export class AppliedEntries {
     else if (outcome !== undefined) proposal?.finish(outcome);
   }
 
-  /** An entry carries its proposal, unless it came from the leader or was read from the log. */
+  /**
+   * Finds this member's proposal for an entry. On the leader, the entry's tag points to it. An
+   * entry that came over the network or from disk has no tag, so it is looked up by its request ID.
+   */
   #proposalOf(entry: Entry, requestId: Id64): Proposal | undefined {
     const { tag } = entry;
     if (tag instanceof Proposal) {
-      // The log keeps the entry for a while; it need not keep the proposal.
+      // Clear the tag, because the in-memory log keeps the entry and would keep the proposal alive.
       entry.tag = undefined;
       return tag;
     }
     const suffix = this.#open.size === 0 ? undefined : this.#ids.suffixOf(requestId);
     const found = suffix === undefined ? undefined : this.#open.find(suffix);
-    // Ids can repeat after a restart with a clock that was set back.
+    // Check the state, because request IDs can repeat after a restart if the clock was set back.
     return found?.state === "inRaft" ? found : undefined;
   }
 }
 
-/** The configuration in force, as snapshots record it. */
+/** Returns Raft's current configuration, in the form in which snapshots record it. */
 function confStateOf(raft: RawNode): ConfState {
   const { config } = raft.status();
   return {

@@ -19,7 +19,10 @@ const everyKey = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 const put = (key: string): Uint8Array => encodePutRequest(makePutRequest({ key: encodeUtf8(key) }));
 const deletion = encodeDeleteRangeRequest(makeDeleteRangeRequest(everyKey));
 
-/** A member with the keys a to g that deletes two in a step, one step in ten milliseconds. */
+/**
+ * Creates a member with the keys a to g. A deletion removes two keys per step, with 10 ms between
+ * steps.
+ */
 function withKeys(): TestServer & {
   keys: () => string;
   answers: string[];
@@ -44,7 +47,7 @@ function withKeys(): TestServer & {
   };
 }
 
-test("while many keys are deleted a member reads the old state, and applies later entries afterwards", () => {
+test("during a large deletion, reads see the old state and later entries wait", () => {
   const { server, clock, keys, answers, record } = withKeys();
   const { appliedIndex } = server.loop;
   server.loop.propose("upkeep", "deleteRange", deletion, record);

@@ -1,5 +1,6 @@
-// Raft's apply thread, run on the main thread one message at a time. An entry that changes very many
-// keys takes several turns, and the member does other work between them.
+// Handles Raft's MsgStorageApply messages, one at a time. etcd-io/raft calls this role the apply
+// thread, but here it runs on the main thread. An entry that changes very many keys is applied over
+// several turns, so that the member can do other work in between.
 import { type Message, payloadSize } from "../../../core/raft/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import type { AppliedEntries } from "./applied-entries.ts";
@@ -15,7 +16,7 @@ export interface ApplyThreadDeps {
   readonly reads: ReadIndex;
   readonly memory: MemoryCompaction;
   readonly clock: Pick<Clock, "after" | "nowMs">;
-  /** Between two steps of one entry; 0 is the next turn. */
+  /** The pause between two steps of one entry. With 0, the next step runs in the next turn. */
   readonly pauseMs: number;
   /** Delivers a message's responses to raft. */
   readonly answerNow: (responses: readonly Message[]) => void;
@@ -37,7 +38,7 @@ export class ApplyThread {
     this.#deps = deps;
   }
 
-  /** Takes one step of an entry that needs many. */
+  /** Starts a turn, and runs the next step of a large entry if one is in progress. */
   beginTurn(): void {
     this.#bytes = 0;
     if (this.#messages.length === 0 || this.#deps.clock.nowMs() < this.#dueMs) return;
@@ -49,7 +50,10 @@ export class ApplyThread {
     if (this.#messages.length === 1) this.#resume(this.#deps.entries.apply(message.entries));
   }
 
-  /** Runs the task when nothing is left to apply, which may be now; there is one such task at a time. */
+  /**
+   * Runs `task` once nothing is left to apply, which may be immediately. Only one task can wait at
+   * a time.
+   */
   whenIdle(task: () => void): void {
     if (this.#messages.length === 0) task();
     else this.#whenIdle = task;
@@ -71,7 +75,7 @@ export class ApplyThread {
     });
   }
 
-  /** All entries of the message are applied. */
+  /** Acknowledges a message whose entries have all been applied. */
   #answer({ entries, responses }: Message): void {
     const { reads, memory, answerNow, answerNextTurn } = this.#deps;
     const { index, confState } = this.#deps.entries;

@@ -26,7 +26,7 @@ const foreignPut = encodeInternalRaftRequest(
   }),
 );
 
-/** A database whose backlog the test sets, and the answers to proposals. */
+/** Creates a database whose backlog the test controls, and a list that collects proposals' outcomes. */
 function fixture() {
   const durable = { isBacklogged: false, maybeCommit: () => false, trimCaches: () => {} };
   const backend: BackendHost = {
@@ -45,7 +45,7 @@ function follower() {
   return { ...made, ...followingServer(options, { backend: made.backend }) };
 }
 
-test("writers wait while the database is behind, reads pass, and all writes then succeed", () => {
+test("while the database is backlogged, writes wait and reads do not; the writes succeed afterwards", () => {
   const { durable, backend, answers, settle } = fixture();
   const { server, clock } = leadingServer(options, { backend });
   const { committedIndex } = server.loop;
@@ -73,7 +73,7 @@ test("a write that waited for its whole timeout fails, and is never applied", ()
   assert.deepEqual([answers, server.store.currentRevision], [["etcdserver: request timed out"], 1]);
 });
 
-test("a proposal that must not wait overtakes the others in the turn of its request", () => {
+test("proposeAtOnce overtakes waiting proposals", () => {
   const { durable, backend, answers, settle } = fixture();
   const { server, clock } = leadingServer(options, { backend });
   durable.isBacklogged = true;
@@ -83,7 +83,7 @@ test("a proposal that must not wait overtakes the others in the turn of its requ
   assert.deepEqual(answers, ["ok"]);
 });
 
-test("a leader with a slow log appends 16 MiB, and takes the rest as that is applied", () => {
+test("a leader with a slow disk appends 16 MiB, and accepts more as that is applied", () => {
   const { backend, answers, settle } = fixture();
   const { server, clock, wal } = leadingServer(options, { backend });
   wal.completesAtOnce = false;
@@ -127,7 +127,7 @@ test("a flood of forwarded proposals does not overtake the leader's own", () => 
   assert.ok(server.store.currentRevision <= 33, `revision ${server.store.currentRevision}`);
 });
 
-test("a follower whose database is behind answers heartbeats, and takes appends later, in order", () => {
+test("a backlogged follower responds to heartbeats, and processes appends later, in order", () => {
   const { durable, server, clock, sent, receive } = follower();
   const first = server.loop.appliedIndex;
   durable.isBacklogged = true;
@@ -179,7 +179,7 @@ test("a write that the old leader dropped goes to the new one, before newer writ
   assert.deepEqual([forwarded(3).length, answers], [3, []]);
 });
 
-test("only the writes that a change of the leader has lost are proposed again", () => {
+test("after a leader change, only the writes that were lost are proposed again", () => {
   const { server, clock, commit, forwarded, answers, settle } = follower();
   for (const bytes of [1, 2]) server.loop.propose("upkeep", "put", put(bytes), settle);
   clock.settle();
@@ -191,7 +191,7 @@ test("only the writes that a change of the leader has lost are proposed again", 
   assert.deepEqual([answers, server.store.currentRevision], [["ok", "ok"], 3]);
 });
 
-test("a leader's own decision fails at once when it is lost, and goes to no other leader", () => {
+test("a lost proposeAtOnce proposal fails immediately, and is not sent to the next leader", () => {
   const { server, clock, commit, forwarded, answers, settle } = follower();
   server.loop.proposeAtOnce("put", put(), settle);
   clock.settle();
@@ -221,13 +221,13 @@ test("clients are told of a missing leader in an election, but not in a transfer
   assert.equal(server.loop.lacksLeader, true);
 });
 
-test("clients of the member that takes over are not told of a missing leader", () => {
+test("during a transfer, the new leader's clients are not told that there is no leader", () => {
   const { server, receive } = follower();
   receive(MessageType.MsgTimeoutNow);
   assert.deepEqual([server.loop.lead, server.loop.lacksLeader], [0n, false]);
 });
 
-// The transport counts a message until it is settled, and drops all others of a peer at 4,096.
+// The transport counts a message until it is settled, and drops a peer's further messages at 4,096.
 test("each message of another member is settled once, whether it is taken, held or dropped", () => {
   const entries = [newEntry(EntryType.EntryNormal, new Uint8Array(MiB))];
   const messages = [

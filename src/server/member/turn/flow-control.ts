@@ -1,8 +1,11 @@
-// Decides when raft gets proposals and appends. A member that is behind with its writes lets them wait,
-// so its memory stays bounded and nobody is refused. Heartbeats, votes and reads always pass.
+// FlowControl decides when proposals and appends are passed to Raft. When the member falls behind
+// with its writes, they wait here, which bounds its memory without rejecting requests. Heartbeats,
+// votes and reads are never held back.
 //
-// A proposal is bound to the term in which raft takes it. When an entry of a later term is applied, an
-// unapplied proposal is therefore lost for certain, and is proposed again (docs/adr/0035-orderly-stop.md).
+// It also recovers the proposals that a leader change has lost. Each proposal is bound to the term
+// in which Raft accepted it. If an entry of a later term is applied while the proposal is still
+// unapplied, the proposal can never be committed, so it is safe to propose it again
+// (docs/adr/0035-orderly-stop.md).
 import { assert } from "../../../base/index.ts";
 import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
 import { type Message, MessageType } from "../../../core/raft/index.ts";
@@ -13,12 +16,21 @@ import type { OpenProposals } from "./open-proposals.ts";
 import { lateWriteMs, type Proposal } from "./proposal.ts";
 import { firstWithin, ProposalQueue } from "./proposal-queue.ts";
 
-/** Committed entries that may be unapplied. etcd refuses proposals here (exceedsRequestLimit). */
+/**
+ * Proposals wait while more committed entries than this are unapplied. At the same limit, etcd
+ * rejects them (exceedsRequestLimit).
+ */
 const applyGapMax = 5000;
-/** Bytes that a leader has in its log, or a follower has forwarded, and that are not applied yet. */
+/**
+ * The limit on the bytes that a leader has appended, or a follower has forwarded, but not yet
+ * applied.
+ */
 const unappliedBytesMax = 16 * 1024 * 1024;
 
-/** Well below what a post of another member may hold (64 MiB), and about what one append holds. */
+/**
+ * The size of a message of forwarded proposals. It is about that of an append, and well below the
+ * 64 MiB that a peer accepts in one POST.
+ */
 const messageBytesMax = 1024 * 1024;
 
 export interface FlowControlDeps extends Pick<RaftLoopDeps, "raft" | "clock" | "isBacklogged"> {
@@ -27,11 +39,14 @@ export interface FlowControlDeps extends Pick<RaftLoopDeps, "raft" | "clock" | "
   readonly applyGap: () => number;
   /** Returns the term of the last applied entry. */
   readonly appliedTerm: () => number;
-  /** Whether a leadership transfer may be what has dropped a proposal. */
+  /** Returns true if a recent leadership transfer may be the reason why a proposal was dropped. */
   readonly wasTransferred: () => boolean;
 }
 
-/** A message of proposals that went to the leader. It is done when its last caller is answered. */
+/**
+ * A message of proposals that was sent to the leader. It is outstanding while its last proposal is
+ * in Raft.
+ */
 interface Forwarded {
   readonly last: Proposal;
   readonly bytes: number;
@@ -44,9 +59,9 @@ export class FlowControl {
   readonly #appends = new HeldMessages();
   #forwarded: Forwarded[] = [];
   #forwardedBytes = 0;
-  /** Whether own proposals were left waiting by the last turn. Those of others must not overtake them. */
+  /** True if the last turn left local proposals waiting, which forwarded ones must not overtake. */
   #hasOlderOwn = false;
-  /** No own proposal that raft has taken, and that is still unapplied, has an earlier term. */
+  /** A lower bound on the terms of this member's proposals that are in Raft and not yet applied. */
   #oldestTerm = Infinity;
   /** The last term in which this member proposed as the leader. */
   #ledTerm = 0;
@@ -55,7 +70,7 @@ export class FlowControl {
     this.#deps = deps;
   }
 
-  /** Whether something waits that raft would now take. */
+  /** True if another turn could make progress with something that is waiting. */
   get hasWork(): boolean {
     if (!this.#appends.isEmpty && !this.#deps.isBacklogged()) return true;
     if (this.#oldestTerm < this.#deps.appliedTerm()) return true;
@@ -63,36 +78,44 @@ export class FlowControl {
     return this.#mayPropose && (this.own.hasUrgent || !this.#isBehind());
   }
 
-  /** A leader that is handing over takes nothing. The next leader, or this one again, does. */
+  /**
+   * True if there is a leader to propose to. It is false on a leader that is transferring its
+   * leadership, so proposals wait for the next leader, or for the transfer to fail.
+   */
   get hasLeader(): boolean {
     const { raft } = this.#deps;
     return raft.lead !== 0n && (raft.lead !== raft.id || raft.takesProposals);
   }
 
-  /** Newer writes wait until the lost ones are known, so that an old value cannot overwrite theirs. */
+  /**
+   * True if proposals may be passed to Raft. After a term change, they wait until all proposals of
+   * earlier terms are applied or known to be lost. Otherwise a repeated old write could overwrite a
+   * newer one.
+   */
   get #mayPropose(): boolean {
     return this.hasLeader && this.#oldestTerm >= this.#deps.raft.term;
   }
 
-  /** Steps a message of another member into raft, or holds it. */
+  /** Steps a peer's message into Raft, or holds it back. */
   receive(message: Message, stepped: Stepped | undefined): void {
     const { raft, clock, isBacklogged } = this.#deps;
     if (message.type === MessageType.MsgApp) {
       if (this.#appends.isEmpty && !isBacklogged()) return this.#step(message, stepped);
-      // The leader sends an append again if it does not fit here.
+      // If there is no room to hold the append, it is dropped, and the leader sends it again.
       this.#appends.hold(message, undefined, clock.nowMs());
       return stepped?.(undefined);
     }
     if (message.type !== MessageType.MsgProp) return this.#step(message, stepped);
     const isNext = this.#proposals.isEmpty && !this.#hasOlderOwn;
     if (this.#mayPropose && isNext && !this.#isBehind()) return this.#step(message, stepped);
-    // The transport limits the number of unanswered messages. Under load, the limit in bytes must decide.
+    // The transport limits the number of unsettled messages. Under load, only our limit in bytes
+    // should apply, so settle a held message at once, unless it is waiting for a leader.
     const deferred = raft.lead === 0n ? stepped : undefined;
     if (!this.#proposals.hold(message, deferred, clock.nowMs())) stepped?.(proposalDropped());
     else if (deferred === undefined) stepped?.(undefined);
   }
 
-  /** Gives raft as much of what waits as it may have in this turn. */
+  /** Passes waiting appends and proposals to Raft, as far as the limits allow in this turn. */
   release(): void {
     if (!this.#appends.isEmpty && !this.#deps.isBacklogged()) this.#stepAll(this.#appends);
     const appliedTerm = this.#deps.appliedTerm();
@@ -102,12 +125,19 @@ export class FlowControl {
     this.#hasOlderOwn = !this.own.isEmpty;
   }
 
-  /** Queues the proposals again that an earlier leader has dropped. `#propose` drops those whose clients have left. */
+  /**
+   * Requeues the proposals that an earlier leader has lost, or fails those that are not safe to
+   * repeat. Those whose clients have left are dropped later, by `#propose`.
+   */
   #recoverLost(appliedTerm: number): void {
     const { open, clock, wasTransferred } = this.#deps;
-    // A deposed leader may have been cut off with its client, who has written elsewhere since. etcd drops
-    // such a write too. A forwarded one survives there if the leader had only stalled.
-    // Some clients give up on an Unlock without ending its call, so an old one is not repeated either.
+    // Two kinds of proposal are not repeated once they are older than `lateWriteMs`, unless the
+    // cause was a leadership transfer:
+    //
+    // - One that this member made as the leader. It may have been partitioned together with its
+    //   client, which has since written elsewhere. etcd drops such a write too. (A forwarded write
+    //   is repeated, since in etcd it also survives a leader that has only stalled.)
+    // - An Unlock, because some clients give up on it without cancelling the call.
     const oldestMs = wasTransferred() ? -Infinity : clock.nowMs() - lateWriteMs;
     const again: Proposal[] = [];
     this.#oldestTerm = Infinity;
@@ -117,7 +147,7 @@ export class FlowControl {
         purpose === "unlock" || (term === this.#ledTerm && purpose !== "safeCleanUp");
       const isLate = mayDoHarm && sinceMs < oldestMs;
       if (term >= appliedTerm) this.#oldestTerm = Math.min(this.#oldestTerm, term);
-      // Raft empties a change of the configuration that it refuses.
+      // No bytes means a configuration change that Raft rejected, which it does by emptying it.
       else if (!isRepeatable || bytes === 0 || isLate) {
         proposal.finish(errors.timeoutDueToLeaderFail());
       } else {
@@ -128,7 +158,7 @@ export class FlowControl {
     this.own.putBack(again);
   }
 
-  /** Releases the oldest first, whichever member they came from. */
+  /** Passes local and forwarded proposals to Raft, oldest first. */
   #releaseProposals(): void {
     if (!this.#proposals.isEmpty && !this.#isBehind()) {
       this.#stepAll(this.#proposals, this.own.oldest?.sinceMs);
@@ -138,8 +168,9 @@ export class FlowControl {
   }
 
   /**
-   * What raft has taken may be lost, and must not hold up new proposals. It may also still be applied, so it
-   * is not sent again in this term.
+   * Stops counting the proposals that are in Raft against the limits. They may have been lost, and
+   * must not block new ones until they time out. They may also still be applied, so they are not
+   * sent again in this term.
    */
   forgetForwarded(): void {
     this.#forwarded = [];
@@ -179,7 +210,7 @@ export class FlowControl {
     while (left.length > 0) {
       const part = raft.lead === raft.id ? left : this.#nextToForward(left);
       this.#proposeOrFail(part);
-      // The answer to a refused proposal may cancel another.
+      // The callback of a rejected proposal may have cancelled another one.
       left = left.filter(({ state }) => state === "waiting");
     }
   }

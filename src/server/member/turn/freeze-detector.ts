@@ -1,17 +1,24 @@
-// Notices that the process was frozen, as by SIGSTOP, a paused virtual machine or heavy swapping. The requests
-// that it reads next have waited in the kernel for an unknown time.
+// Detects that the process was frozen, for example by SIGSTOP, a paused virtual machine or heavy
+// swapping. The requests that it reads next have been in the kernel's buffers for an unknown time,
+// and their clients may have given up and written elsewhere (see owner.ts).
+//
+// A freeze shows as a long gap between two heartbeats. The kernel does not say when a request
+// arrived, so all writes count as possibly old until the backlog appears to have been read.
 import type { Job } from "../../../base/index.ts";
 import { type Clock, drive } from "../../../io/host/index.ts";
 import { lateWriteMs } from "./proposal.ts";
 
 /**
- * The most iterations of the event loop in which the member reads what arrived during a freeze. Each accepts eight
+ * The most iterations of the event loop that reading the backlog can take. Each accepts eight
  * connections, so this covers a full listen queue.
  */
 const backlogIterations = 1024;
-/** The backlog has been read when this many iterations in a row bring neither a connection nor a write. */
+/**
+ * The backlog counts as read after this many consecutive iterations without a new connection or
+ * write.
+ */
 const quietIterations = 32;
-/** A busy member is never quiet. After this time, it waits only until the listen queue has been read. */
+/** A busy member always has new writes. After this time, only new connections prolong the backlog. */
 const backlogMsMax = 1000;
 /** The request of a queued connection is read within this many iterations after it is accepted. */
 const acceptIterations = 4;
@@ -29,7 +36,7 @@ export class FreezeDetector {
     this.#gapMsMax = Math.max(lateWriteMs, 2 * heartbeatMs);
   }
 
-  /** Call it at each heartbeat. */
+  /** Must be called at each heartbeat. */
   tick(nowMs: number): void {
     const wasFrozen = nowMs - this.#runningAtMs > this.#gapMsMax;
     this.#runningAtMs = nowMs;
@@ -38,7 +45,10 @@ export class FreezeDetector {
     drive(this.#clock, this.#readingBacklog(nowMs + backlogMsMax));
   }
 
-  /** Call it for each new client connection. Old writes may be behind it in the listen queue. */
+  /**
+   * Must be called for each new client connection, because old writes may be behind it in the
+   * listen queue.
+   */
   noteConnection(): void {
     this.#connections++;
   }

@@ -1,5 +1,5 @@
-// Messages of other members that raft cannot take yet: proposals while there is no leader, and proposals
-// or appends while this member is behind with its writes.
+// Holds the peers' messages that Raft cannot accept yet: proposals while there is no leader, and
+// proposals or appends while this member is behind with its writes.
 import { assert } from "../../../base/index.ts";
 import { encodedSize, type Message } from "../../../core/raft/index.ts";
 
@@ -14,7 +14,7 @@ interface Held {
 }
 
 const heldBytesMax = 64 * 1024 * 1024;
-/** About what a message takes on the heap, beside its entries. */
+/** The approximate heap size of a message, excluding its entries. */
 const messageBytes = 512;
 
 export const proposalDropped = (): Error => new Error("raft proposal dropped");

@@ -5,7 +5,7 @@ import { EntryType, MemoryStorage, newEntry } from "../../../core/raft/index.ts"
 import { MemoryCompaction } from "./memory-compaction.ts";
 import type { MemberSettings } from "./raft-loop-deps.ts";
 
-/** First indexes of the log after each of 300 applied entries; the distinct ones. */
+/** Applies 300 entries, and returns each distinct first index that the log has along the way. */
 function firstIndexes(
   snapshotCount: number,
   snapshotCatchUpEntries: number,
@@ -32,13 +32,13 @@ function firstIndexes(
   return seen;
 }
 
-test("the log in memory is cut every hundred entries, sooner where snapshots on disk are", () => {
+test("the in-memory log is compacted every 100 entries, or sooner if --snapshot-count is lower", () => {
   assert.deepEqual(firstIndexes(10_000, 50), [1, 51, 151, 251]);
   assert.deepEqual(firstIndexes(99, 50), [1, 51, 151, 251]);
   assert.deepEqual(firstIndexes(10, 250), [1, 4, 15, 26, 37, 48]);
 });
 
-test("the log is kept for the receiver of a snapshot, and still cut when snapshots never cease", () => {
+test("entries are kept for a snapshot's receiver, but continuous snapshots do not stop compaction", () => {
   assert.deepEqual(
     firstIndexes(10_000, 50, () => 0),
     [1],
@@ -53,7 +53,7 @@ test("the log is kept for the receiver of a snapshot, and still cut when snapsho
   );
 });
 
-test("a member without followers keeps 4 MiB of its log, and one with a learner all that it may need", () => {
+test("a member without followers keeps 4 MiB of its log, and one with a learner keeps more", () => {
   const alone = makeConfState({ voters: [1n] });
   assert.deepEqual(firstIndexes(10_000, 5000, undefined, alone), [1, 65, 129, 193, 257]);
   assert.deepEqual(firstIndexes(10_000, 5000, undefined, { ...alone, learners: [2n] }), [1]);

@@ -1,10 +1,10 @@
-// Cuts the log in memory: it keeps only the entries a slow follower may still ask for.
+// Compacts Raft's in-memory log, keeping only the entries that a slow follower may still need.
 import { emptyBytes } from "../../../base/index.ts";
 import type { ConfState } from "../../../core/proto/index.ts";
 import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 
-// The log in memory is cut at a snapshot. etcd takes one after this many applied entries, and with each
-// snapshot on disk (snapshotIfNeededAndCompactRaftLog).
+// Like etcd, we compact after this many applied entries, or as often as snapshots are written to
+// disk if that is sooner (snapshotIfNeededAndCompactRaftLog).
 const intervalEntriesMax = 100;
 /** A member without followers drops all applied entries after this many bytes. */
 const aloneBytesMax = 4 * 1024 * 1024;
@@ -23,7 +23,7 @@ export class MemoryCompaction {
     this.#deps = deps;
   }
 
-  /** A snapshot took the place of everything up to `index`. */
+  /** Records that a snapshot has replaced the log up to `index`. */
   installed(index: number): void {
     this.#doneAt = index;
   }
@@ -34,7 +34,7 @@ export class MemoryCompaction {
     const interval = Math.min(intervalEntriesMax, settings.snapshotCount + 1);
     this.#bytes += bytes;
     const isAlone = confState.voters.length === 1 && confState.learners.length === 0;
-    // A member that joins later gets the database.
+    // A lone member needs no old entries, because a member that joins later is sent a snapshot.
     const keepsNone = isAlone && this.#bytes >= aloneBytesMax;
     if (keepsNone) this.#bytes = 0;
     else if (index < this.#doneAt + interval) return;
@@ -43,7 +43,7 @@ export class MemoryCompaction {
     // Raft may learn of applied entries a turn later, and reads them again if it campaigns before that.
     const upTo = Math.min(Math.min(index, logNeededAfter()) - kept, this.#deps.raft.applied);
     if (upTo < storage.firstIndex()) return;
-    // Raft sends this to followers that lag further. Its data is made at sending.
+    // Raft sends this snapshot to followers that lag further. Its data is added when it is sent.
     storage.createSnapshot(index, confState, emptyBytes);
     storage.compact(upTo);
   }

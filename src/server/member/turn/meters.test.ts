@@ -99,7 +99,7 @@ test("a slow range is logged as a read", () => {
   assert.equal(own.rangeSeconds.ok.get("range")?.sum, 0.001);
 });
 
-test("a slow transaction that only reads logs each of its ranges", () => {
+test("a slow read-only transaction is logged with each of its ranges", () => {
   const { lines, meters: own } = meters();
   const range = (count: number): ResponseOp => {
     const kvs = Array.from({ length: count }, () =>

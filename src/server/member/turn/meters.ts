@@ -44,21 +44,21 @@ export class MemberMeters {
   proposalsFailed = 0;
   slowApplies = 0;
   leasesExpired = 0;
-  /** Rounds of linearizable reads. */
+  /** Counts the rounds of linearizable reads that failed or timed out. */
   readonly reads: ReadCounts = { failed: 0, slow: 0 };
   readonly hashSeconds = new Histogram(hashBounds);
   readonly hashRevisionSeconds = new Histogram(hashBounds);
   readonly snapshotSeconds = new Histogram(exponentialBounds(0.01, 2, 17));
   /** Apply times by the request's name in InternalRaftRequest, such as `put`. */
   readonly applySeconds = new KindSeconds(applyBounds);
-  /** From the proposal to the answer; reads under `Range` and `ReadonlyTxn`. */
+  /** The time from request to response. Reads are recorded as `Range` and `ReadonlyTxn`. */
   readonly requestSeconds = new KindSeconds(requestBounds);
-  /** Ranges alone, without the wait for a fresh state. */
+  /** The time that ranges take, excluding the wait for a read index. */
   readonly rangeSeconds = new KindSeconds(applyBounds);
   readonly #log: Log;
   readonly #warningApplyMs: number;
 
-  /** --warning-apply-duration; Infinity never warns. */
+  /** `warningApplyMs` is --warning-apply-duration. Infinity disables the warning. */
   constructor(log: Log, warningApplyMs = Infinity) {
     this.#log = log;
     this.#warningApplyMs = warningApplyMs;
@@ -103,7 +103,7 @@ export class MemberMeters {
     this.#warn(tookMs, "read-only range ", text, response, isOk ? undefined : outcome);
   }
 
-  /** A transaction that only reads was answered, or failed. */
+  /** Records a successful or failed read-only transaction. */
   readTxn(request: object, outcome: PlainAnswer | AnswerSize | EtcdError, tookMs: number): void {
     const isOk = !(outcome instanceof EtcdError);
     this.requestSeconds.observe("ReadonlyTxn", isOk, tookMs / 1000);

@@ -4,7 +4,7 @@ import { errors } from "../../../core/errors/index.ts";
 import { OpenProposals } from "./open-proposals.ts";
 import { Proposal } from "./proposal.ts";
 
-test("proposals that finish out of order are answered once, and the others are still found", () => {
+test("proposals that finish out of order are settled once, and the others can still be found", () => {
   const open = new OpenProposals();
   const host = { finished: () => open.countFinished() };
   const answered: number[] = [];

@@ -1,11 +1,14 @@
 // This member's proposals that are not finished, oldest first.
 import type { Proposal } from "./proposal.ts";
 
-/** Finished proposals stay in the list until they are more than this, and more than half of it. */
+/**
+ * Finished proposals are swept out once there are more than this, and they make up over half of the
+ * list.
+ */
 const finishedMax = 256;
 
 export class OpenProposals {
-  /** Ids and times ascend along the list. */
+  /** Sorted by request ID, and therefore also by time. */
   #list: Proposal[] = [];
   #open = 0;
 
@@ -18,13 +21,13 @@ export class OpenProposals {
     this.#open++;
   }
 
-  /** Call it when one has finished. */
+  /** Must be called whenever a proposal finishes. */
   countFinished(): void {
     this.#open--;
     if (this.#list.length - this.#open > Math.max(finishedMax, this.#open)) this.#list = this.all();
   }
 
-  /** Returns a copy, so the caller may finish or open proposals as it goes. */
+  /** Returns a copy, so the caller may finish or open proposals while it iterates. */
   all(): Proposal[] {
     return this.#open === 0 ? [] : this.#list.filter(({ state }) => state !== "finished");
   }

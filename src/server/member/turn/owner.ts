@@ -1,29 +1,37 @@
-// Whose a proposal is. No proposal can be opened without an owner.
+// Every proposal has an owner, which determines how long the proposal is still wanted.
 //
-// A client that gives up on a write repeats it, often at another member, and goes on. If the first copy were
-// applied after that, it could undo the later work: an old Unlock would delete the lock that its client has
-// taken again. So a proposal that raft has not taken ends with its call. Three kinds outlive their call:
+// A client that gives up on a write retries it, often at another member, and then continues. If the
+// first copy were applied after that, it could undo the later work. For example, an old Unlock
+// would delete a lock that its client has acquired again. So a proposal is dropped when its call
+// ends, unless Raft has already accepted it. Three kinds of proposal outlive their call:
 //
-// - A write whose connection has closed, for a second, because a program may send its last write and exit.
-// - The revoke of a lease, for the same reason. Others may be waiting for its keys, so it stays queued.
-// - The deletion of the key of a waiter that has left the queue of a lock or an election.
+// - A write whose connection has closed is kept for up to a second, because a program may send its
+//   last write and exit immediately.
+// - A lease revocation stays queued, for the same reason, and because other clients may be waiting
+//   for its keys to be deleted.
+// - The deletion of a waiter's key is proposed after the waiter has left a lock or an election.
 //
-// All three are dropped as soon as the member has no leader, and raft takes them only in the current term.
-// The exception is the deletion that spares a holder, which is safe however late it is applied.
+// All three are dropped as soon as the member has no leader, and are passed to Raft only in the
+// current term. The exception is a "safeCleanUp" deletion, which is harmless however late it is
+// applied.
 //
 // A request that is read just after a freeze may be of any age, so it never outlives its call.
 
 /**
- * Why the Lock or Election service writes.
+ * The reason for a write of the Lock or Election service.
  *
- * - unlock: it deletes a holder's key. A late copy could delete a lock that the client has taken again.
- * - cleanUp: it deletes the key of a waiter that has left, even if that key holds the lock by then.
- * - safeCleanUp: it deletes such a key unless the key holds the lock.
+ * - unlock: deletes a holder's key. A late copy could delete a lock that the client has acquired
+ *   again.
+ * - cleanUp: deletes the key of a waiter that has left, even if that key holds the lock by then.
+ * - safeCleanUp: deletes such a key unless it holds the lock.
  * - step: any other step of a client's call.
  */
 export type Purpose = "unlock" | "cleanUp" | "safeCleanUp" | "step";
 
-/** What a proposal needs to know of a client's call. A gRPC, JSON or in-process call fits as it is. */
+/**
+ * The part of a client's call that a proposal needs. gRPC, JSON and in-process calls all implement
+ * it.
+ */
 export interface OwningCall {
   readonly ended: boolean;
   readonly deadlineMs?: number | undefined;
@@ -32,5 +40,8 @@ export interface OwningCall {
   onEnd(listener: (status: unknown, cancelled?: "reset" | "connection" | "deadline") => void): void;
 }
 
-/** "upkeep" is the member's own work, such as an alarm or the end of an expired lease. No client can cancel it. */
+/**
+ * "upkeep" marks the member's own work, such as raising an alarm or revoking an expired lease. No
+ * client can cancel it.
+ */
 export type Owner = OwningCall | "upkeep";

@@ -1,12 +1,12 @@
-// This member's own proposals in the state "waiting": while there is no leader, and while the member is
-// behind with earlier writes.
+// Queues this member's proposals that are in the state "waiting", because there is no leader or
+// because the member is behind with earlier writes.
 import type { Proposal } from "./proposal.ts";
 
-/** etcd has no such limit: there each waiting call costs a goroutine. */
+/** etcd has no such limit, and keeps a goroutine for each waiting call. */
 const waitingProposalBytesMax = 256 * 1024 * 1024;
 
 export class ProposalQueue {
-  /** Oldest first. Read it through `#waiting`. */
+  /** Oldest first. It may contain finished proposals, so read it through `#waiting`. */
   #list: Proposal[] = [];
   #bytes = 0;
   #urgentCount = 0;
@@ -32,12 +32,12 @@ export class ProposalQueue {
     if (proposal.isUrgent) this.#urgentCount++;
   }
 
-  /** Adds proposals that were taken before, ahead of the others. */
+  /** Returns proposals that were taken earlier to the front of the queue. */
   putBack(proposals: readonly Proposal[]): void {
     this.#replace([...proposals, ...this.#list]);
   }
 
-  /** Removes and returns the oldest: at least one, and otherwise at most `bytesMax`. */
+  /** Removes and returns the oldest proposals that fit into `bytesMax`, but at least one. */
   take(bytesMax: number): Proposal[] {
     const taken = firstWithin(this.#waiting(), bytesMax);
     this.#replace(this.#list.slice(taken.length));
@@ -50,7 +50,10 @@ export class ProposalQueue {
     return all.filter(({ isUrgent }) => isUrgent);
   }
 
-  /** One of them has finished. Many may, so they are removed together when the queue is next read. */
+  /**
+   * Records that a queued proposal has finished. Many can finish at once, so they are removed
+   * together when the queue is next read.
+   */
   noteFinished(): void {
     this.#hasFinished = true;
   }

@@ -1,4 +1,5 @@
-// The life of one write at the member that took it (etcd's processInternalRaftRequestOnce).
+// The state of one write on the member that received it, from the request to the response (etcd's
+// processInternalRaftRequestOnce).
 import { assert } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import type { InternalRaftRequestRequestCase } from "../../../core/proto/index.ts";
@@ -7,11 +8,14 @@ import type { Purpose } from "./owner.ts";
 import type { Settled } from "./raft-loop-deps.ts";
 
 /**
- * - queued: its call waits for its turn, for cold records, or for room in the log.
- * - waiting: it has an entry, and waits for a leader that takes it.
- * - inRaft: it may be committed. It waits again if a later term shows that it was lost.
- * - applied: only its answer is missing, for example until an alarm is raised.
- * - finished: it is answered and holds nothing. Every state can lead here.
+ * A proposal moves through these states in order, and can finish from any of them.
+ *
+ * - queued: it is waiting for the scheduler, for cold records, or for a write permit.
+ * - waiting: its entry is encoded, and is waiting for `FlowControl` to pass it to Raft.
+ * - inRaft: Raft has accepted it, so it may be committed. It returns to "waiting" if a later term
+ *   shows that it was lost.
+ * - applied: it has been applied, but its response may be delayed, as while an alarm is raised.
+ * - finished: its callback has been called, and its resources have been released.
  */
 export type ProposalState = "queued" | "waiting" | "inRaft" | "applied" | "finished";
 
@@ -22,20 +26,23 @@ export interface Releasable {
 }
 
 export interface ProposalHost {
-  /** Called once, before the caller is answered. `from` is the state that the proposal has left. */
+  /** Called once, before the proposal's callback. `from` is the state in which it finished. */
   finished(proposal: Proposal, from: ProposalState, outcome: Settled): void;
 }
 
-/** A client may have gone on at another member after this long, and its old write must not follow. */
+/**
+ * After this long, a client may have moved on to another member, so its old write is no longer safe
+ * to apply.
+ */
 export const lateWriteMs = 1000;
 
 export class Proposal {
   readonly kind: ProposalKind;
   /** The part of the request id that counts up. */
   readonly suffix: number;
-  /** When its request was complete. The request timeout counts from then, in every state. */
+  /** When the whole request had arrived. The request timeout counts from this time in every state. */
   readonly sinceMs: number;
-  /** It waits only for a leader, and overtakes the proposals that wait for more. */
+  /** An urgent proposal waits only for a leader, and overtakes those that flow control holds back. */
   isUrgent = false;
   /** Whether it may go to the next leader if this one loses it. */
   isRepeatable = true;
@@ -47,7 +54,10 @@ export class Proposal {
   #settle: ((outcome: Settled) => void) | undefined;
   #entry: Entry | undefined;
   #term = 0;
-  /** Raft does not get it after this time, or in a later term. Both are Infinity while its owner waits. */
+  /**
+   * The last time and the last term in which it may be passed to Raft. Both are Infinity until it
+   * is abandoned.
+   */
   #wantedUntilMs = Infinity;
   #wantedUntilTerm = Infinity;
   #permit: Releasable | undefined;
@@ -68,7 +78,7 @@ export class Proposal {
   get state(): ProposalState {
     return this.#state;
   }
-  /** Whether it is certain not to be applied if it finishes now. */
+  /** True if Raft does not have it, so that finishing it now guarantees that it is never applied. */
   get isBeforeRaft(): boolean {
     return this.#state === "queued" || this.#state === "waiting";
   }
@@ -88,7 +98,7 @@ export class Proposal {
     return nowMs <= this.#wantedUntilMs && term <= this.#wantedUntilTerm;
   }
 
-  /** Keeps its room in the log until it finishes, or until `releasePermit`. */
+  /** Holds a write permit until the proposal finishes, or until `releasePermit` is called. */
   holdPermit(permit: Releasable): void {
     assert(
       this.#state === "queued" && this.#permit === undefined,
@@ -97,13 +107,16 @@ export class Proposal {
     this.#permit = permit;
   }
 
-  /** For a proposal that may be lost, and must not hold up others until its timeout. */
+  /**
+   * Releases the permit early. A proposal that may be lost must not block others until it times
+   * out.
+   */
   releasePermit(): void {
     this.#permit?.release();
     this.#permit = undefined;
   }
 
-  /** Releases something when the proposal finishes. */
+  /** Holds a resource until the proposal finishes. */
   hold(resource: Releasable): void {
     if (this.#state === "finished") resource.release();
     else (this.#held ??= []).push(resource);
@@ -118,14 +131,14 @@ export class Proposal {
     this.#entry = newEntry(type, data, this);
   }
 
-  /** Returns the entry, which raft appends in this term or never. */
+  /** Moves to "inRaft" and returns the entry, which Raft appends either in this term or not at all. */
   enterRaft(term: number): Entry {
     this.#move("waiting", "inRaft");
     this.#term = term;
     return this.#entry!;
   }
 
-  /** For a proposal that is lost for certain. */
+  /** Moves back to "waiting". Only for a proposal that is known to be lost. */
   waitAgain(): void {
     this.#move("inRaft", "waiting");
     this.#entry = { ...this.#entry!, term: 0, index: 0, tag: this };
@@ -135,10 +148,13 @@ export class Proposal {
     if (this.#state !== "finished") this.#move("inRaft", "applied");
   }
 
-  /** Its client has left. Raft may still take it until `untilMs`, but only in this term. */
+  /**
+   * Records that the client has left. Raft may still get the proposal until `untilMs`, but only in
+   * this term.
+   */
   abandon({ untilMs, term }: { untilMs: number; term: number }): void {
     this.#wantedUntilMs = untilMs;
-    // What an earlier leader has lost must not go to the present one now.
+    // If it was in Raft before, use that term, so that it is not repeated for a later leader.
     this.#wantedUntilTerm = this.#term === 0 ? term : this.#term;
   }
 
@@ -147,7 +163,7 @@ export class Proposal {
     if (this.isBeforeRaft) this.finish(errors.contextCanceled());
   }
 
-  /** Gives back all that it holds, and answers the caller. Only the first call counts. */
+  /** Releases the proposal's resources and calls its callback. Further calls do nothing. */
   finish(outcome: Settled): void {
     const [settle, held, from] = [this.#settle, this.#held, this.#state];
     if (settle === undefined) return;

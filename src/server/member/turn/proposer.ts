@@ -1,4 +1,4 @@
-// Opens this member's proposals, encodes them, and ends those whose time is up.
+// Creates this member's proposals, encodes them as Raft entries, and fails those that time out.
 import type { AuthInfo } from "../../../core/auth/index.ts";
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import {
@@ -27,8 +27,9 @@ import type { RaftLoopDeps, Settled } from "./raft-loop-deps.ts";
 import type { RequestIds } from "./request-ids.ts";
 
 /**
- * Node delivers a request first, and reports only this many iterations of the event loop later that its
- * connection was already closed. On an idle member they take microseconds.
+ * If a request arrives on a connection that is already closed, Node delivers the request first, and
+ * reports the close up to this many iterations of the event loop later. On an idle member, those
+ * take only microseconds.
  */
 const hangUpIterations = 4;
 
@@ -51,8 +52,8 @@ export class Proposer implements ProposalHost {
   }
 
   /**
-   * Begins a write, which must then be submitted or finished. `settle` is called once: after its entry is
-   * applied here, or with a refusal or timeout.
+   * Creates a proposal, which the caller must then submit or finish. `settle` is called exactly
+   * once: after the entry is applied on this member, or with a rejection or timeout.
    */
   open(owner: Owner, kind: ProposalKind, settle: (outcome: Settled) => void): Proposal {
     const { ids, clock, settings, open } = this.#deps;
@@ -70,19 +71,20 @@ export class Proposer implements ProposalHost {
     return proposal;
   }
 
-  /** Makes a proposal end with its call, by the rules in `owner.ts`. */
+  /** Ties the proposal's lifetime to its call, by the rules in `owner.ts`. */
   #tie(proposal: Proposal, call: OwningCall): void {
     const { raft, lacksLeader, freezes } = this.#deps;
     const lateMs = proposal.sinceMs + lateWriteMs;
     proposal.purpose = call.purpose;
     if (call.ended) return proposal.abandon({ untilMs: -Infinity, term: raft.term });
     if (call.purpose === "cleanUp" || call.purpose === "safeCleanUp") {
-      // In a queue, the client's next call could overtake it.
+      // If it were queued, the client's next call could overtake it.
       proposal.isUrgent = true;
       if (call.purpose === "safeCleanUp") return;
       return proposal.abandon({ untilMs: lacksLeader() ? -Infinity : lateMs, term: raft.term });
     }
-    // A late write of a lock could give it two holders, even after a freeze too short to be noticed.
+    // Lock and Election writes always need a live client, because a late one could give a lock two
+    // holders, even after a freeze that is too short to detect.
     proposal.needsLiveClient = freezes.mayBeOld(proposal.sinceMs) || call.purpose !== undefined;
     call.onEnd((_status, reason) => {
       if (reason === undefined) return;
@@ -96,7 +98,10 @@ export class Proposer implements ProposalHost {
     });
   }
 
-  /** `request` is copied before return. `info` identifies the user while auth is on. */
+  /**
+   * Encodes the entry and queues it for Raft. `request` is copied. `info` identifies the user while
+   * auth is on.
+   */
   submit(proposal: Proposal, request: Uint8Array, info?: AuthInfo): void {
     const { ids, settings, flow } = this.#deps;
     const { kind, suffix } = proposal;
@@ -114,13 +119,13 @@ export class Proposer implements ProposalHost {
     else this.#enqueue(proposal, EntryType.EntryNormal, data);
   }
 
-  /** The change's id is set here. */
+  /** Like `submit`, for a configuration change. It sets the change's request ID. */
   submitConfChange(proposal: Proposal, change: ConfChange): void {
     const data = encodeConfChange({ ...change, id: this.#deps.ids.whole(proposal.suffix) });
     this.#enqueue(proposal, EntryType.EntryConfChange, data);
   }
 
-  /** Finishes the proposals that have timed out, and those that nobody wants any more. */
+  /** Fails the proposals that have timed out, and drops abandoned ones that are no longer wanted. */
   expire(): void {
     const { open, clock, settings, meters, flow, raft, lacksLeader, timeoutError } = this.#deps;
     const nowMs = clock.nowMs();

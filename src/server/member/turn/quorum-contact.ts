@@ -1,5 +1,5 @@
-// When a quorum last answered this leader. Raft checks that only once an election timeout, and counts in
-// ticks, which a busy process loses.
+// Tracks when each voter last responded to this leader. Raft's own quorum check is too coarse for
+// that: it runs only once per election timeout, and counts ticks, which a busy process can miss.
 import type { Id64 } from "../../../base/index.ts";
 
 export class QuorumContact {
@@ -11,7 +11,7 @@ export class QuorumContact {
     this.#ownId = ownId;
   }
 
-  /** The votes count as answers. */
+  /** Starts a new term as the leader. The election counts as contact with every voter. */
   elected(nowMs: number): void {
     this.#heardMs.clear();
     this.#electedMs = nowMs;
@@ -21,7 +21,7 @@ export class QuorumContact {
     this.#heardMs.set(from, nowMs);
   }
 
-  /** Whether a majority of `voters` has answered after `sinceMs`. */
+  /** Returns true if a majority of `voters` has responded after `sinceMs`. */
   hasQuorumSince(sinceMs: number, voters: readonly Id64[]): boolean {
     let count = 0;
     for (const id of voters) {

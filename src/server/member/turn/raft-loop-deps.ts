@@ -6,7 +6,7 @@ import type { MemoryStorage, Message, RawNode, Snapshot } from "../../../core/ra
 import type { Clock, Failpoint, Log } from "../../../io/host/index.ts";
 import type { Wal } from "../../../io/wal/index.ts";
 
-/** What a proposer gets: the answer, or the error it was refused with. */
+/** What a proposal's callback receives: the result of applying it, or an error. */
 export type Settled = Outcome;
 
 export interface MemberSettings {
@@ -17,7 +17,7 @@ export interface MemberSettings {
   readonly maxRequestBytes: number;
   readonly snapshotCatchUpEntries: number;
   readonly snapshotCount: number;
-  /** --warning-apply-duration; without it nothing is too slow. */
+  /** --warning-apply-duration. If it is undefined, slow requests are not logged. */
   readonly warningApplyMs?: number | undefined;
   /** The pause between two steps of a large change. The simulator uses it to interleave other work. */
   readonly applyPauseMs?: number | undefined;
@@ -35,17 +35,17 @@ export interface RaftLoopDeps {
   readonly appliedIndex: number;
   readonly clock: Clock;
   readonly log: Log;
-  /** Peer messages; a member alone has none to send. */
+  /** Sends messages to peers. */
   readonly send: (messages: readonly Message[]) => void;
   /** Whether the database is so far behind with its commits that further writes must wait. */
   readonly isBacklogged: () => boolean;
-  /** The end of a turn: watches are delivered, connections write. */
+  /** Called at the end of each turn, to deliver watch events and flush the connections. */
   readonly endTurn: () => void;
   /** Stops the member after a disk failure or a broken invariant. */
   readonly fail: (error: Error) => void;
   readonly leaderChanged: (isLeader: boolean) => void;
   readonly failpoint?: Failpoint | undefined;
-  /** While a failpoint holds the member up, it takes no turn. */
+  /** No turn runs while a failpoint is pausing the member. */
   readonly hold?: { readonly isHeld: boolean } | undefined;
   /** Raises NOSPACE for a write that exceeded the quota, and then calls `answer`. */
   readonly raiseNoSpace: (answer: () => void) => void;

@@ -44,7 +44,7 @@ test("nothing is acknowledged before the log says that it is durable", () => {
   assert.deepEqual(outcomes, ["revision 2"]);
 });
 
-test("the proposals of one turn share one save, and are answered in order", () => {
+test("the proposals of one turn share one save, and finish in order", () => {
   const { server, clock, wal } = leadingServer();
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
@@ -61,7 +61,7 @@ test("the proposals of one turn share one save, and are answered in order", () =
   assert.deepEqual(outcomes, ["revision 2", "revision 3", "revision 4"]);
 });
 
-test("proposals beyond a turn's limit go into several saves, each with its own answers", () => {
+test("proposals that exceed a turn's limit are split over several saves, and finish in order", () => {
   const { server, clock, wal } = leadingServer({ maxRequestBytes: 2 << 20 });
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
@@ -88,7 +88,7 @@ test("proposals beyond a turn's limit go into several saves, each with its own a
   assert.deepEqual(outcomes, ["revision 2", "revision 3", "revision 4", "revision 5", "read"]);
 });
 
-test("saves that overlap are acknowledged each by its own", () => {
+test("overlapping saves are acknowledged separately", () => {
   const { server, clock, wal } = leadingServer();
   const outcomes: string[] = [];
   wal.completesAtOnce = false;
@@ -127,7 +127,7 @@ test("a log that fails stops the member: all waiting callers fail, and nothing i
   assert.equal(server.store.currentRevision, 1);
 });
 
-test("a stopped member takes nothing any more and says so at once", () => {
+test("a stopped member rejects writes and reads immediately", () => {
   const { server, clock } = leadingServer();
   const outcomes: string[] = [];
   server.loop.stop();
@@ -148,7 +148,7 @@ test("a request longer than --max-request-bytes is refused before it is logged",
   assert.deepEqual(wal.saves, []);
 });
 
-test("without a leader a proposal waits for its time and is then forgotten", () => {
+test("without a leader, a proposal times out and is never sent", () => {
   const sent: Message[] = [];
   const { server, clock } = testServer(
     {},
@@ -162,7 +162,7 @@ test("without a leader a proposal waits for its time and is then forgotten", () 
   assert.deepEqual(answers, []);
   clock.advance(151);
   assert.deepEqual(answers, ["context deadline exceeded"]);
-  // A leader that comes now is not asked to do what its caller was told had failed.
+  // A leader that appears now must not be sent a write that was reported as failed.
   const { term } = server.loop;
   const heartbeat = newMessage(MessageType.MsgHeartbeat, testMemberId);
   server.loop.receive({ ...heartbeat, from: 2n, term: term + 1 });
@@ -270,7 +270,7 @@ test("with the gate PriorityRequest the revocation of a lease overtakes waiting 
   assert.deepEqual([forwarded(), answers], [["leaseRevoke"], []]);
 });
 
-test("an apply that contradicts itself stops the member instead of the process", () => {
+test("a failed assertion during an apply stops the member instead of the process", () => {
   const { server, clock, failures } = leadingServer();
   answers.length = 0;
   const write = (): never => {
@@ -306,7 +306,7 @@ test("a term and vote are on disk before any message carries them", () => {
   assert.ok(votes() >= 2);
 });
 
-test("a read that waits is answered once a member alone leads", () => {
+test("a waiting read is served once a lone member has elected itself", () => {
   const { server, clock } = testServer();
   const reads: string[] = [];
   server.start(() => {});
@@ -315,7 +315,7 @@ test("a read that waits is answered once a member alone leads", () => {
   assert.deepEqual(reads, ["ok"]);
 });
 
-test("a member too busy to publish itself at its start does so later", () => {
+test("a member whose proposal queue is full at startup publishes its attributes later", () => {
   const { server, clock } = testServer({ maxRequestBytes: 32 * 1024 * 1024 });
   answers.length = 0;
   let ready = 0;
@@ -330,7 +330,7 @@ test("a member too busy to publish itself at its start does so later", () => {
   assert.equal(ready, 1);
 });
 
-test("a read that came during a round is asked for as soon as that round ends", () => {
+test("a read that arrives during a round starts the next round as soon as that one ends", () => {
   const seen: string[] = [];
   let question: Message | undefined;
   const send = (messages: readonly Message[]): void => {
@@ -352,7 +352,7 @@ test("a read that came during a round is asked for as soon as that round ends", 
   assert.deepEqual(seen, ["asked", "asked", "first"]);
 });
 
-test("a removed leader confirms no read of a peer, but takes its other messages", () => {
+test("a removed leader ignores a peer's read index requests, but handles its other messages", () => {
   const sent: Message[] = [];
   const { server, clock } = leadingServer({}, { send: (messages) => sent.push(...messages) });
   let taken = 0;
@@ -368,6 +368,6 @@ test("a removed leader confirms no read of a peer, but takes its other messages"
   assert.deepEqual(answersTo(MessageType.MsgHeartbeat, { term: server.loop.term + 1 }), [
     MessageType.MsgHeartbeatResp,
   ]);
-  // The transport counts each message until then.
+  // Each message must be settled, because the transport counts it until then.
   assert.equal(taken, 3);
 });

@@ -1,5 +1,7 @@
-// The loop that drives raft. Ticks, messages and proposals gather in an inbox. A turn steps them into raft
-// and processes the resulting Ready (docs/adr/0002-pure-core-and-turn.md).
+// RaftLoop drives Raft. Ticks, peers' messages and proposals are collected in an inbox. A turn
+// steps them all into Raft, and then processes each resulting Ready: it sends messages, saves
+// entries and applies the committed ones. Handling them in batches lets many writes share one disk
+// sync (docs/adr/0002-pure-core-and-turn.md).
 import { assert, type Id64 } from "../../../base/index.ts";
 import type { AuthInfo } from "../../../core/auth/index.ts";
 import { errors } from "../../../core/errors/index.ts";
@@ -37,11 +39,11 @@ export type { Settled } from "./raft-loop-deps.ts";
 const isForStorage = ({ type }: Message): boolean =>
   type === MessageType.MsgStorageAppend || type === MessageType.MsgStorageApply;
 
-/** Only the votes of a leadership transfer have a context. */
+/** Returns true if the message is part of a leadership transfer, whose vote requests have a context. */
 const isOfTransfer = ({ type, context }: Message): boolean =>
   type === MessageType.MsgTimeoutNow || (type === MessageType.MsgVote && context.length > 0);
 
-/** The election of a leadership transfer has failed if it takes this many heartbeat intervals. */
+/** A leadership transfer counts as failed if its election takes this many heartbeat intervals. */
 const transferHeartbeatsMax = 5;
 
 export class RaftLoop {
@@ -102,7 +104,8 @@ export class RaftLoop {
     this.#reads = new ReadIndex(
       {
         ask: (context) => {
-          // A round can begin before an election and be retried after it. The term's first entry retries it again.
+          // A round can start before an election and be retried after it, when the commit index is
+          // not current yet. It is retried again once the term's first entry is applied.
           if (this.#knowsCommit()) deps.raft.readIndex(context);
         },
         nextContext: () => contextOf(this.ids.next()),
@@ -157,13 +160,16 @@ export class RaftLoop {
   get isLeader(): boolean {
     return this.#lead === this.settings.id;
   }
-  /** Whether clients are told that there is no leader. The moment of a transfer does not count. */
+  /**
+   * True if clients should be told that there is no leader. The brief gap during a transfer is
+   * hidden.
+   */
   get lacksLeader(): boolean {
     if (this.#lead !== 0n) return false;
     const sinceMs = this.#deps.clock.nowMs() - this.#transferMs;
     return sinceMs > transferHeartbeatsMax * this.settings.heartbeatMs;
   }
-  /** Whether a quorum has answered this leader within the last election timeout. */
+  /** True if a quorum has responded to this leader within the last election timeout. */
   get hasRecentQuorum(): boolean {
     const sinceMs = this.#deps.clock.nowMs() - this.settings.electionMs;
     return this.#contact.hasQuorumSince(sinceMs, this.confState.voters);
@@ -181,7 +187,7 @@ export class RaftLoop {
   get appliedIndex(): number {
     return this.#applied.index;
   }
-  /** Proposals that wait for their answer. */
+  /** The number of proposals that have not finished. */
   get pendingProposals(): number {
     return this.#open.size;
   }
@@ -192,7 +198,7 @@ export class RaftLoop {
     return this.#applied.confState;
   }
 
-  /** Begins to tick. A member that is the only voter begins its first term at once. */
+  /** Starts the ticker. If this member is the only voter, it campaigns immediately. */
   start(): void {
     this.#mayCampaignAlone = true;
     this.ticker.start();
@@ -200,8 +206,11 @@ export class RaftLoop {
   }
 
   /**
-   * Call it when this member's removal is applied. Raft goes on, so that the others learn of the commit.
-   * But it would answer reads without a quorum if one voter is left, although that is another member.
+   * Rejects all further proposals and reads. Call it when this member's removal is applied.
+   *
+   * Raft keeps running, so that the others learn of the commit. But it must not serve reads: if
+   * only one voter remains, Raft confirms them without asking a quorum, although that voter is
+   * another member.
    */
   refuseRequests(): void {
     this.#takesRequests = false;
@@ -230,8 +239,9 @@ export class RaftLoop {
   }
 
   /**
-   * Like `propose`, for a decision of the leader. It never waits behind other writes, and never goes to
-   * the next leader. From a `request`, it reaches raft in that turn.
+   * Like `propose`, for a decision that this member made as the leader. The proposal never waits
+   * behind other writes, and is never repeated for the next leader. If it is made within a
+   * `request` callback, it reaches Raft in the same turn.
    */
   proposeAtOnce(
     kind: InternalRaftRequestRequestCase,
@@ -245,14 +255,14 @@ export class RaftLoop {
     this.proposer.submit(proposal, request, info);
   }
 
-  /** The stream to a member is new, so what was sent before may be lost. */
+  /** Reports that the stream to a peer was reopened, so messages sent before may have been lost. */
   reconnected(id: Id64): void {
     if (id !== this.#lead) return;
     this.#flow.forgetForwarded();
     this.request(() => this.#reads.askAgain());
   }
 
-  /** Calls back when a read of this member's state is linearizable. */
+  /** Calls `done` once this member's state is recent enough for a linearizable read. */
   readIndex(done: ReadDone): void {
     if (!this.#takesRequests) return done(errors.stopped());
     if (this.#reads.isFull) return done(errors.requestTooManyRequests());
@@ -261,8 +271,8 @@ export class RaftLoop {
   }
 
   /**
-   * Queues a peer's message. `stepped` is called when raft has taken it, or with the reason for a
-   * refusal.
+   * Queues a peer's message. `stepped` is called when Raft has accepted it, or with the reason for
+   * its rejection.
    */
   receive(message: Message, stepped?: Stepped): void {
     if (!this.#takesRequests && message.type === MessageType.MsgReadIndex)
@@ -282,14 +292,18 @@ export class RaftLoop {
     this.wake();
   }
 
-  /** Asks for a turn, also when nothing is in the inbox. */
+  /** Schedules a turn, even if the inbox is empty. */
   wake(): void {
     if (this.#turnIsDue || this.#stopped) return;
     this.#turnIsDue = true;
     this.#deps.clock.later(this.#dueTurn);
   }
 
-  /** Only this turn clears the flag. Otherwise each tick would add a chain of turns to every round. */
+  /**
+   * Only a scheduled turn clears the flag. If a tick's turn cleared it too, each tick during a long
+   * task would start another chain of turns, and all the chains would run in every iteration of the
+   * event loop.
+   */
   readonly #dueTurn = (): void => {
     this.#turnIsDue = false;
     this.turn();
@@ -320,7 +334,7 @@ export class RaftLoop {
     }
   }
 
-  /** A member alone need not wait for an election timeout: nobody else can be leading. */
+  /** A lone voter need not wait for an election timeout, because no other member can be the leader. */
   #campaignAlone(): void {
     const { raft, settings } = this.#deps;
     if (raft.lead !== 0n || raft.committed === 0 || raft.applied < raft.committed) return;
@@ -366,9 +380,9 @@ export class RaftLoop {
   }
 
   /**
-   * Whether the commit index is current. On a new leader, it is only once an entry of its term is
-   * committed. Raft skips that check for a single voter, whose unsynced commit index a crash may have
-   * set back.
+   * Returns true if the commit index is current. On a new leader, that requires a committed entry
+   * of its own term. Raft skips this check for a single voter, but ours may have lost its latest
+   * commit index in a crash, because that is not synced.
    */
   #knowsCommit(): boolean {
     return !this.isLeader || this.hasTermBegun;
@@ -384,7 +398,8 @@ export class RaftLoop {
       for (const message of ready.messages) {
         (isForStorage(message) ? local : this.#late).push(message);
       }
-      // Followers write new entries in parallel with us, unless our term is not on disk yet.
+      // Send new entries before saving them, so that the followers write in parallel with us. That
+      // is not safe while our term is not on disk yet.
       if (this.isLeader) this.#deps.failpoint?.("raftBeforeLeaderSend");
       if (ready.entries.length > 0 && !this.#terms.isNew(ready.hardState)) this.#sendLate();
       this.#deps.failpoint?.("raftBeforeSave");
@@ -395,13 +410,15 @@ export class RaftLoop {
       for (const { index, requestContext } of ready.readStates) {
         this.#reads.confirm(index, requestContext);
       }
-      // Reads that came during a round must not wait for some later turn.
+      // Start the next round now, so that reads that arrived during the last one need no further
+      // turn.
       if (this.#knowsCommit()) this.#reads.start();
     }
   }
 
   #apply(message: Message): void {
-    // A member must hear that its removal is committed, and applying that closes the way to it.
+    // Send pending messages first. A removed member must learn that its removal is committed, and
+    // applying the removal closes the connection to it.
     if (message.entries.some(isConfChange)) this.#sendLate();
     this.#applying.apply(message);
   }
@@ -427,7 +444,7 @@ export class RaftLoop {
     this.#deps.leaderChanged(this.isLeader);
   }
 
-  /** The snapshot is durable. Its state now replaces ours, and raft continues from it. */
+  /** Replaces this member's state with a snapshot that is already durable. */
   #install(snapshot: Snapshot): void {
     const { storage, installSnapshot } = this.#deps;
     const index = snapshotIndex(snapshot);

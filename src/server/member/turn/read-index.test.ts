@@ -32,7 +32,7 @@ function rounds(): Rounds {
   return all;
 }
 
-test("reads that wait together are one question", () => {
+test("reads that wait together share one request", () => {
   const all = rounds();
   all.join("a");
   all.join("b");
@@ -43,7 +43,7 @@ test("reads that wait together are one question", () => {
   assert.deepEqual(all.answers, ["a ok", "b ok"]);
 });
 
-test("a read that comes while a question is under way waits for the next one", () => {
+test("a read that arrives while a request is outstanding waits for the next one", () => {
   const all = rounds();
   all.join("a");
   all.reads.start();
@@ -70,7 +70,7 @@ test("a confirmed read waits until its index is applied", () => {
   assert.deepEqual(all.answers, ["a ok"]);
 });
 
-test("an answer to another round's question confirms nothing", () => {
+test("a response with an unknown context confirms nothing", () => {
   const all = rounds();
   all.join("a");
   all.reads.start();
@@ -79,7 +79,7 @@ test("an answer to another round's question confirms nothing", () => {
   assert.deepEqual(all.answers, []);
 });
 
-test("a question is repeated every 500 ms, and the answer to any repetition counts", () => {
+test("a request is repeated every 500 ms, and a response to any copy counts", () => {
   const all = rounds();
   all.join("a");
   all.reads.start();
@@ -97,7 +97,7 @@ test("a question is repeated every 500 ms, and the answer to any repetition coun
   assert.deepEqual(all.answers, ["a ok"]);
 });
 
-test("a round nobody answers times out, and the reads behind it get a round of their own", () => {
+test("a round without a response times out, and later reads get a new round", () => {
   const all = rounds();
   all.join("a");
   all.reads.start();
@@ -111,7 +111,7 @@ test("a round nobody answers times out, and the reads behind it get a round of t
   assert.deepEqual(all.answers.slice(1), ["b ok"]);
 });
 
-test("a change of leader fails no read: the round under way is asked again", () => {
+test("a leader change fails no reads, because the outstanding request is repeated", () => {
   const all = rounds();
   all.join("confirmed");
   all.reads.start();
@@ -129,7 +129,7 @@ test("a change of leader fails no read: the round under way is asked again", () 
   assert.equal(all.reads.waiting, 0);
 });
 
-test("the first commit of a term asks again at once, with another context", () => {
+test("askAgain immediately repeats an outstanding request, with a new context", () => {
   const all = rounds();
   all.reads.askAgain();
   assert.equal(all.asked.length, 0);

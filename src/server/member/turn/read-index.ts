@@ -1,9 +1,12 @@
-// Linearizable reads, in batches: every read that waits joins the batch now forming, one ReadIndex round
-// serves a whole batch, and the batch is answered when this member has applied up to its index
-// (etcdserver's linearizableReadLoop).
+// Serves linearizable reads in batches (etcdserver's linearizableReadLoop).
 //
-// A slow round repeats its request. The response to any request is valid for all reads that arrived before that
-// request was sent, even if they belong to the next batch. So a read does not have to wait for two slow rounds.
+// A new read joins the batch that is forming. One ReadIndex round asks the leader for its commit
+// index on behalf of the whole batch, and the batch is released once this member has applied the
+// log up to that index. Only one round runs at a time.
+//
+// A slow round repeats its request. The response to a request is valid for every read that arrived
+// before the request was sent, including those in the next batch. A read therefore does not have to
+// wait for two slow rounds.
 import { assert, equalBytes } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 
@@ -12,14 +15,14 @@ export type ReadDone = (error: EtcdError | undefined) => void;
 export interface ReadRound {
   /** Asks raft for a read index under this context. */
   ask(context: Uint8Array): void;
-  /** A context of 8 bytes never used before. */
+  /** Returns an 8-byte context that has never been used. */
   nextContext(): Uint8Array;
   nowMs(): number;
   /** Reports a slow round, which is either repeated or has timed out. */
   onSlow?(what: "asked again" | "given up", context: Uint8Array): void;
 }
 
-/** Rounds that ended without an index: refused, or timed out. */
+/** Counts the rounds that were interrupted by a leader change (`failed`), or timed out (`slow`). */
 export interface ReadCounts {
   failed: number;
   slow: number;
@@ -46,7 +49,7 @@ interface Confirmed {
 }
 
 export const retryMs = 500;
-// Calls that may wait for the next batch; etcd has no such limit.
+// The most reads that may wait for the next round. etcd has no such limit.
 const formingMax = 200_000;
 
 export class ReadIndex {
@@ -69,7 +72,7 @@ export class ReadIndex {
     return this.#forming.length + (this.#flying?.reads.length ?? 0);
   }
 
-  /** No more calls may join the batch that forms. */
+  /** True if no more reads may join the next batch. */
   get isFull(): boolean {
     return this.#forming.length >= formingMax;
   }
@@ -78,7 +81,7 @@ export class ReadIndex {
     this.#forming.push(done);
   }
 
-  /** Starts a round when reads wait and none is under way. */
+  /** Starts a round if reads are waiting and none is in progress. */
   start(): void {
     if (this.#flying !== undefined || this.#forming.length === 0) return;
     const now = this.#round.nowMs();
@@ -94,7 +97,10 @@ export class ReadIndex {
     this.#round.ask(context);
   }
 
-  /** Raft confirmed an index for a context. It is ignored if no waiting read is older than its request. */
+  /**
+   * Handles the response to a ReadIndex request. It is ignored if all reads that it covers are
+   * already confirmed or failed.
+   */
   confirm(index: number, context: Uint8Array): void {
     const request = this.#requests.find((each) => equalBytes(each.context, context));
     if (request === undefined) return;
@@ -119,7 +125,7 @@ export class ReadIndex {
     return reads.concat(this.#forming.splice(0, count - reads.length));
   }
 
-  /** Answers every batch whose index is applied. */
+  /** Releases every batch whose read index has been applied. */
   applied(index: number): void {
     while (this.#confirmed[0] !== undefined && this.#confirmed[0].index <= index) {
       const { reads } = this.#confirmed.shift()!;
@@ -127,7 +133,7 @@ export class ReadIndex {
     }
   }
 
-  /** Repeats the question every 500 ms, gives up after the request timeout. */
+  /** Repeats a slow request every `retryMs`, and fails the round after the request timeout. */
   tick(): void {
     const batch = this.#flying;
     if (batch === undefined) return;
@@ -142,12 +148,18 @@ export class ReadIndex {
     }
   }
 
-  /** The first commit of a term may have been what the round waited for. */
+  /**
+   * Repeats the current round's request now, because a new term or connection means that it may
+   * have been lost.
+   */
   askAgain(): void {
     if (this.#flying !== undefined) this.#ask(this.#flying);
   }
 
-  /** The round under way is lost. `askAgain` repeats it when the new leader can answer. */
+  /**
+   * Counts the current round as failed. Its reads keep waiting until `askAgain` repeats the
+   * request.
+   */
   leaderChanged(): void {
     if (this.#flying !== undefined) this.#counts.failed++;
   }

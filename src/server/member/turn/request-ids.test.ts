@@ -14,14 +14,14 @@ test("milliseconds above 40 bits are cut off, as idutil cuts them", () => {
   assert.equal(new RequestIds(memberId, 2 ** 40 + 5).next(), 0x694d_0000_0000_0501n);
 });
 
-test("the counter runs over its 8 bits into the time, and over 48 bits to zero", () => {
+test("the counter carries into the time bits, and wraps to zero after 48 bits", () => {
   const ids = new RequestIds(memberId, 2 ** 40 - 1);
   for (let count = 0; count < 255; count++) ids.nextSuffix();
   assert.equal(ids.nextSuffix(), 0);
   assert.equal(ids.next(), 0x694d_0000_0000_0001n);
 });
 
-test("a suffix names its request; another member's id has none", () => {
+test("suffixOf returns the suffix of our own ids, and undefined for another member's", () => {
   const ids = new RequestIds(memberId, 1_790_000_000_000);
   const suffix = ids.nextSuffix();
   assert.equal(ids.suffixOf(ids.whole(suffix)), suffix);

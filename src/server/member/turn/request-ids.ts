@@ -1,4 +1,5 @@
-// Request ids: unique among the members of a cluster and across restarts, as etcd's idutil makes them.
+// Generates request IDs that are unique across members and restarts, in the format of etcd's
+// idutil.
 import { type Id64, id64, id64High, id64Low } from "../../../base/index.ts";
 
 const two16 = 65_536;
@@ -6,8 +7,9 @@ const two40 = 2 ** 40;
 const two48 = 2 ** 48;
 
 /**
- * An id is 16 bits of the member, 40 bits of wall-clock milliseconds at start and a counter that
- * begins in the lowest 8. The lower 48 bits are a number: they alone name a request of this member.
+ * An ID consists of 16 bits of the member ID, 40 bits of the wall-clock milliseconds at startup,
+ * and an 8-bit counter that carries into the time. The lower 48 bits are the suffix, which fits
+ * into a number and is enough to identify a request on this member.
  */
 export class RequestIds {
   readonly #memberLow16: number;
@@ -24,7 +26,7 @@ export class RequestIds {
     return this.#suffix;
   }
 
-  /** The whole id of a suffix this member made. */
+  /** Returns the full ID for one of this member's suffixes. */
   whole(suffix: number): Id64 {
     return id64(this.#memberLow16 * two16 + Math.floor(suffix / 2 ** 32), suffix);
   }
@@ -41,7 +43,7 @@ export class RequestIds {
   }
 }
 
-/** Eight bytes, big-endian, as etcd makes read contexts. */
+/** Encodes an ID as a ReadIndex context: eight bytes, big-endian, as in etcd. */
 export function contextOf(id: Id64): Uint8Array {
   const bytes = new Uint8Array(8);
   new DataView(bytes.buffer).setBigUint64(0, id);

@@ -1,6 +1,6 @@
-// Formats requests as etcd's log lines do, with values by their size and no passwords
-// (api/etcdserverpb/raft_internal_stringer.go). etcd uses two styles: protobuf-go's text, here with single
-// spaces, and the older compact text with octal escapes.
+// Formats requests for the log as etcd does, with values replaced by their size and without
+// passwords (api/etcdserverpb/raft_internal_stringer.go). etcd uses two styles: protobuf-go's text
+// format, here with single spaces, and the older compact text with octal escapes.
 import { decodeUtf8, hexOf, id64Hex, type Id64 } from "../../../base/index.ts";
 import {
   decodeInternalRaftRequest,
@@ -25,7 +25,7 @@ const named = new Map([
 /** Stands in for a request that cannot be decoded. Logging must never fail a call or stop the member. */
 const unreadable = "<unreadable>";
 
-/** The request in an entry of the log. Never throws. */
+/** Formats the request in a Raft entry. Never throws. */
 export function entryText(data: Uint8Array): string {
   try {
     return readableEntryText(data);
@@ -47,7 +47,7 @@ function readableEntryText(data: Uint8Array): string {
   return `header:{${head}} ${name}:{${messageText(type, message)}}`;
 }
 
-/** A message of the type, or its encoding. Never throws, whatever bytes a client sent. */
+/** Formats a message, which may be decoded or encoded. Never throws, whatever bytes a client sent. */
 export function messageText(type: string, message: Uint8Array | object): string {
   try {
     const fields = fieldsOf(type, message);
@@ -102,7 +102,7 @@ const messageTexts: Readonly<Record<string, (message: Fields) => string | undefi
       .join(" "),
 };
 
-/** golang/protobuf's CompactTextString, with a value's size in its place. */
+/** Like golang/protobuf's CompactTextString, but prints a value's size instead of the value. */
 function compactText(type: string, message: Fields): string {
   let text = "";
   for (const field of messageDescriptors[type]!.fields) {
@@ -121,7 +121,7 @@ function plainText(type: string, message: Fields): string {
     const value = valueOf(field, message);
     const values = field.repeated ? (value as readonly unknown[]) : [value];
     for (const one of values) {
-      // A member of a oneof that was chosen shows even when it is zero.
+      // The chosen field of a oneof is printed even if it is zero.
       if (one === undefined || (field.oneof === "" && isZero(one))) continue;
       parts.push(fieldText(field, one));
     }
@@ -164,9 +164,9 @@ function scalarText({ kind, type }: FieldDescriptor, value: unknown, escape: Esc
   return Object.keys(values).find((name) => values[name] === value) ?? String(value);
 }
 
-/** The newer style, of hexadecimal escapes, leaves UTF-8 beyond ASCII as it is. */
+/** Quotes and escapes a string. The newer, hexadecimal style leaves non-ASCII UTF-8 unescaped. */
 function quoted(whole: Uint8Array, escape: Escape): string {
-  // The text is cut before the end of a longer one, and escaping a megabyte takes half a second.
+  // Truncate first: the rest would be cut off anyway, and escaping a megabyte takes half a second.
   const bytes = whole.subarray(0, textLengthMax);
   if (escape === hexadecimal) {
     const text = decodeUtf8(bytes);

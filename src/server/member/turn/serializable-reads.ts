@@ -1,5 +1,8 @@
-// A client may ask a follower for a write that the leader has just answered. The notice of that commit has then
-// usually reached the follower's socket, but not its store. So a follower takes a turn before a serializable read.
+// Delays a follower's serializable reads until the end of its next turn.
+//
+// A client may read from a follower right after the leader has acknowledged its write. By then, the
+// commit has usually reached the follower's socket, but has not been applied. Running a turn first
+// lets the read see it.
 import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 
 interface Loop {

@@ -4,7 +4,7 @@ import { type LogFields, silentLog } from "../../../io/host/index.ts";
 import { ReadIndex } from "./read-index.ts";
 import { slowReadLog } from "./slow-read-log.ts";
 
-test("a read that waits for its quorum is warned of each half second, and when it is given up", () => {
+test("a slow read logs a warning every half second, and another when it times out", () => {
   const lines: [string, LogFields | undefined][] = [];
   const log = { ...silentLog, warn: (text: string, more?: LogFields) => lines.push([text, more]) };
   let now = 0;

@@ -3,7 +3,7 @@ import { formatDuration } from "../../../base/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import { type ReadRound, retryMs } from "./read-index.ts";
 
-/** Says that a round was asked again, or was given up after the request timeout. */
+/** Logs that a round's request was repeated, or that the round timed out. */
 export const slowReadLog =
   (log: Log, timeoutMs: number): NonNullable<ReadRound["onSlow"]> =>
   (what, context) => {

@@ -5,9 +5,11 @@ import type { HardState, Message } from "../../../core/raft/index.ts";
 type Send = (messages: readonly Message[]) => void;
 
 /**
- * Sends messages, unless a term or vote is still being saved. A candidate can win without its own vote.
- * If a crash then lost its term, it could win that term again and write two entries at one index. etcd
- * also saves before it sends, except on a leader.
+ * Sends messages, but holds them back while a new term or vote is being saved.
+ *
+ * A candidate can win with the votes of others before its own is on disk. If a crash then lost its
+ * term, it could win the same term again, and write two different entries at one index. etcd also
+ * saves before it sends, except on a leader.
  */
 export class TermGuard {
   readonly #deliver: Send;
@@ -22,7 +24,7 @@ export class TermGuard {
     this.#vote = hardState?.vote ?? 0n;
   }
 
-  /** Whether a hard state has another term or vote than the one handed to the log last. */
+  /** Returns true if the term or vote differs from the last one that was passed to the log. */
   isNew(state: HardState | undefined): boolean {
     return state !== undefined && (state.term !== this.#term || state.vote !== this.#vote);
   }

@@ -4,7 +4,7 @@ import { ManualClock } from "../../../../test/manual-clock.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { Ticker } from "./ticker.ts";
 
-/** Ticks of 100 ms whose calls come late by these; returns when each came. */
+/** Runs a 100 ms ticker whose timers fire late by the given amounts. Returns the time of each tick. */
 function ticksOf(latenesses: readonly number[]): number[] {
   let nowMs = 0;
   const due: { atMs: number; fn: () => void }[] = [];

@@ -1,4 +1,4 @@
-// Raft's unit of time, kept as Go's time.Ticker keeps it.
+// Generates Raft's ticks, with the timing of Go's time.Ticker.
 import { type Cancel, type Clock, every } from "../../../io/host/index.ts";
 
 interface Task {
@@ -8,9 +8,9 @@ interface Task {
 }
 
 /**
- * Calls `tick` every `intervalMs`. A late tick does not delay later ones, which would lengthen election
- * timeouts. Delays over one interval are not made up, because a stalled process could not hear its
- * peers.
+ * Calls `tick` every `intervalMs`. A late tick does not delay the following ones, since that would
+ * lengthen election timeouts. Ticks that were missed entirely are skipped: a stalled process could
+ * not hear from its peers, so that time must not count against them.
  */
 export class Ticker {
   readonly #clock: Clock;
@@ -35,8 +35,8 @@ export class Ticker {
   }
 
   /**
-   * Calls `run` about every `intervalMs`, with the nearest tick, so that an idle member wakes only for its
-   * heartbeats. A task that is due more often than those gets a timer of its own.
+   * Calls `run` about every `intervalMs`, together with the nearest tick, so that an idle member
+   * wakes only for heartbeats. A task with a shorter interval than the ticks gets its own timer.
    */
   every(intervalMs: number, run: () => void): Cancel {
     if (intervalMs < this.#intervalMs) return every(this.#clock, intervalMs, run);
@@ -60,7 +60,8 @@ export class Ticker {
       const lateMs = thenMs - nowMs - inMs;
       const isMadeUp = lateMs < this.#intervalMs;
       this.#schedule(thenMs, this.#intervalMs - (isMadeUp ? Math.max(lateMs, 0) : 0));
-      // Tasks come first, so that leases are extended by a stall before the turn can revoke one.
+      // Run the tasks first, so that after a stall, leases are extended before the turn can revoke
+      // any.
       this.#runTasks(thenMs);
       this.#tick();
     });
