@@ -1,5 +1,6 @@
-// Requests that carry a password: it is hashed or compared before anything is proposed, so that none
-// ever reaches the log (v3_server.go, Authenticate, UserAdd, UserChangePassword).
+// Handles the requests that carry a password. The password is hashed or verified before anything is
+// proposed, so that it never reaches the Raft log (v3_server.go: Authenticate, UserAdd,
+// UserChangePassword).
 import { encodeUtf8 } from "../../base/index.ts";
 import { type AuthInfo, type AuthStore, encodeBase64, tokenPrefix } from "../../core/auth/index.ts";
 import { EtcdError, errors } from "../../core/errors/index.ts";
@@ -25,10 +26,10 @@ export interface AuthenticatorDeps {
   readonly log: Log;
 }
 
-/** What a caller gets: the outcome of the entry, or an error from before it. */
+/** Receives the result of applying the entry, or an error that occurred before it was proposed. */
 type Settle = (outcome: Settled | Error) => void;
 
-/** bcrypt ignores further bytes, so Go refuses a longer password. */
+/** bcrypt ignores any further bytes, so Go rejects a longer password. */
 const passwordBytesMax = 72;
 
 export class Authenticator {
@@ -46,8 +47,9 @@ export class Authenticator {
   }
 
   /**
-   * Checks the password, then proposes the token for all members. The caller has made a linearizable read.
-   * `checked` is called once, when the first check is over.
+   * Checks the password, and then proposes the token so that all members know it. The caller must
+   * have waited for a read index. `checked` is called once, when the first password check has
+   * finished.
    */
   logIn(
     owner: Owner,
@@ -59,7 +61,10 @@ export class Authenticator {
     this.#attempt(owner, request, clock.nowMs() + loop.settings.requestTimeoutMs, settle, checked);
   }
 
-  /** Compares a password with the user's, without a login. Calls `done` with an error if it cannot. */
+  /**
+   * Checks a user's password without logging in. Calls `done` with an error if the check cannot be
+   * made.
+   */
   hasPassword(name: string, password: string, done: (matches: boolean | Error) => void): void {
     const { auth, credentials } = this.#deps;
     const stored = auth.passwordOf(name);
@@ -85,7 +90,8 @@ export class Authenticator {
     const { name } = request;
     const { revision } = auth;
     const stored = auth.passwordOf(name);
-    // An unknown or passwordless user must take as long as a known one.
+    // Verify even for an unknown or passwordless user, so that the timing does not reveal who
+    // exists.
     const hash = stored?.isGiven === true ? stored.hash : undefined;
     credentials.passwords.verify(request.password, hash, (matches) => {
       checked?.();
@@ -157,12 +163,13 @@ export class Authenticator {
       const bytes = encodeAuthUserChangePasswordRequest(hashed);
       this.#deps.loop.propose(owner, "authUserChangePassword", bytes, settle, info);
     };
-    // Without a password none is hashed, and the user has none that could ever match.
+    // An empty password is not hashed. The request's own hash is used, and an empty one never
+    // matches.
     if (request.password === "") return propose(request.hashedPassword);
     this.#hash(request.password, info, settle, propose);
   }
 
-  /** Refuses an unauthorised caller before spending time on the hash. */
+  /** Hashes a password. An unauthorized caller is rejected first, because hashing is expensive. */
   #hash(
     password: string,
     info: AuthInfo | undefined,

@@ -4,10 +4,10 @@ import type { Defragmented, FileImage, LeafSpace } from "../../io/backend/index.
 
 export type BackendDone = (error: Error | undefined) => void;
 
-/** A copy of the database as it was at one commit; closing it releases the pages it holds. */
+/** A copy of the database as of one commit. Closing it releases the pages that it holds. */
 export type BackendCopy = FileImage;
 
-/** A running hash over bytes, from the host. */
+/** An incremental hash, which the host provides. */
 export interface Digest {
   update(bytes: Uint8Array): unknown;
   digest(): Uint8Array;
@@ -15,23 +15,32 @@ export interface Digest {
 
 /** The commits, copies and defragmentation of the database file. */
 export interface DurableBackend {
-  /** Whether so many changes wait for a commit that the member must accept no more writes. */
+  /** True if so many changes are waiting for a commit that the member must stop accepting writes. */
   readonly isBacklogged: boolean;
   /** Whether the backlog is close to that limit. */
   readonly isNearBacklog: boolean;
-  /** The open copies and prefetches. Each keeps a version of the database from being freed. */
+  /**
+   * The number of open copies and prefetches. Each keeps a version of the database from being
+   * freed.
+   */
   readonly openReaders: number;
-  /** The open copies alone. */
+  /** The number of open copies, without the prefetches. */
   readonly openSnapshots: number;
   readonly leaves: LeafSpace;
   readonly isDefragmenting: boolean;
-  /** What the quota counts: the file's size, or the size in use during a defragmentation. */
+  /**
+   * The size that counts against the quota: the file's size, or the size in use during a
+   * defragmentation.
+   */
   readonly chargedBytes: number;
   /** The bytes in use. Undefined until the free pages are known, and while a snapshot is being read. */
   readonly measuredInUseBytes: number | undefined;
-  /** Whether the running commit is long, and nothing waits for it. */
+  /** True if the commit in progress is long and nothing is waiting for it, so it can be slowed down. */
   readonly mayPause: boolean;
-  /** Call this once in each turn. Returns true if it has more work and should be called again at once. */
+  /**
+   * Starts or advances a commit. Call it once per turn. Returns true if it should be called again
+   * soon.
+   */
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;
   snapshot(done: (copy: BackendCopy | Error) => void): void;
@@ -61,7 +70,7 @@ export interface BackendHost {
   readonly backend: Backend;
   /** Path of the database file, if there is one. */
   readonly path?: string;
-  /** Bytes allocated, as Status shows them. */
+  /** The allocated size, which Status reports as `dbSize`. */
   sizeBytes(): number;
   inUseBytes(): number;
   /** Whether the database's disk is full or nearly full. */

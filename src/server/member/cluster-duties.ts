@@ -20,8 +20,9 @@ const versionIntervalMs = 4000;
 const downgradeIntervalMs = 5000;
 const checkpointIntervalMs = 5000;
 /**
- * A cached page goes when it was not used for one or two of these intervals. After a burst, that is before the
- * collection that V8 runs in an idle process.
+ * A cached page is dropped after it has been unused for one or two of these intervals. After a
+ * burst, that is early enough for the garbage collection that V8 runs in an idle process to free
+ * it.
  */
 const trimIntervalMs = 5000;
 

@@ -1,6 +1,9 @@
 // Damage that shows only when a member's files are compared with each other, or with its peers.
 
-/** "content": every checksum holds, but the keys differ from those of the other members. */
+/**
+ * "content" means that all checksums are valid, but the keys differ from those of the other
+ * members.
+ */
 export type DamagedPart = "log" | "database" | "content";
 
 export class DamageError extends Error {

@@ -15,7 +15,7 @@ import {
 import { type Entry, EntryType, MemoryStorage, newEntry } from "../../core/raft/index.ts";
 import { ManualWal, testClusterId, testMemberId, testServer } from "./member.fixture.ts";
 
-/** The log of a member that was killed: its puts are durable, that they were committed is not. */
+/** Builds the log of a member that was killed. Its puts are on disk, but their commit index is not. */
 function logOfKilledMember(puts: number): MemoryStorage {
   const peerUrls = ["http://localhost:2380"];
   const member = { id: testMemberId, peerUrls, isLearner: false, name: "", clientUrls: [] };
@@ -54,7 +54,7 @@ test("a linearizable read after a kill waits for everything that was acknowledge
   for (let round = 0; round < 20 && seen.length === 0; round++) {
     clock.settle();
     if (server.loop.isLeader && !isAsked) {
-      // It leads, but no entry of its term is durable: its commit index is the one from the log.
+      // It leads, but no entry of its term is durable, so its commit index is still the stale one.
       isAsked = true;
       server.loop.readIndex((error) => {
         assert.equal(error, undefined);

@@ -1,4 +1,5 @@
-// One member of three, made leader by hand-made answers, and deposed at the worst moment.
+// Tests a member of a three-member cluster that is elected by scripted responses, and deposed at
+// the worst moment.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -11,7 +12,7 @@ import { testMemberId, type TestServer, testServer } from "./member.fixture.ts";
 
 const other = 2n;
 
-/** Answers as a member that has everything would. */
+/** The responses of a peer that grants every vote and accepts every entry. */
 const answers: Partial<Record<number, (to: Message) => Partial<Message> & Pick<Message, "type">>> =
   {
     [MessageType.MsgPreVote]: ({ term }) => ({ type: MessageType.MsgPreVoteResp, term }),
@@ -30,9 +31,9 @@ const answers: Partial<Record<number, (to: Message) => Partial<Message> & Pick<M
 
 class Cluster {
   readonly host: TestServer;
-  /** What was sent to the other, oldest first. */
+  /** The messages sent to the peer, oldest first. */
   readonly sent: Message[] = [];
-  /** Heartbeat answers wait here while this is set. */
+  /** While this is set, heartbeat responses are held here. */
   held: Message[] | undefined;
 
   constructor() {
@@ -66,7 +67,7 @@ class Cluster {
     } else this.host.clock.soon(() => this.host.server.loop.receive(whole));
   }
 
-  /** The other was elected: its first heartbeat comes. */
+  /** Delivers the peer's first heartbeat as the new leader. */
   depose(): void {
     const { loop } = this.host.server;
     const heartbeat = newMessage(MessageType.MsgHeartbeat, testMemberId);
@@ -80,7 +81,7 @@ class Cluster {
       .filter(({ data }) => decodeInternalRaftRequest(data).request?.case === "leaseRevoke").length;
   }
 
-  /** A lease, granted, whose time is up, and a leader that asks whether it still leads. */
+  /** Grants a lease, and runs until it has expired and the leader is confirming its leadership. */
   expireLease(): void {
     const { server, clock } = this.host;
     const grant = encodeLeaseGrantRequest(makeLeaseGrantRequest({ ID: 7n, TTL: 2 }));
@@ -88,7 +89,7 @@ class Cluster {
     clock.advance(200);
     assert.equal(server.lessor.size, 1);
     clock.advance(1700);
-    // The lease clock is due each half second; one of its next reads is the one past the expiry.
+    // Expiry is checked every half second, so a read index request follows soon after the deadline.
     while (server.lessor.status(7n, clock.now) === "alive") clock.advance(10);
     this.held = [];
     for (let waitedMs = 0; !this.held.some(({ context }) => context.length > 0); waitedMs += 10) {
@@ -97,7 +98,7 @@ class Cluster {
     }
   }
 
-  /** The other confirms this leader, and the member takes one turn. */
+  /** Delivers the held heartbeat responses, and runs one turn. */
   confirm(): void {
     for (const message of this.held!.splice(0)) this.host.server.loop.receive(message);
     this.held = undefined;

@@ -1,5 +1,5 @@
-// One member and its state: log, store, watches, leases and membership. It starts these in order,
-// publishes itself to the cluster, and serves every RPC service (etcdserver.EtcdServer).
+// EtcdMember owns a member's log, store, watches, leases and membership. It starts them in order,
+// publishes the member to the cluster, and is what the RPC services call (etcdserver.EtcdServer).
 import { enumName, type Id64, id64Hex, seededRandom } from "../../base/index.ts";
 import {
   Alarms,
@@ -69,7 +69,7 @@ export class EtcdMember implements MemberState {
   readonly auth: AuthStore;
   readonly credentials: Credentials;
   readonly authenticator: Authenticator;
-  /** What every KV response begins with; follows the term. */
+  /** The header of every KV response. It is updated when the term changes. */
   readonly header: HeaderTemplate;
   readonly hub: WatchHub;
   readonly loop: RaftLoop;
@@ -79,7 +79,7 @@ export class EtcdMember implements MemberState {
   /** The member's background work for its cluster. */
   readonly duties: ClusterDuties;
   readonly peers: Peers | undefined;
-  /** Why probes for readiness fail although the member may have a quorum. */
+  /** If set, readiness probes fail with this reason, even if the member has a quorum. */
   unreadyReason: string | undefined;
   readonly #deps: MemberDeps;
   #records: ClusterRecords;
@@ -198,7 +198,7 @@ export class EtcdMember implements MemberState {
     return new Peers(deps, connect);
   }
 
-  /** Leases from their bucket, and the keys that name them from the store. */
+  /** Loads the leases, and reattaches their keys from the store. */
   #restoreLeases(): void {
     this.lessor.restore(this.#records.leases());
     if (this.lessor.size === 0) return;
@@ -277,8 +277,8 @@ export class EtcdMember implements MemberState {
   }
 
   /**
-   * Starts to tick; `ready` is called when the member has published itself through the log.
-   * `schedulePublish` can delay that.
+   * Starts the member. `ready` is called once it has published its name and URLs through Raft,
+   * which `schedulePublish` can delay.
    */
   start(ready: () => void, schedulePublish = (run: () => void): void => run()): void {
     const { booted, clock, log } = this.#deps;
@@ -301,7 +301,7 @@ export class EtcdMember implements MemberState {
     this.#snapshots.checkReceived = check;
   }
 
-  /** Takes no more requests; `done` when the log is written and closed. */
+  /** Stops the member. Calls `done` when the log and the database are written and closed. */
   stop(done: (error: Error | undefined) => void): void {
     this.#stopAutoCompaction();
     this.compactions.stop();
@@ -403,7 +403,8 @@ export class EtcdMember implements MemberState {
   #endTurn(): void {
     this.hub.flush();
     if (this.hub.hasWork && this.hub.catchUp(catchUpBudget)) this.loop.wake();
-    // A re-elected leader causes no leader change, but its answers must carry the new term.
+    // Set the term in every turn, because a re-elected leader gets a new term without a leader
+    // change.
     this.header.setTerm(this.loop.term);
     const nowMs = this.clock.nowMs();
     this.hub.tick(nowMs);
@@ -420,7 +421,7 @@ export class EtcdMember implements MemberState {
     return this.backend.durable.isNearBacklog && !this.#fullDisk.refusesWrites();
   }
 
-  /** A member that refuses writes for lack of space must still take the entries that raise the alarm. */
+  /** Ignores the backlog while the disk is full, so that the entries that raise NOSPACE get through. */
   #isBacklogged(): boolean {
     return this.backend.durable.isBacklogged && !this.#fullDisk.refusesWrites();
   }
@@ -440,7 +441,10 @@ export class EtcdMember implements MemberState {
   }
 }
 
-/** Drives the last commit of a stopping member, whose turns have ended. Calls `done` when it is closed. */
+/**
+ * Runs a stopping member's last commit, since no more turns will. Calls `done` when the database is
+ * closed.
+ */
 function stopBackend(durable: DurableBackend, clock: Clock, done: BackendDone): void {
   let isStopped = false;
   durable.stop((error) => {
@@ -462,7 +466,7 @@ function logAlarm(log: Log, { alarm, memberID }: AlarmMember, raised: boolean): 
   else log.warn("alarm disarmed", fields);
 }
 
-/** The leader proposes each compaction that --auto-compaction-retention makes due. */
+/** Starts the automatic compactions for --auto-compaction-retention, which only the leader proposes. */
 function compactByRetention(owner: MemberState): Cancel {
   return startAutoCompaction(owner.clock, owner.log, {
     ...owner.options.autoCompaction,

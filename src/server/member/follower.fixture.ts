@@ -1,4 +1,5 @@
-// One member of three, whose leaders the test plays. Member 2 leads term 2, and member 3 term 3.
+// A follower in a three-member cluster, for which the test acts as the leader. Member 2 leads term
+// 2, and member 3 leads term 3.
 import { decodeInternalRaftRequest } from "../../core/proto/index.ts";
 import {
   EntryType,

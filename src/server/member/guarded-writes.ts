@@ -33,7 +33,7 @@ export class GuardedWrites {
     this.#member = member;
   }
 
-  /** Submits a put that the quota allows; else raises the alarm and refuses. */
+  /** Submits a put if the quota allows it. Otherwise, raises NOSPACE and rejects the put. */
   put(write: ClientWrite<PutRequest>, proposal: Proposal): void {
     this.#submit(write, proposal, putCost(write.request.key, write.request.value));
   }
@@ -52,7 +52,7 @@ export class GuardedWrites {
     else this.#member.loop.proposer.submit(proposal, bytes, info);
   }
 
-  /** Raises the alarm through the log, and continues when that is done or has failed. */
+  /** Proposes the NOSPACE alarm, and calls `then` when that has succeeded or failed. */
   raiseNoSpace(then: () => void): void {
     if (this.#member.options.isObserver === true) return then();
     this.#member.log.warn("message exceeded backend quota; raising alarm", {

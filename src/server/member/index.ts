@@ -1,6 +1,7 @@
-// server/member: one running member. Every change of replicated state passes through its turn. Nothing is
-// acknowledged before the sync that covers it. A disk failure or a broken invariant stops the member. This
-// module never touches a socket.
+// server/member: one running member, which drives Raft, the log, the store and the database
+// (docs/internals/member.md). All replicated state changes in a turn of its Raft loop. Nothing is
+// acknowledged before it is synced, and a disk failure or a failed assertion stops the member. The
+// module never uses sockets directly.
 export {
   type BackendCopy,
   type BackendDone,

@@ -1,10 +1,11 @@
-// A long read takes many steps, and a snapshot from the leader can replace the member's database between two of
-// them. For example, a follower streams a list to a slow client, falls behind, and installs a snapshot. The rest
-// of the list must still come from the old database.
+// A long read takes many steps, and a snapshot from the leader can replace the member's database
+// between two of them. For example, a follower streams a list to a slow client, falls behind, and
+// installs a snapshot. The rest of the list must still come from the old database.
 //
-// So every long read runs inside `hold`, which hands it the store once, and keeps that store's file open. The
-// read's pins are in that store too. A replaced file has no name any more, but takes disk space until it is
-// closed. That happens when its last read has ended, or has taken no step for a minute.
+// Every long read therefore runs inside `hold`, which gives it the current store and keeps that
+// store's file open. The read's pins are in that store too. A replaced file is unlinked, but uses
+// disk space until it is closed. That happens when its last read has finished, or when no read has
+// taken a step for a minute.
 import { type Job, stepWhen } from "../../base/index.ts";
 import { Code, errors, EtcdError } from "../../core/errors/index.ts";
 import type { Store } from "../../core/mvcc/index.ts";
@@ -39,8 +40,9 @@ export class LongReads {
   }
 
   /**
-   * Runs the job that `read` makes of the store. The job must not ask the member for its store again.
-   * @throws stopped, and Unavailable if the file has been closed
+   * Runs the job that `read` creates. The job must use the store that it is given, and never get it
+   * from the member again.
+   * @throws stopped, or Unavailable if the file has been closed
    */
   *hold<Wait, Result>(
     read: (store: Store) => Generator<Wait, Result, void>,
@@ -65,7 +67,10 @@ export class LongReads {
     return true;
   };
 
-  /** Call it when a snapshot has replaced the database. */
+  /**
+   * Closes the file once its reads have finished or stalled. Call it when a snapshot has replaced
+   * the database.
+   */
   closeWhenUnused(): void {
     drive(this.#deps.clock, this.#closing());
   }
@@ -74,7 +79,8 @@ export class LongReads {
     const { clock, log, isStopped } = this.#deps;
     const file = this.#file;
     this.#stepMs = clock.nowMs();
-    // Callers may wait for the last commit, and for the copy of the file that follows it.
+    // Commit once more, because callers may be waiting for that commit, or for a copy that follows
+    // it.
     let isCommitted = false;
     file.commit(() => (isCommitted = true));
     const isUnused = (): boolean => {

@@ -18,7 +18,7 @@ export interface LeaseOptions {
   readonly leaseCheckpoint?: boolean;
   /** Interval between checkpoints. Default: five minutes, as in etcd. */
   readonly leaseCheckpointIntervalMs?: number | undefined;
-  /** Whether every member keeps that on disk, also in clusters older than 3.6. */
+  /** Whether every member stores those checkpoints on disk, even in clusters older than 3.6. */
   readonly leaseCheckpointPersist?: boolean;
 }
 
@@ -28,10 +28,10 @@ export interface ServerOptions extends LeaseOptions, CorruptionOptions {
   readonly heartbeatMs: number;
   readonly electionMs: number;
   readonly preVote: boolean;
-  /** The member raises no alarm, and gives its peers no hash. */
+  /** If true, the member raises no alarms, and does not serve its hash to peers. */
   readonly isObserver?: boolean;
   readonly maxRequestBytes: number;
-  /** --warning-apply-duration; without it nothing is too slow. */
+  /** --warning-apply-duration. If it is undefined, slow requests are not logged. */
   readonly warningApplyMs?: number;
   /** The feature gate PriorityRequest. */
   readonly prioritizesRevokes?: boolean;
@@ -66,7 +66,7 @@ export interface MemberDeps {
   /** Keeps the snapshot files. Without it the member takes no snapshots. */
   readonly snapshotter: Snapshotter | undefined;
   readonly failpoint?: Failpoint | undefined;
-  /** While a failpoint holds the member up, it takes no turn. */
+  /** No turn runs while a failpoint is pausing the member. */
   readonly hold?: { readonly isHeld: boolean } | undefined;
   /** Tokens and password hashing. Without them, nobody can log in. */
   readonly credentials?: Credentials | undefined;
@@ -75,19 +75,19 @@ export interface MemberDeps {
   readonly log: Log;
   /** Creates the peer transport, which delivers incoming messages to the port. */
   readonly connect?: ((port: RaftPort) => PeerTransport) | undefined;
-  /** Sees each message of another member before raft does. */
+  /** Called with each peer message before Raft gets it. */
   readonly onMessage?: ((message: Message) => void) | undefined;
   readonly sha1?: Sha1 | undefined;
-  /** Asks other members by plain HTTP. */
+  /** Makes plain HTTP requests to the peer ports of other members. */
   readonly ask?: AskPeer | undefined;
   /**
    * Replaces the database by the one received for the snapshot at `index`, and opens it. The old one is
    * closed after its last reader.
    */
   readonly installDatabase?: ((index: number) => BackendHost) | undefined;
-  /** Opens the database received for the snapshot at `index` where it lies, only to read it. */
+  /** Opens the database received for the snapshot at `index` for reading, without installing it. */
   readonly openReceived?: ((index: number) => ReceivedReader) | undefined;
-  /** The member was removed from the cluster, so the process should exit cleanly. */
+  /** Called when the member has been removed from the cluster. The process should then exit cleanly. */
   readonly removed?: (() => void) | undefined;
   /** Sends messages to other members if there is no transport, as in the simulator. */
   readonly send: (messages: readonly Message[]) => void;

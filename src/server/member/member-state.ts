@@ -1,4 +1,4 @@
-// What a member's services may read of it. They depend on this interface, not on the class that owns them.
+// The view of a member that its components depend on, so that they need not import `EtcdMember`.
 import type { Id64 } from "../../base/index.ts";
 import type { Alarms } from "../../core/apply/index.ts";
 import type { AuthStore } from "../../core/auth/index.ts";

@@ -118,7 +118,7 @@ export interface TestServer {
   readonly backend: BackendHost;
 }
 
-/** A member whose cluster is `peerIds`, itself by default; it is made, not started. */
+/** Creates a member without starting it. Its cluster is `peerIds`, or by default only itself. */
 export function testServer(
   options: Partial<ServerOptions> = {},
   deps: Partial<MemberDeps> & { readonly peerIds?: readonly bigint[] } = {},
@@ -157,7 +157,7 @@ export function testServer(
   return { server, clock, wal, lines, failures, backend };
 }
 
-/** A member alone that leads and has published itself. */
+/** Starts a single-member cluster, and waits until it is the leader and has published itself. */
 export function leadingServer(
   options: Partial<ServerOptions> = {},
   deps: Partial<MemberDeps> = {},

@@ -44,8 +44,8 @@ export const loopSettings = ({ options, booted }: MemberDeps): MemberSettings =>
 const replicationLimits = {
   /** Size limit of one append (maxSizePerMsg of etcd's raft.go). */
   messageSizeMax: 512 * 1024,
-  /** Appends on their way. */
+  /** The most appends in flight. */
   inflightMessagesMax: 512,
-  /** Bytes in those appends, until the distance to the other members is known. */
+  /** The most bytes in flight, until the round-trip times to the other members are known. */
   inflightBytesMax: inflightBytesMin,
 } as const;

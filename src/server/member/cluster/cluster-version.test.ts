@@ -11,7 +11,7 @@ const recordsAt = (term: number): ClusterRecords => {
   return records;
 };
 
-test("a database says its version from 3.6 on: etcd refuses one that says 3.0", () => {
+test("the storage version is written only from 3.6 on, because etcd rejects a database marked 3.0", () => {
   const records = recordsAt(2);
   const state = {
     options: { serverVersion: "3.7.5" },
@@ -26,7 +26,7 @@ test("a database says its version from 3.6 on: etcd refuses one that says 3.0", 
   assert.deepEqual(answers, ["3.5.0", "3.7.0", "3.6.0"]);
 });
 
-test("a database that came without its version gets the cluster's", () => {
+test("a database without a storage version gets the cluster version", () => {
   assert.equal(recordsAt(0).storageVersion(), undefined);
   const records = recordsAt(2);
   followByStorage("3.7.0", records, silentLog);

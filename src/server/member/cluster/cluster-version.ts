@@ -12,8 +12,10 @@ export interface VersionDeps {
 }
 
 /**
- * Returns true if a snapshot is needed, so that another etcd need not read the current log: after a
- * downgrade, and after the last v2 request. Throws if this member is too old for the version.
+ * Logs and stores a new cluster version. Throws if this member is too old for it.
+ *
+ * Returns true if a snapshot must be taken, so that another etcd never has to replay the current
+ * log. That is the case after a downgrade, and after the last v2 request.
  */
 export function clusterVersionChanged(
   state: VersionDeps,
@@ -57,8 +59,9 @@ export function clusterVersionChanged(
 const firstStorageVersion = "3.6.0";
 
 /**
- * Sets the storage version to the cluster version, except for 3.0. A cluster has that version until all
- * founders have answered, and etcd refuses a database marked with it.
+ * Sets the storage version to the cluster version, if that is at least 3.6. A new cluster has
+ * version 3.0 until all initial members have responded, and etcd rejects a database that is marked
+ * with it.
  */
 export function followByStorage(version: string, records: ClusterRecords, log: Log): void {
   if (isLessMinor(version, firstStorageVersion) || records.storageVersion() === version) return;
@@ -76,13 +79,13 @@ export interface Minor {
 /** Parses versions such as `3.7.3` or `3.7.0-rc.1`; undefined if invalid. */
 export const minorOf: (version: string) => Minor | undefined = parseVersion;
 
-/** A version as X.Y.0. Invalid text is returned unchanged. */
+/** Normalizes a version to X.Y.0. Invalid text is returned unchanged. */
 export const minorText = (version: string): string => {
   const minor = minorOf(version);
   return minor === undefined ? version : `${minor.major}.${minor.minor}.0`;
 };
 
-/** The only step a downgrade takes. */
+/** Returns true if `target` is the previous minor version, which is the only allowed downgrade. */
 export const isOneMinorBelow = (target: Minor, from: Minor): boolean =>
   target.major === from.major && target.minor === from.minor - 1;
 
@@ -92,7 +95,10 @@ export function isLessMinor(version: string, than: string): boolean {
   return a.major < b.major || (a.major === b.major && a.minor < b.minor);
 }
 
-/** A member older than its cluster's version must stop (version.mustDetectDowngrade). */
+/**
+ * Logs and returns the fatal error for a member that is older than the cluster version
+ * (version.mustDetectDowngrade).
+ */
 export function invalidDowngrade(
   { log, options }: { log: Log; options: { serverVersion: string } },
   clusterVersion: string,

@@ -1,5 +1,5 @@
-// A member that has just started waits less for its first election once it sees the others
-// (EtcdServer.adjustTicks, --initial-election-tick-advance).
+// Shortens a newly started member's first election timeout, by fast-forwarding its ticks once it is
+// connected to its peers (EtcdServer.adjustTicks, --initial-election-tick-advance).
 import { type Id64, id64Hex } from "../../../base/index.ts";
 import type { Member as ClusterMember } from "../../../core/membership/index.ts";
 import type { Cancel, Clock, Log } from "../../../io/host/index.ts";

@@ -5,7 +5,7 @@ import type { RawNode } from "../../../core/raft/index.ts";
 import { every, silentLog } from "../../../io/host/index.ts";
 import { HungDisk } from "./hung-disk.ts";
 
-/** A leader, member 1, whose log and whose followers' logs are written as far as the test says. */
+/** Creates a leader, member 1. The test sets how far each member has written its log, in `written`. */
 function leader(): { clock: ManualClock; written: [number, number, number]; moved: bigint[] } {
   const clock = new ManualClock();
   const written: [number, number, number] = [0, 0, 0];
@@ -38,7 +38,7 @@ test("a leader whose log stalls hands over to the follower with the longest log"
   assert.equal(moved[0], 3n);
 });
 
-test("a leader stays that is only slow, or idle, or as slow as all", () => {
+test("a leader keeps its role if its disk is only slow or idle, or if nothing more is committed", () => {
   const { clock, written, moved } = leader();
   for (let second = 0; second < 10; second++) {
     written[0] = second;

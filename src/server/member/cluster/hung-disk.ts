@@ -1,6 +1,8 @@
-// etcd's leader falls silent while its disk hangs, and is replaced. Ours keeps replicating but applies
-// nothing, so leases would neither expire nor become renewable. It therefore hands over to the follower
-// with the longest log.
+// Transfers the leadership away from a member whose disk hangs.
+//
+// In that situation, etcd's leader stops sending heartbeats, and is replaced by an election. Ours
+// keeps replicating but applies nothing, so leases would neither expire nor become renewable. It
+// therefore hands over to the follower with the longest log.
 import type { Id64 } from "../../../base/index.ts";
 import type { RawNode } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
@@ -17,7 +19,10 @@ export interface HungDiskDeps {
 
 export class HungDisk {
   readonly #deps: HungDiskDeps;
-  /** The length of our log when it last grew, or last held all committed entries. */
+  /**
+   * The last index that our log has synced. `#sinceMs` is when it last advanced, or last covered
+   * all committed entries.
+   */
   #written = 0;
   #sinceMs = 0;
 
@@ -25,7 +30,7 @@ export class HungDisk {
     this.#deps = deps;
   }
 
-  /** Call it twice in each election timeout. */
+  /** Must be called twice per election timeout. */
   check(): void {
     const { memberId, raft, leadership, clock, log, electionMs } = this.#deps;
     const { progress, hardState } = raft.status();

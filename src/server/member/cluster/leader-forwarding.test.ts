@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { ManualClock } from "../../../../test/manual-clock.ts";
 import { LeaderForwarding, type LeaderForwardingDeps } from "./leader-forwarding.ts";
 
-/** Sends one request, which no leader answers. Member 1 leads. */
+/** Forwards one request to member 1, the leader, which never responds. */
 function asking(urlsOf: (id: bigint) => string[]) {
   const clock = new ManualClock();
   const loop = { lead: 1n, isStopped: false, settings: { requestTimeoutMs: 7000 } };

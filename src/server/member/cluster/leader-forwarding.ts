@@ -1,5 +1,5 @@
-// Forwards a request to the leader's peer port, and retries until it answers or the time is up (the loops
-// of EtcdServer.LeaseRenew, LeaseTimeToLive and PromoteMember).
+// Forwards a request to the leader's peer port, and retries until the leader responds or the
+// request times out (the loops in EtcdServer.LeaseRenew, LeaseTimeToLive and PromoteMember).
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import type { Cluster } from "../../../core/membership/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
@@ -13,7 +13,7 @@ export interface LeaderForwardingDeps {
   readonly ask: AskPeer;
 }
 
-/** A path below the leader's URLs. */
+/** A request for the leader. `path` is appended to each of its peer URLs. */
 export type LeaderQuestion = Omit<PeerQuestion, "url" | "timeoutMs"> & { readonly path: string };
 
 const pauseMs = 50;
@@ -30,8 +30,8 @@ export class LeaderForwarding {
   }
 
   /**
-   * Sends the request to the leader until `read` accepts an answer by returning an outcome. `isOver`
-   * reports that the caller has left.
+   * Sends the request to the leader, and repeats it until `read` accepts a response by returning an
+   * outcome. If `isOver` returns true, the caller has left, and `done` is not called.
    */
   ask<Outcome>(
     question: LeaderQuestion,
@@ -69,7 +69,8 @@ export class LeaderForwarding {
         if (outcome === undefined) next(urls, at + 1);
         else if (!isOver()) done(outcome);
       });
-      // Retry only when the leader has changed. A slow leader is not asked twice.
+      // Abandon this attempt only if the leader changes or has another URL to try. A leader that is
+      // merely slow is not sent the request twice.
       const nextUrlMs = at + 1 === urls.length ? Infinity : clock.nowMs() + attemptMs;
       const poll = (): void => {
         const isSame = loop.lead === lead && !loop.isStopped;
@@ -89,10 +90,13 @@ export class LeaderForwarding {
 
 /** How long one of the leader's URLs is tried before the next. */
 const attemptMs = 2000;
-/** How soon a request leaves a former leader, which may be stopping or gone. A follower's renewals all wait for it. */
+/**
+ * How often an attempt checks for a leader change. It is short, because a former leader may be
+ * stopping or gone, and all of a follower's renewals are waiting meanwhile.
+ */
 const pollMs = 200;
 
-/** Returns undefined for a member that cannot reach others. */
+/** Returns undefined for a member that has no network to its peers. */
 export const forwardingOf = (
   { loop, cluster, clock }: Omit<LeaderForwardingDeps, "ask">,
   ask: AskPeer | undefined,

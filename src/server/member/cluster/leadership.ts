@@ -1,5 +1,5 @@
-// Handing leadership over: on request (MoveLeader) and before a leader stops (EtcdServer.MoveLeader,
-// TryTransferLeadershipOnShutdown).
+// Transfers the leadership, on a client's request or before the leader stops
+// (EtcdServer.MoveLeader, TryTransferLeadershipOnShutdown).
 import { formatDuration, type Id64, id64Hex } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 import type { Cluster } from "../../../core/membership/index.ts";
@@ -27,14 +27,14 @@ export class LeadershipTransfer {
     this.#deps = deps;
   }
 
-  /** Only a leader hands over, and only to a voter. */
+  /** Transfers the leadership to a voter. It fails unless this member is the leader. */
   move(transferee: Id64, done: Moved): void {
     const { loop, cluster } = this.#deps;
     if (!loop.isLeader) return done(errors.notLeader());
     const target = cluster.member(transferee);
     if (target === undefined || target.isLearner) return done(errors.badLeaderTransferee());
     const hasMoved = (): boolean => loop.lead === transferee;
-    // raft gives a transfer up after one election timeout.
+    // Raft aborts a transfer after one election timeout, so waiting for two is enough.
     this.#transfer(() => transferee, hasMoved, 2 * this.#deps.electionMs, done);
   }
 
@@ -63,12 +63,13 @@ export class LeadershipTransfer {
       failed(errors.unhealthy());
       return done();
     }
-    // The successor may be stopping too.
+    // Choose again if the successor disconnects, because it may be stopping too.
     const choose = (): Id64 => {
       const isGone = peers!.transport.activeSinceMs(transferee!) === undefined;
       return (transferee = (isGone ? this.#successor() : undefined) ?? transferee!);
     };
-    // Until the new term has begun, this member may hold proposals that it must pass on.
+    // Wait until the new term has begun, because this member may hold proposals that it must
+    // forward.
     const { term } = loop;
     const hasMoved = (): boolean => !loop.isLeader && loop.term > term && loop.hasTermBegun;
     this.#transfer(choose, hasMoved, this.#deps.electionMs, (error) => {
@@ -77,7 +78,10 @@ export class LeadershipTransfer {
     });
   }
 
-  /** Of the connected voters with the longest log, the one that has been connected longest. */
+  /**
+   * Picks the connected voter with the longest log. Ties go to the one that has been connected
+   * longest.
+   */
   #successor(): Id64 | undefined {
     const { raft, peers } = this.#deps;
     const candidates = [...raft.status().progress].flatMap(([id, { isLearner, match }]) => {

@@ -1,4 +1,5 @@
-// Whom a follower supports before its election timeout. test/sim/failover.test.ts runs whole elections.
+// Tests which candidates a follower supports before its election timeout. test/sim/failover.test.ts
+// runs whole elections.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualClock } from "../../../../test/manual-clock.ts";
@@ -19,7 +20,7 @@ const message = (type: MessageType, fields: Partial<Message> = {}): Message => (
   ...fields,
 });
 
-/** Member 5, which heard from its leader two ticks ago. It stands in for raft, too. */
+/** Member 5, which heard from its leader two ticks ago. The class also acts as its Raft node. */
 class Follower {
   readonly clock = new ManualClock();
   readonly lost: LostLeader;
@@ -51,7 +52,7 @@ class Follower {
   }
 }
 
-test("an early campaign is marked, and extends leases by the time that it has saved", () => {
+test("an early campaign is marked, and extends leases by the time by which it was early", () => {
   const { lost, requests, clock } = new Follower();
   assert.deepEqual(requests[0]?.context, early);
   clock.advance(300);
@@ -60,7 +61,7 @@ test("an early campaign is marked, and extends leases by the time that it has sa
   assert.equal(lost.leaseExtensionMs, 1000);
 });
 
-test("a candidate that would not extend the leases gets its vote at the election timeout", () => {
+test("a candidate without the early marker gets no vote before the election timeout", () => {
   const { lost, clock } = new Follower();
   const requests = [message(MsgPreVote, { index: 11 }), message(MsgVote, { index: 11 })];
   clock.advance(799);
@@ -74,7 +75,7 @@ test("the successor that a stopping leader has chosen gets its vote at once", ()
   assert.equal(new Follower().lost.admits(message(MsgVote, { context })), true);
 });
 
-test("a follower gives way to a later log term, a longer log or a lower id", () => {
+test("a follower yields to a candidate with a later log term, a longer log or a lower id", () => {
   for (const better of [{ logTerm: 4, index: 9 }, { index: 11 }, { from: 4n }]) {
     const { lost } = new Follower();
     assert.equal(lost.admits(message(MsgPreVote, { ...better, context: early })), true);
@@ -83,7 +84,7 @@ test("a follower gives way to a later log term, a longer log or a lower id", () 
   }
 });
 
-test("a worse candidate is asked again instead", () => {
+test("a worse candidate's request is dropped, and the follower repeats its own", () => {
   const { lost, requests } = new Follower();
   assert.equal(lost.admits(message(MsgPreVote, { context: early })), false);
   assert.equal(requests.length, 2);
@@ -98,7 +99,7 @@ test("a new term, or the leader's return, ends the early election", () => {
   }
 });
 
-test("a follower that is down, and a cluster without pre-vote, cause no campaign", () => {
+test("there is no early campaign if the lost peer is a follower, or if pre-vote is off", () => {
   for (const follower of [new Follower({ down: 8n }), new Follower({ preVote: false })]) {
     assert.deepEqual([follower.lead, follower.requests], [leader, []]);
   }

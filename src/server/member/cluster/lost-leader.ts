@@ -1,8 +1,10 @@
-// A follower whose leader is down campaigns before its election timeout; etcd does not
-// (docs/adr/0020-followers-take-turns.md). Raft does not depend on timing, but leases do: the old leader may
-// live on behind a firewall, and confirm renewals until it checks its quorum. So the winner of an early
-// election extends the leases by the time that it saved, and only a candidate that will do so gets
-// early votes.
+// Starts an early election when a follower sees that its leader is down, whereas etcd waits for the
+// election timeout (docs/adr/0020-followers-take-turns.md).
+//
+// Raft's safety does not depend on timing, but that of leases does. The old leader may still be
+// running behind a firewall, and keep confirming renewals until its next quorum check. The winner
+// of an early election therefore extends all leases by the time that the election has saved. Early
+// votes go only to a candidate that marks its request as early, and so is known to do that.
 import { bytesFromLatin1, equalBytes, type Id64, id64Hex, zeroId } from "../../../base/index.ts";
 import { type Message, MessageType, type RawNode } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
@@ -15,7 +17,10 @@ export interface LostLeaderDeps {
   readonly log: Log;
   readonly electionMs: number;
   readonly heartbeatMs: number;
-  /** Without pre-vote an early campaign would disturb a leader that lives. */
+  /**
+   * Early elections need pre-vote. Without it, a campaign would disrupt a leader that is still
+   * running.
+   */
   readonly preVote: boolean;
 }
 
@@ -25,11 +30,14 @@ const earlyContext = bytesFromLatin1("CampaignEarly");
 interface EarlyElection {
   /** The term of the lost leader. */
   readonly term: number;
-  /** When raft itself would have freed this member's vote. */
+  /** When the normal election timeout expires, after which Raft's own rules apply again. */
   readonly endMs: number;
   /** This member's last request for a pre-vote. */
   ownRequest: Message | undefined;
-  /** The better candidates that have asked. If there is one, this member no longer competes. */
+  /**
+   * The better candidates that have requested a pre-vote. Once there is one, this member stops
+   * competing.
+   */
   readonly candidates: Set<Id64>;
 }
 
@@ -44,15 +52,16 @@ export class LostLeader {
   }
 
   /**
-   * The time that a leader who begins now must add to every lease. etcd adds one election timeout, because
-   * one has passed and the old leader steps down after at most two.
+   * The time by which a leader that takes office now must extend every lease. The old leader steps
+   * down at most two election timeouts after losing contact. etcd adds one, because the other has
+   * passed before the election. After an early election, we add the remainder of both.
    */
   get leaseExtensionMs(): number {
     const { clock, electionMs } = this.#deps;
     return Math.max(electionMs, this.#earlyMs + 2 * electionMs - clock.nowMs());
   }
 
-  /** See RaftPort.reportDown. */
+  /** Campaigns early if the peer that is down is the leader. See RaftPort.reportDown. */
   peerDown(id: Id64): void {
     const { loop, clock, log, electionMs, heartbeatMs, preVote } = this.#deps;
     if (!preVote) return;
@@ -68,7 +77,7 @@ export class LostLeader {
     });
   }
 
-  /** Call it with each outgoing pre-vote request. It marks those of an early election. */
+  /** Must be called with each outgoing pre-vote request. It marks those of an early election. */
   sending(request: Message): void {
     const election = this.#current();
     if (election === undefined) return;
@@ -77,7 +86,10 @@ export class LostLeader {
     this.#earlyMs = this.#deps.clock.nowMs();
   }
 
-  /** Whether raft may have this message. Only votes are ever dropped, and only during an early election. */
+  /**
+   * Returns true if the message may be passed to Raft. Only vote messages are ever dropped, and
+   * only during an early election.
+   */
   admits(message: Message): boolean {
     switch (message.type) {
       case MessageType.MsgPreVote:
@@ -94,7 +106,10 @@ export class LostLeader {
     }
   }
 
-  /** All followers campaign at once. Each supports only a better candidate, so the votes do not split. */
+  /**
+   * All followers campaign at the same time. Each supports only a candidate that is better than
+   * itself, so the vote does not split.
+   */
   #admitsPreVote(request: Message): boolean {
     const isEarly = equalBytes(request.context, earlyContext);
     if (isEarly) this.#earlyMs = this.#deps.clock.nowMs();
@@ -105,14 +120,18 @@ export class LostLeader {
       candidates.add(request.from);
       return true;
     }
-    // The sender may have ignored our request, because it had not missed the leader yet.
+    // Repeat our own request. The sender may have ignored it, before it noticed that the leader is
+    // down.
     this.#deps.loop.request((raft) => {
       if (this.#current()?.candidates.size === 0) raft.campaign();
     });
     return false;
   }
 
-  /** An early election ends with a leader, with a new term, or at the election timeout. */
+  /**
+   * Returns the early election in progress. It ends with a leader, a new term, or the election
+   * timeout.
+   */
   #current(): EarlyElection | undefined {
     const { raft, clock } = this.#deps;
     const election = this.#election;

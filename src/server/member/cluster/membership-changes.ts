@@ -27,7 +27,7 @@ export interface MembershipChangesDeps {
   readonly sha1: (bytes: Uint8Array) => Uint8Array;
 }
 
-/** The members as they are after the change, or why it was not made. */
+/** Receives the members after the change, or the reason why it failed. */
 export type Changed = (outcome: readonly Member[] | EtcdError) => void;
 
 /** A change that a client asks for. */
@@ -37,10 +37,13 @@ export type ChangeRequest =
   | { readonly kind: "promote"; readonly id: Id64 }
   | { readonly kind: "update"; readonly id: Id64; readonly peerUrls: readonly string[] };
 
-/** Returns why a change is refused, if it is. */
+/** Returns the reason to reject a change, or undefined to allow it. */
 type Vetter = (request: ChangeRequest) => string | undefined;
 
-/** A member connected for a shorter time does not count (etcdserver HealthInterval). */
+/**
+ * A member counts as healthy only after it has been connected this long
+ * (etcdserver.HealthInterval).
+ */
 const healthIntervalMs = 5000;
 /** How much of the leader's log a learner must have to be promoted. */
 const readyShare = 0.9;
@@ -59,7 +62,7 @@ export class MembershipChanges {
     this.#vetter = vetter;
   }
 
-  /** Throws if whoever else manages the members objects to a client's change. */
+  /** Throws if the registered vetter, such as the autopilot, rejects a client's change. */
   vet(request: ChangeRequest): void {
     const reason = this.#vetter?.(request);
     if (reason === undefined) return;
@@ -67,7 +70,10 @@ export class MembershipChanges {
     throw this.#refuse(`rejecting member ${request.kind} request`, {}, error);
   }
 
-  /** Adds a member with these URLs, sorted already; its id is made of them and the time. */
+  /**
+   * Adds a member. `peerUrls` must be sorted, because its ID is a hash of them and the current
+   * time.
+   */
   add(
     owner: Owner,
     peerUrls: readonly string[],
@@ -90,7 +96,10 @@ export class MembershipChanges {
     );
   }
 
-  /** Adds a learner under the id that it has chosen. A learner changes no quorum, so a voter may be down. */
+  /**
+   * Adds a learner with an ID that it has chosen. This skips the health checks, because a learner
+   * does not change the quorum.
+   */
   addLearner(owner: Owner, learner: Pick<Member, "id" | "name" | "peerUrls">, done: Changed): void {
     const member: Member = { ...learner, isLearner: true, clientUrls: [] };
     const context = encodeConfChangeContext({ member, isPromote: false });
@@ -178,14 +187,15 @@ export class MembershipChanges {
     if (cluster.member(id)?.isLearner === true) return undefined;
     const voters = this.#voters();
     const left = voters.filter((voter) => voter.id !== id);
-    // Raft cannot apply the removal of the last voter, so that is refused even without the check.
+    // Raft cannot apply the removal of the last voter, so reject that even without the strict
+    // check.
     if (!strictReconfigCheck && left.length > 0) return undefined;
     const fields = { "requested-member-remove-id": id64Hex(id) };
     if (left.filter(isStarted).length < quorumOf(left.length)) {
       const words = "rejecting member remove request; not enough healthy members";
       return this.#refuse(words, fields, errors.memberNotEnoughStarted());
     }
-    // Removing a member that is down cannot cost the quorum, because it is no part of it.
+    // Removing a member that is down is safe, because the active quorum does not include it.
     const isDown = peers?.transport.activeSinceMs(id) === undefined;
     if (id !== loop.settings.id && isDown) return undefined;
     const active = this.#connected(voters);
@@ -212,7 +222,7 @@ export class MembershipChanges {
     }
     if (!strictReconfigCheck) return undefined;
     const voters = this.#voters();
-    // The learner counts, and counts as started.
+    // Count the learner as a voter that has started.
     if (voters.filter(isStarted).length + 1 >= quorumOf(voters.length + 1)) return undefined;
     const words = "rejecting member promote request; not enough healthy members";
     const fields = { "requested-member-remove-id": id64Hex(id) };

@@ -4,7 +4,7 @@ import type { Member } from "../../../core/membership/index.ts";
 import type { ConfState } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
 
-/** The configuration that the members of the state make (bootstrap.go buildConfStateFromV3store). */
+/** Builds Raft's configuration from the stored members (bootstrap.go, buildConfStateFromV3store). */
 export function membersConfState(members: readonly Member[]): ConfState {
   const ids = (isLearner: boolean): Id64[] =>
     members.filter((member) => member.isLearner === isLearner).map(({ id }) => id);
@@ -19,7 +19,7 @@ export function membersConfState(members: readonly Member[]): ConfState {
 
 interface Before {
   readonly isNew: boolean;
-  /** Undefined also when only its name or its clients' URLs have changed. */
+  /** The member before the change. It is also undefined if only the name or the client URLs changed. */
   readonly previous: Member | undefined;
 }
 
@@ -57,14 +57,17 @@ export function logMemberChange(
   }
 }
 
-/** An update has URLs, and a promotion has none. As in etcd, both make a learner a voter. */
+/**
+ * As in etcd, an update also makes a learner a voter. Only a promotion leaves the peer URLs
+ * untouched.
+ */
 const isPromotion = (previous: Member | undefined, member: Member): boolean =>
   previous?.isLearner === true && !member.isLearner && previous.peerUrls === member.peerUrls;
 
 /** Delay between a member's removal and its exit, so that its last messages arrive (etcdserver). */
 const removalDelayMs = 1000;
 
-/** Logs that this member was removed, and ends its process after a delay. */
+/** After a delay, logs that this member was removed and calls `end`, which makes the process exit. */
 export function endRemoved({ log, clock }: { log: Log; clock: Clock }, end: () => void): void {
   const error = "the member has been permanently removed from the cluster";
   clock.after(removalDelayMs, () => {

@@ -20,7 +20,7 @@ export interface PeersDeps {
   readonly loop: () => RaftLoop;
   /** Sends a snapshot message together with the database. */
   readonly sendSnapshot: (message: Message) => void;
-  /** Another member says that this one is no longer in the cluster. */
+  /** Called when a peer reports that this member has been removed from the cluster. */
   readonly removed: () => void;
   readonly onMessage?: ((message: Message) => void) | undefined;
   readonly lostLeader: () => LostLeader;
@@ -117,7 +117,7 @@ export class Peers implements RaftPort {
     this.#deps.limitInflightBytes(this.#roundTrips.inflightBytes);
   }
 
-  /** The time on the network that a write of this member takes. */
+  /** The time that a write from this member spends on the network before it is committed. */
   get commitRoundTripMs(): number {
     const { cluster, memberId, loop } = this.#deps;
     const others = cluster.members().filter(({ id, isLearner }) => id !== memberId && !isLearner);
@@ -134,8 +134,8 @@ export class Peers implements RaftPort {
   // Outgoing messages.
 
   /**
-   * Sends one turn's raft messages. Only the last acknowledgement to each member is sent. Messages to
-   * removed members are dropped, and snapshots go separately.
+   * Sends one turn's Raft messages. Of consecutive acknowledgements to a member, only the last is
+   * sent. Messages to removed members are dropped, and snapshots are sent separately.
    */
   send(messages: readonly Message[]): void {
     const { cluster } = this.#deps;
@@ -199,7 +199,7 @@ export class Peers implements RaftPort {
     }
   }
 
-  /** An applied change; `member` is undefined when it was removed. */
+  /** Updates the transport after a membership change. `member` is undefined if it was removed. */
   memberChanged(id: Id64, member: ClusterMember | undefined, isNew: boolean): void {
     if (id === this.#deps.memberId) return;
     if (member === undefined) this.#roundTrips.remove(id);
@@ -251,7 +251,7 @@ export class Peers implements RaftPort {
   }
 }
 
-/** Whether `next` acknowledges to the same member all that `message` does. */
+/** Returns true if `next` acknowledges at least as much as `message`, to the same member. */
 const isSuperseded = (message: Message, next: Message | undefined): boolean =>
   next !== undefined &&
   next.type === MessageType.MsgAppResp &&

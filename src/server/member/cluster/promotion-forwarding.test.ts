@@ -8,7 +8,7 @@ import type { RaftLoop } from "../turn/raft-loop.ts";
 import { LeaderForwarding } from "./leader-forwarding.ts";
 import { PromotionForwarding } from "./promotion-forwarding.ts";
 
-/** Promotes through a leader that answers 500, as it does to a request without a user. */
+/** Forwards a promotion to a leader that responds with 500, as it does to a request without a user. */
 function promote(options: { isEnabled: boolean; token?: string }): {
   error: EtcdError;
   asked: number;
@@ -35,7 +35,7 @@ function promote(options: { isEnabled: boolean; token?: string }): {
   return { error, asked };
 }
 
-test("a certificate's user is sent to the leader after its first refusal", () => {
+test("a client with only a certificate is told to contact the leader, without a retry", () => {
   const { error, asked } = promote({ isEnabled: true });
   assert.match(error.message, /to the leader, m1 at https:\/\/m1:2379$/);
   assert.equal(asked, 1);

@@ -1,4 +1,4 @@
-// Promoting a learner through the leader (cluster_util.go promoteMemberHTTP).
+// Forwards a learner's promotion to the leader (cluster_util.go, promoteMemberHTTP).
 import { decodeUtf8, type Id64 } from "../../../base/index.ts";
 import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
 import { type Cluster, type Member, parseMembers } from "../../../core/membership/index.ts";
@@ -34,7 +34,8 @@ export class PromotionForwarding {
         const text = decodeUtf8(body) ?? "";
         if (status === 200) return parseMembers(text);
         if (status === 404) return errors.memberNotFound();
-        // The leader never sees the client's certificate. etcd asks again until its timeout.
+        // The leader never sees the client's certificate, so a retry cannot succeed. etcd retries
+        // until its timeout.
         if (status === 500 && token === undefined && this.#local.auth.isEnabled)
           return this.#needsToken();
         if (status !== 412) return undefined;

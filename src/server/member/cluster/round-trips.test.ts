@@ -19,7 +19,7 @@ test("a write takes the round trips to the leader and to the nearest majority", 
   assert.equal(trips.commitMs(1n, [2n, 3n, 4n, 5n]), 80);
 });
 
-test("appends in flight follow the farthest member, and not the delays of a busy one", () => {
+test("the limit on appends in flight follows the farthest member's lowest round-trip time", () => {
   const trips = new RoundTrips();
   for (const ms of [1, 300, 200]) trips.add(2n, ms);
   assert.equal(trips.inflightBytes, 2 * MiB);

@@ -1,7 +1,11 @@
-// How far away the other members are. The limits on what is in flight follow that.
+// Tracks the round-trip times to the other members, from which the limits on bytes in flight are
+// derived.
 import type { Id64 } from "../../../base/index.ts";
 
-/** About a minute of probes. The least of them is the one that load has delayed least. */
+/**
+ * The samples kept for each member, about a minute of probes. The minimum is used, because load has
+ * distorted it least.
+ */
 const samplesMax = 16;
 /**
  * Limits on the bytes of appends that a follower has not acknowledged; etcd sets none. Without one, a
@@ -9,7 +13,7 @@ const samplesMax = 16;
  */
 export const inflightBytesMin = 2 * 1024 * 1024;
 const inflightBytesMax = 16 * 1024 * 1024;
-/** Between these, the limit is what a link of this speed holds. */
+/** Within those bounds, the limit is the bandwidth-delay product of a link with this speed. */
 const linkBytesPerMs = 200_000;
 
 export class RoundTrips {
@@ -32,14 +36,17 @@ export class RoundTrips {
     return Math.min(inflightBytesMax, Math.max(inflightBytesMin, farthestMs * linkBytesPerMs));
   }
 
-  /** The time on the network that a write takes: to the leader, and from there to a majority. */
+  /**
+   * Estimates the network time of a write: a round trip to the leader, and one from there to a
+   * majority.
+   */
   commitMs(lead: Id64, otherVoters: readonly Id64[]): number {
-    // Our own distances stand in for the leader's.
+    // The leader's round-trip times are not known, so use ours as an estimate.
     const nearestFirst = otherVoters.map((id) => this.#leastMs(id)).sort((a, b) => a - b);
     return this.#leastMs(lead) + (nearestFirst[Math.ceil(otherVoters.length / 2) - 1] ?? 0);
   }
 
-  /** Zero for this member itself, and for one that has never answered. */
+  /** Returns the lowest sample, or zero for this member and for one that has never responded. */
   #leastMs(id: Id64): number {
     return Math.min(...(this.#samplesMs.get(id) ?? [0]));
   }

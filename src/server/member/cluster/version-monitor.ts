@@ -1,9 +1,10 @@
-// Decides the cluster version (etcdserver's api/membership and version packages). The leader asks every
-// member for its version, and proposes the lowest, or the target of a downgrade.
+// Decides the cluster version (etcdserver's api/membership and version packages). The leader asks
+// every member for its version, and proposes the lowest, or the target of a downgrade.
 //
-// A member with --quorate-hold-cluster-version answers with the cluster version instead of its own. In a
-// cluster of 3.5 it says 3.5.0, so no leader raises the version, whatever program and flags that leader runs.
-// `endHold` proposes the new version itself. From then on the answer is the member's own version again.
+// A member with --quorate-hold-cluster-version reports the cluster version instead of its own. In a
+// 3.5 cluster it reports 3.5.0, so no leader raises the version, whichever program and flags that
+// leader runs. To end the hold, `endHold` proposes the new version directly, after which the member
+// reports its real version again.
 import { decodeUtf8, type Id64, id64Hex } from "../../../base/index.ts";
 import { errors, EtcdError } from "../../../core/errors/index.ts";
 import type { Cluster, Member as ClusterMember } from "../../../core/membership/index.ts";
@@ -25,25 +26,28 @@ export interface VersionMonitorDeps {
   readonly cluster: Cluster;
   readonly log: Log;
   readonly loop: RaftLoop;
-  /** Undefined where there is no network: everyone is taken to run our version. */
+  /** Undefined if there is no network. All members are then assumed to run our version. */
   readonly ask: AskPeer | undefined;
   readonly serverVersion: string;
   readonly holdsClusterVersion: boolean;
   readonly downgrade: () => { readonly enabled: boolean; readonly targetVersion: string };
 }
 
-/** What a member says at `/version`. */
+/** A member's response at `/version`. */
 interface VersionAnswer {
   readonly server: string;
   readonly cluster: string;
-  /** The version of its program, which is above `server` while it holds the cluster version. */
+  /**
+   * The version that it really runs, which is higher than `server` while it holds the cluster
+   * version.
+   */
   readonly running: string;
 }
 
-/** Answers by member; undefined for one that did not answer. */
+/** Each member's response, or undefined if it did not respond. */
 type Versions = ReadonlyMap<Id64, VersionAnswer | undefined>;
 
-/** An older etcd cannot read the entries that we write. */
+/** The oldest cluster version that can be held. An older etcd cannot read the entries that we write. */
 export const oldestHeldVersion = "3.5.0";
 
 export class VersionMonitor {
@@ -58,13 +62,17 @@ export class VersionMonitor {
   get heldVersion(): string | undefined {
     const { holdsClusterVersion, cluster, serverVersion, downgrade } = this.#deps;
     const { version } = cluster;
-    // A downgrade ends when all members report its target, so they must tell the truth.
+    // A downgrade ends when all members report its target version, so the hold is suspended
+    // meanwhile.
     if (!holdsClusterVersion || version === undefined || downgrade().enabled) return undefined;
     const isHeld = !isLessMinor(version, oldestHeldVersion) && isLessMinor(version, serverVersion);
     return isHeld ? version : undefined;
   }
 
-  /** Raises the cluster version to ours, if every member answers and runs it. Any member can do that. */
+  /**
+   * Raises the cluster version to ours, if every member responds and runs it. This works on any
+   * member.
+   */
   endHold(owner: Owner, done: (error: EtcdError | undefined) => void): void {
     const { serverVersion, downgrade } = this.#deps;
     this.#versions((versions) => {
@@ -77,7 +85,10 @@ export class VersionMonitor {
     });
   }
 
-  /** On a leader, decides the cluster version again. Also call it when the term begins. */
+  /**
+   * Re-evaluates the cluster version if this member leads. Called periodically, and when its term
+   * begins.
+   */
   check(): void {
     const { loop, cluster, ask, memberId } = this.#deps;
     if (!loop.isLeader || this.#isAsking) return;
@@ -90,7 +101,10 @@ export class VersionMonitor {
     });
   }
 
-  /** Monitor.decideClusterVersion. `lowest` is undefined when somebody's version is not known. */
+  /**
+   * Follows etcd's Monitor.decideClusterVersion. `lowest` is undefined if any member's version is
+   * unknown.
+   */
   #decide(lowest: string | undefined): void {
     const { cluster, log, downgrade } = this.#deps;
     const current = cluster.version;
@@ -145,7 +159,7 @@ export class VersionMonitor {
     });
   }
 
-  /** A downgrade is over when every member runs the version it was meant for. */
+  /** Ends a downgrade once every member runs its target version. */
   cancelDowngradeWhenDone(): void {
     const { downgrade, log, loop } = this.#deps;
     const { enabled, targetVersion } = downgrade();
@@ -219,7 +233,7 @@ export class VersionMonitor {
   }
 }
 
-/** What a member says of itself at `/version`; undefined when none of its URLs answers. */
+/** Fetches a member's `/version`. Passes undefined to `done` if none of its URLs responds. */
 export function askVersions(
   ask: AskPeer,
   member: ClusterMember,

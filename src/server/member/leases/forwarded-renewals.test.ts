@@ -9,7 +9,7 @@ import {
 import { ForwardedRenewals } from "./forwarded-renewals.ts";
 import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
 
-/** A leader that answers when the test says so. */
+/** Creates a leader that responds only when the test calls `answer`. */
 function leader(): { renewals: ForwardedRenewals; asked: bigint[]; answer: () => void } {
   const asked: bigint[] = [];
   const answers: (() => void)[] = [];
@@ -25,7 +25,7 @@ function leader(): { renewals: ForwardedRenewals; asked: bigint[]; answer: () =>
   return { renewals, asked, answer: () => answers.shift()!() };
 }
 
-test("renewals of one lease that are still to be asked for are made one", () => {
+test("waiting renewals of the same lease are merged into one request", () => {
   const { renewals, asked, answer } = leader();
   const answers: string[] = [];
   const renew = (id: number, name: string, isOver = false): void =>

@@ -1,6 +1,6 @@
-// Forwards lease renewals to the leader, each in its own HTTP request (lease/leasehttp). clientv3 repeats
-// an unanswered renewal twice a second, which would swamp a slow leader. Waiting renewals of one lease are
-// therefore merged.
+// Forwards lease renewals to the leader, each in its own HTTP request (lease/leasehttp). clientv3
+// repeats a renewal twice a second until it gets a response, which would swamp a slow leader, so
+// waiting renewals of the same lease are merged.
 import type { Id64 } from "../../../base/index.ts";
 import type { EtcdError } from "../../../core/errors/index.ts";
 import {
@@ -21,7 +21,10 @@ interface Waiting {
 
 export class ForwardedRenewals {
   readonly #forwarding: LeaderForwarding;
-  /** Renewals not yet forwarded, by lease. One later renewal serves all its waiters. */
+  /**
+   * Renewals that have not been forwarded yet, by lease. One request will serve all of a lease's
+   * waiters.
+   */
   readonly #waiting = new Map<Id64, Waiting[]>();
   #asked = 0;
 
@@ -29,7 +32,7 @@ export class ForwardedRenewals {
     this.#forwarding = forwarding;
   }
 
-  /** Renewals under way. */
+  /** The number of renewals in flight. */
   get asked(): number {
     return this.#asked;
   }

@@ -31,7 +31,7 @@ class FakeMember {
   appliedIndex = 10;
   committedIndex = 10;
   readonly proposed: Proposed[] = [];
-  /** Reads are answered at once while this is undefined. */
+  /** Collects read index requests. While it is undefined, they succeed immediately. */
   reads: ReadDone[] | undefined;
 
   readonly revoked: bigint[] = [];
@@ -87,7 +87,7 @@ function host(leases: number, options: Partial<LessorOptions> = {}): Host {
 
 const applied = { revision: 1, encode: () => new Uint8Array(0) };
 
-test("a lease past its time is proposed for revocation, not before", () => {
+test("a lease's revocation is proposed once it has expired, and not before", () => {
   const { clock, member } = host(1);
   clock.advance(1999);
   assert.equal(member.proposed.length, 0);
@@ -95,7 +95,7 @@ test("a lease past its time is proposed for revocation, not before", () => {
   assert.deepEqual(member.revoked, [1n]);
 });
 
-test("a revocation that never comes through is proposed again after three seconds", () => {
+test("a revocation that is not applied is proposed again after three seconds", () => {
   const { clock, lessor, member } = host(1);
   clock.advance(4500);
   assert.equal(member.revoked.length, 1);
@@ -128,7 +128,7 @@ test("of many leases that expire together, five hundred revocations are in fligh
   assert.equal(member.proposed.length, 5000);
 });
 
-test("a refusal is logged once and tried again at the next tick, not before", () => {
+test("a rejected revocation is logged once, and not retried immediately", () => {
   const { clock, member, lines } = host(400);
   clock.advance(2000);
   for (const { settle } of member.proposed.splice(0)) settle(errors.requestTooManyRequests());
@@ -152,7 +152,7 @@ test("after a refusal, the other expired leases wait for the next tick too", () 
   assert.equal(member.proposed.length, 100);
 });
 
-test("a leader asks its followers nothing while no lease is due", () => {
+test("a leader does not confirm its leadership while no lease is due", () => {
   const { clock, member } = host(1);
   member.reads = [];
   clock.advance(1999);
@@ -183,7 +183,7 @@ test("a leader that is deposed, or hands over, between the read and its turn rev
   member.raft.takesProposals = false;
   clock.advance(3000);
   assert.equal(member.proposed.length, 0);
-  // Re-elected in between: the leases have been given their time again.
+  // It was re-elected in between, which has reset the leases' deadlines.
   Object.assign(member.raft, { takesProposals: true, term: 3 });
   clock.advance(3000);
   assert.equal(member.proposed.length, 0);
@@ -205,7 +205,7 @@ test("after a stall, an applied revocation triggers no further one before the ne
   assert.equal(member.proposed.length, 500);
 });
 
-test("after a standstill clients have as much time to renew as they had before it", () => {
+test("after a stall, clients have as much time left to renew as they had before it", () => {
   const { clock, member, leaseClock } = host(1);
   clock.advance(1000);
   clock.pause(60_000);
@@ -224,7 +224,7 @@ test("a stopped clock proposes nothing", () => {
   assert.equal(member.proposed.length, 0);
 });
 
-test("long leases are checkpointed a thousand to an entry", () => {
+test("long leases are checkpointed in entries of a thousand", () => {
   const { clock, lessor, member } = host(0, { checkpointIntervalMs: 300_000 });
   for (let id = 1n; id <= 2500n; id++) lessor.grant(id, 1000, 0);
   clock.advance(300_500);
@@ -237,7 +237,7 @@ test("long leases are checkpointed a thousand to an entry", () => {
 
 const isOver = (): boolean => false;
 
-test("a renewal of an expired lease waits until it is revoked, and says then that there is none", () => {
+test("a renewal of an expired lease waits for the revocation, and then returns TTL 0", () => {
   const { clock, lessor, leaseClock } = host(1);
   clock.advance(2000);
   const outcomes: (number | EtcdError)[] = [];
@@ -259,7 +259,7 @@ test("a renewal that waits is sent to the next leader when this one is deposed",
   assert.deepEqual(outcomes, [errors.notPrimaryLessor()]);
 });
 
-test("a renewal that waits is answered when the member stops", () => {
+test("a waiting renewal fails when the member stops", () => {
   const { clock, leaseClock } = host(1);
   clock.advance(2000);
   const outcomes: (number | EtcdError)[] = [];
@@ -268,7 +268,7 @@ test("a renewal that waits is answered when the member stops", () => {
   assert.deepEqual(outcomes, [errors.stopped()]);
 });
 
-test("an unknown lease is waited for while entries are not applied, for a second", () => {
+test("a renewal of an unknown lease waits up to a second for committed entries to be applied", () => {
   const { clock, lessor, member, leaseClock } = host(0);
   const outcomes: (number | EtcdError)[] = [];
   const renew = (id: bigint): void =>
@@ -302,7 +302,7 @@ test("a checkpoint is cleared through the log before its lease is renewed", () =
   assert.deepEqual(outcomes, [1000]);
 });
 
-test("a member that stood still renews nothing before it knows that it leads", () => {
+test("after a stall, a member renews nothing until it has confirmed its leadership", () => {
   const { clock, lessor, member, leaseClock } = host(0);
   lessor.grant(1n, 60, 0);
   clock.advance(1000);
@@ -345,7 +345,7 @@ for (const trouble of ["has stood still", "has not heard from a quorum"]) {
   });
 }
 
-test("a member that does not lead refuses a batch whole, so that the follower asks again", () => {
+test("a member that is not the leader rejects the whole batch, so that the follower retries", () => {
   const { clock, lessor, member, leaseClock } = host(1);
   member.reads = [];
   clock.pause(400);
@@ -357,7 +357,7 @@ test("a member that does not lead refuses a batch whole, so that the follower as
   assert.deepEqual(outcomes, [errors.notPrimaryLessor(), errors.notPrimaryLessor()]);
 });
 
-test("a leader that a failpoint holds up sends a renewal elsewhere at once", () => {
+test("a leader that is paused by a failpoint rejects a renewal instead of waiting", () => {
   const { clock, lessor } = host(0);
   const loop = new FakeMember(clock) as unknown as RaftLoop;
   const hold = { isHeld: true };
@@ -374,7 +374,7 @@ test("a leader that a failpoint holds up sends a renewal elsewhere at once", () 
   assert.deepEqual(outcomes, [60, errors.notPrimaryLessor()]);
 });
 
-test("the least time of a lease is of whole heartbeats, rounded up to seconds", () => {
+test("the minimum TTL is 1.5 election timeouts in whole heartbeats, rounded up to seconds", () => {
   for (const [heartbeatMs, electionMs, seconds] of [
     [100, 1000, 2],
     [100, 1390, 2],
@@ -397,7 +397,7 @@ test("leases are checkpointed only if the feature gate is on", () => {
   assert.deepEqual(checkpoints, [[{ id: 1n, remainingTtl: 700 }], []]);
 });
 
-test("a renewal waits for a silent quorum, and its lease does not expire meanwhile", () => {
+test("a renewal waits until a quorum responds, and its lease does not expire meanwhile", () => {
   const { clock, member, leaseClock } = host(1);
   const answers: unknown[] = [];
   clock.advance(1900);

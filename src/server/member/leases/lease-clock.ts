@@ -1,6 +1,6 @@
-// The leader proposes the revocation of expired leases, in batches that delay a put by at most a few
-// milliseconds. etcd limits them to a thousand a second (lessor.runLoop,
-// EtcdServer.revokeExpiredLeases).
+// Expires leases on the leader (lessor.runLoop, EtcdServer.revokeExpiredLeases). Revocations are
+// proposed in batches that are small enough to delay a put by at most a few milliseconds. etcd
+// instead limits them to a thousand per second.
 import {
   encodeLeaseCheckpointRequest,
   encodeLeaseRevokeRequest,
@@ -19,27 +19,27 @@ import type { RaftLoop, Settled } from "../turn/raft-loop.ts";
 import type { RaftLoopDeps } from "../turn/raft-loop-deps.ts";
 
 const intervalMs = 500;
-/** A tick this much late means that the member stalled, and nobody could renew. */
+/** If a tick is later than this, the member has stalled, and clients could not renew meanwhile. */
 const lateMs = 500;
 /**
  * The most revocations that are proposed and not yet applied. More follow when half of them are applied.
  */
 const pendingMax = 500;
-/** A revocation that was lost is proposed again after this. */
+/** A lost revocation is proposed again after this long. */
 const retryMs = 3000;
-/** Leases whose deadlines are reset in one step after an election. */
+/** The number of leases whose deadlines are reset in one step after an election. */
 const promotedAtOnce = 10_000;
-/** Leases in one checkpoint entry, and such entries in one interval (lessor.go). */
+/** The most leases in one checkpoint entry, and the most such entries in one tick (lessor.go). */
 const checkpointLeasesMax = 1000;
 const checkpointsPerInterval = 10;
 
 const checkpointIntervalMs = 5 * 60_000;
 
-/** One and a half election timeouts, in whole ticks (etcdserver.NewServer). */
+/** The minimum TTL: one and a half election timeouts, in whole ticks (etcdserver.NewServer). */
 const leastTicks = ({ electionMs, heartbeatMs }: LeaseOptions): number =>
   Math.floor((3 * Math.floor(electionMs / heartbeatMs)) / 2);
 
-/** A member's table of leases. */
+/** Creates a member's lessor from its options. */
 export const lessorFor = (options: LeaseOptions): Lessor =>
   new Lessor({
     minTtl: Math.ceil((leastTicks(options) * options.heartbeatMs) / 1000),
@@ -55,7 +55,7 @@ export type ExpiryObserver = (id: bigint) => (outcome: Settled) => void;
 
 export class LeaseClock {
   observer: ExpiryObserver | undefined;
-  /** Renewals, as long as this member leads. */
+  /** Handles renewals while this member leads. */
   readonly renewals: LeaseRenewals;
   readonly #lessor: Lessor;
   readonly #loop: RaftLoop;
@@ -66,7 +66,7 @@ export class LeaseClock {
   #lastMs = 0;
   #pending = 0;
   #isFollowUpDue = false;
-  /** Something was refused since the last tick: the next one tries again. */
+  /** True if a revocation has failed since the last tick. No more are proposed until the next one. */
   #isRefused = false;
 
   constructor(
@@ -122,7 +122,8 @@ export class LeaseClock {
   #whileLeading(propose: () => void): void {
     const { term } = this.#loop;
     this.#loop.request((raft) => {
-      // After a stall, the next tick must first extend all leases by its length.
+      // After a stall, revoke nothing until the next tick has extended all leases by the stall's
+      // length.
       if (this.#clock.nowMs() - this.#lastMs > intervalMs + lateMs) return;
       if (raft.takesProposals && raft.term === term && this.#lessor.isPrimary) propose();
     });

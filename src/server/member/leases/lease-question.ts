@@ -15,7 +15,10 @@ interface LeaseRequest<Outcome> {
 
 const headers = { "Content-Type": "application/protobuf" };
 
-/** Asks until the leader gives a readable answer, time is up, or `isOver` says that nobody waits. */
+/**
+ * Sends the request until the leader returns a valid response, it times out, or `isOver` returns
+ * true.
+ */
 export function askAboutLease<Outcome>(
   forwarding: LeaderForwarding,
   { path, body, decode, notFound }: LeaseRequest<Outcome>,

@@ -1,5 +1,9 @@
-// Renewals on the primary lessor (EtcdServer.LeaseRenew and lessor.Renew). A renewal changes nothing that
-// other members hold, so it is answered at once when the lease is here and this member surely leads.
+// Handles renewals on the leader, which is the primary lessor (EtcdServer.LeaseRenew and
+// lessor.Renew).
+//
+// A renewal is not replicated, so it normally succeeds immediately. It has to wait if this member
+// may have lost the leadership, if the lease's grant may not be applied yet, if the lease has
+// expired but is not revoked yet, or if a checkpoint must be cleared first.
 import type { Id64 } from "../../../base/index.ts";
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import type { Lessor } from "../../../core/lease/index.ts";
@@ -15,7 +19,7 @@ import type { RaftLoopDeps } from "../turn/raft-loop-deps.ts";
 /** Receives the lease's new TTL in seconds, 0 if it does not exist, or an error. */
 export type Renewed = (outcome: number | EtcdError) => void;
 
-/** A member that missed this many heartbeats may have lost the lead without knowing. */
+/** A leader that has stalled for this many heartbeats may have been replaced without knowing it. */
 const missedHeartbeatsMax = 3;
 /** How long to wait for a lease that may be granted but not yet applied here (applyTimeout). */
 export const applyTimeoutMs = 1000;
@@ -36,7 +40,7 @@ export class LeaseRenewals {
   readonly #hold: RaftLoopDeps["hold"];
   #cancel: Cancel = () => {};
   #lastMs = 0;
-  /** The member stalled, and no read has shown since that it leads. */
+  /** True after a stall, until a read index confirms that this member still leads. */
   #isDoubtful = false;
   #waiting: Waiting[] = [];
 
@@ -64,8 +68,8 @@ export class LeaseRenewals {
   }
 
   /**
-   * Renews. `done` is called with `notPrimaryLessor` when another member is to be asked. `isOver`
-   * says that nobody waits for the answer any more; `done` may then never be called.
+   * Renews a lease. `done` gets `notPrimaryLessor` if the request should go to another member. If
+   * `isOver` returns true, the caller has left, and `done` may never be called.
    */
   renew(id: Id64, done: Renewed, isOver: () => boolean): void {
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
@@ -75,15 +79,17 @@ export class LeaseRenewals {
   }
 
   /**
-   * Renews a follower's batch. `done` gets the new TTLs, with 0 for a lease that must be renewed singly. What
-   * concerns all of them is settled once: single requests for a whole batch would swamp a leader that is already slow.
+   * Renews a follower's batch. `done` gets the new TTLs, with 0 for a lease that must be renewed
+   * individually. The leadership is confirmed once for the whole batch, because falling back to
+   * individual requests would swamp a leader that is already slow.
    */
   renewBatch(ids: readonly Id64[], done: (outcome: readonly number[] | EtcdError) => void): void {
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
     this.#poll();
     const ttls = (): number[] => ids.map((id) => this.#extend(id));
     if (!this.#isDoubtful) {
-      // Even without a quorum, so that the leases do not expire while the answer waits.
+      // Extend them even without a quorum, so that they do not expire while the response is
+      // delayed.
       const extended = ttls();
       if (this.#loop.hasRecentQuorum) return done(extended);
     }
@@ -94,7 +100,8 @@ export class LeaseRenewals {
   }
 
   #confirmLead(done: (error?: EtcdError) => void): void {
-    // Behind a failpoint, etcd's raft still learns of a new leader. Ours hears nothing, so it must not wait.
+    // While a failpoint pauses the member, etcd's Raft still learns of a new leader. Ours runs no
+    // turns, so a read index would block.
     if (this.#hold?.isHeld === true) return done(errors.notPrimaryLessor());
     this.#loop.readIndex((error) => {
       if (error !== undefined) return done(errors.notPrimaryLessor());
@@ -117,8 +124,9 @@ export class LeaseRenewals {
       case "alive": {
         const ttl = this.#lessor.renew(id, nowMs)?.ttl ?? 0;
         if (this.#loop.hasRecentQuorum) return done(ttl);
-        // Another member may lead, and its leases cover only one election timeout of our renewals. The
-        // lease is extended here all the same, so that it does not expire while the answer waits.
+        // Delay the response until a quorum has been heard from. Another member may be the leader,
+        // and it allows for only one election timeout of our renewals. The lease was extended
+        // anyway, so that it does not expire during the wait.
         this.#waiting.push({ id, done, isOver, index: 0, endMs: nowMs });
         return;
       }
@@ -134,7 +142,10 @@ export class LeaseRenewals {
     }
   }
 
-  /** A leader that was elected early may have granted the lease, and its client would give it up. */
+  /**
+   * Confirms the leadership before reporting a lease as unknown. A leader that was elected early
+   * may have granted the lease, and a TTL of 0 would make its client give it up.
+   */
   #confirmUnknown(id: Id64, done: Renewed, isOver: () => boolean): void {
     this.#loop.readIndex((error) => {
       if (error !== undefined) done(errors.notPrimaryLessor());
@@ -143,7 +154,10 @@ export class LeaseRenewals {
     });
   }
 
-  /** The next leader must not resume from a checkpoint older than this renewal. */
+  /**
+   * Clears the lease's checkpoint and then renews it, so that the next leader does not resume from
+   * a remaining time that predates this renewal.
+   */
   #clearCheckpoint(id: Id64, done: Renewed): void {
     const checkpoints = [makeLeaseCheckpoint({ ID: id, remainingTTL: 0 })];
     const request = encodeLeaseCheckpointRequest(makeLeaseCheckpointRequest({ checkpoints }));
@@ -154,13 +168,16 @@ export class LeaseRenewals {
     });
   }
 
-  /** Notes that the member stalled, whether a timer or a request wakes it. */
+  /** Detects a stall. Both the timer and requests call it, because either may run first afterwards. */
   #poll(): void {
     const missed = (this.#clock.nowMs() - this.#lastMs) / this.#loop.settings.heartbeatMs;
     if (missed > missedHeartbeatsMax) this.#isDoubtful = true;
   }
 
-  /** Checks the waiting renewals. That of an expired lease waits for the revocation or a new leader. */
+  /**
+   * Re-examines the waiting renewals. One for an expired lease waits for its revocation or a new
+   * leader.
+   */
   #pollWaiting(): void {
     const waiting = this.#waiting;
     this.#waiting = [];

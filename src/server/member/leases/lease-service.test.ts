@@ -17,7 +17,7 @@ function timeToLive({ server, clock }: TestServer, id: bigint): unknown[] {
   return outcomes;
 }
 
-test("a leader tells a lease's remaining time and keys, or that there is no such lease", () => {
+test("a leader reports a lease's remaining time and keys, or that it does not exist", () => {
   const leader = leadingServer();
   const key = Uint8Array.of(1);
   leader.server.lessor.grant(7n, 60, leader.clock.nowMs());
@@ -27,7 +27,7 @@ test("a leader tells a lease's remaining time and keys, or that there is no such
   assert.deepEqual(timeToLive(leader, 8n), [undefined]);
 });
 
-test("a member that can ask nobody tells a lease's time once it leads", () => {
+test("a member without peers responds to TimeToLive once it is the leader", () => {
   const member = testServer();
   member.server.start(() => {});
   assert.deepEqual(timeToLive(member, 7n), [undefined]);

@@ -30,7 +30,7 @@ export interface LeaseTime {
   readonly keys: Iterable<Uint8Array>;
 }
 
-/** Undefined: there is no such lease. */
+/** Receives the lease's time, undefined if the lease does not exist, or an error. */
 export type Timed = (outcome: LeaseTime | undefined | EtcdError) => void;
 
 const pollMs = 20;
@@ -63,7 +63,7 @@ export class LeaseService {
     this.#expiry.stop();
   }
 
-  /** `isOver` tells that nobody waits any more. */
+  /** Renews a lease here or at the leader. If `isOver` returns true, the caller has left. */
   renew(id: Id64, done: Renewed, isOver: () => boolean): void {
     const { lessor, forwarding } = this.#deps;
     if (!lessor.isPrimary) return this.#renewThere(id, done, isOver);
@@ -96,7 +96,7 @@ export class LeaseService {
     behind(this.#deps.failpoint, name, this.#deps.clock, resume);
   }
 
-  /** Calls back when the lease is here, or everything known to be committed is applied. */
+  /** Calls `done` once the lease exists here, or all entries known to be committed are applied. */
   #whenKnown(id: Id64, done: (error: EtcdError | undefined) => void): void {
     const { lessor, loop, clock } = this.#deps;
     const target = loop.committedIndex;
@@ -141,7 +141,7 @@ export class LeaseService {
       if (error !== undefined) return done(error);
       this.#behind("beforeLookupWhenForwardLeaseTimeToLive", () => {
         const time = this.#lookUp(id, options);
-        // Its time would be wrong: only the primary lessor knows it.
+        // Only the primary lessor knows the remaining time.
         const isKnown = time === undefined || this.#deps.lessor.isPrimary;
         done(isKnown ? time : errors.notPrimaryLessor());
       });

@@ -8,7 +8,10 @@ import {
 import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
 import { answerRenewalBatch, RenewalBatches, renewalBatchPath } from "./renewal-batches.ts";
 
-/** Renews the leases 1 to 8 at each call. In a batch a TTL is ten times the id, and lease 7 must wait. */
+/**
+ * Returns a function that renews leases 1 to 8. A batch returns ten times the ID as the TTL, and
+ * skips lease 7.
+ */
 function follower(batchStatus: number): (term: number) => { batches: number; outcomes: unknown[] } {
   const answers: (() => void)[] = [];
   const single = encodeLeaseKeepAliveResponse(makeLeaseKeepAliveResponse({ TTL: 1 }));
@@ -46,11 +49,11 @@ function follower(batchStatus: number): (term: number) => { batches: number; out
   };
 }
 
-test("a busy follower renews in batches, and singly what a batch left out", () => {
+test("a busy follower renews in batches, and individually for the leases that a batch skipped", () => {
   assert.deepEqual(follower(200)(1), { batches: 2, outcomes: [1, 1, 1, 1, 50, 60, 1, 80] });
 });
 
-test("a leader that knows no batches gets single renewals for the rest of its term", () => {
+test("a leader that does not support batches gets individual renewals for the rest of its term", () => {
   const renew = follower(404);
   const outcomes = [1, 1, 1, 1, 1, 1, 1, 1];
   assert.deepEqual(
@@ -59,6 +62,6 @@ test("a leader that knows no batches gets single renewals for the rest of its te
   );
 });
 
-test("every renewal in a batch gets its timeout", () => {
+test("when a batch times out, each of its renewals fails", () => {
   assert.deepEqual(new Set(follower(500)(1).outcomes.slice(4)), new Set([errors.timeout()]));
 });

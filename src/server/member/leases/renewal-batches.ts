@@ -1,5 +1,6 @@
-// etcd forwards each renewal to the leader in its own HTTP request. A busy follower of ours sends many in
-// one (docs/adr/0030-short-paths.md). Those that need more than a new deadline are forwarded singly.
+// Batches the renewals that a follower forwards to the leader (docs/adr/0030-short-paths.md). etcd
+// sends each in its own HTTP request, and so do we until the follower is busy. A renewal that needs
+// more than a new deadline is left out of the batch's response, and is then forwarded individually.
 import type { Id64 } from "../../../base/index.ts";
 import { EtcdError } from "../../../core/errors/index.ts";
 import {
@@ -18,7 +19,10 @@ export const renewalBatchPath = "/leases/batch";
 const busyRenewals = 4;
 const batchLeasesMax = 2048;
 
-/** Request and answer list leases with their TTLs, as a checkpoint does. A TTL of 0 means "not renewed". */
+/**
+ * Both the request and the response list leases with their TTLs, encoded as a
+ * LeaseCheckpointRequest. A TTL of 0 means "not renewed".
+ */
 type Batch = ReadonlyMap<Id64, number>;
 
 function encodeBatch(ids: Iterable<Id64>, ttls: readonly number[] = []): Uint8Array {
@@ -31,7 +35,7 @@ function encodeBatch(ids: Iterable<Id64>, ttls: readonly number[] = []): Uint8Ar
 const decodeBatch = (bytes: Uint8Array): Batch =>
   new Map(decodeLeaseCheckpointRequest(bytes).checkpoints.map((one) => [one.ID, one.remainingTTL]));
 
-/** The leader's side. @throws MalformedError */
+/** Handles a batch on the leader. @throws MalformedError */
 export function answerRenewalBatch(
   request: Uint8Array,
   renewals: Pick<LeaseRenewals, "renewBatch">,

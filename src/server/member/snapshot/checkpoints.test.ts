@@ -21,7 +21,7 @@ function busyMember() {
   const backend = { ...testBackendHost(), sizeBytes: () => 2 ** 31, checkpoints: file };
   const state = { store: new Store(backend.backend), backend, clock, log: silentLog };
   const checkpoints = new Checkpoints(state);
-  /** Writes once in each of the member's checks. */
+  /** Writes once every five seconds, which is how often the member considers a checkpoint. */
   const writeFor = (checks: number): void => {
     for (let left = checks; left > 0; left--) {
       const tx = state.store.write();

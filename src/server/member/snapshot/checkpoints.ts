@@ -1,27 +1,34 @@
-// Keeps a checkpoint of the index beside the database, so that the next start need not read every record.
-// One is written at a stop, when the member is idle, and often enough to keep a start after a kill short.
+// Saves checkpoints of the key index next to the database, so that the next startup need not read
+// every record. A checkpoint is written at shutdown, when the member is idle, and often enough
+// under load to keep the startup after a crash short.
 import { Budget, type Job, runToEnd } from "../../../base/index.ts";
 import { checkpointing, finishedCompaction } from "../../../core/mvcc/index.ts";
 import { type Cancel, drive } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
 
 const MiB = 1024 * 1024;
-/** A smaller index is read from its records at once, unless they are large. */
+/** Below both of these sizes, the index is rebuilt quickly enough without a checkpoint. */
 const keysMin = 20_000;
 const databaseBytesMin = 256 * MiB;
-/** A start without a checkpoint would read a larger database for many seconds. */
+/** Above this size, a startup without a valid checkpoint would take many seconds. */
 const largeBytesMin = 1024 * MiB;
 /** A checkpoint is due after this many bytes were put, or this multiple of its own size if that is more. */
 const putBytesMax = 256 * MiB;
 const putBytesPerIndexByte = 8;
-/** A checkpoint that is fewer revisions behind is not rewritten. */
+/**
+ * A checkpoint is not rewritten until it is this many revisions, or this many bytes of puts,
+ * behind.
+ */
 const revisionsBehindMax = 1000;
 const bytesBehindMax = 32 * MiB;
 /** Interval between checkpoints under continuous writes. */
 const busyIntervalMs = 300_000;
-/** Keys written between two rounds of the event loop: some tenths of a millisecond. */
+/** The keys written in one step, which takes a few tenths of a millisecond. */
 const keysPerStep = 500;
-/** A very large index takes longer steps, because compaction waits for the last. */
+/**
+ * A very large index uses longer steps to stay within this number, because compaction waits for the
+ * checkpoint.
+ */
 const stepsMax = 1000;
 /** Keys per step during a stop, when no requests wait. */
 const keysPerStepAtStop = 10_000;
@@ -54,7 +61,10 @@ export class Checkpoints {
     if (this.#isWanted()) runToEnd(this.#saving(keysPerStepAtStop));
   }
 
-  /** Makes a compaction that would outdate the checkpoint wait for a new one. Call it before any step. */
+  /**
+   * If a compaction would invalidate the checkpoint of a large database, starts a new one, for
+   * which the compaction then waits. Must be called before the compaction's first step.
+   */
   compactionAccepted(): void {
     const { store } = this.#deps;
     if (!this.#isOvertaken() || (this.#writing ?? 0) >= store.compactedRevision) return;
@@ -69,7 +79,10 @@ export class Checkpoints {
     this.#lastPutBytes = 0;
   }
 
-  /** Whether a start after a kill would have to read all of a large database. */
+  /**
+   * Returns true if the database is large and has no usable checkpoint, so that a startup after a
+   * crash would have to read all of it.
+   */
   #isOvertaken(): boolean {
     const { store, backend } = this.#deps;
     if (backend.checkpoints === undefined || backend.sizeBytes() < largeBytesMin) return false;

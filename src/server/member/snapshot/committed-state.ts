@@ -1,5 +1,5 @@
-// The log position of a member's database. Snapshots are sent with it, and a start checks it against
-// the log.
+// Tracks up to which log entry the database is committed. Snapshots are sent with that position,
+// and it is checked against the log at startup.
 import type { ConfState } from "../../../core/raft/index.ts";
 import { DamageError } from "../damage-error.ts";
 import type { Booted } from "../start/bootstrap.ts";
@@ -27,8 +27,8 @@ export function committedState(
 }
 
 /**
- * Throws if the database is older than the log's start. Acknowledged writes are then lost, and must not
- * be served as an empty store (etcdserver.recoverSnapshotBackend).
+ * Throws if the database ends before the log begins. Acknowledged writes are then missing, and the
+ * member must not start as if its store were empty (etcdserver.recoverSnapshotBackend).
  */
 export function checkDatabaseReaches(snapshotIndex: number, consistentIndex: number): void {
   if (snapshotIndex <= consistentIndex) return;
@@ -40,8 +40,9 @@ export function checkDatabaseReaches(snapshotIndex: number, consistentIndex: num
 }
 
 /**
- * Entries up to the database's index are skipped when applied. Other members must therefore refill a
- * log that ends earlier. A single member would acknowledge writes and store none.
+ * Throws if the log ends before the database does, and there is no other voter. Entries up to the
+ * database's index are skipped when they are applied. Other members can refill such a log, but a
+ * lone member would reuse those indexes, and acknowledge writes without storing them.
  */
 export function checkLogReaches(
   { id, storage, peers }: Pick<Booted, "id" | "storage" | "peers">,

@@ -1,4 +1,5 @@
-// Corrects the members in a database of etcd 3.5 or older, which keeps the true ones in its v2 store.
+// Corrects the member list in a database from etcd 3.5 or older, where the v2 store is
+// authoritative.
 import type { ClusterRecords } from "../../../core/apply/index.ts";
 import { membersText } from "../../../core/membership/index.ts";
 import type { Log } from "../../../io/host/index.ts";
@@ -10,7 +11,7 @@ export function correctMembers(records: ClusterRecords, truth: StoredMembership,
   const [from, to] = [membersText(stored), membersText(truth.members)];
   if (from !== to)
     log.warn("correcting the members in the database of an older etcd", { from, to });
-  // The v2 store lacks the name of a founder that has never started.
+  // The v2 store lacks the name of an initial member that has never started.
   const members = truth.members.map((member) => ({
     ...member,
     name: member.name || (stored.find(({ id }) => id === member.id)?.name ?? ""),

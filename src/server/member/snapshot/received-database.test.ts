@@ -12,7 +12,7 @@ import { compactStep } from "../../../../test/jobs.ts";
 
 const text = bytesFromLatin1;
 
-/** More than a step reads. */
+/** More leases than one step reads. */
 const leaseCount = 5000;
 const newLessor = (): Lessor => new Lessor({ minTtl: 5 });
 
@@ -22,7 +22,7 @@ function saveLease(backend: Backend, id: Id64): void {
   backend.put("lease", key, encodeLease(makeLease({ ID: id, TTL: Number(id % 100n) })));
 }
 
-/** Puts, puts over puts, some under leases, and deletions, compacted halfway. */
+/** Builds a database with puts, overwrites, leased keys and deletions, and compacts its first half. */
 function filled(keys: number): Backend {
   const backend = testBackend();
   for (let id = 1n; id <= leaseCount; id++) saveLease(backend, id);
@@ -51,7 +51,7 @@ function everything(store: Store): Uint8Array {
   return writer.buffer.slice(writer.start, writer.at);
 }
 
-/** Every lease with its keys, as a start finds them. */
+/** Loads every lease with its keys, as at startup. */
 function leasesOf(backend: Backend, store: Store): Lessor {
   const lessor = newLessor();
   lessor.restore(new ClusterRecords(backend).leases());
@@ -65,7 +65,7 @@ const answers = (lessor: Lessor): unknown[] =>
     return { ...view, keys: lessor.keyTexts(id).toSorted() };
   });
 
-/** What is asked for later happens when the test says so. */
+/** Creates a `ReceivedDatabase` whose steps run only when the test calls `run`. */
 function made(openReceived?: (index: number) => ReceivedReader): {
   received: ReceivedDatabase;
   run: (stepsMax?: number) => number;
@@ -80,7 +80,7 @@ function made(openReceived?: (index: number) => ReceivedReader): {
   return { received: new ReceivedDatabase({ clock, openReceived, newLessor }), run };
 }
 
-test("what is prepared in steps is what a start reads all at once", () => {
+test("preparing in steps gives the same index and leases as loading them at startup", () => {
   const backend = filled(20_000);
   let closed = 0;
   let isDone = false;

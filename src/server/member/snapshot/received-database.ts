@@ -1,6 +1,6 @@
-// Builds the key index and leases of a received database in steps, while the member serves its old
-// state. Doing it at once would block heartbeats: one second per million keys, or per 100,000 keys with
-// leases.
+// Builds the key index and the leases of a received database in steps, while the member keeps
+// serving its old state. Doing it all at once would block heartbeats for one second per million
+// keys, or per 100,000 keys with leases.
 import { Budget, type Job } from "../../../base/index.ts";
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Lessor } from "../../../core/lease/index.ts";
@@ -80,7 +80,7 @@ export class ReceivedDatabase {
 
   /** Reads the keys and the leases, and then attaches the keys to their leases. */
   *#reading(backend: Backend, index: number): Job<Prepared> {
-    // The first step runs within a turn.
+    // Yield first, because the first step runs inside a turn.
     yield;
     const [restore, lessor] = [new IndexRestore(backend), this.#deps.newLessor()];
     yield* restore.reading(new Budget(() => stepRecords));

@@ -22,7 +22,7 @@ export class SnapshotPace {
     this.#appliedIndex = loop().appliedIndex;
   }
 
-  /** Milliseconds before the next piece; 0 while nobody writes. */
+  /** Returns the pause before the next piece, which is 0 while there are no writes. */
   pauseMs(): number {
     const nowMs = this.#clock.nowMs();
     const { appliedIndex } = this.#loop();

@@ -1,5 +1,6 @@
-// Sends the database to a member that is too far behind for log entries (etcdserver's snapshot_merge.go
-// and sendMergedSnap). Raft's message gets the index of the copy that goes with it.
+// Sends the database to a member that is too far behind to catch up from the log (etcdserver's
+// snapshot_merge.go and sendMergedSnap). Raft's message is rewritten to carry the index of the copy
+// that is sent with it.
 import { formatDuration, id64Hex } from "../../../base/index.ts";
 import { type Message, snapshotIndex } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
@@ -19,26 +20,29 @@ export interface SnapshotSendingDeps {
   readonly send: (snapshot: OutgoingSnapshot) => void;
 }
 
-// As in etcd, further snapshots are dropped, and raft asks again.
+// The most snapshots that may wait for a copy. As in etcd, further ones fail, and Raft asks again.
 const waitingMax = 16;
 // How long the log is kept after a snapshot was sent, so that its receiver can catch up.
 const releaseDelayMs = 30_000;
-// The receiver first indexes the whole database. `releaseDelayMs` starts when it has, or when it would
-// have at this many bytes per check.
+// The receiver must index the whole database before it can catch up. `releaseDelayMs` therefore
+// starts only when it has done so, or when it should have at this many bytes per check.
 const installCheckMs = 1000;
 const installedBytesPerCheck = 20_000_000;
 
 export class SnapshotSending {
   readonly #deps: SnapshotSendingDeps;
   #making = 0;
-  /** The index of each snapshot that is on its way, or was sent a short while ago. */
+  /** The index of each snapshot that is being sent, or was sent recently. */
   readonly #sent: number[] = [];
 
   constructor(deps: SnapshotSendingDeps) {
     this.#deps = deps;
   }
 
-  /** Infinity without a recent snapshot, and 0 while the index of one is not known yet. */
+  /**
+   * The lowest index in `#sent`: Infinity if there is none, and 0 while a snapshot's index is not
+   * known yet.
+   */
   get oldestIndex(): number {
     return this.#making > 0 ? 0 : Math.min(...this.#sent);
   }
@@ -105,7 +109,7 @@ export class SnapshotSending {
   }
 }
 
-/** A copy is read once, from its beginning to its end, as the transport does. */
+/** Adapts a copy for the transport, which reads it once from start to end. */
 function sourceOf(
   copy: BackendCopy,
   pace: SnapshotPace,

@@ -1,4 +1,5 @@
-// A member's snapshots: it makes its own, sends them to members that lag, and receives the leader's.
+// Coordinates a member's snapshots: taking its own, sending them to lagging members, and receiving
+// the leader's.
 import { assert } from "../../../base/index.ts";
 import { admitsLegacyMembers, ClusterRecords } from "../../../core/apply/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
@@ -16,7 +17,10 @@ import { Snapshots } from "./snapshots.ts";
 
 type Owner = Pick<MemberState, "backend" | "cluster" | "loop" | "peers">;
 
-/** Judges a received database by its members. An error ends this member before any file is replaced. */
+/**
+ * Checks a received database by its member list. An error stops this member before any file is
+ * replaced.
+ */
 export type ReceivedCheck = (members: readonly Member[] | undefined) => Error | undefined;
 
 export class SnapshotService {
@@ -59,8 +63,9 @@ export class SnapshotService {
 
   /** Makes a snapshot if enough entries were applied since the last one. */
   applied(index: number): void {
-    // While old entries are replayed, the members are those of a later index. etcd 3.5 would read them from
-    // the snapshot, and judge the changes that follow it differently.
+    // Take none while old entries are being replayed, because the member list is then that of a
+    // later index. etcd 3.5 would read it from the snapshot, and then accept or reject the
+    // following membership changes differently.
     if (index >= this.#openedAt) this.#files?.applied(index);
   }
 
@@ -140,7 +145,7 @@ export class SnapshotService {
     return new Snapshots(deps, booted.snapshotIndex);
   }
 
-  /** Before its first commit, a database holds what it held when it was opened. */
+  /** Returns the state with which the database was opened, for use until its first commit. */
   #stateAtOpening(): CommittedState | undefined {
     const records = new ClusterRecords(this.#owner.backend.backend);
     const index = records.consistentIndex();
@@ -162,7 +167,10 @@ export class SnapshotService {
   }
 }
 
-/** The v2 store of a snapshot whose sender may be etcd 3.5, with wrong members in its database. */
+/**
+ * Returns the snapshot's v2 store if its sender may be etcd 3.5, whose database can list the wrong
+ * members.
+ */
 function oldContentOf(snapshot: Snapshot): V2Content | undefined {
   const content = readV2Store(snapshot);
   return content && admitsLegacyMembers(content.clusterVersion) ? content : undefined;

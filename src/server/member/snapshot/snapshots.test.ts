@@ -84,7 +84,7 @@ test("a snapshot is made when more than --snapshot-count entries were applied si
   assert.equal(commits.length, 1);
 });
 
-test("first the database is committed, then the file is written, then the log says so", () => {
+test("a snapshot commits the database, then writes its file, and then records it in the log", () => {
   const { disk, snapshots, commits, snapFiles, walRecords } = host();
   snapshots.applied(12);
   disk.settle();
@@ -98,7 +98,7 @@ test("first the database is committed, then the file is written, then the log sa
   assert.deepEqual([snapFiles(), walRecords()], [[fileOf12], [0, 12]]);
 });
 
-test("while one snapshot is being made no other begins, and the next counts from it", () => {
+test("only one snapshot is taken at a time, and the count for the next starts at its index", () => {
   const { disk, snapshots, commits, walRecords } = host();
   snapshots.applied(12);
   snapshots.applied(40);
@@ -123,7 +123,7 @@ test("a commit that fails leaves no file and no record, and stops the member", (
   assert.equal(failures[0]!.message, "no space left on device");
 });
 
-test("a full disk puts a snapshot off, and the member goes on", () => {
+test("a full disk postpones a snapshot, and the member keeps running", () => {
   let isFull = false;
   const made = host(() => (isFull ? { code: "ENOSPC" } : undefined));
   const { disk, snapshots, commits, failures, walRecords } = made;
@@ -146,7 +146,7 @@ test("a full disk puts a snapshot off, and the member goes on", () => {
   assert.deepEqual(walRecords(), [0, 14]);
 });
 
-test("a stop leaves a snapshot that is being made where it is: the log is closed then", () => {
+test("a stop abandons a snapshot at any step, without writing to the closed log", () => {
   for (let stopAfter = 0; ; stopAfter++) {
     const { disk, snapshots, commits, failures, wal } = host();
     snapshots.applied(12);
@@ -176,7 +176,7 @@ test("a snapshot is made when the log has grown by 128 MiB, however few its entr
   assert.equal(commits.length, 1);
 });
 
-test("a snapshot that a received one overtakes at any step is never the log's last", () => {
+test("a local snapshot is never recorded after a newer received one", () => {
   for (let steps = 0; steps <= 6; steps++) {
     const { disk, snapshots, commits, failures, walRecords } = host();
     snapshots.applied(12);

@@ -1,5 +1,6 @@
-// Makes snapshots. A snapshot records that the database holds everything up to an entry, so a restart
-// begins there and older log files can be removed (etcdserver's snapshotIfNeededAndCompactRaftLog).
+// Takes snapshots. A snapshot records that the database contains everything up to an entry, so a
+// restart can begin there, and older log files can be removed (etcdserver's
+// snapshotIfNeededAndCompactRaftLog).
 import { assert, type Id64, id64Hex } from "../../../base/index.ts";
 import type { WalSnapshot } from "../../../core/proto/index.ts";
 import {
@@ -40,7 +41,10 @@ export interface SnapshotDeps {
   readonly maxSnapshotFiles: number;
 }
 
-/** A start reads the log since the last snapshot, so its size counts as well as its entries. */
+/**
+ * A snapshot is also taken after this many bytes of log, because a restart must read everything
+ * since the last one.
+ */
 const logBytesMax = 128 * 1024 * 1024;
 const purgeIntervalMs = 30_000;
 const fullDiskRetryMs = 10_000;
@@ -60,7 +64,10 @@ export class Snapshots {
     this.#lastIndex = lastIndex;
   }
 
-  /** Purges at once, so that a member that restarts often purges too, and then every 30 s. */
+  /**
+   * Purges old files now and then periodically. Purging at once covers a member that restarts
+   * often.
+   */
   start(): void {
     this.#purge();
     this.#cancelPurge = this.#deps.clock.after(purgeIntervalMs, () => this.start());
@@ -82,7 +89,7 @@ export class Snapshots {
     }
   }
 
-  /** Makes one when enough has been applied since the last. */
+  /** Takes a snapshot if enough has been applied since the last one. */
   applied(index: number): void {
     const { savedBytes } = this.#deps.wal;
     const isLong = savedBytes - this.#lastLogBytes > logBytesMax;
@@ -106,14 +113,14 @@ export class Snapshots {
     const snapshot: Snapshot = { data, metadata: { confState, index, term } };
     // The database must be durable up to this entry before the snapshot is recorded.
     this.#deps.durable().commit((error) => {
-      // A received snapshot closes the database that it replaces. That is no failure.
+      // Installing a received snapshot closes the old database, so an error is expected then.
       if (this.#isStopped || index <= this.#receivedIndex) return;
       if (error === undefined) this.#save(snapshot, { index, term, confState });
       else this.#deps.fail(error);
     });
   }
 
-  /** The next turn makes one, however little was applied since the last. */
+  /** Forces a snapshot in the next turn, however little was applied since the last one. */
   force(): void {
     this.#isForced = true;
   }
@@ -147,7 +154,7 @@ export class Snapshots {
     });
   }
 
-  /** The state of the received snapshot is in force. */
+  /** Called once a received snapshot has been installed. Releases the files that it makes obsolete. */
   installed(index: number): void {
     const { snapshotter, wal } = this.#deps;
     snapshotter.unpinDatabase(index);

@@ -5,7 +5,7 @@ import { diskHost } from "../../../../sim/disk/disk-host.ts";
 import { silentLog } from "../../../io/host/index.ts";
 import { bootstrap, type BootstrapOptions } from "./bootstrap.ts";
 
-test("a member whose log is still empty founds its cluster again, but no other cluster", () => {
+test("a member with an empty log bootstraps again, but only with the same cluster configuration", () => {
   const host = diskHost();
   const foundersWith = (options: Partial<BootstrapOptions>, term = 0): number => {
     const { wal, peers } = bootstrap({

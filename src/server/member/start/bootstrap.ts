@@ -42,18 +42,18 @@ export interface BootstrapOptions {
   readonly initialClusterState: "new" | "existing";
   readonly token: string;
   readonly unsafeNoFsync: boolean;
-  /** Sizes of the log's files where they are not etcd's: a simulator cuts segments early. */
+  /** Overrides etcd's sizes for the log's files. The simulator uses it to cut segments early. */
   readonly walSizes?: Pick<WalOptions, "segmentBytes" | "largeWriteBytes">;
-  /** The cluster that is joined; without it `initialClusterState` must be "new". */
+  /** The cluster being joined. Without it, `initialClusterState` must be "new". */
   readonly joined?: JoinedCluster | undefined;
-  /** The first members, where their ids do not follow from `initialCluster`. */
+  /** The initial members, if their IDs are not derived from `initialCluster`. */
   readonly founders?: InitialMembers | undefined;
   /**
-   * Brings the database up to the log's start and returns its index. A database received with a
-   * snapshot may not be installed yet.
+   * Brings the database up to the log's start, and returns its consistent index. This installs a
+   * database that was received with a snapshot just before a crash.
    */
   readonly recoverDatabase?: (logBegins: number) => number;
-  /** --force-new-cluster: everyone else is removed, uncommitted entries are dropped. */
+  /** --force-new-cluster: removes all other members, and drops uncommitted entries. */
   readonly forceNewCluster?: boolean;
 }
 
@@ -62,15 +62,18 @@ export interface Booted {
   readonly clusterId: Id64;
   readonly wal: Wal;
   readonly storage: MemoryStorage;
-  /** The founders of a new cluster; empty for other members. */
+  /** The initial members if this member is bootstrapping a new cluster, and otherwise empty. */
   readonly peers: readonly Peer[];
   /** The members known before the log lists them. */
   readonly members?: readonly Member[];
-  /** Members of a cluster that is being joined, who do not know this one yet. */
+  /** The members of the cluster being joined, as its peers have listed them. */
   readonly remotes?: readonly Member[];
   /** Where the log begins: entries up to it are in the backend. */
   readonly snapshotIndex: number;
-  /** Whether the log on disk begins much earlier, so that the next start should not read it again. */
+  /**
+   * True if the log on disk begins much earlier. A snapshot then saves the next startup from
+   * reading it.
+   */
   readonly needsSnapshot?: boolean;
 }
 
@@ -110,7 +113,7 @@ function begin(options: BootstrapOptions, walOptions: WalOptions): Booted {
     "local-member-id": id64Hex(local.id),
     "cluster-id": id64Hex(clusterId),
   });
-  // A joining member learns the members from the log; its raft begins with none.
+  // A joining member starts Raft without peers, and learns the membership from the leader's log.
   const peers = joined === undefined ? foundersOf(members) : [];
   return {
     id: local.id,
@@ -125,8 +128,9 @@ function begin(options: BootstrapOptions, walOptions: WalOptions): Booted {
 }
 
 /**
- * The member stopped between creating its log and writing the first entries. They are written again,
- * because no election works without them.
+ * Repeats the bootstrap of a member that stopped between creating its log and writing the first
+ * entries, without which no election can succeed. Returns undefined if the flags describe a
+ * different cluster.
  */
 function foundAgain(
   options: BootstrapOptions,
@@ -161,7 +165,7 @@ function restart(options: BootstrapOptions, walOptions: WalOptions): Booted {
   const { wal, content } = openOrRepairWal(walOptions, {
     index: base.index,
     term: base.term,
-    // A new cluster is forced from all of the log's changes of members.
+    // --force-new-cluster needs all the membership changes in the log, even those already applied.
     appliedIndex: options.forceNewCluster === true ? 0 : consistentIndex,
   });
   const { index, term } = content.base;

@@ -4,7 +4,7 @@ import { encodeConfChange, makeConfChange, makeConfState } from "../../../core/p
 import { ConfChangeType, EntryType, newEntry } from "../../../core/raft/index.ts";
 import { forceNewCluster } from "./force-new-cluster.ts";
 
-test("a learner is refused in words, unless its promotion was committed", () => {
+test("a learner is rejected with a clear error, unless its promotion was committed", () => {
   const change = makeConfChange({ type: ConfChangeType.ConfChangeAddNode, nodeId: 2n });
   const promotion = Object.assign(newEntry(EntryType.EntryConfChange, encodeConfChange(change)), {
     index: 6,

@@ -27,11 +27,11 @@ export function forceNewCluster(
   log: { readonly hardState: HardState; readonly entries: readonly Entry[] },
   consistentIndex: number,
 ): Forced {
-  // A change of only the commit index is not synced, so the database may be further ahead.
+  // An update of only the commit index is not synced, so the database may be further ahead.
   const committed = Math.max(log.hardState.commit, consistentIndex);
   const kept = log.entries.filter(({ index }) => index <= committed);
   const ids = membersAt(base, kept);
-  // Go's etcd writes the removals and then panics at every start, because no voter is left.
+  // Go's etcd writes the removals anyway, and then panics at every start because no voter is left.
   if (ids.get(self) === "learner")
     throw new Error(
       "--force-new-cluster needs a voter, but this member is a learner. Use a voter's data directory, or " +
@@ -44,7 +44,7 @@ export function forceNewCluster(
     entry.index = committed + added.length + 1;
     added.push(entry);
   };
-  // Raft must never be without a voter, so this member comes first.
+  // Add this member before removing the others, because Raft must always have a voter.
   if (!ids.has(self)) append(encodeConfChange(additionOf(self)));
   for (const id of [...ids.keys()].toSorted(compareId64)) {
     if (id === self) continue;
@@ -62,7 +62,7 @@ function additionOf(id: Id64): ReturnType<typeof makeConfChange> {
   return makeConfChange({ type: ConfChangeType.ConfChangeAddNode, nodeId: id, context });
 }
 
-/** Everybody in the configuration after these entries. */
+/** Returns the members and their roles after these entries. */
 function membersAt(
   base: ConfState | undefined,
   entries: readonly Entry[],

@@ -6,7 +6,7 @@ import { silentLog } from "../../../io/host/index.ts";
 import type { AskPeer } from "../../../io/rafthttp/index.ts";
 import { joinCluster, type JoinedCluster } from "./join.ts";
 
-/** A cluster of the member `a`, id 10, with `b`, id 11, added by the address of its host. */
+/** Fakes a cluster with member `a` (ID 10), to which `b` (ID 11) was added by its IP address. */
 const ask: AskPeer = ({ url }, done) => {
   const members =
     `[{"id":10,"peerURLs":["http://m1:1"],"name":"a","clientURLs":["http://m1:2"]},` +

@@ -1,5 +1,6 @@
-// Before its first start, a member queries its configured peers (etcdserver's cluster_util.go). A
-// joining member learns the ids. A founder checks that it was not bootstrapped before.
+// The queries that a member makes to its configured peers before its first start (etcdserver's
+// cluster_util.go). A joining member learns the member IDs. A member of a new cluster checks that
+// it has not been bootstrapped before.
 import { decodeUtf8, type Id64, id64FromHex, id64Hex, errorText } from "../../../base/index.ts";
 import { type Member, parseMembers } from "../../../core/membership/index.ts";
 import type { Log } from "../../../io/host/index.ts";
@@ -48,7 +49,7 @@ const asking = (ask: AskPeer, question: PeerQuestion): Promise<PeerAnswer | Erro
     ask(question, resolve);
   });
 
-/** Asks the cluster for its members and takes over their ids; throws with etcd's text. */
+/** Fetches the cluster's members and adopts their IDs. Its errors have etcd's wording. */
 export async function joinCluster(options: JoinOptions): Promise<JoinedCluster> {
   const named = namedMembers(options, options.sha1);
   const remote = await remoteCluster(options, urlsOfOthers(named.members, options.name), {
@@ -76,7 +77,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedCluster> 
   return { members, local, clusterId: remote.clusterId, remotes: remote.members };
 }
 
-/** Whether the others know this member as one that has already run. */
+/** Returns this member's ID if its peers know it as a member that has already run. */
 export async function isAlreadyBootstrapped(options: JoinOptions): Promise<Id64 | undefined> {
   const { members, local } = namedMembers(options, options.sha1);
   try {
@@ -119,7 +120,7 @@ const urlsOfOthers = (members: readonly Member[], name: string): string[] =>
     .flatMap(({ peerUrls }) => peerUrls)
     .toSorted();
 
-/** Asks the peers for their cluster, and returns the first answer. */
+/** Fetches the member list from the first peer that gives a valid response. */
 async function remoteCluster(
   { ask, log }: JoinOptions,
   urls: readonly string[],
@@ -159,7 +160,10 @@ function textOf({ clusterId, members }: RemoteCluster): string {
   return `{ClusterID:${id64Hex(clusterId)} Members:[${list.join(" ")}] RemovedMemberIDs:[]}`;
 }
 
-/** Every member there must be one of ours, known by its URLs (ValidateClusterAndAssignIDs). */
+/**
+ * Matches each remote member to a configured one by its peer URLs, and copies its ID
+ * (ValidateClusterAndAssignIDs).
+ */
 async function assignIds(
   named: readonly Member[],
   remote: RemoteCluster,
@@ -179,7 +183,8 @@ async function memberAt(
   named: readonly Member[],
   resolve: ResolveHost,
 ): Promise<Member> {
-  // Resolve names only if no text matches. The name of a member that is down may not resolve.
+  // Resolve host names only if no URLs match literally, because the name of a member that is down
+  // may not resolve.
   const urls = peerUrls.toSorted().join(",");
   const same = named.find((one) => one.peerUrls.toSorted().join(",") === urls);
   if (same !== undefined) return same;
@@ -194,7 +199,10 @@ async function memberAt(
   );
 }
 
-/** At least one member must answer, and all answers must be compatible (isCompatibleWithCluster). */
+/**
+ * Returns true if at least one member responds, and all responses have a compatible version
+ * (isCompatibleWithCluster).
+ */
 async function isCompatible(options: JoinOptions, others: readonly Member[]): Promise<boolean> {
   const { ask, log, serverVersion, requestTimeoutMs } = options;
   const versions = await Promise.all(
@@ -237,7 +245,7 @@ async function isCompatible(options: JoinOptions, others: readonly Member[]): Pr
   return isSomebodyThere;
 }
 
-/** Asks whether a downgrade is enabled. The first answer counts, because it is linearizable. */
+/** Asks whether a downgrade is enabled. The first response is enough, because it is linearizable. */
 async function downgradeEnabled(
   { ask, log, requestTimeoutMs }: JoinOptions,
   others: readonly Member[],

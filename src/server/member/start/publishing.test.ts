@@ -37,7 +37,7 @@ function publishing() {
   return { settles, record, snapshotInstalled, clock, times: () => done };
 }
 
-test("a member that came by a snapshot with its own attributes in it need not wait for its entry", () => {
+test("a member is published as soon as a received snapshot contains its attributes", () => {
   const { settles, record, snapshotInstalled, clock, times } = publishing();
   assert.equal(settles.length, 1);
   snapshotInstalled();
@@ -56,7 +56,7 @@ test("a member that came by a snapshot with its own attributes in it need not wa
   assert.equal(times(), 1);
 });
 
-test("what failed is tried again after a pause", () => {
+test("a failed attempt is retried after a pause", () => {
   const { settles, clock, times } = publishing();
   settles[0]!(errors.timeout());
   assert.equal(settles.length, 1);

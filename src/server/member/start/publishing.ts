@@ -23,11 +23,17 @@ export interface PublishingDeps {
 const retryMs = 500;
 
 export interface Publishing {
-  /** The entry may arrive inside a leader's snapshot, and is then never applied here. */
+  /**
+   * Must be called after a snapshot is installed. It may include our entry, which is then never
+   * applied here.
+   */
   readonly snapshotInstalled: () => void;
 }
 
-/** Tries until it succeeds or the member stops; then calls `done`, once. */
+/**
+ * Proposes this member's attributes until that succeeds or the member stops. Calls `done` once, on
+ * success.
+ */
 export function publish(deps: PublishingDeps, done: () => void): Publishing {
   const { loop, cluster, clock, log, name, clientUrls } = deps;
   const { id, requestTimeoutMs } = loop.settings;
@@ -53,7 +59,8 @@ export function publish(deps: PublishingDeps, done: () => void): Publishing {
       if (loop.isStopped || isPublished) return;
       if (outcome instanceof EtcdError) {
         log.warn("failed to publish local member to cluster through raft", { error: outcome });
-        // A member that is overloaded refuses at once: without a pause this would never return.
+        // An overloaded member rejects the proposal synchronously, so retrying without a pause
+        // would never return.
         clock.after(retryMs, attempt);
         return;
       }

@@ -14,7 +14,7 @@ interface Case {
   readonly error?: Error;
 }
 
-/** The seconds at which one of three members begins a defragmentation, which never gains anything. */
+/** Returns the seconds at which one of three members starts a defragmentation that frees nothing. */
 function startsOf({ size, inUse, memberId = 1n, error }: Case): number[] {
   const clock = new ManualClock();
   const starts: number[] = [];
@@ -41,7 +41,7 @@ test("a file is left alone if it is far from the quota, mostly in use, or not me
   assert.deepEqual(startsOf({ size: 90, inUse: undefined }), []);
 });
 
-test("members take turns, unless the quota is close", () => {
+test("members defragment one after another, unless the file is close to the quota", () => {
   const firstStarts = (size: number): unknown[] =>
     [1n, 2n, 3n].map((memberId) => startsOf({ size, inUse: 50, memberId })[0]);
   assert.deepEqual(firstStarts(70), [0, 60, 120]);

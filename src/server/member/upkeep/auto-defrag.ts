@@ -1,17 +1,24 @@
-// Decides when a member defragments by itself. History retention and --quorate-recover-space share it.
+// Decides when a member defragments automatically, for history retention and for
+// --quorate-recover-space.
 import { logDefragmenting } from "../../../io/backend/index.ts";
 import type { MemberState } from "../member-state.ts";
 
-/** A file above this share of the quota is defragmented, if `quotaFreeShareMin` of the quota is free in it. */
+/**
+ * A file above this fraction of the quota is defragmented if its free pages amount to at least
+ * `quotaFreeShareMin` of the quota.
+ */
 const nearQuotaShare = 0.65;
 const quotaFreeShareMin = 0.1;
-/** Above this share a member does not wait for its turn, because NOSPACE would stop the whole cluster. */
+/**
+ * Above this fraction, a member does not wait for the others, because NOSPACE would stop writes in
+ * the whole cluster.
+ */
 const urgentQuotaShare = 0.75;
 /** A file is wasteful when its free pages exceed both this and its data. */
 const wastefulBytesMin = 64 * 1024 * 1024;
 /** A defragmentation is worth trying if it can free this share of the file. */
 const freeShareMin = 0.05;
-/** Each member waits this much longer than the one before it. */
+/** Members start this far apart, in order of their IDs, so that they do not defragment together. */
 const staggerMs = 60_000;
 const retryMs = 60_000;
 
@@ -32,7 +39,10 @@ export class AutoDefrag {
     return this.#freeBytes >= this.#sizeBytes * freeShareMin;
   }
 
-  /** Defragments in this member's turn if the file nears the quota, or if it is wasteful and that counts. */
+  /**
+   * Starts a staggered defragmentation if the file is near the quota, or, with `shrinksWasteful`,
+   * if it is mostly free pages.
+   */
   check({ shrinksWasteful }: { readonly shrinksWasteful: boolean }): void {
     const { clock, cluster, memberId, options } = this.#member;
     const quota = options.quotaBackendBytes > 0 ? options.quotaBackendBytes : Infinity;
@@ -46,7 +56,7 @@ export class AutoDefrag {
     }
     this.#dueSinceMs ??= clock.nowMs();
     const rank = cluster.members().filter(({ id }) => id <= memberId).length;
-    // Near the quota, the first member has no time to lose.
+    // Near the quota, the first member starts without a delay.
     const turns = isNearQuota ? rank - 1 : rank;
     const isTurn = clock.nowMs() - this.#dueSinceMs >= turns * staggerMs;
     if (isTurn || size > quota * urgentQuotaShare) this.start();

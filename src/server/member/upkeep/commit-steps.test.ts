@@ -19,7 +19,10 @@ const compact: Act = ({ records }) => {
   for (let main = 1; main <= recordCount; main += 2) records.remove(main, 0, false);
 };
 
-/** The milliseconds that the commit of `batch` pauses. `meanwhile` runs in its first pause. */
+/**
+ * Returns for how many milliseconds the commit of `batch` pauses. `meanwhile` runs in its first
+ * pause.
+ */
 function pausedMs(batch: Act, meanwhile: Act = () => {}): number {
   const [disk, clock] = [new ManualDisk(), new ManualClock()];
   const backend = FileBackend.open({ disk, path: "db", onFailure: assert.ifError });
@@ -59,7 +62,7 @@ const reasons: Record<string, Act> = {
   "an alarm is raised": (backend) => backend.put("alarm", value.subarray(0, 1), value),
 };
 for (const [reason, act] of Object.entries(reasons)) {
-  test(`it goes on without a pause when ${reason}`, () => {
+  test(`the commit stops pausing when ${reason}`, () => {
     assert.equal(pausedMs(compact, act), 1);
   });
 }

@@ -1,5 +1,6 @@
-// Gives the database's commit a step in each turn. The commit after a compaction rewrites thousands of pages.
-// Without pauses it would fill a core for a good part of a second, on all members at the same moment.
+// Advances the database's commit by one step per turn, with pauses if nothing is waiting for it.
+// The commit after a compaction rewrites thousands of pages. Without pauses, it would occupy a core
+// for much of a second, on all members at the same moment.
 import type { Clock } from "../../../io/host/index.ts";
 import type { DurableBackend } from "../backend-host.ts";
 

@@ -48,7 +48,7 @@ test("a compaction makes progress without any room, and speeds up with the write
   assert.equal(deletionsUntilCommit({ written: 2000 }), 2024);
 });
 
-test("a compaction does not wait where growth cannot stop any writes", () => {
+test("a compaction does not wait for commits if the file's growth cannot block any writes", () => {
   for (const changes of [
     { quota: -1 },
     { size: 10 * MiB },

@@ -1,11 +1,22 @@
-// A commit copies every leaf that has lost a record, and only the next commit can reuse the old leaves.
-// So a compaction that deletes too much in one commit makes the file grow, which can raise NOSPACE.
+// Keeps a compaction from growing the database file up to the quota.
+//
+// The database is copy-on-write: a commit copies every leaf that has lost a record, and the old
+// leaves can be reused only by the next commit. A compaction that deletes too much in one commit
+// therefore makes the file grow, which can raise NOSPACE. So the compaction counts the leaves that
+// it has changed, and waits for a commit before their copies would use too much of the remaining
+// space.
 import type { BackendHost } from "../backend-host.ts";
 
-/** One commit may use the free pages, and this share of the room between the file's end and the quota. */
+/**
+ * One commit may use the free pages, plus this fraction of the space between the file's size and
+ * the quota.
+ */
 const roomShare = 1 / 4;
 const copiedBytesMin = 1024 * 1024;
-/** For each put and each KiB that clients have written during the last commit. It keeps the compaction ahead of them. */
+/**
+ * An extra allowance for each put, and each KiB, that clients wrote during the last commit. It
+ * keeps the compaction ahead of the writers.
+ */
 const bytesPerWritten = 2048;
 /** The assumed size of a leaf that is not in the system's cache. */
 const unknownLeafBytes = 256 * 1024;
@@ -25,7 +36,10 @@ export class CompactionCommits {
   #copiedBytes = 0;
   #lastLeaf: number | undefined;
   #written = 0;
-  /** The largest leaf since the last commit, and the free space for leaves of that size once it is needed. */
+  /**
+   * The largest leaf since the last commit. `#freeBytes` caches the free space for leaves of that
+   * size.
+   */
   #largestBytes = 1;
   #freeBytes: number | undefined;
   isDue = false;

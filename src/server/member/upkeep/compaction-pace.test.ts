@@ -17,7 +17,7 @@ function paced(batchLimit?: number) {
   return { after, caller };
 }
 
-test("beside writers a compaction starts slowly, and is at full speed after eight seconds", () => {
+test("during writes, a compaction starts slowly and reaches full speed after eight seconds", () => {
   const { after } = paced();
   const budgets = [after(0, 0), after(10, 0), after(990, 1), after(3000, 1), after(4000, 1)];
   assert.deepEqual(budgets, [256, 8, 16 + 50, 128 + 50, 2000 + 3]);
@@ -31,7 +31,7 @@ test("it runs at full speed when nobody writes, and when somebody waits for it",
   assert.equal(after(10, 1), 2003);
 });
 
-test("a slice outruns the writes since the last one, up to four times the full speed", () => {
+test("a slice grows with the writes since the last one, up to four times the full speed", () => {
   const { after } = paced();
   after(0, 0);
   assert.deepEqual([after(10, 100, 9), after(10, 10_000, 9)], [2000 + 3000, 8000]);

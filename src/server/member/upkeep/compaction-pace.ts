@@ -1,23 +1,32 @@
-// How much a compaction does in one slice. The first one after a start reads the whole database for its hash. At
-// full speed, every write in that time is slow. So beside light writers a compaction starts slowly, and doubles its
-// speed every second. It runs at full speed when nobody writes, and when somebody waits for it.
+// Decides how much work a compaction does in each slice.
+//
+// The first compaction after a startup reads the whole database to compute its hash, and at full
+// speed that would slow down every write meanwhile. So while there is a light write load, a
+// compaction starts slowly, and doubles its speed every second. It runs at full speed if there are
+// no writes, or if someone is waiting for it.
 import type { Clock } from "../../../io/host/index.ts";
 
 /** The time, in about µs, that a slice at full speed may spend for each record of `batchLimit`. */
 const recordBudget = 2;
 const batchLimitDefault = 1000;
-/** A slice gets this much more for each put since the last one, and for each KiB. It thus outruns writers. */
+/**
+ * A slice's budget grows by this much for each put, and each KiB, since the last slice, so that the
+ * compaction keeps up with writers.
+ */
 const putBudget = 3;
-/** The same during the slow start. The file grows until records are deleted, so this limits its growth to 2 %. */
+/**
+ * Replaces `putBudget` during the slow start. The file grows until records are deleted, and this
+ * value limits the extra growth to 2 %.
+ */
 const slowPutBudget = 50;
 /** Writers lengthen a slice by at most this factor. */
 const sliceFactorMax = 4;
-/** Enough to finish a small compaction at once. */
+/** The budget of the first slice, which is enough to finish a small compaction. */
 const firstBudget = 256;
-/** The budget of the slices after the first. */
+/** The initial budget of the following slices, which doubles every `doublingMs`. */
 const slowBudget = 8;
 const doublingMs = 1000;
-/** After this long without a put, nobody writes. */
+/** After this long without a put, the member counts as having no writes. */
 const quietAfterMs = 200;
 
 export interface CompactionPaceDeps {
@@ -48,7 +57,8 @@ export class CompactionPace {
     const written = this.writtenSoFar() - this.#written;
     this.#written += written;
     if (written > 0) this.#writtenMs = nowMs;
-    // An operator who lowers the limit wants short slices, and gets no more records than in etcd.
+    // An operator who lowers the limit wants short slices, so process no more records than etcd
+    // would.
     const full = batchLimit < batchLimitDefault ? batchLimit : recordBudget * batchLimit;
     const slow =
       this.#startedMs === undefined

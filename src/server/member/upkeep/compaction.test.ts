@@ -41,7 +41,7 @@ function sliced(slices: number): SlicedStore {
   return store as unknown as SlicedStore;
 }
 
-test("compaction deletes slice by slice, with the pause asked for between them", () => {
+test("a compaction deletes in slices, with the configured pause between them", () => {
   const clock = new ManualClock();
   const store = sliced(3);
   new CompactionRunner(store, clock, silentLog, { sleepMs: 10 }).run();
@@ -114,7 +114,7 @@ test("a second run while one is under way changes nothing", () => {
   assert.equal(store.left, 2);
 });
 
-test("callers of a physical compaction are answered at its end, or at once when none is left", () => {
+test("waiters are called when the compaction ends, or immediately if none is pending", () => {
   const clock = new ManualClock();
   const store = sliced(2);
   const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
@@ -168,14 +168,14 @@ function auto(options: Pick<AutoCompactionOptions, "mode" | "retention">): Auto 
     isLeader: () => all.leads,
     compact: (revision, done) => {
       all.asked.push({ atMs: clock.now, revision });
-      // An answer takes its time: it comes after the log.
+      // The result arrives later, as it would through the log.
       clock.after(3, () => done(all.answer));
     },
   });
   return all;
 }
 
-test("periodic compaction begins after one whole period, with the revision of its beginning", () => {
+test("the first periodic compaction runs after one period, at the revision from that period's start", () => {
   const all = auto({ mode: "periodic", retention: 10 * minuteMs });
   all.clock.advance(10 * minuteMs - 1);
   assert.equal(all.asked.length, 0);
@@ -183,7 +183,7 @@ test("periodic compaction begins after one whole period, with the revision of it
   assert.deepEqual(all.asked, [{ atMs: 10 * minuteMs, revision: 1 }]);
 });
 
-test("periodic compaction keeps one whole period of revisions and a tenth, ever after", () => {
+test("later periodic compactions keep one period plus a tenth of history", () => {
   const retention = 10 * minuteMs;
   const all = auto({ mode: "periodic", retention });
   all.clock.advance(8 * hourMs);
@@ -193,7 +193,7 @@ test("periodic compaction keeps one whole period of revisions and a tenth, ever 
   }
 });
 
-test("a period above an hour is compacted every hour once it has gone by", () => {
+test("with a period above an hour, compactions run hourly after the first period", () => {
   const all = auto({ mode: "periodic", retention: 5 * hourMs });
   all.clock.advance(5 * hourMs - 1);
   assert.equal(all.asked.length, 0);
@@ -241,7 +241,7 @@ test("only a leader compacts", () => {
   }
 });
 
-test("a compaction that failed is tried again; one that came too late counts as made", () => {
+test("a failed compaction is retried, unless the revision was already compacted", () => {
   const all = auto({ mode: "periodic", retention: 10 * minuteMs });
   all.answer = "etcdserver: request timed out";
   all.clock.advance(12 * minuteMs + 10);
@@ -260,7 +260,7 @@ test("without a retention nothing is ever compacted, nor after a stop", () => {
   assert.deepEqual([...off.asked, ...stopped.asked], []);
 });
 
-test("a compaction that was cut off is finished after the next start", () => {
+test("an interrupted compaction is finished after the next start", () => {
   const backend = testBackendHost();
   const before = new Store(backend.backend);
   for (let round = 0; round < 20; round++) {

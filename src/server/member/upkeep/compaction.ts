@@ -1,5 +1,5 @@
-// Deleting compacted revisions in slices, and compacting by itself (--auto-compaction-*; etcd's
-// api/v3compactor).
+// Deletes compacted revisions in slices, and schedules automatic compactions (--auto-compaction-*;
+// etcd's api/v3compactor).
 import {
   assert,
   Budget,
@@ -40,10 +40,10 @@ export class CompactionRunner {
   #cancel: Cancel = () => {};
   #running = false;
   #stopped = false;
-  /** Milliseconds of one slice, and from the start to the end of a compaction. */
+  /** The duration of each slice, and of each whole compaction, in milliseconds. */
   readonly pauses = new Histogram(exponentialBounds(1, 2, 13));
   readonly totals = new Histogram(exponentialBounds(100, 2, 14));
-  /** Unix time of the last one. */
+  /** When the last compaction finished, in Unix seconds. */
   lastSeconds = 0;
 
   constructor(store: Store, clock: Clock, log: Log, options: CompactionOptions) {
@@ -53,7 +53,7 @@ export class CompactionRunner {
     this.#options = options;
   }
 
-  /** Continues until nothing is left to delete. */
+  /** Starts deleting, unless that is already in progress, and continues until nothing is left. */
   run(): void {
     if (this.#running || this.#stopped) return;
     this.#cancel = drive(this.#clock, this.#compacting(), () => this.#options.sleepMs);
@@ -66,14 +66,17 @@ export class CompactionRunner {
     this.run();
   }
 
-  /** A snapshot brought another store, and perhaps a compaction begun elsewhere. */
+  /** Switches to the store of an installed snapshot, which may contain an unfinished compaction. */
   storeReplaced(store: Store): void {
     this.#cancel();
     this.#store = store;
     if (store.pendingCompactions > 0 || this.#waiting.length > 0) this.run();
   }
 
-  /** Leaves the rest to the next start: the backend is about to close. Waiters are not called. */
+  /**
+   * Stops because the backend is about to close. The next startup finishes the work. Waiters are
+   * not called.
+   */
   stop(): void {
     this.#stopped = true;
     this.#cancel();
@@ -85,7 +88,8 @@ export class CompactionRunner {
     const recordsBefore = this.#store.compactedRecords;
     const startedMs = this.#clock.nowMs();
     this.#log.info("compact tree index", { revision: this.#store.compactedRevision });
-    // The applied entry has scheduled it: the mark is in the batch that the next commit writes.
+    // These failpoints surround nothing here: applying the entry has already put the
+    // scheduled-compaction marker into the next commit's batch.
     failpoint?.("compactBeforeCommitScheduledCompact");
     failpoint?.("compactAfterCommitScheduledCompact");
     this.#running = true;
@@ -103,7 +107,7 @@ export class CompactionRunner {
     for (const done of this.#waiting.splice(0)) done();
   }
 
-  /** The store's steps, each with etcd's failpoints and metric around it. */
+  /** Runs the store's compaction steps, with etcd's failpoints and metric around each. */
   *#slices(): Job {
     const { failpoint, batchLimit, quota } = this.#options;
     const store = this.#store;
@@ -178,13 +182,14 @@ export function startAutoCompaction(
   const periodic = options.mode === "periodic";
   const intervalMs = periodic ? Math.min(options.retention, hourMs) : revisionModeIntervalMs;
   const stepMs = periodic ? intervalMs / samplesPerInterval : intervalMs;
-  // How many sampled revisions cover the retention. One is sampled at each step. Like etcd we keep a step
-  // more, so that a job that runs once in each period still finds the revision of its last run.
+  // The number of samples that cover the retention, at one sample per step. Like etcd, we keep one
+  // more, so that a client that runs once per period still finds the revision of its last run.
   const keep = periodic ? Math.floor(options.retention / stepMs) + 1 : 0;
   const seen = [options.currentRevision()];
   let last = 0;
   let isAsking = false;
-  // Revision mode looks at every step; periodic mode first after one whole retention.
+  // Revision mode is due at every step. Periodic mode is first due after one whole retention
+  // period.
   let dueMs = periodic ? clock.nowMs() + options.retention : 0;
   let cancel: Cancel = () => {};
   const step = (): void => {

@@ -18,7 +18,7 @@ interface World {
   readonly checker: CorruptionChecker;
 }
 
-/** A checker among peers 2, 3, … that give these answers, the same to every question or by revision. */
+/** Creates a checker whose peers 2, 3, … give these responses, either always or by revision. */
 function among(
   answers: readonly (HashAnswer | Error)[] | ((revision: number) => readonly HashAnswer[]),
   own: {
@@ -61,7 +61,7 @@ function initial(world: World): string {
   return answer;
 }
 
-test("a start among equal, slow, compacted and silent peers passes, and says what it saw", () => {
+test("the initial check passes with equal, slow, compacted and silent peers, and logs why", () => {
   const behind = { ...sound, compactRevision: 3, hash: 1 };
   const silent = new Error("connection refused");
   const world = among([sound, errors.futureRev(), errors.compacted(), behind, silent]);
@@ -75,13 +75,13 @@ test("a start among equal, slow, compacted and silent peers passes, and says wha
   ]);
 });
 
-test("a start with another hash than a peer's at the same compaction is refused", () => {
+test("the initial check fails if a peer has a different hash at the same compact revision", () => {
   const world = among([sound, { ...sound, hash: 78 }]);
   assert.match(initial(world), /^1 found data inconsistency with peers$/);
   assert.ok(messagesOf(world).includes("found different hash values from remote peer"));
 });
 
-test("the periodic check raises one alarm, for the first member that cannot be right", () => {
+test("the periodic check raises one alarm, for the first inconsistent member", () => {
   for (const [answer, text] of [
     [{ ...sound, hash: 1 }, "same compact revision then hashes must match"],
     [{ ...sound, revision: 11 }, "revision from follower must be less than or equal to leader's"],
@@ -98,13 +98,13 @@ test("the periodic check raises one alarm, for the first member that cannot be r
   }
 });
 
-test("the periodic check finds this member wrong when its own hash of one state changes", () => {
+test("the periodic check flags this member if its own hash of the same state changes", () => {
   const world = among([sound], { hashes: [local, { ...local, hash: 1 }] });
   world.checker.periodicCheck(() => {});
   assert.deepEqual(world.alarms, [1n]);
 });
 
-test("the compaction check compares the newest hash all have, once, and no older one", () => {
+test("the compaction check compares the newest common hash once, and skips older ones", () => {
   const compactions = [3, 5, 8].map((revision) => ({ ...local, revision, compactRevision: 2 }));
   const world = among(() => [{ ...sound, compactRevision: 2 }], { compactions });
   world.checker.compactHashCheck(() => {});
@@ -115,7 +115,7 @@ test("the compaction check compares the newest hash all have, once, and no older
   assert.deepEqual(world.asked, [8]);
 });
 
-test("the compaction check goes on to older hashes while a member cannot be compared", () => {
+test("the compaction check tries older hashes while a member cannot be compared", () => {
   const compactions = [3, 5].map((revision) => ({ ...local, revision, compactRevision: 2 }));
   const world = among([new Error("no route")], { compactions });
   world.checker.compactHashCheck(() => {});

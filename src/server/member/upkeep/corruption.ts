@@ -12,7 +12,7 @@ export interface CorruptionOptions {
   readonly compactHashCheckMs?: number;
 }
 
-/** A peer's answer to a question for its hash (GET /members/hashkv). */
+/** A peer's response to GET /members/hashkv. */
 export interface HashAnswer {
   /** The peer's newest revision. */
   readonly revision: number;
@@ -23,11 +23,14 @@ export interface HashAnswer {
 export interface PeerHash {
   readonly id: Id64;
   readonly endpoints: readonly string[];
-  /** The catalogue's `compacted` or `futureRev`, or `clusterIdMismatch`, where the peer said so. */
+  /**
+   * The hash, or an error: `compacted`, `futureRev` or `clusterIdMismatch` if the peer reported one
+   * of those.
+   */
   readonly answer: HashAnswer | Error;
 }
 
-/** Asks every other member for its hash at a revision; calls back once, with one item a member. */
+/** Requests every other member's hash at a revision. Calls `done` once, with one item per member. */
 export type AskPeers = (revision: number, done: (answers: readonly PeerHash[]) => void) => void;
 
 export interface CorruptionDeps {
@@ -37,15 +40,18 @@ export interface CorruptionDeps {
   readonly currentRevision: () => number;
   /** HashKV of this member's newest revision. */
   readonly hash: (done: (hash: KeyValueHash | Error) => void) => void;
-  /** Hashes that compactions left behind. */
+  /** Returns the hashes that recent compactions have computed. */
   readonly compactionHashes: () => readonly KeyValueHash[];
   readonly askPeers: AskPeers;
   readonly readIndex: (done: (error: EtcdError | undefined) => void) => void;
-  /** Raises CORRUPT for a member; 0 for all, when nobody can tell which one is wrong. */
+  /**
+   * Raises CORRUPT for a member. The ID 0 means the whole cluster, if it is unclear which member is
+   * wrong.
+   */
   readonly raiseAlarm: (id: Id64) => void;
 }
 
-/** A peer's refusal of another cluster's member (rafthttp). */
+/** The error with which a peer rejects a member of another cluster (rafthttp). */
 export const clusterIdMismatch = "etcdserver: cluster ID mismatch";
 
 type Done = (error: Error | undefined) => void;
@@ -58,7 +64,7 @@ export class CorruptionChecker {
     this.#deps = deps;
   }
 
-  /** Before anything is served: an error when a peer has another hash at the same compaction. */
+  /** The check before serving. It fails if a peer has a different hash at the same compact revision. */
   initialCheck(done: Done): void {
     const { log, hash, askPeers, timeoutMs } = this.#deps;
     const me = { "local-member-id": this.#me };
@@ -157,7 +163,7 @@ export class CorruptionChecker {
       checked++;
       if (this.#isWrong(local, id, answer)) wrong.push(id);
     }
-    // One alarm a round, as etcd: the first found.
+    // As in etcd, raise only one alarm per round, for the first member found.
     if (wrong.length > 0) raiseAlarm(wrong[0]!);
     log.info("finished peer corruption check", { "number-of-peers-checked": checked });
   }

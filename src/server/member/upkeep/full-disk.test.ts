@@ -7,7 +7,10 @@ import { FullDiskPolicy } from "./full-disk.ts";
 import type { MemberDeps } from "../member-deps.ts";
 import { testServer } from "../member.fixture.ts";
 
-/** Members by their ids; the disks of `full` are full, for their logs or for their databases. */
+/**
+ * A fake cluster in which the members in `full` have no space for their logs, or for their
+ * databases.
+ */
 class Hosts {
   readonly clock = new ManualClock();
   readonly ended = new Set<bigint>();
@@ -35,7 +38,7 @@ class Hosts {
     const isFull = (): boolean => this.#full.has(memberId);
     const backend = { ...server.backend, isDiskFull: () => this.#lacks === "database" && isFull() };
     const writers = this.#ids.filter((id) => !this.#full.has(id)).length;
-    // One entry is on its way: committed where enough others wrote it, applied by who wrote it himself.
+    // One entry is pending. It is committed if a majority could write it, and has not been applied.
     const commit = this.#lacks === "database" || writers > this.#ids.length / 2 ? 1 : 0;
     const status = { hardState: { commit }, applied: 0 };
     const members = this.#ids.map((id) => ({ id, isLearner: false }));
@@ -68,7 +71,7 @@ class Hosts {
 }
 
 for (const full of [1n, 2n, 3n]) {
-  test(`of three members ${full} ends when its disk stays full, and the others take writes`, () => {
+  test(`member ${full} of three exits when its disk stays full, and the others accept writes`, () => {
     for (const lacks of ["log", "database"] as const) {
       const hosts = new Hosts([1n, 2n, 3n], [full], lacks);
       hosts.write(9);
@@ -79,13 +82,13 @@ for (const full of [1n, 2n, 3n]) {
   });
 }
 
-test("no member ends while too few can write their logs: all refuse writes", () => {
+test("if too few members can write their logs, none exits and all reject writes", () => {
   const hosts = new Hosts([1n, 2n, 3n], [1n, 2n], "log");
   hosts.write(20);
   assert.deepEqual([[...hosts.ended], hosts.hasAlarm], [[], true]);
 });
 
-test("members whose databases fill together end while a quorum is left; the others refuse writes", () => {
+test("if all databases fill together, members exit while a quorum remains; the rest reject writes", () => {
   for (const [ids, ended] of [
     [[1n], []],
     [[1n, 2n], []],
@@ -101,7 +104,7 @@ test("members whose databases fill together end while a quorum is left; the othe
   }
 });
 
-test("without a leader nothing is decided: a member that starts knows nobody yet", () => {
+test("nothing is decided without a leader, because a starting member has no connections yet", () => {
   const hosts = new Hosts([1n, 2n, 3n], [3n]);
   hosts.loop.lead = 0n;
   hosts.ended.add(1n).add(2n);

@@ -1,6 +1,6 @@
-// Decides what a member with a full disk does. etcd's exits at once. Ours exits after some seconds if
-// the others form a quorum, because they serve its clients better. Otherwise it stays: NOSPACE then
-// blocks writes on all members, and reads are still answered.
+// Decides what a member does when its disk is full. etcd exits immediately. We exit after a few
+// seconds if the other members form a quorum, because they can serve our clients better. Otherwise
+// the member keeps running: NOSPACE then blocks writes on all members, and reads are still served.
 import type { Id64 } from "../../../base/index.ts";
 import { AlarmType } from "../../../core/proto/index.ts";
 import type { MemberState } from "../member-state.ts";
@@ -16,7 +16,10 @@ type FullDiskDeps = Pick<
 
 /** Time for space to be freed, by log rotation or by an operator. */
 const exitDelayMs = 10_000;
-/** Members exit one after another. If disks fill together, the last ones see that they are needed. */
+/**
+ * Members exit this far apart. If their disks fill together, the last ones then see that they are
+ * needed for the quorum.
+ */
 const rankDelayMs = 1000;
 /** Time for broken connections to return and for peers to report their commit index. */
 const graceMs = 2000;
@@ -41,8 +44,9 @@ export class FullDiskPolicy {
   }
 
   /**
-   * Measures how long the disk has been full, and stops the member if the others can go on without it.
-   * Call it in each turn. A full database stops only a member that is given writes.
+   * Tracks how long the disk has been full, and stops the member if the others can continue without
+   * it. Must be called in each turn. If only the database's disk is full, the member stops only
+   * while it is receiving writes.
    */
   poll({ hasWrites }: { readonly hasWrites: boolean }): void {
     const { cluster, memberId, clock, loop } = this.#deps;

@@ -29,7 +29,7 @@ function hashing() {
   return { state, loop, answers, keep: (hash: (typeof answers)[0]) => void answers.push(hash) };
 }
 
-test("a read error is the answer of both hashes, and compaction may go on", () => {
+test("both hashes report a read error, and compaction can continue", () => {
   const { state, answers, keep } = hashing();
   const error = new DiskError("read", "db", "EIO");
   const { records } = state.backend.backend;
@@ -46,7 +46,7 @@ test("a read error is the answer of both hashes, and compaction may go on", () =
   assert.equal(state.store.isPinned, false);
 });
 
-test("a hash goes on in the old database when a snapshot replaces it", () => {
+test("a hash continues in the old database when a snapshot replaces it", () => {
   const { state, answers, keep } = hashing();
   const expected = runToEnd(state.store.hashByRevision(6));
   hashAt(state, 0, keep);
@@ -55,7 +55,7 @@ test("a hash goes on in the old database when a snapshot replaces it", () => {
   assert.deepEqual(answers, [expected]);
 });
 
-test("a hash ends with its member, and silently with its caller", () => {
+test("a hash fails when its member stops, and ends silently when it is cancelled", () => {
   const { state, loop, answers, keep } = hashing();
   hashAt(state, 0, keep);
   hashAt(state, 0, keep)();

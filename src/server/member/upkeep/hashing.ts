@@ -15,7 +15,7 @@ export interface HashPace {
   readonly pauseMs?: () => number;
 }
 
-/** HashKV at a revision, 0 being the newest. */
+/** Computes HashKV at a revision. Revision 0 means the newest. */
 export const hashingAt = (state: Hashed, revision: number, budget: Budget): Job<KeyValueHash> =>
   state.longReads.hold((store) => store.hashByRevision(revision, budget));
 

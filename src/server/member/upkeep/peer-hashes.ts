@@ -1,4 +1,4 @@
-// Asking the other members for their hash at a revision (etcdserver/corrupt.go getPeerHashKVs).
+// Requests the other members' hashes at a revision (etcdserver/corrupt.go, getPeerHashKVs).
 import { decodeUtf8, encodeUtf8, id64Hex } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import type { Member as ClusterMember } from "../../../core/membership/index.ts";

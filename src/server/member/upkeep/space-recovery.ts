@@ -1,6 +1,7 @@
-// Implements --quorate-recover-space, which defragments a member automatically. Under NOSPACE it first
-// compacts as much history as necessary. space-watch.ts then disarms the alarm.
-// It halves the history until there is room, because a fixed amount to keep would be too much or too little.
+// Implements --quorate-recover-space, which defragments a member automatically. While NOSPACE is
+// raised, it first compacts as much history as necessary, and space-watch.ts then disarms the
+// alarm. It halves the history repeatedly until there is room, because any fixed amount would be
+// too much for some databases and too little for others.
 import {
   AlarmType,
   encodeCompactionRequest,
@@ -10,7 +11,7 @@ import type { Cancel } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
 import { AutoDefrag } from "./auto-defrag.ts";
 
-/** A busy cluster fills a small quota fast. */
+/** The checks are frequent, because a busy cluster fills a small quota quickly. */
 const intervalMs = 100;
 /** History is compacted until the data takes at most this share of the quota. */
 const goalShare = 0.7;
@@ -29,7 +30,10 @@ export function defragmentNearQuota(member: MemberState): Cancel {
   });
 }
 
-/** Whether the size in use is measured and no compaction is changing it, on a member that is not corrupt. */
+/**
+ * Returns true if the size in use is known, no compaction is changing it, and CORRUPT is not
+ * raised.
+ */
 const isSettled = ({ alarms, backend, store }: MemberState): boolean =>
   backend.durable.measuredInUseBytes !== undefined &&
   store.pendingCompactions === 0 &&
@@ -82,7 +86,10 @@ class SpaceRecovery {
     log.warn("no more space can be recovered; delete keys or raise the quota");
   }
 
-  /** Members that do this at the same time ask for the same revision, and all but one are refused. */
+  /**
+   * Proposes a compaction. Members that do this at the same time pick the same revision, so all but
+   * one are harmlessly rejected.
+   */
   #compact(revision: number): void {
     const { loop, log, auth } = this.#member;
     log.warn("compacting history to clear the NOSPACE alarm", { "compact-revision": revision });
