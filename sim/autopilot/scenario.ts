@@ -1,4 +1,4 @@
-// Runs one seed of the autopilot's simulation: random faults, forks of the history, or the chart's sizes.
+// Runs one seed of the autopilot's simulation: random faults, forks of the lineage, or the chart's sizes.
 import { seededRandom } from "../../src/base/index.ts";
 import { hold, Violation } from "../judge/violation.ts";
 import { faultlessNetwork, seedFor } from "../plan.ts";

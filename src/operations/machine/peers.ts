@@ -8,8 +8,8 @@ import { silentLog } from "../../io/host/index.ts";
 import { clientTls, isEmptyTls } from "../../io/http/index.ts";
 import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
 import {
-  type History,
-  historyOf,
+  type Lineage,
+  lineageOf,
   parseReport,
   type Report,
   reportPath,
@@ -37,7 +37,7 @@ export interface Running {
   /** It runs with a --force-new-cluster that its next start would ignore. */
   readonly isForceSpent?: boolean;
   /** Undefined without the autopilot. */
-  readonly history?: History | undefined;
+  readonly history?: Lineage | undefined;
   /** The names that were taken off its member list. The autopilot does not admit them. */
   readonly dropped?: readonly string[];
 }
@@ -73,7 +73,7 @@ export interface Peers {
 }
 
 export const isRunning = (peer: Peer): peer is RunningPeer => peer.kind === "running";
-export const historyAt = (peer: Peer): History | undefined =>
+export const historyAt = (peer: Peer): Lineage | undefined =>
   peer.kind === "running" || peer.kind === "split" ? peer.history : undefined;
 const urlsOf = (peer: Peer): string[] => [peer.url, ...(historyAt(peer)?.peerUrls ?? [])];
 export const namesOf = (peers: readonly Peer[]): string => peers.map(({ name }) => name).join(", ");
@@ -86,7 +86,7 @@ export async function askPeers(config: Config): Promise<Peers> {
   urls.set(config.name, config.advertisePeerUrls[0]!.text);
   const ask: Ask = (name, url) => askPeer(config, name, url);
   const peers = await findPeers(config.name, urls, ask);
-  let own: History | undefined;
+  let own: Lineage | undefined;
   try {
     own = historyIn(config);
   } catch {
@@ -100,7 +100,7 @@ type Ask = (name: string, url: string) => Promise<Peer>;
 /** While a restored member is down, the machines that it replaced may serve at addresses that no list has any more. */
 export async function withReplacedPeers(
   { self, others }: Peers,
-  own: History | undefined,
+  own: Lineage | undefined,
   ask: Ask,
 ): Promise<Peers> {
   const formerUrls = isRunning(self) ? [] : (own?.restore?.peerUrls ?? []);
@@ -227,7 +227,7 @@ const starting: State = {
 export function stateOfReport(report: Report): State {
   const { cluster, split, isForceSpent = false } = report;
   if (report.isEmpty) return { kind: "empty" };
-  const history = historyOf(report);
+  const history = lineageOf(report);
   if (split !== undefined) {
     const otherSide = split.other.members.map(({ name }) => name);
     const { revision, members } = split.own;
@@ -340,7 +340,7 @@ export function servingWithout({ others }: Peers): RunningPeer | undefined {
 }
 
 /** The choice that the operator must make before a member with the history `own` starts. Empty if there is none. */
-export function startWarning({ self, others }: Peers, own: History | undefined): string[] {
+export function startWarning({ self, others }: Peers, own: Lineage | undefined): string[] {
   const old = others.filter((one) => isRunning(one) && supersedes(own, one.history));
   if (old.length === 0 || historyAt(self) !== undefined) return [];
   return [

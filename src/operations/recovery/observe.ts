@@ -4,7 +4,7 @@ import { errorText, id64FromHex, type Observed } from "../../base/index.ts";
 import { nodeDisk } from "../../io/host/node/index.ts";
 import { after } from "../../io/timer/index.ts";
 import { newestRevision } from "../../offline/index.ts";
-import { readHistory } from "../../server/autopilot/index.ts";
+import { readLineage } from "../../server/autopilot/index.ts";
 import { askPeers, askSelf, type Peer, type Peers } from "../machine/index.ts";
 import type { Facts, OwnData } from "./facts.ts";
 import { listedUrlsOf, type LocalMember, ownUrlsOf } from "./local-member.ts";
@@ -76,7 +76,7 @@ async function observeData(member: LocalMember, self: Peer): Promise<Observed<Ow
     return { state: "absent" };
   const clusterId = clusterIdIn(member);
   if (clusterId === undefined) return unknown(`${member.walDirectory} has no readable WAL`);
-  const history = readHistory(
+  const history = readLineage(
     { disk: nodeDisk, directory: memberOf(member) },
     id64FromHex(clusterId),
   );

@@ -2,7 +2,7 @@
 import type { TimelineReport } from "../../backup/index.ts";
 import { id64FromHex, type Observed } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
-import type { History } from "../../server/autopilot/index.ts";
+import type { Lineage } from "../../server/autopilot/index.ts";
 import { adviceText, type Peer, type RunningPeer } from "../machine/index.ts";
 import type { Backup, Facts, OwnData, Target } from "./facts.ts";
 import type { Outcome } from "./plan.ts";
@@ -21,13 +21,13 @@ export const membersOf = (names: string): Member[] =>
     isLearner: name === "f",
   }));
 
-const oldHistory = (name: string): History => ({
+const oldHistory = (name: string): Lineage => ({
   clusterId: "1",
   peerUrls: [urlOf(name)],
   forcedMs: 0,
 });
 
-export const restoredHistory = (name: string): History => ({
+export const restoredHistory = (name: string): Lineage => ({
   ...oldHistory(name),
   clusterId: "2",
   restore: { wallMs: 5000, clusterIds: ["1"], peerUrls: Array.from("abc", urlOf) },

@@ -2,7 +2,7 @@
 import type { Id64 } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { BootstrapOptions } from "../member/index.ts";
-import { replacerOf, restoreOf } from "./histories.ts";
+import { replacerOf, restoreOf } from "./lineage.ts";
 import { refusalOf } from "./lists.ts";
 import { addedIdOf } from "./manual-changes.ts";
 import { type Rules, timeouts } from "./options.ts";

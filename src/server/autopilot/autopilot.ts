@@ -5,15 +5,14 @@ import { clusterIdOf, parseInitialCluster } from "../../io/initial-cluster/index
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
 import { type Admission, decideEmpty } from "./admission.ts";
-import { hasEveryFork } from "./forks.ts";
 import { forkGuard } from "./fork-guard.ts";
-import { reportFor, restoreOf } from "./histories.ts";
+import { restoreOf } from "./lineage.ts";
 import { Memory } from "./memory.ts";
+import { forksToCopy, reportFor } from "./old-releases.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import {
   encodeReport,
   type Founding,
-  hasMember,
   isListed,
   type Listed,
   listText,
@@ -391,12 +390,10 @@ export class Autopilot {
     if (steering.isReady) this.#memory.update({ memberCount: members.length });
     const restore = restoreOf(clusterId, peers);
     if (self.restore === undefined && restore !== undefined) this.#memory.update({ restore });
-    for (const { list, dropped, forks, cluster } of peers) {
-      if (listText(list) === listText(this.#list)) this.#memory.inherit(dropped);
-      // A member that joined under an earlier version has no record of the forks in its history.
-      const isFellow = leaderId !== zeroId && cluster!.leaderId === leaderId;
-      if (isFellow && hasMember(cluster, self.id) && forks && hasEveryFork(forks, self.forks))
-        this.#memory.update({ forks });
+    for (const peer of peers) {
+      if (listText(peer.list) === listText(this.#list)) this.#memory.inherit(peer.dropped);
+      const forks = forksToCopy(self, peer);
+      if (forks !== undefined) this.#memory.update({ forks });
     }
   }
 

@@ -7,7 +7,7 @@ import type { Memory } from "./memory.ts";
 import { hasMember } from "./report.ts";
 import { reportsOf, type Survey } from "./survey.ts";
 
-/** Returns whether a sender is shown to share this member's history. Call it before the member starts. */
+/** Returns whether a sender is shown to share this member's lineage. Call it before the member starts. */
 export function forkGuard(
   member: EtcdMember,
   memory: Memory,

@@ -1,4 +1,4 @@
-// --force-new-cluster forks a cluster's history and keeps its id. Both sides may then commit different
+// --force-new-cluster forks a cluster's lineage and keeps its id. Both sides may then commit different
 // entries at the same index and term, so Raft cannot tell them apart. The forced member therefore records
 // where it forked, and the members that join it copy that record.
 import {
@@ -77,7 +77,7 @@ export const hasEveryFork = (known: readonly Fork[] = [], forks: readonly Fork[]
   missingFrom(known, forks).length === 0;
 
 /**
- * If the history `theirs` takes precedence over `ours`, returns the fork at which the two parted. The
+ * If the lineage `theirs` takes precedence over `ours`, returns the fork at which the two parted. The
  * side that an operator has forced last takes precedence.
  */
 export function supersedingFork(

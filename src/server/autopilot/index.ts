@@ -3,8 +3,8 @@
 // costs the quorum. docs/internals/autopilot.md has the rules. It opens no socket and takes no clock.
 export { type Admission, bootstrapOptionsOf } from "./admission.ts";
 export { Autopilot, type AutopilotStatus } from "./autopilot.ts";
-export { chosenMs, type History, historyOf, replaces, supersedes } from "./histories.ts";
-export { readHistory, recordedClusterId, recordRestore } from "./memory.ts";
+export { chosenMs, type Lineage, lineageOf, replaces, supersedes } from "./lineage.ts";
+export { readLineage, recordedClusterId, recordRestore } from "./memory.ts";
 export type { AutopilotSettings } from "./options.ts";
 export { drainPath, parseReport, type Report, reportPath, type Restore } from "./report.ts";
 export { type Objection, wait, type Wait } from "./waits.ts";

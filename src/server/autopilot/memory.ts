@@ -4,7 +4,7 @@ import { type Id64, id64Hex, zeroId } from "../../base/index.ts";
 import { existsOn, parentDirectory } from "../../io/host/index.ts";
 import { readIdentity, walExists, type WalIdentity } from "../../io/wal/index.ts";
 import { RecordFile } from "../healing/index.ts";
-import { type History, lastForceMs } from "./histories.ts";
+import { type Lineage, lastForceMs } from "./lineage.ts";
 import type { AutopilotOptions } from "./options.ts";
 import type { Fork, Founding, Restore, Split } from "./report.ts";
 
@@ -47,7 +47,7 @@ export function recordRestore(location: Location, owner: WalIdentity, restore: R
 }
 
 /** Reads what the file says about the data of the cluster `clusterId`. The member may be stopped. */
-export function readHistory(location: Location, clusterId: Id64): Omit<History, "peerUrls"> {
+export function readLineage(location: Location, clusterId: Id64): Omit<Lineage, "peerUrls"> {
   const content = new RecordFile<Content>(location, fileName).read();
   const own = content?.owner?.clusterId === clusterId ? content : {};
   return { clusterId: id64Hex(clusterId), restore: own.restore, forcedMs: lastForceMs(own.forks) };

@@ -1,6 +1,6 @@
 // Finds what only an operator can mend: absent members, wrong flags, and other clusters.
 import { id64Hex } from "../../base/index.ts";
-import { replacerOf } from "./histories.ts";
+import { replacerOf } from "./lineage.ts";
 import { isListed, listText, type Report } from "./report.ts";
 import { type Answers, reportsOf } from "./survey.ts";
 import { type MemberObservation, namesOf } from "./member-observations.ts";

@@ -85,7 +85,7 @@ export interface Report {
   readonly isForceSpent?: boolean;
   /** Set until the cluster that this member helps to found has served. */
   readonly founding?: Founding | undefined;
-  /** The forced starts in this member's history, oldest first. An earlier version reports none. */
+  /** The forced starts in this member's lineage, oldest first. An earlier version reports none. */
   readonly forks?: readonly Fork[];
   /** The restore with which this member's cluster began. */
   readonly restore?: Restore | undefined;

@@ -2,7 +2,8 @@
 import { zeroId } from "../../base/index.ts";
 import { type Member, quorumOf } from "../../core/membership/index.ts";
 import { hasEveryFork, supersedingFork } from "./forks.ts";
-import { historyOf, mayOutnumber, replacerOf } from "./histories.ts";
+import { replacerOf } from "./lineage.ts";
+import { rivalsAmong } from "./old-releases.ts";
 import { type Fork, hasMember, isListed, type Report, type Side, type Split } from "./report.ts";
 import { type Answers, bareUrl, reportsOf } from "./survey.ts";
 
@@ -48,11 +49,7 @@ export function standingOf(view: StandingView): Standing {
   const foreign = running.filter(
     (one) => !peers.includes(one) && hasServed(one) && hasServed(self),
   );
-  // A member of an earlier release has no record of its cluster's restore, so its peers speak for it.
-  const exempt = foreign
-    .filter((one) => !mayOutnumber(historyOf(one)!, historyOf(self)!))
-    .map(({ cluster }) => cluster!.clusterId);
-  const rivals = foreign.filter(({ cluster }) => !exempt.includes(cluster!.clusterId));
+  const rivals = rivalsAmong(foreign, self);
   const larger = rivals.find((one) => isOutnumbered(self, one, rivals));
   if (larger !== undefined) return { kind: "split", other: otherSideOf(larger) };
   const others = peers.filter(({ cluster }) => !hasMember(cluster, self.id));
@@ -70,7 +67,7 @@ export function standingOf(view: StandingView): Standing {
 /** Judges a removal for which no fork is on record. */
 function removalOf({ self, answers, isRefused }: StandingView, others: Report[]): Standing {
   const { members, removedId, revision = 0 } = self.cluster!;
-  // A member that has applied its own removal was part of the history that removed it.
+  // A member that has applied its own removal was part of the lineage that removed it.
   const hasApplied = removedId === self.id;
   const witness = others.find(
     (peer) =>

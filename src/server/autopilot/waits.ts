@@ -1,7 +1,7 @@
 // What the autopilot waits for, in the words of the log and of the doctor.
 import { id64Hex } from "../../base/index.ts";
 import { quorumOf } from "../../core/membership/index.ts";
-import { replacerOf } from "./histories.ts";
+import { replacerOf } from "./lineage.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import { type ClusterView, isListed, isListedAt, type Report, type Side } from "./report.ts";
 import { byName } from "./survey.ts";

@@ -1,6 +1,6 @@
 // What `quorate install` observes, and the steps that it can take. All of it is plain data.
 import type { Observed } from "../../../base/index.ts";
-import type { History } from "../../../server/autopilot/index.ts";
+import type { Lineage } from "../../../server/autopilot/index.ts";
 import type { Directory, Peers, Service, UnitState } from "../../machine/index.ts";
 import type { CertificateFacts, FileFacts } from "../file-facts.ts";
 import type { NamedFile } from "../file-kinds.ts";
@@ -30,7 +30,7 @@ export interface MachineFacts {
   readonly dataDirectory: string;
   readonly data: Observed<true>;
   /** What the autopilot has recorded about the data. */
-  readonly history: Observed<History>;
+  readonly history: Observed<Lineage>;
 }
 
 export interface SystemFacts {

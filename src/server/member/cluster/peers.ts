@@ -48,7 +48,7 @@ export class Peers implements RaftPort {
   /** When each member was last sent a heartbeat. */
   readonly #heartbeatMs = new Map<Id64, number>();
   readonly #roundTrips = new RoundTrips();
-  #sharesHistory: (from: Id64) => boolean = () => true;
+  #sharesLineage: (from: Id64) => boolean = () => true;
   #leadElectedMs = -Infinity;
   /** Heartbeats that went out late (etcd_server_heartbeat_send_failures_total). */
   lateHeartbeats = 0;
@@ -60,8 +60,8 @@ export class Peers implements RaftPort {
 
   // Incoming messages.
 
-  checkSendersWith(sharesHistory: (from: Id64) => boolean): void {
-    this.#sharesHistory = sharesHistory;
+  checkSendersWith(sharesLineage: (from: Id64) => boolean): void {
+    this.#sharesLineage = sharesLineage;
   }
 
   process(message: Message, settled: (error: Error | undefined) => void): void {
@@ -77,7 +77,7 @@ export class Peers implements RaftPort {
       log.warn("rejected Raft message to mismatch member", fields);
       return settled(new Error("cannot process message to mismatch member"));
     }
-    if (!this.#sharesHistory(message.from)) {
+    if (!this.#sharesLineage(message.from)) {
       const sender = id64Hex(message.from);
       return settled(
         new Error(

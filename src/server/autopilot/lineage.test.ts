@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decideEmpty } from "./admission.ts";
 import { answersOf, empty, idOf, rules, running, urlOf } from "./autopilot.fixture.ts";
-import { reportFor } from "./histories.ts";
+import { reportFor } from "./old-releases.ts";
 import { encodeReport, parseReport, type Report, type Restore } from "./report.ts";
 import { currentSplit, isSplitOver, standingOf } from "./standing.ts";
 
