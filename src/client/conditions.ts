@@ -11,10 +11,10 @@ import { checkArgument, is } from "./options.ts";
 import { Pair } from "./pair.ts";
 import { CallError } from "./wire/index.ts";
 
-/** Compares what is stored, on the left, with the given value. */
+/** A comparison operator. The stored value is on its left, and the given value on its right. */
 export type Operator = "=" | "!=" | "<" | ">";
 
-/** A condition of a transaction, made by `when`. For a range it must hold for each key. */
+/** A condition of a transaction, created with `when`. For a range, it must be true for every key. */
 export interface Condition {
   readonly target: Target;
   readonly operator: Operator;
@@ -67,7 +67,10 @@ export const when = {
   absent: (target: Target): Condition => createRevision(target, "=", 0),
   /** True if the key exists, or the range has a key. */
   present: (target: Target): Condition => createRevision(target, ">", 0),
-  /** True if the key was neither written nor deleted since it was read, from whichever namespace. */
+  /**
+   * True if the key has not been written or deleted since the pair was read. The pair may come from
+   * any namespace.
+   */
   unchanged: (pair: Pair): Condition => {
     checkArgument("the pair", pair, is.object);
     return { ...modRevision(pair.keyBytes, "=", pair.modRevision), prefix: Pair.prefixOf(pair) };
@@ -78,13 +81,16 @@ export const when = {
     operator,
     compares: { case: "value", value: toBytes(value) },
   }),
-  /** Compares how often the key was written. A missing key has 0. */
+  /**
+   * Compares the key's version, which counts its writes since it was created. It is 0 for a missing
+   * key.
+   */
   version: numeric("version"),
-  /** Compares the revision that created the key. A missing key has 0. */
+  /** Compares the revision that created the key. It is 0 for a missing key. */
   createRevision,
-  /** Compares the revision that last wrote the key. A missing key has 0. */
+  /** Compares the revision that last wrote the key. It is 0 for a missing key. */
   modRevision,
-  /** Compares the id of the key's lease. A key without a lease has 0n. */
+  /** Compares the ID of the key's lease. It is 0n for a key without a lease. */
   lease: (target: Target, operator: Operator, lease: bigint): Condition => {
     checkArgument("the lease", lease, is.bigint);
     return { target, operator, compares: { case: "lease", value: lease } };

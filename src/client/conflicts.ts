@@ -4,14 +4,16 @@ import type { CallOptions } from "./options.ts";
 import type { Session } from "./session.ts";
 import { abortedError, CallError, exponentialBackoffMs } from "./wire/index.ts";
 
-/** After a conflict, writers wait for random times, so that most retries succeed. */
+/** After a conflict, each writer waits for a random time, so that most retries succeed. */
 const backoff = { minMs: 4, maxMs: 250 };
 
 export const conflict = Symbol("conflict");
 
 /**
- * Runs `attempt` until it returns something other than `conflict`. A given timeout covers everything. The
- * client's default covers each call and the retries, but does not cut a user's slow function short.
+ * Runs `attempt` until it returns something other than `conflict`.
+ *
+ * An explicit timeout applies to the whole operation. The client's default timeout applies to each
+ * request and limits the retries, but does not interrupt a slow callback of the user.
  */
 export async function retryOnConflict<Result>(
   session: Session,

@@ -7,7 +7,7 @@ type Untyped<Name extends string = "election" | "semaphore" | "registry"> = {
   [Method in Name]: { call(...args: unknown[]): unknown }["call"];
 };
 
-test("mistakes in plain JavaScript are named before anything is sent", async () => {
+test("wrong arguments from plain JavaScript are reported before anything is sent", async () => {
   assert.throws(() => connect(undefined as never), /needs endpoints/);
   assert.throws(() => connect({ hosts: "a:1" } as never), /needs endpoints/);
   await using etcd = connect(`unix://${import.meta.dirname}/no-server`);

@@ -1,4 +1,4 @@
-// The client of one cluster: its keys and values, and what belongs to the cluster as a whole.
+// `connect` and the client that it returns, which adds the cluster-wide APIs to the root namespace.
 import { Auth } from "./admin/auth.ts";
 import { Cluster } from "./admin/cluster.ts";
 import { Leases } from "./admin/leases.ts";
@@ -34,28 +34,38 @@ import {
 
 /** The options of `connect`. */
 export interface ConnectOptions {
-  /** `http://host:2379`, `https://…`, `unix:///file` or `host:2379`: one, or several of one cluster. */
+  /**
+   * One or more endpoints of the same cluster: `http://host:2379`, `https://…`, `unix:///file` or
+   * `host:2379`.
+   */
   readonly endpoints: string | readonly string[];
-  /** The client logs in as this user, and again when its token expires. */
+  /** The user to log in as. The client logs in again when its token expires. */
   readonly username?: string | undefined;
-  /** The password of `username`. With only one of the two, the client warns and does not log in. */
+  /**
+   * The password of `username`. If only one of the two is given, the client warns and does not log
+   * in.
+   */
   readonly password?: string | undefined;
-  /** A token from elsewhere, instead of a name and password. */
+  /** An existing token, to use instead of a name and password. */
   readonly token?: string | undefined;
   /**
-   * Called before the first call, and whenever the cluster refuses the token, so that secrets can rotate.
+   * Supplies the credentials. It is called before the first request, and again whenever the cluster
+   * rejects the token, so that secrets can be rotated.
    * @example credentials: async () => ({ username: "app", password: await readFile(path, "utf8") })
    */
   readonly credentials?: (() => Login | Promise<Login>) | undefined;
-  /** Applies to `https://` endpoints, and to those without a scheme. */
+  /** The TLS settings for `https://` endpoints, and for endpoints without a scheme. */
   readonly tls?: TlsOptions | undefined;
-  /** Timeout of calls that set none. Default: 10 s. Infinity disables it. */
+  /** The timeout of calls that do not set their own. Default: 10 s. Infinity disables it. */
   readonly timeoutMs?: number | undefined;
   /** Time limit for connecting. Default: 5 s. */
   readonly dialTimeoutMs?: number | undefined;
-  /** Largest request. Default: 2 MiB, slightly above the servers' default. */
+  /** The size limit of a request. Default: 2 MiB, slightly above the server's default limit. */
   readonly sendBytesMax?: number | undefined;
-  /** Silence before the client pings a member, and the wait for its answer. Default: 10 s each. */
+  /**
+   * After `timeMs` without traffic, the client pings the member, and waits `timeoutMs` for a
+   * response. Default: 10 s each.
+   */
   readonly keepalive?: { readonly timeMs: number; readonly timeoutMs: number } | undefined;
   /** Calls `cluster.sync()` at this interval, to follow added and removed members. Default: never. */
   readonly autoSyncIntervalMs?: number | undefined;
@@ -87,7 +97,7 @@ const timeoutMsDefault = 10_000;
 const dialTimeoutMsDefault = 5000;
 const keepaliveDefault = { timeMs: 10_000, timeoutMs: 10_000 };
 
-/** The client of one cluster. `connect` returns it. */
+/** A client for one cluster. Create it with `connect`. */
 export class Etcd extends Namespace implements AsyncDisposable {
   /** Users, roles and permissions. */
   readonly auth: Auth;
@@ -95,11 +105,11 @@ export class Etcd extends Namespace implements AsyncDisposable {
   readonly cluster: Cluster;
   /** Status, alarms, snapshots and defragmentation. */
   readonly maintenance: Maintenance;
-  /** Any lease, by its id. */
+  /** Operations on any lease, by its ID. */
   readonly leases: Leases;
-  /** When revisions were made. */
+  /** The times at which revisions were committed. */
   readonly times: Times;
-  /** Who calls a member. */
+  /** Reports on the clients that are using a member. */
   readonly traffic: Traffic;
   readonly #monitor: StatusMonitor;
 
@@ -120,12 +130,18 @@ export class Etcd extends Namespace implements AsyncDisposable {
     return this.session.wire.endpoints;
   }
 
-  /** The state of the client. It is `ready` while any endpoint is. Calls, watches and leases update it. */
+  /**
+   * The client's connection state. It is `ready` if any endpoint is ready. It is updated as
+   * requests, watches and leases use the connections.
+   */
   get state(): ConnectionState {
     return this.status.state;
   }
 
-  /** The state of the client and of each endpoint, with the reason why one is unavailable. */
+  /**
+   * The connection state of the client and of each endpoint, with the reason if an endpoint is
+   * unavailable.
+   */
   get status(): ClientStatus {
     return this.#monitor.status;
   }
@@ -140,8 +156,9 @@ export class Etcd extends Namespace implements AsyncDisposable {
   }
 
   /**
-   * Discards the history before a revision. With `physical` it resolves when the old versions are removed.
-   * @throws {EtcdError} If the revision is compacted already, or does not exist yet.
+   * Discards the history before a revision. With `physical`, it resolves only once the old versions
+   * have been removed from the database.
+   * @throws {EtcdError} If the revision is already compacted, or does not exist yet.
    */
   async compact(
     revision: number,
@@ -153,7 +170,10 @@ export class Etcd extends Namespace implements AsyncDisposable {
     await this.session.send(methods.compact, request, options);
   }
 
-  /** Ends every call, watch and connection, so that the process can exit. Leases expire by their TTL. */
+  /**
+   * Cancels all calls and watches, and closes the connections, so that the process can exit. Leases
+   * are not revoked, and expire after their TTL.
+   */
   close(): void {
     this.session.wire.close();
   }
@@ -165,7 +185,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
 }
 
 /**
- * Returns a client at once. Its first call opens the first connection.
+ * Creates a client. It returns immediately, and connects when the first request is made.
  * @throws {TypeError} If an endpoint or an option is wrong or misspelt.
  * @throws {Error} If there is no endpoint, or a TLS file cannot be read.
  * @example
@@ -205,8 +225,8 @@ export function connect(options: ConnectOptions | string | readonly string[]): E
 }
 
 /**
- * A user name without a password, or the reverse, is ignored as in etcd's client. The cluster may have
- * no authentication.
+ * Warns about a user name without a password, or the reverse. As in etcd's client, this is not an
+ * error, because the cluster may have authentication off.
  */
 function warnOfHalfLogin({ username = "", password = "" }: Partial<ConnectOptions>): void {
   if ((username === "") === (password === "")) return;

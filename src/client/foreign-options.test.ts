@@ -1,4 +1,4 @@
-// Crosses every call that takes options with every option name of the client and of etcd's API.
+// Tests every call that takes options against every option name of the client and of etcd's API.
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -51,7 +51,7 @@ const filters =
 
 type Call = (etcd: Etcd, options: never) => unknown;
 
-/** Each call, and the names that it must refuse. It must take every other name that is not its own. */
+/** Each call, and the option names that it must reject. It must tolerate all other foreign names. */
 const calls: Readonly<Record<string, readonly [call: Call, refused: string]>> = {
   put: [(etcd, options) => etcd.put("a", "1", options), writes],
   update: [(etcd, options) => etcd.update("a", () => "1", options), writes],
@@ -101,7 +101,7 @@ const calls: Readonly<Record<string, readonly [call: Call, refused: string]>> = 
   ],
 };
 
-/** Warnings come once in a process, so all tests share this list. */
+/** Each warning is emitted once per process, so all tests share this list. */
 const warnings: string[] = [];
 process.removeAllListeners("warning").on("warning", ({ message }) => warnings.push(message));
 
@@ -117,7 +117,7 @@ async function mistakeOf(call: Call, options: object): Promise<string> {
   return "";
 }
 
-test("a call refuses exactly the foreign options whose loss does harm", async () => {
+test("a call rejects exactly the foreign options that would be harmful to ignore", async () => {
   assert.ok(
     ["modifiedTo", "caFile", "vacancies", "startRevision"].every((one) => names.includes(one)),
   );
@@ -131,7 +131,7 @@ test("a call refuses exactly the foreign options whose loss does harm", async ()
   }
 });
 
-test("a call refuses exactly the fields of a range whose loss does harm", async () => {
+test("a call rejects exactly the extra fields of a range that would be harmful to ignore", async () => {
   const deletes = `${guards} ${filters} ifAbsent ifPresent ifUnchanged limit rangeEnd`;
   const withRange: Readonly<Record<string, readonly [call: Call, refused: string]>> = {
     delete: [(etcd, target) => etcd.delete(target), deletes],
@@ -180,7 +180,7 @@ test("an ignored option that could matter causes one warning", async () => {
   );
 });
 
-test("options that ask for nothing else than the call does are taken without a word", async (t) => {
+test("options that only ask for what the call does anyway are accepted without a warning", async (t) => {
   const { mock } = t.mock.method(process, "emitWarning", () => {});
   const both = { from: "a", to: "b", timeoutMs: 1 };
   const stored = proto.makeKeyValue({ key: Buffer.from("a"), modRevision: 2, createRevision: 2 });

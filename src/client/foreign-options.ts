@@ -1,9 +1,11 @@
-// What becomes of an option that a call does not have, but another call, etcd's API or a well-known client
-// has. It is refused where ignoring it would write or delete more than was asked, miss events, or drop a
-// protection. Where it could matter otherwise, it causes one warning. Programs share objects between
-// calls, so all other names are ignored.
+// Decides what to do with a foreign option: one that this call does not have, but that another
+// call, etcd's API or a well-known client has.
+//
+// The option is rejected if ignoring it would write or delete more than intended, miss events, or
+// drop a protection. If it could matter in some other way, it causes one warning. All other names
+// are ignored, because programs share one options object between calls.
 
-/** The calls whose options matter alike. */
+/** A group of calls for which foreign options have the same consequences. */
 type Kind =
   | "write"
   | "delete"
@@ -64,9 +66,9 @@ interface Meaning {
   readonly names: RegExp;
   readonly advice: string;
   readonly on: Partial<Record<Kind, Verdict | ((given: Given) => Verdict)>>;
-  /** True if `false` asks for something too. */
+  /** True if the value `false` is a request in itself, rather than the same as omitting the option. */
   readonly countsFalse?: true;
-  /** In etcd's API, 0 turns an option off. A guard compares with it. */
+  /** The same for 0. In etcd's API it usually turns an option off, but a guard compares against it. */
   readonly countsZero?: true;
 }
 
@@ -85,7 +87,10 @@ const ofOneKey =
   ({ range }: Given): Verdict =>
     range === undefined ? verdict : "ignore";
 
-/** Refuses a file or setting that would have turned TLS on, or made it stricter. */
+/**
+ * Rejects a top-level file or setting that would have turned TLS on or made it stricter, unless
+ * `tls` already has its counterpart.
+ */
 const unlessInTls =
   (...counterparts: string[]) =>
   ({ options }: Given): Verdict => {
@@ -93,7 +98,7 @@ const unlessInTls =
     if (tls && (counterparts.length === 0 || counterparts.some((one) => tls[one] !== undefined)))
       return "ignore";
     const endpoints = String(options["endpoints"]).split(",");
-    // These endpoints use no TLS in any case, or always.
+    // For these schemes, the option cannot change whether TLS is used.
     const fixed = counterparts.length === 0 ? /^\s*(https?|unixs?):/ : /^\s*(http|unix):/;
     return endpoints.every((endpoint) => fixed.test(endpoint)) ? "warn" : "refuse";
   };
@@ -131,7 +136,7 @@ const meanings: readonly Meaning[] = [
     advice: "only list supports a limit",
     on: {
       ...onReads,
-      // One key is within any limit, and etcd's count is that of the whole range.
+      // A single key is within any limit, and etcd's count ignores the limit anyway.
       read: "ignore",
       delete: ({ range }) => (range === undefined ? "ignore" : "refuse"),
     },
@@ -142,7 +147,7 @@ const meanings: readonly Meaning[] = [
     on: {
       read: ofOneKey("warn"),
       delete: ofOneKey("warn"),
-      // A text may be the program's own setting.
+      // A string is likely to be a setting of the program's own, so it only causes a warning.
       watch: (given) => ofOneKey(given.value === true ? "refuse" : "warn")(given),
       history: (given) => ofOneKey(given.value === true ? "refuse" : "warn")(given),
       connect: "warn",
@@ -165,7 +170,7 @@ const meanings: readonly Meaning[] = [
     advice: rangeAdvice,
     on: {
       ...onReads,
-      // A number or a date is the program's own, because it cannot be a key.
+      // A number or a date cannot be a key, so it must be a field of the program's own.
       delete: ({ range, value }) =>
         range === undefined || typeof value === "number" || value instanceof Date
           ? "warn"
@@ -242,13 +247,19 @@ const meanings: readonly Meaning[] = [
   { names: anyOf("nopassword"), advice: "omit the password instead", on: { other: "warn" } },
 ];
 
-/** Keys are kept alive by default, and have no lease by default. Only the opposite matters. */
+/**
+ * Warns only about a value that differs from the defaults: leases are kept alive, and keys have no
+ * lease.
+ */
 function ofLifetime({ name, value }: Given): Verdict {
   if (!/^keepalive$/i.test(name)) return value === false ? "ignore" : "warn";
   return value === false ? "warn" : "ignore";
 }
 
-/** A pair or an event may be passed for its lease. Its modRevision asks for nothing. */
+/**
+ * A pair or an event may be passed as the options, for its lease. Its modRevision is then not a
+ * guard.
+ */
 function unlessStored({ options }: Given): Verdict {
   return "key" in options || "createRevision" in options ? "ignore" : "refuse";
 }
@@ -258,7 +269,7 @@ const warned = new Set<string>();
 
 const rangeFields: ReadonlySet<string> = new Set(["prefix", "from", "to"]);
 
-/** Throws a TypeError, warns, or does nothing. */
+/** Throws a TypeError, warns or does nothing, depending on what ignoring the option would risk. */
 export function checkForeignOption(call: string, given: Given): void {
   const { name, value, range } = given;
   // One object may be both the range and the options.
@@ -269,8 +280,8 @@ export function checkForeignOption(call: string, given: Given): void {
 }
 
 /**
- * Does the same for the other fields of a range, which no call reads. `own` has the names of the call's
- * options. A field that `options` has too is judged there.
+ * Like `checkForeignOption`, for extra fields in a range, which no call reads. `own` contains the
+ * names of the call's options. A field that is also in `options` is checked there instead.
  */
 export function checkRangeFields(
   call: string,

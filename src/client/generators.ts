@@ -1,5 +1,5 @@
-// Helps generators that subscribe when they are called. A generator's body runs only at the first
-// `next()`.
+// Support for generators that subscribe as soon as they are created. A generator's body runs only
+// at the first `next()`, so its `finally` block cannot be relied on to unsubscribe.
 
 /** Makes `return()` call `close`, even if the generator has not begun or is waiting for an item. */
 export function closing<Item>(

@@ -1,4 +1,4 @@
-// What happened to a key or a range, from the oldest revision the cluster still has up to now.
+// Reads the past events of a key or a range, from the oldest available revision up to the present.
 import { Code, errors } from "../core/errors/index.ts";
 import { makeWatchCreateRequest, type WatchResponse } from "../core/proto/codecs/index.ts";
 import type { KeyRange, Scope, Target } from "./keys.ts";
@@ -10,7 +10,7 @@ import { CallError, methods, openEnd, timeoutError } from "./wire/index.ts";
 
 /** The options of `history`. The timeout applies to each wait for the server. */
 export interface HistoryOptions extends CallOptions {
-  /** The first revision to report. It must not be compacted. Default: the oldest one left. */
+  /** The first revision to report. It must not be compacted. Default: the oldest available revision. */
   readonly revision?: number | undefined;
   /** Includes the previous pair in each event. Default: true. */
   readonly previous?: boolean | undefined;
@@ -23,8 +23,8 @@ interface HistoryRange extends KeyRange {
   readonly end: number;
   readonly prevKv: boolean;
   /**
-   * Go's proxy ignores progress requests, so only an event can show that the end is reached. Each revision
-   * has an event of some key, so all keys are watched there.
+   * Watches all keys instead of the range. Go's proxy ignores progress requests, so only an event
+   * can show that the end has been reached, and every revision has an event for some key.
    */
   readonly watchesAll?: true;
 }
@@ -65,7 +65,7 @@ async function* readAll(
   if (again !== undefined) throw compacted(again);
 }
 
-/** Returns the oldest revision left if `start` is compacted. */
+/** Yields the events. If `start` is compacted, returns the oldest available revision instead. */
 async function* read(
   session: Session,
   scope: Scope,
@@ -124,7 +124,7 @@ async function* read(
   const rest = { signal, timeoutMs, endpoint };
   if (!hasFailed && !hasProgress && !watchesAll)
     return yield* read(session, scope, { ...asked, watchesAll: true }, rest);
-  // The member has failed. Another one has the same history.
+  // The member has failed. Continue at another one, which has the same history.
   await session.sleep(askAgainMs, signal);
   await session.send(methods.range, { key: range.key, revision: end, countOnly: true }, { signal });
   const oldest = yield* read(session, scope, { ...asked, start: next }, rest);

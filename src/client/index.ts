@@ -3,12 +3,13 @@
 //   await using etcd = connect({ endpoints: ["http://127.0.0.1:2379"] });
 //   await etcd.put("config/a", "1");
 //
-// - A write happens at most once, unless its caller allows retries. An unknown outcome is reported as such.
-// - A watch misses and repeats nothing, or reports that its history was compacted or rolled back.
-// - The holder of a lease, lock or leadership is told when it may be lost.
-// - A member that is dead, frozen or cut off fails only the writes that were on their way to it.
-// - An abort ends any call and releases what the call held.
-// Time, randomness and connections come from the client's host.
+// - A write is applied at most once, unless its caller allows retries. If the outcome is unknown, the
+//   error says so.
+// - A watch neither misses nor repeats events, or reports that its history was compacted or rolled back.
+// - The holder of a lease, lock or leadership is notified when it may have lost it.
+// - A member that is dead, frozen or partitioned fails only the writes that were already sent to it.
+// - An abort cancels any call and releases its resources.
+// - Time, randomness and connections come from the client's host, so that it can run in a simulation.
 import type { Permission } from "./admin/auth.ts";
 import type { CallOptions } from "./options.ts";
 import type { LockOptions } from "./recipes/claim-queue.ts";

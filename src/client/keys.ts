@@ -6,7 +6,10 @@ import { CallError, openEnd, prefixEnd } from "./wire/index.ts";
 /** A key or a value. Text is stored as UTF-8. */
 export type Bytes = string | Uint8Array;
 
-/** Keys that begin with `prefix`, or those from `from` up to, not including, `to`. Empty: all keys. */
+/**
+ * The keys that begin with `prefix`, or those from `from` up to, but not including, `to`. An empty
+ * prefix means all keys, and a missing `to` means no upper bound.
+ */
 export type Range = { readonly prefix: Bytes } | { readonly from: Bytes; readonly to?: Bytes };
 
 /** One key, or a range of them. */
@@ -25,7 +28,7 @@ export function contains({ key: from, rangeEnd }: KeyRange, key: Uint8Array): bo
 
 export function toBytes(bytes: Bytes): Uint8Array {
   if (typeof bytes === "string") return Buffer.from(bytes);
-  // Not instanceof: a test runner's sandbox may have a Uint8Array of its own.
+  // Avoid instanceof, because a test runner's sandbox may have its own Uint8Array class.
   if (ArrayBuffer.isView(bytes) && bytes.BYTES_PER_ELEMENT === 1) return bytes;
   throw new TypeError(`keys and values must be strings or Uint8Arrays, not ${typeof bytes}`);
 }
@@ -44,7 +47,7 @@ function checkRange(range: Range): void {
   if (!isWhole) throw new TypeError("a range must be { prefix } or { from, to }");
 }
 
-/** The keys below one prefix, named without it (client/v3/namespace). */
+/** Adds a namespace's prefix to keys and ranges, and strips it from results (client/v3/namespace). */
 export class Scope {
   readonly prefix: Uint8Array;
 

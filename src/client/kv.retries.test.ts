@@ -1,4 +1,5 @@
-// The client's own methods add no retry to the wire's: a write that may have been applied is sent once.
+// Checks that the client's methods add no retries to the wire's: a write that may have been applied
+// is sent once.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect, type Etcd, isOutcomeUnknown, op } from "./index.ts";

@@ -49,15 +49,18 @@ export type Guard =
 
 /** The condition of a guarded delete. */
 export interface DeleteGuard {
-  /** Writes only if the key still has this pair or modRevision. Undefined means: is still absent. */
+  /**
+   * Writes only if the key is unchanged since this pair or modRevision was read. Undefined means
+   * that the key must still be absent.
+   */
   readonly ifUnchanged: Pair | number | undefined;
 }
 
 /** The options of `put` and `update`. */
 export interface PutOptions extends WriteOptions, CallOptions {
   /**
-   * The key is deleted after this time, unless it is written again. It gets a lease of its own, unless
-   * `lease` is given.
+   * Deletes the key after this many seconds, unless it is written again. The key gets its own
+   * lease. This is ignored if `lease` is given.
    */
   readonly ttlSeconds?: number | undefined;
 }
@@ -70,11 +73,11 @@ export interface Written {
   readonly previous: Pair | undefined;
 }
 
-/** The result of a put whose guard did not hold. */
+/** The result of a put whose guard failed. */
 export interface NotWritten {
   readonly written: false;
   readonly revision: number;
-  /** The key's actual pair, which failed the guard. */
+  /** The key's current pair, or undefined if the key does not exist. */
   readonly current: Pair | undefined;
 }
 
@@ -82,7 +85,7 @@ export interface NotWritten {
 export interface GetOptions extends CallOptions {
   /** Reads the state at this revision. */
   readonly revision?: number | undefined;
-  /** Lets any member answer from its own state, which is faster and may be a little old. */
+  /** Lets any member respond from its local state, which is faster but may be slightly stale. */
   readonly serializable?: boolean | undefined;
 }
 
@@ -97,9 +100,9 @@ export interface Deleted {
 
 /** The result of a guarded delete. */
 export interface GuardedDelete extends Deleted {
-  /** False if the guard did not hold, and nothing was deleted. */
+  /** False if the guard failed, in which case nothing was deleted. */
   readonly succeeded: boolean;
-  /** The key's actual pair, if it failed the guard. */
+  /** The key's current pair, if the guard failed. */
   readonly current: Pair | undefined;
 }
 
@@ -119,8 +122,8 @@ const getRules = { revision: is.integer, serializable: is.boolean, ...callRules 
 const deleteRules = { ...noGuards, previous: is.boolean, ifUnchanged, ...callRules };
 
 /**
- * Every call throws a `TypeError` for a wrong argument or a misspelt option, and an `EtcdError` if the
- * cluster refuses it or does not answer in time.
+ * Every method throws a `TypeError` for a wrong argument or a misspelt option, and an `EtcdError`
+ * if the cluster rejects the request or does not respond in time.
  */
 export class Kv {
   protected readonly session: Session;
@@ -132,7 +135,7 @@ export class Kv {
   }
 
   /**
-   * Writes a key if the guard holds. `written` says whether it did.
+   * Writes a key if the guard's condition is true. `written` reports whether it was.
    * @throws {EtcdError} With `isOutcomeUnknown` if the write may have been applied.
    * @example const { written } = await etcd.put("owner", "ada", { ifAbsent: true });
    */
@@ -163,7 +166,7 @@ export class Kv {
 
   /**
    * Reads a key. Returns undefined if it does not exist.
-   * @throws {EtcdError} See `isCompacted`, if `revision` is no longer there.
+   * @throws {EtcdError} If `revision` has been compacted: see `isCompacted`.
    * @example const level = (await etcd.get("config/level"))?.text ?? "info";
    */
   async get(key: Bytes, options: GetOptions = {}): Promise<Pair | undefined> {
@@ -174,8 +177,10 @@ export class Kv {
   }
 
   /**
-   * Lists pairs in key order, page by page at one revision. The first page is read when the loop begins.
-   * @throws {EtcdError} From the loop. See `isCompacted`, if that revision is compacted meanwhile.
+   * Lists pairs in key order. They are read in pages, all at the same revision, starting when the
+   * loop begins.
+   * @throws {EtcdError} From the loop, for example if that revision is compacted meanwhile: see
+   * `isCompacted`.
    * @example for await (const { key, text } of etcd.list({ prefix: "config/" })) console.log(key, text);
    */
   list(target: Target, options: RangeOptions & CallOptions = {}): Listing {
@@ -183,8 +188,8 @@ export class Kv {
   }
 
   /**
-   * Counts the keys of a range.
-   * @throws {EtcdError} See `isCompacted`, if `revision` is no longer there.
+   * Counts the keys in a range.
+   * @throws {EtcdError} If `revision` has been compacted: see `isCompacted`.
    */
   async count(target: Target, options: GetOptions = {}): Promise<number> {
     checkOptions("count", options, getRules, target);
@@ -193,7 +198,7 @@ export class Kv {
   }
 
   /**
-   * Deletes a key if it has not changed. `succeeded` says whether the guard held.
+   * Deletes a key if it has not changed. `succeeded` is false if it has.
    * @throws {EtcdError} With `isOutcomeUnknown` if the key may have been deleted.
    * @example const { succeeded } = await etcd.delete("job/1", { ifUnchanged: pair });
    */
@@ -216,11 +221,12 @@ export class Kv {
   }
 
   /**
-   * Reads a key and writes the result of `change`. After a concurrent write it calls `change` again.
-   * Like any put, it removes the key's lease unless `keepLease` is set. With `keepLease`, `ttlSeconds`
-   * and `lease` apply only to a key that does not exist yet.
-   * @throws {EtcdError} With `Code.DeadlineExceeded` if others keep coming first, and with
-   * `isOutcomeUnknown` if the write may have been applied. It is never applied twice.
+   * Atomically replaces a key's value with the result of `change`. If another client writes the key
+   * in between, `change` is called again. Like any put, this removes the key's lease unless
+   * `keepLease` is set. With `keepLease`, the options `ttlSeconds` and `lease` apply only if the
+   * key does not exist yet.
+   * @throws {EtcdError} With `Code.DeadlineExceeded` if it keeps conflicting with other writers,
+   * and with `isOutcomeUnknown` if the write may have been applied. It is never applied twice.
    * @example await etcd.update("visits", (before) => String(Number(before?.text ?? 0) + 1));
    */
   async update(
@@ -245,7 +251,7 @@ export class Kv {
   }
 
   /**
-   * Starts a watch. It reports events in order, each once, through lost members and connections.
+   * Starts a watch. It reports each event once and in order, even if members or connections fail.
    * @throws {EtcdError} From the loop. See `isCompacted`, `isRolledBack` and `isPermissionDenied`.
    * @example for await (const event of etcd.watch({ prefix: "jobs/" })) console.log(event.type, event.key);
    */
@@ -255,16 +261,17 @@ export class Kv {
 
   /**
    * Yields the past events of a key or range, oldest first, up to the moment when the loop begins.
-   * @throws {EtcdError} From the loop. See `isCompacted`, if `revision` is no longer there.
+   * @throws {EtcdError} From the loop, for example if `revision` has been compacted: see
+   * `isCompacted`.
    */
   history(target: Target, options: HistoryOptions = {}): AsyncIterable<WatchEvent> {
     return history(this.session, this.scope, target, options);
   }
 
   /**
-   * Returns a map of all keys with this prefix, or of a range, that follows the cluster. It waits for a
-   * cluster that is down, unless `timeoutMs` is set.
-   * @throws {EtcdError} If the keys may not be read, or a certificate is refused.
+   * Returns an in-memory map of the keys with this prefix, or in this range, and keeps it up to
+   * date. If the cluster is down, it waits, unless `timeoutMs` is set.
+   * @throws {EtcdError} If the user may not read the keys, or a certificate is rejected.
    * @example const config = await etcd.view("config/"); config.get("config/level")?.text;
    */
   view(target: Bytes | Range, options: ViewOptions = {}): Promise<View> {
@@ -273,8 +280,8 @@ export class Kv {
   }
 
   /**
-   * Grants a lease, and renews it until it is revoked or released.
-   * @throws {EtcdError} If `id` is taken, or the TTL is too large.
+   * Grants a lease, and keeps renewing it until it is revoked or released.
+   * @throws {EtcdError} If `id` is already in use, or the TTL is too large.
    * @example await etcd.put("alive/me", "1", { lease: await etcd.lease({ ttlSeconds: 10 }) });
    */
   lease(options: LeaseOptions): Promise<Lease> {
@@ -282,7 +289,7 @@ export class Kv {
   }
 
   /**
-   * Begins a transaction in etcd's own form.
+   * Starts building an etcd transaction, with conditions and two branches.
    * @example await etcd.txn().if(when.absent("a")).then(op.put("a", "1")).else(op.get("a")).commit();
    */
   txn(): Txn {
@@ -290,8 +297,8 @@ export class Kv {
   }
 
   /**
-   * Runs reads and writes as one serializable transaction, and returns the result of `work`. After a
-   * conflict `work` runs again, so it must have no other side effects.
+   * Runs the reads and writes of `work` as one serializable transaction, and returns its result.
+   * After a conflict, `work` runs again, so it must have no other side effects.
    * @throws {EtcdError} Like `update`.
    * @example await etcd.transact(async (draft) => draft.put("b", (await draft.get("a"))?.text ?? ""));
    */
@@ -309,8 +316,9 @@ export class Kv {
       throw new TypeError("ttlSeconds and keepLease can only be combined in update");
     const endsMs = session.host.nowMs() + timeoutMs;
     const { ID } = await session.send(methods.leaseGrant, { TTL: Math.ceil(ttlSeconds!) }, options);
-    // Only a lease that no key ever had is revoked: a program may reuse the lease of a pair that it has
-    // read. If the revocation fails, the lease ends by its TTL.
+    // Revoke the lease only if the put certainly failed. Once a key has had it, a program may have
+    // read it from the pair and reused it. If the revocation fails, the lease expires after its
+    // TTL.
     const revoke = (): void => void session.send(methods.leaseRevoke, { ID }, {}).catch(() => {});
     try {
       const leased = { ...rest, lease: ID, timeoutMs: endsMs - session.host.nowMs() };

@@ -1,4 +1,4 @@
-// Ranges read page by page, all at the revision of the first.
+// Reads a range in pages, all at the revision of the first page.
 import { equalBytes } from "../base/index.ts";
 import type { RangeRequest } from "../core/proto/codecs/index.ts";
 import type { Scope, Target } from "./keys.ts";
@@ -8,7 +8,7 @@ import { Pair } from "./pair.ts";
 import type { Session } from "./session.ts";
 import { methods } from "./wire/index.ts";
 
-/** The size of the first page. Later pages are sized by the pairs that came. */
+/** The number of keys in the first page. Later pages are sized from the pairs already received. */
 const pageKeysFirst = 500;
 const pageKeysMax = 10_000;
 const pageBytesGoal = 1 << 20;
@@ -24,7 +24,10 @@ export interface Page {
   readonly count: number;
 }
 
-/** The pairs of a range, for `for await`. Reading them throws an `EtcdError` if a page cannot be read. */
+/**
+ * The pairs of a range, to iterate with `for await`. The loop throws an `EtcdError` if a page
+ * cannot be read.
+ */
 export class Listing implements AsyncIterable<Pair> {
   readonly #session: Session;
   readonly #scope: Scope;
@@ -59,7 +62,8 @@ export class Listing implements AsyncIterable<Pair> {
   /** Yields at least one page, which may be empty. The timeout applies to each page. */
   async *pages(): AsyncGenerator<Page, void, undefined> {
     const asked = this.#request;
-    // In a sorted listing, a page does not say where the next one begins.
+    // A sorted listing cannot be paged, because its last key does not show where the next page
+    // begins.
     const isPaged = asked.sortOrder === 0 && asked.rangeEnd.length > 0;
     let { key, revision } = asked;
     let left = asked.limit === 0 ? Infinity : asked.limit;

@@ -11,10 +11,11 @@ import { Election } from "./recipes/election.ts";
 import { Registry } from "./recipes/registry.ts";
 import { Semaphore } from "./recipes/semaphore.ts";
 
-/** The keys below one prefix. A client is the namespace of all keys. */
+/** The keys under one prefix. The client itself is the namespace of all keys. */
 export class Namespace extends Kv {
   /**
-   * Returns the keys below `prefix`, named without it. Its locks and watches are below the prefix, too.
+   * Returns a namespace that adds `prefix` to every key, and strips it from results. This also
+   * applies to its locks and watches.
    * @example await etcd.namespace("app/").put("a", "1"); // writes app/a
    */
   namespace(prefix: Bytes): Namespace {
@@ -22,8 +23,8 @@ export class Namespace extends Kv {
   }
 
   /**
-   * Returns entries with typed keys, and JSON values that a schema checks. `put` takes the schema's input,
-   * and reads return its output, with defaults and transforms applied.
+   * Returns a keyspace with typed keys, whose JSON values are validated by a schema. `put` takes
+   * the schema's input type, and reads return its output, with defaults and transforms applied.
    * @throws {EtcdError} With `Code.InvalidArgument` if the template is malformed.
    * @example const settings = etcd.keyspace("/cfg/{name}", z.object({ port: z.number().default(80) }));
    */
@@ -32,7 +33,7 @@ export class Namespace extends Kv {
     schema: StandardSchema<Input, Value>,
   ): Keyspace<Text, Value, Input>;
   /**
-   * Returns entries with typed keys and values.
+   * Returns a keyspace with typed keys and values.
    * @throws {EtcdError} With `Code.InvalidArgument` if the template is malformed.
    * @example const services = etcd.keyspace("/svc/{env}/{name}", json<{ port: number }>());
    */
@@ -49,8 +50,8 @@ export class Namespace extends Kv {
   }
 
   /**
-   * Acquires a lock, and waits as long as somebody else holds it. The keys below `name/` are its queue,
-   * so store nothing else there.
+   * Acquires a lock, waiting as long as someone else holds it. The keys under `name/` are the
+   * lock's queue, so store nothing else there.
    * @throws {EtcdError} At the timeout, on an abort, if the given lease is lost, or with
    * `Code.FailedPrecondition` if a key without a lease blocks the queue.
    * @example await using lock = await etcd.lock("locks/job", { timeoutMs: 5000 });
@@ -69,8 +70,10 @@ export class Namespace extends Kv {
   }
 
   /**
-   * Acquires a lock, runs `work`, and releases the lock however `work` ends. Returns the result of `work`.
-   * @throws {EtcdError} Like `lock`, and the reason of `lock.lost` if the lock was lost before `work` ended.
+   * Acquires a lock, runs `work`, and releases the lock, even if `work` throws. Returns the result
+   * of `work`.
+   * @throws {EtcdError} Like `lock`. If the lock was lost before `work` finished, it throws the
+   * reason of `lock.lost`.
    * @example await etcd.withLock("locks/job", (lock) => runJob({ signal: lock.lost }));
    */
   withLock<Result>(
@@ -104,7 +107,7 @@ export class Namespace extends Kv {
   }
 
   /**
-   * Returns the instances of a service, each listed as long as its process lives.
+   * Returns a service registry, in which each instance is listed as long as its process is running.
    * @example await using registration = await etcd.registry("api").register("one", "10.0.0.1:80");
    */
   registry(name: string): Registry {

@@ -1,4 +1,4 @@
-// The operations of a transaction. Each builds its request and decodes its answer.
+// The operations of a transaction. Each builds its request and decodes its response.
 import { Code } from "../core/errors/index.ts";
 import {
   makeDeleteRangeRequest,
@@ -16,7 +16,7 @@ import { checkNoOptions, checkOptions, is, isObject, noGuards, oneOf, rule } fro
 import { Pair, pairOf } from "./pair.ts";
 import { CallError } from "./wire/index.ts";
 
-/** An operation of a transaction, made by `op`. `Result` is its entry in `results`. */
+/** An operation of a transaction, created with `op`. `Result` is the type of its entry in `results`. */
 export interface Operation<Result> {
   readonly request: (scope: Scope) => RequestOp;
   readonly result: (response: ResponseOp, scope: Scope) => Result;
@@ -33,9 +33,9 @@ export type LeaseLike = bigint | { readonly id: bigint };
 
 /** The options of a put, also inside a transaction. */
 export interface WriteOptions {
-  /** The key is deleted when this lease ends. */
+  /** Attaches the key to this lease, so that it is deleted when the lease expires or is revoked. */
   readonly lease?: LeaseLike | undefined;
-  /** The key keeps the lease that it has. The key must exist. */
+  /** Keeps the key's current lease. The key must exist. */
   readonly keepLease?: boolean | undefined;
   /** Also returns the previous pair. */
   readonly previous?: boolean | undefined;
@@ -47,11 +47,14 @@ export interface RangeOptions {
   readonly limit?: number | undefined;
   /** The revision to read at. Default: the current one. */
   readonly revision?: number | undefined;
-  /** Leaves the values out. */
+  /** Returns the keys without their values. */
   readonly keysOnly?: boolean | undefined;
-  /** Lets any member answer from its own state, which is faster and may be a little old. */
+  /** Lets any member respond from its local state, which is faster but may be slightly stale. */
   readonly serializable?: boolean | undefined;
-  /** The order. Default: by key, ascending. A sorted listing is read in one piece. */
+  /**
+   * The order. Default: by key, ascending. A sorted listing is read in a single request, not in
+   * pages.
+   */
   readonly sort?: Sort | undefined;
   /** Only keys last written at this revision or later. */
   readonly modifiedFrom?: number | undefined;
@@ -148,7 +151,7 @@ type Answers = {
   readonly [One in ResponseOpResponse as One["case"]]: One["value"];
 };
 
-/** Returns the answer to this kind of request. Any other answer is a fault of the server. */
+/** Returns the response of the expected kind. Any other kind is a bug in the server. */
 function answered<Case extends keyof Answers>(
   { response }: ResponseOp,
   expected: Case,
@@ -182,7 +185,7 @@ const noOptions = "use a condition, or op.list";
  * @example await etcd.txn().then(op.put("a", "1"), op.delete({ prefix: "old/" })).commit();
  */
 export const op = {
-  /** Writes a key. The result is the previous pair, if the option `previous` asks for it. */
+  /** Writes a key. The result is the previous pair if the option `previous` is set. */
   put: (key: Bytes, value: Bytes, options: WriteOptions = {}): Operation<Pair | undefined> => {
     checkWriteOptions("op.put", options);
     return {

@@ -41,11 +41,17 @@ export const is = {
   signal: rule("an AbortSignal", (value) => isObject(value) && "aborted" in value),
 } as const;
 
-/** How long a call may take, and what ends it earlier. */
+/** Options that every call accepts, for its timeout, cancellation and retries. */
 export interface CallOptions {
-  /** An abort ends the call with `Code.Canceled`. Its reason is the error's `cause`. */
+  /**
+   * Aborting this signal fails the call with `Code.Canceled`. The abort's reason becomes the
+   * error's `cause`.
+   */
   readonly signal?: AbortSignal | undefined;
-  /** Ends the call with `Code.DeadlineExceeded`. Default: the client's timeout. Infinity disables it. */
+  /**
+   * Fails the call with `Code.DeadlineExceeded` after this time. Default: the client's timeout.
+   * Infinity disables it.
+   */
   readonly timeoutMs?: number | undefined;
   /**
    * Retries a write even if an earlier attempt may have been applied. The abandoned attempt can arrive
@@ -71,7 +77,10 @@ export const callOptionsOf = ({
   endpoint,
 });
 
-/** For the writes that have no guards. Ignoring one would turn a guarded write into a plain one. */
+/**
+ * Rules for the writes that do not support guards. Ignoring a guard would make the write
+ * unconditional.
+ */
 export const noGuards: Rules = Object.fromEntries(
   ["ifAbsent", "ifPresent", "ifUnchanged"].map((name) => [
     name,
@@ -82,7 +91,7 @@ export const noGuards: Rules = Object.fromEntries(
   ]),
 );
 
-/** What other clients and etcdctl call our options, as `stemOf` gives it. */
+/** The names that other clients and etcdctl use for our options, normalized by `stemOf`. */
 const synonyms = new Map([
   ["user", "username"],
   ["pass", "password"],
@@ -94,7 +103,10 @@ const synonyms = new Map([
   ["learner", "islearner"],
 ]);
 
-/** A name without its letter case, separators and unit: `timeout_ms` and `timeout` are the same. */
+/**
+ * Normalizes a name by removing its case, separators and unit, so that `timeout_ms` equals
+ * `timeout`.
+ */
 const stemOf = (name: string): string =>
   name
     .toLowerCase()
@@ -123,7 +135,7 @@ export function checkOptions(call: string, options: unknown, rules: Rules, targe
     checkRangeFields(call, range, { own: rules, options });
 }
 
-/** Checks the options that a call takes for itself, before it passes them all on to another. */
+/** Checks only the options in `rules`, for a call that then passes all of its options on to another. */
 export function checkSomeOptions(
   call: string,
   options: unknown,
@@ -155,7 +167,7 @@ export function checkArgument(name: string, value: unknown, { accepts, expected 
   if (!accepts(value)) throw new TypeError(`${name} must be ${expected}, not ${describe(value)}`);
 }
 
-/** Never quotes a string, which could be a password. */
+/** Describes a value for an error message. It never quotes a string, which could be a password. */
 function describe(value: unknown): string {
   if (isPromise(value)) return "a promise: is an await missing?";
   if (typeof value === "string") return "this string";

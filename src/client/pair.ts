@@ -36,7 +36,7 @@ const lazyText: PropertyDescriptor = {
   },
 };
 
-/** Something that has a key: a pair, an event, or a change of a view. */
+/** The base class of everything that has a key: pairs, events, and the changes of a view. */
 export class Keyed {
   /** The key as text. Reading it throws a TypeError if the key is not UTF-8. */
   declare readonly key: string;
@@ -51,7 +51,7 @@ export class Keyed {
   }
 }
 
-/** A key and its value. The fields are plain data: they compare, spread and clone. */
+/** A key and its value. The fields are plain data, so a pair can be compared, spread and cloned. */
 export class Pair extends Keyed {
   /** The value as text. Reading it throws a TypeError if the value is not UTF-8. */
   declare readonly text: string;
@@ -61,9 +61,9 @@ export class Pair extends Keyed {
   readonly modRevision: number;
   /** The revision that created the key. */
   readonly createRevision: number;
-  /** How often the key was written since it was created. */
+  /** The number of writes to the key since it was created. */
   readonly version: number;
-  /** The lease whose end deletes the key, or 0n. */
+  /** The ID of the key's lease, or 0n if it has none. */
   readonly lease: bigint;
   readonly #scope: Scope;
 
@@ -95,7 +95,10 @@ export class Pair extends Keyed {
     return parseJson(this.text);
   }
 
-  /** Returns a form for logs. Bytes that are not UTF-8 are replaced, and the lease is hexadecimal. */
+  /**
+   * Returns a representation for logging. Invalid UTF-8 is replaced, and the lease ID is in
+   * hexadecimal.
+   */
   toJSON(): object {
     const { modRevision, createRevision, version } = this;
     const [key, value] = [asBuffer(this.keyBytes).toString(), asBuffer(this.bytes).toString()];

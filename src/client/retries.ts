@@ -1,5 +1,6 @@
-// The one rule for the failures of views, watches, locks, elections and registrations: they are retried.
-// The exceptions are a closed client, and the mistakes below while the work has not yet started.
+// The retry policy for background work: views, watches, locks, elections and registrations. Every
+// failure is retried, with two exceptions. One is a closed client. The other is an error from the
+// list below, which points to a mistake by the caller, if it occurs before the work has started.
 import { Code, errors, watchCancelReasons } from "../core/errors/index.ts";
 import {
   abortScope,
@@ -12,27 +13,30 @@ import {
 } from "./wire/index.ts";
 
 const backoff = { minMs: 100, maxMs: 2000 };
-/** A refusal that lasts this long needs somebody to act, so it causes a warning. */
+/** A rejection that persists this long probably needs an operator, so it causes a warning. */
 const warnAfterMs = 10_000;
 const warningIntervalMs = 60_000;
 
 const mistakes: ReadonlySet<string> = new Set([
-  // The user, or what the user may do.
+  // Wrong credentials or missing permissions.
   errors.authFailed().message,
   errors.noPasswordUser().message,
   errors.passwordTooLong().message,
   errors.permissionDenied().message,
-  // The request. Go's proxy refuses an empty range without a reason.
+  // An invalid request. Go's proxy rejects an empty range with an empty reason.
   errors.emptyKey().message,
   errors.requestTooLarge().message,
   errors.leaseTTLTooLarge().message,
   watchCancelReasons.emptyRange,
   "",
-  // A database that takes no writes until an operator acts.
+  // A full database, which accepts no writes until an operator acts.
   errors.noSpace().message,
 ]);
 
-/** A refusal by something in front of the cluster, or by a server that is no etcd. */
+/**
+ * Codes that indicate a rejection by a proxy in front of the cluster, or by a server that is not
+ * etcd.
+ */
 const mistakeCodes: ReadonlySet<number> = new Set([
   Code.Unauthenticated,
   Code.PermissionDenied,
@@ -50,11 +54,11 @@ const warnedMs = new WeakMap<Wire, number>();
 
 export interface RetryOptions {
   readonly signal: AbortSignal | undefined;
-  /** True for an error that the caller handles itself, such as a lease that has ended. */
+  /** Returns true for an error that the caller handles itself, such as an expired lease. */
   readonly isHandled?: (error: CallError) => boolean;
 }
 
-/** The failures of one piece of background work. */
+/** Tracks the failures of one piece of background work, and decides whether to retry. */
 export class Retries {
   /** The owner sets this once the work has shown that its request and its permissions are right. */
   hasStarted = false;
@@ -62,7 +66,7 @@ export class Retries {
   error: CallError | undefined;
   readonly #wire: Wire;
   readonly #onFailure: ((error: CallError) => void) | undefined;
-  /** When the cluster began to refuse the work. Infinity once that was reported. */
+  /** When the cluster began to reject the work, or Infinity once that has been reported. */
   #refusedMs: number | undefined;
 
   constructor(wire: Wire, onFailure?: (error: CallError) => void) {
@@ -76,7 +80,7 @@ export class Retries {
     return this.error ?? new CallError(Code.Unavailable, text ?? "waiting for a member to respond");
   }
 
-  /** Notes a failure. Returns false if it is final. */
+  /** Records a failure. Returns true if the work should be retried. */
   allow(error: unknown): error is CallError {
     if (!(error instanceof CallError) || isClosed(error)) return false;
     const isOutage = this.#wire.isOutage(error);
@@ -97,7 +101,7 @@ export class Retries {
     return exponentialBackoffMs(failures, backoff, this.#wire.host.random);
   }
 
-  /** Runs `attempt` until it succeeds, fails for good, or the signal aborts. */
+  /** Runs `attempt` until it succeeds, fails permanently, or the signal aborts. */
   async run<Result>(
     attempt: () => Promise<Result>,
     { signal, isHandled }: RetryOptions,

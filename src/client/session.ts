@@ -44,14 +44,14 @@ export class Session {
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
     { signal, endpoint, idempotent, timeoutMs }: WireCallOptions,
-    // Apart from the options, because those may be a user's object with fields of these names.
+    // Separate from the options, which may be a user's object that has fields with these names.
     own: Pick<WireCallOptions, "metadata" | "onUnknownOutcome"> = {},
   ): Promise<Response> {
     const options = { ...own, signal, endpoint, idempotent, timeoutMs: this.limitOf(timeoutMs) };
     return traceCall(method.path, () => this.wire.call(method, request, options));
   }
 
-  /** Makes a call that is safe to repeat, until it succeeds, fails for good or is aborted. */
+  /** Makes a call that is safe to repeat, until it succeeds, fails permanently or is aborted. */
   retry<Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Partial<Request>,
@@ -64,7 +64,7 @@ export class Session {
     return retries.run(attempt, options);
   }
 
-  /** Returns a call's timeout as the wire takes it. */
+  /** Converts a call's timeout to the wire's form, in which undefined means none. */
   limitOf(timeoutMs = this.timeoutMs): number | undefined {
     return timeoutMs === Infinity ? undefined : timeoutMs;
   }
@@ -85,8 +85,8 @@ export class Session {
 export const unlimited = { timeoutMs: Infinity, idempotent: true } as const;
 
 /**
- * For a write that clientv3 repeats although a late copy can do harm. It is then retried like a put:
- * only if no member can have seen it, or if the caller has passed `idempotent`.
+ * Disables retries for a write that clientv3 retries although a delayed attempt can do harm. Like a
+ * put, it is then retried only if no member can have seen it, or if the caller passed `idempotent`.
  */
 export const sentOnce = <Request, Response>(
   method: UnaryMethod<Request, Response>,

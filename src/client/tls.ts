@@ -1,4 +1,4 @@
-// TLS towards the cluster, as etcdctl's flags describe it.
+// The client's TLS settings, modelled on etcdctl's flags.
 import { readFileSync } from "node:fs";
 import {
   CertificatePool,
@@ -10,7 +10,10 @@ import { checkOptions, is, rule } from "./options.ts";
 
 type Pem = string | Uint8Array;
 
-/** The TLS settings of a client. Files are read for each connection, so renewed ones apply at once. */
+/**
+ * The TLS settings of a client. The files are read for each new connection, so renewed certificates
+ * apply without a restart.
+ */
 export interface TlsOptions {
   /** A file of trusted CAs, like `--cacert`. Default: Node's roots. */
   readonly caFile?: string | undefined;
@@ -24,7 +27,10 @@ export interface TlsOptions {
   readonly keyFile?: string | undefined;
   /** The certificate's key as PEM, instead of `keyFile`. */
   readonly key?: Pem | undefined;
-  /** The name that is sent to the server and that its certificate must have. Default: the endpoint's. */
+  /**
+   * The name that is sent to the server, and that its certificate must have. Default: the
+   * endpoint's host.
+   */
   readonly serverName?: string | undefined;
   /** Accepts any server certificate, like `--insecure-skip-tls-verify`. */
   readonly insecureSkipVerify?: boolean | undefined;

@@ -7,7 +7,7 @@ import { methods } from "./wire/index.ts";
 
 const nothing = (): void => {};
 
-/** A member without keys. It keeps the transactions that it gets, and lets them succeed. */
+/** A member without keys, which records the transactions that it receives and lets them succeed. */
 function emptyMember(txns: proto.TxnRequest[]): ClientHost {
   const header = proto.makeResponseHeader({ revision: 5 });
   const answerTo = (path: string, request: Uint8Array): Uint8Array => {

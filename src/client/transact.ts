@@ -20,14 +20,17 @@ import { Txn } from "./txn.ts";
 import { type Condition, when } from "./conditions.ts";
 import { abortable, methods } from "./wire/index.ts";
 
-/** The reads and writes of one run of `transact`. The writes are sent together at the end. */
+/**
+ * Collects the reads and writes of one attempt of `transact`. The writes are sent together at the
+ * end.
+ */
 export class Draft {
   readonly #session: Session;
   readonly #scope: Scope;
   readonly #options: CallOptions;
   /** The revision of the first read that succeeded, or 0. Later reads use it too. */
   #revision = 0;
-  /** The read that may yet give that revision. It never rejects. */
+  /** The read in flight that may still determine that revision. It never rejects. */
   #firstRead: Promise<void> | undefined;
   readonly #conditions = new Map<string, Condition>();
   /** The last put of each key that was not deleted afterwards. */
@@ -44,8 +47,8 @@ export class Draft {
   }
 
   /**
-   * Reads a key, and sees this draft's own writes. A pair that the draft has put has the revisions 0.
-   * A lease that `keepLease` keeps is known only if the key was read before the put.
+   * Reads a key, including this draft's own writes. A pair that the draft has put has 0 for its
+   * revisions. If it was put with `keepLease`, its lease is known only if the key was read before.
    * @throws {EtcdError} If the read fails.
    */
   async get(key: Bytes): Promise<Pair | undefined> {
@@ -103,7 +106,10 @@ export class Draft {
     this.#deletes.push(range);
   }
 
-  /** Sends the writes, once. Returns false if a key that was read has changed. `transact` calls it. */
+  /**
+   * Sends the writes, at most once. Returns false if a key that was read has changed. `transact`
+   * calls this for you.
+   */
   commit(): Promise<boolean> {
     return (this.#committed ??= this.#send());
   }
@@ -129,7 +135,10 @@ export class Draft {
   }
 }
 
-/** Cuts sorted keys out of a range, because etcd refuses a transaction that deletes and puts one key. */
+/**
+ * Splits a range around the given sorted keys, because etcd rejects a transaction that both deletes
+ * and puts a key.
+ */
 function without(range: KeyRange, keys: readonly Uint8Array[]): KeyRange[] {
   const inside = keys.filter((key) => contains(range, key));
   if (inside.length === 0) return [range];

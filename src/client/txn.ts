@@ -1,4 +1,5 @@
-// Transactions in etcd's own form: if all conditions hold, do this, or else that, atomically.
+// etcd's transactions: atomically run one list of operations if all conditions are true, and
+// otherwise another.
 import { Code } from "../core/errors/index.ts";
 import {
   makeRangeRequest,
@@ -27,7 +28,10 @@ const anOperation = rule("created with `op`", (value) => isObject(value) && "req
 /** A transaction without writes is retried like any read. */
 const readOnlyTxn = { ...methods.txn, isRepeatable: true };
 
-/** Names the method that a transaction stands for, so that a test server's `fail` can hit it. */
+/**
+ * Tells the server which method a guarded write stands for, so that a test server's `fail` can
+ * match it.
+ */
 const guardedMetadata = {
   put: { "quorate-guarded": "Put" },
   delete: { "quorate-guarded": "DeleteRange" },
@@ -38,7 +42,10 @@ const hasWrite = (branch: readonly RequestOp[]): boolean =>
 
 type Operations = readonly Operation<unknown>[];
 
-/** `succeeded` tells which branch was carried out, and so what `results` holds. */
+/**
+ * The result of a transaction. `succeeded` tells which branch ran, and so which types `results`
+ * contains.
+ */
 export type TxnResult<Then extends Operations, Else extends Operations> =
   | {
       readonly succeeded: true;
@@ -73,8 +80,8 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
   }
 
   /**
-   * Adds conditions. All must hold.
-   * @throws {TypeError} If one is not a condition.
+   * Adds conditions, all of which must be true.
+   * @throws {TypeError} If an argument is not a condition.
    */
   if(...conditions: readonly Condition[]): Txn<Then, Else> {
     for (const condition of conditions) checkArgument("a condition", condition, aCondition);
@@ -83,8 +90,9 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
   }
 
   /**
-   * Adds operations that run, in order, if all conditions hold.
-   * @throws {TypeError} If one is not an operation, or the transaction is awaited without `commit()`.
+   * Adds operations that run, in order, if all conditions are true.
+   * @throws {TypeError} If an argument is not an operation, or the transaction is awaited without
+   * `commit()`.
    */
   // `await` would pass functions here, and the compiler refuses those.
   // oxlint-disable-next-line unicorn/no-thenable
@@ -97,8 +105,8 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
   }
 
   /**
-   * Adds operations that run if a condition does not hold.
-   * @throws {TypeError} If one is not an operation.
+   * Adds operations that run if any condition is false.
+   * @throws {TypeError} If an argument is not an operation.
    */
   else<const More extends Operations>(...operations: More): Txn<Then, [...Else, ...More]> {
     const branches = [this.#then, joined(this.#else, operations)] as const;
@@ -107,7 +115,8 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
 
   /**
    * Sends the transaction.
-   * @throws {EtcdError} If the cluster refuses it, or with `isOutcomeUnknown` if it may have been applied.
+   * @throws {EtcdError} If the cluster rejects it, or with `isOutcomeUnknown` if it may have been
+   * applied.
    */
   async commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
     checkOptions("commit", options, callRules);
@@ -156,7 +165,8 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
     const success = this.#then.map((operation) => operation.request(scope));
     const failure = this.#else.map((operation) => operation.request(scope));
     if (compare[0] !== undefined && success.length + failure.length === 0) {
-      // Without a linearizable read, a member would judge the conditions by its own, maybe old, state.
+      // Add a linearizable read. Without one, a member would evaluate the conditions against its
+      // local state, which may be stale.
       const value = makeRangeRequest({ key: compare[0].key, countOnly: true });
       failure.push({ request: { case: "requestRange", value } });
     }
@@ -169,7 +179,8 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
       operation.result(responses[at] ?? { response: undefined }, this.#scope),
     );
     const revision = header?.revision ?? 0;
-    // Each operation has read its own answer; the compiler cannot follow it through the array.
+    // Each operation has decoded its own response, but the compiler cannot track that through the
+    // array.
     return { succeeded, revision, results } as unknown as TxnResult<Then, Else>;
   }
 }

@@ -1,5 +1,6 @@
-// A range of keys as a map in memory that follows the cluster. It starts a watch, reads the keys, and
-// applies the later events. After a broken stream it reads them again, which is right after a restore, too.
+// An in-memory map of a range of keys, which is kept up to date. It starts a watch, reads the keys,
+// and then applies the later events. If the stream breaks, it reads all keys again instead of
+// resuming, so that it is also correct after a restore.
 import { equalBytes, latin1FromBytes } from "../base/index.ts";
 import { Code } from "../core/errors/index.ts";
 import { decodeEvent, EventType } from "../core/proto/codecs/index.ts";
@@ -34,9 +35,9 @@ export class Change extends Keyed {
 
 /** The options of `view` and of `until`. */
 export interface ViewOptions {
-  /** An abort closes the view, or ends the wait of `until`. */
+  /** Aborting this signal closes the view, or cancels the wait of `until`. */
   readonly signal?: AbortSignal | undefined;
-  /** Limits the wait for the first contents, or for the condition of `until`. Default: no timeout. */
+  /** Limits the wait for the initial contents, or for the condition of `until`. Default: no timeout. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -44,7 +45,10 @@ export interface ViewSource {
   readonly session: Session;
   readonly scope: Scope;
   readonly target: Target;
-  /** Runs for each new pair, and must not throw. With false, the view keeps what it had for the key. */
+  /**
+   * Called for each new pair, and must not throw. If it returns false, the view keeps the key's
+   * previous pair.
+   */
   readonly admit?: (pair: Pair) => Promise<boolean>;
 }
 
@@ -54,15 +58,19 @@ interface Listener {
   onUpdate(): void;
 }
 
-/** Clients that lose the same member do not all read again at once. */
+/**
+ * The longest random delay before a reload, so that clients that lose the same member do not all
+ * reload at once.
+ */
 const reloadMsMax = 100;
 
-/** Has one character for each byte, so that any key can be a key of a Map. */
+/** Converts a key to a string with one character per byte, so that binary keys can index a Map. */
 const idOf = (key: Bytes): string => latin1FromBytes(toBytes(key));
 
 /**
- * A map in memory that follows the cluster. It keeps its contents during an outage, and while the cluster
- * refuses it. Its reads throw an `EtcdError` after the client was closed.
+ * An in-memory map of keys that is kept up to date. It keeps its contents during an outage, and
+ * while the cluster rejects its requests. Reading it throws an `EtcdError` after the client is
+ * closed.
  */
 export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   readonly #source: ViewSource;
@@ -98,14 +106,15 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
     const { session } = source;
     const view = new View(source, options.signal);
     using opening = session.abortScope([options.signal], options.timeoutMs);
-    // No outage explains a refused certificate, so waiting would only hide it.
+    // A rejected certificate is not an outage, so fail instead of waiting.
     let tlsError: string | undefined;
     const unsubscribe = session.wire.onChange(() => {
       tlsError ??= session.wire.tlsError;
       if (tlsError !== undefined) opening.abort();
     });
     try {
-      // A credentials function that throws at the first login is a mistake, though it counts as an outage.
+      // A credentials function that throws has the code of an outage, but at the first login it is
+      // treated as a mistake.
       await abortable(session.wire.logIn(), opening.signal).catch((error: unknown) => {
         if (session.wire.isOutage(error) || !view.#retries.allow(error)) throw error;
       });
@@ -128,8 +137,9 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   }
 
   /**
-   * True while the view follows a member that serves. False during an outage, until the keys were read
-   * again. A frozen member or a silent connection is noticed within six seconds.
+   * True while the view is receiving updates from a healthy member. It is false from the start of
+   * an outage until the keys have been read again. A frozen member or a silent connection is
+   * detected within six seconds.
    */
   get isCurrent(): boolean {
     return this.#feed?.isHealthy === true;
@@ -171,8 +181,8 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   }
 
   /**
-   * Yields what changes after this call. A slow loop gets only the last state of each key. The loop ends
-   * when the signal aborts, or when the view or the client is closed.
+   * Yields the changes made after this call. A loop that falls behind gets only the latest state of
+   * each key. The loop ends when the signal aborts, or when the view or the client is closed.
    */
   changes(options: Pick<ViewOptions, "signal"> = {}): AsyncGenerator<Change, void, undefined> {
     checkOptions("changes", options, { signal: waitRules["signal"]! });
@@ -202,7 +212,8 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   }
 
   /**
-   * Resolves as soon as `holds` is true of the view. It is called after each change, also of `isCurrent` and `error`.
+   * Resolves as soon as `holds` returns true for the view. It is called after each change,
+   * including changes of `isCurrent` and `error`.
    * @throws {EtcdError} At the timeout, on an abort, or when the view is closed.
    * @example await view.until((now) => now.isCurrent && now.has("config/a"), { timeoutMs: 5000 });
    */
@@ -231,7 +242,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
     });
   }
 
-  /** Stops following the cluster. The contents stay as they are. */
+  /** Stops updating the view. It keeps its current contents. */
   close(): void {
     this.#lifetime.abort();
   }
@@ -294,7 +305,10 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
     }
   }
 
-  /** Starts a watch, reads all keys, and reports what is different. It outlasts any failure. */
+  /**
+   * Starts a watch, reads all keys, and reports the differences. Failures are retried as `Retries`
+   * allows.
+   */
   #reload(): Promise<void> {
     const { session, scope, target } = this.#source;
     const { signal } = this.#lifetime;
@@ -358,7 +372,10 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   }
 }
 
-/** After a restore, one revision can have written two different values. */
+/**
+ * Compares all fields, because after a restore, the same revision can have written a different
+ * value.
+ */
 const isSame = (before: Pair | undefined, now: Pair): boolean =>
   before?.modRevision === now.modRevision &&
   before.createRevision === now.createRevision &&

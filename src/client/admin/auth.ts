@@ -1,4 +1,4 @@
-// Users, roles and what they may do.
+// The Auth API: users, roles and permissions.
 import { makePermission, PermissionType } from "../../core/proto/codecs/index.ts";
 import type { Scope, Target } from "../keys.ts";
 import { type CallOptions, checkArgument, oneOf } from "../options.ts";
@@ -14,7 +14,10 @@ const accesses: Readonly<Record<Access, number>> = {
   readwrite: PermissionType.READWRITE,
 };
 
-/** Access to the keys from `key` up to `rangeEnd`, which is excluded. An empty `rangeEnd` means one key. */
+/**
+ * Access to the keys from `key` up to, but not including, `rangeEnd`. An empty `rangeEnd` means
+ * only `key`.
+ */
 export interface Permission {
   readonly access: Access;
   readonly key: Uint8Array;
@@ -22,8 +25,8 @@ export interface Permission {
 }
 
 /**
- * Users, roles and permissions. While authentication is on, most calls need the role `root`, and throw an
- * `EtcdError` without it: see `isPermissionDenied`.
+ * Manages users, roles and permissions. While authentication is on, most methods require the role
+ * `root`, and otherwise throw an `EtcdError`: see `isPermissionDenied`.
  */
 export class Auth {
   readonly #session: Session;
@@ -42,7 +45,7 @@ export class Auth {
     await this.#session.call(methods.authEnable, {}, options);
   }
 
-  /** Turns authentication off. Users and roles stay. */
+  /** Turns authentication off. Users and roles are kept. */
   async disable(options?: CallOptions): Promise<void> {
     await this.#session.call(methods.authDisable, {}, options);
   }
@@ -61,8 +64,9 @@ export class Auth {
   }
 
   /**
-   * Adds a user. Without a password, it can only log in with a certificate of that name.
-   * @throws {EtcdError} If the user exists.
+   * Adds a user. A user without a password can only authenticate with a certificate that has its
+   * name.
+   * @throws {EtcdError} If the user already exists.
    */
   async addUser(name: string, password?: string, options?: CallOptions): Promise<void> {
     const noPassword = password === undefined;
@@ -79,7 +83,7 @@ export class Auth {
   }
 
   /**
-   * Sets a user's password, and ends its tokens.
+   * Sets a user's password, and invalidates the user's tokens.
    * @throws {EtcdError} If the user does not exist.
    */
   async changePassword(name: string, password: string, options?: CallOptions): Promise<void> {
@@ -100,7 +104,7 @@ export class Auth {
   }
 
   /**
-   * Gives a role to a user.
+   * Grants a role to a user.
    * @throws {EtcdError} If the user or the role does not exist.
    */
   async grantRole(user: string, role: string, options?: CallOptions): Promise<void> {
@@ -108,8 +112,8 @@ export class Auth {
   }
 
   /**
-   * Takes a role from a user.
-   * @throws {EtcdError} If the user does not have it.
+   * Revokes a role from a user.
+   * @throws {EtcdError} If the user does not have the role.
    */
   async revokeRole(user: string, role: string, options?: CallOptions): Promise<void> {
     await this.#session.call(methods.userRevokeRole, { name: user, role }, options);
@@ -124,7 +128,7 @@ export class Auth {
   }
 
   /**
-   * Deletes a role, and takes it from its users.
+   * Deletes a role, and revokes it from all users.
    * @throws {EtcdError} If the role does not exist.
    */
   async deleteRole(name: string, options?: CallOptions): Promise<void> {
@@ -162,7 +166,7 @@ export class Auth {
   }
 
   /**
-   * Takes back what `allow` gave for exactly this target.
+   * Revokes the permission that `allow` granted for exactly this target.
    * @throws {EtcdError} If the role has no such permission.
    */
   async disallow(role: string, target: Target, options?: CallOptions): Promise<void> {

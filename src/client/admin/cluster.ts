@@ -23,7 +23,10 @@ const memberOf = ({ ID, name, peerURLs, clientURLs, isLearner }: Member): Cluste
   isLearner,
 });
 
-/** The members of the cluster. Each call throws an `EtcdError` if it is refused or not answered. */
+/**
+ * Lists and changes the members of the cluster. Each method throws an `EtcdError` if the request is
+ * rejected or gets no response.
+ */
 export class Cluster {
   readonly #session: Session;
 
@@ -31,7 +34,10 @@ export class Cluster {
     this.#session = session;
   }
 
-  /** Lists the members. With `serializable` a member answers from its own state, also without a quorum. */
+  /**
+   * Lists the members. With `serializable`, a member responds from its local state, even without a
+   * quorum.
+   */
   async members(
     options: { readonly serializable?: boolean } & AtMember = {},
   ): Promise<ClusterMember[]> {
@@ -41,7 +47,7 @@ export class Cluster {
     return members.map(memberOf);
   }
 
-  /** Returns the cluster's id. It needs no quorum. */
+  /** Returns the cluster's ID. This works without a quorum. */
   async id(options?: AtMember): Promise<bigint> {
     const { header } = await this.#session.call(
       methods.memberList,
@@ -49,13 +55,14 @@ export class Cluster {
       options,
     );
     if (header !== undefined) return header.clusterId;
-    // Go's proxy lists the members itself, without a header.
+    // Go's proxy responds to MemberList itself, without a header.
     return (await this.#session.call(methods.status, {}, options)).header?.clusterId ?? 0n;
   }
 
   /**
-   * Replaces the client's endpoints with the client URLs of the voting members, and returns them. While none of
-   * those can be reached, the client also uses the endpoints that it was given.
+   * Replaces the client's endpoints with the client URLs of the voting members, and returns them.
+   * While none of those is reachable, the client also falls back to the endpoints that it was
+   * given.
    */
   async sync(options?: CallOptions): Promise<readonly string[]> {
     const voters = (await this.members(options)).filter((one) => one.name !== "" && !one.isLearner);
@@ -80,7 +87,7 @@ export class Cluster {
 
   /**
    * Removes a member.
-   * @throws {EtcdError} If there is no such member, or the rest would have no quorum.
+   * @throws {EtcdError} If there is no such member, or the remaining members would have no quorum.
    */
   async remove(id: bigint, options?: CallOptions): Promise<void> {
     await this.#session.call(methods.memberRemove, { ID: id }, options);
@@ -95,8 +102,8 @@ export class Cluster {
   }
 
   /**
-   * Gives a learner a vote.
-   * @throws {EtcdError} If the member is no learner, or has not caught up.
+   * Promotes a learner to a voting member.
+   * @throws {EtcdError} If the member is not a learner, or has not caught up.
    */
   async promote(id: bigint, options?: CallOptions): Promise<void> {
     await this.#session.call(methods.memberPromote, { ID: id }, options);

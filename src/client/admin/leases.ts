@@ -1,4 +1,4 @@
-// Calls on any lease, given its id.
+// The Lease API, for leases that are identified by their ID.
 import { leaseNotFoundError } from "../error.ts";
 import type { Scope } from "../keys.ts";
 import { type CallOptions, checkOptions, waitRules } from "../options.ts";
@@ -9,12 +9,15 @@ import { methods } from "../wire/index.ts";
 export interface LeaseInfo {
   readonly id: bigint;
   readonly grantedSeconds: number;
-  /** The time until it ends, unless it is renewed. */
+  /** The time until the lease expires, unless it is renewed. */
   readonly leftSeconds: number;
   readonly keys: readonly Uint8Array[];
 }
 
-/** Any lease, by its id. Each call throws an `EtcdError` if the cluster refuses it or does not answer. */
+/**
+ * Inspects, renews or revokes any lease by its ID. Each method throws an `EtcdError` if the request
+ * is rejected or gets no response.
+ */
 export class Leases {
   readonly #session: Session;
   readonly #scope: Scope;
@@ -30,7 +33,7 @@ export class Leases {
     return leases.map(({ ID }) => ID);
   }
 
-  /** Returns a lease's times and keys, or undefined if it does not exist. */
+  /** Returns a lease's TTL, remaining time and keys, or undefined if it does not exist. */
   async get(id: bigint, options?: CallOptions): Promise<LeaseInfo | undefined> {
     const request = { ID: id, keys: true };
     const answer = await this.#session.call(methods.leaseTimeToLive, request, options);
@@ -40,16 +43,16 @@ export class Leases {
   }
 
   /**
-   * Ends a lease, and deletes its keys.
+   * Revokes a lease, which deletes its keys.
    * @throws {EtcdError} See `isLeaseNotFound` and `isOutcomeUnknown`.
    */
   async revoke(id: bigint, options?: CallOptions): Promise<void> {
-    // A late copy would end a later lease that was granted with the same id.
+    // Do not retry: a delayed attempt could revoke a later lease with the same ID.
     await this.#session.call(sentOnce(methods.leaseRevoke), { ID: id }, options);
   }
 
   /**
-   * Renews a lease once, and returns the seconds that it has now.
+   * Renews a lease once, and returns its new remaining time in seconds.
    * @throws {EtcdError} See `isLeaseNotFound`.
    */
   async renew(id: bigint, options: CallOptions = {}): Promise<number> {

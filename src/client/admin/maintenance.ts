@@ -1,4 +1,5 @@
-// The Maintenance API. A call with an `endpoint` asks that member; otherwise any member answers.
+// The Maintenance API. A request with an `endpoint` goes to that member, and otherwise to any
+// member.
 import { AlarmAction, AlarmType, DowngradeAction } from "../../core/proto/codecs/index.ts";
 import { type Bytes, toBytes } from "../keys.ts";
 import {
@@ -15,7 +16,7 @@ import { compactedAfter, methods } from "../wire/index.ts";
 /** NOSPACE: the database has reached its quota. CORRUPT: members have different data. */
 export type Alarm = "NOSPACE" | "CORRUPT";
 
-/** An active alarm, and the member that it is about. */
+/** An active alarm, and the member that it applies to. */
 export interface RaisedAlarm {
   readonly memberId: bigint;
   readonly alarm: Alarm;
@@ -39,9 +40,12 @@ export interface MemberStatus {
   readonly errors: readonly string[];
 }
 
-/** The options of a call that one member answers. */
+/** The options of a request that concerns a single member. */
 export interface AtMember extends CallOptions {
-  /** Asks this endpoint, which need not be one of the client's. Default: any member. */
+  /**
+   * The endpoint to send the request to, which need not be one of the client's. Default: any
+   * member.
+   */
   readonly endpoint?: string | undefined;
 }
 
@@ -57,8 +61,8 @@ const downgradeActions = {
 } as const;
 
 /**
- * Status, alarms, hashes, snapshots and defragmentation. Each call throws an `EtcdError` if a member
- * refuses it or does not answer.
+ * Status, alarms, hashes, snapshots and defragmentation. Each method throws an `EtcdError` if the
+ * request is rejected or gets no response.
  */
 export class Maintenance {
   readonly #session: Session;
@@ -97,7 +101,7 @@ export class Maintenance {
     }));
   }
 
-  /** Ends an alarm. */
+  /** Clears an alarm. */
   async disarm({ memberId, alarm }: RaisedAlarm, options?: CallOptions): Promise<void> {
     checkArgument("the alarm", alarm, oneOf(...Object.keys(alarmTypes)));
     const request = {
@@ -108,13 +112,17 @@ export class Maintenance {
     await this.#session.call(sentOnce(methods.alarm), request, options);
   }
 
-  /** Returns a member's free space to the disk. The member may block meanwhile. Default: no timeout. */
+  /**
+   * Defragments a member's database, which returns its free space to the file system. The member
+   * may block meanwhile. By default there is no timeout.
+   */
   async defragment(options: AtMember = {}): Promise<void> {
     await this.#session.call(methods.defragment, {}, { timeoutMs: Infinity, ...options });
   }
 
   /**
-   * Returns a hash that is equal on members with equal data at this revision. 0 means the newest.
+   * Returns a hash of the data at a revision, which is equal on members whose data is equal.
+   * Revision 0 means the newest.
    * @throws {EtcdError} See `isCompacted`.
    */
   async hash(revision = 0, options?: AtMember): Promise<{ hash: number; revision: number }> {
@@ -122,7 +130,10 @@ export class Maintenance {
     return { hash: answer.hash, revision: answer.hashRevision };
   }
 
-  /** Like `hash`, with the compacted revision. Hashes are comparable only where that is equal too. */
+  /**
+   * Like `hash`, but also returns the compacted revision. Two hashes can be compared only if that
+   * is equal too.
+   */
   async hashKv(
     revision = 0,
     options?: AtMember,
@@ -152,7 +163,8 @@ export class Maintenance {
   }
 
   /**
-   * Yields the file that `etcdctl snapshot save` would write, piece by piece. Default: no timeout.
+   * Streams the file that `etcdctl snapshot save` would write, in chunks. By default there is no
+   * timeout.
    * @example await pipeline(etcd.maintenance.snapshot(), createWriteStream("backup.db"));
    */
   async *snapshot(options: AtMember = {}): AsyncGenerator<Uint8Array, void, undefined> {
@@ -165,16 +177,17 @@ export class Maintenance {
   }
 
   /**
-   * Makes another member the leader. Pass the leader's `endpoint`.
-   * @throws {EtcdError} If the asked member is not the leader, or the other cannot lead.
+   * Transfers the leadership to another member. Pass the current leader's `endpoint`.
+   * @throws {EtcdError} If the request went to a member that is not the leader, or the target
+   * cannot lead.
    */
   async moveLeader(to: bigint, options?: AtMember): Promise<void> {
     await this.#session.call(sentOnce(methods.moveLeader), { targetID: to }, options);
   }
 
   /**
-   * Validates, enables or cancels a downgrade, and returns the version of the cluster.
-   * @throws {EtcdError} If the cluster cannot go to that version.
+   * Validates, enables or cancels a downgrade, and returns the cluster version.
+   * @throws {EtcdError} If the cluster cannot be downgraded to that version.
    */
   async downgrade(
     action: keyof typeof downgradeActions,

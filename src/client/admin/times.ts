@@ -1,20 +1,24 @@
-// When revisions were made. Only Quorate's members know: Go's etcd answers with Code.Unimplemented.
+// Maps between revisions and times. Only Quorate records these: Go's etcd responds with
+// Code.Unimplemented.
 import type { Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
 import type { AtMember } from "./maintenance.ts";
 
-/** These revisions were all made between these times, in milliseconds since 1970. */
+/** A range of revisions that were all committed between two times, given in milliseconds since 1970. */
 export interface RevisionSpan {
   readonly firstRevision: number;
   readonly lastRevision: number;
   /** 0 if the member knows no lower bound. */
   readonly earliestMs: number;
   readonly latestMs: number;
-  /** The bounds are close enough to show `latestMs` as the time. */
+  /** True if the two times are close enough to use `latestMs` as the exact time. */
   readonly isExact: boolean;
 }
 
-/** When revisions were made. With Go's etcd each call throws an `EtcdError` with `Code.Unimplemented`. */
+/**
+ * Looks up when revisions were committed. With Go's etcd, each method throws an `EtcdError` with
+ * `Code.Unimplemented`.
+ */
 export class Times {
   readonly #session: Session;
 
@@ -22,7 +26,10 @@ export class Times {
     this.#session = session;
   }
 
-  /** The spans that hold these revisions, oldest first. All revisions by default. */
+  /**
+   * Returns the spans that cover the revisions from `first` to `last`, oldest first. Default: all
+   * revisions.
+   */
   async spans(
     { first = 0, last = 0 }: { readonly first?: number; readonly last?: number } = {},
     options?: AtMember,
@@ -36,7 +43,10 @@ export class Times {
     }
   }
 
-  /** The store's revision at a time. A larger `revisionMax` means that it was one of these. */
+  /**
+   * Returns the store's revision at a given time. If `revisionMax` is larger than `revision`, the
+   * exact revision is not known, but lies between the two.
+   */
   async revisionAt(
     time: Date | number,
     options?: AtMember,

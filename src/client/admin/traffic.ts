@@ -1,4 +1,4 @@
-// What clients have asked of a member lately. Go's etcd answers with Code.Unimplemented.
+// Reports a member's recent traffic. Go's etcd responds with Code.Unimplemented.
 import { callRules, checkOptions, is, rule } from "../options.ts";
 import type { Session } from "../session.ts";
 import { methods } from "../wire/index.ts";
@@ -6,13 +6,16 @@ import type { AtMember } from "./maintenance.ts";
 
 export type TrafficDimension = "client" | "address" | "method" | "prefix";
 
-/** Sums over the report's window, except for `watchers` and `unreadBytes`, which are current. */
+/**
+ * One row of a traffic report. The numbers are totals over the report's window, except for
+ * `watchers` and `unreadBytes`, which are current values.
+ */
 export interface TrafficRow {
   /** The user's name, or the common name of the certificate. */
   readonly user: string;
   /** The client's host. It is set only if `user` is empty. */
   readonly host: string;
-  /** The heaviest of its connections. */
+  /** The address of the busiest of the row's connections. */
   readonly address: string;
   readonly connections: number;
   readonly method: string;
@@ -29,7 +32,7 @@ export interface TrafficRow {
   readonly unreadBytes: number;
 }
 
-/** A prefix with a limit. */
+/** The usage and limits of a prefix that has a quota. */
 export interface PrefixQuota {
   readonly prefix: Uint8Array;
   readonly keys: number;
@@ -43,18 +46,18 @@ export interface PrefixQuota {
 /** The recent traffic of one member. */
 export interface TrafficReport {
   readonly windowMs: number;
-  /** Heaviest first. */
+  /** The rows, busiest first. */
   readonly rows: readonly TrafficRow[];
   /** True if rows were left out because of `limit`. */
   readonly more: boolean;
-  /** Set while the member is overloaded: the heaviest method and prefix of its heaviest client. */
+  /** Set while the member is overloaded, to the busiest method and prefix of its busiest client. */
   readonly culprit: TrafficRow | undefined;
   readonly quotas: readonly PrefixQuota[];
 }
 
 /** The options of `report`. */
 export interface TrafficOptions extends AtMember {
-  /** What distinguishes rows. Default: all dimensions. */
+  /** The dimensions by which rows are grouped. Default: all of them. */
   readonly groupBy?: readonly TrafficDimension[] | undefined;
   /** The maximum number of rows. Default and upper bound: 1000. */
   readonly limit?: number | undefined;
@@ -62,7 +65,7 @@ export interface TrafficOptions extends AtMember {
 
 const rules = { ...callRules, groupBy: rule("an array", Array.isArray), limit: is.count };
 
-/** Who calls a member. */
+/** Reports which clients are using a member, and how heavily. */
 export class Traffic {
   readonly #session: Session;
 
@@ -71,8 +74,9 @@ export class Traffic {
   }
 
   /**
-   * Reports the last five to ten seconds of one member.
-   * @throws {EtcdError} For any user but root while auth is on. Go's etcd answers with `Code.Unimplemented`.
+   * Reports one member's traffic in the last five to ten seconds.
+   * @throws {EtcdError} If authentication is on and the user is not root. Go's etcd responds with
+   * `Code.Unimplemented`.
    * @example
    * const { rows } = await etcd.traffic.report({ groupBy: ["client"], limit: 5 });
    */

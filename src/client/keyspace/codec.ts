@@ -6,13 +6,13 @@ import { parseJson, textOf } from "../pair.ts";
 import { CallError } from "../wire/index.ts";
 import { issuesText, type StandardSchema } from "./standard-schema.ts";
 
-/** Converts the values of a keyspace to bytes and back. Either function may throw to refuse a value. */
+/** Converts the values of a keyspace to bytes and back. Either function may throw to reject a value. */
 export interface Codec<Value, Input = Value> {
   readonly encode: (value: Input) => Bytes | Promise<Bytes>;
   readonly decode: (bytes: Uint8Array) => Value | Promise<Value>;
 }
 
-/** The codec for UTF-8 text. It refuses other bytes. */
+/** The codec for UTF-8 text. It rejects bytes that are not valid UTF-8. */
 export const text: Codec<string> = {
   encode: (value) => value,
   decode: (bytes) => textOf(bytes, "the value"),
@@ -39,8 +39,9 @@ const isLostInJson = (part: unknown): boolean =>
   (typeof part === "number" && !Number.isFinite(part));
 
 /**
- * Returns a codec for JSON that a validator checks, when it is written and when it is read. It also refuses
- * a value that would be invalid after its way through JSON. The `EtcdError`'s `cause` has the issues.
+ * Returns a JSON codec that validates each value when it is written and when it is read. It also
+ * rejects a value that would no longer be valid after a round trip through JSON. The validator's
+ * issues are in the `EtcdError`'s `cause`.
  */
 export const validated = <Input, Output>(
   schema: StandardSchema<Input, Output>,
@@ -55,7 +56,8 @@ export const validated = <Input, Output>(
         return part;
       }) ?? "null";
     const read = await validate(schema, JSON.parse(stored), notReadBack);
-    // Only then are the outputs compared, because a default may be random or the time.
+    // Compare the outputs only if something was lost, because a default may be random or the
+    // current time.
     if (isLossy && !isDeepStrictEqual(read, meant))
       throw new CallError(
         Code.InvalidArgument,

@@ -27,11 +27,15 @@ export type EntryWatchEvent<Text extends string, Value> = EntryEvent<Text, Value
   readonly previous?: Entry<Text, Value>;
 };
 
-/** The option of a keyspace's `list`, `watch` and `view` that lets them go on after a malformed value. */
+/**
+ * An option of a keyspace's `list`, `watch` and `view` that lets them continue after a malformed
+ * value.
+ */
 export interface InvalidValueOptions {
   /**
-   * Called with the error of each malformed value, whose `key` names it. The value is then skipped, so a
-   * view keeps the key's last good entry. Without this option, reading the value throws.
+   * Called with an error for each malformed value. The error's `key` identifies it. The value is
+   * then skipped, so a view keeps the key's last valid entry. Without this option, reading the
+   * value throws.
    */
   readonly onInvalid?: ((error: CallError) => void) | undefined;
 }

@@ -24,8 +24,9 @@ export interface Selection<Text extends string, Value> {
 type Decoded<Text extends string, Value> = WeakMap<Pair, Entry<Text, Value> | { error: unknown }>;
 
 /**
- * The entries of a keyspace in memory, which follow the cluster like a `View`. With `onInvalid` it keeps
- * the last good entry of a key whose value is malformed. Without it, reading that entry throws.
+ * An in-memory copy of a keyspace's entries, which is kept up to date like a `View`. If a value is
+ * malformed, `onInvalid` makes it keep the key's last valid entry. Without that option, reading the
+ * entry throws.
  */
 export class KeyspaceView<Text extends string, Value>
   implements Iterable<Entry<Text, Value>>, AsyncDisposable
@@ -71,7 +72,7 @@ export class KeyspaceView<Text extends string, Value>
     return this.#view.revision;
   }
 
-  /** True while the view follows a member that serves. */
+  /** True while the view is receiving updates from a healthy member. */
   get isCurrent(): boolean {
     return this.#view.isCurrent;
   }
@@ -105,7 +106,10 @@ export class KeyspaceView<Text extends string, Value>
     return this.values();
   }
 
-  /** Yields what changes after this call. A slow loop gets only the last state of each entry. */
+  /**
+   * Yields the changes made after this call. A loop that falls behind gets only the latest state of
+   * each entry.
+   */
   changes(
     options: Pick<ViewOptions, "signal"> = {},
   ): AsyncGenerator<EntryEvent<Text, Value>, void, undefined> {
@@ -114,14 +118,14 @@ export class KeyspaceView<Text extends string, Value>
   }
 
   /**
-   * Resolves as soon as `holds` is true of the view.
+   * Resolves as soon as `holds` returns true for the view.
    * @throws {EtcdError} At the timeout, on an abort, or when the view is closed.
    */
   until(holds: (view: this) => boolean, options: ViewOptions = {}): Promise<void> {
     return this.#view.until(() => holds(this), options);
   }
 
-  /** Stops following the cluster. The contents stay as they are. */
+  /** Stops updating the view. It keeps its current contents. */
   close(): void {
     this.#view.close();
   }

@@ -34,9 +34,9 @@ export type KeyspaceWatch<Text extends string, Value> = Pick<
   AsyncGenerator<EntryWatchEvent<Text, Value>, void, undefined>;
 
 /**
- * Entries with typed keys and values. Besides the errors of the plain calls, each call throws an
- * `EtcdError` with `Code.InvalidArgument` for a wrong parameter or a malformed value. For a stored value,
- * the error's `key` says which.
+ * A set of entries with typed keys and values. In addition to the errors of the untyped methods,
+ * each method throws an `EtcdError` with `Code.InvalidArgument` for a wrong parameter or a
+ * malformed value. If a stored value is malformed, the error's `key` identifies it.
  */
 export class Keyspace<Text extends string, Value, Input> {
   readonly #deps: KeyspaceDeps;
@@ -54,7 +54,7 @@ export class Keyspace<Text extends string, Value, Input> {
     return this.#template.key(parameters);
   }
 
-  /** Writes an entry if the guard holds. `written` says whether it did. */
+  /** Writes an entry if the guard's condition is true. `written` reports whether it was. */
   put(
     parameters: Parameters<Text>,
     value: Input,
@@ -83,7 +83,7 @@ export class Keyspace<Text extends string, Value, Input> {
     return pair && decodeEntry(this.#codec, pair, parameters);
   }
 
-  /** Deletes an entry. Returns false if there was none, or if it failed the guard `ifUnchanged`. */
+  /** Deletes an entry. Returns false if it did not exist, or if the `ifUnchanged` guard failed. */
   async delete(
     parameters: Parameters<Text>,
     options: CallOptions & Partial<DeleteGuard> = {},
@@ -91,7 +91,10 @@ export class Keyspace<Text extends string, Value, Input> {
     return (await this.#deps.kv.delete(this.key(parameters), options)).deleted > 0;
   }
 
-  /** Lists the entries with these parameters. Those that come first in the key narrow the read. */
+  /**
+   * Lists the entries that match these parameters. The parameters at the start of the key narrow
+   * the range that is read, and the others are filtered by the client.
+   */
   async *list(
     parameters: Partial<Parameters<Text>> = {},
     options: GetOptions & InvalidValueOptions = {},
@@ -111,7 +114,8 @@ export class Keyspace<Text extends string, Value, Input> {
   ): KeyspaceWatch<Text, Value> {
     checkSomeOptions("watch", options, invalidValueRules);
     const target = this.#template.target(parameters);
-    // A watch of one key refuses a stray option `prefix`. Here it loses nothing, so the key goes as a range.
+    // Watch a single key as a range. A watch of one key rejects a stray `prefix` option, which is
+    // harmless here.
     const range = typeof target === "string" ? { from: target, to: `${target}\0` } : target;
     const watch = this.#deps.kv.watch(range, options);
     const close = (): void => watch.close();
@@ -127,7 +131,7 @@ export class Keyspace<Text extends string, Value, Input> {
   }
 
   /**
-   * Returns the entries with these parameters in memory, following the cluster.
+   * Returns an in-memory copy of the entries that match these parameters, and keeps it up to date.
    * @example const prod = await services.view({ env: "prod" }, { onInvalid: console.error });
    */
   view(
@@ -146,7 +150,8 @@ export class Keyspace<Text extends string, Value, Input> {
     for await (const event of watch) {
       const parameters = match(this.#template, event, wanted);
       if (parameters === undefined) continue;
-      // A malformed value was reported when it was written, and must not hide the change that mends it.
+      // Ignore a malformed previous value. It was reported when it was written, and must not hide
+      // the change that fixes it.
       const previous =
         event.previous &&
         (await decodeEntry(this.#codec, event.previous, parameters).catch(() => undefined));

@@ -20,7 +20,7 @@ export interface SchemaIssue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-/** `port: expected a number; name: too short`. */
+/** Formats issues as in `port: expected a number; name: too short`. */
 export const issuesText = (issues: readonly SchemaIssue[]): string =>
   issues
     .map(({ message, path = [] }) => {

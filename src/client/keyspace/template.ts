@@ -1,4 +1,4 @@
-// Keys made of parts: `/svc/{env}/{name}`.
+// Key templates with named parameters, such as `/svc/{env}/{name}`.
 import { Code } from "../../core/errors/index.ts";
 import type { Target } from "../keys.ts";
 import { CallError } from "../wire/index.ts";
@@ -51,7 +51,10 @@ export class Template<Text extends string> {
     throw invalid(`the key ${this.#text} needs ${missing}`);
   }
 
-  /** Returns the one key of these parameters, or else the prefix up to the first missing one. */
+  /**
+   * Returns the key if all parameters are given, and otherwise the prefix up to the first missing
+   * one.
+   */
   target(parameters: Partial<Parameters<Text>>): Target {
     for (const [name, value] of Object.entries(parameters)) {
       // A misspelt filter would match nothing, or everything.

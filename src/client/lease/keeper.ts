@@ -1,6 +1,7 @@
-// Renews leases, all on one stream, and reports those that have ended or may have. If the stream
-// falls silent, a further one is opened beside it, and the first to answer stays. A renewal is never
-// canceled, because its member may only be slow.
+// Renews all of a client's leases on one stream, and reports those that have expired or may have.
+//
+// If the stream stops responding, another one is opened in parallel, and the first to respond is
+// kept. The silent stream is not cancelled before that, because its member may only be slow.
 import { MinHeap } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import type {
@@ -25,7 +26,10 @@ export interface KeptLease {
   readonly id: bigint;
   /** The earliest time at which the cluster may expire the lease. */
   readonly endsMs: number;
-  /** When to renew it first. With Infinity the keeper only reports the end. */
+  /**
+   * When to renew it first. With Infinity it is never renewed, and the keeper only reports its
+   * expiry.
+   */
   readonly renewsMs: number;
   readonly onRenewed?: (response: LeaseKeepAliveResponse) => void;
   /** Called once. The keeper has forgotten the lease by then. */
@@ -36,7 +40,7 @@ interface LeaseRenewal {
   readonly lease: KeptLease;
   endsMs: number;
   renewsMs: number;
-  /** The time between two renewals. The next one is sent even if the last has no answer yet. */
+  /** The time between two renewals. The next one is sent even if the last has had no response. */
   intervalMs: number;
   /**
    * When the keeper next looks at this lease. It is the heap's key, so it must not change while the
@@ -47,7 +51,7 @@ interface LeaseRenewal {
 
 interface Stream {
   readonly call: WireStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>;
-  /** When each unanswered request was sent, oldest first. */
+  /** When each outstanding request was sent, oldest first. */
   readonly sentMs: Map<LeaseRenewal, number[]>;
 }
 
@@ -56,30 +60,34 @@ export const renewalsPerTtl = 3;
 /** Renewals that are due within one such interval are sent in one write. */
 const batchMs = 50;
 /**
- * A further stream is opened after this silence, or after twice the last round trip if that is longer. It
- * is opened earlier if the silence has taken a quarter of the time that a lease has left.
+ * Another stream is opened after this long without a response, or after twice the last round trip
+ * if that is longer. It is opened sooner if the wait has used a quarter of a lease's remaining
+ * time.
  */
 const silenceMs = 2000;
 const silenceMsMin = 250;
 /** Beyond this many streams, the oldest is closed. */
 const streamsMax = 8;
 const outageBackoff = { minMs: 50, maxMs: 500 };
-/** After a refusal, as of a wrong password, a quick retry only costs the server a login. */
+/**
+ * A longer backoff after a rejection, such as a wrong password, where a quick retry only costs the
+ * server another login.
+ */
 const refusalBackoff = { minMs: 500, maxMs: 5000 };
 
 export class LeaseKeeper {
   readonly #wire: Wire;
   readonly #renewals = new Map<bigint, LeaseRenewal>();
-  /** Has each lease once. Forgotten leases are skipped when they come up. */
+  /** Contains each lease once. Forgotten leases are skipped when they reach the top. */
   readonly #heap = new MinHeap<LeaseRenewal>((a, b) => a.dueMs < b.dueMs);
-  /** The leases whose renewal is due and has no answer. A new stream begins with them. */
+  /** The leases with an outstanding renewal. A new stream starts by renewing them. */
   readonly #unanswered = new Set<LeaseRenewal>();
-  /** How many leases are renewed. Only these keep the process alive. */
+  /** The number of leases that are being renewed. Only these keep the process alive. */
   #renewedCount = 0;
   #timer: { readonly atMs: number; readonly ref: boolean; readonly cancel: Cancel } | undefined;
   #streams: Stream[] = [];
   #cancelReopen: Cancel | undefined;
-  /** Since when the streams have had unanswered requests and sent nothing. */
+  /** Since when requests have been outstanding without any response. */
   #silentSinceMs = 0;
   #roundTripMs = 0;
   #failures = 0;
@@ -94,7 +102,7 @@ export class LeaseKeeper {
 
   keep(lease: KeptLease): void {
     if (this.#wire.closed.aborted) return lease.onLost(closedError());
-    // The cluster grants an id again only after its earlier lease has ended.
+    // The cluster grants the same ID again only after the earlier lease is gone.
     const earlier = this.#renewals.get(lease.id);
     if (earlier !== undefined) this.#lose(earlier, leaseNotFoundError());
     const { endsMs, renewsMs } = lease;
@@ -118,7 +126,10 @@ export class LeaseKeeper {
     this.#setTimer();
   }
 
-  /** Reads the clock, and reports the lease as lost if its time is over. Timers can be late. */
+  /**
+   * Reports the lease as lost if its deadline has passed. It reads the clock, because timers can be
+   * late.
+   */
   checkExpiry(id: bigint): void {
     const renewal = this.#renewals.get(id);
     if (renewal === undefined || renewal.endsMs > this.#nowMs) return;
@@ -127,7 +138,7 @@ export class LeaseKeeper {
     this.#lose(renewal, new CallError(Code.DeadlineExceeded, message, { cause }));
   }
 
-  /** Renews any lease once. The answer's TTL is 0 if the lease does not exist. */
+  /** Renews any lease once. The response's TTL is 0 if the lease does not exist. */
   async renewOnce(id: bigint, options: WireCallOptions): Promise<LeaseKeepAliveResponse> {
     const sentMs = this.#nowMs;
     const stream = this.#wire.stream(methods.leaseKeepAlive, { ...options, idempotent: true });
@@ -197,7 +208,7 @@ export class LeaseKeeper {
       if (this.#streams.length === 0 && this.#cancelReopen === undefined) this.#openStream();
     }
     if (!this.#unanswered.has(renewal)) return this.#schedule(renewal, renewal.renewsMs);
-    // A stream that still waits for a member needs no further one behind it.
+    // If the newest stream is still waiting for a connection, opening another would not help.
     if (this.#streams.at(-1)?.call.isOpen === true && nowMs - this.#silentSinceMs >= waitMs)
       this.#openStream();
     this.#schedule(renewal, Math.min(renewal.renewsMs, toBatch(nowMs + waitMs + batchMs)));

@@ -1,4 +1,4 @@
-// A lease is kept alive until it is revoked or released. Its keys are deleted when it ends.
+// A lease that is kept alive until it is revoked or released. Its keys are deleted when it expires.
 import { Code } from "../../core/errors/index.ts";
 import { channels } from "../diagnostics.ts";
 import { isLeaseNotFound } from "../error.ts";
@@ -9,9 +9,9 @@ import { type KeptLease, renewalsPerTtl } from "./keeper.ts";
 
 /** The options of `lease`. */
 export interface LeaseOptions extends CallOptions {
-  /** How long the keys stay after this process has stopped renewing the lease. */
+  /** The lease's time to live: how long its keys remain after this process stops renewing it. */
   readonly ttlSeconds: number;
-  /** With false the client does not renew the lease, so it ends after `ttlSeconds`. */
+  /** If false, the client does not renew the lease, so it expires after `ttlSeconds`. */
   readonly keepAlive?: boolean | undefined;
   /** The lease's id. By default the cluster chooses it. */
   readonly id?: bigint | undefined;
@@ -22,15 +22,18 @@ const leaseRules = { ttlSeconds: is.finite, keepAlive: is.boolean, id: is.bigint
 /** The longest wait for the revocation when the lease is disposed of. */
 const revokeTimeoutMsMax = 5000;
 
-/** A granted lease. Keys that are put with it are deleted when it ends. */
+/** A granted lease. Keys that are put with it are deleted when it expires or is revoked. */
 export class Lease implements AsyncDisposable {
   readonly id: bigint;
-  /** The granted time to live. It may be longer than the one asked for. */
+  /** The granted time to live. It may be longer than the one requested. */
   readonly ttlSeconds: number;
   readonly #session: Session;
   readonly #kept: KeptLease;
   readonly #lost = new AbortController();
-  /** The program has chosen the id, so it may grant it again. A late revocation would end that lease. */
+  /**
+   * True if the program chose the ID. It may then grant that ID again, and a delayed revocation
+   * would hit the new lease.
+   */
   readonly #hasChosenId: boolean;
 
   private constructor(
@@ -61,12 +64,14 @@ export class Lease implements AsyncDisposable {
     let sinceMs = host.nowMs();
     const request = { TTL: Math.ceil(ttlSeconds), ID: id };
     const hasChosenId = id !== 0n;
-    // A late copy makes an empty lease, which only expires. With a chosen id it would revive a revoked one.
+    // A retry is normally harmless: a delayed attempt creates an empty lease, which expires. With a
+    // chosen ID, however, it could bring back a lease that was revoked.
     const method = hasChosenId ? sentOnce(methods.leaseGrant) : methods.leaseGrant;
     const { ID, TTL } = await session.send(method, request, options);
     const ttlMs = TTL * 1000;
     const nowMs = host.nowMs();
-    // A grant that waited for an election would count as nearly over. A renewal starts the count again.
+    // The TTL is counted from the request, so a grant that waited for an election would look nearly
+    // expired. Renewing it restarts the count.
     if (keepAlive && nowMs - sinceMs > ttlMs / 2) {
       const leftMs = sinceMs + (session.limitOf(options.timeoutMs) ?? Infinity) - nowMs;
       const limits = { signal, timeoutMs: Math.min(leftMs, ttlMs / 3), failover: true };
@@ -82,22 +87,26 @@ export class Lease implements AsyncDisposable {
   }
 
   /**
-   * Aborts when the lease has ended, or may have. Work that relies on its keys must stop then. The
-   * reason is an `EtcdError` that says why. `revoke` and `release` abort it, too.
+   * A signal that aborts when the lease has expired or been revoked, or may have. Work that relies
+   * on its keys must then stop. The signal's reason is an `EtcdError` that explains why. `revoke`
+   * and `release` also abort it.
    */
   get lost(): AbortSignal {
     if (!this.#lost.signal.aborted) this.#session.leases.checkExpiry(this.id);
     return this.#lost.signal;
   }
 
-  /** False once the lease is lost. It reads the clock, so it is right after a blocked event loop. */
+  /**
+   * False once the lease is lost. This checks the clock, so it is accurate even after the event
+   * loop was blocked.
+   */
   get isAlive(): boolean {
     return !this.lost.aborted;
   }
 
   /**
-   * Ends the lease now, and deletes its keys. A lease that has ended already is no error.
-   * @throws {EtcdError} If the cluster does not answer. The lease then ends by its TTL.
+   * Revokes the lease, which deletes its keys. It is not an error if the lease is already gone.
+   * @throws {EtcdError} If the cluster does not respond. The lease then expires after its TTL.
    */
   async revoke(options: CallOptions = {}): Promise<void> {
     checkOptions("revoke", options, callRules);
@@ -110,14 +119,17 @@ export class Lease implements AsyncDisposable {
     }
   }
 
-  /** Stops renewing the lease. Its keys stay until its time is over. */
+  /** Stops renewing the lease. Its keys remain until it expires. */
   release(): void {
     this.#session.leases.forget(this.#kept);
     if (this.#lost.signal.aborted) return;
     this.#lost.abort(new CallError(Code.NotFound, "the lease was released"));
   }
 
-  /** Revokes the lease, and never throws: a cluster that cannot be reached ends it by its TTL. */
+  /**
+   * Revokes the lease, and never throws. If the cluster is unreachable, the lease expires after its
+   * TTL.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     const timeoutMs = Math.min(this.ttlSeconds * 1000, revokeTimeoutMsMax);
     await this.revoke({ timeoutMs }).catch(() => {});

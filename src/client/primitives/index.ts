@@ -1,5 +1,6 @@
-// client/primitives: watches, lease renewal and the lock queue on a bare wire, with etcd's own messages.
-// etcdctl uses them as `quorate/client` does, without loading the rest of the client.
+// client/primitives: the client's watches, lease renewal and lock queue, built directly on a `Wire`
+// and using etcd's own messages. etcdctl shares them with `quorate/client` in this way, without
+// loading the rest of the client.
 export { LeaseKeeper } from "../lease/keeper.ts";
 export { WaitQueue } from "../recipes/wait-queue.ts";
 export { Feed } from "../watch/feed.ts";

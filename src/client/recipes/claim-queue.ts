@@ -1,4 +1,5 @@
-// Acquires a turn in a wait queue: gets a lease, enters the queue, and enters it again after an outage.
+// Acquires a lock, permit or leadership: gets a lease, joins the wait queue, and rejoins it if the
+// lease or the key is lost during an outage.
 import { isLeaseNotFound } from "../error.ts";
 import { type Bytes, type Scope, toBytes } from "../keys.ts";
 import { Lease } from "../lease/lease.ts";
@@ -10,11 +11,14 @@ import { Contender, type QueueDeps } from "./contender.ts";
 
 /** The options of locks, permits and campaigns. */
 export interface LockOptions {
-  /** An abort ends the wait. It does not release what was acquired. */
+  /** Aborting this signal cancels the wait. It does not release a lock that was already acquired. */
   readonly signal?: AbortSignal | undefined;
-  /** Ends the wait with `Code.DeadlineExceeded`. Default: no timeout. */
+  /** Fails the wait with `Code.DeadlineExceeded` after this time. Default: no timeout. */
   readonly timeoutMs?: number | undefined;
-  /** How long others wait after this process has died. Default: 30. A given `lease` has its own. */
+  /**
+   * The TTL of the lease, which is how long others must wait if this process dies. Default: 30. It
+   * is ignored if `lease` is given.
+   */
   readonly ttlSeconds?: number | undefined;
   /** Uses this lease instead of a new one. Callers that share a lease still exclude each other. */
   readonly lease?: Lease | undefined;
@@ -41,13 +45,16 @@ export class ClaimQueue {
     this.deps = { session, scope, name, permits };
   }
 
-  /** Resolves when it is this caller's turn. It leaves no key behind when it fails. */
+  /**
+   * Resolves when the caller holds the claim. If it fails, it removes the caller's key from the
+   * queue.
+   */
   async acquire(value: Bytes, options: LockOptions): Promise<Contender> {
     checkOptions("lock", options, lockRules);
     return (await this.#contend(toBytes(value), options, { waits: true }))!;
   }
 
-  /** Returns undefined if others are first. */
+  /** Like `acquire`, but returns undefined instead of waiting. */
   async tryAcquire(value: Bytes, options: LockOptions): Promise<Contender | undefined> {
     checkOptions("tryLock", options, lockRules);
     const { timeoutMs = this.deps.session.timeoutMs } = options;
@@ -65,7 +72,8 @@ export class ClaimQueue {
     using limit = session.abortScope([options.signal], timeoutMs);
     const { signal } = limit;
     const retries = new Retries(session.wire);
-    // The first grant has a call's timeout, so that a wrong endpoint does not look like a long queue.
+    // The first grant uses the client's default timeout, so that a wrong endpoint fails instead of
+    // looking like a long queue.
     const first = { signal, isHandled: isInterrupted };
     const grant = (timeoutMs?: number): Promise<Lease> =>
       Lease.grant(session, { ttlSeconds, signal, timeoutMs });
@@ -92,7 +100,10 @@ export class ClaimQueue {
     }
   }
 
-  /** Waits for the key's deletion only while a member is available, so that the caller's timeout holds. */
+  /**
+   * Deletes the waiter's key. It waits for that only while a member is available, so that the
+   * caller's timeout is respected.
+   */
   async #leave(contender: Contender): Promise<void> {
     const { session } = this.deps;
     using waitLimit = session.abortScope([], leaveWaitMsMax);

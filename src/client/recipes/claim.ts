@@ -4,10 +4,13 @@ import { type CallOptions, callRules, checkArgument, checkOptions, is } from "..
 import { type Condition, when } from "../conditions.ts";
 import type { Contender } from "./contender.ts";
 
-/** The longest wait for the cluster after the work: for the check of the claim, and for its release. */
+/**
+ * The longest wait for the cluster after the work is done, both to verify the claim and to release
+ * it.
+ */
 const releaseTimeoutMs = 5000;
 
-/** A claim that its holder has released has no entry. */
+/** The contender of each claim. It is removed when the holder releases the claim. */
 const contenders = new WeakMap<Claim, Contender>();
 
 /** A held lock, permit or leadership. */
@@ -15,8 +18,8 @@ export class Claim implements AsyncDisposable {
   /** The holder's key in the queue. */
   readonly key: string;
   /**
-   * Increases with each holder, so that a protected resource can refuse earlier holders. A restore
-   * without `--bump-revision` sets it back.
+   * A number that increases with each new holder, so that a protected resource can reject earlier
+   * holders. It can decrease after a restore without `--bump-revision`.
    */
   readonly fencingToken: number;
   /** The lease of the key. */
@@ -32,20 +35,24 @@ export class Claim implements AsyncDisposable {
   }
 
   /**
-   * Aborts when the claim has ended, or may have: its lease ran out or was revoked, its key was deleted,
-   * the cluster was restored, or it was released. The reason is an `EtcdError` that says why.
+   * A signal that aborts when the claim is no longer held, or may not be: its lease expired or was
+   * revoked, its key was deleted, the cluster was restored, or it was released. The signal's reason
+   * is an `EtcdError` that explains why.
    */
   get lost(): AbortSignal {
     return this.#contender.lost;
   }
 
-  /** False once the claim is lost. It reads the clock, so it is right after a blocked event loop. */
+  /**
+   * False once the claim is lost. This checks the clock, so it is accurate even after the event
+   * loop was blocked.
+   */
   get isHeld(): boolean {
     return !this.lost.aborted;
   }
 
   /**
-   * A condition that is true only while this claim is held, in a transaction of any namespace.
+   * A transaction condition that is true only while this claim is held. It works in any namespace.
    * @example await etcd.txn().if(lock.held).then(op.put("result", "done")).commit();
    */
   get held(): Condition {
@@ -54,8 +61,9 @@ export class Claim implements AsyncDisposable {
   }
 
   /**
-   * Gives the turn to the next waiter.
-   * @throws {EtcdError} If the cluster does not answer. The claim then ends with its lease at the latest.
+   * Releases the claim to the next waiter.
+   * @throws {EtcdError} If the cluster does not respond. The claim is then released when its lease
+   * expires, at the latest.
    */
   async release(options: CallOptions = {}): Promise<void> {
     checkOptions("release", options, callRules);

@@ -1,4 +1,4 @@
-// One key in a wait queue, from its put until it is removed again.
+// Manages one key in a wait queue, from its put until its deletion.
 import { Code } from "../../core/errors/index.ts";
 import type { TxnRequest } from "../../core/proto/codecs/index.ts";
 import { isLeaseNotFound } from "../error.ts";
@@ -37,7 +37,7 @@ export class Contender {
   readonly #queue: WaitQueue;
   readonly #retries: Retries;
   readonly #lost = new AbortController();
-  /** An attempt to put the key got no answer, so it may still be applied. */
+  /** True if an attempt to put the key got no response, so that it may still be applied. */
   #mayBePutLate = false;
   #isRemoving = false;
 
@@ -66,7 +66,10 @@ export class Contender {
     );
   }
 
-  /** Aborts when the turn has ended, or may have. Reading it checks the lease against the clock. */
+  /**
+   * Aborts when the claim is no longer held, or may not be. Reading it checks the lease against the
+   * clock.
+   */
   get lost(): AbortSignal {
     if (!this.lease.isAlive) this.#lost.abort(this.lease.lost.reason);
     return this.#lost.signal;
@@ -77,8 +80,8 @@ export class Contender {
   }
 
   /**
-   * Puts the key. With `waits` it resolves when the key has its turn or is deleted, and otherwise at
-   * once.
+   * Puts the key. With `waits`, it resolves when the key holds the claim or is deleted, and
+   * otherwise immediately.
    */
   async enter(
     value: Uint8Array,
@@ -101,8 +104,9 @@ export class Contender {
   }
 
   /**
-   * Throws if the turn was lost. The watch may not have reported that yet, so it asks the cluster.
-   * Without an answer it relies on the lease, which was alive when the check began.
+   * Throws if the claim was lost. It asks the cluster, because the watch may not have reported the
+   * loss yet. If there is no response, it relies on the lease, which was alive when the check
+   * began.
    */
   async checkTurn(timeoutMs: number): Promise<void> {
     this.lost.throwIfAborted();
@@ -117,8 +121,8 @@ export class Contender {
   }
 
   /**
-   * Deletes the key. If that fails, the key still expires with its own lease, or the deletion is
-   * retried.
+   * Deletes the key. If that fails, a key with its own lease expires with it. For a shared lease,
+   * the deletion is retried in the background.
    */
   async leave(options: CallOptions): Promise<void> {
     const { session } = this.deps;
@@ -137,7 +141,7 @@ export class Contender {
     }
   }
 
-  /** A key without a lease never leaves the queue, so waiting for it would never end. */
+  /** Throws if a key ahead has no lease. It would never expire, so the wait would never end. */
   #checkKeysAhead({ ahead }: Position): void {
     const foreign = ahead.find(({ lease }) => lease === 0n);
     if (foreign === undefined) return;
@@ -153,7 +157,8 @@ export class Contender {
       signal,
       onAbort(this.lease.lost, () => this.#lost.abort(this.lease.lost.reason)),
     );
-    // The watch is retried while the lease lives, so it fails only when the turn has ended anyway.
+    // The watch is retried as long as the lease is alive, so it fails only when the claim is lost
+    // anyway.
     this.#queue.waitForLoss(this.#entry, revision, signal).then(
       () => this.#lose(this.#turnLostError()),
       (error: unknown) => this.#lose(error),
@@ -191,7 +196,8 @@ export class Contender {
         await waitForChange(session.watches, { key }, { revision, ...options });
       }
     };
-    // The retries fail when the lease ends or the client closes. The key then expires with the lease.
+    // The retries stop when the lease is lost or the client closes. The key then expires with the
+    // lease.
     remove().catch(() => {});
   }
 }

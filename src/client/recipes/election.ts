@@ -12,7 +12,7 @@ import type { ClaimQueue, LockOptions } from "./claim-queue.ts";
 import { Claim } from "./claim.ts";
 import type { Contender, QueueDeps } from "./contender.ts";
 
-/** A won election. No other candidate leads until `lost` aborts. */
+/** The leadership of an election. No other candidate leads until `lost` aborts. */
 export class Leadership extends Claim {
   readonly #deps: QueueDeps;
 
@@ -22,8 +22,8 @@ export class Leadership extends Claim {
   }
 
   /**
-   * Publishes a new value to observers, and keeps the leadership.
-   * @throws {EtcdError} With `Code.FailedPrecondition` if the leadership has ended.
+   * Publishes a new value to observers, without giving up the leadership.
+   * @throws {EtcdError} With `Code.FailedPrecondition` if this candidate is no longer the leader.
    */
   async proclaim(value: Bytes, options: CallOptions = {}): Promise<void> {
     const { session, scope } = this.#deps;
@@ -35,13 +35,13 @@ export class Leadership extends Claim {
 
 /** The options of `observe`. */
 export interface ObserveOptions {
-  /** An abort ends the loop, without an error. */
+  /** Aborting this signal ends the loop, without an error. */
   readonly signal?: AbortSignal | undefined;
   /** Also yields undefined whenever there is no leader. */
   readonly vacancies?: boolean | undefined;
 }
 
-/** Chooses one leader among the candidates, in the order in which they came. */
+/** Elects one leader among the candidates, in the order in which they started to campaign. */
 export class Election {
   readonly name: string;
   readonly #queue: ClaimQueue;
@@ -52,7 +52,8 @@ export class Election {
   }
 
   /**
-   * Resolves when this candidate leads. Observers see `value`, such as an address.
+   * Resolves when this candidate becomes the leader. Observers see `value`, which could be its
+   * address.
    * @throws {EtcdError} Like `lock`.
    */
   async campaign(value: Bytes, options: LockOptions = {}): Promise<Leadership> {
@@ -61,7 +62,7 @@ export class Election {
 
   /**
    * Returns the leader's pair, or undefined if there is no leader.
-   * @throws {EtcdError} If the cluster does not answer in time.
+   * @throws {EtcdError} If the cluster does not respond in time.
    */
   async leader(options: CallOptions = {}): Promise<Pair | undefined> {
     const { session, scope } = this.#queue.deps;
@@ -70,7 +71,7 @@ export class Election {
 
   /**
    * Yields the leader's pair, and again whenever the leader or its value changes.
-   * @throws {EtcdError} From the loop, if the keys may not be read when it begins.
+   * @throws {EtcdError} From the loop, if the user may not read the keys when it begins.
    * @example for await (const leader of election.observe({ vacancies: true })) console.log(leader?.text);
    */
   observe(options?: ObserveOptions & { vacancies?: false }): AsyncGenerator<Pair, void, undefined>;

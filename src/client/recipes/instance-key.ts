@@ -1,12 +1,13 @@
 // Writes the key of a registered instance, so that the last value wins.
 //
-// A put that got no answer may still be applied, even after later puts. For example, "warming" stalls at
-// one member and is repeated at another, "ready" follows, and then the first member wakes up. So each put
-// compares the key's revision with the one read just before it, and the late copy fails that comparison.
+// A put that got no response may still be applied, even after later puts. For example, "warming"
+// stalls at one member and is retried at another, "ready" follows, and then the first member wakes
+// up. Each put therefore compares the key's revision with the one read just before it, so that the
+// delayed attempt fails its comparison.
 //
-// A comparison needs the permission to read. A user who may only write gets a plain put. If that goes
-// unanswered, the instance moves to a new lease and revokes the old one, so that the late copy fails with
-// "lease not found".
+// A comparison requires read permission, so a user who may only write gets a plain put. If that
+// gets no response, the instance moves to a new lease and revokes the old one, so that the delayed
+// attempt fails with "lease not found".
 import { equalBytes } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import { isLeaseNotFound, isOutcomeUnknown, isPermissionDenied } from "../error.ts";
@@ -39,7 +40,7 @@ const retryMs = 1000;
 export class InstanceKey {
   readonly #deps: RegistryDeps;
   readonly #key: string;
-  /** Each update makes a new object, also for the same bytes. */
+  /** Wrapped in an object, so that two updates with the same bytes can be told apart by identity. */
   #value: { readonly bytes: Uint8Array };
   /** The last put that the cluster has confirmed. */
   #written:
@@ -56,7 +57,10 @@ export class InstanceKey {
     this.#value = { bytes: toBytes(value) };
   }
 
-  /** Sets the value that all later writes store. The returned function takes that back, unless a newer one was set. */
+  /**
+   * Sets the value that all later writes store. Returns a function that undoes this, unless a newer
+   * value was set.
+   */
   setValue(value: Bytes): () => void {
     const [before, own] = [this.#value, { bytes: toBytes(value) }];
     this.#value = own;
@@ -80,7 +84,7 @@ export class InstanceKey {
     await writing;
   }
 
-  /** Puts the key again whenever it is deleted, or has missed an update. It ends only by an error. */
+  /** Puts the key again whenever it is deleted or has missed an update. It runs until it throws. */
   async keepListed(lease: Lease, { retries, isRetry, onListed }: Upkeep): Promise<never> {
     const { session, scope, kv } = this.#deps;
     const signal = lease.lost;
@@ -97,7 +101,7 @@ export class InstanceKey {
       await kv
         .put(this.#key, this.#value.bytes, { lease, signal, ifUnchanged: pair })
         .catch((error: unknown) => {
-          // The next renewal would find that out only after a third of the TTL.
+          // Give the lease up now. Its next renewal would find out only after a third of the TTL.
           if (isLeaseNotFound(error)) lease.release();
           throw error;
         });
@@ -108,7 +112,8 @@ export class InstanceKey {
   #isOutdated(pair: Pair, lease: Lease, { mayHaveMissed }: { mayHaveMissed: boolean }): boolean {
     // A key with another lease belongs to a later registration of this id.
     if (pair.lease !== lease.id || equalBytes(pair.bytes, this.#value.bytes)) return false;
-    // A late copy of the put that created the key passes its comparison once the key is deleted again.
+    // If the key was deleted, a delayed copy of the put that created it passes its comparison
+    // again.
     const wasCreatedAgain = pair.version === 1 && pair.modRevision > (this.#written?.revision ?? 0);
     return mayHaveMissed || wasCreatedAgain;
   }

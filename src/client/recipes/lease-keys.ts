@@ -1,5 +1,6 @@
-// The keys that one lease has in wait queues. A restore can bring back a key that has left its queue, and
-// that key would block the queue as long as the lease lives. So it is deleted after each reconnection.
+// Tracks the keys that one lease has in wait queues. A restore can bring back a key that has left
+// its queue, and that key would then block the queue as long as the lease is alive. Such keys are
+// therefore deleted after each reconnection.
 import { id64Hex, latin1FromBytes } from "../../base/index.ts";
 import type { Scope } from "../keys.ts";
 import type { Lease } from "../lease/lease.ts";
@@ -33,7 +34,10 @@ export class LeaseKeys {
     return keys;
   }
 
-  /** Returns a key in the queue `name`. No key is given twice, so no two callers share a turn. */
+  /**
+   * Returns a new key in the queue `name`. Keys are never reused, so callers that share a lease
+   * exclude each other.
+   */
   add(scope: Scope, name: string): string {
     const number = ++this.#count === 1 ? "" : `-${this.#count}`;
     const key = `${name}/${id64Hex(this.#lease.id)}${number}`;
@@ -66,7 +70,8 @@ export class LeaseKeys {
     this.#isCleaning = true;
     while (this.#needsCleaning) {
       this.#needsCleaning = false;
-      // It fails if the lease or the client has ended, or the user may not read all keys of the lease.
+      // This fails if the lease is lost, the client is closed, or the user may not read all keys of
+      // the lease.
       await this.#deleteRemoved().catch(() => {});
     }
     this.#isCleaning = false;

@@ -1,4 +1,4 @@
-// Services by name, each instance listed as long as its process lives.
+// A service registry, in which each instance is listed as long as its process is running.
 import { isLeaseNotFound } from "../error.ts";
 import type { Bytes } from "../keys.ts";
 import type { Lease } from "../lease/lease.ts";
@@ -24,7 +24,10 @@ const isTooLarge = (error: unknown): boolean =>
 
 /** The options of `register`. */
 export interface RegisterOptions extends CallOptions {
-  /** How long the instance stays listed after its process has died. Default: 10. */
+  /**
+   * The TTL of the instance's lease, which is how long it stays listed if its process dies.
+   * Default: 10.
+   */
   readonly ttlSeconds?: number | undefined;
 }
 
@@ -32,7 +35,7 @@ export interface RegisterOptions extends CallOptions {
 const anId = rule("a string", (value) => value !== undefined && value !== null);
 const ttlSecondsDefault = 10;
 
-/** One instance. It is listed again by itself when it has lost its lease or its key. */
+/** A registered instance. It registers again automatically if it loses its lease or its key. */
 export class Registration implements AsyncDisposable {
   readonly key: string;
   readonly #session: Session;
@@ -73,7 +76,8 @@ export class Registration implements AsyncDisposable {
     const attempt = (): Promise<void> =>
       registration.#register({ ...callOptionsOf(options), timeoutMs: Math.max(1, leftMs()) });
     const retries = registration.#retries;
-    // At the timeout, a refusal says more than the attempt that found no time.
+    // At the timeout, report the last real failure, which says more than the attempt that ran out
+    // of time.
     await retries
       .run(attempt, { signal, isHandled: () => leftMs() <= 0 })
       .catch((error: unknown) => {
@@ -83,16 +87,19 @@ export class Registration implements AsyncDisposable {
     return registration;
   }
 
-  /** Why the instance may not be listed, while it registers again. Undefined otherwise. */
+  /**
+   * While the instance is registering again, the reason why it may not be listed. Otherwise
+   * undefined.
+   */
   get error(): CallError | undefined {
     return this.#lease?.isAlive === true ? this.#retries.error : this.#retries.reason;
   }
 
   /**
-   * Replaces the instance's value. The last update wins, even if an earlier one reaches the cluster late.
-   * If the instance has lost its lease, this waits for the next one.
-   * @throws {EtcdError} If the put fails. The value still applies when the instance registers again,
-   * unless it is too large, or the call was aborted before it began.
+   * Replaces the instance's value. The last update wins, even if an earlier one reaches the cluster
+   * late. If the instance has lost its lease, this waits for the next one.
+   * @throws {EtcdError} If the put fails. The new value is still used when the instance registers
+   * again, unless it is too large, or the signal was already aborted.
    */
   async update(value: Bytes, options: CallOptions = {}): Promise<void> {
     checkOptions("update", options, callRules);
@@ -117,7 +124,10 @@ export class Registration implements AsyncDisposable {
     }
   }
 
-  /** Removes the instance. It never throws: without an answer, the instance goes with its lease. */
+  /**
+   * Removes the instance. It never throws: if the cluster does not respond, the instance is removed
+   * when its lease expires.
+   */
   async close(): Promise<void> {
     checkNoOptions("close", arguments[0], "it always times out after five seconds");
     this.#closed.abort();
@@ -133,7 +143,7 @@ export class Registration implements AsyncDisposable {
     const lease = await this.#kv.lease({ ttlSeconds: this.#ttlSeconds, ...options });
     try {
       await this.#stored.write(lease, { ...options, idempotent: true });
-      // The lease may have been lost, or the instance closed, while the answer was on its way.
+      // The lease may have been lost, or the instance closed, while the write was in flight.
       lease.lost.throwIfAborted();
       this.#closed.signal.throwIfAborted();
     } catch (error) {
@@ -158,7 +168,10 @@ export class Registration implements AsyncDisposable {
     return signal.aborted ? Promise.resolve() : this.#retries.run(work, { signal }).catch(() => {});
   }
 
-  /** A missing permission or a full database can pass, but somebody has to act. */
+  /**
+   * Warns once about a rejection, such as a missing permission or a full database. It is retried,
+   * but will not succeed until an operator acts.
+   */
   #warnOfRefusal(error: CallError): void {
     if (this.#hasWarned || !this.#retries.hasStarted) return;
     const { message } = error;
@@ -182,8 +195,9 @@ export class Registry {
   }
 
   /**
-   * Lists an instance until it is closed. `value` says how to reach it.
-   * @throws {EtcdError} If the lease or the put fails.
+   * Registers an instance until it is closed. `value` tells others how to reach it, for example by
+   * its address.
+   * @throws {EtcdError} If granting the lease or writing the key fails.
    */
   async register(id: string, value: Bytes, options: RegisterOptions = {}): Promise<Registration> {
     checkArgument("the id", id, anId);

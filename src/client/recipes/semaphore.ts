@@ -4,7 +4,7 @@ import { Claim, runWhileHeld } from "./claim.ts";
 /** One of the permits of a semaphore. */
 export class Permit extends Claim {}
 
-/** Gives out a limited number of permits at a time. Further callers wait in order. */
+/** Limits how many callers hold a permit at the same time. Further callers wait in order. */
 export class Semaphore {
   readonly #queue: ClaimQueue;
 
@@ -13,7 +13,7 @@ export class Semaphore {
   }
 
   /**
-   * Acquires a permit, and waits as long as all are taken.
+   * Acquires a permit, waiting as long as all are taken.
    * @throws {EtcdError} Like `lock`.
    */
   async acquire(options: LockOptions = {}): Promise<Permit> {

@@ -1,6 +1,6 @@
-// The queue behind locks, semaphores and elections. Each waiter has a leased key below a prefix, and the
-// oldest keys have their turn. Go's concurrency package uses the same keys, so both kinds of program
-// exclude each other.
+// The queue behind locks, semaphores and elections. Each waiter has a leased key under a prefix,
+// and the oldest keys hold the permits. Go's concurrency package uses the same keys, so programs
+// that use either one exclude each other.
 import { prefixEnd } from "../../base/index.ts";
 import {
   decodeKeyValue,
@@ -42,7 +42,7 @@ export interface LockRequest {
 export interface QueueEntry {
   readonly key: Uint8Array;
   readonly createRevision: number;
-  /** Set if the key had its turn as soon as it was put. */
+  /** True if the key held a permit as soon as it was put. */
   readonly isFirst?: boolean;
 }
 
@@ -59,7 +59,7 @@ const onlyDeletes = { filters: [FilterType.NOPUT] };
 export class WaitQueue {
   readonly #client: QueueClient;
   readonly #range: KeyRange;
-  /** How many of the oldest keys have their turn together. */
+  /** How many of the oldest keys hold a permit at the same time. */
   readonly #permits: number;
 
   constructor(client: QueueClient, prefix: Uint8Array, permits = 1) {
@@ -72,12 +72,12 @@ export class WaitQueue {
     const put = { case: "requestPut", value: makePutRequest({ key, value, lease }) } as const;
     const request = {
       compare: [createdAt(key, 0)],
-      // As in Go, a free lock takes one call.
+      // Count the keys too, so that a free lock takes only one request, as in Go.
       success: [{ request: put }, read({ ...this.#range, countOnly: true })],
       failure: [read({ key })],
     };
     const { succeeded, header, responses } = await this.#client.txn(request, signal);
-    // If the key exists, an earlier attempt has put it, and its answer was lost.
+    // If the key exists, an earlier attempt has put it, and its response was lost.
     const createRevision = succeeded ? header!.revision : pairsOf(responses[0])[0]!.createRevision;
     const counted = responses[1]?.response;
     const isFirst = counted?.case === "responseRange" && counted.value.count <= this.#permits;
@@ -123,7 +123,7 @@ export class WaitQueue {
     }
   }
 
-  /** Resolves when an entry that was holding at `revision` does not hold any more. */
+  /** Resolves when an entry that held a permit at `revision` has lost it. */
   async waitForLoss(entry: QueueEntry, revision: number, signal: AbortSignal): Promise<void> {
     while ((await this.#waitForDelete({ key: entry.key }, revision, signal)) !== "changed") {
       // A restore can remove the key without an event, or bring back an earlier holder.
@@ -149,8 +149,9 @@ export class WaitQueue {
 }
 
 /**
- * Deletes an entry's key. The comparison makes a late copy harmless: a program that grants a lease id
- * again also uses the same key again.
+ * Builds the transaction that deletes an entry's key. The comparison makes a delayed attempt
+ * harmless. Without it, the attempt could hit a program that has granted the same lease ID again,
+ * and so uses the same key.
  */
 export function deletionOf({ key, createRevision }: QueueEntry): Partial<TxnRequest> {
   const value = makeDeleteRangeRequest({ key });
@@ -158,7 +159,7 @@ export function deletionOf({ key, createRevision }: QueueEntry): Partial<TxnRequ
   return { compare: [createdAt(key, createRevision)], success };
 }
 
-/** Deletes a key whose creation is not known. Returns the revision at which it was read. */
+/** Deletes a key whose create revision is not known. Returns the revision at which it was read. */
 export async function deleteIfPresent(txn: QueueClient["txn"], key: Uint8Array): Promise<number> {
   const { header, responses } = await txn({ success: [read({ key, keysOnly: true })] });
   const [pair] = pairsOf(responses[0]);

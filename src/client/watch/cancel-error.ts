@@ -4,8 +4,8 @@ import type { WatchResponse } from "../../core/proto/codecs/index.ts";
 import { CallError, methods } from "../wire/index.ts";
 
 /**
- * A member words the reason as Go prints a status: `rpc error: code = PermissionDenied desc = …`. Go's
- * proxy gives only the text.
+ * Converts a cancel response to an error. A member formats the reason as Go prints a status:
+ * `rpc error: code = PermissionDenied desc = …`. Go's proxy sends only the description.
  */
 export function cancelError({ compactRevision, cancelReason }: WatchResponse): CallError {
   const { path } = methods.watch;

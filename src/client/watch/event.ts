@@ -4,7 +4,7 @@ import { decodeEvent, decodeKeyValue, EventType } from "../../core/proto/codecs/
 import { contains, type KeyRange, type Scope } from "../keys.ts";
 import { Keyed, Pair, pairOf } from "../pair.ts";
 
-/** A key was written. The event is its new pair. */
+/** An event for a key that was written. It has all the fields of the new pair. */
 export class PutEvent extends Pair {
   readonly type = "put";
   /** The replaced pair, if the option `previous` was set and it is not compacted. */
@@ -21,7 +21,7 @@ export class PutEvent extends Pair {
   }
 }
 
-/** A key was deleted, or its lease has ended. */
+/** An event for a key that was deleted, either directly or because its lease expired or was revoked. */
 export class DeleteEvent extends Keyed {
   readonly type = "delete";
   /** The revision that deleted the key. */
@@ -52,7 +52,7 @@ export function eventOf(encoded: Uint8Array, scope: Scope): WatchEvent {
 export const revisionOf = (encoded: Uint8Array): number =>
   decodeKeyValue(decodeEvent(encoded).kv ?? nothing).modRevision;
 
-/** True if an encoded event belongs to a watch of this range. A watch's empty key stands for the lowest. */
+/** True if an encoded event is within a watch's range. An empty key in a watch means the lowest key. */
 export function isWithin(
   { key, rangeEnd = nothing }: Partial<KeyRange>,
   encoded: Uint8Array,

@@ -16,7 +16,10 @@ import type { ClientWatchHub } from "./hub.ts";
 import type { Watcher } from "./watcher.ts";
 import { SeenHistory } from "./rollback.ts";
 
-/** Above this the watch stops. It resumes from history once the events are read. */
+/**
+ * The watch pauses when this many bytes are unread, and resumes from history once they have been
+ * read.
+ */
 const waitingBytesMax = 4 << 20;
 
 export interface FeedOptions {
@@ -29,9 +32,9 @@ export interface FeedOptions {
   readonly onInterruption: "verify" | "resume" | "fail";
   /** An abort ends the feed without an error. */
   readonly signal?: AbortSignal | undefined;
-  /** Those of the work that this watch is a part of. By default the watch is the whole work. */
+  /** The retry state of the work that this watch belongs to. By default, the watch has its own. */
   readonly retries?: Retries | undefined;
-  /** A refusal that would be final at the start is final later too. */
+  /** If true, a rejection that would be fatal at the start is also fatal later. */
   readonly throwOnRefusal?: boolean | undefined;
 }
 
@@ -131,7 +134,10 @@ export class Feed implements Watcher, Disposable {
     this.#hub.streamOf(this)?.requestProgress();
   }
 
-  /** With an error the reader gets what is unread, and then the error. Without one it gets nothing more. */
+  /**
+   * Ends the feed. With an error, the reader gets the unread responses and then the error. Without
+   * one, it gets nothing more.
+   */
   end(error: CallError | undefined, whyNotReady = error): void {
     if (this.#isOver) return;
     this.#isOver = true;
@@ -204,7 +210,10 @@ export class Feed implements Watcher, Disposable {
     this.end(isClosed(error) ? undefined : error, error);
   }
 
-  /** True if the events cannot be had, or the server has canceled a watch that follows clientv3's rules. */
+  /**
+   * True if the failure is final: the events are gone, or the server has cancelled a watch that
+   * follows clientv3's rules.
+   */
   #isVerdict(error: CallError, response: WatchResponse | undefined): boolean {
     if (isRolledBack(error)) return true;
     if (response === undefined) return false;

@@ -1,7 +1,9 @@
-// Watches with a token behind Go's grpc-proxy. That proxy runs all clients' watches on one stream to a
-// member, with the token of the watch that opened it. Once that token is invalid, the member refuses new
-// and resumed watches. The proxy tells nobody, and attaches later watches of the same range to the dead one
-// until its last client has left (grpcproxy/watch_broadcast.go, watcher.go).
+// Detects watches that Go's grpc-proxy has silently dropped.
+//
+// That proxy runs all its clients' watches on one stream to a member, with the token of the watch
+// that opened it. Once that token is invalid, the member rejects new and resumed watches. The proxy
+// does not tell its clients, and attaches later watches of the same range to the dead one until its
+// last client has left (grpcproxy/watch_broadcast.go, watcher.go).
 import { Code } from "../../core/errors/index.ts";
 import {
   CallError,
@@ -15,19 +17,28 @@ import {
 import type { WatchIds } from "./watch-ids.ts";
 
 const checkMs = 2000;
-/** How long a client has no watches after a lost token. Every other client leaves its own meanwhile. */
+/**
+ * How long a client stays away from the proxy after a token is lost. It is long enough for every
+ * other client to notice and leave too, so that the proxy discards the dead watches.
+ */
 export const absenceMs = 2.5 * checkMs;
-/** A create request counts as dropped after this many checks in a row in which only reads were answered. */
+/**
+ * A create request counts as dropped after this many consecutive checks in which reads succeeded
+ * but it got no response.
+ */
 const silentChecksMax = 3;
 
 export interface ProxyCheckDeps {
   readonly wire: Wire;
   readonly ids: WatchIds;
-  /** A key that the user may read, or undefined while the stream is at no healthy member. */
+  /** Returns a key that the user may read, or undefined while the stream has no healthy member. */
   readonly key: () => Uint8Array | undefined;
   /** The member has forgotten its tokens, as after a restart, so the proxy's watches are dead. */
   readonly onTokenLost: () => void;
-  /** The stream's watches go on, but it creates no more. */
+  /**
+   * A create request was dropped. The stream's existing watches continue, but it can create no
+   * more.
+   */
   readonly onCreateDropped: (error: CallError) => void;
 }
 
@@ -36,7 +47,7 @@ export class ProxyCheck {
   readonly #deps: ProxyCheckDeps;
   readonly #stopped = new AbortController();
   #cancel: Cancel | undefined;
-  /** The token at the stream's first answer. */
+  /** The client's token at the time of the stream's first response. */
   #token: string | undefined;
   #silentChecks = 0;
 
@@ -45,7 +56,7 @@ export class ProxyCheck {
     this.#schedule();
   }
 
-  /** Notes the answer to a create request. */
+  /** Records the response to a create request. */
   answered(): void {
     this.#token ??= this.#deps.wire.token;
     this.#silentChecks = 0;
@@ -69,7 +80,7 @@ export class ProxyCheck {
     const { signal } = this.#stopped;
     const key = this.#deps.key();
     if (key === undefined || ids.areKept === true || !wire.token) return;
-    // The proxy would answer a serializable read from its cache.
+    // The read is linearizable, because the proxy would serve a serializable one from its cache.
     const failure = await wire
       .call(methods.range, { key, countOnly: true }, { signal, timeoutMs: absenceMs })
       .then(

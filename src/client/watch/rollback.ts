@@ -1,5 +1,5 @@
-// Notices that a cluster was restored from a snapshot while a watch was disconnected. The server cannot
-// tell: it accepts any start revision, and a restored cluster may have the same id.
+// Detects that a cluster was restored from a snapshot while a watch was disconnected. The server
+// cannot report this: it accepts any start revision, and a restored cluster may have the same ID.
 import { equalBytes, id64Hex } from "../../base/index.ts";
 import {
   decodeEvent,
@@ -14,9 +14,9 @@ import { revisionOf } from "./event.ts";
 
 /** What one watch has seen of the cluster's history. */
 export class SeenHistory {
-  /** 0n until it is known. A proxy's answers may have none. */
+  /** 0n until it is known. A proxy's responses may lack it. */
   clusterId = 0n;
-  /** The cluster has reached this revision. 0 before the first answer. */
+  /** The highest revision that the cluster is known to have reached, or 0 before the first response. */
   revision = 0;
   lastEvent: Uint8Array | undefined;
 
@@ -33,8 +33,9 @@ const linearizableRead = (wire: Wire, request: Partial<RangeRequest>, signal: Ab
   wire.call(methods.range, request, { signal, failover: true });
 
 /**
- * Returns the evidence if the cluster lacks something that was seen. `key` is any key that the user may
- * read. The reads are linearizable, so a member that lags behind is no evidence.
+ * Checks whether the cluster has lost history that the watches have seen, and returns a description
+ * of the evidence if so. `key` is any key that the user may read. The reads are linearizable, so a
+ * lagging member cannot cause a false alarm.
  */
 export async function findRollback(
   wire: Wire,
@@ -56,12 +57,16 @@ export async function findRollback(
       newest = event;
     }
   }
-  // New writes may have brought the revision back up. A snapshot with the newest event has all others.
+  // New writes may have raised the revision again, so check the newest event too. If the cluster
+  // has that one, it has all the earlier ones.
   if (newest === undefined || (await mayHave(newest, read))) return undefined;
   return `revision ${revisionOf(newest)} now contains a different change than before`;
 }
 
-/** False if the history does not have this event. True also where it can no longer be read. */
+/**
+ * Returns false if the cluster's history does not contain this event, and true if it does or if
+ * that cannot be checked.
+ */
 async function mayHave(event: Uint8Array, read: Read): Promise<boolean> {
   const { type, kv } = decodeEvent(event);
   const seen = decodeKeyValue(kv!);

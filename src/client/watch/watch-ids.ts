@@ -1,6 +1,8 @@
-// Which watcher each answer of one stream belongs to. The server names the ids. Go's grpc-proxy ignores the
-// ids that a client asks for, and may answer create requests in another order. So they are sent one at a
-// time, as clientv3 sends them, until the server has shown that it keeps our ids.
+// Matches the responses on one stream to their watchers, by the IDs that the server assigns.
+//
+// Go's grpc-proxy ignores the IDs that a client requests, and may respond to create requests out of
+// order. So they are sent one at a time, as in clientv3, until the server has shown that it keeps
+// our IDs.
 import type { WatchResponse } from "../../core/proto/codecs/index.ts";
 import type { Watcher } from "./watcher.ts";
 
@@ -8,10 +10,13 @@ import type { Watcher } from "./watcher.ts";
 export const firstWatchId = 1;
 
 export class WatchIds {
-  /** Undefined until a watch was created. A server that ignores ids also ignores progress requests. */
+  /**
+   * Whether the server keeps the requested IDs, or undefined until a watch is created. A server
+   * that ignores IDs also ignores progress requests.
+   */
   areKept: boolean | undefined;
   readonly #unsent = new Set<Watcher>();
-  /** The create requests without an answer, in order, by the id that they asked for. */
+  /** The outstanding create requests, in order, by the ID that they requested. */
   readonly #creating = new Map<number, Watcher | undefined>();
   readonly #askedIds = new Map<Watcher, number>();
   readonly #ids = new Map<Watcher, number>();
@@ -23,7 +28,7 @@ export class WatchIds {
     return [...this.#ids.keys()];
   }
 
-  /** True while a create request has no answer. */
+  /** True while a create request is outstanding. */
   get isCreating(): boolean {
     return this.#creating.size > 0;
   }
@@ -52,7 +57,10 @@ export class WatchIds {
     }
   }
 
-  /** Takes the answer to a create request. Returns its watcher, unless that was removed meanwhile. */
+  /**
+   * Handles the response to a create request. Returns its watcher, unless that was removed
+   * meanwhile.
+   */
   answered({ watchId, canceled }: WatchResponse): Watcher | undefined {
     const [oldest] = this.#creating.keys();
     if (oldest === undefined) return undefined;

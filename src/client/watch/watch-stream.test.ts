@@ -1,4 +1,5 @@
-// A watch stream against a scripted server, which answers in orders that real ones produce only by chance.
+// Tests a watch stream against a scripted server, which responds in orders that real ones produce
+// only by chance.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { ManualClock } from "../../../test/manual-clock.ts";
@@ -191,7 +192,7 @@ for (const [kind, first, isLost] of [
   });
 }
 
-test("a watch that Go's proxy drops says why and is retried, while the others go on", async (t) => {
+test("a watch that Go's proxy drops reports why and is retried, while the others continue", async (t) => {
   const { watch, sent, answer, pass } = scripted(t, () => ({ token: "a.b.c" }));
   const old = watch("a");
   await sent();
@@ -206,7 +207,7 @@ test("a watch that Go's proxy drops says why and is retried, while the others go
   assert.deepEqual([old.isHealthy, young.isHealthy], [true, true]);
 });
 
-test("a watch keeps waiting at a proxy that answers no reads either", async (t) => {
+test("a watch keeps waiting at a proxy that does not respond to reads either", async (t) => {
   const { watch, sent, answer, pass, reads } = scripted(t, () => ({ token: "a.b.c" }));
   watch("a");
   await sent();

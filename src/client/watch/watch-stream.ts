@@ -1,4 +1,5 @@
-// Watches that share one gRPC stream. When it breaks, they go on with a new one where they were.
+// Runs several watches on one gRPC stream. When it breaks, they resume on a new one where they left
+// off.
 import {
   makeWatchCreateRequest,
   type WatchRequest,
@@ -34,8 +35,8 @@ interface Absence {
 
 const backoff = { minMs: 40, maxMs: 2000 };
 /**
- * How often the server is asked for its progress. The answer moves quiet watches past revisions that may
- * be compacted, and a missing answer shows a frozen member.
+ * How often the server is asked for its progress. The response advances idle watches past revisions
+ * that may be compacted, and a missing response reveals a frozen member.
  */
 const progressMs = 5000;
 
@@ -52,12 +53,15 @@ export class WatchStream {
   readonly #unverified = new Set<Watcher>();
   readonly #ended: ReturnType<typeof abortScope>;
   #stream: Stream | undefined;
-  /** Set once the server has refused this stream's token. Resolves with an error if there is no other. */
+  /**
+   * The new login after the server has rejected this stream's token. It resolves with an error if
+   * there is no new token.
+   */
   #login: Promise<CallError | undefined> | undefined;
   #cancelProgress: Cancel | undefined;
   readonly #absence: Absence;
   #proxyCheck: ProxyCheck | undefined;
-  /** True once a create request was dropped. All later ones would wait for its answer. */
+  /** True once a create request was dropped. All later ones would wait for its response. */
   #isBlocked = false;
 
   constructor(wire: Wire, first: Watcher, handOver: (watcher: Watcher) => void, absence: Absence) {
@@ -200,12 +204,13 @@ export class WatchStream {
     if (response.canceled) return watcher && this.#canceled(watcher, response);
     this.#wire.tokenAccepted();
     if (watcher === undefined) return this.#cancel(response.watchId);
-    // No further response is read meanwhile, so no event of another history is delivered.
+    // No further response is read during the check, so no event from a different history is
+    // delivered.
     if (this.#unverified.has(watcher)) await this.#verify(watcher);
     if (!this.#watchers.has(watcher)) return;
     const { clusterId = 0n, revision = 0 } = response.header ?? {};
-    // A proxy that shares a watcher makes this answer up. Go's gives it the start revision, which the
-    // cluster may not have reached.
+    // A proxy that shares one watch among clients generates this response itself. Go's proxy puts
+    // the start revision into it, which the cluster may not have reached.
     if (clusterId === 0n && watcher.nextRevision > 0)
       return watcher.onCreated(Math.min(revision, watcher.nextRevision - 1));
     if (watcher.nextRevision === 0) watcher.nextRevision = revision + 1;
@@ -223,7 +228,7 @@ export class WatchStream {
       if (evidence !== undefined) this.#fail(watchers, rolledBackError(evidence));
     } catch (error) {
       if (limits.signal.aborted || this.#wire.isOutage(error)) throw error;
-      // A refusal may be about this key alone, so the other watches go on.
+      // A rejection may concern only this key, so the other watches continue.
       this.#fail([resumed], error as CallError);
     }
   }
@@ -243,12 +248,16 @@ export class WatchStream {
     if (!watcher.onEvents(own)) this.remove(watcher);
   }
 
-  /** An answer without events says that there were none up to its revision. */
+  /**
+   * Handles a progress notification, which says that there were no further events up to its
+   * revision.
+   */
   #progressed(response: WatchResponse): void {
     const { watchId, header } = response;
     for (const watcher of watchId < 0 ? this.#ids.created : [this.#ids.watcherOf(watchId)]) {
       if (watcher === undefined) continue;
-      // The confirmation of a later watch can overtake a broadcast that says nothing about it.
+      // A broadcast says nothing about a watch that was created after the request, even if that
+      // watch's confirmation arrived first.
       if (watchId >= 0 || this.#askedFor.has(watcher))
         watcher.nextRevision = Math.max(watcher.nextRevision, (header?.revision ?? 0) + 1);
       watcher.seen?.note(response);
@@ -259,12 +268,13 @@ export class WatchStream {
   #canceled(watcher: Watcher, response: WatchResponse): void {
     const error = cancelError(response);
     if (!isStaleToken(response.cancelReason)) return this.#fail([watcher], error, response);
-    // A stream keeps the token it began with. The watches that run on it stay, and lose nothing.
+    // A stream cannot change its token. Its running watches are unaffected, so move only this one
+    // to a new stream.
     this.#ids.remove(watcher);
     this.#login ??= this.#logIn(error);
     const ids = this.#ids;
     void this.#login.then((final) => {
-      // A new stream has taken the watcher along.
+      // If the stream was reopened meanwhile, the watcher has already moved with it.
       if (!this.#watchers.has(watcher) || this.#ids !== ids) return;
       if (final !== undefined) return this.#fail([watcher], final, response);
       this.remove(watcher);

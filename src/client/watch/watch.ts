@@ -10,19 +10,19 @@ import type { ClientWatchHub } from "./hub.ts";
 
 /** The options of `watch`. */
 export interface WatchOptions {
-  /** The first revision to report. Default: the next one. */
+  /** The first revision to report. Default: only changes made after the watch is created. */
   readonly revision?: number | undefined;
   /** Includes the previous pair in each event. */
   readonly previous?: boolean | undefined;
   /** Reports only events of this type. */
   readonly only?: "put" | "delete" | undefined;
-  /** An abort ends the loop, without an error. */
+  /** Aborting this signal ends the loop, without an error. */
   readonly signal?: AbortSignal | undefined;
   /** Limits the wait until the server has created the watch. Default: no timeout. */
   readonly timeoutMs?: number | undefined;
   /**
-   * The loop throws if the user's password or permission is refused after the start. By default the
-   * watch retries, and `error` says why it is not current.
+   * Makes the loop throw if the user's password or permission is rejected after the watch has
+   * started. By default, the watch keeps retrying, and `error` says why it is not current.
    */
   readonly throwOnRefusal?: boolean | undefined;
 }
@@ -42,9 +42,9 @@ export interface Batch {
 }
 
 /**
- * The events of a key or range, for one `for await` loop. The loop throws an `EtcdError` if events
- * cannot be delivered: see `isCompacted`, `isRolledBack` and `isPermissionDenied`. Two loops at once
- * cause a `TypeError`.
+ * The events of a key or range, to iterate with `for await`. The loop throws an `EtcdError` if
+ * events cannot be delivered: see `isCompacted`, `isRolledBack` and `isPermissionDenied`. Only one
+ * loop can read a watch at a time, and a second causes a `TypeError`.
  */
 export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   readonly #feed: Feed;
@@ -86,7 +86,7 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
     return this.#feed.ready;
   }
 
-  /** True while the watch is open at a member that serves. Otherwise it is retried, or has ended. */
+  /** True while the watch is open on a healthy member. Otherwise it is being retried, or has ended. */
   get isCurrent(): boolean {
     return this.#feed.isHealthy;
   }
@@ -118,7 +118,10 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
     }
   }
 
-  /** Ends the watch and the loop that reads it. Leaving that loop does the same. */
+  /**
+   * Closes the watch, and ends the loop that is reading it. Leaving that loop also closes the
+   * watch.
+   */
   close(): void {
     if (!this.#feed.isOver) this.#feed.end(undefined, closedError());
   }
@@ -129,7 +132,7 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   }
 
   async *#responses(): AsyncGenerator<readonly Uint8Array[], void, undefined> {
-    // An iterator that is not waiting may be abandoned, so a new one takes over from it.
+    // An iterator that is not waiting may have been abandoned, so a new one may take over from it.
     if (this.#feed.hasReader) throw secondLoopError();
     const loop = ++this.#loops;
     try {

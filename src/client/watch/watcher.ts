@@ -14,10 +14,16 @@ export interface Watcher {
   /** Returns false if the watcher's buffer is full. It is then removed, and adds itself again later. */
   onEvents(response: WatchResponse): boolean;
   onProgress(response: WatchResponse): void;
-  /** The stream has broken. The watch goes on with the next one, unless it removes itself. */
+  /** Called when the stream breaks. The watch continues on the next one, unless it removes itself. */
   onInterrupted(): void;
-  /** The stream was refused, or broke with this error. Returns false if the watcher gives up. */
+  /**
+   * Called when the stream was rejected or broke with this error. Returns false if the watcher
+   * gives up.
+   */
   outlasts(error: CallError): boolean;
-  /** The watcher was removed, and may add itself again. It has the response of a canceled watch. */
+  /**
+   * Called after the watcher was removed, which may add itself again. `response` is set if the
+   * server cancelled the watch.
+   */
   onFailed(error: CallError, response?: WatchResponse): void;
 }

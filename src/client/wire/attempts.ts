@@ -33,16 +33,20 @@ export interface WireCallOptions {
   /** The call ends with DeadlineExceeded after this time. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Asks this endpoint and no other. */
+  /** Sends the call to this endpoint only. */
   readonly endpoint?: string | undefined;
   /** More metadata, with lower-case names. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;
   /**
-   * Avoids members that cannot serve, and leaves one that stops answering. A read then goes on at
-   * another member, and a stream ends with Unavailable. Default for unary calls: the wire's option.
+   * Avoids members that cannot serve, and leaves a member that stops responding. A read then
+   * continues at another member, and a stream fails with Unavailable. Default for unary calls: the
+   * wire's option.
    */
   readonly failover?: boolean | undefined;
-  /** With `failover`, a stream may go to a member that does not answer. Its owner then opens another. */
+  /**
+   * With `failover`, lets a stream use and stay at a member that is not responding. Its owner opens
+   * another stream if needed.
+   */
   readonly isPinned?: boolean | undefined;
   /** Retries a write even if an earlier attempt may have been applied. */
   readonly idempotent?: boolean | undefined;
@@ -50,7 +54,7 @@ export interface WireCallOptions {
   readonly onUnknownOutcome?: (() => void) | undefined;
 }
 
-/** One attempt that failed, whether or not another follows. */
+/** Describes a failed attempt, whether or not it is retried. */
 export interface AttemptFailure {
   /** The gRPC method, such as `/etcdserverpb.KV/Put`. */
   readonly path: string;
@@ -78,7 +82,7 @@ export interface CallDeps {
 
 export interface CallKind {
   readonly path: string;
-  /** A second attempt does no harm, whatever became of the first. */
+  /** True if a retry is harmless, whatever happened to the first attempt. */
   readonly isRepeatable: boolean;
   readonly isWrite: boolean;
   readonly needsQuorum: boolean;
@@ -119,7 +123,7 @@ export abstract class Attempts implements Movable {
   }
 
   protected abstract readonly events: Pick<CallEvents, "onMessage" | "onDrain">;
-  /** True once an answer has come, so that another attempt could repeat it. */
+  /** True once a response has been delivered, so that a retry could deliver it twice. */
   protected abstract readonly isCommitted: boolean;
   /** Sends the requests of a new attempt. */
   protected abstract attemptBegan(call: ClientCall, health: Health): void;
@@ -132,7 +136,7 @@ export abstract class Attempts implements Movable {
     return this.#isOver;
   }
 
-  /** True until the first answer begins to arrive. */
+  /** True until the first response begins to arrive. */
   get isWaiting(): boolean {
     return !this.isCommitted && this.arrivingMs <= 0;
   }
@@ -156,7 +160,10 @@ export abstract class Attempts implements Movable {
     this.#finish(error);
   }
 
-  /** Milliseconds until a partly received answer counts as stalled. While above 0, the call is not moved. */
+  /**
+   * The milliseconds until a partly received response counts as stalled. While this is positive,
+   * the call is not moved.
+   */
   protected get arrivingMs(): number {
     return Math.ceil((this.health?.quietMsMax ?? 0) - (this.call?.quietMs ?? Infinity));
   }
@@ -234,7 +241,8 @@ export abstract class Attempts implements Movable {
     this.#report(received);
     if (this.#isOver) return;
     const isStale = isStaleToken(status.message);
-    // The last attempt may be the first after an outage, in which the members forgot their tokens.
+    // Allow one extra attempt for a stale token. The last attempt may be the first after an outage,
+    // in which the members forgot their tokens.
     const isLast = this.isCommitted || ++this.#attempt >= attemptsMax + (isStale ? 1 : 0);
     if (!isLast && isStale) {
       if (this.deps.credentials.canRenew) return this.#renewToken(status);
@@ -279,7 +287,8 @@ export abstract class Attempts implements Movable {
     const status = { code: Code.DeadlineExceeded, message: deadlineText };
     const { path, failover } = this.kind;
     if (this.call !== undefined) {
-      // The services for locks and elections may rightly take longer than any limit.
+      // Blame the member only for etcd's core services, because a lock or an election may
+      // legitimately wait for any time.
       if (!failover && path.startsWith("/etcdserverpb.")) this.health?.failed(deadlineText);
       this.#report(status);
       return this.abandon(this.#errorOf(status));

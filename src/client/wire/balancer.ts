@@ -5,11 +5,14 @@ import type { Cancel } from "./host.ts";
 import { type EndpointStatus, moveCalls, Subchannel, type SubchannelDeps } from "./subchannel.ts";
 
 /**
- * What a call needs of its member:
- * - `connected`: nothing, though members that serve come first.
- * - `unrefused`: like `ready`, but a silent member is better than none, because it may only be slow.
- * - `ready`: it is not known to fail.
- * - `proven`: it has served within the last second. A write cannot be taken back, so it waits for this.
+ * What a call requires of the member that it is sent to:
+ *
+ * - `connected`: only a connection, although healthy members are preferred.
+ * - `unrefused`: like `ready`, but a silent member is better than none, because it may only be
+ *   slow.
+ * - `ready`: the member is not known to be failing.
+ * - `proven`: the member has served a request with a quorum within the last second. Writes wait for
+ *   this, because they cannot be moved once they are sent.
  */
 export type Requirement = "connected" | "unrefused" | "ready" | "proven";
 
@@ -24,7 +27,10 @@ export class Balancer {
   #waiting = new Set<() => void>();
   #subchannels: Subchannel[];
   #next: number;
-  /** Streams of renewals rotate by a counter of their own. Other calls could otherwise make them all miss one member. */
+  /**
+   * Keepalive streams have their own round-robin counter. Otherwise other calls could make all of
+   * them skip the same member.
+   */
   #nextUnrefused: number;
   #isChangeQueued = false;
   #isClosed = false;
@@ -68,7 +74,7 @@ export class Balancer {
     return !isBusy && this.#waiting.size === 0;
   }
 
-  /** Keeps the connections to endpoints that are named again. */
+  /** Replaces the endpoints, keeping the connections to those that remain. */
   setEndpoints(endpoints: readonly Endpoint[]): void {
     const before = new Map(this.#subchannels.map((one) => [one.endpoint.text, one]));
     this.#subchannels = endpoints.map((endpoint) => {
@@ -109,7 +115,7 @@ export class Balancer {
     return () => this.#waiting.delete(retry);
   }
 
-  /** Replaces the open probes, whose token no member will answer. */
+  /** Replaces the outstanding probes, because they carry a token to which no member will respond. */
   probeAgain(): void {
     for (const { health } of this.#subchannels) health?.probeAgain();
   }

@@ -8,8 +8,9 @@ export type CallErrorDetails = Partial<
 >;
 
 /**
- * The error of a failed call, exported as `EtcdError`. `code` is the gRPC status code, and `message`
- * the server's exact text. `cause` has the reason of an abort, or why no member could be reached.
+ * The error of a failed call, exported as `EtcdError`. `code` is the gRPC status code, and
+ * `message` is the server's exact text. `cause` contains the reason for an abort, or why no member
+ * could be reached.
  */
 export class CallError extends EtcdError {
   static {
@@ -22,7 +23,7 @@ export class CallError extends EtcdError {
   readonly isOutcomeUnknown: boolean;
   /** The gRPC method, such as `/etcdserverpb.KV/Put`. */
   readonly path: string | undefined;
-  /** The endpoint that was asked last, if any. */
+  /** The endpoint of the last attempt, if there was one. */
   readonly endpoint: string | undefined;
   /** The oldest remaining revision, if a watch's history was compacted. */
   readonly compactRevision: number | undefined;
@@ -40,7 +41,7 @@ export class CallError extends EtcdError {
     if (details.cause !== undefined) this.cause = details.cause;
   }
 
-  /** Returns a copy with other details. */
+  /** Returns a copy with the given details replaced. */
   with(details: CallErrorDetails): CallError {
     const { isRetryable, isOutcomeUnknown, path, endpoint, compactRevision, key, cause } = this;
     const own = { isRetryable, isOutcomeUnknown, path, endpoint, compactRevision, key, cause };
@@ -58,7 +59,7 @@ export function withCallerStack(error: CallError): CallError {
 export function abortedError(signal: AbortSignal, path?: string): CallError {
   const reason: unknown = signal.reason;
   if (isClosed(reason)) return closedError();
-  // Not instanceof: a test runner's sandbox has an Error class of its own.
+  // Avoid instanceof, because a test runner's sandbox has its own Error class.
   const isTimeout = (reason as Error | undefined)?.name === "TimeoutError";
   return new CallError(
     isTimeout ? Code.DeadlineExceeded : Code.Canceled,
@@ -70,7 +71,10 @@ export function abortedError(signal: AbortSignal, path?: string): CallError {
 /** The cause of a call that timed out because the TLS handshake has failed with every endpoint. */
 export class HandshakeError extends Error {}
 
-/** Says why a call that timed out never had a connection: a closed port, or a refused certificate. */
+/**
+ * Explains why a call that timed out never got a connection, such as a closed port or a rejected
+ * certificate.
+ */
 export function connectionFailureOf(error: unknown): string | undefined {
   if (!(error instanceof Error) || !(error.cause instanceof Error)) return undefined;
   const pattern = /desc = "(?:transport: )?(?:Error while dialing: )?(.*)"$/s;

@@ -1,4 +1,5 @@
-// Finds the revision of the last compaction. No call reports it; only a watch that begins before it does.
+// Finds the revision of the last compaction. No request reports it directly, but a watch that
+// starts before it is cancelled with that revision.
 import { Code, errors } from "../../core/errors/index.ts";
 import { makeWatchCreateRequest } from "../../core/proto/codecs/index.ts";
 import type { WireCallOptions } from "./attempts.ts";

@@ -1,4 +1,4 @@
-// The token that calls carry. It is given, or obtained with a user's name and password.
+// Manages the token that calls carry, which is either supplied or obtained by logging in.
 import { errorText } from "../../base/index.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import { apiVersion } from "../../release/index.ts";
@@ -7,7 +7,7 @@ import { requireLeader } from "./health.ts";
 import type { Cancel, Host } from "./host.ts";
 import { isStaleToken } from "./retry.ts";
 
-/** A user's name and password, or a token from elsewhere. */
+/** A user's name and password, or an existing token. */
 export type Login =
   | { readonly username: string; readonly password: string }
   | { readonly token: string };
@@ -25,7 +25,7 @@ type Authenticate = (name: string, password: string) => Promise<string>;
 /** How long callers wait for one call of the credentials function. */
 const loginWaitMs = 10_000;
 
-/** The credentials of the call that gets a token. */
+/** Empty credentials, for the login request itself. */
 export const noCredentials = (host: Host): Credentials =>
   new Credentials(host, {}, () => Promise.reject(new Error("there is no user")));
 
@@ -43,7 +43,10 @@ export class Credentials {
   readonly #source: CredentialOptions["credentials"];
   readonly #authenticate: Authenticate;
   readonly #onSourceFailed: (error: CallError) => void;
-  /** True if the secret comes from the user's function, which may return another one later. */
+  /**
+   * True if the secret comes from the user's credentials function, which may return a new one
+   * later.
+   */
   readonly #canRotate: boolean;
   #pending: Promise<void> | undefined;
   #endWait: (() => void) | undefined;
@@ -84,8 +87,8 @@ export class Credentials {
   }
 
   /**
-   * True if the error refuses a secret that the credentials function may soon replace. Before any call has
-   * succeeded, a refusal is taken for a mistake.
+   * True if the error rejects a secret that the credentials function may soon replace. Before any
+   * call has succeeded, a rejection is treated as a mistake instead.
    */
   awaitsRotation({ message }: CallError): boolean {
     if (!this.#canRotate || !this.wasAccepted) return false;
@@ -108,8 +111,9 @@ export class Credentials {
   }
 
   /**
-   * The user's function may never return, so the wait for it ends, and the callers that are left ask again.
-   * A token that comes later is still taken, because the function may only be slow.
+   * Gets a token. The user's function may never return, so the wait is limited, and the callers
+   * that are still waiting then call it again. A token that arrives late is still used, because the
+   * function may only be slow.
    */
   #logIn(source: () => Login | Promise<Login>): Promise<void> {
     let cancel: Cancel | undefined;
@@ -159,7 +163,7 @@ async function loginFrom(source: () => Login | Promise<Login>): Promise<Login> {
     if (typeof username === "string" && typeof password === "string") return { username, password };
     throw new TypeError("it must return { username, password } or { token }");
   } catch (cause) {
-    // Unavailable, so that watches and leases outlast a secret store that is down for a while.
+    // Use Unavailable, so that watches and leases survive a temporary outage of the secret store.
     const message = `the credentials function failed: ${errorText(cause)}`;
     throw new CallError(Code.Unavailable, message, { cause });
   }

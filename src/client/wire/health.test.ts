@@ -1,4 +1,5 @@
-// When a member that gives no answer is left. The connections are scripted, and the clock is manual.
+// Tests when a call leaves a member that does not respond. The connections are scripted, and the
+// clock is manual.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualClock } from "../../../test/manual-clock.ts";
@@ -9,14 +10,17 @@ import { type ClientHost, methods, Wire } from "./index.ts";
 interface Script {
   /** Bytes arrive on the first member's connection at these times after the call. */
   readonly arrives: (ms: number) => boolean;
-  /** The bytes belong to the call's own answer. */
+  /** The bytes belong to the call's own response. */
   readonly isAnswer?: boolean;
-  /** The member answers pings, as one without a quorum does. */
+  /** The member responds to pings, as one without a quorum does. */
   readonly answersPings?: boolean;
   readonly requestBytes?: number;
 }
 
-/** Makes a call that its member never ends. Returns when the call went to the other, healthy member. */
+/**
+ * Makes a call that its member never completes. Returns the time at which it moved to the healthy
+ * member.
+ */
 async function movedMs({
   arrives,
   isAnswer,

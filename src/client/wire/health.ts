@@ -1,20 +1,27 @@
-// Finds out whether the member behind one connection can serve. A frozen member, a member without a
-// quorum and a dead connection all look alike to a call: no answer comes.
+// Determines whether the member behind one connection can serve requests. To a call, a frozen
+// member, a member without a quorum and a dead connection all look the same: there is no response.
 //
-//   ready    --a call has waited for stallMs-->  suspect  --again stallMs-->  down
-//   any      --a call or probe that needs the leader is answered-->  ready
+// A member starts as `ready`. It becomes `suspect` when a call has waited for stallMs, and `down`
+// after another stallMs. It is `ready` again as soon as it responds to a call or probe that needs
+// the leader.
 //
-// A probe is a linearizable MemberList, which only a member with a quorum answers. A ping is a
-// serializable one, which any running member answers, so a lost ping means a dead connection or process.
-// stallMs is at least twice the round trip of the last ping, so a slow member does not count as down.
-// A ping that waits behind other bytes is not lost, so a member stays suspect while its bytes arrive.
+// Two requests tell the cases apart. A probe is a linearizable MemberList, which succeeds only with
+// a quorum. A ping is a serializable one, which any running member can serve, so a lost ping means
+// a dead connection or process.
+//
+// stallMs is at least twice the round trip of the last ping, so a slow member does not count as
+// down. A ping may also be queued behind other data, so a member stays `suspect` as long as bytes
+// keep arriving from it.
 import { Code } from "../../core/errors/index.ts";
 import type { CallStatus, ClientCall } from "../../io/grpc-client/index.ts";
 import { type Cancel, type Connection, type Host, unref } from "./host.ts";
 import { methods } from "./methods.ts";
 import { isInterrupted, withKnownCode } from "./retry.ts";
 
-/** A member is probed when a call has had no answer for this long, or for a fifth of its timeout. */
+/**
+ * A member is probed when a call has had no response for this long, or for a fifth of its timeout
+ * if that is shorter.
+ */
 const stallMsDefault = 200;
 const stallMsMin = 20;
 /** A write goes only to a member that has served within this time. */
@@ -25,7 +32,10 @@ const probeTimeoutMs = 10_000;
 /** While calls are made over a slow connection, its round trip is measured again this often. */
 const sampleMs = 1000;
 
-/** The slowest link that is waited for while it has shown no progress of an upload: 1 Mbit/s. */
+/**
+ * The lowest upload speed that is assumed while the server has not acknowledged more data: 1
+ * Mbit/s.
+ */
 const uploadBytesPerMsMin = 125;
 
 export interface HealthDeps {
@@ -34,11 +44,11 @@ export interface HealthDeps {
   readonly metadata: () => Readonly<Record<string, string>>;
   /** Called when the state has changed, or when another probe may be sent. */
   readonly onChange: () => void;
-  /** Called when not even a ping is answered. */
+  /** Called when the member does not even respond to a ping. */
   readonly onSilent: () => void;
 }
 
-/** A call that can go on at another member. */
+/** A call that can be moved to another member. */
 export interface Movable {
   move(): void;
 }
@@ -61,7 +71,7 @@ export class Health {
   #requestBytes = 0;
   #pingedMs = 0;
   #wasLate = false;
-  /** When the member must have answered. Infinity while nothing waits. */
+  /** When the member must have responded, or Infinity while nothing is waiting. */
   #dueMs = Infinity;
   /** One timer serves all calls. It may fire before `#dueMs`, and is then set again. */
   #timer: { readonly atMs: number; readonly cancel: Cancel } | undefined;
@@ -83,12 +93,15 @@ export class Health {
     return Math.max(this.#wantedStallMs, 2 * this.#roundTripMs);
   }
 
-  /** After this time without bytes, a connection or an answer has stopped. */
+  /** After this long without receiving bytes, a connection or a response counts as stalled. */
   get quietMsMax(): number {
     return 2 * this.#stallMs;
   }
 
-  /** How much longer the open ping may wait behind other bytes. 0 or less if it does not. */
+  /**
+   * How much longer the outstanding ping may be excused as queued behind other data. It is 0 or
+   * less if it may not.
+   */
   get #busyMs(): number {
     const { quietMs = Infinity } = this.connection;
     if (this.#cancelPing === undefined) return 0;
@@ -113,7 +126,7 @@ export class Health {
     return this.state === "down" && this.#cancelPing !== undefined && this.#busyMs <= 0;
   }
 
-  /** Notes that a request was sent, and that its answer should come soon. */
+  /** Records that a request was sent, so that a response is expected soon. */
   expectAnswer(timeoutMs = Infinity): void {
     if (this.state !== "ready") return;
     const wantedMs = Math.max(stallMsMin, Math.min(stallMsDefault, timeoutMs / 5));
@@ -136,12 +149,15 @@ export class Health {
     this.#requestBytes -= requestBytes;
   }
 
-  /** Notes an answer that a member without a quorum could give, too. */
+  /** Records a response that a member without a quorum could also have given. */
   answered(): void {
     if (this.state === "ready" && this.#openCalls === 0 && !this.isProbing) this.#dueMs = Infinity;
   }
 
-  /** Notes an answer that needed a quorum. Calls that are still open get at least `waitMs` more. */
+  /**
+   * Records a response that required a quorum. Calls that are still open get at least `waitMs`
+   * more.
+   */
   served(waitMs = 0): void {
     const nowMs = this.#deps.host.nowMs();
     const wasProven = this.state === "ready" && nowMs - this.#servedMs < provenMs;
@@ -165,7 +181,7 @@ export class Health {
     this.expectAnswer(timeoutMs);
     this.#cancelProbe = this.#ask({ linearizable: true }, (status) => {
       this.#cancelProbe = undefined;
-      // A refusal, as for a missing permission, also comes from a member that works.
+      // A rejection, such as for a missing permission, also shows that the member works.
       if (!isInterrupted(status)) return this.served(provenMs);
       // This timer keeps the process alive for calls that wait without a deadline.
       this.#cancelProbe = this.#deps.host.after(probeIntervalMs, () => this.#allowProbe());
@@ -232,9 +248,9 @@ export class Health {
       const stallMs = this.#stallMs;
       this.#roundTripMs = this.#deps.host.nowMs() - sentMs;
       this.#sampledMs = sentMs;
-      // The probe's answer has waited behind the same bytes.
+      // Extend the probe's time too, because its response was queued behind the same data.
       if (this.state === "suspect") this.#setDue(Math.max(this.#dueMs, sentMs + this.#stallMs));
-      // The member may only have paused. A second ping tells that from a slow connection.
+      // The member may only have paused. A second ping distinguishes that from a slow connection.
       if (this.#roundTripMs > stallMs) this.#ping();
     });
   }
@@ -268,5 +284,5 @@ export class Health {
   }
 }
 
-/** With this metadata a member that has no leader refuses a call, and ends a stream. */
+/** With this metadata, a member that has no leader rejects a call, and cancels a stream. */
 export const requireLeader = { hasleader: "true" } as const;

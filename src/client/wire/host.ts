@@ -6,7 +6,7 @@ export type Cancel = () => void;
 
 /** Time, randomness and connections for a client that runs in a simulation. */
 export interface ClientHost {
-  /** Milliseconds since some start. It never goes back. */
+  /** Returns a monotonic time in milliseconds, from an arbitrary origin. */
   nowMs(): number;
   /** Calls `fn` once, after at least `ms`. The timer keeps the process alive unless `ref` is false. */
   after(ms: number, fn: () => void, options?: { readonly ref: boolean }): Cancel;
@@ -14,7 +14,10 @@ export interface ClientHost {
   random?(): number;
   /** @deprecated Use `random`. */
   chance?(): number;
-  /** Opens a connection, or rejects with the reason. The signal aborts when it is not needed. */
+  /**
+   * Opens a connection, or rejects with the reason. The signal aborts if the connection is no
+   * longer needed.
+   */
   dial(endpoint: Endpoint, signal?: AbortSignal): Promise<Connection>;
 }
 
@@ -31,7 +34,7 @@ export function hostFrom(host: ClientHost): Host {
   };
 }
 
-/** The options of a timer that lets the process end. */
+/** The options of a timer that does not keep the process alive. */
 export const unref = { ref: false } as const;
 
 /** One connection to one endpoint, for any number of calls at a time. */
@@ -40,7 +43,10 @@ export interface Connection {
   /** False when no further call can begin here. */
   readonly isUsable: boolean;
   readonly openCalls: number;
-  /** The time since bytes last arrived. Without it, only whole answers show that a member is alive. */
+  /**
+   * The time since bytes last arrived. Without it, only complete responses show that a member is
+   * alive.
+   */
   readonly quietMs?: number;
   /** Called once, when `isUsable` becomes false. */
   onLeave: () => void;
@@ -48,6 +54,6 @@ export interface Connection {
   open(request: CallRequest, events: CallEvents): ClientCall;
   /** Accepts no more calls. Running ones finish. */
   retire(): void;
-  /** Ends the calls under way, too. */
+  /** Closes the connection, and fails the calls in progress. */
   close(): void;
 }

@@ -1,7 +1,8 @@
-// client/wire: raw calls to an etcd cluster, with clientv3's retry rules. A read is retried until its
-// deadline. A write is retried only if no server can have seen it. Calls go round-robin to reachable
-// endpoints, and tokens are renewed. With `failover`, members that cannot serve are found and avoided.
-// Each call ends exactly once, even after an abort. This module keeps no state of keys, watches or leases.
+// client/wire: raw gRPC calls to an etcd cluster, with clientv3's retry rules. A read is retried
+// until its deadline, and a write only if no server can have seen it. Calls are distributed
+// round-robin over the reachable endpoints, and tokens are renewed automatically. With `failover`,
+// members that cannot serve are detected and avoided. Each call completes exactly once, even after
+// an abort. The module keeps no state about keys, watches or leases.
 export { openEnd, prefixEnd } from "../../base/index.ts";
 export { after } from "../../io/grpc-client/index.ts";
 export { abortable, abortScope, onAbort, sleep, timeoutError } from "./abort.ts";

@@ -11,7 +11,7 @@ export interface Method<Request, Response> {
   readonly isRepeatable: boolean;
 }
 
-/** One request, one answer. */
+/** A method with one request and one response. */
 export interface UnaryMethod<Request, Response> extends Method<Request, Response> {
   readonly kind: "unary";
 }
@@ -21,7 +21,10 @@ export interface StreamMethod<Request, Response> extends Method<Request, Respons
   readonly kind: "oneToMany" | "manyToMany";
 }
 
-/** The compiler checks the codecs against the path. A table of them would make the bundle load all. */
+/**
+ * Each method lists its codecs, which the compiler checks against the path. Looking them up in a
+ * table would pull all codecs into the bundle.
+ */
 type Codecs<Path extends proto.MethodPath> = [
   path: Path,
   make: NoInfer<(init: Partial<proto.RequestOf<Path>>) => proto.RequestOf<Path>>,

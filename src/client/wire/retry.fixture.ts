@@ -1,14 +1,18 @@
-// Scripted members for the tests of retries, and what each error says about the call that it ends.
+// Scripted members for the retry tests, and a table of what each error implies about the failed
+// call.
 import { ManualClock } from "../../../test/manual-clock.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import type { CallStatus } from "../../io/grpc-client/index.ts";
 import { type ClientHost, methods } from "./index.ts";
 
-/** What an error says. It follows from where etcd's server returns it, and not from `retry.ts`. */
+/**
+ * What an error implies. It is derived from where etcd's server returns it, independently of
+ * `retry.ts`.
+ */
 export type Meaning =
-  /** The call has had no effect, and another attempt would get the same answer. */
+  /** The call had no effect, and a retry would get the same error. */
   | "refused"
-  /** The call may have been applied, and another attempt may get an answer. */
+  /** The call may have been applied, and a retry may succeed. */
   | "interrupted"
   /** The call may have been applied, and another attempt would not help. */
   | "failed"
@@ -42,13 +46,13 @@ const meaningOfError: Readonly<Record<keyof typeof errors, Meaning>> = {
   deadlineExceeded: "interrupted",
   contextCanceled: "interrupted",
   contextDeadlineExceeded: "interrupted",
-  // Their codes promise nothing either, and clientv3 repeats no write after Unavailable.
+  // These codes give no guarantee either, and clientv3 never retries a write after Unavailable.
   leaderChanged: "interrupted",
   timeoutWaitAppliedIndex: "interrupted",
   unhealthy: "interrupted",
   watchCanceled: "interrupted",
 
-  // The write that crosses the quota is applied, and then answered with this (apply/quota.go).
+  // The write that crosses the quota is applied, and still gets this error (apply/quota.go).
   noSpace: "failed",
 
   emptyKey: "refused",
@@ -141,7 +145,10 @@ const meaningOfCode: Readonly<Record<Exclude<keyof typeof Code, "OK">, Meaning>>
   Unauthenticated: "refused",
 };
 
-/** Go's proxy passes on with the code Unknown what clientv3 knows by its text (rpctypes/error.go). */
+/**
+ * The errors that Go's proxy forwards with the code Unknown, and that clientv3 recognizes by their
+ * text (rpctypes/error.go).
+ */
 const flattenedByProxy = [
   "noLeader",
   "notSupportedForLearner",
@@ -200,7 +207,7 @@ export const failures: readonly Failure[] = [
   },
 ];
 
-/** "silence" is a member that takes the call, and then answers nothing at all. */
+/** "silence" is a member that accepts the call, and then stops responding altogether. */
 export type Ending = CallStatus | "silence";
 
 const ok = { code: Code.OK, message: "" };

@@ -91,7 +91,7 @@ function mustRepeat(name: Name, { meaning }: Failure, setup: Setup, requiredLead
   }[meaning];
 }
 
-/** Returns the cases in which the client did something else than it must. */
+/** Returns the cases in which the client's behaviour was wrong. */
 async function mistakesOf(name: Name, some: readonly Failure[]): Promise<string[]> {
   const mistakes: string[] = [];
   const isWrite = methods[name].kind === "unary" && !repeatable.has(name);
@@ -136,7 +136,7 @@ test("every method is repeated as its kind is", async () => {
   assert.deepEqual(mistakes, []);
 });
 
-test("with failover, a write of keys requires a leader, and outlasts a member without one", async () => {
+test("with failover, a write requires a leader, and is retried if its member has none", async () => {
   const { code, message } = errors.noLeader();
   for (const name of ["put", "deleteRange", "txn", "compact"] as const) {
     const outcome = await outcomeOf(name, { code, message }, { failover: true });
@@ -152,7 +152,7 @@ test("a call leaves a silent member only if a second attempt does no harm", asyn
   }
 });
 
-test("a stream that has answered is not repeated after any error", async () => {
+test("a stream that has delivered a response is never retried", async () => {
   const setup = { failover: true, idempotent: true, hasLogin: true, answersFirst: true };
   for (const { name, status } of failures) {
     const { attempts, error } = await outcomeOf("snapshot", status, setup);

@@ -6,7 +6,10 @@ export const attemptsMax = 100;
 const waitMs = 25;
 const waitJitter = 0.1;
 
-/** Returns the pause before an attempt. There is one only after a quorum of endpoints was tried. */
+/**
+ * Returns the pause before an attempt. As in clientv3, there is a pause only after each quorum of
+ * endpoints has been tried.
+ */
 export function backoffMs(attempt: number, endpoints: number, random: () => number): number {
   const quorum = Math.floor(endpoints / 2) + 1;
   if (attempt === 0 || attempt % quorum !== 0) return 0;
@@ -24,13 +27,16 @@ export function exponentialBackoffMs(
 
 export const deadlineText = "context deadline exceeded";
 
-/** Go's proxy passes a member's errors on with the code Unknown. clientv3 knows them by their text. */
+/**
+ * Restores the code of an error that Go's proxy has forwarded as Unknown. Like clientv3, it goes by
+ * the text.
+ */
 export function withKnownCode(status: CallStatus): CallStatus {
   const known = status.code === Code.Unknown ? errorByMessage(status.message) : undefined;
   return known === undefined ? status : { ...status, code: known.code };
 }
 
-/** True if the call ended without the cluster's verdict: it was cut off, or ran out of time. */
+/** True if the call was cut off or timed out, rather than accepted or rejected by the cluster. */
 export const isInterrupted = ({ code, message }: CallStatus): boolean =>
   code === Code.Unavailable ||
   code === Code.Canceled ||
@@ -50,8 +56,8 @@ export const isRefusedWithoutLeader = ({ message }: CallStatus): boolean =>
   message === errors.noLeader().message || message === "raft proposal dropped";
 
 /**
- * True if another attempt is safe and may succeed. clientv3 also repeats writes that a server answered
- * with Canceled. Those may have been proposed, so we do not.
+ * True if another attempt is safe and may succeed. clientv3 also retries writes that a server
+ * failed with Canceled. Those may have been proposed, so we do not.
  */
 export function mayRepeat(
   status: CallStatus,
@@ -78,7 +84,7 @@ const unserved: ReadonlySet<string> = new Set([
   deadlineText,
 ]);
 
-/** True if the member answers, but is cut off from its peers or is stopping. */
+/** True if the member responds, but is partitioned from its peers or is stopping. */
 export const isMemberUnavailable = (status: CallStatus): boolean =>
   unserved.has(status.message) || isRefusedWithoutLeader(status);
 

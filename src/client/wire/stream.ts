@@ -1,4 +1,4 @@
-// A call with many answers, or many requests, or both, read with `for await`.
+// A streaming call, whose responses are read with `for await`.
 import { ownBytes } from "../../base/index.ts";
 import type { CallEvents, ClientCall } from "../../io/grpc-client/index.ts";
 import { Attempts, type WireCallOptions, type CallDeps } from "./attempts.ts";
@@ -7,9 +7,12 @@ import type { Health } from "./health.ts";
 import type { Cancel } from "./host.ts";
 import type { StreamMethod } from "./methods.ts";
 
-/** With this many unread bytes, the server is made to wait. */
+/** The stream is paused when this many bytes are unread, which makes the server wait. */
 const waitingBytesMax = 1 << 20;
-/** Requests are kept for a retry until the first answer. Beyond this size there is no retry. */
+/**
+ * Requests are kept for a retry until the first response. Beyond this size, the call is not
+ * retried.
+ */
 const keptBytesMax = 1 << 20;
 /**
  * After an election the members recover one by one. A stream waits this long for its member before it
@@ -22,11 +25,14 @@ export interface WireStream<Request, Response> extends AsyncIterable<Response>, 
   readonly isHealthy: boolean;
   /** False while the stream waits for a connection or a token. */
   readonly isOpen: boolean;
-  /** Returns false if much waits to be sent. A request after the end of the call is dropped. */
+  /**
+   * Sends a request. Returns false if the send buffer is full. A request after the end of the call
+   * is dropped.
+   */
   send(request: Partial<Request>): boolean;
-  /** Has the member probed, unless it answers something soon. */
+  /** Causes the member to be probed, unless it responds to something soon. */
   expectAnswer(): void;
-  /** No more requests. Answers continue coming. */
+  /** Signals that there are no more requests. Responses can still arrive. */
   halfClose(): void;
   /** Ends the call at once; the iteration ends without an error. */
   cancel(): void;
@@ -104,7 +110,8 @@ export class StreamAttempts<Request, Response>
     this.#cancelMove ??= this.deps.host.after(moveDelayMs, () => {
       this.#cancelMove = undefined;
       if (health?.state !== "down" && health?.connection.isUsable !== false) return;
-      // Whole answers that keep coming must not hold a stream at a member without a quorum.
+      // Wait only for a response that is still arriving. A series of complete responses must not
+      // keep a stream at a member without a quorum.
       if (this.arrivingMs > 0 && this.#answers === answers) this.move();
       else this.interrupt();
     });

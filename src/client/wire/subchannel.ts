@@ -12,10 +12,12 @@ const redialJitter = 0.2;
 const shortLivedMs = 1000;
 
 /**
+ * The state of a connection:
+ *
  * - `idle`: there is no connection, and no call has needed one.
  * - `connecting`: a connection is being opened.
  * - `ready`: calls can be made.
- * - `unavailable`: no connection can be opened, or the member does not answer or has no leader.
+ * - `unavailable`: no connection can be opened, or the member does not respond or has no leader.
  * - `closed`: the client was closed.
  */
 export type ConnectionState = "idle" | "connecting" | "ready" | "unavailable" | "closed";
@@ -76,7 +78,7 @@ export class Subchannel {
     });
   }
 
-  /** With "retire" running calls finish. With "close" they end. */
+  /** With "retire", running calls may finish. With "close", they fail. */
   shutDown(how: "retire" | "close"): void {
     const { health } = this;
     this.#isClosed = true;
@@ -108,7 +110,7 @@ export class Subchannel {
   #connected(connection: Connection): void {
     this.#dial = undefined;
     const replaced = this.health;
-    // The silent connection may have answered during the dial.
+    // The silent connection may have responded during the dial.
     if (this.#isClosed || replaced?.isSilent === false) return connection.close();
     // A server may send GOAWAY right after its SETTINGS.
     if (!connection.isUsable) return this.#backOff();
@@ -124,7 +126,7 @@ export class Subchannel {
     connection.onLeave = () => this.#lost(health, sinceMs);
     replaced?.close();
     moveCalls(replaced);
-    // Writes on the old connection may still be answered.
+    // Writes on the old connection may still get a response.
     replaced?.connection.retire();
     this.#deps.onChange();
   }

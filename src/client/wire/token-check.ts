@@ -1,6 +1,9 @@
-// Notices a token from before a restore. etcd's simple token ends with a Raft index, and a member waits for
-// that index before it refuses the token. A restored member may take days to reach it, so no call is
-// answered. clientv3 logs in for each new stream. We log in only when calls wait and none is served.
+// Detects a token that was issued before a restore.
+//
+// etcd's simple token ends with a Raft index, and a member waits until it has reached that index
+// before it checks the token. A restored member may take days to get there, so no call gets a
+// response. clientv3 logs in again for each new stream. We do so only when calls are waiting and
+// none is being served.
 import type { Credentials } from "./credentials.ts";
 import { type Cancel, type Host, unref } from "./host.ts";
 import { exponentialBackoffMs } from "./retry.ts";
@@ -11,9 +14,9 @@ const backoff = { minMs: 4000, maxMs: 30_000 };
 export interface TokenCheckDeps {
   readonly host: Host;
   readonly credentials: Credentials;
-  /** True while a call waits for its first answer. */
+  /** True while any call is waiting for its first response. */
   readonly isWaiting: () => boolean;
-  /** Replaces the token by a login that waits for no probe, because probes carry the token too. */
+  /** Logs in again without waiting for a probe, because probes carry the token too. */
   readonly logIn: () => Promise<void>;
   /** Called when this token has turned out to be from a later history than the cluster's. */
   readonly onRolledBack: (token: string) => void;
@@ -46,14 +49,14 @@ export class TokenCheck {
     this.#cancel = host.after(waitMs, () => this.#check(), unref);
   }
 
-  /** Notes an answer that a member gives only after it has checked the token. */
+  /** Records a response that a member gives only after it has checked the token. */
   served(): void {
     this.#wasServed = true;
     this.#hasGivenUp = false;
     this.#logins = 0;
   }
 
-  /** Notes a call that has ended without an answer. */
+  /** Records a call that ended without a response. */
   gaveUp(): void {
     this.#hasGivenUp = true;
   }

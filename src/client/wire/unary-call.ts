@@ -1,4 +1,4 @@
-// A call with one request and one answer.
+// A call with one request and one response.
 import { Code } from "../../core/errors/index.ts";
 import type { CallEvents, ClientCall } from "../../io/grpc-client/index.ts";
 import { Attempts, type CallDeps, type CallKind, type WireCallOptions } from "./attempts.ts";
@@ -7,8 +7,8 @@ import type { Health } from "./health.ts";
 import type { Cancel } from "./host.ts";
 
 /**
- * A call moves to another member only this often. If all members are slow, it must stay to get an
- * answer.
+ * A call moves to another member at most this many times. If all members are slow, it must stay
+ * with one to get a response.
  */
 const movesMax = 3;
 
@@ -44,7 +44,10 @@ export class UnaryCall extends Attempts {
     this.interrupt();
   }
 
-  /** An answer counts only with an OK status, so the call can still be retried. */
+  /**
+   * The response is not delivered until its OK status arrives, so the call can be retried until
+   * then.
+   */
   protected override get isCommitted(): boolean {
     return false;
   }

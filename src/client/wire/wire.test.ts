@@ -22,7 +22,7 @@ const ok = { code: Code.OK, message: "" };
 const key = Buffer.from("a");
 const answer = proto.encodeRangeResponse(proto.makeRangeResponse({ count: 1 }));
 
-/** A server that answers as told. */
+/** Starts a server with the given handlers. */
 async function serve(t: TestContext, handlers: Record<string, Handle>): Promise<string> {
   const unary = Object.entries(handlers).map(([path, handle]): [string, MethodHandler] => [
     path,
@@ -60,7 +60,7 @@ function wireTo(t: TestContext, endpoints: string[], options: Partial<WireOption
   return { wire, failures };
 }
 
-/** Fails with each of these in turn, then answers. */
+/** Returns a handler that fails with each of these statuses in turn, and then succeeds. */
 function failing(...faults: { code: number; message: string }[]): Handle {
   return (call) => {
     const fault = faults.shift();
@@ -69,7 +69,7 @@ function failing(...faults: { code: number; message: string }[]): Handle {
   };
 }
 
-test("every method in the table is as the .proto files say it", () => {
+test("every method in the table has the kind that the .proto files declare", () => {
   const all = Object.values({ ...proto.serviceDescriptors, ...proto.ownServiceDescriptors }).flat();
   const kinds = new Map<string, string>();
   for (const { path, requestStream, responseStream } of all)
@@ -77,7 +77,7 @@ test("every method in the table is as the .proto files say it", () => {
   for (const { path, kind } of Object.values(methods)) assert.equal(kind, kinds.get(path), path);
 });
 
-test("a read is made again while no member can answer it, a write is not", async (t) => {
+test("a read is retried while no member can serve it, but a write is not", async (t) => {
   const [noLeader, stopped] = [errors.noLeader(), errors.stopped()];
   const endpoint = await serve(t, {
     [methods.range.path]: failing(noLeader, stopped),
@@ -101,7 +101,7 @@ test("a read is made again while no member can answer it, a write is not", async
   });
 });
 
-test("a write that the server has canceled is not made again, but a read is", async (t) => {
+test("a write that the server has canceled is not retried, but a read is", async (t) => {
   const canceled = { code: Code.Canceled, message: "context canceled" };
   const endpoint = await serve(t, {
     [methods.range.path]: failing(canceled),
@@ -127,7 +127,7 @@ test("a write waits for a connection, and goes out once there is one", async (t)
   assert.equal(puts, 1);
 });
 
-test("a call to members that cannot be reached ends with its time, and says why", async (t) => {
+test("a call to unreachable members fails at its timeout, and reports why", async (t) => {
   const timers: (() => void)[] = [];
   const refused = Object.assign(new Error("refused"), {
     code: "ECONNREFUSED",
@@ -146,7 +146,7 @@ test("a call to members that cannot be reached ends with its time, and says why"
   const { wire, failures } = wireTo(t, ["127.0.0.1:1"], { host });
   const call = wire.call(methods.range, { key }, { timeoutMs: 50 });
   await new Promise(setImmediate);
-  // The first wait is for the call's time, the others are for further attempts.
+  // The first timer is the call's timeout. The others are for further attempts.
   timers[0]?.();
   await assert.rejects(call, { code: Code.DeadlineExceeded, message: "context deadline exceeded" });
   const why = "dial tcp 127.0.0.1:1: connect: connection refused";
@@ -203,7 +203,7 @@ test("a token that is refused at the last attempt is renewed, but not for ever",
   await assert.rejects(read(...before, outage, stale, stale), { message: stale.message });
 });
 
-test("an abort ends a call wherever it is, and tells the reason as its cause", async (t) => {
+test("an abort cancels a call in any state, and its reason becomes the error's cause", async (t) => {
   const endpoint = await serve(t, { [methods.put.path]: () => {} });
   for (const endpoints of [[endpoint], ["127.0.0.1:1"]]) {
     const { wire } = wireTo(t, endpoints);
@@ -224,7 +224,7 @@ test("a request above the limit is not sent", async (t) => {
   await assert.rejects(put, { code: Code.ResourceExhausted, message });
 });
 
-test("closing fails the queued passwords, and later calls fail at once", async (t) => {
+test("closing fails the waiting calls, and later calls fail at once", async (t) => {
   const { wire } = wireTo(t, ["127.0.0.1:1"]);
   const waits = wire.call(methods.put, { key });
   wire.close();
@@ -233,7 +233,7 @@ test("closing fails the queued passwords, and later calls fail at once", async (
   await assert.rejects(wire.call(methods.put, { key }), closing);
 });
 
-test("a stream gives its answers in order, and leaving the loop ends the call", async (t) => {
+test("a stream yields its responses in order, and leaving the loop ends the call", async (t) => {
   const { wire } = wireTo(t, [await serve(t, {})]);
   const stream = wire.stream(methods.leaseKeepAlive);
   for (const ID of [1n, 2n, 3n]) stream.send({ ID });

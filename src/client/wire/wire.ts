@@ -1,4 +1,4 @@
-// Calls to a cluster as clientv3 makes them.
+// `Wire` makes calls to a cluster in the way that clientv3 does.
 import { Code } from "../../core/errors/index.ts";
 import type { RangeRequest, RequestOp, TxnRequest } from "../../core/proto/codecs/index.ts";
 import {
@@ -32,7 +32,10 @@ export interface WireOptions extends CredentialOptions {
   readonly loadDefaultTls?: (() => Promise<ClientTls>) | undefined;
   /** Time limit for establishing a gRPC connection. Default: 20 s, as in grpc-go. */
   readonly dialTimeoutMs?: number | undefined;
-  /** Pings while calls are open and nothing comes in; without it a silent member is not noticed. */
+  /**
+   * Pings a member while calls are open and nothing arrives. Without it, a silent member is not
+   * detected.
+   */
   readonly keepalive?: { readonly timeMs: number; readonly timeoutMs: number } | undefined;
   /** The size limit of one response message. Default: 2^31 − 1, as in clientv3. */
   readonly receiveBytesMax?: number | undefined;
@@ -61,7 +64,7 @@ export class Wire implements AsyncDisposable {
   readonly #closed = new AbortController();
   #given: readonly string[];
   #learned: readonly string[] | undefined;
-  /** True while the given endpoints are used beside the learned ones. */
+  /** True while the given endpoints are used in addition to the learned ones. */
   #usesGiven = false;
 
   /** Connects with the first call. Throws on an invalid endpoint. */
@@ -123,7 +126,7 @@ export class Wire implements AsyncDisposable {
     return this.#balancer.statuses;
   }
 
-  /** Says why, if the TLS handshake has failed with every endpoint. */
+  /** The reason, if the TLS handshake has failed with every endpoint. */
   get tlsError(): string | undefined {
     return this.#balancer.isUntrusted ? this.#balancer.lastError : undefined;
   }
@@ -165,8 +168,8 @@ export class Wire implements AsyncDisposable {
   }
 
   /**
-   * Makes a unary call. Rejects with a CallError that has the server's status, or says why there was no
-   * answer.
+   * Makes a unary call. Rejects with a CallError that has the server's status, or says why there
+   * was no response.
    */
   async call<Request, Response>(
     method: UnaryMethod<Request, Response>,
@@ -186,14 +189,20 @@ export class Wire implements AsyncDisposable {
     return stream;
   }
 
-  /** Makes the first login, if one is needed. An outage is no error: the next call tries again. */
+  /**
+   * Makes the first login, if one is needed. An outage is not an error, because the next call tries
+   * again.
+   */
   async logIn(): Promise<void> {
     await this.#deps.credentials.renew(undefined).catch((error: CallError) => {
       if (!error.isRetryable) throw error;
     });
   }
 
-  /** Logs in again after a stream's message reported a bad token. Returns false if there is no other. */
+  /**
+   * Logs in again after a stream's message reported a bad token. Returns false if there is no new
+   * token to try.
+   */
   async renewToken(): Promise<boolean> {
     const { credentials } = this.#deps;
     const refused = credentials.token;
@@ -207,7 +216,7 @@ export class Wire implements AsyncDisposable {
     this.#deps.tokenCheck?.served();
   }
 
-  /** True if a call got no verdict, or was refused for a secret that is being rotated. */
+  /** True if a call was interrupted, or was rejected for a secret that is being rotated. */
   isOutage(error: unknown): boolean {
     if (!(error instanceof CallError) || isClosed(error)) return false;
     return isInterrupted(error) || this.#deps.credentials.awaitsRotation(error);
@@ -309,7 +318,8 @@ export function nodeHost(options: ConnectionOptions): Host {
     after,
     random: () => Math.random(),
     dial: (endpoint, signal) => {
-      // Each dial begins with another address of the name, in case the last one was silent.
+      // Each dial starts with a different address of the host name, in case the last one was
+      // silent.
       const firstAddress = dialCounts.get(endpoint) ?? 0;
       dialCounts.set(endpoint, firstAddress + 1);
       return GrpcConnection.open(endpoint, {
@@ -338,7 +348,7 @@ const always: ReadonlySet<string> = new Set(
   ].map(({ path }) => path),
 );
 
-/** Tells the calls that need a quorum from those that any running member answers. */
+/** Returns true if the call needs a quorum, and false if any running member can serve it. */
 function needsQuorum(path: string, request: unknown): boolean {
   if (path === methods.range.path) return !(request as RangeRequest).serializable;
   if (path === methods.memberList.path) return (request as { linearizable: boolean }).linearizable;
