@@ -1,10 +1,12 @@
-// Tells which clusters an operator could mean by "the backup" of a store.
+// Determines which clusters an operator could mean by "the backup" in a backup storage.
 //
-// A cluster that begins after the only other one has ended is its successor, as after a restore. Clusters that
-// write side by side are all candidates, whatever their names and whichever wrote last. One of them has a
-// successor only in a later cluster with its id or one of its peer URLs. For example, production is copied to
-// a staging cluster that backs up into the same folder. Both stay candidates when production dies, and when
-// staging is restored again the next night.
+// If the storage has one cluster, and another begins after it has stopped, the second is its
+// successor, as after a restore. Clusters that write concurrently are all candidates, whatever
+// their names and whichever wrote last. One of them is succeeded only by a later cluster with its
+// ID or one of its peer URLs.
+//
+// For example, production is copied to a staging cluster that backs up into the same folder. Both
+// remain candidates when production dies, and when staging is restored again the next night.
 import type { Archive } from "./archive/archive.ts";
 import { jitterMs, pointText, timelineStartMs, timeText } from "./archive/names.ts";
 import type { Timeline } from "./archive/timeline.ts";
@@ -16,11 +18,17 @@ import {
   timelineText,
 } from "./inspect.ts";
 
-/** Retention removes the first objects of a timeline, but its name keeps the second in which it began. */
+/**
+ * Returns when a timeline began. Retention removes its first objects, but its name still has the
+ * time, to the second.
+ */
 export const beganMs = ({ id, firstWriteMs }: TimelineReport): number =>
   Math.min(firstWriteMs, (timelineStartMs(id) ?? Infinity) + 1000);
 
-/** Whether both were written during the same time, by the clocks or as one of their writers has seen. */
+/**
+ * Returns true if two timelines were written concurrently, according to their timestamps or to what
+ * one of their writers saw.
+ */
 export const areSideBySide = (one: TimelineReport, other: TimelineReport): boolean =>
   (one.lastWriteMs > beganMs(other) + jitterMs && other.lastWriteMs > beganMs(one) + jitterMs) ||
   one.beside?.includes(other.id) === true ||
@@ -30,8 +38,9 @@ export const hasPeerUrl = (report: TimelineReport, peerUrls: readonly string[] =
   report.peerUrls?.some((url) => peerUrls.includes(url)) === true;
 
 /**
- * The last timeline of each cluster that holds keys and has no successor, in the order of `reports`. The last
- * one that was written from one of `peerUrls` always counts, and so does one whose writes a candidate has lost.
+ * Returns the last timeline of each cluster that has keys and no successor, in the order of
+ * `reports`. It also includes the last timeline that was written from one of `peerUrls`, and any
+ * timeline whose writes a candidate has lost.
  */
 export function candidatesOf(
   reports: readonly TimelineReport[],
@@ -40,7 +49,8 @@ export function candidatesOf(
   const withKeys = reports.filter(({ newestRestorable }) => (newestRestorable?.revision ?? 1) > 1);
   let last: TimelineReport[] = [];
   for (const next of withKeys.toSorted((a, b) => beganMs(a) - beganMs(b))) {
-    // Unless it is known when the only one has ended, the next may be a copy that ran beside it.
+    // If the only cluster's end time is unreliable, the next one may be a copy that ran at the same
+    // time.
     const isOnlyOne = last.length === 1 && last[0]!.endsMisdated !== true;
     const isSucceeded = (earlier: TimelineReport): boolean =>
       !areSideBySide(earlier, next) &&
@@ -72,12 +82,15 @@ export function peerUrlsText(
   return `peer URLs ${report.peerUrls.map(printable).join(" ")}${match}`;
 }
 
-/** What does not change while a timeline is written. `ownUrls` are the peer URLs of whoever asks. */
+/**
+ * Describes a timeline by the facts that stay the same while it is written. `ownUrls` are the
+ * caller's peer URLs.
+ */
 export const identityText = (report: TimelineReport, ownUrls?: readonly string[]): string =>
   `timeline ${report.id} (cluster ${report.clusterId ?? "unknown"}, begun ${timeText(beganMs(report))}, ` +
   `${peerUrlsText(report, ownUrls)}${keyText(report)})`;
 
-/** One line with all that tells candidates apart. */
+/** Describes a candidate in one line, with everything that distinguishes it from the others. */
 export const candidateText = (report: TimelineReport, ownUrls?: readonly string[]): string =>
   `${report.id}: up to ${pointText(report.newestRestorable!)}, begun ${timeText(beganMs(report))}, ` +
   `${timelineText(report)}, ${peerUrlsText(report, ownUrls)}` +

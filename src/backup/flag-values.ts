@@ -1,4 +1,4 @@
-// Reads the value of one backup flag, and refuses a wrong one by the flag's name.
+// Parses the values of backup flags. An invalid value causes an error that names the flag.
 import { parseDuration } from "../base/index.ts";
 import { type Host, readWholeFile } from "../io/host/index.ts";
 import type { FlagText } from "./flags/index.ts";

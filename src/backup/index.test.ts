@@ -29,7 +29,7 @@ function sealed(key: Uint8Array | undefined): Buffer {
   return Buffer.concat([seal.head, seal.update(Buffer.from("content")), seal.end()]);
 }
 
-test("an object with a changed byte, a missing end or another name is refused", () => {
+test("an object is rejected if a byte is changed, its end is missing, or its name is different", () => {
   const isRefusal = (error: unknown): boolean =>
     error instanceof DamagedObjectError || error instanceof KeyError;
   for (const keys of [[], [oldKey]]) {
@@ -43,7 +43,7 @@ test("an object with a changed byte, a missing end or another name is refused", 
   }
 });
 
-test("every key of the file decrypts, and a key that does not fit is named as the cause", () => {
+test("any key in the file can decrypt, and a wrong key is reported as the cause", () => {
   assert.equal(unseal("name", sealed(oldKey), [newKey, oldKey]).content.toString(), "content");
   assert.throws(() => unseal("name", sealed(oldKey), [newKey]), /not in the key file/);
   assert.throws(() => unseal("name", sealed(oldKey), []), /is encrypted: specify/);
@@ -128,7 +128,7 @@ test("a restore leaves the old writer's run where the new writer took over", asy
   );
 });
 
-test("retention counts periods, and keeps snapshots on demand apart", async () => {
+test("retention counts periods, and treats saved snapshots separately", async () => {
   const expired = [...snapshot(a, 0, 1), changes(a, 0, 1)];
   const kept = [
     snapshot(a, 2, 2),
@@ -262,7 +262,7 @@ test("a value that recurs far apart is stored once, and random bytes are stored 
   }
 });
 
-test("a newest state is refused when a missing batch may have changed only users", async () => {
+test("restoring the newest state fails if a missing batch may have changed only users", async () => {
   const idle = (sequence: number): string =>
     changesName({ ...changesOf(a, sequence), revision: 1 });
   const context = { archive: memoryArchive(), host: nodeHost };

@@ -1,6 +1,7 @@
-// backup: snapshots of any etcd and all changes between them, kept in a folder or an S3-compatible store.
-// A restore gives exactly the keys of the chosen revision, or fails and names the cause. Writers need
-// no lock, and may be killed at any moment. docs/adr/0025-backups.md explains the design.
+// backup: continuous backups of any etcd cluster, as snapshots and all the changes between them, in
+// a folder or in S3-compatible storage (docs/internals/backup.md). A restore gives exactly the keys
+// of the chosen revision, or fails and names the cause. Writers need no lock, and may be killed at
+// any moment. docs/adr/0025-backups.md explains the design.
 export { Archive } from "./archive/archive.ts";
 export { authVersionOf } from "./archive/auth-image.ts";
 export { acknowledgeDataLoss, readDataLosses } from "./archive/data-loss.ts";

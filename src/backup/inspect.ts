@@ -1,4 +1,5 @@
-// What a store holds, from its listing and one small object of each timeline.
+// Summarizes the contents of the backup storage, from its listing and one small object per
+// timeline.
 import { errorText } from "../base/index.ts";
 import type { Archive } from "./archive/archive.ts";
 import { readManifest } from "./archive/manifest.ts";
@@ -16,15 +17,15 @@ export interface TimelineReport {
   readonly members: readonly string[] | undefined;
   /** The members' peer URLs. Releases up to 0.4 did not record them. */
   readonly peerUrls?: readonly string[] | undefined;
-  /** The timelines of other clusters that its writers saw grow. */
+  /** The timelines of other clusters that this one's writers saw growing. */
   readonly beside?: readonly string[] | undefined;
-  /** Its cluster has more revisions than entries in its log, which only a restore brings about. */
+  /** True if its cluster's revision is higher than its Raft index, which only a restore can cause. */
   readonly isRestored?: boolean;
   readonly lastWriter: string | undefined;
   /** By the writers' clocks. */
   readonly firstWriteMs: number;
   readonly lastWriteMs: number;
-  /** A clock has jumped back near the end, so it may have been written later than `lastWriteMs`. */
+  /** True if a clock jumped back near the end, so the last write may be later than `lastWriteMs`. */
   readonly endsMisdated?: boolean;
   /** The last writer's `--interval`. Undefined for `backup save`, and when unknown. */
   readonly intervalMs: number | undefined;
@@ -34,21 +35,24 @@ export interface TimelineReport {
   readonly holes: readonly Hole[];
   /** When a writer last found a gap in or just before this timeline; 0 for never. */
   readonly lastGapMs: number;
-  /** The revision at which its oldest object was written, and the highest that it names. */
+  /** The revision of its oldest object, and the highest revision of any object. */
   readonly firstRevision: number;
   readonly lastRevision: number;
-  /** The id of a cluster that lacks its writes, while that is unacknowledged. Set by `inspectTimelines`. */
+  /**
+   * The ID of a cluster that has lost these writes, until that is acknowledged. Set by
+   * `inspectTimelines`.
+   */
   readonly lostBy?: string | undefined;
   /** Why the cluster is unknown: a damaged object, or a missing key. */
   readonly unreadable: string | undefined;
-  /** The cause is the key. */
+  /** True if it is unreadable because of the encryption key. */
   readonly lacksKey?: boolean;
 }
 
 /**
- * Reports on every timeline; the one written last comes last. It downloads no snapshot and no changes, so it
- * does not find damage inside them. `verifyBackup` does.
- * @throws when the store cannot be listed or read.
+ * Reports on every timeline, with the most recently written one last. It downloads neither
+ * snapshots nor changes, so it does not find damage inside them. Use `verifyBackup` for that.
+ * @throws if the storage cannot be listed or read.
  */
 export const inspectStore = async (archive: Archive): Promise<TimelineReport[]> =>
   await inspectTimelines(archive, await archive.timelines());
@@ -60,7 +64,7 @@ export async function inspectTimelines(
   const losses = await readDataLosses(archive);
   const reports: TimelineReport[] = [];
   for await (const timeline of timelines) reports.push(await inspectTimeline(archive, timeline));
-  // Several clusters may have started empty, one after the other. The last one counts.
+  // Several clusters may have started empty in a row. Report the last of them.
   const beganMs = new Map(reports.map(({ clusterId, firstWriteMs }) => [clusterId, firstWriteMs]));
   const order = (id: string): number => beganMs.get(id) ?? 0;
   losses.sort((a, b) => order(a.clusterId) - order(b.clusterId));
@@ -68,7 +72,10 @@ export async function inspectTimelines(
   return reports.map((report) => ({ ...report, lostBy: lost.get(report.id) }));
 }
 
-/** Whether the last stamp of a writer is earlier than one shortly before it, or than the timeline's first. */
+/**
+ * Returns true if a run's last timestamp is earlier than one shortly before it, or than the
+ * timeline's first.
+ */
 const endsMisdated = (timeline: Timeline): boolean =>
   timeline
     .changesOfRuns()
@@ -118,8 +125,9 @@ export async function inspectTimeline(
 }
 
 /**
- * Whether `later` can be taken for the same history going on: it began after `earlier` had ended, and not at
- * a lower revision. A restored cluster has a new id, and begins where the backup ended.
+ * Returns true if `later` can be treated as a continuation of the same history: it began after
+ * `earlier` had ended, and not at a lower revision. A restored cluster has a new ID, and must begin
+ * exactly where the backup ended.
  */
 export const follows = (later: TimelineReport, earlier: TimelineReport): boolean =>
   earlier.lostBy === undefined &&
@@ -129,7 +137,7 @@ export const follows = (later: TimelineReport, earlier: TimelineReport): boolean
     ? earlier.lastRevision <= later.firstRevision
     : earlier.lastRevision === later.firstRevision && later.firstRevision > 1);
 
-/** The timelines that may hold a history which no other has, each with the reason. */
+/** Returns the timelines that may be the only copy of a history, each with the reason. */
 export function irreplaceable(reports: readonly TimelineReport[]): Map<string, string> {
   const restorable = reports.filter(({ newestRestorable }) => newestRestorable !== undefined);
   const newest = new Map(restorable.map((report) => [report.clusterId, report]));
@@ -151,7 +159,7 @@ export const isBeingWritten = (
   nowMs: number,
 ): boolean => nowMs - lastWriteMs < Math.max(5 * heartbeatMs, 2 * intervalMs);
 
-/** One line that tells timelines apart. */
+/** Describes a timeline in one line. */
 export function timelineText(report: TimelineReport): string {
   const { clusterId = "unknown", members = [], lastWriter, lastWriteMs } = report;
   const names = members.length === 0 ? "" : ` (${members.map(printable).join(", ")})`;
@@ -159,7 +167,10 @@ export function timelineText(report: TimelineReport): string {
   return `cluster ${clusterId}${names}, last written ${new Date(lastWriteMs).toISOString()}${writer}${keyText(report)}`;
 }
 
-/** Without this, a timeline that lacks its key would look like a stranger's. */
+/**
+ * Says that the encryption key is missing. Such a timeline would otherwise look like another
+ * cluster's.
+ */
 export const keyText = ({ lacksKey, unreadable = "" }: TimelineReport): string =>
   lacksKey === true ? `, cannot be read: ${printable(unreadable)}` : "";
 

@@ -1,23 +1,24 @@
-// Finds the backups over which empty members must not bootstrap.
+// Finds the backups that should keep empty members from bootstrapping a new cluster.
 import type { Archive } from "./archive/archive.ts";
 import { isGivenUp } from "./archive/predecessor.ts";
 import { candidatesOf, hasPeerUrl } from "./candidates.ts";
 import { inspectTimeline, type TimelineReport } from "./inspect.ts";
 
-/** The search ends after this many timelines that fit, last written first. */
+/** The search stops after this many matching timelines, starting with the most recently written. */
 const comparedTimelinesMax = 8;
 
 export interface Predecessors {
-  /** Members wait until each of these is restored or given up. */
+  /** The members wait until each of these is restored or acknowledged as lost. */
   readonly awaited: readonly TimelineReport[];
-  /** Clusters with the same names that wrote beside them, from other addresses. */
+  /** Clusters with the same member names that wrote concurrently, from other addresses. */
   readonly others: readonly TimelineReport[];
 }
 
 /**
- * The candidates among the timelines that share a name or a peer URL with the members. A timeline whose names
- * cannot be read may be theirs too, and never hides one that is.
- * @throws when the store cannot be read.
+ * Returns the restore candidates among the timelines that share a name or a peer URL with the
+ * members. A timeline whose names cannot be read may also be theirs, so it is included, but it
+ * never hides one that certainly is.
+ * @throws if the storage cannot be read.
  */
 export async function findPredecessors(
   archive: Archive,

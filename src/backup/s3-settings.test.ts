@@ -155,7 +155,7 @@ test("the region comes from the flag, the endpoint, the variables or the profile
   assert.throws(() => read(local, { AWS_REGION: "a/b" }), /not a valid region name/);
 });
 
-test("a store that names another region is followed", async () => {
+test("a redirect to another region is followed", async () => {
   using mock = await startMock((seen) =>
     signerOf(seen).endsWith("eu-west-1")
       ? undefined
@@ -252,7 +252,7 @@ test("the instance's role is used only when the flag asks for it", async () => {
   assert.equal(signerOf(mock.seen.at(-1)!), "instance in us-east-1");
 });
 
-test("a role's credentials are renewed early, and outlast a failed renewal", async () => {
+test("a role's credentials are renewed early, and stay in use after a failed renewal", async () => {
   let [nowMs, fetches, isDown] = [0, 0, false];
   const fetch = async () => {
     if (isDown) throw new Error("down");
@@ -288,7 +288,7 @@ const stsAnswer = (): Answer => [
     "<SecretAccessKey>secret</SecretAccessKey></Credentials></AssumeRoleWithWebIdentityResult></R>",
 ];
 
-test("a private CA counts for the store and for the token service on its host", async () => {
+test("a private CA applies to the storage and to the token service on its host", async () => {
   using mock = await startMock(({ line }) => (line === "POST /sts" ? stsAnswer() : undefined), {
     isSecure: true,
   });
@@ -309,7 +309,7 @@ test("a private CA counts for the store and for the token service on its host", 
   await assert.rejects(list, /does not respond like an S3 server/);
 });
 
-test("the shell's session token goes only with the shell's secret key", async () => {
+test("the environment's session token is used only with the environment's secret key", async () => {
   using mock = await startMock();
   const shell = { ...keys, AWS_SESSION_TOKEN: "shell" };
   await put(mock.open({ "s3-access-key": "flag", "s3-secret-key": "flag" }, shell));
@@ -320,7 +320,7 @@ test("the shell's session token goes only with the shell's secret key", async ()
   );
 });
 
-test("a busy token service may be asked again, and one that denies access may not", async () => {
+test("throttling by the token service is transient, but a denial is not", async () => {
   let code = "";
   using mock = await startMock(() => [400, `<R><Error><Code>${code}</Code></Error></R>`]);
   const store = mock.open(
@@ -334,7 +334,7 @@ test("a busy token service may be asked again, and one that denies access may no
     );
 });
 
-test("a store whose clock differs gets requests with its own time", async () => {
+test("requests are signed with the storage's time if its clock differs", async () => {
   const date = new Date(Date.UTC(2001, 0, 1)).toUTCString();
   using mock = await startMock(({ headers }) =>
     String(headers["x-amz-date"]).startsWith("2001")
@@ -361,7 +361,7 @@ test("a profile's endpoint is used with its region", async () => {
 const errorXml = (code: string): string =>
   `<?xml version="1.0"?><Error><Code>${code}</Code></Error>`;
 
-test("an error under status 200, a broken listing and throttling may be tried again", async () => {
+test("an error with status 200, a broken listing and throttling are transient", async () => {
   let answer: Answer = [200, "<html>It works</html>"];
   using mock = await startMock(() => answer);
   const store = mock.open({}, keys);
@@ -411,7 +411,7 @@ test("the European Sovereign Cloud has hosts of its own", () => {
   assert.equal(bucketUrlOf(options, options.region), "https://b.s3.eusc-de-east-1.amazonaws.eu");
 });
 
-test("an instance's credentials stay in use after their expiry, while no new ones come", async () => {
+test("an instance's credentials stay in use after they expire, as long as no new ones are issued", async () => {
   let [nowMs, fetches] = [0, 0];
   const clock = { ...nodeHost.clock, nowMs: () => nowMs, wallMs: () => nowMs };
   const first = { accessKeyId: "id", secretAccessKey: "s", sessionToken: "", expiresMs: 3_600_000 };

@@ -1,4 +1,4 @@
-// Reads the flags and Amazon's variables that describe an S3 store.
+// Reads the flags and the AWS environment variables that configure S3 storage.
 import { createSecureContext, rootCertificates, type SecureContext } from "node:tls";
 import { isDiskError } from "../io/host/index.ts";
 import { systemPool } from "../io/http/index.ts";
@@ -47,7 +47,7 @@ export function readS3Options(settings: Settings): S3Options {
     undefined;
   if (region !== undefined && !regionPattern.test(region))
     throw new Error(`${JSON.stringify(region)} is not a valid region name`);
-  // Without a region, nothing says that the bucket is Amazon's.
+  // Without an endpoint or a region, there is no reason to assume that the bucket is on AWS.
   if (given === undefined && region === undefined) throw badEndpoint(settings);
   const endpoint = given ?? new URL(amazonUrl("s3", region));
   const suitsDns =
@@ -69,8 +69,9 @@ export function readS3Options(settings: Settings): S3Options {
 }
 
 /**
- * Both the store and the token service are checked against the system's CAs and `AWS_CA_BUNDLE`. A CA file of
- * the store replaces those for the store. It counts for the token service too, which MinIO and Ceph include.
+ * Both the storage and the token service are verified against the system's CAs and `AWS_CA_BUNDLE`.
+ * A CA file for the storage replaces those for the storage. It is also trusted for the token
+ * service, because MinIO and Ceph serve that themselves.
  */
 function tlsOf(
   settings: Settings,
@@ -86,7 +87,8 @@ function tlsOf(
     ...rootCertificates,
     ...read(extra && exists(extra) ? extra : ""),
   ];
-  // Parsing all roots is slow, so it waits for the first request, which a member makes on another thread.
+  // Parsing all roots is slow, so defer it to the first request, which a member makes on another
+  // thread.
   let [all, pinned]: (SecureContext | undefined)[] = [];
   const allRoots = (): SecureContext =>
     (all ??= createSecureContext({
@@ -120,7 +122,7 @@ function awsEnvironment(settings: Settings): AwsEnvironment {
     try {
       return host.disk.stat(path) !== undefined;
     } catch (error) {
-      // A service often runs with a home that it may not enter.
+      // A service often runs with a home directory that it is not allowed to read.
       if (isDiskError(error, "EACCES") || isDiskError(error, "ENOTDIR")) return false;
       throw error;
     }
@@ -185,7 +187,7 @@ function readEndpoint(settings: Settings, aws: AwsEnvironment): URL | undefined 
   throw badEndpoint(settings);
 }
 
-/** The value is not repeated, because it may hold a password. */
+/** The error does not quote the value, because it may contain a password. */
 const badEndpoint = ({ prefix }: Settings): Error =>
   new Error(
     `--${prefix}s3-endpoint must be HOST[:PORT] or http[s]://HOST[:PORT]; ` +

@@ -1,9 +1,12 @@
-// A local folder that one process has to itself.
+// A local scratch folder that one process holds exclusively.
 import type { Disk, DiskLock } from "../io/host/index.ts";
 
 const scratchFoldersMax = 16;
 
-/** The names are fixed, so that the next process finds what an interrupted one left. */
+/**
+ * The folder names are fixed, so that the next process finds and can clear what an interrupted one
+ * left.
+ */
 export class Scratch implements Disposable {
   readonly disk: Disk;
   readonly folder: string;

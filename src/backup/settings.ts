@@ -1,4 +1,4 @@
-// Reads the flags of a backup, and opens the store that they name.
+// Reads the backup flags, and opens the storage that they name.
 import { resolve } from "node:path";
 import { Archive } from "./archive/archive.ts";
 import { storeCalls } from "./archive/store-calls.ts";
@@ -22,8 +22,8 @@ export interface BackupStore extends Disposable {
 }
 
 /**
- * Checks the flags and reads the files that they name. It sends no request. With `inThread`, a thread of its
- * own does the work.
+ * Checks the flags and reads the files that they name. It sends no request. With `inThread`, all
+ * storage operations run on a separate thread.
  */
 export function openStore(settings: Settings, { inThread = false } = {}): BackupStore {
   const { text, prefix, host } = settings;

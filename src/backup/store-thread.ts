@@ -1,5 +1,6 @@
-// A store that is used through a thread of its own. Listings, compression, encryption and the requests then
-// cost a member's thread one message, and their buffers stay out of its heap.
+// Runs the operations on the backup storage in a worker thread. Listings, compression, encryption
+// and requests then cost the member's thread only one message each, and their buffers stay out of
+// its heap.
 import { Worker } from "node:worker_threads";
 import { checkThreadDescriptors, mayBlockExit } from "../io/host/node/index.ts";
 import { withSmallYoungGeneration } from "../io/node-internals/index.ts";
@@ -20,7 +21,10 @@ export interface StoreCall {
   readonly values: readonly unknown[];
 }
 
-/** An error loses its class between threads. */
+/**
+ * An error loses its class when it is passed between threads, so it is sent as an index into this
+ * list.
+ */
 export const errorClasses = [LocalFileError, TransientError, UnreadableError, Error];
 
 export type StoreAnswer = { readonly id: number } & (
@@ -32,7 +36,7 @@ export type StoreAnswer = { readonly id: number } & (
 export class StoreThread {
   readonly location: string;
   readonly #data: StoreThreadData;
-  /** Calls that have no answer yet. Each task of a recorder waits for its call, so there are few. */
+  /** The outstanding calls. There are few, because each of a recorder's tasks waits for its call. */
   readonly #waiting = new Map<
     number,
     { resolve(result: unknown): void; reject(error: Error): void }
@@ -41,7 +45,7 @@ export class StoreThread {
   #calls = 0;
   #isClosed = false;
 
-  /** The first call starts the thread, and so does the next one after it has failed. */
+  /** The thread is started by the first call, and restarted by the next call after a failure. */
   constructor(location: string, data: StoreThreadData) {
     this.location = location;
     this.#data = data;
@@ -50,7 +54,8 @@ export class StoreThread {
   readonly call = (method: StoreMethod, ...values: unknown[]): Promise<unknown> => {
     const [name, content] = values as [string, Content];
     if (method !== "upload" || "path" in content) return this.#send({ method, values });
-    // A message would copy the whole buffer behind each piece.
+    // Join and transfer the pieces, because posting them would copy the whole buffer behind each
+    // one.
     const joined = Buffer.allocUnsafeSlow(lengthOf(content));
     let at = 0;
     for (const piece of content) {
@@ -83,7 +88,7 @@ export class StoreThread {
     const url = new URL("store-worker.ts", import.meta.url);
     let failure = new Error(`the thread for ${this.location} has exited`);
     const forget = mayBlockExit(() => this.#waiting.size > 0);
-    // A long listing makes much garbage, for which V8 would take 30 MiB more.
+    // A long listing creates a lot of garbage, for which V8 would otherwise grow by 30 MiB.
     return withSmallYoungGeneration(() => new Worker(url, { workerData: this.#data }))
       .on("message", (answer: StoreAnswer) => {
         const waiting = this.#waiting.get(answer.id)!;

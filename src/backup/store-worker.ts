@@ -15,14 +15,20 @@ import {
   type StoreThreadData,
 } from "./store-thread.ts";
 
-/** Lower than the member's threads. On a saturated machine it still gets a third of a normal share. */
+/**
+ * Gives this thread a lower priority than the member's. On a saturated machine it still gets a
+ * third of a normal share.
+ */
 const niceness = 5;
 
 const { flags, keys, compresses, ...settings } = workerData as StoreThreadData;
 const store = openObjectStore({ ...settings, host, text: (name) => flags[name]! }, blockingFs);
 const calls = localCalls(store, { host, keys, compresses, codec: blockingCodec });
 
-/** systemd's filters kill a process for a forbidden call. Those of containers return an error. */
+/**
+ * systemd's seccomp filters kill a process that makes a forbidden system call, whereas those of
+ * containers return an error.
+ */
 const mayBeKilled = (): boolean =>
   process.env["INVOCATION_ID"] !== undefined &&
   !/^Seccomp:\s*0$/m.test(readFileSync("/proc/self/status", "latin1"));
@@ -36,7 +42,8 @@ function lowerPriority(): void {
   }
 }
 
-// Only Linux gives each thread a priority. The threads of libuv's pool keep theirs: they already run.
+// Only Linux has a priority per thread. libuv's pool threads are already running, so they keep
+// theirs.
 if (process.platform === "linux") lowerPriority();
 
 parentPort!.on("message", ({ id, method, values }: StoreCall & { id: number }) => {

@@ -15,7 +15,7 @@ export async function* mapConcurrently<Item, Result>(
   const running: Promise<Result>[] = [];
   for (const item of items) {
     const result = work(item);
-    // A failure is thrown when its turn comes.
+    // Suppress the unhandled rejection. The failure is thrown when this result is yielded.
     result.catch(() => {});
     if (running.push(result) === width) yield await running.shift()!;
   }

@@ -1,4 +1,5 @@
-// Reads and writes the objects of a store, with their compression, checksums and encryption.
+// Reads and writes the objects in the backup storage, handling their compression, checksums and
+// encryption.
 import {
   type ObjectStore,
   repeat,
@@ -13,16 +14,22 @@ import { type Timeline, timelinesOf } from "./timeline.ts";
 import { type ArchiveOptions, LocalFileError, type Upload } from "./upload.ts";
 import { type StoreMethod, type StoreCalls, storeCalls, localCalls } from "./store-calls.ts";
 
-/** A store may never allow removal. That must not hold up the next snapshot. */
+/**
+ * Removals are retried only a few times. The storage may never allow them, and that must not block
+ * the next snapshot.
+ */
 const removalAttemptsMax = 3;
 const removals = new Set<StoreMethod>(["remove", "prune", "removeTimeline"]);
 
 export class Archive {
   readonly store: StoreCalls;
-  /** How many objects `recent` has gone through so far. */
+  /** The number of objects that `recent` has listed so far. */
   listed = 0;
   readonly #options: ArchiveOptions;
-  /** The last merged object that was read. Its other batches are usually asked for next. */
+  /**
+   * The last merged object that was read. It is cached because its other batches are usually read
+   * next.
+   */
   #lastMerged: { changes: Changes; content: Buffer } | undefined;
 
   constructor(store: ObjectStore | StoreCalls, options: ArchiveOptions) {
@@ -44,7 +51,7 @@ export class Archive {
     return key === undefined ? "" : idOf(key).toString("hex");
   }
 
-  /** The same archive, with failed calls repeated. */
+  /** Returns an archive for the same storage that retries failed calls. */
   retrying(policy: Omit<RetryPolicy, "clock">): Archive {
     const shouldRetry: RetryPolicy["shouldRetry"] = (error, failures) =>
       !(error instanceof LocalFileError || error instanceof UnreadableError) &&
@@ -62,24 +69,30 @@ export class Archive {
 
   readonly write: Upload = (name, content) => this.store.call("upload", name, content);
 
-  /** The whole store in memory, which only a command may ask for. */
+  /**
+   * Lists all timelines. This loads the whole listing into memory, so commands may call it, but
+   * writers must not.
+   */
   async timelines(options: ListOptions = {}): Promise<Timeline[]> {
     return timelinesOf(await this.store.call("listStored", "", options));
   }
 
-  /** A whole timeline in memory, likewise. */
+  /** Lists one timeline in full. Like `timelines`, it is not for writers. */
   async timeline(id: string): Promise<Timeline | undefined> {
     return timelinesOf(await this.store.call("listStored", `${id}/`, {}))[0];
   }
 
-  /** The recent part of a timeline, whose size does not depend on the timeline's. */
+  /** Lists only the recent part of a timeline, which takes a bounded amount of memory. */
   async recent(id: string): Promise<Timeline | undefined> {
     const { objects, listed } = await this.store.call("listRecent", id);
     this.listed += listed;
     return timelinesOf(objects)[0];
   }
 
-  /** Undefined when the object is gone. @throws DamageError, KeyError */
+  /**
+   * Reads an object, or returns undefined if it does not exist. @throws DamagedObjectError,
+   * KeyError
+   */
   async find(name: string, expectedBytes?: number): Promise<Buffer | undefined> {
     const stored = await this.store.call("get", name).catch((error: unknown) => {
       throw error instanceof UnreadableError ? new DamagedObjectError(error.message) : error;
@@ -99,7 +112,10 @@ export class Archive {
     return JSON.parse((await this.read(snapshotName(snapshot))).toString()) as Mark;
   }
 
-  /** Also finds batches that their writer has merged into a larger object since the listing. */
+  /**
+   * Reads the batches of an object, even if their writer has merged them into a larger object since
+   * the listing.
+   */
   async readBatches(changes: Changes): Promise<Batch[]> {
     if (changes.isSummary)
       throw new DamagedObjectError("the backup process does not read old changes");

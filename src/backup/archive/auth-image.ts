@@ -1,4 +1,5 @@
-// Users, roles and the auth switch as the database stores them, password hashes included.
+// A copy of the users, roles and auth setting as the database stores them, including password
+// hashes.
 import { bytesFromHex, emptyBytes, hexOf } from "../../base/index.ts";
 import { AuthRecords } from "../../core/auth/index.ts";
 import type { Backend } from "../../core/mvcc/index.ts";
@@ -16,7 +17,10 @@ export interface AuthImage {
   ])[];
 }
 
-/** Grows with every change. etcd's auth revision alone stays the same when auth is enabled. */
+/**
+ * Returns a number that grows with every auth change. etcd's auth revision is not enough, because
+ * enabling auth does not change it.
+ */
 export const authVersionOf = (auth: { revision: number; isEnabled: boolean }): number =>
   2 * auth.revision + Number(auth.isEnabled);
 
@@ -43,7 +47,7 @@ export function readAuth(backend: Backend): AuthImage {
   return { version: storedAuthVersion(backend), records };
 }
 
-/** Replaces what the backend holds, unless that is newer. */
+/** Replaces the backend's users and roles with the image, unless the backend's are at least as new. */
 export function writeAuth(backend: Backend, { version, records }: AuthImage): void {
   if (version <= storedAuthVersion(backend)) return;
   for (const bucket of buckets) clearBucket(backend, bucket);

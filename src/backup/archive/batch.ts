@@ -1,4 +1,4 @@
-// A batch: what happened in a cluster between two uploads. An object of changes is one or more batches.
+// A batch contains what happened in a cluster between two uploads. A change object is one or more batches.
 //
 //   batch:  length of the head (4)  length of the events (4)  head as JSON  events
 //   event:  length (4)  time of arrival in ms (6)  mvccpb.Event
@@ -6,13 +6,16 @@ import type { KeyValueHash } from "../../core/mvcc/index.ts";
 import type { AuthImage } from "./auth-image.ts";
 import type { Point } from "./names.ts";
 
-/** An idle cluster gets an empty batch this often, so that the store shows that the backup is alive. */
+/** An idle cluster gets an empty batch this often, as evidence that the backup was still running. */
 export const heartbeatMs = 60_000;
 
-/** Changes that a writer fetches within this time of its last contact with the cluster count as read in time. */
+/**
+ * Changes that a writer fetches within this time of its last contact with the cluster are treated
+ * as having accurate timestamps.
+ */
 export const takeOverMs = 5000;
 
-/** Which cluster an object is from, and how far that cluster had come. */
+/** Identifies the cluster that an object came from, and its state at that time. */
 export interface Mark {
   /** In hex. */
   readonly clusterId: string;
@@ -20,33 +23,45 @@ export interface Mark {
   readonly revision: number;
   /** An index that the cluster had committed. Release 0.2 did not record it. */
   readonly raftIndex?: number;
-  /** The version of users and roles that the backup holds at this point. */
+  /**
+   * The version of the users and roles that the backup contains at this point (see
+   * `authVersionOf`).
+   */
   readonly authVersion: number;
-  /** In a batch: no change of users is missing up to this revision. Release 0.2 did not record it. */
+  /**
+   * In a batch, the revision up to which all user changes are recorded. Release 0.2 did not record
+   * it.
+   */
   readonly authKnownUntil?: number;
-  /** What the cluster answered to HashKV, for this revision or an earlier one. */
+  /** The cluster's HashKV, for this revision or an earlier one. */
   readonly hash?: KeyValueHash | undefined;
 }
 
 /** The changes of leases that the writer saw at this revision and time. Ids are in hex. */
 export interface LeaseChange extends Point {
-  /** If present, all leases but these have ended. It is applied before `ttls`. */
+  /** If present, all leases except these are gone. It is applied before `ttls`. */
   readonly only?: readonly string[];
-  /** Granted TTL in seconds; 0 for a lease that has ended. */
+  /** The granted TTL in seconds, or 0 for a lease that has expired or been revoked. */
   readonly ttls: Record<string, number>;
 }
 
-/** The users changed after the write of revision `after`, and were `image` at this revision and time. */
+/**
+ * A change to the users. It happened after revision `after`, and `image` is their state at this
+ * revision and time.
+ */
 export interface AuthChange extends Point {
   readonly after: number;
   readonly image: AuthImage;
 }
 
-/** A stretch of time in which the writer was behind. The revisions are those that the cluster had. */
+/**
+ * A period in which the writer was lagging. Its revisions are the cluster's own, as probed by the
+ * writer.
+ */
 export interface Lag {
   readonly from: Point;
   readonly untilMs: number;
-  /** The revision at its end, if the cluster had answered by then. */
+  /** The cluster's revision at the end of the period, if a probe had returned by then. */
   readonly last?: number;
 }
 
@@ -55,13 +70,19 @@ export interface BatchHead extends Mark {
   readonly timeMs: number;
   readonly leaseChanges?: readonly LeaseChange[];
   readonly authChanges?: readonly AuthChange[];
-  /** The users changed to this version after `authKnownUntil`, and a later batch is to hold them. */
+  /**
+   * Set if the users changed to this version after `authKnownUntil`. A later batch will contain the
+   * change.
+   */
   readonly pendingAuthVersion?: number | undefined;
-  /** When the stamps of changes do not tell their time. Releases up to 0.4 did not record it. */
+  /**
+   * The periods in which the timestamps of changes are too late. Releases up to 0.4 did not record
+   * them.
+   */
   readonly lags?: readonly Lag[];
   /** The cluster's last compaction, if it is new. */
   readonly compacted?: number | undefined;
-  /** Release 0.2 recorded leases and users in these two, without a point of their own. */
+  /** Release 0.2 recorded leases and users in these two fields, without their own revision and time. */
   readonly leases?: Record<string, number>;
   readonly auth?: AuthImage;
 }
@@ -75,7 +96,7 @@ export interface Batch {
 const eventHeadBytes = 10;
 const chunkBytes = 64 * 1024;
 
-/** Collects the events of one batch after the other. */
+/** Collects events into consecutive batches. */
 export class BatchWriter {
   /** Size of the events since the last `close`. */
   bytes = 0;

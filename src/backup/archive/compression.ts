@@ -20,7 +20,7 @@ export interface Codec {
   decompress(compressed: Uint8Array, expectedBytes?: number): Promise<Buffer>;
 }
 
-/** Quality 2 is the fastest that uses the whole window. */
+/** Quality 2 is the fastest setting that uses the whole window. */
 const brotliOptions = (bytes: number) => ({
   chunkSize: Math.min(bytes + 1024, 256 * 1024),
   params: {

@@ -1,8 +1,9 @@
-// A writer that finds its cluster behind a stored history leaves an empty object in the store. The object
-// keeps the warnings going and the history safe from retention, until an operator removes it.
+// Records that a cluster has lost data. A writer that finds its cluster behind a stored timeline
+// writes an empty marker object. Until an operator removes it, the marker keeps the warnings active
+// and protects that timeline from retention.
 import type { Archive } from "./archive.ts";
 
-/** The cluster lacks writes that the timeline holds. */
+/** The cluster lacks writes that the timeline contains. */
 export interface DataLoss {
   readonly clusterId: string;
   readonly timeline: string;
@@ -23,7 +24,7 @@ export async function recordDataLoss(archive: Archive, loss: DataLoss): Promise<
   await archive.write(nameOf(loss), []);
 }
 
-/** Returns whether a loss of that timeline was recorded. */
+/** Removes the markers for a timeline. Returns true if there were any. */
 export async function acknowledgeDataLoss(archive: Archive, timeline: string): Promise<boolean> {
   const losses = (await readDataLosses(archive)).filter((loss) => loss.timeline === timeline);
   for (const loss of losses) await archive.remove(nameOf(loss));

@@ -12,12 +12,12 @@ import type { Random } from "../../io/host/index.ts";
 const headBytes = 5;
 const headPattern = /^QBK(?:1[pe]|2[pePE])$/;
 const [keyBytes, keyIdBytes, saltBytes, tagBytes, digestBytes] = [32, 8, 32, 16, 32];
-/** Each object has a key of its own, derived from its salt, so one nonce serves all. */
+/** A fixed nonce is safe, because each object has its own key, derived from its random salt. */
 const nonce = Buffer.alloc(12);
 
 /** An object is missing, or differs from what was written. */
 export class DamagedObjectError extends Error {}
-/** The keys at hand do not fit an object. */
+/** An object cannot be read with the configured encryption keys. */
 export class KeyError extends Error {}
 /** An object is encrypted with a key that the key file lacks. */
 export class UnknownKeyError extends KeyError {}
@@ -41,7 +41,7 @@ export function parseKeys(lines: readonly string[], file: string): Uint8Array[] 
 
 const keyIds = new WeakMap<Uint8Array, Buffer>();
 
-/** Names a key without giving it away. Every encrypted object carries it. */
+/** Derives an ID that identifies a key without revealing it. Every encrypted object carries it. */
 export function idOf(key: Uint8Array): Buffer {
   if (!keyIds.has(key))
     keyIds.set(key, Buffer.from(hkdfSync("sha256", key, "", "quorate backup key id", keyIdBytes)));
@@ -51,7 +51,7 @@ export function idOf(key: Uint8Array): Buffer {
 const objectKey = (key: Uint8Array, salt: Uint8Array): Buffer =>
   Buffer.from(hkdfSync("sha256", key, salt, "quorate backup object", keyBytes));
 
-/** What the checksum or the tag covers besides the content. */
+/** Returns the data that the checksum or the tag covers in addition to the content. */
 const labelOf = (head: string, name: string): string =>
   head.startsWith("QBK1") ? name : `${head} ${name}`;
 
@@ -86,7 +86,7 @@ export function sealer(
   };
 }
 
-/** @throws DamageError, KeyError */
+/** Verifies and decrypts a stored object. @throws DamagedObjectError, KeyError */
 export function unseal(
   name: string,
   stored: Uint8Array,

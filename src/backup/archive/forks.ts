@@ -1,5 +1,6 @@
-// Reads stored changes for comparisons. Two clusters that were equal when the second joined a timeline can
-// go on differently. The timeline has then forked, and a restore must not choose a branch by itself.
+// Detects forks in a timeline by comparing stored changes. Two clusters that were identical when
+// the second one joined a timeline can diverge later. A restore must then ask which branch to use,
+// instead of guessing.
 import { equalBytes } from "../../base/index.ts";
 import { eventsOf } from "./batch.ts";
 import { type Change, changeOf } from "./change.ts";
@@ -19,8 +20,8 @@ interface Fork {
 }
 
 /**
- * The last changes in `objects` up to a revision, in whole revisions and without a gap. They end early at
- * an object that is damaged or missing, so the result may be empty.
+ * Returns the last changes in `objects` up to revision `last`, as whole revisions without a gap.
+ * Reading goes backwards and stops at a damaged or missing object, so the result may be empty.
  */
 export async function changesUpTo(
   archive: Archive,
@@ -31,7 +32,7 @@ export async function changesUpTo(
   let wanted = last;
   for (let reads = 0; reads < comparedObjects; reads++) {
     if (found.length >= comparedChanges || wanted <= after) break;
-    // The first object that reaches a revision holds its events.
+    // A revision's events are in the first object that reaches it.
     const object = objects.find(({ revision, run }) => revision >= wanted && run.revision < wanted);
     const all = object === undefined ? [] : await changesIn(archive, object);
     const older = all.filter(({ revision }) => revision <= wanted);

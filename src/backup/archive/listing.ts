@@ -1,5 +1,5 @@
-// Reads listings. A command may hold a whole store in memory. A writer must not: it lists one timeline at a
-// time, and keeps only the recent part.
+// Lists the backup storage. A command may keep the whole listing in memory. A writer, which can run
+// inside a member, must not: it lists one timeline at a time, and keeps only the recent part.
 import { type ObjectStore } from "../store/object-store.ts";
 import { mapConcurrently, parallelRequests } from "../waiting.ts";
 import {
@@ -12,13 +12,16 @@ import {
   timelineStartMs,
 } from "./names.ts";
 
-/** This many objects of changes are recent. A member goes through them without a pause. */
+/**
+ * The number of change objects that count as recent. A member can process this many without
+ * pausing.
+ */
 const recentChanges = 1500;
-/** This many scheduled snapshots are recent, and as many saved ones. */
+/** The number of scheduled snapshots that count as recent, and also of saved ones. */
 const recentSnapshots = 16;
-/** This many runs with changes are recent, and as many without. */
+/** The number of runs with changes that count as recent, and also of runs without. */
 const recentRuns = 64;
-/** Only so many of the newest timelines are asked for their heads. */
+/** Only this many of the newest timelines are dated by their heads. Older ones are ordered by name. */
 const datedTimelines = 100;
 
 type StoredChanges = Extract<Stored, { kind: "changes" }>;
@@ -51,7 +54,7 @@ export async function listStored(
   return objects;
 }
 
-/** The ids of the timelines; the one written last comes first, as far as their heads tell. */
+/** Returns the IDs of the timelines, most recently written first, according to their heads. */
 export async function listTimelines(store: ObjectStore): Promise<string[]> {
   const ids = (await store.folders()).filter((id) => timelineStartMs(id) !== undefined);
   ids.sort().reverse();
@@ -68,7 +71,10 @@ export async function listTimelines(store: ObjectStore): Promise<string[]> {
   return [...dated.toSorted((a, b) => b.timeMs - a.timeMs).map(({ id }) => id), ...ids];
 }
 
-/** Counts the parts of snapshots, whose objects may come in any order. */
+/**
+ * Determines which snapshots are complete, by counting their parts. The objects may be listed in
+ * any order.
+ */
 export class SnapshotTally {
   readonly #entries = new Map<string, { snapshot: StoredSnapshot; parts: number }>();
 
@@ -90,7 +96,7 @@ export class SnapshotTally {
     for (const [name] of oldestFirst.slice(0, -count)) this.#entries.delete(name);
   }
 
-  /** One object of each snapshot, oldest first: its mark, if that is stored. */
+  /** Returns one object for each snapshot, oldest first. It is the snapshot's mark, if that exists. */
   snapshots(): StoredSnapshot[] {
     return Array.from(this.#entries.values(), ({ snapshot, parts }): StoredSnapshot =>
       snapshot.ending === "" && parts === snapshot.parts
@@ -104,7 +110,7 @@ interface RunEntry {
   end: Point;
   hasChanges: boolean;
   manifest?: Stored;
-  /** Its changes that are not recent. */
+  /** A summary of the run's older change objects. */
   summary?: { first: number; last: StoredChanges };
 }
 
@@ -118,7 +124,7 @@ class RecentObjects {
   readonly #heads: Stored[] = [];
   readonly #saved = new SnapshotTally();
   readonly #scheduled = new SnapshotTally();
-  /** The newest of the changes that have been summarised. */
+  /** The newest change object that has been folded into a summary. */
   #summarised: StoredChanges | undefined;
 
   add(object: Stored): void {
@@ -165,7 +171,8 @@ class RecentObjects {
   #runOf(object: Stored): RunEntry {
     const { id } = object.run;
     if (!this.#runs.has(id)) {
-      // A folder is listed in one piece, so the runs so far are complete.
+      // A folder's objects are listed together, so the runs seen so far are complete and can be
+      // trimmed.
       if (this.#runs.size >= 4 * recentRuns) this.#trimRuns();
       this.#runs.set(id, { end: object, hasChanges: false });
     }
@@ -191,8 +198,9 @@ class RecentObjects {
 }
 
 /**
- * The recent objects of a timeline, and how many it has in all. The older changes of each run appear as one
- * summary, so a hole among them does not show. Each snapshot appears as one object.
+ * Returns the recent objects of a timeline, and the total number listed. The older changes of each
+ * run are replaced by one summary, so a hole among them is not visible. Each snapshot appears as
+ * one object.
  */
 export async function listRecent(
   store: ObjectStore,

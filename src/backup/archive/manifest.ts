@@ -1,4 +1,4 @@
-// A manifest: a small object in which a writer names itself and its cluster.
+// A manifest is a small object in which a writer identifies itself and its cluster.
 import type { Mark } from "./batch.ts";
 import { manifestName } from "./names.ts";
 import type { Timeline } from "./timeline.ts";
@@ -9,15 +9,18 @@ export interface Manifest {
   readonly mark: Mark;
   /** The names of the cluster's members. */
   readonly members: readonly string[];
-  /** Those of all members. Releases up to 0.4 did not record them. */
+  /** The peer URLs of all members. Releases up to 0.4 did not record them. */
   readonly peerUrls?: readonly string[];
-  /** The timelines of other clusters that a writer saw grow while it wrote this one. */
+  /** The timelines of other clusters that a writer saw growing while it wrote this one. */
   readonly beside?: readonly string[] | undefined;
   /** A member's name, or a command and its host. */
   readonly writer: string;
   /** How often the writer uploads changes; absent for `backup save`. */
   readonly intervalMs?: number | undefined;
-  /** The writer keeps a head, so its absence is a loss. */
+  /**
+   * True if the writer maintains a head object, so that a missing head means that objects were
+   * lost.
+   */
   readonly keepsHead?: boolean;
   /** When a writer last found that a part of the history cannot be restored; 0 for never. */
   readonly lastGapMs: number;
@@ -26,8 +29,8 @@ export interface Manifest {
 }
 
 /**
- * The manifest of the run that wrote last. Undefined in a timeline of release 0.2.
- * @throws DamageError, KeyError
+ * Reads the manifest of the run that wrote last. Returns undefined for a timeline from release 0.2.
+ * @throws DamagedObjectError, KeyError
  */
 export async function readManifest(
   archive: Archive,

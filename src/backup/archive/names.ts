@@ -1,4 +1,4 @@
-// The names of stored objects. They say enough to plan a restore from a listing alone.
+// The names of stored objects. They contain enough to plan a restore from a listing alone.
 //
 //   TIMELINE/.head-RUN-SEQUENCE-REVISION-TIME                       how far the run has been stored
 //   TIMELINE/RUN/manifest-REVISION-TIME                             who writes, and for which cluster
@@ -16,7 +16,10 @@ export interface Point {
   readonly timeMs: number;
 }
 
-/** What one writer stores during one connection. No two writers share a run, so none overwrites another. */
+/**
+ * A run contains what one writer stores during one connection. Writers never share a run, so they
+ * cannot overwrite each other's objects.
+ */
 export interface Run {
   readonly timeline: string;
   readonly id: string;
@@ -28,43 +31,55 @@ export interface Run {
   readonly revision: number;
 }
 
-/** The batches `first` to `last` of a run. The point is where the last one ends. */
+/**
+ * An object with the batches `first` to `last` of a run. Its revision and time are those of the
+ * last batch.
+ */
 export interface Changes extends Point {
   readonly run: Run;
   readonly first: number;
   readonly last: number;
-  /** It stands for many older objects, and cannot be read. See `listRecent`. */
+  /**
+   * True for a placeholder that summarizes many older objects, and cannot be read. See
+   * `listRecent`.
+   */
   readonly isSummary?: true;
 }
 
 export interface Snapshot extends Point {
   readonly run: Run;
-  /** No batch before this one holds anything that the snapshot lacks. */
+  /** The first batch that may contain something that the snapshot lacks. */
   readonly sequence: number;
-  /** When the next scheduled snapshot was due, or `onDemand`. Retention counts periods. */
+  /**
+   * Identifies the schedule's period by the time when the next snapshot was due, or is `onDemand`.
+   * Retention counts periods rather than snapshots.
+   */
   readonly period: number;
   readonly parts: number;
 }
 
-/** The revision is where the cluster stood when the run began. */
+/** The name of a manifest. Its revision is the cluster's when the run began. */
 export interface ManifestName extends Point {
   readonly run: Run;
 }
 
 /**
- * Written after the batches before `sequence`, or after a saved snapshot; the point is where they end. It
- * lies outside its run's folder, so it survives the loss of that folder. Its name sorts first, so a listing
- * that has the head also has those batches.
+ * A head is an empty object whose name records how far a run was stored, so that lost objects can
+ * be detected. It is written after the batches before `sequence`, or after a saved snapshot, and
+ * has the revision and time at which they end.
+ *
+ * It is stored outside its run's folder, so it survives the loss of that folder. Its name sorts
+ * first, so a listing that contains the head also contains those batches.
  */
 export interface Head extends Point {
   readonly run: Run;
   readonly sequence: number;
 }
 
-/** The clocks of two machines may differ by this much before a stamp counts as wrong. */
+/** The clocks of two machines may differ by this much before a timestamp counts as wrong. */
 const clockSkewMsMax = 60_000;
 
-/** Stamps may run backwards by this much, as they do when another machine takes over. */
+/** Timestamps may go backwards by this much, as they can when another machine takes over. */
 export const jitterMs = 1000;
 
 export const isFromFuture = ({ timeMs }: Point, nowMs: number): boolean =>
@@ -88,7 +103,7 @@ export function randomId(random: Random, bytes = 8): string {
 export const newTimeline = (timeMs: number, random: Random): string =>
   `${timeText(timeMs).replaceAll(/[:-]|\.\d+/g, "")}-${randomId(random, 3)}`;
 
-/** When a timeline began, to the second. Undefined for a name that is not a timeline's. */
+/** Returns when a timeline began, to the second, or undefined if `id` is not a timeline's name. */
 export function timelineStartMs(id: string): number | undefined {
   const [, ...fields] = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-[\da-f]{6}$/.exec(id) ?? [];
   const [year, month = 1, ...rest] = fields.map(Number);
@@ -126,14 +141,14 @@ export type Named = (
   | (Head & { kind: "head" })
   | (ManifestName & { kind: "manifest" })
 ) & {
-  /** What follows the name of the changes or the snapshot: `.N`, `.partial`, both or nothing. */
+  /** The suffix after the object's base name: `.N`, `.partial`, both or nothing. */
   readonly ending: string;
 };
 
 /** An object in a listing. */
 export type Stored = Named &
   Listed & {
-    /** In the mark of a snapshot: its parts are all there, although the listing leaves them out. */
+    /** Set on a snapshot's mark if all its parts exist but have been left out of the listing. */
     readonly isComplete?: true;
   };
 
@@ -144,8 +159,8 @@ const filePattern = new RegExp(
 );
 
 /**
- * Returns a parser for one listing, which gives undefined for a name that is not ours. Neighbouring objects
- * of a run share one `Run`, because a listing may have millions of them.
+ * Returns a parser for one listing. It returns undefined for a name that is not ours. Adjacent
+ * objects of a run share one `Run` to save memory, because a listing may have millions of them.
  */
 export function nameParser(): (listed: Listed) => Stored | undefined {
   let known: { prefix: string; run: Run; isHead: boolean } | undefined;

@@ -1,4 +1,5 @@
-// Removes the objects that are no longer needed. It goes through listings page by page, and holds no changes.
+// Removes the objects that the retention rules no longer need. It processes listings page by page,
+// and keeps no change objects in memory.
 import { assert } from "../../base/index.ts";
 import type { ObjectStore } from "../store/object-store.ts";
 import { forEachConcurrently, parallelRequests } from "../waiting.ts";
@@ -17,19 +18,20 @@ import type { Timeline } from "./timeline.ts";
 export const activeMs = 3_600_000;
 
 export interface Retention {
-  /** How many snapshots are kept. 0 leaves it to `ageMs`, or keeps all. */
+  /** The number of snapshots to keep. With 0, only `ageMs` applies, and without that, all are kept. */
   readonly count: number;
-  /** Every moment of this much time also stays restorable. Absent: no such rule. */
+  /** If set, every moment within this age also stays restorable. */
   readonly ageMs?: number | undefined;
-  /** Other timelines are removed this long after their last write. Absent: never. */
+  /** If set, other timelines are removed this long after their last write. */
   readonly timelineAgeMs?: number | undefined;
 }
 
 export type Rules = Retention & { readonly nowMs: number };
 
 /**
- * The time from which ages are counted: that of the third newest snapshot. A clock must be ahead for a whole
- * period of the schedule before anything is removed early.
+ * Returns the time from which ages are measured: that of the third newest snapshot, rather than the
+ * clock. A clock that is ahead must then stay wrong for a whole period of the schedule before
+ * anything is removed early.
  */
 export function trustedNowMs(snapshots: readonly Snapshot[], nowMs: number): number {
   const byPeriod = new Map(snapshots.map(({ period, timeMs }) => [period || timeMs, timeMs]));
@@ -38,19 +40,20 @@ export function trustedNowMs(snapshots: readonly Snapshot[], nowMs: number): num
 }
 
 /**
- * The snapshots that the rules keep, oldest first. Those of one period of the schedule count as one, so extra
- * snapshots do not shorten the time that can be restored.
+ * Returns the snapshots that the rules keep, oldest first. Snapshots from one period of the
+ * schedule count as one, so extra snapshots do not shorten the time that can be restored.
  */
 function keptOf(snapshots: readonly Snapshot[], { count, ageMs, nowMs }: Rules): Snapshot[] {
   const groupOf = (snapshot: Snapshot): unknown => snapshot.period || snapshot;
   if (keepsAll({ count, ageMs })) return [...snapshots];
-  // A snapshot that a wrong clock has dated in the future does not take the place of another.
+  // A snapshot that a wrong clock has dated in the future must not push out another one.
   const dated = snapshots.filter((snapshot) => !isFromFuture(snapshot, nowMs));
   const groups = new Set([...new Set(dated.toReversed().map(groupOf))].slice(0, count || 1));
   const limitMs = ageMs === undefined ? Infinity : trustedNowMs(dated, nowMs) - ageMs;
   if (groups.size < (count || 1)) return [...snapshots];
   const counted = dated.find((snapshot) => groups.has(groupOf(snapshot)))!;
-  // The last snapshot before the limit is the base of the moments after it.
+  // Also keep the last snapshot before the age limit, because the moments just after the limit need
+  // it.
   const young = ageMs === undefined ? -1 : dated.findIndex(({ timeMs }) => timeMs > limitMs);
   const aged = young === -1 ? undefined : dated[Math.max(0, young - 1)];
   return snapshots.filter(
@@ -59,7 +62,10 @@ function keptOf(snapshots: readonly Snapshot[], { count, ageMs, nowMs }: Rules):
   );
 }
 
-/** The newest snapshot of each branch that may still have a writer, which depends on it. */
+/**
+ * Returns the newest snapshot of each branch that may still have a writer, because its changes
+ * depend on that snapshot.
+ */
 export function basesInUse(timeline: Timeline, nowMs: number): Snapshot[] {
   const active = timeline
     .spans()
@@ -72,7 +78,7 @@ export function basesInUse(timeline: Timeline, nowMs: number): Snapshot[] {
 export interface Pruning {
   readonly timeline: string;
   readonly rules: Rules;
-  /** These stay whatever the rules say. */
+  /** Snapshots that are kept regardless of the rules. */
   readonly bases: readonly Snapshot[];
 }
 
@@ -92,7 +98,8 @@ export async function prune(
   assert(kept.at(-1) === complete.at(-1), "retention keeps the newest snapshot");
   const [oldest] = kept;
   if (oldest === undefined) return { listed: all.length, removed: 0 };
-  // A batch may be stamped before a snapshot and still follow it, in its run or in one that continues that.
+  // Timestamps are not enough to expire a batch. It may be stamped before a snapshot and still
+  // follow it, in the same run or in one that continues it.
   const firstOfRuns = [...new Map(kept.toReversed().map((each) => [each.run.id, each])).values()];
   const isExpired = (object: Stored): boolean => {
     if (object.kind === "snapshot")
@@ -107,7 +114,7 @@ export async function prune(
         object.last >= sequence && (object.run.id === run.id || object.run.revision >= revision),
     );
   };
-  // Marks go first, so that an interruption leaves none whose parts are gone.
+  // Remove the marks first, so that an interruption cannot leave a mark whose parts are gone.
   const marks = all.filter((object) => object.ending === "" && isExpired(object));
   await removeEach(store, marks);
   let [listed, removed] = [0, marks.length];
@@ -120,11 +127,12 @@ export async function prune(
       if (!isLabel(object)) (expired.has(object) ? emptiedRuns : runsWithData).add(object.run.id);
       else if (byPoint(object, oldest) < 0) labels.push(object);
     }
-    // This is the second listing.
+    // Count each object twice, because the timeline has been listed twice.
     listed += 2 * page.length;
     removed += expired.size;
   }
-  // An older run without data never stored any, or an interrupted removal has emptied it.
+  // Remove the manifests and heads of old runs without data. Such a run never stored any, or was
+  // emptied by this or an interrupted removal.
   const unused = labels.filter(
     ({ run, timeMs }) =>
       !runsWithData.has(run.id) && (emptiedRuns.has(run.id) || timeMs < oldest.timeMs - activeMs),
@@ -133,7 +141,10 @@ export async function prune(
   return { listed, removed: removed + unused.length };
 }
 
-/** What `backup save` removes from the timelines of one history: the saved snapshots that have expired. */
+/**
+ * Returns the objects that `backup save` removes from the timelines of one history: its expired
+ * saved snapshots.
+ */
 export function expiredOnDemand(timelines: readonly Timeline[], rules: Rules): Stored[] {
   const saved = timelines.flatMap(({ snapshots }) =>
     snapshots.filter(({ period }) => period === onDemand),
@@ -159,7 +170,10 @@ export function expiredOnDemand(timelines: readonly Timeline[], rules: Rules): S
 export const keepsAll = ({ count, ageMs }: Retention): boolean =>
   count === 0 && ageMs === undefined;
 
-/** Heads and the marks of snapshots promise that other objects exist, so they are removed before those. */
+/**
+ * Returns true for a head or a snapshot's mark. They imply that other objects exist, so they must
+ * be removed first.
+ */
 export const isPromise = ({ kind, ending }: Stored): boolean =>
   kind === "head" || (kind === "snapshot" && ending === "");
 
@@ -174,7 +188,10 @@ const isLabel = ({ kind }: Stored): boolean => kind === "manifest" || kind === "
 const removeEach = (store: ObjectStore, objects: Iterable<Stored>): Promise<void> =>
   forEachConcurrently(objects, parallelRequests, ({ name }) => store.remove(name));
 
-/** Of a snapshot that is not kept: whether it is old, or its upload was given up. */
+/**
+ * For a snapshot that is not kept, returns true if it is older than the kept ones, or its upload
+ * was abandoned.
+ */
 const isSuperseded = (snapshot: Snapshot, kept: readonly Snapshot[], { nowMs }: Rules): boolean =>
   byPoint(snapshot, kept[0]!) < 0 ||
   snapshot.timeMs < Math.min(nowMs, kept.at(-1)!.timeMs) - activeMs;

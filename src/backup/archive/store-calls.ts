@@ -1,5 +1,5 @@
-// What an archive asks of its store. Arguments and results are plain data, so that a writer can make these
-// calls on another thread.
+// The operations that an archive performs on the backup storage. Their arguments and results are
+// plain data, so that a writer can run them on another thread.
 import { listAll, type ObjectStore } from "../store/object-store.ts";
 import { type ListOptions, listRecent, listStored, listTimelines } from "./listing.ts";
 import { prune, type Pruning, removeTimeline } from "./retention.ts";
@@ -29,7 +29,7 @@ export interface StoreCalls {
   ): ReturnType<Calls[Method]>;
 }
 
-/** Gives one function for all methods the types of each. */
+/** Wraps a single untyped dispatch function as typed `StoreCalls`. */
 export const storeCalls = (
   location: string,
   call: (method: StoreMethod, ...values: never[]) => Promise<unknown>,

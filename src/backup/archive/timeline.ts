@@ -1,5 +1,6 @@
-// A timeline: the backups of one history of one cluster. Its runs form a tree, because two writers may
-// continue the same batch. A restore follows one path through the tree, and never mixes branches.
+// A timeline contains the backups of one history of one cluster. Its runs form a tree, because two
+// writers may continue from the same batch. A restore follows one path through the tree, and never
+// mixes branches.
 import { assert, firstIndex } from "../../base/index.ts";
 import {
   byPoint,
@@ -14,24 +15,33 @@ import {
   type Stored,
 } from "./names.ts";
 
-/** A snapshot, and the unbroken sequence of batches that leads from it into one run. */
+/**
+ * A restorable path: a snapshot, and the unbroken sequence of batches that leads from it into one
+ * run. A path through several runs is a chain of spans, linked by `before`.
+ */
 export interface Span {
   readonly snapshot: Snapshot;
   readonly run: Run;
   /** Sequence number of its first batch in this run. */
   readonly first: number;
   /**
-   * How the batches relate to the snapshot. "own": they follow it in its run or a later one. "borrowed":
-   * another writer stored them. "doubtful": likewise, and an object just before them is missing, so the names
-   * do not show whether they begin early enough.
+   * How the batches relate to the snapshot:
+   *
+   * - own: they follow it in its own run, or in one that continues that run.
+   * - borrowed: another writer stored them.
+   * - doubtful: they are borrowed, and an object just before them is missing, so the names do not
+   *   show whether they begin early enough.
    */
   readonly link: "own" | "borrowed" | "doubtful";
   /** Its last object in this run, if it has one. */
   readonly last: Changes | undefined;
-  /** Its objects in this run are `objects[from]` up to `last`. The first may begin before the span does. */
+  /**
+   * All objects of this run. The span uses `objects[from]` up to `last`, and the first of those may
+   * begin before the span does.
+   */
   readonly objects: readonly Changes[];
   readonly from: number;
-  /** The span into the parent run, unless this is the first. */
+  /** The previous span of the path, in the parent run. It is undefined for the first span. */
   readonly before: Span | undefined;
   readonly end: Point;
 }
@@ -58,9 +68,9 @@ export class Timeline {
   readonly changes: readonly Changes[];
   readonly manifests: readonly ManifestName[];
   readonly heads: readonly Head[];
-  /** In order, and without the objects that a merged one replaces. */
+  /** Each run's change objects in order, without those that a merged object replaces. */
   readonly #changesByRun = new Map<string, Changes[]>();
-  /** For each run, the indexes of the objects that no next batch follows. */
+  /** For each run, the indexes of the objects that are followed by a gap or by nothing. */
   readonly #endsByRun = new Map<string, number[]>();
   readonly #longestSpans = new Map<boolean, Span[]>();
   readonly #runsByParent: Map<string, Run[]>;
@@ -102,19 +112,19 @@ export class Timeline {
     return this.objects.at(-1)!;
   }
 
-  /** The object that was written last, as far as the writers' clocks tell. */
+  /** The object that was written last, according to the writers' clocks. */
   get lastWrite(): Point & { readonly run: Run } {
-    // Within a run the order is known, so one wrong time stamp does not count for ever.
+    // Use each run's last object by sequence, so that one wrong timestamp does not win for ever.
     const ends: (Point & { run: Run })[] = this.changesOfRuns().map((objects) => objects.at(-1)!);
     const others = this.objects.filter(({ run }) => !this.#changesByRun.has(run.id));
     return [...ends, ...others].reduce((a, b) => (b.timeMs >= a.timeMs ? b : a));
   }
 
-  /** The newest point that a writer is known to have stored, whether or not the store still has it. */
+  /** The newest point that a writer is known to have stored, even if its object has since been lost. */
   get end(): Point {
     const ends = new Map<string, Point & { sequence: number }>();
     const lastBatches = this.changesOfRuns().map((objects) => objects.at(-1)!);
-    // Within a run the order is known, whatever the stamps say.
+    // Within a run, order by sequence rather than by timestamp.
     for (const end of [
       ...lastBatches.map((last) => ({ ...last, sequence: last.last + 1 })),
       ...this.heads,
@@ -128,17 +138,17 @@ export class Timeline {
     return this.#marks().toSorted(byPoint).at(-1)!;
   }
 
-  /** The objects of changes of each run, in order, and without those that a merged one replaces. */
+  /** Returns each run's change objects in order, without those that a merged object replaces. */
   changesOfRuns(): Changes[][] {
     return [...this.#changesByRun.values()];
   }
 
-  /** One for every snapshot and every run that follows it; those of older snapshots come first. */
+  /** Returns a span for each snapshot and each run that follows it, older snapshots first. */
   spans(): Span[] {
     return this.snapshots.flatMap((snapshot) => this.#ownSpans(snapshot));
   }
 
-  /** For each snapshot, the span that reaches farthest, in any writer's batches. */
+  /** Returns, for each snapshot, the span that reaches farthest, using the batches of any writer. */
   longestSpans({ withDoubtful = false } = {}): Span[] {
     if (!this.#longestSpans.has(withDoubtful))
       this.#longestSpans.set(withDoubtful, this.#findLongestSpans(withDoubtful));
@@ -171,7 +181,7 @@ export class Timeline {
     });
   }
 
-  /** Undefined without a complete snapshot. */
+  /** Returns the newest point that can be restored, or undefined if there is no complete snapshot. */
   newestRestorable(): Point | undefined {
     return this.longestSpans()
       .map(({ end }) => end)
@@ -180,8 +190,8 @@ export class Timeline {
   }
 
   /**
-   * What cannot be restored between the oldest scheduled snapshot and the newest stored change. Gaps around
-   * saved snapshots are expected, and are no holes.
+   * Returns the revisions that cannot be restored between the oldest scheduled snapshot and the
+   * newest stored change. Gaps around saved snapshots are expected, and do not count.
    */
   holes(): Hole[] {
     const scheduled = this.snapshots.filter(({ period }) => period !== onDemand);
@@ -202,7 +212,10 @@ export class Timeline {
     return holes;
   }
 
-  /** The same timeline with only one run, the batches that lead to it, and the runs that continue its end. */
+  /**
+   * Returns one branch of the timeline: the run `id`, the batches that lead to it, and the runs
+   * that continue from its end.
+   */
   branch(id: string): Timeline | undefined {
     const runs = new Map(this.objects.map(({ run }) => [run.id, run]));
     if (!runs.has(id)) return undefined;
@@ -222,7 +235,8 @@ export class Timeline {
       if (object.kind === "head") return object.sequence <= end.sequence ? [object] : [];
       if (object.kind !== "changes") return object.revision <= end.revision ? [object] : [];
       if (object.last < end.sequence) return [object];
-      // A merged object may reach beyond the branching. The archive finds the first batches within it.
+      // A merged object may extend past the branch point, so shorten it. The archive can still find
+      // its first batches.
       const part = {
         last: end.sequence - 1,
         revision: end.revision,
@@ -233,7 +247,10 @@ export class Timeline {
     return new Timeline(this.id, objects);
   }
 
-  /** Whether the span's run, or one that continues it, went on after a missing object. */
+  /**
+   * Returns true if the span ends at a missing object, after which its run or a child run
+   * continued.
+   */
   hasBatchesAfter(span: Span): boolean {
     const next = nextSequence(span);
     const children = this.#runsByParent.get(span.run.id) ?? [];
@@ -251,7 +268,10 @@ export class Timeline {
     return children.some(({ sequence }) => sequence === nextSequence(span));
   }
 
-  /** Marks, and heads of saved snapshots. They show that a snapshot was complete, even if parts are lost. */
+  /**
+   * Returns the snapshots' marks, and the heads of saved snapshots. They prove that a snapshot was
+   * once complete, even if parts have been lost.
+   */
   #marks(): Point[] {
     return [
       ...this.objects.filter(({ kind, ending }) => kind === "snapshot" && ending === ""),
@@ -289,7 +309,10 @@ export class Timeline {
   }
 }
 
-/** Where a restore from `snapshot` enters the objects of another writer's run, if they can follow it. */
+/**
+ * Returns where a restore from `snapshot` can enter another writer's run, or undefined if it
+ * cannot.
+ */
 function entryOf(
   snapshot: Snapshot,
   objects: readonly Changes[],
@@ -310,14 +333,17 @@ function entryOf(
 /** Sequence number of the batch that would continue the span. */
 export const nextSequence = ({ last, first }: Span): number => (last?.last ?? first - 1) + 1;
 
-/** Whether `child` branches off within the span. A snapshot from after the branching is no base for it. */
+/**
+ * Returns true if `child` branches off within the span. A snapshot taken after the branch point
+ * cannot be its base.
+ */
 export const leadsTo = (span: Span, child: Run): boolean =>
   child.parent === span.run.id &&
   child.revision >= span.snapshot.revision &&
   child.sequence >= span.first &&
   child.sequence <= nextSequence(span);
 
-/** What a restore reads after the snapshot, in order. */
+/** Returns the batches that a restore reads after the snapshot, in order. */
 export function stepsOf(last: Span): Step[] {
   const steps: Step[] = [];
   let limit = Infinity;
@@ -337,7 +363,7 @@ export function stepsOf(last: Span): Step[] {
   return steps;
 }
 
-/** The timelines of a listing; the one written last comes last. */
+/** Groups a listing into timelines, with the most recently written one last. */
 export function timelinesOf(objects: readonly Stored[]): Timeline[] {
   return [...groupBy(objects, ({ run }) => run.timeline)]
     .map(([id, own]) => new Timeline(id, own))

@@ -19,7 +19,7 @@ export interface FilePart {
 
 export type Content = readonly Uint8Array[] | FilePart;
 
-/** Returns the length of the content, and that of the object. @throws LocalFileError */
+/** Stores an object, and returns the size of its content and its stored size. @throws LocalFileError */
 export type Upload = (
   name: string,
   content: Content,
@@ -29,7 +29,7 @@ export type Upload = (
 export class LocalFileError extends Error {}
 
 export interface ArchiveOptions {
-  /** The first key encrypts, and every key decrypts. Without keys, objects are stored in plain. */
+  /** The first key encrypts, and any key can decrypt. Without keys, objects are not encrypted. */
   readonly keys: readonly Uint8Array[];
   readonly host: Host;
   readonly codec: Codec;
@@ -43,7 +43,7 @@ export const uploadTo =
     const plain = "path" in content ? [readPart(host.disk, content)] : content;
     const bytes = lengthOf(plain);
     const packed = compresses && bytes >= compressedBytesMin ? await codec.compress(plain) : plain;
-    // A small gain is not worth the time that a restore spends on it.
+    // A small saving is not worth the time that a restore would spend on decompression.
     const isCompressed = lengthOf(packed) < 0.9 * bytes;
     const seal = sealer(name, { key: keys[0], random: host.random, isCompressed });
     const body = (isCompressed ? packed : plain).map((piece) => seal.update(piece));

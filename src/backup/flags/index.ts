@@ -1,5 +1,6 @@
-// backup/flags: the settings of a backup as a table. `quorate backup` takes these names as they are, and a
-// member takes them with the prefix `quorate-backup-`. This entry point loads nothing else.
+// backup/flags: the table of backup flags. `quorate backup` uses these names as they are, and a
+// member uses them with the prefix `quorate-backup-`. It is a separate entry point so that parsing
+// flags does not load the rest of the module.
 
 export interface BackupFlag {
   readonly name: string;
@@ -70,7 +71,7 @@ export const policyFlags: readonly BackupFlag[] = [
   text("interval", "How often changes are uploaded.", "500ms"),
 ];
 
-/** All that a member takes. */
+/** All the backup flags of a member. */
 export const backupMemberFlags: readonly BackupFlag[] = [
   ...storeFlags,
   ...policyFlags,

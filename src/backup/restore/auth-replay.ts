@@ -1,5 +1,6 @@
-// Finds the users and roles of a moment. The backup knows between which revisions they changed. For a moment
-// in between it cannot say which are right, and a restore refuses unless the operator chooses.
+// Determines the users and roles at the restored moment. The backup knows only between which two
+// revisions they changed. For a moment between those, it cannot say which state is right, so the
+// restore fails unless the operator chooses.
 import type { Backend } from "../../core/mvcc/index.ts";
 import {
   type AuthImage,
@@ -11,32 +12,35 @@ import { type AuthChange, type BatchHead, heartbeatMs } from "../archive/batch.t
 import { DamagedObjectError } from "../archive/envelope.ts";
 import { jitterMs, type Point } from "../archive/names.ts";
 
-/** Which users to restore where they changed at about the restored moment. */
+/** Which users to restore if they changed at about the restored moment. */
 export type UsersChoice = "before" | "after";
 
-/** This many batches after a change are searched for a sign that its time stamp is wrong. */
+/** This many batches after a change are searched for evidence that its timestamp is wrong. */
 const stampCheckBatches = 32;
 
 export class AuthReplay {
   readonly #backend: Backend;
   readonly #target: Point;
-  /** The version that is certain to have been reached at the moment. */
+  /** The highest auth version that had certainly been reached at the restored moment. */
   #version: number;
   #image: AuthImage | undefined;
-  /** The highest version that the snapshot or a batch has held. */
+  /** The highest auth version seen in the snapshot or a batch. */
   #seenVersion: number;
-  /** The first change that may lie before or after the moment. */
+  /** The first change that could be either before or after the restored moment. */
   #doubtful: (AuthChange & { isOldFormat: boolean }) | undefined;
   #knownUntil: number;
-  /** The version of a change that the writer had noticed, and not stored yet. */
+  /** The version of a change that the writer had noticed, but not yet stored. */
   #pendingVersion = 0;
   #lastRevision: number;
-  /** The latest stamp of the batches at the target's revision, and of the one before them. */
+  /** The latest timestamp among the batches at the target's revision and the one before them. */
   #latestMs = -Infinity;
-  /** The first change that only its stamp puts after the moment. */
+  /** The first change that is placed after the restored moment by its timestamp alone. */
   #late: { change: AuthChange; batchesLeft: number } | undefined;
 
-  /** How many batches at the target's revision are stamped so long after its time that the clock may have leapt. */
+  /**
+   * The number of batches at the target's revision whose timestamps are so much later that the
+   * clock may have jumped forward.
+   */
   #leaptBatches = 0;
 
   constructor(backend: Backend, snapshot: Point, target: Point) {
@@ -61,7 +65,7 @@ export class AuthReplay {
     return this.#pendingVersion > this.#seenVersion;
   }
 
-  /** Takes the head of every batch, in order. @throws DamageError */
+  /** Must be called with the head of every batch, in order. @throws DamagedObjectError */
   read(head: BatchHead): void {
     for (const change of head.authChanges ?? []) this.#add(change, false);
     if (head.auth !== undefined) {
@@ -80,7 +84,8 @@ export class AuthReplay {
     else if (this.#leaptBatches > 0 || head.timeMs > this.#target.timeMs + 2 * heartbeatMs)
       this.#leaptBatches++;
     const isBefore = head.revision < this.#target.revision;
-    // A writer that is behind closes its batches after changes of users that belong to later ones.
+    // Ignore the time of a lagging writer's batch, which may be later than user changes in the
+    // following batches.
     const closedMs = (head.lags?.length ?? 0) > 0 ? -Infinity : head.timeMs;
     this.#latestMs = isBefore ? closedMs : Math.max(this.#latestMs, closedMs);
     this.#lastRevision = head.revision;
@@ -89,8 +94,8 @@ export class AuthReplay {
   }
 
   /**
-   * Writes the users into the database. Returns a warning when they are not certain.
-   * @throws when they changed at about the moment, and `choice` does not settle it.
+   * Writes the users into the database. Returns a warning if they are not certain.
+   * @throws if they changed at about the restored moment, and `choice` does not resolve that.
    */
   finish(choice: UsersChoice | undefined): string | undefined {
     const { revision } = this.#target;
@@ -130,7 +135,7 @@ export class AuthReplay {
     const target = this.#target;
     this.#seenVersion = Math.max(this.#seenVersion, image.version);
     if (image.version <= this.#version) return;
-    // Only the stamp can place a change within the target's revision.
+    // Within the target's revision, only the timestamp can tell whether the change came first.
     const isByTime = after === target.revision && revision === after && target.timeMs < Infinity;
     if (isByTime && timeMs > target.timeMs)
       this.#late ??= { change, batchesLeft: stampCheckBatches };

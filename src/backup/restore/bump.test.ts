@@ -11,7 +11,7 @@ const timeline = (revision: number, timeMs: number): Timeline =>
 const beginning = (stored: Timeline[], timeMs: number, seen?: number): number =>
   10 + chooseBump(stored, 10, timeMs, seen);
 
-test("a restore from a spare store begins above an earlier one from a store with old timelines", () => {
+test("a restore from a spare storage begins above an earlier restore from one with old timelines", () => {
   const first = beginning([timeline(5, nowMs - yearMs), timeline(2e9, nowMs)], nowMs);
   assert.ok(first > 3e9);
   assert.ok(beginning([timeline(10, nowMs)], nowMs + minuteMs) >= first + 6e6);

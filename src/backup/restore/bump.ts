@@ -1,17 +1,20 @@
-// Chooses how far a restore raises the revision, so that no client has seen one of the new revisions before.
+// Chooses how far a restore raises the revision, so that no client has seen any of the new
+// revisions before.
 //
-// A store knows only the revisions that were uploaded to it. A cluster that was restored earlier may never have
-// reached it, and a spare store has seen no later restore at all. So a restored cluster begins at a revision that
-// the clock gives, and that grows faster than a cluster writes.
+// The highest revision in the backup storage is not enough. A cluster that was restored earlier may
+// never have uploaded to it, and a spare storage has seen no later restore at all. A restored
+// cluster therefore begins at a revision that is derived from the clock, and that grows faster than
+// a cluster can write.
 //
-// If a known revision is not below that, a clock was wrong or somebody has bumped further. The cluster then begins a
-// billion above the known one. That margin grows with the time too, because a restore writes nothing to the store.
+// If a known revision is already that high, a clock was wrong or someone has bumped further. The
+// cluster then begins a billion above the known revision. That margin also grows with time, so that
+// two restores differ even though a restore writes nothing to the storage.
 import type { Timeline } from "../archive/timeline.ts";
 
 const marginRevisions = 1_000_000_000;
 const revisionsPerMs = 100;
 const epochMs = Date.UTC(2026, 0);
-/** Limits what a wrong clock can use up of the 2^53 revisions. */
+/** These limit how many of the 2^53 revisions a wrong clock can use up. */
 const [elapsedMsMax, sinceEpochMsMax] = [10 * 365 * 86_400_000, 100 * 365 * 86_400_000];
 
 /** The highest revision that any object of the store names, whether or not it can be restored. */
@@ -19,8 +22,9 @@ export const highestRevision = (stored: readonly Timeline[]): number =>
   stored.reduce((highest, { newest }) => Math.max(highest, newest.revision), 0);
 
 /**
- * The amount to add to the restored `revision`. It depends on the clock, so choose it once for all members.
- * `seenRevision` is the highest that is known from elsewhere, such as from a member's own files.
+ * Returns the amount to add to the restored `revision`. It depends on the clock, so choose it once
+ * for all members. `seenRevision` is the highest revision known from elsewhere, such as a member's
+ * own files.
  */
 export function chooseBump(
   stored: readonly Timeline[],
@@ -32,13 +36,17 @@ export function chooseBump(
   const byClock = revisionsPerMs * Math.floor(Math.min(nowMs - epochMs, sinceEpochMsMax));
   // A second of margin covers the writes that were not uploaded.
   if (byClock > highest + revisionsPerMs * 1000) return byClock - revision;
-  // The timeline that has been silent longest gives a start that no running writer moves.
+  // Measure from the timeline that has been idle longest, so that a running writer cannot move the
+  // starting point.
   const sinceMs = stored.reduce((min, { lastWrite }) => Math.min(min, lastWrite.timeMs), nowMs);
   const elapsedMs = Math.floor(Math.min(nowMs - sinceMs, elapsedMsMax));
   return highest + marginRevisions + revisionsPerMs * elapsedMs - revision;
 }
 
-/** Says so if a cluster that begins at `bumped` would use revisions that the store has seen. */
+/**
+ * Returns a warning if a cluster that begins at `bumped` would reuse revisions that are in the
+ * backup storage.
+ */
 export function collisionText(stored: readonly Timeline[], bumped: number): string | undefined {
   const highest = highestRevision(stored);
   const timeline = stored.find(({ newest }) => newest.revision === highest);

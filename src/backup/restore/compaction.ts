@@ -1,5 +1,5 @@
-// Repeats the cluster's compaction while changes are replayed, so that a restore needs room for its result,
-// and not for all the history since the snapshot.
+// Repeats the cluster's compaction while changes are replayed, so that a restore needs disk space
+// only for its result, and not for all the history since the snapshot.
 import { Budget, humanSize } from "../../base/index.ts";
 import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
 import type { FileBackend } from "../../io/backend/index.ts";
@@ -12,12 +12,15 @@ import { mapConcurrently, parallelRequests } from "../waiting.ts";
 
 /** Compaction work between two commits, in about a microsecond per unit. */
 const compactionBudget = 500_000;
-/** A replay compacts after this many bytes, or an eighth of the database: each time reads all keys. */
+/**
+ * A replay compacts after this many bytes, or after an eighth of the database if that is more,
+ * because each compaction reads all keys.
+ */
 const uncompactedBytesMin = 64 << 20;
-/** Covers those bytes, and the pages that a commit copies. */
+/** Extra disk space for those bytes, and for the pages that a commit copies. */
 const spareBytes = 256 << 20;
 
-/** What the end of a replay will look like. */
+/** What is known in advance about the result of a replay. */
 export interface Outlook {
   /** The cluster's last compaction before the moment; 0 when none was recorded. */
   compacted: number;
@@ -27,7 +30,7 @@ export interface Outlook {
   hash: KeyValueHash | undefined;
 }
 
-/** Reads the changes backwards from `target`, as far as the restored database will hold them. */
+/** Reads the changes backwards from `target`, as far back as the restored database will keep them. */
 export async function readOutlook(
   steps: readonly Step[],
   read: (step: Step) => Promise<Batch[]>,
@@ -37,7 +40,7 @@ export async function readOutlook(
   const needed = steps.filter(
     (_, at) => at === 0 || steps[at - 1]!.changes.revision <= target.revision,
   );
-  // The replay reports damage, if it matters.
+  // Skip damaged objects here. The replay reports them if they matter.
   const readWhole = (step: Step): Promise<Batch[]> =>
     read(step).catch((error: unknown) => {
       if (!(error instanceof DamagedObjectError)) throw error;
@@ -58,7 +61,10 @@ export async function readOutlook(
 export const isCompactionDue = (backend: FileBackend, appendedBytes: number): boolean =>
   appendedBytes >= Math.max(uncompactedBytesMin, backend.sizeBytes() / 8);
 
-/** `before` sees the store as it is, and may compact it partly. */
+/**
+ * Compacts the database at `revision`. `before` is called with the store first, and may compact it
+ * partly.
+ */
 export async function compact(
   backend: FileBackend,
   revision: number,
@@ -72,7 +78,10 @@ export async function compact(
   await commitAll(backend);
 }
 
-/** The result is at most the snapshot and the kept changes, and it is copied once. */
+/**
+ * Returns the error for too little disk space. The result is at most the snapshot plus the kept
+ * changes, and it is copied once, so twice that is needed.
+ */
 export function lackOfRoom(folder: string, freeBytes: number, resultBytesMax: number): Error {
   const neededBytes = Math.max(2 * resultBytesMax, freeBytes) + spareBytes;
   return new Error(

@@ -1,16 +1,16 @@
-// Compares the HashKV of a restored store with those that a cluster gave, earlier or just now.
+// Compares the HashKV of a restored database with the cluster's hashes, either recorded or live.
 import { errorText, runToEnd } from "../../base/index.ts";
 import type { KeyValueHash, Store } from "../../core/mvcc/index.ts";
 
 export interface Comparison extends KeyValueHash {
-  /** Whether the cluster gave the hash just now, or while it was backed up. */
+  /** True if the hash came from the running cluster, and false if it was recorded in the backup. */
   readonly isLive: boolean;
 }
 
 /** A voting member of the running cluster. */
 export interface LiveMember {
   readonly name: string;
-  /** @throws the reason why it gives no hash. */
+  /** @throws an error that explains why the member gives no hash. */
   hash(revision: number): Promise<KeyValueHash>;
 }
 
@@ -42,7 +42,7 @@ export const askHashes = (
 const pointOf = ({ revision, compactRevision }: KeyValueHash): string =>
   `${revision} ${compactRevision}`;
 
-/** @throws when a hash differs, and when members were asked and none could be compared. */
+/** @throws if a hash differs, or if members were asked and none could be compared. */
 export function compareHashes(
   store: Store,
   recorded: readonly KeyValueHash[],
@@ -87,7 +87,10 @@ export function compareHashes(
 export const uncomparedText = ({ name, reason }: Compared["uncomparedMembers"][number]): string =>
   `member ${name} was not compared: ${reason}`;
 
-/** A hash depends on the last compaction, so there is none where the store is compacted further. */
+/**
+ * Computes the store's hash for each wanted point. A hash depends on the compact revision, so a
+ * point is skipped if the store is already compacted further.
+ */
 function hashesOf(store: Store, wanted: readonly KeyValueHash[]): Map<string, number> {
   const hashes = new Map<string, number>();
   for (const point of wanted.toSorted((a, b) => a.compactRevision - b.compactRevision)) {

@@ -1,4 +1,4 @@
-// Judges whether a backup is whole and current.
+// Checks whether a backup is complete and up to date.
 import { counted, formatDuration } from "../../base/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
@@ -10,7 +10,7 @@ import { sleep } from "../waiting.ts";
 
 /** The time that an upload may take, beyond the writer's interval. */
 const uploadMs = 5000;
-/** A longer interval is not waited for. */
+/** A writer with a longer upload interval than this is not waited for. */
 const awaitedIntervalMsMax = 30_000;
 const listingPauseMs = 250;
 
@@ -41,7 +41,10 @@ export function checkAge(
   }
 }
 
-/** How long to wait for a running writer, and whether one that is not waited for is on time. */
+/**
+ * Returns how long to wait for a running writer. For one that is too slow to wait for, `isOnTime`
+ * says whether its last upload is recent enough.
+ */
 function allowanceOf(
   { intervalMs = 0, newestRestorable }: TimelineReport,
   clock: Clock,
@@ -56,9 +59,9 @@ function allowanceOf(
 }
 
 /**
- * Gives a running writer the time to store the users and roles of `authVersion`. `verify` restores the newest
- * moment, and is called again whenever the timeline has grown.
- * @throws when the backup stays behind.
+ * Waits for a running writer to store the users and roles of `authVersion`. `verify` restores the
+ * newest moment, and is called again whenever the timeline has grown.
+ * @throws if the backup does not catch up.
  */
 export async function awaitUsers<Result extends { readonly authVersion: number }>(
   { archive, host: { clock } }: { archive: Archive; host: { clock: Clock } },
@@ -85,9 +88,9 @@ export async function awaitUsers<Result extends { readonly authVersion: number }
 }
 
 /**
- * Waits for a running writer to store `revision`, and returns the timeline as it is then. A writer with a
- * long interval is not waited for; its last upload must lie within that interval.
- * @throws when the backup stays behind.
+ * Waits for a running writer to store `revision`, and returns the timeline as it is then. A writer
+ * with a long interval is not waited for, but its last upload must be within that interval.
+ * @throws if the backup does not catch up.
  */
 export async function awaitRevision(
   { archive, host: { clock } }: { archive: Archive; host: { clock: Clock } },

@@ -11,7 +11,7 @@ function oldBatch(change: { bytes: number; timeMs: number }, closedMs: number): 
   return [...batchesOf(Buffer.concat(writer.close({ ...head, timeMs: closedMs })))][0]!;
 }
 
-test("in an old backup, only a full batch that held up further changes shows a lag", () => {
+test("in an old backup, only a full batch that delayed further changes counts as a lag", () => {
   const full = oldBatch({ bytes: 8 << 20, timeMs: 1000 }, 60_000);
   const small = oldBatch({ bytes: 100, timeMs: 1000 }, 60_000);
   const next = (timeMs: number): Batch => oldBatch({ bytes: 100, timeMs }, timeMs);

@@ -1,27 +1,32 @@
-// Judges a time by the stretches in which its writer was behind the cluster. See record/lag-tracker.ts.
+// Checks whether the writer was lagging behind the cluster at a given time. See
+// record/lag-tracker.ts.
 import { type Batch, eventsOf, type Lag, takeOverMs } from "../archive/batch.ts";
 import { pointText, timeText } from "../archive/names.ts";
 import { defaultSizes } from "../record/context.ts";
 
 /**
- * The stretch that holds the time, if the writer was behind then. Where two overlap, it is the one that knows less.
- * `batches` follow each other.
+ * Returns the lag that contains the time, if any. If two overlap, it prefers one during which the
+ * revision changed, because that is the cautious choice. `batches` must be consecutive.
  */
 export function lagAt(batches: readonly Batch[], timeMs: number): Lag | undefined {
   const around = batches
     .flatMap((batch, at) => batch.head.lags ?? pauseIn(batch, batches[at + 1]))
     .filter(({ from, untilMs }) => from.timeMs <= timeMs && timeMs < untilMs);
-  // The next batch repeats a stretch that was still open, with its end.
+  // A lag that was still open appears again in the next batch, with its end.
   const ended = around.filter(({ last }) => last !== undefined);
   return ended.find((lag) => !isIdle(lag)) ?? ended[0] ?? around[0];
 }
 
-/** The cluster made no revision during the stretch, so the revision of each time in it is known. */
+/**
+ * Returns true if the revision did not change during the lag, so that it is known for any time
+ * within it.
+ */
 export const isIdle = ({ from, last }: Lag): boolean => last === from.revision;
 
 /**
- * Writers up to release 0.4 recorded no lags. One sign remains: a full batch, which stops the watch, was closed long
- * after its last change, and further changes came right behind it.
+ * Infers a lag in a backup from release 0.4 or earlier, which recorded none. The only sign is a
+ * full batch, which pauses the watch, that was closed long after its last change and was
+ * immediately followed by more changes.
  */
 function pauseIn(batch: Batch, next: Batch | undefined): Lag[] {
   if (next === undefined || batch.events.length < defaultSizes.batchBytesMax) return [];

@@ -1,4 +1,5 @@
-// Chooses the snapshot and the changes that lead to a moment. It refuses where it would have to guess.
+// Chooses the snapshot and the changes that lead to the requested moment. It fails rather than
+// guess.
 import type { Clock } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import { findFork } from "../archive/forks.ts";
@@ -28,9 +29,12 @@ export interface Plan {
   readonly timeline: Timeline;
   /** The requested moment. */
   readonly at: Moment;
-  /** Its time is infinite unless a time was asked for. */
+  /** The revision to restore. Its time is Infinity unless a time was requested. */
   readonly target: Point;
-  /** Each leads to the moment. The first has the least to replay; the others serve if it is damaged. */
+  /**
+   * The paths that lead to the moment. The first has the least to replay, and the others are
+   * fallbacks if it is damaged.
+   */
   readonly spans: readonly Span[];
   /** Says why the backup may lack writes from before the moment. */
   readonly warning?: string | undefined;
@@ -42,9 +46,10 @@ export interface PlanContext {
 }
 
 /**
- * The timelines that have a snapshot, or those that `name` selects: a timeline, a cluster id, or
- * `TIMELINE/RUN` for one branch.
- * @throws when there is none, and when the moment `at` may belong to a later timeline without a snapshot.
+ * Returns the timelines that have a snapshot, or only those that `name` selects: a timeline, a
+ * cluster ID, or `TIMELINE/RUN` for one branch.
+ * @throws if there is none, or if the moment `at` may belong to a later timeline that has no
+ * snapshot.
  */
 export async function usableTimelines(
   archive: Archive,
@@ -54,7 +59,7 @@ export async function usableTimelines(
   return await usableAmong(archive, await archive.timelines(), name, at);
 }
 
-/** Like `usableTimelines`, for a store that has been listed. */
+/** Like `usableTimelines`, for a storage that has already been listed. */
 export async function usableAmong(
   archive: Archive,
   stored: readonly Timeline[],
@@ -78,7 +83,7 @@ export async function usableAmong(
   return usable;
 }
 
-/** No key was ever written, as after a start on empty disks. */
+/** Returns true if no key was ever written, as after a start on empty disks. */
 const isEmpty = ({ newest }: Timeline): boolean => newest.revision === 1;
 
 const isClusterId = (name: string): boolean => /^[\da-f]+$/i.test(name);
@@ -109,8 +114,8 @@ async function namedTimelines(
 }
 
 /**
- * An empty timeline does not compete with one that holds keys.
- * @throws when no timeline holds the moment, when several do, or when the moment is ambiguous.
+ * Plans the restore of a moment. Empty timelines are ignored if another one has keys.
+ * @throws if no timeline contains the moment, if several do, or if the moment is ambiguous.
  */
 export async function planRestore(
   context: PlanContext,
@@ -150,7 +155,8 @@ async function planAmong(
   // The backup of an idle cluster uploads only once in `heartbeatMs`.
   const mayBeIdle = at.timeMs !== undefined && (exact.length === 0 || timelines.length > 1);
   const plans = mayBeIdle ? await plansWithin(heartbeatMs) : exact;
-  // A timeline whose writer stopped before the time does not compete with one that began after that.
+  // Drop a timeline whose writer stopped before the requested time, if one that began after it
+  // contains that time.
   const fitting = plans.filter(
     (each) =>
       exact.some(({ timeline }) => timeline === each.timeline) ||
@@ -183,7 +189,10 @@ async function planAmong(
 const isOneHistory = (reports: readonly TimelineReport[]): boolean =>
   reports.every((report, at) => at === 0 || follows(report, reports[at - 1]!));
 
-/** Whether the last timeline has taken the place of all others, through gaps, restores and acknowledged losses. */
+/**
+ * Returns true if the last timeline supersedes all the others, through gaps, restores and
+ * acknowledged losses.
+ */
 async function isLastCurrent(archive: Archive, timelines: readonly Timeline[]): Promise<boolean> {
   const reports = await inspectTimelines(archive, timelines);
   const [only, ...others] = candidatesOf(reports);
@@ -200,8 +209,10 @@ async function isLastCurrent(archive: Archive, timelines: readonly Timeline[]): 
 }
 
 /**
- * Whether the same cluster, or one on its machines, has gone on without the earlier writes, and an operator has
- * acknowledged that. A writer that records peer URLs also records such a loss, and only `acknowledge` removes it.
+ * Returns true if the same cluster, or one on its machines, has continued without the earlier
+ * writes, and an operator has acknowledged that. Any writer that records peer URLs also records
+ * such a loss, and only `acknowledge` removes the marker, so its absence proves the
+ * acknowledgement.
  */
 const replaces = (later: TimelineReport, earlier: TimelineReport): boolean =>
   earlier.lostBy === undefined &&
@@ -245,10 +256,11 @@ async function planIn(
     timeline.lastMarked,
     timeline.newestRestorable()!,
   ];
-  // A missing object may have held changes of users or leases, and no revision.
+  // A missing object matters even if it had no revisions, because it may have changed users or
+  // leases.
   const isCutShort = (span: Span): boolean =>
     byPoint(span.end, newest) < 0 && timeline.hasBatchesAfter(span);
-  // Silence after the end may mean an idle cluster, but not when later objects are known to be lost.
+  // The absence of later objects may mean an idle cluster, but not if some are known to be lost.
   const hasLostEnd = byPoint(restorable, newest) < 0;
   const { timeMs = Infinity } = at;
   const query = { timeMs, slackMs: hasLostEnd ? 0 : slackMs, nowMs: host.clock.wallMs() };

@@ -1,4 +1,4 @@
-// Reads some keys of a moment from a backup, without making a member.
+// Reads selected keys as of a moment from a backup, without creating a member.
 import { emptyBytes, humanSize, latin1FromBytes, ownBytes } from "../../base/index.ts";
 import { KeyValueView, revisionKey } from "../../core/mvcc/index.ts";
 import { decodeKeyValue, type KeyValue } from "../../core/proto/index.ts";
@@ -12,8 +12,8 @@ const readBytesMax = 1 << 30;
 const tombstoneKeyBytes = revisionKey(1, 0, true).length;
 
 /**
- * The keys that `isWanted` selects, in the order of keys.
- * @throws as a restore does, and when they are more than a million or 1 GiB.
+ * Returns the keys that `isWanted` selects, in key order.
+ * @throws like a restore, and if there are more than a million keys or 1 GiB.
  */
 export const readKeys = (
   context: RestoreContext,
@@ -22,11 +22,11 @@ export const readKeys = (
 ): Promise<Rebuilt & { keys: StoredKey[] }> =>
   inScratch(context, async (folder, checked) => {
     const path = `${folder}/db`;
-    // The users do not matter here, so a doubt about them is no reason to refuse.
+    // The users do not matter here, so uncertainty about them must not fail the read.
     const rebuilt = await rebuild({ ...checked, users: "before" }, plan, path);
     const backend = await openBackend({ disk: context.host.disk, path, readOnly: true });
     try {
-      // Records are in the order of revisions, so the last one of a key counts.
+      // Records are in revision order, so each key's last record wins.
       const newest = new Map<string, Uint8Array>();
       const view = new KeyValueView();
       backend.visit("key", emptyBytes, undefined, (revision, record) => {

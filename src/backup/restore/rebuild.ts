@@ -36,21 +36,24 @@ export interface RestoreContext {
   readonly archive: Archive;
   /** The path of the scratch folder, without its number. */
   readonly scratchStem: string;
-  /** Default: refuse a moment whose users are not known. */
+  /** By default, the restore fails if the users at that moment are not known. */
   readonly users?: UsersChoice | undefined;
   readonly progress?: (text: string) => void;
-  /** Called before the snapshot is read. The database will be between these sizes. */
+  /** Called before the snapshot is read, with the bounds of the database's final size. */
   readonly expect?: (bytesMin: number, bytesMax: number) => void;
-  /** Called before history is dropped that the recorded hashes cover. */
+  /** Called before a compaction drops history that the recorded hashes cover. */
   readonly compareHashes?: (store: Store, recorded: readonly KeyValueHash[]) => void;
 }
 
 export interface Rebuilt extends Point {
   readonly changes: number;
   readonly clusterId: string;
-  /** A compaction that the cluster made after the snapshot. The file may still lack a part of it. */
+  /**
+   * The revision of a compaction that the cluster made after the snapshot. It may not be fully
+   * applied to the file yet.
+   */
   readonly compaction: number | undefined;
-  /** What the cluster answered to HashKV while it was backed up. */
+  /** The HashKV results that were recorded during the backup. */
   readonly hashes: readonly KeyValueHash[];
   /** Set when writes may be missing, or the users and roles are not certain. */
   readonly warning: string | undefined;
@@ -58,7 +61,10 @@ export interface Rebuilt extends Point {
   readonly fingerprint: string;
 }
 
-/** Falls back to older snapshots when an object is damaged. The file is not synced. */
+/**
+ * Builds the database at `path`, without syncing it. It falls back to older snapshots if an object
+ * is damaged.
+ */
 export async function rebuild(context: RestoreContext, plan: Plan, path: string): Promise<Rebuilt> {
   let first: DamagedObjectError | undefined;
   for (const span of plan.spans) {
@@ -68,7 +74,7 @@ export async function rebuild(context: RestoreContext, plan: Plan, path: string)
       return await rebuildFrom(context, plan, span, path);
     } catch (error) {
       if (!(error instanceof DamagedObjectError)) throw error;
-      // The attempt that came farthest says best what can still be restored.
+      // Report the attempt that got farthest, which best shows what can still be restored.
       if (first === undefined || reachOf(error) > reachOf(first)) first = error;
     }
   }
@@ -137,7 +143,7 @@ async function rebuildFrom(
     const { revision, changes, compacted } = replay;
     return {
       revision,
-      // A writer that was behind has stamped the revision later.
+      // A lagging writer has stamped the revision too late.
       timeMs: Math.min(replay.timeMs, plan.target.timeMs),
       changes,
       warning: warnings.filter((text) => text !== undefined).join("; ") || undefined,
@@ -151,7 +157,10 @@ async function rebuildFrom(
   }
 }
 
-/** Another writer took the snapshot. It must hold the changes that were stored just before it. */
+/**
+ * Checks that a snapshot from another writer belongs to this history: it must contain the changes
+ * that were stored just before it.
+ */
 async function checkSameHistory(
   { archive }: RestoreContext,
   { timeline }: Plan,
@@ -199,7 +208,7 @@ async function readStep(
   { changes, from, to }: Step,
 ): Promise<Batch[]> {
   const batches = await archive.readBatches(changes).catch((error: unknown) => {
-    // The snapshot holds all that was stored before it.
+    // Damage before the snapshot is harmless, because the snapshot already contains those changes.
     if (error instanceof DamagedObjectError && byPoint(changes, snapshot) <= 0) return [];
     throw error;
   });
@@ -225,7 +234,8 @@ async function replayAll(
     if (bytes - committedBytes < uncommittedBytesMax) continue;
     await commitAll(backend);
     committedBytes = bytes;
-    // A hash that is yet to be compared needs the history that the cluster had at the time.
+    // Do not compact beyond a hash that is still to be compared, because it needs the history that
+    // the cluster had at the time.
     const { hash } = outlook;
     const isAwaited = hash !== undefined && hash.revision > (hashes().at(-1)?.revision ?? 0);
     const revision = Math.min(

@@ -1,5 +1,5 @@
 // Applies batches to the database of a snapshot. Records are appended byte for byte as the cluster
-// stored them, so revisions, versions and HashKV are the cluster's.
+// stored them, so revisions, versions and HashKV all match the cluster's.
 import { assert, type Id64, id64FromHex, zeroId } from "../../base/index.ts";
 import { ClusterRecords, leaseKey } from "../../core/apply/index.ts";
 import type { Backend, KeyValueHash } from "../../core/mvcc/index.ts";
@@ -10,7 +10,10 @@ import { DamagedObjectError } from "../archive/envelope.ts";
 import type { Point } from "../archive/names.ts";
 import { AuthReplay } from "./auth-replay.ts";
 
-/** For a lease that ended before the backup could ask for its TTL. Its keys must still expire. */
+/**
+ * The TTL given to a lease that was gone before the writer could read its TTL. Its keys must still
+ * expire.
+ */
 const unknownTtlSeconds = 60;
 /** A TTL is recorded shortly after the lease's first key, so this many later batches are searched. */
 const lookAheadBatches = 32;
@@ -33,7 +36,7 @@ export class Replay {
   #sub = 0;
   #batchesPast = 0;
 
-  /** The target's time decides only among the changes of leases and users within its revision. */
+  /** The target's time only selects among the lease and user changes within the target's revision. */
   constructor(backend: Backend, snapshot: Point, target: Point) {
     assert(
       snapshot.revision <= target.revision,
@@ -119,7 +122,10 @@ export class Replay {
     }
   }
 
-  /** Every key gets its lease, even if its TTL has not been read yet. */
+  /**
+   * Creates any lease that a key refers to, with a guessed TTL if the real one has not been read
+   * yet.
+   */
   #ensureLeases(): void {
     for (const id of this.#usedLeases) {
       if (this.#backend.get("lease", leaseKey(id)) !== undefined) continue;

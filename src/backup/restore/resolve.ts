@@ -1,4 +1,5 @@
-// Turns what an operator asks for into the plan of a restore, and asks back where several clusters fit.
+// Turns an operator's request into a restore plan. If several clusters match, it fails and lists
+// them.
 import { beganMs, candidatesOf, candidateText } from "../candidates.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { inspectTimelines } from "../inspect.ts";
@@ -6,15 +7,16 @@ import { type Moment, type Plan, type PlanContext, planRestore, usableAmong } fr
 
 export interface RestoreTarget {
   readonly at: Moment;
-  /** A timeline, a cluster id or `TIMELINE/RUN`. Empty leaves it open. */
+  /** A timeline, a cluster ID or `TIMELINE/RUN`. If it is empty, all timelines are considered. */
   readonly timeline?: string;
   /** The peer URLs of the cluster that is to be restored, if it has existed before. */
   readonly peerUrls?: readonly string[];
 }
 
 /**
- * `stored` is the whole listing of the store.
- * @throws as `planRestore` does, and when the moment may mean another cluster than the one that holds it.
+ * `stored` is the full listing of the backup storage.
+ * @throws like `planRestore`, and if the operator could mean a different cluster than the one that
+ * contains the moment.
  */
 export async function resolveMoment(
   context: PlanContext,
@@ -23,7 +25,7 @@ export async function resolveMoment(
 ): Promise<Plan> {
   const { archive } = context;
   const usable = await usableAmong(archive, stored, timeline, at);
-  // A revision that only one timeline holds names that timeline.
+  // Skip this check for a revision: if only one timeline contains it, that identifies the timeline.
   if (timeline === "" && at.revision === undefined && usable.length > 1) {
     const begun = (await inspectTimelines(archive, usable)).filter(
       (report) => beganMs(report) <= (at.timeMs ?? Infinity),

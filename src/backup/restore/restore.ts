@@ -1,4 +1,4 @@
-// Makes the data directories of a new cluster from a backup.
+// Creates the data directories of a new cluster from a backup.
 import { errorText, humanSize } from "../../base/index.ts";
 import { type Disk, existsOn, parentDirectory, silentLog } from "../../io/host/index.ts";
 import { checkRestore, defragmentFile, openBackend, restoreSnapshot } from "../../offline/index.ts";
@@ -18,8 +18,9 @@ export interface NewCluster {
   /** `name=url,name=url` */
   readonly initialCluster: string;
   /**
-   * Derived from the restored state and the bump by default. Members that were restored to different
-   * states then refuse each other, and the members of the old cluster.
+   * The cluster token. By default it is derived from the restored state and the bump, so members
+   * that were restored to different states reject each other, and also the members of the old
+   * cluster.
    */
   readonly token?: string | undefined;
   /** The members whose directories are made here. */
@@ -28,7 +29,10 @@ export interface NewCluster {
   readonly revisionBump?: number;
 }
 
-/** Each directory is either whole and durable, or holds no member. */
+/**
+ * Restores the members' data directories. Each ends up either complete and durable, or without a
+ * member.
+ */
 export async function restoreCluster(
   context: RestoreContext,
   plan: Plan,
@@ -54,8 +58,8 @@ export async function restoreCluster(
 }
 
 /**
- * Runs `work` in an empty folder, and empties it afterwards. With the context that it is given, a rebuild
- * refuses at once if the database cannot fit.
+ * Runs `work` in an empty scratch folder, and empties it afterwards. The context that `work`
+ * receives makes a rebuild fail early if the database cannot fit.
  */
 export async function inScratch<Result>(
   context: RestoreContext,
@@ -73,7 +77,8 @@ export async function inScratch<Result>(
   try {
     return await work(folder, { ...context, expect });
   } catch (error) {
-    // How much a compaction frees is known only afterwards.
+    // The early check is only a lower bound, because how much a compaction frees is not known in
+    // advance.
     const isFull = /no space left on device|disk quota exceeded/.test(errorText(error));
     throw isFull && errorText(error).includes(folder) ? (lack ?? error) : error;
   } finally {
@@ -105,7 +110,7 @@ export async function writeMembers(
   }
 }
 
-/** Completes the cluster's compaction, and gives the freed pages back. */
+/** Completes the cluster's compaction, and defragments the file to release the freed pages. */
 async function compactFile(disk: Disk, path: string, revision: number): Promise<void> {
   const backend = await openBackend({ disk, path, noSync: true });
   await compact(backend, revision).finally(() => backend.close());

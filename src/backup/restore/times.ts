@@ -1,5 +1,5 @@
-// Finds the revision of a time. Time stamps come from the writers' clocks, which may jump, so one time can
-// occur twice in a backup or not at all.
+// Finds the revision that a cluster had at a given time. Timestamps come from the writers' clocks,
+// which may jump, so a time can occur twice in a backup, or not at all.
 import type { Archive } from "../archive/archive.ts";
 import { type Batch, eventsOf, heartbeatMs, type Lag, takeOverMs } from "../archive/batch.ts";
 import { changeOf } from "../archive/change.ts";
@@ -11,27 +11,31 @@ import { isIdle, lagAt, lagError } from "./lags.ts";
 /** This many later objects are searched for the end of a lag. */
 const openLagObjectsMax = 16;
 
-/** Two neighbouring stamps. */
+/** Two consecutive timestamps. */
 type Pair = readonly [before: Point, after: Point];
 
 export interface TimeQuery {
   readonly timeMs: number;
   readonly nowMs: number;
-  /** How long after its last stamp the newest revision still counts. */
+  /** How long after the last timestamp the newest revision is assumed to be still current. */
   readonly slackMs: number;
 }
 
 export interface Found {
   readonly revision: number;
-  /** Its writer was running at the time. */
+  /** A span whose writer was running at that time. */
   readonly span: Span;
-  /** The longest span is that of a writer that caught up later, and lacks the leases of the time. */
+  /**
+   * True if the longest span belongs to another writer, which caught up later and so lacks the
+   * leases of that time.
+   */
   readonly isOvertaken: boolean;
 }
 
 /**
- * The revision that the cluster had at a time. Undefined when the timeline does not hold that time.
- * @throws when the stamps allow several answers, or only a wrong one.
+ * Returns the revision that the cluster had at a time, or undefined if the timeline does not cover
+ * that time.
+ * @throws if the timestamps match several revisions, or are known to be wrong.
  */
 export async function revisionAt(
   archive: Archive,
@@ -72,7 +76,7 @@ async function revisionIn(
   const lag = outage === undefined ? await lagNear(archive, span, pair[0], timeMs) : undefined;
   if (outage === undefined && (lag === undefined || isIdle(lag)))
     return { revision: Math.max(pair[0].revision, lag?.last ?? 0), span, isOvertaken: false };
-  // The earlier writer may have been running all the while.
+  // The previous writer may have been running during this time, so try its run.
   const parent = outage === undefined ? span.before : outage.parent;
   if (parent !== undefined && parent.end.timeMs >= timeMs) {
     const found = await revisionIn(archive, timeline, parent, { ...query, slackMs: 0 });
@@ -87,8 +91,9 @@ async function revisionIn(
 }
 
 /**
- * Looks for a lag in the object that was being filled at the time, and in the next. `read` is the last change that
- * was stamped by then. It tells that object from others that a wrong clock has dated alike.
+ * Looks for a lag in the object that was being filled at that time, and in the next one. `read` is
+ * the last change stamped by then. It distinguishes that object from others to which a wrong clock
+ * has given similar times.
  */
 async function lagNear(
   archive: Archive,
@@ -101,10 +106,10 @@ async function lagNear(
     const [before, end] = [steps[at - 1]?.changes, steps[at]?.changes];
     if (end === undefined || (before?.revision ?? 0) > read.revision) return false;
     const beforeMs = before?.timeMs ?? -Infinity;
-    // At a jump of the clock, the names do not say which times an object holds.
+    // Where the clock jumped, the names do not show which times an object covers.
     const isAtJump = end.timeMs < beforeMs - jitterMs;
     if (!isAtJump && (timeMs < beforeMs || end.timeMs <= timeMs)) return false;
-    // A snapshot is ahead of a writer that is behind.
+    // A snapshot can be ahead of the changes of a lagging writer.
     return end.revision >= read.revision || read.revision === span.snapshot.revision;
   };
   const batches: Batch[] = [];
@@ -114,7 +119,7 @@ async function lagNear(
     batches.push(...(await batchesIn(archive, step, false)));
     next = at + 1;
   }
-  // A writer that catches up closes several batches before its next probe ends the lag.
+  // A writer that is catching up closes several batches before its next probe ends the lag.
   let lag = lagAt(batches, timeMs);
   for (const step of steps.slice(next, next + openLagObjectsMax)) {
     if (lag === undefined || lag.last !== undefined) break;
@@ -123,7 +128,10 @@ async function lagNear(
   return lag;
 }
 
-/** The stamps in the objects' names, and all stamps of the objects near the time or near a jump. */
+/**
+ * Returns the span's timestamps. Most objects contribute only the one in their name. Those near the
+ * requested time, or near a jump of the clock, are read for all of theirs.
+ */
 async function stampsOf(archive: Archive, span: Span, timeMs: number): Promise<Point[]> {
   const { snapshot } = span;
   const steps = stepsOf(span);
@@ -165,7 +173,10 @@ async function stampsIn(archive: Archive, step: Step, isNeeded: boolean): Promis
   ]);
 }
 
-/** Finds the two stamps between which the time lies. Pairs that a wrong clock caused do not count. */
+/**
+ * Finds the two timestamps between which the time lies, ignoring pairs that were caused by a wrong
+ * clock.
+ */
 function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pair | undefined {
   const crossings: Pair[] = [];
   const jumpsBack: Pair[] = [];
@@ -178,7 +189,8 @@ function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pai
     if (before.timeMs <= timeMs && timeMs < after.timeMs) crossings.push([before, after]);
     before = after;
   }
-  // A leap is about as long as a jump back that undoes it, or it ends in the future.
+  // A gap is a forward leap of the clock if a jump back of about the same length undoes it, or if
+  // it ends in the future.
   const isLeap = ([from, to]: Pair): boolean => {
     const isLong = to.timeMs - from.timeMs > 2 * heartbeatMs;
     const undoes = ([high, low]: Pair): boolean => {
@@ -191,10 +203,12 @@ function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pai
   const revisionsOf = (pairs: Pair[]): number[] => [
     ...new Set(pairs.map(([{ revision }]) => revision)),
   ];
-  // The last pair is the slack after the end, which no clock has stamped.
+  // The last pair is the slack after the end, which does not come from a clock and so cannot be a
+  // leap.
   const sound = crossings.filter((pair) => pair[1] === before || !isLeap(pair));
   if (crossings.length === 0 || revisionsOf(sound).length === 1) return sound[0];
-  // A leap that was undone does not make a timeline hold the times before its beginning or after its end.
+  // A leap that was undone must not make the timeline cover times before its beginning or after its
+  // end.
   const [firstMs, lastMs] = [stamps[0]!.timeMs, before.timeMs];
   const isOutside = ([from, to]: Pair): boolean =>
     (timeMs < firstMs && firstMs <= to.timeMs) || (from.timeMs <= lastMs && lastMs <= timeMs);
@@ -210,8 +224,8 @@ const backwards = (timeMs: number, revisions: readonly number[]): Error =>
   );
 
 /**
- * Finds a run that began between two stamps, and had to catch up. It stamped old changes with a late time,
- * so their true times are unknown.
+ * Finds a run that began between two timestamps and had to catch up. It stamped old changes with a
+ * late time, so their true times are unknown.
  */
 function outageAt(
   { manifests }: Timeline,

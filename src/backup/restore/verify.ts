@@ -1,4 +1,4 @@
-// Proves a backup by restoring a member from it, and comparing its HashKV with the cluster's.
+// Verifies a backup by restoring a member from it, and comparing its HashKV with the cluster's.
 import { ClusterRecords } from "../../core/apply/index.ts";
 import { AuthRecords } from "../../core/auth/index.ts";
 import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
@@ -20,7 +20,7 @@ import type { Plan } from "./plan.ts";
 import { rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
 import { inScratch, writeMembers } from "./restore.ts";
 
-/** The scratch member never runs. */
+/** A placeholder, because the scratch member never runs. */
 const peerUrl = "http://127.0.0.1:2380";
 
 export interface Verified extends Rebuilt, Compared {
@@ -28,7 +28,7 @@ export interface Verified extends Rebuilt, Compared {
   readonly leases: number;
   readonly users: number;
   readonly isAuthEnabled: boolean;
-  /** As `authVersionOf` counts it. HashKV does not cover users and roles. */
+  /** See `authVersionOf`. It is checked separately, because HashKV does not cover users and roles. */
   readonly authVersion: number;
 }
 
@@ -84,7 +84,7 @@ export const verifyBackup = (
     }
   });
 
-/** Reads every object of a timeline. Returns what is wrong, a line for each object. */
+/** Reads every object of a timeline. Returns one line for each damaged or missing object. */
 export async function findDamage(archive: Archive, { objects }: Timeline): Promise<string[]> {
   const names = new Set(
     objects.map(({ name }) => name).filter((name) => !name.endsWith(".partial")),

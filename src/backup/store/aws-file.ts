@@ -1,8 +1,9 @@
 // Reads the files `credentials` and `config` of Amazon's tools.
 
 /**
- * The settings under `[name]` or `[profile name]`. A section in another case counts only if none has the exact name.
- * A setting that is indented below an empty one, as `endpoint_url` below `s3 =`, is named `s3.endpoint_url`.
+ * Returns the settings under `[name]` or `[profile name]`. A section whose name differs in case is
+ * used only if none matches exactly. A setting that is indented under an empty one, such as
+ * `endpoint_url` under `s3 =`, is named `s3.endpoint_url`.
  */
 export function sectionIn(text: string, name: string): Map<string, string> {
   const [exact, alike] = [new Map<string, string>(), new Map<string, string>()];
@@ -24,6 +25,6 @@ export function sectionIn(text: string, name: string): Map<string, string> {
   return exact.size > 0 ? exact : alike;
 }
 
-/** Without its quotes, and without a comment behind it. */
+/** Strips a value's quotes, or a trailing comment. */
 const valueOf = (text: string): string =>
   /^\s*"([^"]*)"/.exec(text)?.[1] ?? text.replace(/\s[#;](?:\s.*|$)|(?<=\S)\s+[#;].*/, "").trim();

@@ -27,8 +27,9 @@ export interface FsCalls {
 }
 
 /**
- * For a worker thread. The calls run at its priority, and stay out of libuv's pool, where the member
- * syncs its WAL. Those that come by the million first let the thread take its messages.
+ * Synchronous file calls for a worker thread. They run at that thread's priority, and stay out of
+ * libuv's pool, where the member syncs its WAL. The calls that can be made millions of times yield
+ * first, so that the thread still handles its messages.
  */
 export const blockingFs: FsCalls = {
   async open(path, flags, mode) {

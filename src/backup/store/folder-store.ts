@@ -1,14 +1,14 @@
-// Backups as files below a folder.
+// Stores backups as files under a folder.
 import { isDiskError, parentDirectory } from "../../io/host/index.ts";
 import type { Listed, ObjectStore } from "./object-store.ts";
 
 /**
- * Whole files, handled off the calling thread, because a network mount may be slow or hang. Every refusal is
- * a `DiskError`.
+ * Operations on whole files. They run off the main thread, because a network mount may be slow or
+ * hang. Every failure is a `DiskError`.
  */
 export interface Files {
   read(path: string): Promise<Uint8Array>;
-  /** Creates or replaces the file, for its owner alone, and syncs its content. */
+  /** Creates or replaces the file, readable only by its owner, and syncs its content. */
   write(path: string, pieces: readonly Uint8Array[]): Promise<void>;
   rename(from: string, to: string): Promise<void>;
   unlink(path: string): Promise<void>;
@@ -24,14 +24,14 @@ export interface Files {
 
 /** An interrupted `put` leaves a file with this ending. Retention removes it. */
 const partialEnding = ".partial";
-/** Objects lie in TIMELINE/RUN/. Both names begin with a digit, unlike `lost+found`. */
+/** Objects are stored in TIMELINE/RUN/. Both names begin with a digit, unlike `lost+found`. */
 const ownFolder = /^\d/;
 const folderDepth = 2;
 
 export class FolderStore implements ObjectStore {
   readonly location: string;
   readonly #files: Files;
-  /** The last folders whose own names were made durable: that of a run, and that of its head. */
+  /** The last two folders whose directory entries were synced: the run's, and the one for its head. */
   #durableFolders: string[] = [];
 
   /** `root` is an absolute path. The first `put` creates it. */
@@ -101,7 +101,7 @@ export class FolderStore implements ObjectStore {
     try {
       yield* this.#files.list(`${this.location}/${folder}`);
     } catch (error) {
-      // Somebody else's file may have a name like that of a folder of ours.
+      // Someone else's file may have a name that looks like one of our folders.
       const isFile = folder !== "" && isDiskError(error, "ENOTDIR");
       if (!isFile && !isDiskError(error, "ENOENT")) throw error;
     }

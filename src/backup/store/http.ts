@@ -1,4 +1,5 @@
-// One HTTP request with a limit on its time and on its answer. Redirects are not followed.
+// Makes one HTTP request, with limits on its time and on the size of its response. Redirects are
+// not followed.
 import * as http from "node:http";
 import * as https from "node:https";
 import type { ConnectionOptions } from "node:tls";
@@ -13,7 +14,7 @@ export interface HttpRequest {
   /** How long the request may make no progress. */
   readonly timeoutMs: number;
   readonly answerBytesMax: number;
-  /** Asked only for HTTPS. */
+  /** Called only for HTTPS. */
   readonly tls: () => Pick<ConnectionOptions, "secureContext" | "rejectUnauthorized">;
   /** Default: a connection of its own. */
   readonly agent?: http.Agent;
@@ -27,7 +28,7 @@ export interface HttpAnswer {
 
 const sliceBytes = 128 * 1024;
 
-/** Rejects when no whole answer arrives. */
+/** Rejects unless a complete response arrives. */
 export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnswer> {
   const { method, body = [], timeoutMs: timeout, answerBytesMax, agent = false } = options;
   const length = body.reduce((sum, piece) => sum + piece.length, 0);
@@ -50,7 +51,10 @@ export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnsw
   });
 }
 
-/** Writes one slice after the other. Over TLS, Node sees no progress within a write, and would time out. */
+/**
+ * Writes the body in slices. Over TLS, Node sees no progress within one write, so a large one would
+ * time out.
+ */
 function writeBody(request: http.ClientRequest, body: readonly Uint8Array[]): void {
   const slices = body.flatMap((piece) =>
     Array.from({ length: Math.ceil(piece.length / sliceBytes) }, (_, at) =>
@@ -65,7 +69,10 @@ function writeBody(request: http.ClientRequest, body: readonly Uint8Array[]): vo
   writeFrom(0);
 }
 
-/** The error for a request without an answer. Certificate errors are permanent, so they are not retried. */
+/**
+ * Returns the error for a request that got no response. Certificate errors are permanent, so they
+ * are not retried.
+ */
 export function requestFailure(what: string, error: NodeJS.ErrnoException): Error {
   const Failure = /CERT|UNABLE_TO_VERIFY|EPROTO/.test(error.code ?? "") ? Error : TransientError;
   return new Failure(`${what}: ${errorText(error) || error.code}`);

@@ -6,12 +6,18 @@ import type { FsCalls } from "./blocking-fs.ts";
 import type { Files } from "./folder-store.ts";
 import { isBug } from "../../base/index.ts";
 
-/** The folder may share its disk with a member, whose log would wait behind a large sync. */
+/**
+ * A file is synced after this many bytes. The folder may share its disk with a member, whose log
+ * would wait behind one large sync.
+ */
 const syncedBytes = 1 << 20;
 
 const pageNames = 256;
 
-/** It reads a directory in one go, so that a running writer has little time to change it meanwhile. */
+/**
+ * The default file calls. A directory is read all at once, so that a running writer has little time
+ * to change it meanwhile.
+ */
 const pooledFs: FsCalls = {
   ...promises,
   async openDirectory(path) {

@@ -1,4 +1,4 @@
-// The interface of a store that holds backups.
+// The interface of the backup storage.
 import type { Clock } from "../../io/host/index.ts";
 import { backoffMs, sleep } from "../waiting.ts";
 
@@ -10,30 +10,36 @@ export interface Listed {
   readonly bytes: number;
 }
 
-/** Every call may be repeated without harm. */
+/** Every call is safe to retry. */
 export interface ObjectStore {
-  /** For messages; it holds no secret. */
+  /** Describes the storage in messages. It contains no secrets. */
   readonly location: string;
   /** Resolves when the object is durable. A reader sees all of it or nothing. */
   put(name: string, pieces: readonly Uint8Array[]): Promise<void>;
   /** Undefined when there is no such object. */
   get(name: string): Promise<Uint8Array | undefined>;
-  /** Yields the objects whose names begin with `prefix`, in pages. Those of one folder come together. */
+  /**
+   * Yields the objects whose names begin with `prefix`, in pages. The objects of one folder are
+   * listed together.
+   */
   list(prefix: string, options?: { withSizes?: boolean }): AsyncIterable<readonly Listed[]>;
   /** The names of the folders at the top. */
   folders(): Promise<string[]>;
   remove(name: string): Promise<void>;
 }
 
-/** A failure that usually passes by itself, such as a cut connection or a busy server. */
+/** A failure that usually resolves itself, such as a broken connection or a busy server. */
 export class TransientError extends Error {}
 
-/** The store lists an object, but will not give it until an operator acts, as when it is archived. */
+/**
+ * The storage lists an object, but cannot return it until an operator acts, for example because it
+ * is archived.
+ */
 export class UnreadableError extends Error {}
 
 export interface RetryPolicy {
   readonly clock: Clock;
-  /** No attempt begins after it has aborted. */
+  /** No attempt starts after this signal has aborted. */
   readonly signal?: AbortSignal;
   readonly shouldRetry: (error: unknown, failures: number) => boolean;
 }

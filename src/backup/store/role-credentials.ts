@@ -1,4 +1,5 @@
-// Temporary credentials of a role: by web identity, from a container's agent, or from the instance.
+// Fetches a role's temporary credentials: by web identity, from a container's agent, or from the
+// EC2 instance.
 import { quoteText } from "../../base/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { type HttpRequest, requestFailure, sendRequest } from "./http.ts";
@@ -11,7 +12,7 @@ const credentialBytesMax = 64 * 1024;
 const renewalMs = 300_000;
 /** A renewal is tried no more often than this while the old credentials are valid. */
 const renewalPauseMs = 10_000;
-/** Credentials that outlive their expiry are asked for again this often. */
+/** While expired credentials are still in use, new ones are requested this often. */
 const expiredPauseMs = 300_000;
 /** Amazon's tools retry these. A token that was just issued may be unknown to STS for a moment. */
 const transientCodes = new Set([
@@ -22,7 +23,7 @@ const transientCodes = new Set([
   "RequestLimitExceeded",
 ]);
 const containerOrigin = "http://169.254.170.2";
-/** The agents of ECS and EKS, and the loopback. The token goes to no other host without TLS. */
+/** The ECS and EKS agents, and loopback addresses. The token is sent to no other host without TLS. */
 const plainContainerHost =
   /^(127(\.\d+){3}|localhost|\[::1\]|169\.254\.170\.(2|23)|\[fd00:ec2::23\])$/;
 const instanceOrigins = { ipv4: "http://169.254.169.254", ipv6: "http://[fd00:ec2::254]" };
@@ -103,7 +104,7 @@ export function containerRole(options: RoleOptions): RoleSource | undefined {
   return { fetch };
 }
 
-/** Asks the instance metadata service, in its version 2. */
+/** Gets credentials from the instance metadata service (IMDSv2). */
 export function instanceRole(options: RoleOptions): RoleSource {
   const { variable } = options;
   if (variable("AWS_EC2_METADATA_DISABLED").toLowerCase() === "true")
@@ -153,7 +154,7 @@ export class RoleCredentials {
     const leftMs = (current?.expiresMs ?? 0) - this.#clock.wallMs();
     if (current !== undefined && leftMs <= 0 && this.#source.outlivesExpiry === true) {
       const sinceMs = this.#clock.nowMs() - this.#triedAtMs;
-      // The first request after the expiry always asks.
+      // The first request after the expiry always tries to renew.
       const isDue = sinceMs >= Math.min(expiredPauseMs, -leftMs) || this.#fetching !== undefined;
       return isDue ? await this.#renew().catch(() => current) : current;
     }
@@ -163,7 +164,10 @@ export class RoleCredentials {
     return current;
   }
 
-  /** The store has refused the credentials, so the next request fetches new ones. */
+  /**
+   * Called when the storage has rejected the credentials, so that the next request fetches new
+   * ones.
+   */
   forget(): void {
     this.#current = undefined;
   }
@@ -177,7 +181,7 @@ export class RoleCredentials {
   }
 }
 
-/** The address of a service of Amazon's; the global one without a region. */
+/** Returns the URL of an AWS service, or its global endpoint if there is no region. */
 export const amazonUrl = (service: "s3" | "sts", region: string | undefined): string =>
   `https://${service}.${region ? `${region}.` : ""}${amazonDomain(region ?? "")}`;
 
@@ -193,7 +197,10 @@ function urlIn({ variable }: AwsEnvironment, name: string): string | undefined {
   throw new Error(`${name} must be an http or https URL`);
 }
 
-/** Messages name only the origin: the path of a container's agent is a secret. */
+/**
+ * Sends a request for credentials. Errors name only the origin, because the path of a container's
+ * agent is a secret.
+ */
 async function ask(
   { timeoutMs, tls }: RoleOptions,
   url: string,
@@ -220,7 +227,7 @@ function fromJson(url: string, body: Buffer): Temporary {
   try {
     answer = JSON.parse(body.toString()) as typeof answer;
   } catch {
-    // The parser's message would quote the answer, which may hold a secret.
+    // Discard the parser's error. It would quote the response, which may contain a secret.
   }
   return temporaryOf(
     url,

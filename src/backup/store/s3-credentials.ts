@@ -11,7 +11,7 @@ export interface S3Credentials {
 
 export interface CredentialProvider {
   get(): Promise<S3Credentials>;
-  /** Called when the store has refused them. */
+  /** Called when the storage has rejected the credentials. */
   forget?(): void;
 }
 
@@ -34,7 +34,8 @@ export function givenKeys(text: FlagText, aws: AwsEnvironment): CredentialProvid
   const secretAccessKey = text("s3-secret-key") || aws.variable("AWS_SECRET_ACCESS_KEY");
   if (secretAccessKey === "")
     throw new Error("the S3 storage needs credentials: an access key is set without a secret key");
-  // A token belongs to its secret key. That of the shell must not go to a store with keys of its own.
+  // A session token belongs to its secret key, so the environment's token must not be sent with a
+  // key from a flag.
   const isFromShell = text("s3-secret-key") === "";
   const sessionToken =
     text("s3-session-token") || (isFromShell ? aws.variable("AWS_SESSION_TOKEN") : "");
@@ -58,7 +59,10 @@ function configured(aws: AwsEnvironment, name: string): Map<string, string> {
 export const configuredRegion = (aws: AwsEnvironment): string =>
   configured(aws, profileName(aws)).get("region") ?? "";
 
-/** An endpoint for S3 alone goes before the profile's own. */
+/**
+ * Returns the configured endpoint. One that is specific to S3 takes precedence over the profile's
+ * general one.
+ */
 export function configuredEndpoint(aws: AwsEnvironment): string {
   const profile = configured(aws, profileName(aws));
   const services = profile.get("services");

@@ -18,7 +18,10 @@ import {
 import type { CredentialProvider, S3Credentials } from "./s3-credentials.ts";
 import { childrenOf, textOf, xmlOf } from "./xml.ts";
 
-/** A long listing would seldom end if every failed page began it again. */
+/**
+ * Later pages are retried individually, because a long listing would rarely finish if every failure
+ * restarted it.
+ */
 const pageAttemptsMax = 4;
 /** 499 comes from nginx, and those from 520 on from Cloudflare. */
 const transientStatuses = new Set([408, 429, 499, 500, 502, 503, 504, 520, 521, 522, 523, 524]);
@@ -38,7 +41,7 @@ const transientCodes = new Set([
   "ThrottlingException",
   "KMS.ThrottlingException",
 ]);
-/** The object is in an archive's storage class, or its key in KMS is out of use. */
+/** The object is in an archival storage class, or its KMS key is unavailable. */
 const unreadableCodes = new Set([
   "InvalidObjectState",
   "KMS.DisabledException",
@@ -51,11 +54,14 @@ const staleCredentialCodes = new Set([
   "TokenRefreshRequired",
   "InvalidAccessKeyId",
 ]);
-/** The plain regional and global hosts of Amazon's, which serve only the buckets of their region. */
+/** Matches AWS's plain regional and global hosts, which serve only the buckets of their region. */
 const regionalHost = /^s3(?:[.-][a-z]+(?:-[a-z]+)+-\d+)?(\.amazonaws\.(?:com|com\.cn|eu))$/;
 
 export const regionPattern = /^[\w.-]{1,64}$/;
-/** An object holds at least one whole revision, which may delete every key. */
+/**
+ * The limit is high because an object contains at least one whole revision, which may delete every
+ * key.
+ */
 const answerBytesMax = 2 ** 31 - 1;
 
 export interface S3Options {
@@ -68,7 +74,7 @@ export interface S3Options {
   readonly endpoint: URL;
   readonly bucket: string;
   readonly folder: string;
-  /** The store may name another one. */
+  /** The expected region. The storage may redirect to another one. */
   readonly region: string;
   readonly credentials: CredentialProvider;
   /** The bucket is part of the host name, not of the path. */
@@ -83,7 +89,10 @@ export class S3Store implements ObjectStore {
   readonly #agent: http.Agent;
   /** How far the store's clock is ahead of ours. A signature must carry the store's time. */
   #clockOffsetMs = 0;
-  /** After one good listing, a strange answer is a passing fault and not a wrong endpoint. */
+  /**
+   * After one valid listing, an invalid response counts as a transient failure rather than a wrong
+   * endpoint.
+   */
   #hasListed = false;
   /** Caches the signing key, which depends on the date and the secret. */
   readonly #signingKeys = new Map<string, ArrayBuffer>();
@@ -176,7 +185,10 @@ export class S3Store implements ObjectStore {
     return `/${(this.#prefix + name).split("/").map(escaped).join("/")}`;
   }
 
-  /** Repeats a request once if the store names another region or time, or finds the credentials stale. */
+  /**
+   * Sends a request, and repeats it once if the storage reports a different region or time, or
+   * stale credentials.
+   */
   async #send(method: string, path: string, body: readonly Uint8Array[] = []): Promise<HttpAnswer> {
     const { credentials } = this.#options;
     const signedFor = this.#region;
@@ -214,7 +226,8 @@ export class S3Store implements ObjectStore {
   ): Promise<Record<string, string>> {
     const { clock, uploadHeaders } = this.#options;
     const sha256 = createHash("sha256");
-    // Object Lock asks for a checksum. Every S3-compatible store knows this one.
+    // Object Lock requires a checksum, and MD5 is the one that every S3-compatible storage
+    // supports.
     const md5 = method === "PUT" ? createHash("md5") : undefined;
     for (const piece of body) {
       sha256.update(piece);
@@ -227,7 +240,7 @@ export class S3Store implements ObjectStore {
       method,
       service: "s3",
       headers: {
-        // The store refuses a body that changed on its way.
+        // This makes the storage reject a body that was corrupted in transit.
         "x-amz-content-sha256": sha256.digest("hex"),
         ...(md5 && { ...uploadHeaders, "content-md5": md5.digest("base64") }),
       },
@@ -261,7 +274,10 @@ export class S3Store implements ObjectStore {
 
 const isSuccess = ({ status }: HttpAnswer): boolean => status >= 200 && status < 300;
 
-/** A store or a proxy may send its error under status 200. No object of a backup begins like this. */
+/**
+ * Detects an error that a storage or a proxy has sent with status 200. No backup object begins like
+ * this.
+ */
 const isErrorPage = (body: Buffer): boolean =>
   /^\s*(?:<\?xml[^>]*>\s*)?<(?:Error|!DOCTYPE html|html)\b/i.test(body.toString("latin1", 0, 1024));
 
@@ -275,7 +291,10 @@ const escaped = (text: string): string =>
     (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`,
   );
 
-/** A bucket in another region than the expected one is asked for at Amazon's host of that region. */
+/**
+ * Returns the bucket's URL. If its region differs from the expected one, an AWS endpoint is
+ * replaced by that region's host.
+ */
 export function bucketUrlOf(
   { endpoint, bucket, isBucketInHost, region: expected }: S3Options,
   region: string,

@@ -1,4 +1,4 @@
-// Reads the XML answers of S3 and STS.
+// Parses the XML responses of S3 and STS.
 import { parseXml, XmlElement } from "@rgrove/parse-xml";
 
 /** Undefined when the body is not XML. */
