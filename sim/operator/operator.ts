@@ -1,10 +1,12 @@
 // The operator: types commands, and follows their advice and the doctor's literally.
 import { id64Hex } from "../../src/base/index.ts";
 import { judgeStore } from "../../src/operations/doctor/store-findings.ts";
-import { type Advice, adviceText, type Decision } from "../../src/operations/machine/decision.ts";
+import type { Advice, Decision } from "../../src/operations/machine/decision.ts";
+import { adviceText } from "../../src/operations/machine/decision-text.ts";
 import { runInstall } from "./install.ts";
 import type { Data, Machine } from "./machine.ts";
 import { type Disturbance, runRecover } from "./recover.ts";
+import { ambiguousTimelines } from "./recovery-host.ts";
 import { Setup } from "./setup.ts";
 import type { World } from "./world.ts";
 
@@ -21,13 +23,6 @@ export const recoverOn = (machine: Machine, ...words: string[]): Advice =>
 export const lostFlag = (machines: readonly Machine[]): string[] =>
   machines.length === 0 ? [] : ["--lost", machines.map(({ name }) => name).join()];
 
-function dropLostName(words: string[], name: string): void {
-  const at = words.lastIndexOf("--lost") + 1;
-  words[at] = words[at]!.split(",")
-    .filter((one) => one !== name)
-    .join();
-}
-
 const attemptsMax = 5;
 
 export class Operator {
@@ -42,7 +37,7 @@ export class Operator {
   /** Runs one command. The result is undefined if it was killed, or is not a command that decides. */
   async type(advice: Advice, disturbance: Disturbance = {}): Promise<Result> {
     const { world } = this;
-    const machine = advice.on === "workstation" ? undefined : world.machine(advice.on.machine);
+    const machine = typeof advice.on === "string" ? undefined : world.machine(advice.on.machine);
     if (machine?.isOn === false) return undefined;
     world.story.push(`$${adviceText(advice)}`);
     const result = await this.#execute(machine, advice.command, disturbance);
@@ -110,12 +105,11 @@ export class Operator {
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
       const result = await this.follow({ on: place, command: words });
       if (result?.kind !== "refuse") return result !== undefined;
-      const text = result.lines.join("\n");
-      const offer = /add (--accept-loss|--again|--lost \S+)/.exec(text)?.[1];
-      const wrongName = /--lost takes .*, not "(\w+)"/.exec(text)?.[1];
-      if (offer !== undefined) words.push(...offer.split(" "));
-      else if (wrongName !== undefined) dropLostName(words, wrongName);
-      else if (text.includes("choose one with --timeline"))
+      const { offer } = result;
+      // Of two values for one flag, the simulated command takes the last.
+      if (offer?.kind === "flag")
+        words.push(offer.value === undefined ? offer.flag : `${offer.flag}=${offer.value}`);
+      else if (result.lines.includes(ambiguousTimelines))
         words.push("--timeline", this.world.storage.timelines.at(-1)!.id);
       else if (result.advice.length === 0) return false;
     }
@@ -135,13 +129,17 @@ export class Operator {
     const isLost = (one: Machine): boolean =>
       this.setup.isChosen && this.setup.isRetiring(one) && one.process === undefined;
     if (!stopped.every(isLost) || waits.length === 0) return;
-    const advice = waits.map((wait) => wait.advice).join("\n");
-    const named = /run `quorate recover disk` on (\w+)/.exec(advice)?.[1];
+    const remedies = waits.flatMap(({ remedy }) => remedy ?? []);
+    const named = remedies.find((remedy) => remedy.kind === "recover-disk")?.name;
     if (named !== undefined && (await this.insist(recoverOn(world.machine(named), "disk")))) return;
-    if (advice.includes("Members hold different data")) await this.#giveUpOtherSide(machines);
+    if (remedies.some(({ kind }) => kind === "choose-side")) await this.#giveUpOtherSide(machines);
     else if (world.leaders.length === 0) await this.#regainQuorum(machines);
   }
 
+  /**
+   * No finding should advise deleting a timeline, so findings have no field for that. This looks for the name
+   * of the command instead, and a planted bug shows that it is found.
+   */
   #followStorageAdvice(): void {
     const { storage, leaders, nowMs } = this.world;
     const log = leaders[0]?.data!.log;

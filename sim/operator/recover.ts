@@ -1,6 +1,7 @@
 // Runs `quorate recover` in the simulation, and checks that a command that succeeds has reached its goal.
 import { parseArgs } from "node:util";
 import type { Refusal } from "../../src/operations/machine/decision.ts";
+import { groupedAdviceLines } from "../../src/operations/machine/decision-text.ts";
 import type { Request } from "../../src/operations/recovery/facts.ts";
 import type { Plan } from "../../src/operations/recovery/plan.ts";
 import { recover } from "../../src/operations/recovery/recover.ts";
@@ -65,6 +66,7 @@ export async function runRecover(
   const say = (line: string): void => void world.story.push(`    ${line}`);
   const result = await recover(request, host, {
     say,
+    advise: (advice) => groupedAdviceLines(advice).forEach(say),
     confirm: duringPrompt && confirm,
     isDryRun: false,
   }).catch((error: unknown) => {
@@ -84,7 +86,7 @@ function checkGoal(
   plan: Plan,
   servedMs: number,
 ): void {
-  const waits = plan.notes.some((note) => note.startsWith(`${name} waits`));
+  const waits = plan.steps.some((step) => step.kind === "start" && step.until === "started");
   hold(isServing || waits, invariants.exit, () => `${name} does not serve`);
   hold(!hasAddedForce, invariants.exit, () => `${name} keeps --force-new-cluster`);
   if (request.kind !== "restore") return;

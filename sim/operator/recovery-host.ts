@@ -20,6 +20,9 @@ import type { Machine } from "./machine.ts";
 import { peerOf, peersOf } from "./reports.ts";
 import type { World } from "./world.ts";
 
+/** The simulated storage's own error. The real one comes from code that the simulation replaces. */
+export const ambiguousTimelines = "several timelines match; choose one with --timeline";
+
 export class Interruption extends Error {}
 
 export class SimulatedHost implements RecoveryHost {
@@ -31,7 +34,8 @@ export class SimulatedHost implements RecoveryHost {
   readonly #machine: Machine;
   readonly #request: Request;
   readonly #hadAddedFlags: boolean;
-  #announced = "";
+  /** The plan has said that writes after this revision may be lost. */
+  #lostAfter = Infinity;
   #staged: Extract<Step, { kind: "build" }> | undefined;
 
   constructor(world: World, machine: Machine, request: Request) {
@@ -72,8 +76,7 @@ export class SimulatedHost implements RecoveryHost {
     const [timeline, second] =
       id === "" ? candidatesOf(begun, facts.listedUrls) : begun.filter((one) => one.id === id);
     if (timeline === undefined) return { state: "unknown", reason: "no backup covers that time" };
-    if (second !== undefined)
-      return { state: "unknown", reason: "several timelines match; choose one with --timeline" };
+    if (second !== undefined) return { state: "unknown", reason: ambiguousTimelines };
     const revision = storage.revisionAt(timeline.id, at.timeMs);
     const former = formerUrls(facts, timelines);
     const target = {
@@ -93,8 +96,8 @@ export class SimulatedHost implements RecoveryHost {
     this.#machine.hasAddedForce = false;
   }
 
-  async begin({ record, lost }: Plan): Promise<void> {
-    this.#announced = lost.join("\n");
+  async begin({ record, lost, lostAfter = Infinity }: Plan): Promise<void> {
+    if (lost.length > 0) this.#lostAfter = lostAfter;
     this.#machine.pendingRestore = record && "restore" in record ? record.restore : undefined;
     if (record && "force" in record) this.#machine.data!.force = record.force;
   }
@@ -176,7 +179,7 @@ export class SimulatedHost implements RecoveryHost {
     const { name, data } = this.#machine;
     if (data === undefined) return;
     hold(
-      /writes/i.test(this.#announced),
+      this.#lostAfter < Infinity,
       invariants.writes,
       () => `${name} was emptied without a warning`,
     );
@@ -196,11 +199,10 @@ export class SimulatedHost implements RecoveryHost {
   }
 
   #checkAnnounced(revision: number): void {
-    const announced = Number(/writes after revision (\d+)/i.exec(this.#announced)?.[1]);
     hold(
-      announced <= revision,
+      this.#lostAfter <= revision,
       invariants.writes,
-      () => `revision ${revision} is kept, but the plan said: ${this.#announced}`,
+      () => `revision ${revision} is kept, but the plan promised ${this.#lostAfter}`,
     );
   }
 

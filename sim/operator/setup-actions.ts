@@ -1,6 +1,5 @@
 // What a careless operator does with `quorate init`, `install` and `certs`, and how the manual tidies up.
-import type { Advice } from "../../src/operations/machine/decision.ts";
-import { onWorkstation } from "../../src/operations/setup/deciding.ts";
+import { type Advice, onWorkstation, type Refusal } from "../../src/operations/machine/decision.ts";
 import { nextRotationStep, rotationSteps } from "../../src/operations/setup/folder/rotate-ca.ts";
 import type { Action } from "./actions.ts";
 import type { Machine } from "./machine.ts";
@@ -8,6 +7,9 @@ import { commit } from "./members.ts";
 import { on, type Operator } from "./operator.ts";
 
 const installStepsMax = 9;
+
+const offersFlag = ({ offer }: Refusal, flag: string): boolean =>
+  offer?.kind === "flag" && offer.flag === flag;
 
 export const installOn = (machine: Machine, ...flags: string[]): Advice =>
   on(machine, "quorate", "install", `${machine.name}.setup`, ...flags);
@@ -140,12 +142,12 @@ export async function tidySetup(
   await listMembersWithData(operator, { isStuck });
   for (const machine of setup.names.map((name) => world.machine(name))) {
     let result = await operator.type(installOn(machine));
-    if (result?.kind === "refuse" && result.lines.join().includes("add --allow-older"))
+    if (result?.kind === "refuse" && offersFlag(result, "--allow-older"))
       result = await operator.type(installOn(machine, "--allow-older"));
     if (result?.kind === "run") continue;
     isTidy = false;
-    if (result?.lines.join().includes("or remove that setting")) machine.hasAddedForce = false;
-    if (result?.lines.join().includes("etcdctl member remove")) removeDeadMembers(operator);
+    if (result?.offer?.kind === "remove-force-setting") machine.hasAddedForce = false;
+    if (result?.offer?.kind === "remove-lost-members") removeDeadMembers(operator);
     for (const next of result?.advice ?? []) await operator.follow(next);
   }
   if (nextRotationStep(setup.folder.facts) !== "trust") {

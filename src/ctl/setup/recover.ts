@@ -2,7 +2,13 @@
 import { memberFlagPrefix, storeFlags } from "../../backup/flags/index.ts";
 import { variableOfFlag } from "../../base/index.ts";
 import { type Call, ExitError, UsageError } from "../../io/command-line/index.ts";
-import { lockSettings, refuse, requireRoot, throwRefusal } from "../../operations/machine/index.ts";
+import {
+  groupedAdviceLines,
+  lockSettings,
+  refuse,
+  requireRoot,
+  throwRefusal,
+} from "../../operations/machine/index.ts";
 import {
   LocalHost,
   type LocalMember,
@@ -15,7 +21,7 @@ import {
 } from "../../operations/recovery/index.ts";
 import { loadWorkspace } from "../backup/index.ts";
 import { ProgressLine } from "../printing/index.ts";
-import { linesOf, reportingFailure } from "./failures.ts";
+import { linesOf, reportingFailure, safeLinesOf } from "./failures.ts";
 
 const sayTo = (call: Call) => (line: string) => call.out(linesOf([line]));
 
@@ -44,6 +50,7 @@ function recoverWith(
     const host = new LocalHost(member, { nowMs: request.nowMs, withStore, users, say });
     const result = await recover(request, host, {
       say,
+      advise: (advice) => call.out(safeLinesOf(groupedAdviceLines(advice))),
       confirm: call.flags.bool("yes") ? undefined : () => ask(call),
       isDryRun: call.flags.bool("dry-run"),
     });

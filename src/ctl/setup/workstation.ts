@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { memberFlagPrefix, storeFlags } from "../../backup/flags/index.ts";
 import { terminalSafeJson } from "../../base/index.ts";
 import { type Call, UsageError } from "../../io/command-line/index.ts";
-import { readIfExists, refuse } from "../../operations/machine/index.ts";
+import { adviceText, readIfExists, refuse } from "../../operations/machine/index.ts";
 import {
   type FolderCommand,
   listCertificates,
@@ -14,7 +14,7 @@ import {
   SetupFolder,
   stageCommand,
 } from "../../operations/setup/index.ts";
-import { linesOf, reportingFailure } from "./failures.ts";
+import { linesOf, reportingFailure, safeLinesOf } from "./failures.ts";
 import { parseAssignments } from "./assignments.ts";
 
 const folderOf = ({ flags }: Call): SetupFolder => new SetupFolder(resolve(flags.string("folder")));
@@ -23,7 +23,7 @@ const folderOf = ({ flags }: Call): SetupFolder => new SetupFolder(resolve(flags
 const changeFolder = (call: Call, commandOf: () => FolderCommand): Promise<void> =>
   reportingFailure(async () => {
     using folder = folderOf(call);
-    const notes = await stageCommand(folder, commandOf());
+    const messages = await stageCommand(folder, commandOf());
     const isDry = call.flags.bool("dry-run");
     const lines = ["create", "update", "remove"].flatMap((action) => {
       const names = folder.changes.filter((one) => one.action === action).map(({ name }) => name);
@@ -31,13 +31,9 @@ const changeFolder = (call: Call, commandOf: () => FolderCommand): Promise<void>
       return names.length === 0 ? [] : `${label}: ${names.toSorted().join(" ")}`;
     });
     if (!isDry) folder.commit();
-    call.out(
-      linesOf([
-        ...(lines.length === 0 ? ["no file has changed"] : lines),
-        ...folder.notes,
-        ...notes,
-      ]),
-    );
+    call.out(linesOf([...(lines.length === 0 ? ["no file has changed"] : lines), ...folder.notes]));
+    for (const { notes, advice } of messages)
+      call.out(linesOf(notes) + safeLinesOf(advice.map(adviceText)));
   });
 
 /** These flags give the content of a file that goes to the machines. */

@@ -16,7 +16,7 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { nodeDisk } from "../../io/host/node/index.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "./decision.ts";
 
 export interface Owner {
   readonly uid: number;

@@ -8,7 +8,6 @@ export {
   renameDurably,
   writeDurably,
 } from "./files.ts";
-export { refuse } from "./refusal.ts";
 export { observeUnit, type UnitState } from "./unit-state.ts";
 export {
   lockSettings,
@@ -48,11 +47,18 @@ export {
 } from "./peers.ts";
 export {
   type Advice,
-  adviceText,
-  commandText,
+  deciding,
   type Decision,
+  offerFlag,
+  onMachine,
+  onWorkstation,
   type Refusal,
   refusal,
+  RefusalError,
+  refuse,
+  refuseWith,
   throwRefusal,
+  valueOf,
 } from "./decision.ts";
+export { adviceText, groupedAdviceLines, refusalText } from "./decision-text.ts";
 export { historyIn } from "./history.ts";

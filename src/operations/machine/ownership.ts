@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { chownSync, lstatSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { errorText, type Observed } from "../../base/index.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "./decision.ts";
 import { run, type Service, stateFolder, userOf } from "./service.ts";
 
 export interface Step {

@@ -12,7 +12,7 @@ import {
   unitSettings,
 } from "../member-settings/index.ts";
 import { lockFolder, type Owner } from "./files.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "./decision.ts";
 
 export const unitFile = `${unitDirectories[0]}/etcd.service`;
 export const settingsFile = "/etc/etcd/etcd.conf";

@@ -1,5 +1,5 @@
 // Changes the variables of an environment file, and leaves its other lines as they are.
-import { refuse } from "./refusal.ts";
+import { refuse } from "./decision.ts";
 
 /** Returns the text with these values. A variable whose value is undefined is removed. */
 export function withVariables(

@@ -4,9 +4,10 @@ import {
   historyAt,
   isRunning,
   namesOf,
+  offerFlag,
   type Peer,
-  type Refusal,
   refusal,
+  type Refusal,
   type RunningPeer,
   servingWithout,
 } from "../machine/index.ts";
@@ -54,13 +55,13 @@ export function decideDisk(request: DiskRequest, facts: Facts): Plan | Refusal {
   const namesake = others.find((one) => one.name === self.name && hasLeader(one));
   if (namesake !== undefined) {
     const note = `This member stays stopped, because ${namesake.url} serves as ${self.name}. Run systemctl disable etcd here.`;
-    return plan({ steps: emptySteps, lost: lossOf(facts, [source]), notes: [note] });
+    return plan({ steps: emptySteps, ...lossOf(facts, [source]), notes: [note] });
   }
   const last = facts.hasAutopilot ? startStep : joinStep(facts, source);
   if (last.kind === "refuse") return last;
   return plan({
     steps: [...emptySteps, last],
-    lost: lossOf(facts, [source]),
+    ...lossOf(facts, [source]),
     notes: servesNotes(self),
   });
 }
@@ -126,7 +127,7 @@ function giveUpSide(request: DiskRequest, facts: Facts): Plan | Refusal {
     return refusal([`to give up this side, first run systemctl stop etcd on ${namesOf(running)}`]);
   return plan({
     steps: [...emptySteps, { kind: "start", until: "started" }],
-    lost: lossOf(facts, opposed),
+    ...lossOf(facts, opposed),
     notes: [
       `${self.name} waits. The other side serves again when you have run this on every machine of this side.`,
     ],
@@ -170,10 +171,16 @@ function checkRecoveryIsKept(
       "To undo that recovery and lose all writes since, add --accept-loss. To keep the recovered data, and lose any writes that the other side has accepted since, run:",
     ],
     [...onEach([facts.self].filter(isDown), commands.start), ...onEach(replaced, commands.disk)],
+    offerFlag("--accept-loss"),
   );
 }
 
-function lossOf(facts: Facts, sources: readonly Peer[]): string[] {
+const lossOf = (facts: Facts, sources: readonly Peer[]): Pick<Plan, "lost" | "lostAfter"> => ({
+  lost: lossLines(facts, sources),
+  ...(facts.hasFiles && { lostAfter: 0 }),
+});
+
+function lossLines(facts: Facts, sources: readonly Peer[]): string[] {
   if (!facts.hasFiles) return ["Nothing."];
   const kept = "They stay in the files that are moved aside.";
   if (sources.some((one) => supersedes(historyAt(one), ownHistory(facts))))

@@ -8,11 +8,12 @@ import {
   historyAt,
   isRunning,
   namesOf,
+  offerFlag,
   type Peer,
   type Peers,
   peerText,
-  type Refusal,
   refusal,
+  type Refusal,
   type RunningPeer,
   servingWithout,
 } from "../machine/index.ts";
@@ -80,16 +81,22 @@ export function decideQuorum(request: QuorumRequest, facts: Facts): Outcome {
     ...compared.doubts,
   ];
   if (doubts.length > 0 && !request.acceptsLoss)
-    return refusal([
-      ...doubts,
-      `${self.name} has revision ${survivor.revision}. Use quorate recover restore, or add --accept-loss to force it anyway`,
-    ]);
+    return refusal(
+      [
+        ...doubts,
+        `${self.name} has revision ${survivor.revision}. Use quorate recover restore, or add --accept-loss to force it anyway`,
+      ],
+      [],
+      offerFlag("--accept-loss"),
+    );
   if (self.kind === "split")
     doubts.push(`All writes that only the side of ${self.otherSide.join(", ")} has.`);
+  const lostAfter = Math.max(survivor.revision, knownRevision(facts));
   return plan({
     found: compared.found,
+    lostAfter,
     lost: [
-      `Writes after revision ${Math.max(survivor.revision, knownRevision(facts))}, if there were any. As in etcd, that includes those which are in the log of ${self.name}, but which it did not know to be committed.`,
+      `Writes after revision ${lostAfter}, if there were any. As in etcd, that includes those which are in the log of ${self.name}, but which it did not know to be committed.`,
       "Their revisions will be reused, so restart the applications that watch keys or hold locks.",
       ...doubts,
     ],
@@ -245,12 +252,16 @@ function checkSelf(
     ]);
   if (self.kind !== "split" || acceptsLoss) return undefined;
   const otherSide = self.otherSide.join(", ");
-  return refusal([
-    `${peerText(self)}.`,
-    self.isReplaced
-      ? `To keep the recovered data, start ${otherSide} or run quorate recover restore. To go back to the data of ${self.name} and lose all writes since that recovery, add --accept-loss`
-      : `To keep its data, stop ${otherSide} and run quorate recover disk there; ${self.name} then serves again. If that side is permanently lost, add --accept-loss`,
-  ]);
+  return refusal(
+    [
+      `${peerText(self)}.`,
+      self.isReplaced
+        ? `To keep the recovered data, start ${otherSide} or run quorate recover restore. To go back to the data of ${self.name} and lose all writes since that recovery, add --accept-loss`
+        : `To keep its data, stop ${otherSide} and run quorate recover disk there; ${self.name} then serves again. If that side is permanently lost, add --accept-loss`,
+    ],
+    [],
+    offerFlag("--accept-loss"),
+  );
 }
 
 /** A forced member keeps what it knew to be committed, so that counts before the length of its log. */
@@ -306,14 +317,16 @@ function checkOthers(
   const unnamed = others
     .filter((one) => isDown(one) && !lost.includes(one.name))
     .filter((one) => memberOf(one) !== undefined || self.kind === "split");
+  const allLost = [...lost, ...unnamed.map(({ name }) => name)].join();
   if (unnamed.length > 0)
     return refusal(
       [
         `${namesOf(unnamed)} may have newer data, or may still be serving behind a network partition.`,
-        `If they are permanently lost, add --lost ${[...lost, ...unnamed.map(({ name }) => name)].join()}`,
+        `If they are permanently lost, add --lost ${allLost}`,
         "Otherwise start every member that has data:",
       ],
       onEach(unnamed, commands.start),
+      offerFlag("--lost", allLost),
     );
   const voters = survivor.members.filter(({ isLearner }) => !isLearner);
   const up = others

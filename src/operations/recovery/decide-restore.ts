@@ -13,10 +13,11 @@ import {
   historyAt,
   isRunning,
   namesOf,
+  offerFlag,
   type Peer,
   peerText,
-  type Refusal,
   refusal,
+  type Refusal,
 } from "../machine/index.ts";
 import {
   type Facts,
@@ -94,18 +95,22 @@ function afterFinishedRestore(
   const next = missing.length > 0 ? resultOf(request, facts, choice, missing) : { notes: [] };
   const done = plan({ ...next, notes: [`${text}.`, ...next.notes] });
   if (self.kind === "unknown" && self.isStarting && !hasAutopilot) return done;
+  const offer = offerFlag("--again");
   if (self.kind === "stopped")
-    return startRefusal(facts, [`${text}.`, "To use the data that it has, start it:"]);
-  if (!isRunning(self)) return refusal([text]);
+    return {
+      ...startRefusal(facts, [`${text}.`, "To use the data that it has, start it:"]),
+      offer,
+    };
+  if (!isRunning(self)) return refusal([text], [], offer);
   const hasNewWrites = self.revision > choice.revision + choice.bump;
   if (self.hasLeader && self.isReady) {
     // A time such as "10m ago" may now be meant to undo writes that came after the first restore.
     const isOtherTime = request.at.timeMs !== choice.at.timeMs;
-    return hasNewWrites && isOtherTime ? refusal([text]) : done;
+    return hasNewWrites && isOtherTime ? refusal([text], [], offer) : done;
   }
   if (hasAutopilot && self.members.length === 1) return planStart(request, facts, choice);
   if (hasNewWrites) return undefined;
-  return hasAutopilot ? refusal([`${self.name} has no leader.`, text]) : done;
+  return hasAutopilot ? refusal([`${self.name} has no leader.`, text], [], offer) : done;
 }
 
 /** A member that continued with the old data would serve at the same time as the restored member. */
@@ -143,9 +148,14 @@ export function checkOthersAreDown(
   }
   const silent = others.filter(({ kind, name }) => kind === "silent" && !lost.includes(name));
   if (silent.length === 0) return undefined;
-  return refusal([
-    `${namesOf(silent)} may still be serving behind a network partition. If they are permanently lost, add --lost ${[...lost, ...silent.map(({ name }) => name)].join()}`,
-  ]);
+  const allLost = [...lost, ...silent.map(({ name }) => name)].join();
+  return refusal(
+    [
+      `${namesOf(silent)} may still be serving behind a network partition. If they are permanently lost, add --lost ${allLost}`,
+    ],
+    [],
+    offerFlag("--lost", allLost),
+  );
 }
 
 /** A restore without --at is meant to lose as little as possible. */
@@ -165,16 +175,24 @@ function checkTarget(
   const revision = ownRevision(facts);
   if (revision.state === "absent") return undefined;
   if (revision.state === "unknown")
-    return refusal([
-      `the data of ${name} may be newer than the backup, but cannot be read: ${revision.reason}`,
-      override,
-    ]);
+    return refusal(
+      [
+        `the data of ${name} may be newer than the backup, but cannot be read: ${revision.reason}`,
+        override,
+      ],
+      [],
+      offerFlag("--accept-loss"),
+    );
   const ahead = revision.value - lastBackedUpRevision(facts, target);
   if (ahead <= 0) return undefined;
-  return refusal([
-    `${name} has ${ahead} revisions that the backup lacks. To keep them, start the members, or run quorate recover quorum here.`,
-    override,
-  ]);
+  return refusal(
+    [
+      `${name} has ${ahead} revisions that the backup lacks. To keep them, start the members, or run quorate recover quorum here.`,
+      override,
+    ],
+    [],
+    offerFlag("--accept-loss"),
+  );
 }
 
 /** How much of the member's own history the target contains. Infinite if the two are unrelated. */
@@ -231,6 +249,7 @@ function planRestore(
   return plan({
     found: [...found, ...warnings],
     lost,
+    lostAfter: revision,
     record: { restore: choice },
     steps: [{ kind: "build", choice, restore }, { kind: "place" }, startStep(facts)],
     notes: [...warnings, ...notes],

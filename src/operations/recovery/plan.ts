@@ -5,10 +5,11 @@ import {
   type Decision,
   isRunning,
   namesOf,
+  offerFlag,
   type Peer,
   type Peers,
-  type Refusal,
   refusal,
+  type Refusal,
   type RunningPeer,
   startWarning,
 } from "../machine/index.ts";
@@ -32,6 +33,8 @@ export interface Plan extends Extract<Decision<Step>, { kind: "run" }> {
   readonly found: readonly string[];
   /** What the operator agrees to lose. */
   readonly lost: readonly string[];
+  /** `lost` as data: writes after this revision may be lost. It is 0 if the member gives up all of its data. */
+  readonly lostAfter?: number;
   /** Stored before the first step, because a later run could not observe it. */
   readonly record?: { readonly force: ForceRecord } | { readonly restore: RestoreChoice };
 }
@@ -92,7 +95,11 @@ export const goBackPage = '"Go back to the data from before a restore" in docs/r
 export function checkLostNames({ others }: Peers, lost: readonly string[]): Refusal | undefined {
   const wrong = lost.find((name) => !others.some((one) => one.name === name));
   if (wrong === undefined) return undefined;
-  return refusal([`--lost takes ${namesOf(others) || "the other members"}, not "${wrong}"`]);
+  return refusal(
+    [`--lost takes ${namesOf(others) || "the other members"}, not "${wrong}"`],
+    [],
+    offerFlag("--lost", lost.filter((name) => name !== wrong).join()),
+  );
 }
 
 /** The data of a member is not replaced while nobody knows what that member is doing. */

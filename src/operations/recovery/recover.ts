@@ -1,13 +1,20 @@
 // Runs a recovery: it observes, decides, shows the plan, asks, and runs the steps. No list of steps is
 // stored. A run after an interruption observes what is left to do.
 import { errorText, type Observed } from "../../base/index.ts";
-import { type Peers, type Refusal, refusal, servingWithout } from "../machine/index.ts";
+import {
+  type Advice,
+  type Peers,
+  refusal,
+  type Refusal,
+  RefusalError,
+  servingWithout,
+} from "../machine/index.ts";
 import { decideDisk } from "./decide-disk.ts";
 import { checkNoLeader, decideQuorum } from "./decide-quorum.ts";
 import { checkOthersAreDown, decideRestore } from "./decide-restore.ts";
 import type { Backup, Facts, Request } from "./facts.ts";
 import { hasLeader, type Outcome, type Plan, type Step } from "./plan.ts";
-import { adviceLines, factLines } from "./text.ts";
+import { factLines } from "./text.ts";
 
 /** The machine that a recovery runs on. The simulator has its own. */
 export interface RecoveryHost {
@@ -24,6 +31,7 @@ export interface RecoveryHost {
 
 export interface Dialog {
   readonly say: (line: string) => void;
+  readonly advise: (advice: readonly Advice[]) => void;
   /** Throws unless the operator agrees. Undefined with --yes. */
   readonly confirm: (() => Promise<void>) | undefined;
   readonly isDryRun: boolean;
@@ -58,7 +66,8 @@ export async function recover(
   if (outcome.kind === "start-member") return outcome.otherwise;
   if (outcome.kind === "refuse") return outcome;
   const finish = (done: Plan): Plan => {
-    for (const line of [...done.notes, ...adviceLines(done.advice)]) say(line);
+    for (const line of done.notes) say(line);
+    dialog.advise(done.advice);
     return done;
   };
   if (outcome.steps.length === 0) return finish(outcome);
@@ -156,9 +165,9 @@ async function runSteps(
     }
     return undefined;
   } catch (error) {
-    return refusal([
-      ...errorText(error).split("\n"),
-      "The later steps were not taken. Run the command again to continue",
-    ]);
+    const { lines, advice } =
+      error instanceof RefusalError ? error.refusal : refusal(errorText(error).split("\n"));
+    const next = "The later steps were not taken. Run the command again to continue";
+    return refusal([...lines, next], advice);
   }
 }

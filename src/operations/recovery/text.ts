@@ -1,5 +1,5 @@
-// Prints the facts and the advice of a recovery.
-import { type Advice, commandText, peerText } from "../machine/index.ts";
+// Prints the facts of a recovery.
+import { peerText } from "../machine/index.ts";
 import type { Facts } from "./facts.ts";
 
 export function factLines(facts: Facts): string[] {
@@ -17,17 +17,4 @@ function dataText({ data }: Facts): string {
       ? `at revision ${revision.value} or later`
       : "that cannot be read now";
   return `the data directory holds a database of cluster ${history.clusterId} ${position}`;
-}
-
-/** Each command has a line of its own, which a script can pick out. Machines with the same command share it. */
-export function adviceLines(advice: readonly Advice[]): string[] {
-  const groups: { places: string[]; text: string }[] = [];
-  for (const { on, command } of advice) {
-    const place = on === "workstation" ? "your workstation" : on.machine;
-    const text = commandText(command);
-    const last = groups.at(-1);
-    if (last?.text === text) last.places.push(place);
-    else groups.push({ places: [place], text });
-  }
-  return groups.flatMap(({ places, text }) => [`On ${places.join(", ")}, run:`, `  ${text}`]);
 }

@@ -25,6 +25,10 @@ export interface Wait {
   readonly advice: string;
   /** Replaces `advice` in a pod of the Helm chart, whose flags the operator does not set. */
   readonly chartAdvice?: string | undefined;
+  /** For a conflict between two sides, `advice` as data. The simulated operator follows it. */
+  readonly remedy?:
+    | { readonly kind: "choose-side" }
+    | { readonly kind: "recover-disk"; readonly name: string };
 }
 
 /** Returns why no cluster may be bootstrapped, although no member has data. */
@@ -101,12 +105,13 @@ export function differentDataWait(what: string): Wait {
   const choose =
     "copy the data of both sides, and choose one: the larger or newer side is not always right. Then";
   const page = '("Members hold different data" in docs/recovery.md)';
-  return wait(
+  const conflict = wait(
     "conflict",
     what,
     `${choose} stop all members of the other side, and start them on empty data directories ${page}`,
     `${choose} delete all claims of the other side, and after that its pods ${page}`,
   );
+  return { ...conflict, remedy: { kind: "choose-side" } };
 }
 
 function describe({ clusterId, members, revision, keyCount }: Side): string {
@@ -119,16 +124,17 @@ function describe({ clusterId, members, revision, keyCount }: Side): string {
 export function replacedWait(report: Report, what: string, replacer: Report | undefined): Wait {
   const { name, peerUrls } = report;
   const members = replacer?.cluster?.members ?? [];
-  const step =
-    isListed(members, name) && !isListedAt(members, report)
-      ? `run \`systemctl disable --now etcd\` on the old machine at ${peerUrls.join(",")}, because another machine is ${name} now`
-      : `run \`quorate recover disk\` on ${name} at ${peerUrls.join(",")}, which moves its files aside`;
-  return wait(
+  const hasMoved = isListed(members, name) && !isListedAt(members, report);
+  const step = hasMoved
+    ? `run \`systemctl disable --now etcd\` on the old machine at ${peerUrls.join(",")}, because another machine is ${name} now`
+    : `run \`quorate recover disk\` on ${name} at ${peerUrls.join(",")}, which moves its files aside`;
+  const conflict = wait(
     "conflict",
     what,
     `${step}. If clients wrote to it after the recovery, first save those keys. ` +
       'See "Old machines return after a restore" in docs/recovery.md',
   );
+  return hasMoved ? conflict : { ...conflict, remedy: { kind: "recover-disk", name } };
 }
 
 /** Either of the two may be the machine that the operator wants. */

@@ -1,7 +1,6 @@
 // Decides which certificates to issue or renew, and lists those of the setup folder.
 import { whyNotValidFor } from "../../../io/x509/index.ts";
-import { refuse } from "../../machine/index.ts";
-import { onWorkstation, refuseWith } from "../deciding.ts";
+import { onWorkstation, refuse, refuseWith } from "../../machine/index.ts";
 import { bothUsages, type CertificateFacts, isSignedBy } from "../file-facts.ts";
 import { namedFiles } from "../file-kinds.ts";
 import { checkName, hostOf, membersOf, withoutBrackets } from "../member-list.ts";

@@ -2,8 +2,7 @@
 // folder in memory, and the edits become its steps.
 import type { Observed } from "../../../base/index.ts";
 import type { CertificateTemplate } from "../../../io/http/index.ts";
-import type { Advice, Decision } from "../../machine/index.ts";
-import { deciding, valueOf } from "../deciding.ts";
+import { type Advice, deciding, type Decision, valueOf } from "../../machine/index.ts";
 import type { CertificateFacts, FileFacts } from "../file-facts.ts";
 import { type Variables, variablesIn } from "../member-list.ts";
 

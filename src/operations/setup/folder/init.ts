@@ -4,8 +4,13 @@ import { memberFlagPrefix } from "../../../backup/flags/index.ts";
 import { variableOfFlag } from "../../../base/index.ts";
 import { whyNotValidFor } from "../../../io/x509/index.ts";
 import { flagTable } from "../../../server/config/index.ts";
-import { refuse, withVariables } from "../../machine/index.ts";
-import { onMachine, onWorkstation, refuseWith } from "../deciding.ts";
+import {
+  onMachine,
+  onWorkstation,
+  refuse,
+  refuseWith,
+  withVariables,
+} from "../../machine/index.ts";
 import {
   hostOf,
   listText,

@@ -1,6 +1,5 @@
 // Decides which machine files to write, after a command has changed the folder.
-import { type Decision, refuse } from "../../machine/index.ts";
-import { onMachine } from "../deciding.ts";
+import { type Decision, onMachine, refuse } from "../../machine/index.ts";
 import { includes, pemOf } from "../file-facts.ts";
 import { namedFiles } from "../file-kinds.ts";
 import { digestOf, settingsItem } from "../history.ts";

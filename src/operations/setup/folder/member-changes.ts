@@ -1,6 +1,5 @@
 // Adds, moves and removes members, and keeps a member with the data in every list.
-import { refuse } from "../../machine/index.ts";
-import { onMachine, onWorkstation, refuseWith } from "../deciding.ts";
+import { onMachine, onWorkstation, refuse, refuseWith } from "../../machine/index.ts";
 import {
   hostOf,
   listText,

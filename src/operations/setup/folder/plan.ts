@@ -1,6 +1,5 @@
 // The decisions of `quorate init` and `quorate certs`. They are pure functions.
-import type { Decision } from "../../machine/index.ts";
-import { deciding } from "../deciding.ts";
+import { deciding, type Decision } from "../../machine/index.ts";
 import { issueUser, renewCertificates } from "./certificates.ts";
 import {
   Draft,

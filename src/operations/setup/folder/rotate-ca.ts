@@ -2,8 +2,7 @@
 // trust both CAs. After `switch`, all have certificates of the new CA. After `finish`, nobody trusts the old
 // CA. Each step needs the members to confirm the previous step. The folder shows which step is next:
 // ca.next.key exists until `switch`, and ca.crt contains a CA of ca.retired.crt until `finish`.
-import { refuse } from "../../machine/index.ts";
-import { onMachine, onWorkstation, refuseWith } from "../deciding.ts";
+import { onMachine, onWorkstation, refuse, refuseWith } from "../../machine/index.ts";
 import {
   type CertificateFacts,
   commonNamesOf,

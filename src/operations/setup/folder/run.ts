@@ -1,6 +1,6 @@
 // Runs the steps of a folder command. The changes are only staged, and the caller commits them together.
 import { randomBytes } from "node:crypto";
-import { adviceText, type Decision, throwRefusal } from "../../machine/index.ts";
+import { type Decision, throwRefusal } from "../../machine/index.ts";
 import { checkSettings } from "../check-settings.ts";
 import { createAuthority, issue, readAuthority } from "./authority.ts";
 import type { FolderStep } from "./draft.ts";
@@ -10,23 +10,29 @@ import { askMembers, observeFolder } from "./observe.ts";
 import { type FolderCommand, planCommand, surveyOf } from "./plan.ts";
 import type { SetupFolder } from "./setup-folder.ts";
 
-/** Returns the lines to print. The machine files are planned last, because they contain the new keys. */
-export async function stageCommand(folder: SetupFolder, command: FolderCommand): Promise<string[]> {
+/** What one stage of a command tells the operator. */
+type Message = Pick<Extract<Decision<FolderStep>, { kind: "run" }>, "notes" | "advice">;
+
+/** Returns what to print. The machine files are planned last, because they contain the new keys. */
+export async function stageCommand(
+  folder: SetupFolder,
+  command: FolderCommand,
+): Promise<Message[]> {
   if (command.kind === "issue")
-    return await stage(folder, planCommand(observeFolder(folder), command, new Map()));
+    return [await stage(folder, planCommand(observeFolder(folder), command, new Map()))];
   const adopted = await stage(folder, planAdoption(observeFolder(folder)));
   const facts = observeFolder(folder);
   const survey = surveyOf(facts, command);
   const responses = survey === undefined ? new Map() : await askMembers(facts, survey);
   const afterwards = await stage(folder, planCommand(facts, command, responses));
   const installs = await stage(folder, planMachineFiles(observeFolder(folder)));
-  return [...adopted, ...installs, ...afterwards];
+  return [adopted, installs, afterwards];
 }
 
-async function stage(folder: SetupFolder, decision: Decision<FolderStep>): Promise<string[]> {
+async function stage(folder: SetupFolder, decision: Decision<FolderStep>): Promise<Message> {
   if (decision.kind === "refuse") throwRefusal(decision);
   for (const step of decision.steps) await runStep(folder, step);
-  return [...decision.notes, ...decision.advice.map(adviceText)];
+  return decision;
 }
 
 async function runStep(folder: SetupFolder, step: FolderStep): Promise<void> {

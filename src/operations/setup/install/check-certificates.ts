@@ -1,8 +1,7 @@
 // Checks the certificates that a machine would have after an install. Open connections would hide a
 // certificate that the peers reject, until the next restart.
 import { whyNotValidFor } from "../../../io/x509/index.ts";
-import { refuse } from "../../machine/index.ts";
-import { onWorkstation, refuseWith } from "../deciding.ts";
+import { onWorkstation, refuse, refuseWith } from "../../machine/index.ts";
 import { type FileFacts, isSignedBy } from "../file-facts.ts";
 import { keyFlags } from "../file-kinds.ts";
 import { type Flags, type InstallFacts, isChanged, type Placed } from "./facts.ts";

@@ -1,8 +1,13 @@
 // Refuses a machine file that would undo what the machine already has.
 import { redactValue } from "../../../io/host/index.ts";
 import { whyNotValidFor } from "../../../io/x509/index.ts";
-import { refuse } from "../../machine/index.ts";
-import { onWorkstation, refuseWith } from "../deciding.ts";
+import {
+  offerFlag,
+  onWorkstation,
+  refusal,
+  refuseWith,
+  throwRefusal,
+} from "../../machine/index.ts";
 import { backdatedMs, commonNamesOf, type FileFacts } from "../file-facts.ts";
 import { isVersioned } from "../file-kinds.ts";
 import {
@@ -99,12 +104,15 @@ function checkNamesAreKept({ flag, name, path, own, result }: Placed, { facts }:
     (host) => whyNotValidFor(after, host) !== undefined,
   );
   if (lost.length === 0) return;
-  refuseWith(
-    [
-      `this file's ${name} is not valid for ${lost.join(", ")}, unlike the installed certificate. To drop those names, add --allow-older.`,
-      `To keep them, copy ${path} into the setup folder, renew it, and install the new file:`,
-    ],
-    onWorkstation("certs", "renew", name.replace(/\.crt$/, "")),
+  throwRefusal(
+    refusal(
+      [
+        `this file's ${name} is not valid for ${lost.join(", ")}, unlike the installed certificate. To drop those names, add --allow-older.`,
+        `To keep them, copy ${path} into the setup folder, renew it, and install the new file:`,
+      ],
+      [onWorkstation("certs", "renew", name.replace(/\.crt$/, ""))],
+      offerFlag("--allow-older"),
+    ),
   );
 }
 
@@ -171,31 +179,46 @@ export function checkOrigin(
     'See "Rebuild a lost or outdated folder" in docs/production.md.',
   ];
   if (differences.length > 0 && newer === undefined && context.plan.last?.origin === undefined)
-    refuse(
-      "cannot tell whether this file has pending changes or comes from an outdated setup folder, because the last install recorded no history. Nothing was changed.",
-      ...shown,
-      "If you want every one of these changes, add --allow-older.",
-      "Otherwise repeat your change in the folder that was used for the last install, and install its file.",
-      ...rebuild,
+    throwRefusal(
+      refusal(
+        [
+          "cannot tell whether this file has pending changes or comes from an outdated setup folder, because the last install recorded no history. Nothing was changed.",
+          ...shown,
+          "If you want every one of these changes, add --allow-older.",
+          "Otherwise repeat your change in the folder that was used for the last install, and install its file.",
+          ...rebuild,
+        ],
+        [],
+        offerFlag("--allow-older"),
+      ),
     );
   if (differences.length > 0)
-    refuse(
-      newer === undefined
-        ? "this file comes from a setup folder that has diverged from this machine. Nothing was changed."
-        : `this file is older than ${newer}. Nothing was changed.`,
-      ...shown,
-      "Repeat your change in the folder that was used for the last install, and install its file.",
-      ...rebuild,
-      override,
+    throwRefusal(
+      refusal(
+        [
+          newer === undefined
+            ? "this file comes from a setup folder that has diverged from this machine. Nothing was changed."
+            : `this file is older than ${newer}. Nothing was changed.`,
+          ...shown,
+          "Repeat your change in the folder that was used for the last install, and install its file.",
+          ...rebuild,
+          override,
+        ],
+        [],
+        offerFlag("--allow-older"),
+      ),
     );
   if (newer !== undefined)
-    refuseWith(
-      [
-        `this file is older than ${newer}.`,
-        override,
-        "Otherwise install the newest file. If you no longer have it, this writes a new one:",
-      ],
-      onWorkstation("certs", "renew", name),
+    throwRefusal(
+      refusal(
+        [
+          `this file is older than ${newer}.`,
+          override,
+          "Otherwise install the newest file. If you no longer have it, this writes a new one:",
+        ],
+        [onWorkstation("certs", "renew", name)],
+        offerFlag("--allow-older"),
+      ),
     );
   if (context.file.origin === undefined) return;
   for (const one of placed) {

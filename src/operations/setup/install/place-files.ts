@@ -1,6 +1,5 @@
 // Decides which of a machine file's certificates and secrets replace the machine's own, by the table of kinds.
-import { refuse } from "../../machine/index.ts";
-import { onWorkstation, refuseWith, valueOf } from "../deciding.ts";
+import { onWorkstation, refuse, refuseWith, valueOf } from "../../machine/index.ts";
 import { backdatedMs, commonNamesOf, type FileFacts, includes, pemOf } from "../file-facts.ts";
 import { fileKinds, keyFlags, type NamedFile, namedFiles } from "../file-kinds.ts";
 import { digestOf } from "../history.ts";

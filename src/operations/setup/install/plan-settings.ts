@@ -1,6 +1,12 @@
 // Decides which of a machine's settings an install changes.
-import { type Refusal, refuse, settingsFile, withVariables } from "../../machine/index.ts";
-import { deciding, valueOf } from "../deciding.ts";
+import {
+  deciding,
+  type Refusal,
+  refuse,
+  settingsFile,
+  valueOf,
+  withVariables,
+} from "../../machine/index.ts";
 import { stateVariable } from "../history.ts";
 import type { Baseline, InstallRecord, MachineFile } from "../machine-file.ts";
 import { listText, membersOf, type Variables, variablesIn } from "../member-list.ts";

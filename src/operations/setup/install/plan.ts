@@ -4,8 +4,13 @@ import { isIP } from "node:net";
 import { variableOfFlag } from "../../../base/index.ts";
 import { redactValue } from "../../../io/host/index.ts";
 import { canonicalIp } from "../../../io/x509/index.ts";
-import { type Decision, refuse, settingsFile, withVariables } from "../../machine/index.ts";
-import { deciding } from "../deciding.ts";
+import {
+  deciding,
+  type Decision,
+  refuse,
+  settingsFile,
+  withVariables,
+} from "../../machine/index.ts";
 import { fileKinds } from "../file-kinds.ts";
 import { digestOf, withVersions } from "../history.ts";
 import type { Goal, InstallRecord } from "../machine-file.ts";

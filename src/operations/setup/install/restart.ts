@@ -2,16 +2,19 @@
 import { chosenMs } from "../../../server/autopilot/index.ts";
 import {
   isRunning,
+  onMachine,
+  onWorkstation,
   type Peers,
   peerText,
-  type Refusal,
   refusal,
-  refuse,
+  type Refusal,
+  refuseWith,
   servingWithout,
   startWarning,
+  throwRefusal,
   type UnitState,
+  valueOf,
 } from "../../machine/index.ts";
-import { onMachine, onWorkstation, refuseWith, valueOf } from "../deciding.ts";
 import type { Goal } from "../machine-file.ts";
 import type { AwaitStep, InstallFacts, MemberFacts } from "./facts.ts";
 
@@ -65,9 +68,15 @@ export function checkRestart(facts: InstallFacts): Goal {
   const peers = facts.peers.state === "known" ? facts.peers.value : undefined;
   const self = peers !== undefined && isRunning(peers.self) ? peers.self : undefined;
   if (flags.get("force-new-cluster") === "true" && !self?.isForceSpent)
-    refuse(
-      `${name} needs a restart, but its settings include --force-new-cluster, which would remove the other members.`,
-      "Finish the recovery, or remove that setting, and then install again",
+    throwRefusal(
+      refusal(
+        [
+          `${name} needs a restart, but its settings include --force-new-cluster, which would remove the other members.`,
+          "Finish the recovery, or remove that setting, and then install again",
+        ],
+        [],
+        { kind: "remove-force-setting" },
+      ),
     );
   const [reason] = reasonToStayDown(facts);
   if (reason !== undefined)
@@ -93,13 +102,16 @@ export function checkRestart(facts: InstallFacts): Goal {
 }
 
 function refuseWithoutQuorum({ self, others }: Peers): never {
-  refuseWith(
-    [
-      `the new settings need a restart, but the cluster has no quorum without ${self.name}:`,
-      ...others.map((peer) => `  ${peerText(peer)}`),
-      "Bring the others back first. If a member is permanently lost, remove it with etcdctl member remove.",
-    ],
-    onWorkstation("doctor"),
+  throwRefusal(
+    refusal(
+      [
+        `the new settings need a restart, but the cluster has no quorum without ${self.name}:`,
+        ...others.map((peer) => `  ${peerText(peer)}`),
+        "Bring the others back first. If a member is permanently lost, remove it with etcdctl member remove.",
+      ],
+      [onWorkstation("doctor")],
+      { kind: "remove-lost-members" },
+    ),
   );
 }
 

@@ -17,9 +17,9 @@ import {
   throwRefusal,
   unitFile,
   userOf,
+  valueOf,
   writeDurably,
 } from "../../machine/index.ts";
-import { valueOf } from "../deciding.ts";
 import { jsonText } from "../machine-file.ts";
 import { shippedFile } from "../release.ts";
 import { type AwaitStep, type InstallStep, recordFile } from "./facts.ts";

@@ -1,7 +1,6 @@
 // Decides which steps give a machine the binaries, the user, the unit and the member's directories.
 import { posix } from "node:path";
-import { isWithin, planOwnership, refuse, stateFolder } from "../../machine/index.ts";
-import { valueOf } from "../deciding.ts";
+import { isWithin, planOwnership, refuse, stateFolder, valueOf } from "../../machine/index.ts";
 import type { Variables } from "../member-list.ts";
 import {
   currentRelease,
