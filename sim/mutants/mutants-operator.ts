@@ -27,8 +27,8 @@ export const operatorMutants: readonly Mutant[] = mutantsOf("operator", [
     "operator-disk-undoes-force",
     "recover disk gives up forced data without --accept-loss",
     "operations/recovery/decide-disk.ts",
-    "=> supersedes(ownHistory",
-    "=> replaces(ownHistory",
+    "=> supersedes(ownLineage",
+    "=> replaces(ownLineage",
   ],
   [
     "operator-install-starts-recovered",
@@ -112,7 +112,7 @@ export const operatorMutants: readonly Mutant[] = mutantsOf("operator", [
     "init replaces all members by machines that bootstrap an empty cluster",
     "operations/setup/folder/init.ts",
     "checkRemoval(folder, options, responses);",
-    "changeHistory(folder, { established: listText(members) });",
+    "changeVersions(folder, { established: listText(members) });",
   ],
   [
     "operator-install-does-not-wait",

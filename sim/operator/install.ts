@@ -58,12 +58,12 @@ export function runInstall(
   const wasServing = machine.isServing;
   etc.environment = machine.hasAddedForce ? { ETCD_FORCE_NEW_CLUSTER: "true" } : {};
   const data = dataOf(machine);
-  const history = data.state === "known" ? known(data.value.history) : data;
+  const lineage = data.state === "known" ? known(data.value.lineage) : data;
   const decision = etc.decide(
     { file, allowsOlder },
     {
       ...observeMember(world, machine),
-      history,
+      lineage,
       data: machine.data ? known(true) : { state: "absent" },
     },
   );

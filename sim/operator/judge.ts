@@ -13,15 +13,15 @@ export const invariants = {
 export class Judge {
   readonly #machines: readonly Machine[];
   readonly #storage: Storage;
-  /** The history that the operator chose last, until all of its members have lost their disks or given it up. */
+  /** The lineage that the operator chose last, until all of its members have lost their disks or given it up. */
   #chosen: Lineage | undefined;
-  /** The writes that were acknowledged in that history. */
+  /** The writes that were acknowledged in that lineage. */
   #required: Write[] = [];
   /** The writes of which a copy existed at the last check. */
   #kept = new Set<Write>();
-  /** For each directory, the history that it held when it met the restore that replaced it. */
+  /** For each directory, the lineage that it held when it met the restore that replaced it. */
   readonly #replaced = new Map<Data, Lineage>();
-  /** The machines that were not set up yet when the history was chosen. */
+  /** The machines that were not set up yet when the lineage was chosen. */
   #later: readonly Machine[] = [];
 
   constructor(machines: readonly Machine[], storage: Storage) {
@@ -51,7 +51,7 @@ export class Judge {
       this.#chosen = undefined;
   }
 
-  /** `quorate init --remove` announces the loss of a recovered history that only the removed machines have. */
+  /** `quorate init --remove` announces the loss of a recovered lineage that only the removed machines have. */
   excuseRemoval(isRemoved: (machine: Machine) => boolean): void {
     const holders = this.#machines.filter(({ data }) => data?.log.lineage === this.#chosen);
     if (this.#chosen?.origin !== "bootstrap" && holders.every(isRemoved)) this.#chosen = undefined;

@@ -11,7 +11,7 @@ export interface Write {
   readonly timeMs: number;
 }
 
-/** One unbroken Raft history. Only the simulation knows it; the product has to work from its own records. */
+/** One unbroken Raft lineage. Only the simulation knows it; the product has to work from its own records. */
 export interface Lineage {
   readonly origin: "bootstrap" | "force" | "restore";
   readonly beganMs: number;

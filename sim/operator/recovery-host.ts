@@ -230,7 +230,7 @@ export class SimulatedHost implements RecoveryHost {
 export function dataOf({ data, url }: Machine): Observed<OwnData> {
   if (data === undefined) return { state: "absent" };
   const { log, restore, forks, restored, force } = data;
-  const history = {
+  const lineage = {
     clusterId: id64Hex(log.lineage.clusterId),
     peerUrls: [url],
     restore,
@@ -238,6 +238,6 @@ export function dataOf({ data, url }: Machine): Observed<OwnData> {
   };
   return {
     state: "known",
-    value: { history, revision: { state: "known", value: log.revision }, restored, force },
+    value: { lineage, revision: { state: "known", value: log.revision }, restored, force },
   };
 }

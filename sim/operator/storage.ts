@@ -1,4 +1,4 @@
-// The backup storage: one timeline for each history that has had a leader.
+// The backup storage: one timeline for each lineage that has had a leader.
 import { candidatesOf, hasPeerUrl } from "../../src/backup/candidates.ts";
 import type { TimelineReport } from "../../src/backup/inspect.ts";
 import { id64Hex } from "../../src/base/index.ts";

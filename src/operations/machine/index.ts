@@ -35,7 +35,7 @@ export {
   askPeer,
   askPeers,
   askSelf,
-  historyAt,
+  lineageAt,
   isRunning,
   namesOf,
   type Peer,
@@ -61,4 +61,4 @@ export {
   valueOf,
 } from "./decision.ts";
 export { adviceText, groupedAdviceLines, refusalText } from "./decision-text.ts";
-export { historyIn } from "./history.ts";
+export { lineageIn } from "./lineage.ts";

@@ -27,7 +27,7 @@ async function found(...processes: string[][]): Promise<string> {
       name,
       url,
       ...state,
-      history: { clusterId: "1", peerUrls, forcedMs: 0 },
+      lineage: { clusterId: "1", peerUrls, forcedMs: 0 },
     };
   };
   const { self, others } = await findPeers(
@@ -54,13 +54,13 @@ test("a stopped restored member finds the replaced data at a former address, but
   const members = [{ id: 1n, name: "b", peerUrls: ["b1"], clientUrls: [], isLearner: false }];
   const state = { members, hasLeader: true, isReady: true, isLearner: false, revision: 1 };
   const warningFor = async (clusterId: string): Promise<string> => {
-    const history = { clusterId, peerUrls: ["b1"], forcedMs: 0 };
+    const lineage = { clusterId, peerUrls: ["b1"], forcedMs: 0 };
     const ask = async (name: string, url: string): Promise<Peer> => ({
       kind: "running",
       name,
       url,
       clusterId,
-      history,
+      lineage,
       ...state,
     });
     return startWarning(await withReplacedPeers({ self, others: [] }, own, ask), own).join();

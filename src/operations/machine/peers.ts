@@ -17,7 +17,7 @@ import {
 } from "../../server/autopilot/index.ts";
 import type { Config } from "../../server/config/index.ts";
 import { fetchPage, Metrics, type Page } from "../metrics/index.ts";
-import { historyIn } from "./history.ts";
+import { lineageIn } from "./lineage.ts";
 
 const answerTimeoutMs = 10_000;
 
@@ -37,13 +37,13 @@ export interface Running {
   /** It runs with a --force-new-cluster that its next start would ignore. */
   readonly isForceSpent?: boolean;
   /** Undefined without the autopilot. */
-  readonly history?: Lineage | undefined;
+  readonly lineage?: Lineage | undefined;
   /** The names that were taken off its member list. The autopilot does not admit them. */
   readonly dropped?: readonly string[];
 }
 
 /** A member that does not serve, because it may hold writes that the members of `otherSide` lack. */
-interface Split extends Pick<Running, "history" | "isForceSpent"> {
+interface Split extends Pick<Running, "lineage" | "isForceSpent"> {
   readonly kind: "split";
   readonly otherSide: readonly string[];
   /** A recovery has replaced its data, so it does not resume when the other side is gone. */
@@ -73,9 +73,9 @@ export interface Peers {
 }
 
 export const isRunning = (peer: Peer): peer is RunningPeer => peer.kind === "running";
-export const historyAt = (peer: Peer): Lineage | undefined =>
-  peer.kind === "running" || peer.kind === "split" ? peer.history : undefined;
-const urlsOf = (peer: Peer): string[] => [peer.url, ...(historyAt(peer)?.peerUrls ?? [])];
+export const lineageAt = (peer: Peer): Lineage | undefined =>
+  peer.kind === "running" || peer.kind === "split" ? peer.lineage : undefined;
+const urlsOf = (peer: Peer): string[] => [peer.url, ...(lineageAt(peer)?.peerUrls ?? [])];
 export const namesOf = (peers: readonly Peer[]): string => peers.map(({ name }) => name).join(", ");
 
 /** Asks the members of --initial-cluster, and those that only a running member knows of. */
@@ -88,7 +88,7 @@ export async function askPeers(config: Config): Promise<Peers> {
   const peers = await findPeers(config.name, urls, ask);
   let own: Lineage | undefined;
   try {
-    own = historyIn(config);
+    own = lineageIn(config);
   } catch {
     // The commands observe that file themselves, and report it as unknown.
   }
@@ -108,7 +108,7 @@ export async function withReplacedPeers(
   const former = await Promise.all(
     formerUrls.filter((url) => !asked.has(url)).map((url) => ask(url, url)),
   );
-  const replaced = former.filter(isRunning).filter(({ history }) => supersedes(own, history));
+  const replaced = former.filter(isRunning).filter(({ lineage }) => supersedes(own, lineage));
   const named = replaced.map((peer) => ({
     ...peer,
     name: peer.members.find(({ peerUrls }) => peerUrls.includes(peer.url))?.name || peer.url,
@@ -134,7 +134,7 @@ export async function findPeers(
     if (namesake === undefined) peers.push(peer);
     else if (namesake !== self && ["silent", "stopped"].includes(namesake.kind)) {
       if (peer.kind !== "silent") peers[peers.indexOf(namesake)] = peer;
-    } else if (historyAt(peer)?.peerUrls.includes(peer.url)) peers.push(peer);
+    } else if (lineageAt(peer)?.peerUrls.includes(peer.url)) peers.push(peer);
   }
   return { self, others: peers.filter((peer) => peer !== self) };
 }
@@ -227,12 +227,12 @@ const starting: State = {
 export function stateOfReport(report: Report): State {
   const { cluster, split, isForceSpent = false } = report;
   if (report.isEmpty) return { kind: "empty" };
-  const history = lineageOf(report);
+  const lineage = lineageOf(report);
   if (split !== undefined) {
     const otherSide = split.other.members.map(({ name }) => name);
     const { revision, members } = split.own;
     const isReplaced = split.isReplaced === true;
-    return { kind: "split", otherSide, history, isReplaced, revision, members, isForceSpent };
+    return { kind: "split", otherSide, lineage, isReplaced, revision, members, isForceSpent };
   }
   const own = cluster?.members.find(({ id }) => id === report.id);
   if (cluster?.revision === undefined || own === undefined) return starting;
@@ -248,7 +248,7 @@ export function stateOfReport(report: Report): State {
     lastTerm,
     lastIndex,
     isForceSpent,
-    history,
+    lineage,
     dropped: report.dropped,
   };
 }
@@ -339,10 +339,10 @@ export function servingWithout({ others }: Peers): RunningPeer | undefined {
   });
 }
 
-/** The choice that the operator must make before a member with the history `own` starts. Empty if there is none. */
+/** The choice that the operator must make before a member with the lineage `own` starts. Empty if there is none. */
 export function startWarning({ self, others }: Peers, own: Lineage | undefined): string[] {
-  const old = others.filter((one) => isRunning(one) && supersedes(own, one.history));
-  if (old.length === 0 || historyAt(self) !== undefined) return [];
+  const old = others.filter((one) => isRunning(one) && supersedes(own, one.lineage));
+  if (old.length === 0 || lineageAt(self) !== undefined) return [];
   return [
     `${self.name} holds recovered data, but the data from before that recovery is in use on ${namesOf(old)}. Starting ${self.name} takes that data, and any new writes to it, out of service.`,
     `If you want that, run systemctl enable --now etcd here. To give up the recovered data instead, run quorate recover disk --accept-loss here.`,

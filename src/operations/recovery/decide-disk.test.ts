@@ -12,7 +12,7 @@ import {
   membersOf,
   peer,
   restored,
-  restoredHistory,
+  restoredLineage,
   running,
   serving,
   split,
@@ -63,7 +63,7 @@ test("a member with replaced data is emptied, even while its old cluster has a q
 });
 
 test("restored data is given up for the data that it replaced only with --accept-loss", () => {
-  const facts = { data: dataOf({ history: restoredHistory("a") }) };
+  const facts = { data: dataOf({ lineage: restoredLineage("a") }) };
   for (const others of [quorum, [split("b", "a"), split("c", "a")]]) {
     assert.match(
       textOf(decide([stopped, ...others], facts, { isAgain: true })),
@@ -113,13 +113,13 @@ test("a member that the others have taken off their list keeps its data, unless 
 });
 
 test("a force is undone only with --accept-loss, and no advice starts its member unannounced", () => {
-  const history = { ...running("a").history!, forcedMs: 5000 };
-  const facts = { data: dataOf({ history }) };
+  const lineage = { ...running("a").lineage!, forcedMs: 5000 };
+  const facts = { data: dataOf({ lineage }) };
   const peers = [stopped, ...quorum];
   assert.match(textOf(decide(peers, facts)), /^refused a holds the recovered data/);
   assert.match(textOf(decide(peers, facts, { acceptsLoss: true })), /^All writes since/);
   assert.match(textOf(decide([stopped, split("b", "a")], facts)), /^All writes since/);
-  const joined = [stopped, serving("b", { history }), serving("c", { history })];
+  const joined = [stopped, serving("b", { lineage }), serving("c", { lineage })];
   assert.equal(stepsOf(decide(joined, facts)), refill);
   const force = (all: Peer[]): string =>
     textOf(decideQuorum({ kind: "quorum", ...common, lost: [] }, factsOf(all, facts)));
@@ -143,8 +143,8 @@ test("a machine whose name has moved is told to disable etcd, and its replacemen
 });
 
 test("a replacement that gives up its recovered data does not wait to join beside its namesake", () => {
-  const history = { ...running("a").history!, forcedMs: 5000 };
-  const facts = { data: dataOf({ history }), others: [serving("a"), ...quorum] };
+  const lineage = { ...running("a").lineage!, forcedMs: 5000 };
+  const facts = { data: dataOf({ lineage }), others: [serving("a"), ...quorum] };
   const outcome = decide([{ ...stopped, url: "https://new:2380" }], facts, { acceptsLoss: true });
   assert.match(textOf(outcome), /stays stopped, because .* serves as a/);
   assert.doesNotMatch(stepsOf(outcome), /start/);

@@ -1,7 +1,7 @@
 // Decides `recover disk`: a member gives up its own data, and gets the cluster's data from the others.
 import { replaces, supersedes } from "../../server/autopilot/index.ts";
 import {
-  historyAt,
+  lineageAt,
   isRunning,
   namesOf,
   offerFlag,
@@ -11,7 +11,7 @@ import {
   type RunningPeer,
   servingWithout,
 } from "../machine/index.ts";
-import { type DiskRequest, type Facts, ownData, ownHistory } from "./facts.ts";
+import { type DiskRequest, type Facts, ownData, ownLineage } from "./facts.ts";
 import {
   areTogether,
   checkNameIsFree,
@@ -71,7 +71,7 @@ const servesNotes = ({ name }: Peer): string[] => [
 ];
 
 const isReplacedByAny = (peer: Peer, all: readonly Peer[]): boolean =>
-  all.some((one) => replaces(historyAt(one), historyAt(peer)));
+  all.some((one) => replaces(lineageAt(one), lineageAt(peer)));
 
 /** A member that serves other data than `peer`. */
 const rivalOf = (peer: RunningPeer, others: readonly Peer[]): Peer | undefined =>
@@ -82,7 +82,7 @@ function planWithoutLoss(facts: Facts, others: readonly Peer[]): Plan | undefine
   const { self } = facts;
   const wait = plan({ steps: [startStep], notes: servesNotes(self) });
   if (self.kind === "empty") return facts.hasFiles && others.some(hasLeader) ? wait : undefined;
-  if (!hasLeader(self) || ownData(facts)?.history.clusterId !== self.clusterId) return undefined;
+  if (!hasLeader(self) || ownData(facts)?.lineage.clusterId !== self.clusterId) return undefined;
   if (isReplacedByAny(self, others)) return undefined;
   if (!self.isReady)
     return others.some((one) => hasLeader(one) && one.clusterId === self.clusterId)
@@ -119,7 +119,7 @@ function giveUpSide(request: DiskRequest, facts: Facts): Plan | Refusal {
   );
   if (opposed.length === 0) return noSourceRefusal(facts);
   // After a force, the autopilot reports the split and asks the operator to give up either side with this command.
-  const restoredOver = opposed.filter((one) => replaces(ownHistory(facts), historyAt(one)));
+  const restoredOver = opposed.filter((one) => replaces(ownLineage(facts), lineageAt(one)));
   const objection = checkRecoveryIsKept(request, facts, restoredOver) ?? checkSelfIsKnown(facts);
   if (objection !== undefined) return objection;
   const running = others.filter(isRunning);
@@ -155,7 +155,7 @@ function noSourceRefusal({ self, others, hasFiles }: Facts): Refusal {
 }
 
 const replacedBySelf = (facts: Facts, peers: readonly Peer[]): Peer[] =>
-  peers.filter((one) => supersedes(ownHistory(facts), historyAt(one)));
+  peers.filter((one) => supersedes(ownLineage(facts), lineageAt(one)));
 
 /** `sources` hold the data that this member would get. */
 function checkRecoveryIsKept(
@@ -183,7 +183,7 @@ const lossOf = (facts: Facts, sources: readonly Peer[]): Pick<Plan, "lost" | "lo
 function lossLines(facts: Facts, sources: readonly Peer[]): string[] {
   if (!facts.hasFiles) return ["Nothing."];
   const kept = "They stay in the files that are moved aside.";
-  if (sources.some((one) => supersedes(historyAt(one), ownHistory(facts))))
+  if (sources.some((one) => supersedes(lineageAt(one), ownLineage(facts))))
     return [
       `The replaced data of ${facts.self.name}, including any writes that its side acknowledged after the recovery. ${kept} To get them back, see "Save the keys of a stopped member" in docs/recovery-by-hand.md.`,
     ];

@@ -134,7 +134,7 @@ test("a member that has stopped serving is forced only with --accept-loss, and o
 });
 
 test("members from before a force that elect a leader but do not serve are named, so that they can be stopped", () => {
-  const self = running("a", { history: { ...running("a").history!, forcedMs: 1000 } });
+  const self = running("a", { lineage: { ...running("a").lineage!, forcedMs: 1000 } });
   const others = ["b", "c"].map((name) => serving(name, { isReady: false }));
   assert.match(textOf(decide(factsOf([self, ...others]))), /^refused.*stop etcd {2}# on c$/);
 });

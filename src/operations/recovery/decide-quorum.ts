@@ -5,7 +5,7 @@ import { quorumOf } from "../../core/membership/index.ts";
 import { chosenMs, replaces } from "../../server/autopilot/index.ts";
 import {
   type Advice,
-  historyAt,
+  lineageAt,
   isRunning,
   namesOf,
   offerFlag,
@@ -161,12 +161,12 @@ export function checkNoLeader(facts: Facts): Refusal | undefined {
   const { self, others } = facts;
   const led = [self, ...others].filter(hasLeader);
   if (led.length === 0) return undefined;
-  const own = historyAt(self);
-  const isFromBeforeForce = ({ history, isReady }: RunningPeer): boolean =>
+  const own = lineageAt(self);
+  const isFromBeforeForce = ({ lineage, isReady }: RunningPeer): boolean =>
     !isReady &&
     own !== undefined &&
-    history?.clusterId === own.clusterId &&
-    history.forcedMs < own.forcedMs;
+    lineage?.clusterId === own.clusterId &&
+    lineage.forcedMs < own.forcedMs;
   if (led.every(isFromBeforeForce))
     return refusal(
       [
@@ -184,10 +184,10 @@ export function checkNoLeader(facts: Facts): Refusal | undefined {
 function survivorOf(peer: Peer): Survivor | undefined {
   if (isRunning(peer)) return peer;
   if (peer.kind !== "split") return undefined;
-  const { history, revision, members } = peer;
-  if (history === undefined || revision === undefined || members === undefined) return undefined;
+  const { lineage, revision, members } = peer;
+  if (lineage === undefined || revision === undefined || members === undefined) return undefined;
   const isLearner = members.some((one) => one.name === peer.name && one.isLearner);
-  return { ...peer, clusterId: history.clusterId, revision, members, isLearner };
+  return { ...peer, clusterId: lineage.clusterId, revision, members, isLearner };
 }
 
 function forceRecordOf(
@@ -214,7 +214,7 @@ function stoppedSurvivor(facts: Facts): Survivor | undefined {
     return undefined;
   if (data.revision.value > before.revision) return undefined;
   const members = before.members.map((one) => ({ ...one, id: id64FromHex(one.id) }));
-  return { ...before, name, url, members, clusterId: data.history.clusterId, isLearner: false };
+  return { ...before, name, url, members, clusterId: data.lineage.clusterId, isLearner: false };
 }
 
 function withoutSurvivor(facts: Facts): Outcome {
@@ -294,9 +294,9 @@ function checkNoNewerVoter(
 
 /** Whether `peer` responds, but cannot be counted as a survivor or as lost. */
 function isInTheWay(peer: Peer, self: Peer, lost: readonly string[]): boolean {
-  if (peer.kind === "unknown" || replaces(historyAt(peer), historyAt(self))) return true;
+  if (peer.kind === "unknown" || replaces(lineageAt(peer), lineageAt(self))) return true;
   if (isRunning(peer)) return lost.includes(peer.name) || self.kind === "split";
-  if (peer.kind !== "split" || replaces(historyAt(self), peer.history)) return false;
+  if (peer.kind !== "split" || replaces(lineageAt(self), peer.lineage)) return false;
   return self.kind !== "split" || lost.includes(peer.name);
 }
 
@@ -365,7 +365,7 @@ function compareBackup(
 function doubtAbout(
   other: TimelineReport,
   own: readonly TimelineReport[],
-  { members, revision, history }: Survivor,
+  { members, revision, lineage }: Survivor,
 ): string | undefined {
   const wasWrittenLater = other.lastWriteMs > (own.at(-1)?.lastWriteMs ?? 0);
   if (other.clusterId === undefined)
@@ -374,8 +374,8 @@ function doubtAbout(
       : undefined;
   // Members that return after a restore write to the backup again, so the last writer is not always the successor.
   const beganLater =
-    history !== undefined &&
-    other.firstWriteMs > Math.max(own[0]?.firstWriteMs ?? 0, chosenMs(history));
+    lineage !== undefined &&
+    other.firstWriteMs > Math.max(own[0]?.firstWriteMs ?? 0, chosenMs(lineage));
   const urls = members.flatMap(({ peerUrls }) => peerUrls);
   const isSuccessor =
     (wasWrittenLater || beganLater) &&

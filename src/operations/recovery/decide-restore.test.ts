@@ -13,7 +13,7 @@ import {
   membersOf,
   peer,
   restored,
-  restoredHistory,
+  restoredLineage,
   running,
   split,
   stepsOf,
@@ -48,7 +48,7 @@ function afterRestore({ hasStarted = true, at = {} } = {}): Partial<Facts> {
   const { choice } = buildOf(decide(factsOf([stopped]), { at }));
   return {
     data: dataOf({
-      history: restoredHistory("a"),
+      lineage: restoredLineage("a"),
       revision: known(1010),
       restored: { ...choice, hasStarted },
     }),
@@ -94,7 +94,7 @@ test("a restore replaces the clusters of these machines, including earlier resto
   const { restore } = buildOf(decide(facts, { isAgain: true, nowMs: 1 }));
   assert.deepEqual(restore.clusterIds.toSorted(), ["1", "2", "3", "4"]);
   assert.deepEqual(restore.peerUrls, Array.from("abc", urlOf));
-  assert.ok(restore.wallMs > restoredHistory("a").restore!.wallMs);
+  assert.ok(restore.wallMs > restoredLineage("a").restore!.wallMs);
 });
 
 test("a staging copy names only its own machines, even if it runs on a copy of production's disk", () => {

@@ -10,7 +10,7 @@ import {
 } from "../../backup/index.ts";
 import { replaces, type Restore } from "../../server/autopilot/index.ts";
 import {
-  historyAt,
+  lineageAt,
   isRunning,
   namesOf,
   offerFlag,
@@ -23,7 +23,7 @@ import {
   type Facts,
   knownRevision,
   ownData,
-  ownHistory,
+  ownLineage,
   ownRevision,
   type RestoreChoice,
   type RestoreRequest,
@@ -130,7 +130,7 @@ export function checkOthersAreDown(
   const withData = others.filter(({ kind }) => ["running", "split", "unknown"].includes(kind));
   if (withData.length > 0) {
     const isRestoredThere = withData.some(
-      (one) => hasLeader(one) && replaces(historyAt(one), ownHistory(facts)),
+      (one) => hasLeader(one) && replaces(lineageAt(one), ownLineage(facts)),
     );
     return refusal(
       [
@@ -195,12 +195,12 @@ function checkTarget(
   );
 }
 
-/** How much of the member's own history the target contains. Infinite if the two are unrelated. */
+/** How much of the member's own lineage the target contains. Infinite if the two are unrelated. */
 function lastBackedUpRevision(facts: Facts, { timeline, revision }: Target): number {
-  const history = ownHistory(facts);
-  if (history?.clusterId === timeline.clusterId) return revision;
+  const lineage = ownLineage(facts);
+  if (lineage?.clusterId === timeline.clusterId) return revision;
   const restored = ownData(facts)?.restored;
-  const isPredecessor = history?.restore?.clusterIds.some((id) => id === timeline.clusterId);
+  const isPredecessor = lineage?.restore?.clusterIds.some((id) => id === timeline.clusterId);
   return restored && isPredecessor ? restored.revision + restored.bump : Infinity;
 }
 

@@ -3,7 +3,7 @@ import type { Moment, TimelineReport } from "../../backup/index.ts";
 import type { Observed } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { Lineage } from "../../server/autopilot/index.ts";
-import { historyAt, type Peer, type Peers } from "../machine/index.ts";
+import { lineageAt, type Peer, type Peers } from "../machine/index.ts";
 
 interface CommonRequest {
   /** When the command began. */
@@ -70,7 +70,7 @@ export interface ForceRecord {
 }
 
 export interface OwnData {
-  readonly history: Lineage;
+  readonly lineage: Lineage;
   /** The revision of the database. The log may have later ones. */
   readonly revision: Observed<number>;
   /** The restore that created these files, and whether a member has opened them since. */
@@ -121,8 +121,8 @@ export interface Facts extends Peers {
 export const ownData = ({ data }: Facts): OwnData | undefined =>
   data.state === "known" ? data.value : undefined;
 
-export const ownHistory = (facts: Facts): Lineage | undefined =>
-  historyAt(facts.self) ?? ownData(facts)?.history;
+export const ownLineage = (facts: Facts): Lineage | undefined =>
+  lineageAt(facts.self) ?? ownData(facts)?.lineage;
 
 export function ownRevision({ self, data }: Facts): Observed<number> {
   if (self.kind === "running") return { state: "known", value: self.revision };

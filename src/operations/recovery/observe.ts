@@ -76,12 +76,12 @@ async function observeData(member: LocalMember, self: Peer): Promise<Observed<Ow
     return { state: "absent" };
   const clusterId = clusterIdIn(member);
   if (clusterId === undefined) return unknown(`${member.walDirectory} has no readable WAL`);
-  const history = readLineage(
+  const lineage = readLineage(
     { disk: nodeDisk, directory: memberOf(member) },
     id64FromHex(clusterId),
   );
   const value = {
-    history: { ...history, peerUrls: ownUrlsOf(member) },
+    lineage: { ...lineage, peerUrls: ownUrlsOf(member) },
     revision: await observeRevision(member, self).catch(unknown),
     ...readRecords(member, clusterId),
   };

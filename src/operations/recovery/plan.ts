@@ -13,7 +13,7 @@ import {
   type RunningPeer,
   startWarning,
 } from "../machine/index.ts";
-import { type Facts, type ForceRecord, ownHistory, type RestoreChoice } from "./facts.ts";
+import { type Facts, type ForceRecord, ownLineage, type RestoreChoice } from "./facts.ts";
 
 export type Step =
   | { readonly kind: "stop" }
@@ -119,7 +119,7 @@ export function checkNameIsFree(facts: Facts): Refusal | undefined {
   const { self, others } = facts;
   const namesake = others.find(
     (one) =>
-      one.name === self.name && hasLeader(one) && !supersedes(ownHistory(facts), one.history),
+      one.name === self.name && hasLeader(one) && !supersedes(ownLineage(facts), one.lineage),
   );
   if (namesake === undefined) return undefined;
   return refusal([
@@ -130,7 +130,7 @@ export function checkNameIsFree(facts: Facts): Refusal | undefined {
 
 /** Advises starting this member, unless that would change which data is served. */
 export function startRefusal(facts: Facts, lines: readonly string[]): Refusal {
-  const warning = startWarning(facts, ownHistory(facts));
+  const warning = startWarning(facts, ownLineage(facts));
   return warning.length > 0
     ? refusal([lines[0]!, ...warning])
     : refusal(lines, onEach([facts.self], commands.start));

@@ -21,14 +21,14 @@ export const membersOf = (names: string): Member[] =>
     isLearner: name === "f",
   }));
 
-const oldHistory = (name: string): Lineage => ({
+const oldLineage = (name: string): Lineage => ({
   clusterId: "1",
   peerUrls: [urlOf(name)],
   forcedMs: 0,
 });
 
-export const restoredHistory = (name: string): Lineage => ({
-  ...oldHistory(name),
+export const restoredLineage = (name: string): Lineage => ({
+  ...oldLineage(name),
   clusterId: "2",
   restore: { wallMs: 5000, clusterIds: ["1"], peerUrls: Array.from("abc", urlOf) },
 });
@@ -44,7 +44,7 @@ export const running = (name: string, more: Partial<RunningPeer> = {}): RunningP
   isLearner: name === "f",
   revision: 10,
   commitIndex: 20,
-  history: oldHistory(name),
+  lineage: oldLineage(name),
   ...more,
 });
 
@@ -55,7 +55,7 @@ export const restored = (name: string, more: Partial<RunningPeer> = {}): Running
   serving(name, {
     clusterId: "2",
     members: membersOf(name),
-    history: restoredHistory(name),
+    lineage: restoredLineage(name),
     revision: 1010,
     ...more,
   });
@@ -75,11 +75,11 @@ export const split = (
   isReplaced,
   revision,
   members: membersOf("abc".replace(other, "")),
-  history: oldHistory(name),
+  lineage: oldLineage(name),
 });
 
 export const dataOf = (more: Partial<OwnData> = {}): Observed<OwnData> =>
-  known({ history: oldHistory("a"), revision: known(10), ...more });
+  known({ lineage: oldLineage("a"), revision: known(10), ...more });
 
 export const timeline = (more: Partial<TimelineReport> = {}): TimelineReport => ({
   id: "T1",

@@ -1,11 +1,11 @@
-// What a restore goes to, and which histories it replaces. These are pure functions.
+// What a restore goes to, and which lineages it replaces. These are pure functions.
 import { hasPeerUrl, type TimelineReport } from "../../backup/index.ts";
 import { chosenMs, type Restore } from "../../server/autopilot/index.ts";
 import {
   type Facts,
   knownRevision,
   ownData,
-  ownHistory,
+  ownLineage,
   type RestoreChoice,
   type RestoreRequest,
   type Target,
@@ -40,7 +40,7 @@ export function hasExpired(
   if (data === undefined) return false;
   if (data.restored?.begunMs === choice.begunMs) return data.restored.hasStarted;
   return (
-    !choice.clusterIds.includes(data.history.clusterId) || knownRevision(facts) > choice.ownRevision
+    !choice.clusterIds.includes(data.lineage.clusterId) || knownRevision(facts) > choice.ownRevision
   );
 }
 
@@ -74,14 +74,14 @@ export function restoreRecord(
   timelines: readonly TimelineReport[],
   target: Target,
 ): Restore {
-  const history = ownHistory(facts);
+  const lineage = ownLineage(facts);
   const own = ownTimelines(facts, timelines);
   const newestFirst = [
-    history?.clusterId,
+    lineage?.clusterId,
     ...[target.timeline, ...own.toReversed()].map(({ clusterId }) => clusterId),
     // An interrupted run may have moved the member's files aside already.
     ...(facts.pendingRestore?.clusterIds ?? []),
-    ...(history?.restore?.clusterIds ?? []),
+    ...(lineage?.restore?.clusterIds ?? []),
   ].filter((id) => id !== undefined);
   // If a member still runs at a former address, this is a copy of its cluster on a machine that was reused.
   const areFormerGone = target.formerPeers.every(({ kind }) =>
@@ -91,7 +91,7 @@ export function restoreRecord(
   return {
     // A restore is later than all that it replaces, even if this machine's clock is behind.
     wallMs: Math.ceil(
-      Math.max(nowMs, history ? chosenMs(history) + 1 : 0, own.at(-1)?.lastWriteMs ?? 0),
+      Math.max(nowMs, lineage ? chosenMs(lineage) + 1 : 0, own.at(-1)?.lastWriteMs ?? 0),
     ),
     clusterIds: [...new Set(newestFirst)].slice(0, replacedClustersMax),
     peerUrls: [...machineUrls(facts), ...former],

@@ -11,10 +11,10 @@ export function factLines(facts: Facts): string[] {
 function dataText({ data }: Facts): string {
   if (data.state === "absent") return "the data directory holds no database";
   if (data.state === "unknown") return `the data directory cannot be read: ${data.reason}`;
-  const { history, revision } = data.value;
+  const { lineage, revision } = data.value;
   const position =
     revision.state === "known"
       ? `at revision ${revision.value} or later`
       : "that cannot be read now";
-  return `the data directory holds a database of cluster ${history.clusterId} ${position}`;
+  return `the data directory holds a database of cluster ${lineage.clusterId} ${position}`;
 }

@@ -52,6 +52,6 @@ export function namedFiles(variables: Variables): NamedFile[] {
   });
 }
 
-/** Whether the setup's history records the versions of this file. The other kinds cannot be reverted. */
+/** Whether the folder records the versions of this file. The other kinds cannot be reverted. */
 export const isVersioned = ({ kind }: NamedFile): boolean =>
   kind === "authorities" || kind === "other";

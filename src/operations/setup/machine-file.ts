@@ -1,7 +1,7 @@
 // NAME.setup is everything that one machine needs, as JSON. It has the member's key, but neither the CA's
 // nor a user's. installed.json is the machine's record of the last one that it installed.
 // Version 0.5.0 reads both, and writes them without the optional fields.
-import { isHistory, isTextRecord, type SetupHistory } from "./history.ts";
+import { isSetupVersions, isTextRecord, type SetupVersions } from "./versions.ts";
 
 export const machineFileFormat = "quorate machine file 1";
 export const recordName = "installed.json";
@@ -17,7 +17,8 @@ export interface Baseline {
 interface Origin {
   /** The folder's etcd.conf. */
   readonly pattern: string;
-  readonly history: SetupHistory;
+  /** The folder's history.json. */
+  readonly history: SetupVersions;
 }
 
 export interface MachineFile {
@@ -67,7 +68,7 @@ const isBaseline = (value: Partial<Baseline> | undefined): boolean =>
   typeof value?.settings === "string" && isTextRecord(value.digests);
 
 const isOptionalOrigin = (value: Partial<Origin> | null | undefined): boolean =>
-  value === undefined || (typeof value?.pattern === "string" && isHistory(value.history));
+  value === undefined || (typeof value?.pattern === "string" && isSetupVersions(value.history));
 
 /** Undefined if the text is not a complete machine file. */
 export function parseMachineFile(text: string): MachineFile | undefined {

@@ -5,7 +5,7 @@ import type { Decision } from "../machine/index.ts";
 import { backdatedMs, type CertificateFacts, type FileFacts } from "./file-facts.ts";
 import { dayMs } from "./folder/certificates.ts";
 import type { FolderFacts, FolderStep, Identity, Responses, Survey } from "./folder/draft.ts";
-import { planAdoption } from "./folder/folder-history.ts";
+import { planAdoption } from "./folder/folder-versions.ts";
 import type { InitOptions } from "./folder/init.ts";
 import { planMachineFiles } from "./folder/machine-files.ts";
 import { type FolderCommand, planCommand, surveyOf } from "./folder/plan.ts";

@@ -85,7 +85,7 @@ export class MemoryMachine {
       record: observed(this.record),
       name: variables["ETCD_NAME"] ?? "default",
       dataDirectory: "/var/lib/etcd/data",
-      history: { state: "absent" } as const,
+      lineage: { state: "absent" } as const,
       ...given,
     };
     const plan = planSettings(file, machine);

@@ -32,7 +32,7 @@ import {
 } from "./certificates.ts";
 import { consoleSettings, prepareConsole } from "./console.ts";
 import type { Draft, Responses } from "./draft.ts";
-import { changeHistory } from "./folder-history.ts";
+import { changeVersions } from "./folder-versions.ts";
 import { changedMembers, checkRemoval, type MemberChanges } from "./member-changes.ts";
 import { writeOperatorFiles } from "./operator-files.ts";
 
@@ -76,7 +76,7 @@ export function initSetup(folder: Draft, options: InitOptions, responses: Respon
     requireAutopilot(variables);
     checkRemoval(folder, options, responses);
   } else if (!isInUse || options.flags.get("initial-cluster-state") === "new")
-    changeHistory(folder, { established: listText(members), joining: [] });
+    changeVersions(folder, { established: listText(members), joining: [] });
   folder.edit("etcd.conf", text);
   writeSecrets(folder, variables, isInUse ? old : {}, options);
   writeCertificates(folder, members, isInUse ? membersOf(old) : new Map());

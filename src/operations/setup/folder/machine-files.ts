@@ -2,7 +2,7 @@
 import { type Decision, onMachine, refuse } from "../../machine/index.ts";
 import { includes, pemOf } from "../file-facts.ts";
 import { namedFiles } from "../file-kinds.ts";
-import { digestOf, settingsItem } from "../history.ts";
+import { digestOf, settingsItem } from "../versions.ts";
 import {
   jsonText,
   type MachineFile,
@@ -11,7 +11,7 @@ import {
 } from "../machine-file.ts";
 import { hostOf, membersOf, settingsOf, variablesIn } from "../member-list.ts";
 import { type Draft, drafting, type FolderFacts, type FolderStep } from "./draft.ts";
-import { historyOf, markJoining, memberSettings, recordVersion } from "./folder-history.ts";
+import { versionsOf, markJoining, memberSettings, recordVersion } from "./folder-versions.ts";
 
 type Content = Pick<MachineFile, "settings" | "files" | "retired" | "original">;
 
@@ -22,11 +22,11 @@ export function planMachineFiles(facts: FolderFacts): Decision<FolderStep> {
   return drafting(facts, (folder) => {
     const pattern = folder.read("etcd.conf");
     if (pattern === undefined) return;
-    const known = historyOf(folder).versions.at(-1)?.digests ?? {};
+    const known = versionsOf(folder).versions.at(-1)?.digests ?? {};
     markJoining(folder);
     const all = memberSettings(folder);
     recordVersion(folder, all);
-    const origin = { pattern, history: historyOf(folder) };
+    const origin = { pattern, history: versionsOf(folder) };
     const missing = new Set<string>();
     const newMachines: string[] = [];
     const others: string[] = [];

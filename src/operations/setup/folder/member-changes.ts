@@ -9,7 +9,7 @@ import {
   urlsOf,
 } from "../member-list.ts";
 import { type Draft, type Responses, type Survey, unconfirmed } from "./draft.ts";
-import { changeHistory, establishedIn } from "./folder-history.ts";
+import { changeVersions, establishedIn } from "./folder-versions.ts";
 
 export interface MemberChanges {
   /** New members, and members with a new address, as NAME=ADDRESS. */
@@ -67,11 +67,11 @@ export function checkRemoval(folder: Draft, changes: MemberChanges, responses: R
   const survey = removalSurvey(folder, changes);
   if (survey === undefined) {
     const remaining = [...establishedIn(folder)].filter(([name]) => members.has(name));
-    return changeHistory(folder, { established: listText(new Map(remaining)) });
+    return changeVersions(folder, { established: listText(new Map(remaining)) });
   }
   const serving = new Map([...members].filter(([name]) => responses.get(name)?.state === "known"));
   if (serving.size > members.size / 2)
-    return changeHistory(folder, { established: listText(serving) });
+    return changeVersions(folder, { established: listText(serving) });
   const waiting = [...members.keys()].filter((name) => !serving.has(name));
   refuseWith(
     [

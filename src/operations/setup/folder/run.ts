@@ -4,7 +4,7 @@ import { type Decision, throwRefusal } from "../../machine/index.ts";
 import { checkSettings } from "../check-settings.ts";
 import { createAuthority, issue, readAuthority } from "./authority.ts";
 import type { FolderStep } from "./draft.ts";
-import { planAdoption } from "./folder-history.ts";
+import { planAdoption } from "./folder-versions.ts";
 import { planMachineFiles } from "./machine-files.ts";
 import { askMembers, observeFolder } from "./observe.ts";
 import { type FolderCommand, planCommand, surveyOf } from "./plan.ts";

@@ -8,7 +8,7 @@ const ageOf = ({ m1 }: TestSetup): string | undefined =>
   m1.variables["ETCD_QUORATE_BACKUP_RETENTION_AGE"];
 
 for (const isOld of [false, true]) {
-  const version = isOld ? "of 0.5.0" : "with a history";
+  const version = isOld ? "of 0.5.0" : "with versions";
   for (const [what, change, difference] of [
     ["a setting", set(age, "90d"), /AGE is 90d on this machine, and 7d in the file/],
     ["a new member", initCommand({ machines: ["m4=db4"] }), /CLUSTER is .*m4.* on this machine/],
@@ -66,14 +66,14 @@ for (const [what, change, reset, difference] of [
     /cannot tell[^]*s3.credentials has different contents/,
   ],
 ] as const)
-  for (const folder of ["with an uninstalled file of 0.5.0", "with a history"])
+  for (const folder of ["with an uninstalled file of 0.5.0", "with versions"])
     test(`a copy ${folder} cannot bring back ${what} that an install of 0.5.0 has reset`, () => {
       const setup = new TestSetup();
       setup.rollOut(change);
       const from = setup.folder.copy();
       setup.rollOut(reset);
       setup.run(renewAll, from);
-      if (folder === "with a history") setup.downgradeRecords();
+      if (folder === "with versions") setup.downgradeRecords();
       else setup.downgrade(from);
       setup.run(renewAll, from);
       refuses(setup.install({ from }), difference);

@@ -1,4 +1,6 @@
-// Refuses a machine file that would undo what the machine already has.
+// Refuses a machine file that would undo what the machine already has. The rule is that the file must descend
+// from the machine's last install: since the last version that both know, the folder must have had the
+// machine's settings and files.
 import { redactValue } from "../../../io/host/index.ts";
 import { whyNotValidFor } from "../../../io/x509/index.ts";
 import {
@@ -8,45 +10,33 @@ import {
   refuseWith,
   throwRefusal,
 } from "../../machine/index.ts";
-import { backdatedMs, commonNamesOf, type FileFacts } from "../file-facts.ts";
+import { commonNamesOf, type FileFacts } from "../file-facts.ts";
 import { isVersioned } from "../file-kinds.ts";
-import {
-  descends,
-  digestOf,
-  hasVersion,
-  settingsDigest,
-  settingsItem,
-  type Version,
-} from "../history.ts";
+import { descends, digestOf, hasVersion, settingsDigest, settingsItem } from "../versions.ts";
 import { variablesIn } from "../member-list.ts";
+import { type Ancestry, guessAncestry } from "../unversioned-folders.ts";
 import { urlsIn } from "./check-certificates.ts";
 import type { Placed, Slot } from "./facts.ts";
 import { type Context, linesOf } from "./place-files.ts";
 
-/** A certificate's time is rounded down to a second, and the machine files are written just after it. */
-const commandMsMax = 3000;
-
 /** One line for each setting or file in which the machine file differs without being based on the machine's. */
-export function divergences({ file, plan, slots }: Context): string[] {
+export function divergences(context: Context): string[] {
+  const { file, plan, slots } = context;
   const { last, own = "" } = plan;
   if (file.origin === undefined || last === undefined) return [];
   const { versions } = file.origin.history;
-  const item = settingsItem(file.name);
-  // A folder of version 0.5.0 may have pending changes, but it only knows its first state and its last.
-  const hasGap =
-    last.origin === undefined &&
-    versions.some((one) => one.isImported && item in one.digests && one.atMs > last.writtenMs);
-  // The first value alone proves nothing, because another copy may have reset the machine to it.
-  const isPending = hasGap && wasWrittenWithCa(last.writtenMs, slots);
-  const installed = variablesIn(last.settings);
-  const seen = last.origin?.history.versions ?? versionsBefore(plan, versions);
+  const known: Ancestry =
+    last.origin === undefined
+      ? guessAncestry(context)
+      : { seen: last.origin.history.versions, exemptSettings: [], exemptFiles: [] };
   const isBasedOn = (name: string, ...digests: string[]): boolean =>
-    descends(name, versions, { versions: seen, digests });
+    descends(name, versions, { versions: known.seen, digests });
+  const installed = variablesIn(last.settings);
   const machine = variablesIn(own);
   const lines = olderSigners(slots);
-  if (!isBasedOn(item, settingsDigest(installed), settingsDigest(machine))) {
+  if (!isBasedOn(settingsItem(file.name), settingsDigest(installed), settingsDigest(machine))) {
     for (const [name, value] of Object.entries({ ...plan.changes, ...plan.left })) {
-      if (isPending && installed[name] === variablesIn(file.original.settings)[name]) continue;
+      if (known.exemptSettings.includes(name)) continue;
       const shown = (text: string | undefined): string =>
         text === undefined ? "not set" : String(redactValue(name, text));
       lines.push(
@@ -57,36 +47,11 @@ export function divergences({ file, plan, slots }: Context): string[] {
   for (const slot of slots.filter(isVersioned)) {
     if (slot.own === undefined || slot.given === undefined || slot.installed === undefined)
       continue;
-    if (isPending && slot.installed === file.original.digests[slot.name]) continue;
-    if (hasGap && slot.kind === "authorities" && continuesRotation(slot, file)) continue;
+    if (known.exemptFiles.includes(slot)) continue;
     if (!isBasedOn(slot.name, slot.installed, digestOf(slot.own.text)))
       lines.push(fileDifference(slot));
   }
   return [...new Set(lines)];
-}
-
-/** Every copy of the folder that knows a CA is based on the files of the command that created that CA. */
-function wasWrittenWithCa(writtenMs: number, slots: readonly Slot[]): boolean {
-  const authorities = slots.find(({ kind }) => kind === "authorities")?.given?.certificates ?? [];
-  return authorities.some(({ notBeforeMs }) => {
-    const elapsedMs = writtenMs - (notBeforeMs + backdatedMs);
-    return elapsedMs >= 0 && elapsedMs <= commandMsMax;
-  });
-}
-
-/**
- * A record of 0.5.0 has only the date of the installed file, so the folder must have matched the machine at
- * that date or later. The date says nothing about changes that are still left to the operator.
- */
-function versionsBefore({ last, left }: Context["plan"], versions: readonly Version[]): Version[] {
-  if (Object.keys(left).length > 0) return [];
-  return versions.filter(({ atMs }) => atMs <= last!.writtenMs);
-}
-
-/** Whether the file only appends CAs to those of the machine, or retires some of them. */
-function continuesRotation({ own, given }: Slot, { retired }: Context["file"]): boolean {
-  const remaining = own!.certificates.filter(({ pem }) => !retired.includes(pem));
-  return remaining.every(({ pem }, at) => given!.certificates[at]?.pem === pem);
 }
 
 /** A rebuilt folder does not know the additional names of other members, such as a load balancer's. */
@@ -151,10 +116,11 @@ function newerThanFile({ file, plan, slots }: Context): string | undefined {
   const { last } = plan;
   const seen = last?.origin?.history.versions;
   const newest = file.origin?.history.versions.at(-1);
-  const isPending = seen !== undefined && newest !== undefined && !hasVersion(seen, newest);
-  if (last !== undefined && last.writtenMs > file.writtenMs && !isPending)
+  const hasUnseenVersion = seen !== undefined && newest !== undefined && !hasVersion(seen, newest);
+  if (last !== undefined && last.writtenMs > file.writtenMs && !hasUnseenVersion)
     return "the one that was installed last";
-  if (isPending || (seen !== undefined && last?.writtenMs === file.writtenMs)) return undefined;
+  if (hasUnseenVersion || (seen !== undefined && last?.writtenMs === file.writtenMs))
+    return undefined;
   return slots.find(
     ({ kind, own, given }) =>
       kind === "certificate" &&

@@ -30,7 +30,7 @@ export interface MachineFacts {
   readonly dataDirectory: string;
   readonly data: Observed<true>;
   /** What the autopilot has recorded about the data. */
-  readonly history: Observed<Lineage>;
+  readonly lineage: Observed<Lineage>;
 }
 
 export interface SystemFacts {

@@ -1,7 +1,7 @@
 // Brings the workstation's changes into a machine's etcd.conf, as a three-way merge does. A setting changes
 // only if the new file differs from the baseline, which is the file installed last. So a value that somebody
 // has set on the machine stays, until that same setting is changed on the workstation.
-import { stateVariable } from "../history.ts";
+import { stateVariable } from "../versions.ts";
 import type { InstallRecord } from "../machine-file.ts";
 import { listText, membersOf, type Variables, variablesIn } from "../member-list.ts";
 

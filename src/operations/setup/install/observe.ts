@@ -7,7 +7,7 @@ import { errorText, type Observed, variableOfFlag } from "../../../base/index.ts
 import { canonicalIp } from "../../../io/x509/index.ts";
 import { type Config, flagTable } from "../../../server/config/index.ts";
 import {
-  historyIn,
+  lineageIn,
   isWithin,
   observeDirectory,
   observeUnit,
@@ -72,7 +72,7 @@ export async function observeMachine(service: Service): Promise<MachineFacts> {
     record: observing(readRecord),
     name,
     dataDirectory,
-    history: observing(() => historyIn(config)),
+    lineage: observing(() => lineageIn(config)),
     // An empty member of the autopilot has a member directory too, but no database.
     data: observing(
       () =>

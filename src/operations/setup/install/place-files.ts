@@ -2,7 +2,7 @@
 import { onWorkstation, refuse, refuseWith, valueOf } from "../../machine/index.ts";
 import { backdatedMs, commonNamesOf, type FileFacts, includes, pemOf } from "../file-facts.ts";
 import { fileKinds, keyFlags, type NamedFile, namedFiles } from "../file-kinds.ts";
-import { digestOf } from "../history.ts";
+import { digestOf } from "../versions.ts";
 import { variablesIn } from "../member-list.ts";
 import { certificateProblem } from "./check-certificates.ts";
 import type { InstallFacts, InstallRequest, Placed, Slot } from "./facts.ts";

@@ -7,7 +7,7 @@ import {
   valueOf,
   withVariables,
 } from "../../machine/index.ts";
-import { stateVariable } from "../history.ts";
+import { stateVariable } from "../versions.ts";
 import type { Baseline, InstallRecord, MachineFile } from "../machine-file.ts";
 import { listText, membersOf, type Variables, variablesIn } from "../member-list.ts";
 import { type MachineFacts, recordFile } from "./facts.ts";

@@ -12,7 +12,7 @@ import {
   withVariables,
 } from "../../machine/index.ts";
 import { fileKinds } from "../file-kinds.ts";
-import { digestOf, withVersions } from "../history.ts";
+import { digestOf, withVersions } from "../versions.ts";
 import type { Goal, InstallRecord } from "../machine-file.ts";
 import { type Variables, variablesIn, withoutBrackets } from "../member-list.ts";
 import { checkCertificates, urlsIn } from "./check-certificates.ts";

@@ -92,10 +92,10 @@ for (const [what, recovered] of [
     const install = (phase: "stopped" | "crashed" | "unknown", others: Peer[]) => {
       const setup = new TestSetup();
       setup.run(set("log-level", "debug"));
-      return setup.install({ ...memberFacts(phase, stopped, others), history: known(recovered) });
+      return setup.install({ ...memberFacts(phase, stopped, others), lineage: known(recovered) });
     };
-    const pairWith = (history: typeof recovered | typeof old): Peer[] =>
-      ["m2", "m3"].map((name) => ({ ...serving(name), history }));
+    const pairWith = (lineage: typeof recovered | typeof old): Peer[] =>
+      ["m2", "m3"].map((name) => ({ ...serving(name), lineage }));
     const held = succeeds(install("stopped", pairWith(old)));
     assert.ok(!restarts(held));
     assert.ok(held.steps.some(({ kind }) => kind === "change-settings"));
@@ -113,18 +113,18 @@ for (const [what, recovered] of [
 for (const phase of ["stopped", "crashed"] as const)
   test(`a disabled member with recovered data stays ${phase}, whatever the others do`, () => {
     const unit = known({ phase, pid: 0, isDisabled: true } as const);
-    const startsWith = (history: typeof old): boolean[] =>
+    const startsWith = (lineage: typeof old): boolean[] =>
       [
         { state: "unknown", reason: "the present settings are invalid" } as const,
         known({ self: stopped, others: [{ ...silent, name: "m2" }] }),
         known({
           self: stopped,
-          others: ["m2", "m3"].map((name) => ({ ...serving(name), history })),
+          others: ["m2", "m3"].map((name) => ({ ...serving(name), lineage })),
         }),
       ].map((peers) => {
         const setup = new TestSetup();
         setup.run(set("log-level", "debug"));
-        return restarts(succeeds(setup.install({ peers, unit, history: known(history) })));
+        return restarts(succeeds(setup.install({ peers, unit, lineage: known(lineage) })));
       });
     assert.deepEqual(startsWith({ ...old, forcedMs: 5 }), [false, false, false]);
     assert.deepEqual(startsWith(old), [true, true, true]);

@@ -50,7 +50,7 @@ export function reasonToStayDown(facts: InstallFacts): string[] {
   const peers = facts.peers.state === "known" ? facts.peers.value : undefined;
   const isHeld = isDisabled(facts) && isDown(facts);
   if (peers === undefined ? !isHeld : isRunning(peers.self)) return [];
-  const own = valueOf(facts.history, "the member's autopilot file");
+  const own = valueOf(facts.lineage, "the member's autopilot file");
   const warning = peers === undefined ? [] : startWarning(peers, own);
   if (warning.length > 0) return warning;
   // Old members may serve at addresses that this machine cannot reach, or does not know.

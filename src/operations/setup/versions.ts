@@ -1,17 +1,19 @@
 // The versions that a setup folder has gone through. Each machine file carries them, so a machine can tell
 // a pending change from a file that an outdated copy of the folder has written.
 import { createHash } from "node:crypto";
-import type { Variables } from "./member-list.ts";
+import { isVersioned, namedFiles } from "./file-kinds.ts";
+import { type Variables, variablesIn } from "./member-list.ts";
 
 export interface Version {
   readonly atMs: number;
   /** The digest of each item: a member's settings, or a file such as ca.crt. */
   readonly digests: Readonly<Record<string, string>>;
-  /** It was read from a machine file without a history, so earlier versions are missing. */
+  /** It was read from a machine file of 0.5.0, so earlier versions are missing. */
   readonly isImported?: true;
 }
 
-export interface SetupHistory {
+/** The content of history.json. */
+export interface SetupVersions {
   /** The oldest comes first. */
   readonly versions: readonly Version[];
   /** The members that are expected to have the data, in the form of --initial-cluster. */
@@ -32,6 +34,23 @@ export const settingsItem = (member: string): string => `settings of ${member}`;
 export function settingsDigest(variables: Variables): string {
   const names = Object.keys(variables).filter((name) => name !== stateVariable);
   return digestOf(JSON.stringify(names.toSorted().map((name) => [name, variables[name]])));
+}
+
+/** `settings` has the etcd.conf of each member, and `read` returns the files that those name. */
+export function digestsOf(
+  settings: ReadonlyMap<string, string>,
+  read: (name: string) => string | undefined,
+): Version["digests"] {
+  const digests: Record<string, string> = {};
+  for (const [member, text] of settings) {
+    const variables = variablesIn(text);
+    digests[settingsItem(member)] = settingsDigest(variables);
+    for (const { name } of namedFiles(variables).filter(isVersioned)) {
+      const content = read(name);
+      if (content !== undefined) digests[name] ??= digestOf(content);
+    }
+  }
+  return digests;
 }
 
 export const hasVersion = (versions: readonly Version[], { atMs, digests }: Version): boolean =>
@@ -64,7 +83,7 @@ export const isTextRecord = (value: unknown): boolean =>
   value !== null &&
   Object.values(value).every((one) => typeof one === "string");
 
-export function isHistory(value: unknown): value is SetupHistory {
+export function isSetupVersions(value: unknown): value is SetupVersions {
   const { versions, established, joining } = (value ?? {}) as Record<string, unknown>;
   return (
     typeof established === "string" &&

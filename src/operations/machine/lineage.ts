@@ -4,7 +4,7 @@ import { type Lineage, readLineage, recordedClusterId } from "../../server/autop
 import type { Config } from "../../server/config/index.ts";
 
 /** What the autopilot has recorded about this machine's data. Throws if its file cannot be read. */
-export function historyIn({ dataDirectory, advertisePeerUrls }: Config): Lineage | undefined {
+export function lineageIn({ dataDirectory, advertisePeerUrls }: Config): Lineage | undefined {
   const location = { disk: nodeDisk, directory: join(dataDirectory, "member") };
   const clusterId = recordedClusterId(location);
   if (clusterId === undefined) return undefined;
