@@ -1,6 +1,6 @@
 // Sequences of mishaps around one store: written ones, and random ones of the same steps.
 import assert from "node:assert/strict";
-import { inspectStore } from "../../src/backup/index.ts";
+import { inspectStore, isLost } from "../../src/backup/index.ts";
 import { hold, Violation } from "../judge/violation.ts";
 import { judge } from "./judge.ts";
 import type { Tally } from "./life.ts";
@@ -38,7 +38,93 @@ const usersBetweenUploads =
     await script.puts(cluster, 2, 0);
   };
 
+/** A writer looks for records of losses, and reviews its timeline, once a minute. */
+const reviewMs = 66_000;
+
+/** Returns a cluster with a backup, and a copy of it that has no writer yet. */
+async function withCopy(script: Script): Promise<{ production: Cluster; copy: Cluster }> {
+  const production = await backedUp(script);
+  const copy = await script.found();
+  for (const cluster of [production, copy]) await script.put(cluster, { key: "a", value: "same" });
+  await script.rest(production);
+  return { production, copy };
+}
+
+/** Waits until the cluster's writer has read the records of losses, and checks that it counts none. */
+async function expectNoAlarm(script: Script, { writers }: Cluster): Promise<void> {
+  const { status } = writers.at(-1)!;
+  await script.run(reviewMs, () => status.dataLosses > 0);
+  hold(
+    status.dataLosses === 0,
+    "a copy raises no alarm of data loss for its original",
+    () => `${status.dataLosses} losses`,
+  );
+}
+
+async function restartWriter(script: Script, cluster: Cluster): Promise<void> {
+  script.killWriters(cluster);
+  await script.run(2000);
+  script.startWriter(cluster);
+  await script.rest(cluster);
+}
+
 export const sequences: Readonly<Record<string, Sequence>> = {
+  "an old copy runs for a moment": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 1).then(() => script.rest(production));
+    const { status } = script.startWriter(copy);
+    await script.run(15_000);
+    assert.equal(status.dataLosses, 1, "the copy itself lacks a write");
+    script.killWriters(copy);
+    await expectNoAlarm(script, production);
+    const [own, copied] = (await reportsOf(script)).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+    assert.deepEqual([isLost(own!), own!.copies], [false, [copied!.id]]);
+  },
+  "a copy keeps writing while the original restarts twice": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 3).then(() => script.rest(production));
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(production, 1, 1000));
+    for (let count = 0; count < 2; count++) {
+      await script.uploaded(production).then(() => script.puts(copy, 3, 700));
+      await restartWriter(script, production);
+    }
+    await expectNoAlarm(script, production);
+  },
+  "a second copy finds that it lacks the writes of the first": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 3).then(() => script.rest(production));
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 3, 700));
+    await backedUp(script);
+    assert.equal((await reportsOf(script)).filter(({ lostBy }) => lostBy).length, 2);
+    await expectNoAlarm(script, production);
+  },
+  "the copy of an idle cluster continues its timeline": async (script) => {
+    const { production, copy } = await withCopy(script);
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 3));
+    await expectNoAlarm(script, production);
+    assert.equal(await timelineCount(script), 2);
+    await script.puts(copy, 3, 700).then(() => restartWriter(script, production));
+    await expectNoAlarm(script, production);
+  },
+  "a copy that takes the place of its original is told of the loss after each restart": async (
+    script,
+  ) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 3).then(() => script.rest(production));
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(production, 3, 700));
+    await script.rest(production);
+    script.killWriters(production);
+    for (let count = 0; count < 2; count++) {
+      await script.puts(copy, 10).then(() => script.uploaded(copy));
+      await restartWriter(script, copy);
+      await script.run(6000);
+      assert.equal(copy.writers[0]!.status.dataLosses, 1);
+    }
+  },
   "a twin that has compacted starts its backup in the same store": async (script) => {
     const [production, staging] = [await backedUp(script), await script.found()];
     await script.puts(production, 5);

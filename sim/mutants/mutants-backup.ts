@@ -5,9 +5,30 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
   [
     "backup-joins-unproved-timeline",
     "a writer continues a timeline that it could not compare with its cluster",
-    "backup/record/lineage.ts",
+    "backup/record/comparison.ts",
     'return { is: byHash === "different" ? "different" : "unknown" };',
     'return { is: "same", stored, revision: live.revision };',
+  ],
+  [
+    "backup-counts-own-timeline-as-lost",
+    "a cluster takes the loss that its copy has recorded for its own",
+    "backup/record/snapshot-keeper.ts",
+    " && timeline !== run.timeline",
+    "",
+  ],
+  [
+    "backup-misses-writes-of-copy",
+    "a restarted writer records a loss of the writes that a copy has made",
+    "backup/archive/copies.ts",
+    "startMs < secondMs &&",
+    "false &&",
+  ],
+  [
+    "backup-takes-shared-timeline-for-loss",
+    "a writer records a loss when a copy has continued its timeline",
+    "backup/record/lineage.ts",
+    "lost.id !== sharedTimeline &&",
+    "",
   ],
   [
     "backup-users-at-end-of-batch",

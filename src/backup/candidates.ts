@@ -13,6 +13,7 @@ import type { Timeline } from "./archive/timeline.ts";
 import {
   inspectTimelines,
   keyText,
+  lossText,
   printable,
   type TimelineReport,
   timelineText,
@@ -91,7 +92,10 @@ export const identityText = (report: TimelineReport, ownUrls?: readonly string[]
   `${peerUrlsText(report, ownUrls)}${keyText(report)})`;
 
 /** Describes a candidate in one line, with everything that distinguishes it from the others. */
-export const candidateText = (report: TimelineReport, ownUrls?: readonly string[]): string =>
-  `${report.id}: up to ${pointText(report.newestRestorable!)}, begun ${timeText(beganMs(report))}, ` +
-  `${timelineText(report)}, ${peerUrlsText(report, ownUrls)}` +
-  (report.lostBy === undefined ? "" : "; a later cluster has lost these writes");
+export function candidateText(report: TimelineReport, ownUrls?: readonly string[]): string {
+  const text =
+    `${report.id}: up to ${pointText(report.newestRestorable!)}, begun ${timeText(beganMs(report))}, ` +
+    `${timelineText(report)}, ${peerUrlsText(report, ownUrls)}`;
+  const loss = lossText(report);
+  return loss === undefined ? text : `${text}; ${loss}`;
+}

@@ -14,6 +14,8 @@ export {
   inspectTimelines,
   irreplaceable,
   isBeingWritten,
+  isLost,
+  lossText,
   type TimelineReport,
   timelineText,
 } from "./inspect.ts";
@@ -26,6 +28,7 @@ export {
   peerUrlsText,
   identityText,
 } from "./candidates.ts";
+export { relateToCluster } from "./own-timeline.ts";
 export { findPredecessors, type Predecessors } from "./predecessors.ts";
 export { readAge, type Settings } from "./flag-values.ts";
 export type { BackupOptions, LocalMember, Policy } from "./record/context.ts";
@@ -42,6 +45,7 @@ export {
   type Moment,
   type Plan,
   planRestore,
+  usableAmong,
   usableTimelines,
 } from "./restore/plan.ts";
 export { resolveMoment } from "./restore/resolve.ts";

@@ -4,6 +4,7 @@ import { errorText } from "../base/index.ts";
 import type { Archive } from "./archive/archive.ts";
 import { readManifest } from "./archive/manifest.ts";
 import { heartbeatMs } from "./archive/batch.ts";
+import { isCopyOf, type RunPeriod, runPeriodsOf } from "./archive/copies.ts";
 import { readDataLosses } from "./archive/data-loss.ts";
 import { DamagedObjectError, KeyError } from "./archive/envelope.ts";
 import { jitterMs, type Point } from "./archive/names.ts";
@@ -43,6 +44,14 @@ export interface TimelineReport {
    * `inspectTimelines`.
    */
   readonly lostBy?: string | undefined;
+  /** When its continuous writers ran. */
+  readonly runs?: readonly RunPeriod[];
+  /** The timelines that copies of its cluster have written. Set by `inspectTimelines`. */
+  readonly copies?: readonly string[];
+  /** A copy of the running cluster wrote it. Set by `relateToCluster`. */
+  readonly isOfCopy?: boolean;
+  /** Why `relateToCluster` could not tell whether the running cluster writes it. */
+  readonly uncompared?: string;
   /** Why the cluster is unknown: a damaged object, or a missing key. */
   readonly unreadable: string | undefined;
   /** True if it is unreadable because of the encryption key. */
@@ -69,7 +78,31 @@ export async function inspectTimelines(
   const order = (id: string): number => beganMs.get(id) ?? 0;
   losses.sort((a, b) => order(a.clusterId) - order(b.clusterId));
   const lost = new Map(losses.map(({ timeline, clusterId }) => [timeline, clusterId]));
-  return reports.map((report) => ({ ...report, lostBy: lost.get(report.id) }));
+  return reports.map((report) => ({
+    ...report,
+    lostBy: lost.get(report.id),
+    copies: copiesOf(report, reports).map(({ id }) => id),
+  }));
+}
+
+export const copiesOf = (
+  original: TimelineReport,
+  reports: readonly TimelineReport[],
+): TimelineReport[] =>
+  reports.filter(
+    ({ id, clusterId }) =>
+      clusterId !== undefined && clusterId === original.clusterId && isCopyOf(id, original),
+  );
+
+/** Returns true if a loss is recorded for the timeline, and a copy of its cluster does not explain that. */
+export const isLost = ({ clusterId, lostBy, copies = [] }: TimelineReport): boolean =>
+  lostBy !== undefined && (lostBy !== clusterId || copies.length === 0);
+
+/** Says who lacks the timeline's writes. Returns undefined if no loss is recorded. */
+export function lossText(report: TimelineReport): string | undefined {
+  if (isLost(report)) return "a later cluster has lost these writes";
+  if (report.lostBy === undefined) return undefined;
+  return `a copy of this cluster lacks these writes, and has written timeline ${report.copies!.join(", ")}`;
 }
 
 /**
@@ -101,6 +134,7 @@ export async function inspectTimeline(
     intervalMs: undefined,
     newestRestorable: end && { revision: end.revision, timeMs: end.timeMs },
     holes: timeline.holes(),
+    runs: runPeriodsOf(timeline),
     lastGapMs: 0,
     firstRevision: timeline.objects[0]!.revision,
     lastRevision: timeline.newest.revision,

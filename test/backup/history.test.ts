@@ -1,12 +1,12 @@
 // Scripts that save and restore, and a cluster that has lost its data, with real members.
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
+import { cpSync, rmSync } from "node:fs";
 import { test } from "node:test";
 import { etcdctl } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
-import { clientOf, metricAt, quick, Site } from "./site.ts";
+import { clientOf, type ListedTimeline, metricAt, quick, Site } from "./site.ts";
 
 async function putAndCompact(server: ServerProcess, count: number): Promise<void> {
   await using etcd = clientOf(server);
@@ -91,6 +91,52 @@ test("a cluster that has lost its data is told so, until that is acknowledged", 
     await site.run("restore", `--data-dir=${site.home}/r`, `--timeline=${timeline}`),
     /revision 21 /,
   );
+});
+
+test("a copy of a machine that reaches the backup storage does not make its cluster lose data", async () => {
+  await using site = new Site();
+  const flags = [...quick, `--quorate-backup-dir=${site.folder}`];
+  await using server = await ServerProcess.start({ kind: "quorate", flags });
+  await using etcd = clientOf(server);
+  const doctor = async ({ endpoint }: ServerProcess): Promise<string> =>
+    (await quorate({ endpoints: [endpoint] }, "doctor", `--dir=${site.folder}`)).out;
+  await site.reaches((await etcd.put("a", "1")).revision);
+  await server.end("SIGTERM");
+  const image = `${site.home}/image`;
+  cpSync(server.dataDirectory, image, { recursive: true });
+  await server.restart();
+  await site.reaches((await etcd.put("a", "2")).revision);
+  const { timeline, lastWriteTime } = (await site.list()).at(-1)!;
+  // A timeline's name tells only the second in which it began.
+  await untilTrue("the next second has begun", () => Date.now() > Date.parse(lastWriteTime) + 1000);
+
+  const prepare = async ({ dataDirectory }: ServerProcess): Promise<void> =>
+    cpSync(image, dataDirectory, { recursive: true });
+  await using copy = await ServerProcess.start({ kind: "quorate", flags, prepare });
+  const restorable = async (): Promise<ListedTimeline[]> =>
+    (await site.list()).filter(({ snapshots }) => snapshots.length > 0);
+  await untilTrue("the copy has a backup", async () => (await restorable()).length === 2);
+  const copied = (await restorable()).find((each) => each.timeline !== timeline)!.timeline;
+  assert.match(await doctor(copy), new RegExp(`^critical: .* lost data.*${timeline}`, "m"));
+  await copy.end("SIGKILL");
+
+  // The cluster is idle, so the copy's timeline is still the one that was written last.
+  const findings = await doctor(server);
+  assert.doesNotMatch(findings, /^critical/m);
+  assert.match(findings, new RegExp(`^warning: a copy of this cluster .* timeline ${copied}`, "m"));
+  assert.match(findings, new RegExp(`--timeline ${timeline}`));
+  const verify = ["backup", "verify", `--endpoints=${server.endpoint}`];
+  assert.match(await site.run(...verify), new RegExp(`timeline ${timeline}`));
+
+  await untilTrue("the storage alone shows that the copy ran next to its cluster", async () => {
+    await etcd.put("a", "3");
+    return (await site.list()).every(({ dataLoss }) => !dataLoss);
+  });
+  const restore = ["restore", `--data-dir=${site.home}/r`];
+  await site.refuses(/a copy of this cluster lacks these writes/, ...restore);
+  await site.run("backup", "delete", copied, "--force");
+  assert.doesNotMatch(await doctor(server), /copy|lost/);
+  assert.match(await site.run(...restore), /^restored revision /);
 });
 
 test("a restored cluster with changed members is told which timeline it has lost", async () => {

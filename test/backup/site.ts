@@ -19,6 +19,7 @@ export const quick = ["--heartbeat-interval=10", "--election-timeout=100", "--bc
 export interface ListedTimeline {
   timeline: string;
   clusterId?: string;
+  lastWriteTime: string;
   dataLoss: boolean;
   snapshots: { revision: number; untilRevision: number }[];
 }

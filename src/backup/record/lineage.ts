@@ -1,12 +1,10 @@
 // Decides which timeline a writer continues. A cluster id does not identify a history: a cluster that was
 // restored or founded again may have the id of the old one. A writer continues a timeline only when the
 // newest stored state is proved to be the cluster's own.
-import { assert, equalBytes } from "../../base/index.ts";
-import { changesUpTo, findFork } from "../archive/forks.ts";
-import { type Manifest, readManifest } from "../archive/manifest.ts";
-import { firstAuthVersion } from "../archive/auth-image.ts";
+import { assert } from "../../base/index.ts";
+import type { Manifest } from "../archive/manifest.ts";
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
-import type { Change } from "../archive/change.ts";
+import { isCopyOf, runPeriodsOf } from "../archive/copies.ts";
 import { acknowledgeDataLoss, readDataLosses, recordDataLoss } from "../archive/data-loss.ts";
 import { DamagedObjectError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
 import {
@@ -22,6 +20,17 @@ import { isGivenUp } from "../archive/predecessor.ts";
 import { leadsTo, type Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
 import { sleep } from "../waiting.ts";
+import {
+  compare,
+  compareChanges,
+  compareHash,
+  type Comparison,
+  liveMarkOf,
+  positionOf,
+  readStored,
+  type Stored,
+  type Verdict,
+} from "./comparison.ts";
 import type { Context } from "./context.ts";
 import { type Instant, instantOf } from "./lag-tracker.ts";
 import type { Members, Position } from "./source.ts";
@@ -54,31 +63,19 @@ export interface Beginning {
   readonly hasData: boolean;
 }
 
-/** What a timeline holds about the state at its end. */
-interface Stored {
-  readonly timeline: Timeline;
-  readonly manifest: Manifest | undefined;
-  /** The newest mark comes last. */
-  readonly marks: readonly Mark[];
-}
-
-type Verdict =
-  | { readonly is: "same"; readonly stored: Stored; readonly revision: number }
-  /** "restored": the cluster has the stored keys, but a new log. "locked": our keys do not open it. */
-  | { readonly is: "different" | "unknown" | "damaged" | "restored" | "locked" }
-  | { readonly is: "another cluster"; readonly stored: Stored }
-  /** Our keys do not open it, and the writer must not begin another timeline in its place. */
-  | { readonly is: "refused"; readonly error: KeyError };
-
 /**
  * Chooses a timeline or begins one, and stores the manifest of the new run. `intervalMs` is absent for a
- * single snapshot, whose run continues no other.
+ * single snapshot, whose run continues no other. `sharedTimeline` is the timeline that the writer has just
+ * left because a copy of its cluster wrote to it.
  */
-export async function findBeginning(context: Context, intervalMs?: number): Promise<Beginning> {
+export async function findBeginning(
+  context: Context,
+  { intervalMs, sharedTimeline }: { intervalMs?: number; sharedTimeline?: string | undefined } = {},
+): Promise<Beginning> {
   const { archive, host } = context;
   for (let attempts = 1; ; attempts++) {
     const ids = await archive.store.call("listTimelines");
-    const beginning = await chooseBeginning(context, ids, intervalMs);
+    const beginning = await chooseBeginning(context, ids, intervalMs, sharedTimeline);
     const name = await writeManifest(context, beginning.run, beginning.manifest);
     if (beginning.hasData || attempts === foundingAttemptsMax) return beginning;
     // If two writers each write and then list, at least one sees the other.
@@ -104,12 +101,13 @@ async function chooseBeginning(
   context: Context,
   ids: readonly string[],
   intervalMs: number | undefined,
+  sharedTimeline: string | undefined,
 ): Promise<Beginning> {
   const { source, host, writer, status } = context;
   const own = { ...(await source.members()), writer, intervalMs, keepsHead: true };
   const run = { id: randomId(host.random), parent: noParent, sequence: 0 };
   const unlinked = { authVersion: 0, base: undefined, unproved: undefined, hasData: false };
-  const found = await findOwnTimeline(context, ids, own);
+  const found = await findOwnTimeline(context, ids, own, sharedTimeline);
   const { timeline, verdict, live } = found ?? {};
   if (timeline && live && verdict?.is === "same") {
     const [{ stored, revision }, { authVersion: _, ...position }] = [verdict, live];
@@ -150,6 +148,7 @@ async function chooseBeginning(
       mark: { ...position, authVersion: 0, hash: await source.hash(revision) },
       lastGapMs: isGap ? host.clock.wallMs() : status.lastGapMs,
       holes: [],
+      beside: sharedTimeline === undefined ? undefined : [sharedTimeline],
     },
   };
 }
@@ -164,15 +163,18 @@ interface Compared {
 }
 
 /**
- * The timeline that the cluster continues, or else the last written one of its id. It records a loss of data
- * on the way.
+ * Returns the timeline that the cluster continues, or else the last written one with its ID. If the cluster
+ * lacks writes of that last timeline, this records a loss, unless a copy of the cluster made those writes.
  */
 async function findOwnTimeline(
   context: Context,
   ids: readonly string[],
   members: Members,
+  sharedTimeline: string | undefined,
 ): Promise<Compared | undefined> {
   let newest: Compared | undefined;
+  let own: Compared | undefined;
+  let lost: Timeline | undefined;
   const others: Others = {};
   let refused: { timeline: Timeline; error: KeyError }[] = [];
   let count = 0;
@@ -200,14 +202,23 @@ async function findOwnTimeline(
     if (newest === undefined && hasData(timeline)) {
       newest = { timeline, verdict, live, asked };
       if (verdict.is === "different" || timeline.newest.revision === 1)
-        await reportDataLoss(context, others.ahead ?? timeline, live);
+        lost = others.ahead ?? timeline;
     }
-    if (verdict.is === "same") return { timeline, verdict, live, asked };
-    if (++count === comparedTimelinesMax) break;
+    if (verdict.is === "same") own = { timeline, verdict, live, asked };
+    if (own !== undefined || ++count === comparedTimelinesMax) break;
   }
+  if (lost !== undefined && lost.id !== sharedTimeline && !wasWrittenByCopy(lost, own))
+    await reportDataLoss(context, lost, newest!.live);
+  if (own !== undefined) return own;
   if (refused.length > 0) throw refused[0]!.error;
   if (newest === undefined) await checkPredecessor(context, others);
   return newest;
+}
+
+function wasWrittenByCopy(other: Timeline, own: Compared | undefined): boolean {
+  if (own?.verdict.is !== "same") return false;
+  const { beside } = own.verdict.stored.manifest ?? {};
+  return isCopyOf(other.id, { id: own.timeline.id, runs: runPeriodsOf(own.timeline), beside });
 }
 
 /** Whether a timeline is another cluster's, by its names alone: it is ahead, or was begun while `own` went on. */
@@ -273,16 +284,6 @@ async function compareOrigin(
   return await compareChanges(context, timeline, Math.min(first.revision, live.revision));
 }
 
-const positionOf = async ({ source }: Context): Promise<Position> => ({
-  ...(await source.position()),
-  raftIndex: await source.raftIndex(),
-});
-
-const liveMarkOf = async (context: Context): Promise<Mark> => ({
-  ...(await positionOf(context)),
-  authVersion: (await context.source.authStatus()).version,
-});
-
 /** The lost timelines that the cluster has again, as when its volume has come back. Warns of the others. */
 async function regainedTimelines(context: Context): Promise<string[]> {
   const { archive } = context;
@@ -347,104 +348,4 @@ async function compareTimeline(context: Context, timeline: Timeline, live: Mark)
     log.warn("backup cannot continue a timeline", { timeline: timeline.id, error });
     return { is: error instanceof DamagedObjectError ? "damaged" : "locked" };
   }
-}
-
-async function readStored({ archive }: Context, timeline: Timeline): Promise<Stored> {
-  const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
-  const unlessDamaged = (error: unknown): undefined => {
-    if (!(error instanceof DamagedObjectError)) throw error;
-  };
-  const manifest = await readManifest(archive, timeline).catch(unlessDamaged);
-  const marks = [
-    manifest?.mark,
-    snapshot && (await archive.readMark(snapshot).catch(unlessDamaged)),
-    tip && (await archive.readBatches(tip)).at(-1)!.head,
-  ];
-  return { timeline, manifest, marks: marks.filter((mark) => mark !== undefined) };
-}
-
-async function compare(context: Context, stored: Stored, live: Mark): Promise<Verdict> {
-  const { timeline, marks } = stored;
-  if (marks.at(-1)?.clusterId !== live.clusterId) return { is: "another cluster", stored };
-  if (live.revision < timeline.newest.revision) return { is: "different" };
-  if ((await findFork(context.archive, timeline)) !== undefined) return { is: "different" };
-  const verdict = await compareData(context, stored, live);
-  if (!marks.some((mark) => isBehind(live, mark))) return verdict;
-  const hasUsers = marks.every((mark) => mark.authVersion <= live.authVersion);
-  return { is: verdict.is === "same" && hasUsers ? "restored" : "different" };
-}
-
-async function compareData(context: Context, stored: Stored, live: Mark): Promise<Verdict> {
-  const { timeline, marks } = stored;
-  const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
-  // Every cluster begins with the same empty revision. Only the users can tell two of them unlinked there.
-  const authVersion = Math.max(...marks.map((mark) => mark.authVersion));
-  const hasOtherUsers = authVersion > firstAuthVersion && authVersion !== live.authVersion;
-  if (hasOtherUsers && (tip?.revision ?? 1) === 1 && (snapshot?.revision ?? 1) === 1)
-    return { is: "unknown" };
-  const byChanges = tip && (await compareChanges(context, timeline, tip.revision));
-  if (byChanges === "same") return { is: "same", stored, revision: tip!.revision };
-  if (byChanges === "different") return { is: "different" };
-  const hash = marks
-    .flatMap((mark) => mark.hash ?? [])
-    .toSorted((a, b) => a.revision - b.revision || a.compactRevision - b.compactRevision)
-    .at(-1);
-  const byHash = hash && (await compareHash(context, hash));
-  // An equal hash says nothing about what was stored after it.
-  if (byHash === "same" && hash!.revision >= Math.max(tip?.revision ?? 0, snapshot?.revision ?? 0))
-    return { is: "same", stored, revision: hash!.revision };
-  return { is: byHash === "different" ? "different" : "unknown" };
-}
-
-/** None of these numbers ever falls in one cluster. A restore resets the term and the index. */
-const isBehind = (live: Mark, stored: Mark): boolean =>
-  live.term < stored.term ||
-  live.raftIndex! < (stored.raftIndex ?? 0) ||
-  live.authVersion < stored.authVersion;
-
-type Comparison = "same" | "different" | "unknown";
-
-/** Compares the newest stored changes with those that the cluster still has. */
-async function compareChanges(
-  context: Context,
-  timeline: Timeline,
-  last: number,
-): Promise<Comparison> {
-  const { archive, source, host, timeoutMs } = context;
-  const stored = await changesUpTo(archive, timeline.changes, { last });
-  const compacted = await source.compacted(0);
-  if (stored.length === 0 || last < compacted) return "unknown";
-  const kept = stored.filter(({ revision }) => revision > compacted);
-  if (kept.length > 0) return (await watchEquals(context, kept)) ? "same" : "different";
-  // Only the revision of the compaction is left. An older etcd drops its deletions, so a difference proves
-  // nothing, and the watch may stay silent.
-  const answered = new AbortController();
-  const lastRevision = stored.filter(({ revision }) => revision === last);
-  const isEqual = await Promise.race([
-    watchEquals(context, lastRevision),
-    sleep(host.clock, timeoutMs, answered.signal),
-  ]).finally(() => answered.abort());
-  return isEqual === true ? "same" : "unknown";
-}
-
-async function watchEquals({ source }: Context, stored: readonly Change[]): Promise<boolean> {
-  let at = 0;
-  for await (const changes of source.changes(stored[0]!.revision)) {
-    for (const { event } of changes) {
-      if (!equalBytes(event, stored[at]!.event)) return false;
-      if (++at === stored.length) return true;
-    }
-  }
-  return false;
-}
-
-async function compareHash(
-  { source }: Context,
-  stored: NonNullable<Mark["hash"]>,
-): Promise<Comparison> {
-  if ((await source.compacted(0)) > stored.revision) return "unknown";
-  const live = await source.hash(stored.revision);
-  // A hash depends on the last compaction.
-  if (live?.compactRevision !== stored.compactRevision) return "unknown";
-  return live.hash === stored.hash ? "same" : "different";
 }

@@ -7,6 +7,7 @@ import { type BackupOptions, defaultSizes, type Policy } from "./context.ts";
 import { Journal } from "./journal.ts";
 import { type Beginning, findBeginning } from "./lineage.ts";
 import { BackupSession } from "./backup-session.ts";
+import { ForkError } from "./snapshot-keeper.ts";
 import { Source } from "./source.ts";
 import { reportFailure } from "./status.ts";
 
@@ -19,6 +20,8 @@ export class Recorder {
   readonly #stopped = new AbortController();
   #sessionEnd = new AbortController();
   #session: BackupSession | undefined;
+  /** The timeline that the last session left to a copy of the cluster, until a new one has begun. */
+  #sharedTimeline: string | undefined;
   readonly #running: Promise<void>;
 
   /** Starts at once. Failures are logged, counted and retried without end. */
@@ -48,6 +51,7 @@ export class Recorder {
     for (let failures = 0; !signal.aborted;) {
       const { safeUntilMs } = status;
       await this.#runSession().catch((error: unknown) => {
+        if (error instanceof ForkError) this.#sharedTimeline = error.sharedTimeline;
         if (!signal.aborted) reportFailure(this.#options, error);
       });
       failures = status.safeUntilMs === safeUntilMs ? failures + 1 : 0;
@@ -73,7 +77,10 @@ export class Recorder {
         signal: end.signal,
         archive: this.#archiveUntil(end.signal),
       };
-      const beginning = await findBeginning(context, this.#policy.intervalMs);
+      const { intervalMs } = this.#policy;
+      const sharedTimeline = this.#sharedTimeline;
+      const beginning = await findBeginning(context, { intervalMs, sharedTimeline });
+      this.#sharedTimeline = undefined;
       end.signal.throwIfAborted();
       this.#announce(beginning, source);
       // Changes that were received are still stored after the connection has ended.

@@ -2,6 +2,7 @@
 // lost objects and other clusters' writes.
 import { findFork } from "../archive/forks.ts";
 import type { Manifest } from "../archive/manifest.ts";
+import { isCopyOf, runPeriodsOf, withOpenEnd } from "../archive/copies.ts";
 import { readDataLosses } from "../archive/data-loss.ts";
 import { DamagedObjectError } from "../archive/envelope.ts";
 import {
@@ -29,7 +30,15 @@ const besideMax = 16;
 const agreedPairsMax = 10_000;
 
 /** Another cluster writes to the timeline. The session ends, and the next one begins a new timeline. */
-export class ForkError extends Error {}
+export class ForkError extends Error {
+  /** The timeline, if the cluster still has all that this writer stored. The other writes are a copy's. */
+  readonly sharedTimeline: string | undefined;
+
+  constructor(timeline: string, { hasOwnWrites }: { hasOwnWrites: boolean }) {
+    super(`another cluster with the same ID is writing to timeline ${timeline}`);
+    this.sharedTimeline = hasOwnWrites ? timeline : undefined;
+  }
+}
 
 export interface SnapshotHooks {
   /** Resolves when every change made so far is in the store. */
@@ -143,14 +152,21 @@ export class SnapshotKeeper {
     await this.#neighbours.look();
   }
 
-  /** An operator acknowledges a loss in the store, so the writer has to look there. */
+  /**
+   * Counts the losses that the backup storage records for this cluster. A copy of the cluster has the same ID,
+   * so its records are left out. They are not removed, because the cluster that wrote them may be the one that
+   * clients use.
+   */
   async countDataLosses(): Promise<void> {
     const { archive, host, status } = this.#context;
     if (status.dataLosses === 0 && host.clock.nowMs() < this.#lossesReadAtMs + reviewMs) return;
-    const { clusterId } = this.#journal.position;
-    status.dataLosses = (await readDataLosses(archive)).filter(
-      (loss) => loss.clusterId === clusterId,
-    ).length;
+    const { position, run } = this.#journal;
+    const losses = (await readDataLosses(archive)).filter(
+      ({ clusterId, timeline }) => clusterId === position.clusterId && timeline !== run.timeline,
+    );
+    const runs = this.#reviewed === undefined ? [] : withOpenEnd(runPeriodsOf(this.#reviewed));
+    const own = { id: run.timeline, runs, beside: this.#manifest.beside };
+    status.dataLosses = losses.filter(({ timeline }) => !isCopyOf(timeline, own)).length;
     this.#lossesReadAtMs = host.clock.nowMs();
   }
 
@@ -229,10 +245,11 @@ export class SnapshotKeeper {
   async #refuseFork(timeline: Timeline): Promise<void> {
     const { archive, source } = this.#context;
     if (this.#agreedPairs.size > agreedPairsMax) this.#agreedPairs.clear();
+    const { storedRevision } = this.#journal;
     const { revision } = await source.position();
     const isAhead = timeline.newest.revision > revision || (await this.#hasNewerUsers(timeline));
     if (isAhead || (await findFork(archive, timeline, this.#agreedPairs)) !== undefined)
-      throw new ForkError(`another cluster with the same ID is writing to timeline ${timeline.id}`);
+      throw new ForkError(timeline.id, { hasOwnWrites: storedRevision <= revision });
   }
 
   /** Whether one of the last runs has stored users that this cluster has not reached. */

@@ -5,7 +5,6 @@ import type { Archive } from "../archive/archive.ts";
 import { findFork } from "../archive/forks.ts";
 import { readManifest } from "../archive/manifest.ts";
 import { heartbeatMs } from "../archive/batch.ts";
-import { readDataLosses } from "../archive/data-loss.ts";
 import { DamagedObjectError } from "../archive/envelope.ts";
 import { byPoint, type Point, pointText, timeText } from "../archive/names.ts";
 import type { Span, Timeline } from "../archive/timeline.ts";
@@ -14,6 +13,7 @@ import {
   follows,
   inspectTimeline,
   inspectTimelines,
+  lossText,
   type TimelineReport,
   timelineText,
 } from "../inspect.ts";
@@ -307,18 +307,19 @@ export async function choicesText(
   archive: Archive,
   timelines: readonly Timeline[],
 ): Promise<string> {
-  const lost = (await readDataLosses(archive)).map(({ timeline }) => timeline);
+  const reports = await inspectTimelines(archive, timelines);
   let text = "";
-  for (const timeline of timelines) {
+  for (const [index, timeline] of timelines.entries()) {
     let reached = 0;
     for (const { snapshot, end } of timeline.longestSpans()) {
       if (end.revision <= reached) continue;
       text += `\n  ${timeline.id}: ${pointText(snapshot)} to ${pointText(end)}`;
       reached = end.revision;
     }
-    if (timelines.length > 1)
-      text += `\n    ${timelineText(await inspectTimeline(archive, timeline))}`;
-    if (lost.includes(timeline.id)) text += "\n    a later cluster has lost these writes";
+    const report = reports[index]!;
+    if (timelines.length > 1) text += `\n    ${timelineText(report)}`;
+    const loss = lossText(report);
+    if (loss !== undefined) text += `\n    ${loss}`;
   }
   return text;
 }

@@ -9,8 +9,11 @@ export type { StoredMoment };
 export { commands, store as storeFlagSpecs } from "./program.ts";
 
 /** Reports on the store that `storeFlagSpecs` and their variables name. */
-export const inspectNamedStore = async (call: Call): Promise<TimelineReport[]> =>
-  (await import("./named-store.ts")).inspectNamedStore(call);
+export const inspectNamedStore = async (
+  call: Call,
+  clusterId?: string,
+): Promise<readonly TimelineReport[]> =>
+  (await import("./named-store.ts")).inspectNamedStore(call, clusterId);
 
 /** The selected keys of the moment `--to`, from the same store and its `--timeline`. */
 export const readNamedStore = async (

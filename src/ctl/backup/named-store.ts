@@ -4,6 +4,8 @@ import {
   planRestore,
   pointText,
   readKeys,
+  relateToCluster,
+  Source,
   type StoredKey,
   type TimelineReport,
   usableTimelines,
@@ -11,13 +13,26 @@ import {
 import { errorText } from "../../base/index.ts";
 import type { Call } from "../../io/command-line/index.ts";
 import { ProgressLine } from "../printing/index.ts";
-import { momentOf, withWorkspace } from "./workspace.ts";
+import { clusterOf, momentOf, withWorkspace } from "./workspace.ts";
 
-/** Reports on each timeline of the store. A failed request is not retried. */
-export const inspectNamedStore = (call: Call): Promise<TimelineReport[]> =>
-  withWorkspace(call, "restore", ({ archiveWithoutRetries }) =>
-    inspectStore(archiveWithoutRetries),
-  );
+/**
+ * Reports on each timeline in the backup storage. With the ID of the cluster that the flags name, it tells
+ * that cluster's timeline from those of its copies. A failed request is not retried.
+ */
+export const inspectNamedStore = (
+  call: Call,
+  clusterId?: string,
+): Promise<readonly TimelineReport[]> =>
+  withWorkspace(call, "restore", async ({ archiveWithoutRetries: archive, host }) => {
+    const reports = await inspectStore(archive);
+    if (clusterId === undefined) return reports;
+    const { connect, timeoutMs } = await clusterOf(call);
+    await using wire = connect();
+    return await relateToCluster(reports, clusterId, async () => {
+      const source = await Source.open(wire, timeoutMs);
+      return { archive, host, timeoutMs, source };
+    });
+  });
 
 export interface StoredMoment {
   readonly timeline: string;

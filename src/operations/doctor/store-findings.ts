@@ -1,9 +1,10 @@
-// Compares the backup store with the cluster. It reads listings and manifests, and no data.
+// Compares the backup storage with the cluster. It reads listings and manifests, but no snapshots.
 import {
   areSideBySide,
   candidatesOf,
   candidateText,
   hasPeerUrl,
+  isLost,
   type TimelineReport,
 } from "../../backup/index.ts";
 import { counted, escapeForTerminal, formatDuration, id64Hex } from "../../base/index.ts";
@@ -14,8 +15,11 @@ import { type Finding, type Outcome, unchecked } from "./finding.ts";
 import { answering } from "./observation.ts";
 import type { CheckName } from "./report.ts";
 
-/** Reports on every timeline of the store; the one written last comes last. */
-export type ReadStore = () => Promise<readonly TimelineReport[]>;
+/**
+ * Reports on every timeline; the one written last comes last. With the ID of the running cluster, the reports
+ * also say which timelines were written by its copies.
+ */
+export type ReadStore = (clusterId?: string) => Promise<readonly TimelineReport[]>;
 
 /** An idle writer stores an empty batch this often. */
 const heartbeatSeconds = 60;
@@ -57,6 +61,9 @@ export interface StoreFacts {
 const newestRevision = (members: readonly SeenMember[]): number =>
   Math.max(...answering(members).map(({ status }) => status.revision));
 
+const ownTimelines = (timelines: readonly TimelineReport[], clusterId: string): TimelineReport[] =>
+  timelines.filter((one) => one.clusterId === clusterId && one.isOfCopy !== true);
+
 export async function checkStore(
   etcd: Etcd,
   members: readonly SeenMember[],
@@ -65,16 +72,15 @@ export async function checkStore(
   const voter = answering(members).find(({ member }) => !member.isLearner);
   const clusterId = id64Hex(await etcd.cluster.id({ endpoint: voter?.endpoint }));
   const revisionBefore = newestRevision(members);
-  let timelines = await readStore();
-  const own = (): TimelineReport | undefined =>
-    timelines.findLast((one) => one.clusterId === clusterId);
+  let timelines = await readStore(clusterId);
+  const own = (): TimelineReport | undefined => ownTimelines(timelines, clusterId).at(-1);
   const intervalMs = own()?.intervalMs ?? Infinity;
   const hasWaited = intervalMs <= awaitedIntervalMsMax;
   const endMs = hasWaited ? performance.now() + intervalMs + uploadMs : 0;
   while ((own()?.newestRestorable?.revision ?? 0) < revisionBefore && performance.now() < endMs) {
     const rereadAtMs = performance.now() + rereadMs;
     while (performance.now() < rereadAtMs) await nextPoll();
-    timelines = await readStore();
+    timelines = await readStore(clusterId);
   }
   const revisionAfter = Math.max(
     revisionBefore,
@@ -93,7 +99,7 @@ export async function checkStore(
 
 export function judgeStore(facts: StoreFacts): Outcome {
   const { timelines, clusterId, nowMs } = facts;
-  const own = timelines.filter((one) => one.clusterId === clusterId);
+  const own = ownTimelines(timelines, clusterId);
   const timeline = own.at(-1);
   const findings = timelines
     .filter(
@@ -106,7 +112,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
         "pass --encryption-key-file, or run `quorate backup verify`",
       ),
     );
-  findings.unshift(...lossFindings(timelines.filter(({ lostBy }) => lostBy === clusterId)));
+  findings.unshift(...timelines.filter(({ lostBy }) => lostBy === clusterId).map(judgeLoss));
   const last = timelines.at(-1);
   // Without its key, the last timeline may well be this cluster's.
   if (timeline === undefined && last?.unreadable !== undefined && last.newestRestorable)
@@ -134,6 +140,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
     findings.push(unchecked(what, separateAdvice));
   }
   findings.push(...restoreFindings(own[0]!, facts), ...neighbourFindings(timeline, facts));
+  findings.push(...copyFindings(timeline, facts));
   // A hole is the same event as its gap.
   if (
     timeline.holes.length === 0 &&
@@ -215,12 +222,32 @@ const neighbourFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts
       advice: sharedFolderAdvice,
     }));
 
-const lossFindings = (lost: readonly TimelineReport[]): Finding[] =>
-  lost.map((timeline) => ({
-    severity: "critical",
-    what: `the cluster has lost data: it is missing writes from timeline ${endText(timeline)}`,
-    advice: lossAdvice.replace("TIMELINE", timeline.id),
-  }));
+const copyFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts): Finding[] =>
+  timelines
+    .filter(({ isOfCopy }) => isOfCopy === true)
+    .map((copy) => ({
+      severity: latenessOf(copy, copy.lastWriteMs, nowMs) === undefined ? "warning" : "note",
+      what: `a copy of this cluster has written to the backup storage: timeline ${endText(copy)}`,
+      advice:
+        "if the copy is still running, stop it or give it its own backup folder. " +
+        `This cluster writes timeline ${own.id}, so a restore needs --timeline ${own.id}`,
+    }));
+
+const lossFinding = (timeline: TimelineReport): Finding => ({
+  severity: "critical",
+  what: `the cluster has lost data: it is missing writes from timeline ${endText(timeline)}`,
+  advice: lossAdvice.replace("TIMELINE", timeline.id),
+});
+
+/** If a copy has recorded the loss, only a comparison tells whether the examined cluster is that copy. */
+function judgeLoss(timeline: TimelineReport): Finding {
+  if (isLost(timeline) || timeline.uncompared === undefined) return lossFinding(timeline);
+  return unchecked(
+    `two clusters with this ID have written to the backup storage, and one of them lacks writes from timeline ${endText(timeline)}. ` +
+      `This cluster could not be compared with that timeline: ${timeline.uncompared}`,
+    "run the doctor as a user with the root role, and see `quorate backup list`",
+  );
+}
 
 /** Without a cluster to compare it with, the store's last moment tells what a restore would give. */
 export async function describeStore(readStore: ReadStore): Promise<Finding[]> {
@@ -236,8 +263,10 @@ export async function describeStore(readStore: ReadStore): Promise<Finding[]> {
         : `the latest timeline in the backup storage (of ${timelines.length} in total) is ${endText(last)}`;
   const note = unchecked(what, "run `quorate backup list` to see what can be restored", "note");
   // A restore leaves the mark of a loss behind, but gives the cluster a new id.
-  const lost = timelines.filter(({ lostBy }) => lostBy && lostBy === (last!.clusterId ?? lostBy));
-  return [note, ...lossFindings(lost)];
+  const lost = timelines
+    .filter(isLost)
+    .filter(({ lostBy }) => lostBy === (last!.clusterId ?? lostBy));
+  return [note, ...lost.map(lossFinding)];
 }
 
 const endText = ({ id, newestRestorable: end }: TimelineReport): string =>

@@ -71,7 +71,9 @@ export class BootstrapGuard {
           : `${more.length + 1} clusters have written to ${location}, and \`quorate backup list\` tells them apart: ` +
             [only!, ...more].map((each) => identityText(each, this.#options.peerUrls)).join("; ");
       const commands = awaited.map(({ id }) => `quorate backup acknowledge ${id}`).join(" and ");
-      const orBegin = `To start without data, run: ${commands}${unrecorded}`;
+      const orBegin =
+        "If this is a second cluster, give it its own backup folder instead. " +
+        `To start without data in this folder, run: ${commands}${unrecorded}`;
       if (awaited.every(({ members }) => members === undefined)) {
         const why = only!.unreadable ?? "it does not list its members";
         const what = `not bootstrapping a cluster: ${holds}, and may belong to this cluster: ${why}`;

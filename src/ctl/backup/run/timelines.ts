@@ -10,6 +10,8 @@ import {
   inspectTimelines,
   irreplaceable,
   isBeingWritten,
+  isLost,
+  lossText,
   type TimelineReport,
   timelineText,
   onDemand,
@@ -47,7 +49,7 @@ const summaryOf = (
   lastWriteTime: timeText(report.lastWriteMs),
   holes: report.holes,
   unreadable: report.unreadable,
-  dataLoss: report.lostBy !== undefined,
+  dataLoss: isLost(report),
   snapshots: timeline.longestSpans().map(({ snapshot, end }) => ({
     time: timeText(snapshot.timeMs),
     revision: snapshot.revision,
@@ -85,6 +87,7 @@ export const list = (call: Call): Promise<void> =>
       if (report.unreadable !== undefined && rows.length > 0)
         call.out(`it cannot be read: ${report.unreadable}\n`);
       if (summary.dataLoss) call.out("the cluster has lost writes that this timeline contains\n");
+      else if (report.lostBy !== undefined) call.out(`${lossText(report)}\n`);
       for (const line of holesText(timeline)) call.out(`${line}\n`);
     }
     const candidates = candidatesOf(listed.map(({ report }) => report));
@@ -99,13 +102,19 @@ export const remove = (call: Call): Promise<void> =>
     const timelines = await archive.timelines({ withSizes: true });
     const timeline = timelines.find((each) => each.id.toLowerCase() === id.toLowerCase());
     if (timeline === undefined) throw new Error(`${archive.location} has no timeline ${id}`);
+    const reports = await inspectTimelines(archive, timelines);
     const objection = call.flags.bool("force")
       ? undefined
-      : objectionTo(timeline.id, await inspectTimelines(archive, timelines), host.clock.wallMs());
+      : objectionTo(timeline.id, reports, host.clock.wallMs());
     if (objection !== undefined)
       throw new Error(`${timeline.id} ${objection}; add --force to delete it`);
     await archive.store.call("removeTimeline", timeline.id);
     await acknowledgeDataLoss(archive, timeline.id);
+    // Without the copy's timeline, the loss that the copy recorded would look like the original's.
+    for (const report of reports) {
+      if (!isLost(report) && report.copies?.join() === timeline.id)
+        await acknowledgeDataLoss(archive, report.id);
+    }
     await forgetPredecessor(archive, timeline.id);
     if (isJson(call))
       return call.out(jsonLine({ timeline: timeline.id, bytes: sizeOf(timeline.objects) }));

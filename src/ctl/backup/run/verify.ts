@@ -11,18 +11,20 @@ import {
   inspectTimeline,
   inspectTimelines,
   isBeingWritten,
+  isLost,
   type LiveMember,
   planRestore,
   pointText,
   readAge,
   readDataLosses,
+  relateToCluster,
   Source,
   type Timeline,
   type TimelineReport,
   timelineText,
   timeText,
   uncomparedText,
-  usableTimelines,
+  usableAmong,
   type Verified,
   verifyBackup,
 } from "../../../backup/index.ts";
@@ -45,19 +47,25 @@ export const verify = (call: Call): Promise<void> =>
     ];
     // A running writer may be reading a change of users just now, which is no fault of the backup.
     const users = usersChoiceOf(call) ?? (isNewest ? "before" : undefined);
-    let timelines = await usableTimelines(archive, flags.string("timeline"), at);
+    const stored = await archive.timelines();
+    let timelines = await usableAmong(archive, stored, flags.string("timeline"), at);
     const cluster =
       flags.bool("live") || flags.isChanged("endpoints") ? await clusterOf(call) : undefined;
     await using wire = cluster?.connect();
     const live = wire && (await Source.open(wire, cluster!.timeoutMs));
     const position = await live?.position();
     const authVersion = (isNewest && (await live?.authStatus())?.version) || 0;
+    let reports: readonly TimelineReport[] = isNewest
+      ? await inspectTimelines(archive, stored)
+      : [];
+    if (live !== undefined) {
+      const context = { archive, host, source: live, timeoutMs: cluster!.timeoutMs };
+      reports = await relateToCluster(reports, position!.clusterId, async () => context);
+    }
     if (isNewest) {
-      const nowMs = host.clock.wallMs();
-      const { timeline, report } = await currentTimeline(archive, timelines, {
-        ...position,
-        nowMs,
-      });
+      const running = { ...position, nowMs: host.clock.wallMs() };
+      const candidates = withoutCopies(timelines, reports);
+      const { timeline, report } = await currentTimeline(archive, candidates, running);
       const mustCatchUp =
         position !== undefined && position.clusterId === report.clusterId && maxAgeMs === undefined;
       const isBehind = mustCatchUp && report.newestRestorable!.revision < position.revision;
@@ -66,7 +74,8 @@ export const verify = (call: Call): Promise<void> =>
     const plan = await planRestore(workspace, timelines, at);
     const report = await inspectTimeline(archive, plan.timeline);
     if (maxAgeMs !== undefined) checkAge(report, host.clock.wallMs(), maxAgeMs);
-    const losses = isNewest ? await lossesText(call, archive, position ?? report) : [];
+    const lost = reports.filter(live === undefined ? isLost : ({ lostBy }) => lostBy !== undefined);
+    const losses = await lossesText(call, archive, position ?? report, lost);
     if (position === undefined) for (const loss of losses) call.err(`warning: ${loss}\n`);
     const damage = [
       ...(flags.bool("all") ? await findDamage(archive, plan.timeline) : []),
@@ -105,14 +114,26 @@ const lossesText = async (
   call: Call,
   archive: Archive,
   cluster: { clusterId: string | undefined },
+  lost: readonly TimelineReport[],
 ): Promise<string[]> =>
   (await readDataLosses(archive))
     .filter(({ clusterId }) => clusterId === cluster.clusterId)
+    .filter(({ timeline }) => lost.some(({ id }) => id === timeline))
     .map(
       ({ timeline }) =>
         `the cluster has lost writes that timeline ${timeline} contains; ` +
         `restore that timeline, or run ${suggestedCommand(call, ["quorate", "backup", "acknowledge", timeline])}`,
     );
+
+/** Leaves out the timelines of the cluster's copies, unless `--timeline` has selected only those. */
+function withoutCopies(
+  timelines: readonly Timeline[],
+  reports: readonly TimelineReport[],
+): readonly Timeline[] {
+  const copies = reports.filter(({ isOfCopy }) => isOfCopy === true).map(({ id }) => id);
+  const others = timelines.filter(({ id }) => !copies.includes(id));
+  return others.length > 0 ? others : timelines;
+}
 
 /** The timeline that was written last, of the given cluster if it has one. */
 async function currentTimeline(

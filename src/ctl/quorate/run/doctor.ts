@@ -16,7 +16,9 @@ const exitCodes = { critical: 2, warning: 1, note: 0 } as const;
 
 export const doctor = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, access) => {
-    const readStore = namesStore(call) ? () => inspectNamedStore(call) : undefined;
+    const readStore = namesStore(call)
+      ? (clusterId?: string) => inspectNamedStore(call, clusterId)
+      : undefined;
     const report = await examine(etcd, { access, readStore, skip: skippedChecks(call) });
     const { findings, checks } = report;
     if (call.flags.string("write-out") === "json") call.out(`${terminalSafeJson(report)}\n`);

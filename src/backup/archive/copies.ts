@@ -1,0 +1,49 @@
+// Tells the timeline of a cluster from the timeline of its copy. A copy, such as a restored backup of a
+// virtual machine, has the cluster's ID and backup settings. To its own writer it looks like a cluster that
+// has lost data, so that writer records a loss and begins a new timeline. The difference is that a cluster
+// must stop before it can lose data: a timeline that began while the cluster was being backed up is a copy's.
+import { jitterMs, timelineStartMs } from "./names.ts";
+import type { Timeline } from "./timeline.ts";
+
+/** The time from the start of a run to its last upload, by its writer's clock. */
+export interface RunPeriod {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+export interface Original {
+  readonly id: string;
+  readonly runs?: readonly RunPeriod[] | undefined;
+  /** From its manifest. It includes a timeline that the cluster left because a copy wrote to it. */
+  readonly beside?: readonly string[] | undefined;
+}
+
+/** Returns the periods of the runs that stored changes, in the order of their last uploads. */
+export function runPeriodsOf(timeline: Timeline): RunPeriod[] {
+  const startsMs = new Map(
+    timeline.manifests.toReversed().map(({ run, timeMs }) => [run.id, timeMs]),
+  );
+  return timeline
+    .changesOfRuns()
+    .map((objects) => {
+      const first = objects[0]!;
+      return { startMs: startsMs.get(first.run.id) ?? first.timeMs, endMs: objects.at(-1)!.timeMs };
+    })
+    .toSorted((a, b) => a.endMs - b.endMs);
+}
+
+/** An idle writer uploads only once a minute. Use this if the last run is known to continue. */
+export const withOpenEnd = (runs: readonly RunPeriod[] = []): RunPeriod[] =>
+  runs.map((run) => (run === runs.at(-1) ? { ...run, endMs: Infinity } : run));
+
+/** Returns true if a copy wrote the timeline `id`. Both timelines must have the same cluster ID. */
+export function isCopyOf(id: string, original: Original): boolean {
+  if (id === original.id) return false;
+  if (original.beside?.includes(id) === true) return true;
+  const secondMs = timelineStartMs(id);
+  if (secondMs === undefined) return false;
+  // A timeline's name tells only the second in which it began.
+  return (original.runs ?? []).some(
+    ({ startMs, endMs }) => startMs < secondMs && secondMs + 1000 + jitterMs < endMs,
+  );
+}

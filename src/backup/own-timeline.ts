@@ -1,0 +1,71 @@
+// Finds out which timeline a running cluster writes, when a copy of the cluster has used the same storage.
+// The storage alone cannot tell, because both have one cluster ID. So the cluster's data is compared.
+import { errorText } from "../base/index.ts";
+import { withOpenEnd } from "./archive/copies.ts";
+import { copiesOf, type TimelineReport } from "./inspect.ts";
+import {
+  compare,
+  type ComparisonContext,
+  liveMarkOf,
+  readStored,
+  type Verdict,
+} from "./record/comparison.ts";
+
+const comparedTimelinesMax = 8;
+
+/**
+ * Returns the reports as they apply to the running cluster with this ID. The timeline that it writes is not
+ * lost, and neither are those of its copies, which get `isOfCopy`. `connect` is called only if the reports
+ * leave a doubt.
+ */
+export async function relateToCluster(
+  reports: readonly TimelineReport[],
+  clusterId: string,
+  connect: () => Promise<ComparisonContext>,
+): Promise<readonly TimelineReport[]> {
+  const doubtful = reports
+    .filter((report) => report.clusterId === clusterId)
+    .filter(({ lostBy, copies = [] }) => lostBy === clusterId || copies.length > 0)
+    .slice(-comparedTimelinesMax);
+  if (doubtful.length === 0) return reports;
+  const uncompared = new Map<string, string>();
+  try {
+    const context = await connect();
+    for (const report of doubtful.toReversed()) {
+      const { is } = await verdictOn(context, report);
+      if (is === "same") return await withOwnTimeline(context, reports, report);
+      if (is === "unknown") uncompared.set(report.id, "the cluster has compacted those revisions");
+    }
+  } catch (error) {
+    for (const { id } of doubtful) uncompared.set(id, errorText(error));
+  }
+  return reports.map((report) =>
+    uncompared.has(report.id) ? { ...report, uncompared: uncompared.get(report.id)! } : report,
+  );
+}
+
+async function verdictOn(context: ComparisonContext, { id }: TimelineReport): Promise<Verdict> {
+  const timeline = await context.archive.recent(id);
+  if (timeline === undefined) throw new Error(`timeline ${id} was removed`);
+  const stored = await readStored(context, timeline);
+  return await compare(context, stored, await liveMarkOf(context));
+}
+
+async function withOwnTimeline(
+  context: ComparisonContext,
+  reports: readonly TimelineReport[],
+  own: TimelineReport,
+): Promise<TimelineReport[]> {
+  const copies = new Set<TimelineReport>();
+  const running = { ...own, runs: withOpenEnd(own.runs) };
+  for (const other of copiesOf(running, reports)) {
+    // A second writer of the same cluster can also begin a timeline, for example after a gap.
+    const isAhead = other.lastRevision > own.lastRevision;
+    if (!isAhead || (await verdictOn(context, other)).is !== "same") copies.add(other);
+  }
+  return reports.map((report) => {
+    if (report !== own && !copies.has(report)) return report;
+    const lostBy = report.lostBy === own.clusterId ? undefined : report.lostBy;
+    return { ...report, lostBy, isOfCopy: report !== own };
+  });
+}

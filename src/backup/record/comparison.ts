@@ -1,0 +1,154 @@
+// Compares a running cluster with the end of a stored timeline, to tell whether the cluster has its writes.
+import { equalBytes } from "../../base/index.ts";
+import { firstAuthVersion } from "../archive/auth-image.ts";
+import type { Mark } from "../archive/batch.ts";
+import type { Change } from "../archive/change.ts";
+import { DamagedObjectError, type KeyError } from "../archive/envelope.ts";
+import { changesUpTo, findFork } from "../archive/forks.ts";
+import { type Manifest, readManifest } from "../archive/manifest.ts";
+import type { Timeline } from "../archive/timeline.ts";
+import { sleep } from "../waiting.ts";
+import type { Context } from "./context.ts";
+import type { Position } from "./source.ts";
+
+export type ComparisonContext = Pick<Context, "archive" | "source" | "host" | "timeoutMs">;
+
+/** What a timeline holds about the state at its end. */
+export interface Stored {
+  readonly timeline: Timeline;
+  readonly manifest: Manifest | undefined;
+  /** The newest mark comes last. */
+  readonly marks: readonly Mark[];
+}
+
+export type Verdict =
+  | { readonly is: "same"; readonly stored: Stored; readonly revision: number }
+  /** "restored": the cluster has the stored keys, but a new log. "locked": our keys do not open it. */
+  | { readonly is: "different" | "unknown" | "damaged" | "restored" | "locked" }
+  | { readonly is: "another cluster"; readonly stored: Stored }
+  /** Our keys do not open it, and the writer must not begin another timeline in its place. */
+  | { readonly is: "refused"; readonly error: KeyError };
+
+export const positionOf = async ({ source }: ComparisonContext): Promise<Position> => ({
+  ...(await source.position()),
+  raftIndex: await source.raftIndex(),
+});
+
+export const liveMarkOf = async (context: ComparisonContext): Promise<Mark> => ({
+  ...(await positionOf(context)),
+  authVersion: (await context.source.authStatus()).version,
+});
+
+export async function readStored(
+  { archive }: ComparisonContext,
+  timeline: Timeline,
+): Promise<Stored> {
+  const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
+  const unlessDamaged = (error: unknown): undefined => {
+    if (!(error instanceof DamagedObjectError)) throw error;
+  };
+  const manifest = await readManifest(archive, timeline).catch(unlessDamaged);
+  const marks = [
+    manifest?.mark,
+    snapshot && (await archive.readMark(snapshot).catch(unlessDamaged)),
+    tip && (await archive.readBatches(tip)).at(-1)!.head,
+  ];
+  return { timeline, manifest, marks: marks.filter((mark) => mark !== undefined) };
+}
+
+export async function compare(
+  context: ComparisonContext,
+  stored: Stored,
+  live: Mark,
+): Promise<Verdict> {
+  const { timeline, marks } = stored;
+  if (marks.at(-1)?.clusterId !== live.clusterId) return { is: "another cluster", stored };
+  if (live.revision < timeline.newest.revision) return { is: "different" };
+  if ((await findFork(context.archive, timeline)) !== undefined) return { is: "different" };
+  const verdict = await compareData(context, stored, live);
+  if (!marks.some((mark) => isBehind(live, mark))) return verdict;
+  const hasUsers = marks.every((mark) => mark.authVersion <= live.authVersion);
+  return { is: verdict.is === "same" && hasUsers ? "restored" : "different" };
+}
+
+async function compareData(
+  context: ComparisonContext,
+  stored: Stored,
+  live: Mark,
+): Promise<Verdict> {
+  const { timeline, marks } = stored;
+  const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
+  // Every cluster begins with the same empty revision. Only the users can tell two of them unlinked there.
+  const authVersion = Math.max(...marks.map((mark) => mark.authVersion));
+  const hasOtherUsers = authVersion > firstAuthVersion && authVersion !== live.authVersion;
+  if (hasOtherUsers && (tip?.revision ?? 1) === 1 && (snapshot?.revision ?? 1) === 1)
+    return { is: "unknown" };
+  const byChanges = tip && (await compareChanges(context, timeline, tip.revision));
+  if (byChanges === "same") return { is: "same", stored, revision: tip!.revision };
+  if (byChanges === "different") return { is: "different" };
+  const hash = marks
+    .flatMap((mark) => mark.hash ?? [])
+    .toSorted((a, b) => a.revision - b.revision || a.compactRevision - b.compactRevision)
+    .at(-1);
+  const byHash = hash && (await compareHash(context, hash));
+  // An equal hash says nothing about what was stored after it.
+  if (byHash === "same" && hash!.revision >= Math.max(tip?.revision ?? 0, snapshot?.revision ?? 0))
+    return { is: "same", stored, revision: hash!.revision };
+  return { is: byHash === "different" ? "different" : "unknown" };
+}
+
+/** None of these numbers ever falls in one cluster. A restore resets the term and the index. */
+const isBehind = (live: Mark, stored: Mark): boolean =>
+  live.term < stored.term ||
+  live.raftIndex! < (stored.raftIndex ?? 0) ||
+  live.authVersion < stored.authVersion;
+
+export type Comparison = "same" | "different" | "unknown";
+
+/** Compares the newest stored changes with those that the cluster still has. */
+export async function compareChanges(
+  context: ComparisonContext,
+  timeline: Timeline,
+  last: number,
+): Promise<Comparison> {
+  const { archive, source, host, timeoutMs } = context;
+  const stored = await changesUpTo(archive, timeline.changes, { last });
+  const compacted = await source.compacted(0);
+  if (stored.length === 0 || last < compacted) return "unknown";
+  const kept = stored.filter(({ revision }) => revision > compacted);
+  if (kept.length > 0) return (await watchEquals(context, kept)) ? "same" : "different";
+  // Only the revision of the compaction is left. An older etcd drops its deletions, so a difference proves
+  // nothing, and the watch may stay silent.
+  const answered = new AbortController();
+  const lastRevision = stored.filter(({ revision }) => revision === last);
+  const isEqual = await Promise.race([
+    watchEquals(context, lastRevision),
+    sleep(host.clock, timeoutMs, answered.signal),
+  ]).finally(() => answered.abort());
+  return isEqual === true ? "same" : "unknown";
+}
+
+async function watchEquals(
+  { source }: ComparisonContext,
+  stored: readonly Change[],
+): Promise<boolean> {
+  let at = 0;
+  for await (const changes of source.changes(stored[0]!.revision)) {
+    for (const { event } of changes) {
+      if (!equalBytes(event, stored[at]!.event)) return false;
+      if (++at === stored.length) return true;
+    }
+  }
+  return false;
+}
+
+export async function compareHash(
+  { source }: ComparisonContext,
+  stored: NonNullable<Mark["hash"]>,
+): Promise<Comparison> {
+  if ((await source.compacted(0)) > stored.revision) return "unknown";
+  const live = await source.hash(stored.revision);
+  // A hash depends on the last compaction.
+  if (live?.compactRevision !== stored.compactRevision) return "unknown";
+  return live.hash === stored.hash ? "same" : "different";
+}
