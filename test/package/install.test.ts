@@ -16,6 +16,7 @@ import { after, before, test } from "node:test";
 import { timeoutFlags } from "../e2e/ctl/timeout-flags.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { fetchedTool } from "../npm-tool.ts";
+import { projectRoot } from "../project-root.ts";
 import { nodeFolder, nodeVersions } from "./nodes.ts";
 import { newFolder, pack, quietly, run } from "./packed.ts";
 
@@ -148,6 +149,28 @@ test(
     assert.equal(statSync(join(global, "bin/etcd")).isFile(), true);
   },
 );
+
+test("a program outside the checkout compiles against the types without skipLibCheck", () => {
+  const imports = ["quorate", "quorate/client", "quorate/testing"].map(
+    (entry, index) => `export * as entry${index} from "${entry}";\n`,
+  );
+  writeFileSync(join(installed, "consumer.mts"), imports.join(""));
+  const compilerOptions = {
+    module: "nodenext",
+    strict: true,
+    noEmit: true,
+    skipLibCheck: false,
+    typeRoots: [join(projectRoot, "node_modules/@types")],
+    types: ["node"],
+  };
+  const config = { compilerOptions, files: ["consumer.mts"] };
+  writeFileSync(join(installed, "tsconfig.json"), JSON.stringify(config));
+  const tsc = join(projectRoot, "node_modules/typescript/bin/tsc");
+  const { status, stdout } = spawnSync(process.execPath, [tsc, "-p", installed], {
+    encoding: "utf8",
+  });
+  assert.deepEqual({ status, stdout }, { status: 0, stdout: "" });
+});
 
 test("publint and attw find no problem", () => {
   const publint = join(fetchedTool("publint"), "../.bin/publint");

@@ -1,13 +1,7 @@
 // Writes revocation lists, which the product only reads.
 import type { KeyObject } from "node:crypto";
-import {
-  type CertificateName,
-  nameOf,
-  signatureAlgorithm,
-  signed,
-  timeOf,
-  writers,
-} from "./certificate.ts";
+import type { CertificateName } from "./certificate.ts";
+import { nameOf, signatureAlgorithm, signed, timeOf, writers } from "./der.ts";
 
 /** Revokes serial numbers (RFC 5280 §5.1); DER. */
 export async function writeRevocationList(
