@@ -73,6 +73,10 @@ export const when = {
    */
   unchanged: (pair: Pair): Condition => {
     checkArgument("the pair", pair, is.object);
+    if (!("modRevision" in pair) && "pair" in pair)
+      throw new TypeError(
+        "when.unchanged takes a pair; for an entry of a keyspace, pass entry.pair",
+      );
     return { ...modRevision(pair.keyBytes, "=", pair.modRevision), prefix: Pair.prefixOf(pair) };
   },
   /** Compares the value, byte by byte. False if the key does not exist. */
