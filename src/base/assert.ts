@@ -36,7 +36,7 @@ export function assert(
 
 /** Closes an exhaustive switch: the type checker proves that no case is left. */
 export function unreachable(value: never): never {
-  throw new InvariantError(`every case is handled, also ${String(value)}`);
+  throw new InvariantError(`unhandled case: ${String(value)}`);
 }
 
 /** Whether only a fault of ours throws such an error. An InvariantError loses its class between threads. */

@@ -71,7 +71,7 @@ async function answer(target: Target, method: string, url: string): Promise<[num
   const { pathname, searchParams } = new URL(url, "http://localhost");
   const action = actions[pathname];
   if (action === undefined)
-    return [404, `unknown action: use one of${Object.keys(actions).join(" ")}`];
+    return [404, `unknown action: use one of ${Object.keys(actions).join(" ")}`];
   if (method !== "POST") return [405, "method not allowed: use POST"];
   try {
     await action(target, searchParams);

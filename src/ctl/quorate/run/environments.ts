@@ -48,7 +48,7 @@ async function* differences(call: Call, etcd: Etcd, environments: Environments, 
     if (compared.result === "different") yield compared;
   }
   if (count === 0) throw new ExitError(2, "there are no keys under either prefix");
-  if (leased > 0) call.err(`${keyCount(leased)} with a lease left out\n`);
+  if (leased > 0) call.err(`skipped ${keyCount(leased)} with a lease\n`);
 }
 
 /** Exits with 1 where something differs, like diff(1). */

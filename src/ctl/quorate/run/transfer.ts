@@ -146,7 +146,7 @@ export const exportKeys = (call: Call): Promise<number | void> =>
       header = "";
     }
     if (leased === 0) return;
-    if (skipsLeased) return call.err(`${keyCount(leased)} with a lease left out\n`);
+    if (skipsLeased) return call.err(`skipped ${keyCount(leased)} with a lease\n`);
     const effect = format.marksLeases
       ? "will be skipped by an import"
       : "would never expire after an import";
