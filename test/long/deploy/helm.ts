@@ -21,7 +21,7 @@ export const helm = (
 
 export interface Rendered {
   kind: string;
-  metadata: { name: string };
+  metadata: { name: string; annotations?: Record<string, string> };
   spec: Record<string, unknown>;
 }
 

@@ -104,6 +104,17 @@ test("empty labels, a large number and a final slash are read as meant", { skip 
   await render({ ...values, restore: { enabled: true } });
 });
 
+test(
+  "neither Helm nor Argo CD removes the restored claim after the restore",
+  { skip },
+  async () => {
+    const objects = await render({ ...everything, restore: { enabled: true } });
+    const { annotations } = objects.find(({ kind }) => kind === "PersistentVolumeClaim")!.metadata;
+    assert.equal(annotations!["helm.sh/resource-policy"], "keep");
+    assert.equal(annotations!["argocd.argoproj.io/sync-options"], "Prune=false");
+  },
+);
+
 test("the notes warn when nothing compacts", { skip }, async () => {
   const warns = async (values: object): Promise<boolean> => {
     const { code, stdout, stderr } = await helm(

@@ -9,6 +9,9 @@ metadata:
   labels: {{- include "quorate.labels" . | nindent 4 }}
   annotations:
     helm.sh/resource-policy: keep
+    # The claim leaves the manifests after the restore, and Argo CD ignores Helm's policy when it prunes.
+    argocd.argoproj.io/sync-options: Prune=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
 spec: {{- include "quorate.claim" . | nindent 2 }}
 ---
 apiVersion: batch/v1
