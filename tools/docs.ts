@@ -3,10 +3,11 @@
 // Prints each fault, and exits with 1 if there are any.
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { filesMatching } from "./files.ts";
 import { indexPage, readIndex } from "./manual/index-page.ts";
 import { anchorsOf, isExternal, linkPattern, withoutFences } from "./manual/markdown.ts";
 
-const pages = globSync(["*.md", "docs/**/*.md", "deploy/*.md", "examples/*/*.md"]).toSorted();
+const pages = filesMatching(["*.md", "docs/**/*.md", "deploy/*.md", "examples/*/*.md"]);
 const found: string[] = [];
 
 /** File paths in the docs are relative to one of these folders. */
@@ -39,11 +40,11 @@ function checkReference(file: string, name: string | undefined): string | undefi
 /** The page on conformance is left out, because it names what only etcd has. */
 const isForMaintainers = (page: string): boolean =>
   /^(CONTRIBUTING|docs\/(ARCHITECTURE|testing|simulation|writing|adr|internals\/(?!conformance)))/.test(
-    page.replaceAll("\\", "/"),
+    page,
   );
-const sources = globSync("{src,sim,test,tools,bench,bin,proto}/**/*.{ts,tsx,mjs,sh,go,c,proto}")
-  .map((file) => file.replaceAll("\\", "/"))
-  .filter((file) => file !== "tools/docs.ts");
+const sources = filesMatching(
+  "{src,sim,test,tools,bench,bin,proto}/**/*.{ts,tsx,mjs,sh,go,c,proto}",
+).filter((file) => file !== "tools/docs.ts");
 const words = new Set(sources.flatMap((file) => readFileSync(file, "utf8").match(/\w+/g) ?? []));
 /** Names of other projects, folders that a run makes, and a pattern. */
 const notInCode =
@@ -80,7 +81,7 @@ for (const page of pages) {
 
 // The decisions have an index of their own.
 const listed = new Set(readIndex().flatMap(({ entries }) => entries.map(({ path }) => path)));
-for (const page of pages.map((path) => path.replaceAll("\\", "/"))) {
+for (const page of pages) {
   if (!page.startsWith("docs/") || page === indexPage || /^docs\/adr\/\d/.test(page)) continue;
   if (!listed.has(page))
     found.push(`${indexPage}: add a row for ${page}; the site's sidebar is made from it`);

@@ -1,5 +1,6 @@
 // Checks project rules that no linter covers. Prints each violation, and exits with 1 if there are any.
-import { existsSync, globSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { filesMatching } from "./files.ts";
 
 const generated = /^src\/core\/proto\/(messages|descriptors)\.ts$/;
 const found: string[] = [];
@@ -24,7 +25,7 @@ const timerFiles: Readonly<Record<string, string>> = {
   "src/server/tracing/call-tracing.ts": "a constant",
 };
 
-for (const file of globSync("{src,sim,test,bench,tools}/**/*.ts")) {
+for (const file of filesMatching("{src,sim,test,bench,tools}/**/*.ts")) {
   if (generated.test(file) || file.includes("node_modules")) continue;
   const text = readFileSync(file, "utf8");
   const lines = text.split("\n");
@@ -60,7 +61,7 @@ for (const file of globSync("{src,sim,test,bench,tools}/**/*.ts")) {
   }
 }
 
-for (const file of globSync("{src,sim,bench,tools}/**/*.test.ts")) {
+for (const file of filesMatching("{src,sim,bench,tools}/**/*.test.ts")) {
   const subject = file.replace(/(\.[\w-]+)?\.test\.ts$/, "");
   if (!["ts", "tsx", "mjs"].some((extension) => existsSync(`${subject}.${extension}`)))
     found.push(
@@ -68,7 +69,7 @@ for (const file of globSync("{src,sim,bench,tools}/**/*.test.ts")) {
     );
 }
 
-for (const file of globSync("src/*/*/index.ts")) {
+for (const file of filesMatching("src/*/*/index.ts")) {
   if (!readFileSync(file, "utf8").startsWith("//"))
     found.push(`${file}: a module's entry point begins with a comment on what the module is for`);
 }

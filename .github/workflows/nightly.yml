@@ -19,13 +19,13 @@ jobs:
     timeout-minutes: 360
     container:
       image: node:20-bookworm
-      options: --privileged
+      options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           # The life test builds the last release from the history.
           fetch-depth: 0
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version-file: test/peers/go.mod
           cache-dependency-path: test/peers/**/go.sum

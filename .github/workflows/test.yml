@@ -21,8 +21,8 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
         with:
           node-version-file: .node-version
       - run: npm run check
@@ -33,10 +33,10 @@ jobs:
     # The tests make network namespaces and loop devices, and .ci/run installs Debian's packages.
     container:
       image: node:20-bookworm
-      options: --privileged
+      options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
         with:
           go-version-file: test/peers/go.mod
           cache-dependency-path: test/peers/**/go.sum

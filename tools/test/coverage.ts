@@ -4,7 +4,8 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { codeLines, linesRun } from "./lcov.ts";
 import { conclude, root, runStages } from "./stages.ts";
-import { basicStages, basicTests, filesMatching, moduleOf, selected } from "./test-files.ts";
+import { filesMatching } from "../files.ts";
+import { basicStages, basicTests, moduleOf, selected } from "./test-files.ts";
 
 const folder = ".cache/coverage";
 rmSync(join(root, folder), { recursive: true, force: true });

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Import, importsOf } from "../imports.ts";
 import { root } from "./stages.ts";
-import { filesMatching } from "./test-files.ts";
+import { filesMatching } from "../files.ts";
 
 type Edge = Pick<Import, "file" | "target">;
 

@@ -6,7 +6,8 @@ import { readCode } from "./code.ts";
 import { dependentsOf, projectImports } from "./import-graph.ts";
 import { type Code, readRecord, type Run, runRecorded, statusLines, statusOf } from "./record.ts";
 import { conclude, root, type Stage } from "./stages.ts";
-import { filesMatching, selected } from "./test-files.ts";
+import { filesMatching } from "../files.ts";
+import { selected } from "./test-files.ts";
 
 interface Tier extends Pick<Run, "chooseSeed"> {
   readonly stages: readonly Stage[];

@@ -1,14 +1,8 @@
 // Finds the test files of each tier, and makes the stages that run them. A file's folder decides its tier.
-import { globSync } from "node:fs";
 import { join } from "node:path";
 import { fetchedNode } from "../../test/package/nodes.ts";
+import { filesMatching } from "../files.ts";
 import { root, type Stage } from "./stages.ts";
-
-/** Paths from the repository's root, with `/` on every system. */
-export const filesMatching = (pattern: string): string[] =>
-  globSync(pattern, { cwd: root })
-    .map((file) => file.replaceAll("\\", "/"))
-    .toSorted();
 
 /** The folders of test/ that belong to `npm test`, the slowest first. They need only Node. */
 const basicFolders = [
