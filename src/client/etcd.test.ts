@@ -65,6 +65,7 @@ test("an option that is wrong or misspelt is a TypeError that names it", async (
     [() => etcd.txn().then(any([op.get("k")])), /created with `op`/],
     [() => op.put("k", "v", any({ ttlSeconds: 1 })), /cannot grant a lease/],
     [() => when.version("k", "=", any("1")), /must be a whole number/],
+    [() => when.unchanged(any({ parameters: {}, value: 1, pair: {} })), /pass entry.pair/],
     [() => etcd.auth.allow("role", any("Read"), "k"), /"read" or "write"/],
     [() => etcd.auth.users(any({ timeout: 1 })), /has no option timeout/],
     [() => connect(any({ endpoints: "a:1", user: "root" })), /connect has no option user/],
