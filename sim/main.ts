@@ -50,7 +50,7 @@ process.exitCode = failed ? 1 : 0;
 async function run(): Promise<boolean> {
   if (values.hunt !== undefined) {
     const { huntAll } = await import("./mutants/hunt.ts");
-    return huntAll(values.hunt === "all" ? "" : values.hunt, number(values.seeds) ?? 300, print);
+    return huntAll(values.hunt === "all" ? "" : values.hunt, number(values.seeds), print);
   }
   if (values["crash-suite"]) {
     const { runCrashSuite } = await import("./disk/crash-suite.ts");

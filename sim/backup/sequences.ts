@@ -334,17 +334,18 @@ export async function runSequences(
 ): Promise<boolean> {
   let compared = 0;
   const tallies: Tally[] = [];
+  let seed = from;
   try {
     if (from === 1) for (const story of Object.values(lives)) tallies.push(await runLife(1, story));
     if (from === 1)
       for (const sequence of Object.values(sequences)) compared += await runSequence(1, sequence);
-    for (let seed = from; seed < from + seeds; seed++) {
+    for (; seed < from + seeds; seed++) {
       compared += await runSequence(seed);
       tallies.push(await runLife(seed));
     }
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
-    print(`VIOLATION ${error.message}`);
+    print(`seed ${seed} fails\nVIOLATION ${error.message}`);
     return true;
   }
   print(`${compared} restores hold`);

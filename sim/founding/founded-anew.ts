@@ -106,14 +106,15 @@ export async function runFoundings(
   print: (line: string) => void,
 ): Promise<boolean> {
   const counts = new Map<string, number>();
+  let seed = from;
   try {
-    for (let seed = from; seed < from + seeds; seed++) {
+    for (; seed < from + seeds; seed++) {
       const outcome = await runFoundedAnew(seed);
       counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
     }
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
-    print(`VIOLATION ${error.message}`);
+    print(`seed ${seed} fails\nVIOLATION ${error.message}`);
     return true;
   }
   for (const [outcome, count] of counts) print(`${count} × ${outcome}`);

@@ -3,89 +3,100 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import type { Mutant } from "./mutant.ts";
 import { mutants } from "./mutants.ts";
-import { runAutopilotSeed } from "../autopilot/scenario.ts";
-import { runImpatientSeed } from "../impatient/scenario.ts";
-import { runNeighbourSeed } from "../neighbours/scenario.ts";
-import { runPlan } from "../run.ts";
-import { planFrom } from "../swarm.ts";
 
 export interface HuntResult {
-  readonly mutant: Mutant;
   /** The number of seeds run until it was caught, or undefined if it survived. */
   readonly seeds: number | undefined;
   /** The invariant that it violated. */
   readonly invariant: string;
-  readonly members: number | undefined;
 }
 
 const main = join(import.meta.dirname, "../main.ts");
-const timeoutMs = 900_000;
+const timeoutMs = 1_800_000;
 
 /** A seed that fails with no bug planted, and so says nothing about the mutant. */
 export class UnmutatedFailure extends Error {
-  constructor(seed: number, violation: string, huntArgs: readonly string[]) {
-    const options = huntArgs.slice(huntArgs.indexOf("--brief") + 1);
-    const command = ["npm run sim -- --seed", seed, ...options].join(" ");
+  constructor({ seed, line }: Failure, args: readonly string[]) {
     super(
       `the unmutated code is at fault, not the planted bug: seed ${seed} fails without it.\n` +
-        `Repeat it with \`${command}\`. It breaks: ${violation}`,
+        `Repeat it with \`npm run sim -- ${args.join(" ")}\`. It breaks: ${line}`,
     );
   }
 }
 
-/** Runs seeds from 1 with this bug planted, until one fails. */
-export function hunt(mutant: Mutant, seedsMax: number): HuntResult {
-  const args =
-    mutant.net === "crash suite" ? ["--crash-suite"] : ["--seeds", String(seedsMax), "--brief"];
-  if (mutant.net === "backup sequences") args.push("--backup");
-  if (mutant.net === "foundings") args.push("--founding");
-  if (mutant.net === "autopilot") args.push("--autopilot");
-  if (mutant.net === "operator") args.push("--operator");
-  if (mutant.net === "neighbours") args.push("--neighbours");
-  if (mutant.net === "impatient clients") args.push("--impatient");
-  const transport = mutant.net === "byte streams" ? "rafthttp" : undefined;
-  if (transport !== undefined) args.push("--transport", transport);
-  const damage = mutant.net === "damage";
-  if (damage) args.push("--damage");
-  if (mutant.members !== undefined) args.push("--members", String(mutant.members));
-  const child = spawnSync(process.execPath, [main, "--mutant", mutant.name, ...args], {
-    encoding: "utf8",
-    maxBuffer: 1 << 28,
-    timeout: timeoutMs,
-  });
-  const violation = /^VIOLATION ([^:]+):/m.exec(child.stdout);
-  const seed = /^seed (\d+) \((\d+) members/m.exec(child.stdout);
-  if (child.status !== 0 && violation === null) {
-    throw new Error(`${mutant.name} does not run: ${child.stderr.slice(0, 2000)}`);
-  }
-  if (violation === null) {
-    return { mutant, seeds: undefined, invariant: "", members: undefined };
-  }
-  const seeds = seed === null ? 0 : Number(seed[1]);
-  const members = seed === null ? undefined : Number(seed[2]);
-  if (seeds > 0) {
-    const { violation: own } =
-      mutant.net === "autopilot"
-        ? runAutopilotSeed(seeds)
-        : mutant.net === "neighbours"
-          ? runNeighbourSeed(seeds)
-          : mutant.net === "impatient clients"
-            ? runImpatientSeed(seeds)
-            : runPlan(planFrom({ seed: seeds, members: mutant.members, transport, damage }));
-    if (own !== undefined) throw new UnmutatedFailure(seeds, own.message, args);
-  }
-  return { mutant, seeds, invariant: violation[1]!, members };
+/** The simulator's flags for each suite, and the number of seeds within which it must catch its bugs. */
+const suites: Readonly<Record<Mutant["net"], { flags: readonly string[]; seedsMax: number }>> = {
+  seeds: { flags: [], seedsMax: 300 },
+  "byte streams": { flags: ["--transport", "rafthttp"], seedsMax: 300 },
+  damage: { flags: ["--damage"], seedsMax: 300 },
+  "crash suite": { flags: ["--crash-suite"], seedsMax: 1 },
+  "backup sequences": { flags: ["--backup"], seedsMax: 300 },
+  foundings: { flags: ["--founding"], seedsMax: 300 },
+  neighbours: { flags: ["--neighbours"], seedsMax: 300 },
+  "impatient clients": { flags: ["--impatient"], seedsMax: 300 },
+  operator: { flags: ["--operator"], seedsMax: 3000 },
+  autopilot: { flags: ["--autopilot"], seedsMax: 100 },
+};
+
+interface Failure {
+  readonly invariant: string;
+  readonly line: string;
+  /** The crash suite has no seeds, and counts as seed 1. */
+  readonly seed: number;
 }
 
-/** Hunts all whose names contain `filter`; prints a row for each. */
-export function huntAll(filter: string, seedsMax: number, print: (line: string) => void): boolean {
+/** Runs the simulator, and returns the violation that it found. Throws if it fails in any other way. */
+function simulate(args: readonly string[]): Failure | undefined {
+  const { status, stdout, stderr, error } = spawnSync(
+    process.execPath,
+    [main, "--brief", ...args],
+    {
+      encoding: "utf8",
+      maxBuffer: 1 << 28,
+      timeout: timeoutMs,
+    },
+  );
+  if (status === 0) return undefined;
+  const violation = /^VIOLATION (([^:]+):.*)/m.exec(stdout);
+  const seed = args.includes("--crash-suite")
+    ? "1"
+    : /^(?:operator )?seed (\d+)/m.exec(stdout)?.[1];
+  if (violation === null || seed === undefined) {
+    const cause = error?.message ?? (stderr || stdout).slice(0, 2000);
+    throw new Error(`npm run sim -- ${args.join(" ")} gave no verdict: ${cause}`);
+  }
+  return { invariant: violation[2]!, line: violation[1]!, seed: Number(seed) };
+}
+
+/** The arguments with which the unmutated code has passed. Many bugs are caught by the same seed. */
+const passed = new Set<string>();
+
+/** Runs seeds from 1 with this bug planted until one fails, and checks that the seed passes without it. */
+export function hunt(mutant: Mutant, seedsMax = suites[mutant.net].seedsMax): HuntResult {
+  const members = mutant.members === undefined ? [] : ["--members", String(mutant.members)];
+  const flags = [...suites[mutant.net].flags, ...members];
+  const failure = simulate(["--mutant", mutant.name, "--seeds", String(seedsMax), ...flags]);
+  if (failure === undefined) return { seeds: undefined, invariant: "" };
+  const control = ["--from", String(failure.seed), "--seeds", "1", ...flags];
+  const own = passed.has(control.join(" ")) ? undefined : simulate(control);
+  if (own !== undefined) throw new UnmutatedFailure(own, control);
+  passed.add(control.join(" "));
+  return { seeds: failure.seed, invariant: failure.invariant };
+}
+
+/** Hunts the bugs whose names contain `filter`, and prints a row for each. Returns whether one survived. */
+export function huntAll(
+  filter: string,
+  seedsMax: number | undefined,
+  print: (line: string) => void,
+): boolean {
   let alive = 0;
   print("| mutant | what is wrong | net | seeds to kill | promise broken |");
   print("| --- | --- | --- | ---: | --- |");
   for (const mutant of mutants.filter(({ name }) => name.includes(filter))) {
     const { seeds, invariant } = hunt(mutant, seedsMax);
     if (seeds === undefined) alive++;
-    const count = seeds === undefined ? `alive after ${seedsMax}` : seeds === 0 ? "–" : seeds;
+    const count = seeds ?? `alive after ${seedsMax ?? suites[mutant.net].seedsMax}`;
     const cells = [`\`${mutant.name}\``, mutant.about, mutant.net, count, invariant];
     print(`| ${cells.join(" | ")} |`);
   }

@@ -6,6 +6,6 @@ import { operatorMutants } from "../../sim/mutants/mutants-operator.ts";
 
 for (const mutant of operatorMutants) {
   test(`the simulation finds that ${mutant.about}`, () => {
-    assert.notEqual(hunt(mutant, 3000).seeds, undefined);
+    assert.notEqual(hunt(mutant).seeds, undefined);
   });
 }
