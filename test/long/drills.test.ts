@@ -1,6 +1,6 @@
 // The slow drills: each loss twice in a row, with commands that are killed halfway, on two further layouts.
 import { test } from "node:test";
-import { runDrills, skip, skipSystemd } from "../drills/run.ts";
+import { runDrills, skip } from "../drills/run.ts";
 
 test("a setup with the log on its own disk comes through each loss twice", { skip }, () =>
   runDrills("slow", "--wal-dir /mnt/wal/log"),
@@ -8,10 +8,4 @@ test("a setup with the log on its own disk comes through each loss twice", { ski
 
 test("the layout of 0.3.0, which has no autopilot, comes through each loss twice", { skip }, () =>
   runDrills("slow", "--set data-dir= --set quorate-autopilot="),
-);
-
-test(
-  "the setup comes through losses under systemd, with host names and a read-only /usr",
-  { skip: skipSystemd },
-  () => runDrills("slow", "--wal-dir /mnt/wal/log", { serviceManager: "systemd" }),
 );

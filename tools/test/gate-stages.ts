@@ -20,6 +20,9 @@ const chosen: Readonly<Record<string, readonly string[]>> = {
     "test/long/watch-memory.",
     "test/long/life/",
     "test/long/release.",
+    "test/long/operator-mutants.",
+    "test/long/systemd-drills.",
+    "test/long/clients/kubernetes/",
   ],
   scaled: [
     "test/sim/",
