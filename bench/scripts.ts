@@ -8,6 +8,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   charts: ["charts.ts", "no measurement: draws a JSON file of bench/results into docs/images"],
   client: ["client.ts", "clients for Node"],
   cluster: ["cluster/main.ts", "three members: puts, a slow member, a snapshot, failover"],
+  compaction: ["compaction.ts", "compact and defrag of one file, after a start and warm"],
   "control-plane": ["kubernetes/control-plane.ts", "one member under Kubernetes' own programs"],
   cost: ["cost/main.ts", "processor time and memory at a fixed rate, both sides at the same time"],
   distance: ["distance/main.ts", "far clients and far members, through a relay with delay"],
