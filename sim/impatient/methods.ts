@@ -152,6 +152,7 @@ const coverage: { readonly [Path in proto.MethodPath]: Coverage<Path> } = {
   "/grpc.health.v1.Health/Check": "no write",
   "/grpc.health.v1.Health/List": "no write",
   "/grpc.health.v1.Health/Watch": "no write",
+  "/quoratepb.Authors/Authors": "no write",
   "/quoratepb.History/RevisionAt": "no write",
   "/quoratepb.History/RevisionTimes": "no write",
   "/quoratepb.Traffic/Traffic": "no write",

@@ -1,5 +1,6 @@
 // `connect` and the client that it returns, which adds the cluster-wide APIs to the root namespace.
 import { Auth } from "./admin/auth.ts";
+import { Authors } from "./admin/authors.ts";
 import { Cluster } from "./admin/cluster.ts";
 import { Leases } from "./admin/leases.ts";
 import { Maintenance } from "./admin/maintenance.ts";
@@ -109,6 +110,8 @@ export class Etcd extends Namespace implements AsyncDisposable {
   readonly leases: Leases;
   /** The times at which revisions were committed. */
   readonly times: Times;
+  /** The users who made changes. */
+  readonly authors: Authors;
   /** Reports on the clients that are using a member. */
   readonly traffic: Traffic;
   readonly #monitor: StatusMonitor;
@@ -121,6 +124,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
     this.maintenance = new Maintenance(session);
     this.leases = new Leases(session, scope);
     this.times = new Times(session);
+    this.authors = new Authors(session);
     this.traffic = new Traffic(session);
     this.#monitor = new StatusMonitor(session.wire);
   }

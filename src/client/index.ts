@@ -25,6 +25,7 @@ export type {
   MemberStatus,
   RaisedAlarm,
 } from "./admin/maintenance.ts";
+export type { Author, Authors, KeyChange, MemberAuthors } from "./admin/authors.ts";
 export type { RevisionSpan, Times } from "./admin/times.ts";
 export type {
   PrefixQuota,

@@ -341,6 +341,15 @@ export const methods = {
     proto.decodeAuthRoleRevokePermissionResponse,
   ),
 
+  // quoratepb.Authors
+  authors: unary(
+    "/quoratepb.Authors/Authors",
+    proto.makeAuthorsRequest,
+    proto.encodeAuthorsRequest,
+    proto.decodeAuthorsResponse,
+    repeatable,
+  ),
+
   // quoratepb.History
   revisionTimes: unary(
     "/quoratepb.History/RevisionTimes",

@@ -29,6 +29,7 @@ const repeatable: ReadonlySet<Name> = new Set<Name>([
   // A second login only gives another token.
   "authenticate",
   // Our own services, which only read.
+  "authors",
   "revisionTimes",
   "revisionAt",
   "traffic",

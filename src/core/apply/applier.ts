@@ -77,6 +77,7 @@ export interface ConfChangeTaker {
 /** An entry that is applied in steps. */
 interface Unfinished extends Omit<EntryOutcome, "outcome"> {
   readonly change: LargeChange;
+  readonly header: RequestHeader | undefined;
   readonly index: number;
   readonly term: number;
 }
@@ -137,6 +138,7 @@ export class Applier {
     const request = decodeInternalRaftRequest(data);
     const requestId = request.header?.ID ?? request.ID;
     if (!this.#isNew(index)) return { requestId, outcome: undefined };
+    const revision = this.#machine.store.currentRevision;
     const outcome = this.#run(request.request, request.header);
     if (outcome === cold) {
       this.#retry = () => this.apply(index, term, data);
@@ -144,9 +146,10 @@ export class Applier {
     }
     const kind = request.request?.case;
     if (outcome instanceof LargeChange) {
-      this.#unfinished = { change: outcome, requestId, kind, index, term };
+      this.#unfinished = { change: outcome, header: request.header, requestId, kind, index, term };
       return undefined;
     }
+    this.#reportAuthor(revision, request.header, kind);
     this.#advance(index, term);
     return { requestId, outcome, kind };
   }
@@ -174,10 +177,12 @@ export class Applier {
     this.#retry = undefined;
     if (retry !== undefined) return retry();
     assert(this.#unfinished !== undefined, "only what was begun goes on");
-    const { change, requestId, kind, index, term } = this.#unfinished;
+    const { change, header, requestId, kind, index, term } = this.#unfinished;
+    const revision = this.#machine.store.currentRevision;
     const outcome = change.step();
     if (outcome === undefined) return undefined;
     this.#unfinished = undefined;
+    this.#reportAuthor(revision, header, kind);
     this.#advance(index, term);
     return { requestId, outcome, kind };
   }
@@ -209,6 +214,21 @@ export class Applier {
     applyMembership(this.#machine, membership);
     this.#advance(index, term);
     return { requestId, outcome: emptyAnswer(this.#machine) };
+  }
+
+  /**
+   * Reports the author if the entry has made a revision after `before`. The outcome does not tell that,
+   * because a write beyond the quota is applied and still fails. While auth is off, nothing has checked
+   * the name in the header.
+   */
+  #reportAuthor(
+    before: number,
+    header: RequestHeader | undefined,
+    kind: EntryOutcome["kind"],
+  ): void {
+    const { auth, store, authored } = this.#machine;
+    if (!auth.isEnabled || header === undefined || store.currentRevision === before) return;
+    authored?.(store.currentRevision, header.username, kind === "leaseRevoke");
   }
 
   #isNew(index: number): boolean {

@@ -43,6 +43,10 @@ export interface Machine {
   readonly effects: Effects;
   /** Lets watchers that have yet to read this revision keep the history that they need. */
   readonly beforeCompaction?: (revision: number) => void;
+  /** Reports the user whose entry has made a revision. It is not called while auth is off. */
+  readonly authored?:
+    | ((revision: number, username: string, isRevocation: boolean) => void)
+    | undefined;
   /** Whether a v2 write is skipped. Otherwise it stops the member. */
   readonly discardsV2Data?: boolean | undefined;
   /** Keys changed in one step of a large change. Default: `stepKeysDefault`. */

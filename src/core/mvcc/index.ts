@@ -29,6 +29,7 @@ export {
 export { type PinnedRange, pinnedRange } from "./compaction/pins.ts";
 export { checkpointing } from "./checkpointing.ts";
 export type { IndexCheckpoint } from "./index-checkpoint.ts";
+export { revisionsThatChanged, visitModRevisions } from "./key-history.ts";
 export { type RangeEnd, rangeEndOf } from "./key.ts";
 export { KeyValueView, sizeKeyValue, writeKeyValue } from "./record/key-value.ts";
 export {

@@ -18,6 +18,8 @@ import {
   DowngradeAction,
   ServingStatus,
   EventType,
+  AuthorKind,
+  AuthorsAvailability,
   EntryType,
   MessageType,
   ConfChangeTransition,
@@ -391,6 +393,18 @@ import {
   makeEvent,
   decodeEvent,
   encodeEvent,
+  makeKeyChange,
+  decodeKeyChange,
+  encodeKeyChange,
+  makeAuthorsRequest,
+  decodeAuthorsRequest,
+  encodeAuthorsRequest,
+  makeChangeAuthor,
+  decodeChangeAuthor,
+  encodeChangeAuthor,
+  makeAuthorsResponse,
+  decodeAuthorsResponse,
+  encodeAuthorsResponse,
   makeRevisionSpan,
   decodeRevisionSpan,
   encodeRevisionSpan,
@@ -1768,6 +1782,46 @@ export const messageDescriptors: Readonly<Record<string, MessageDescriptor>> = {
     decode: decodeEvent,
     encode: encodeEvent,
   },
+  "quoratepb.KeyChange": {
+    fullName: "quoratepb.KeyChange",
+    fields: [
+      /* @__PURE__ */ field("key", "key", 1, "bytes", "bytes"),
+      /* @__PURE__ */ field("revision", "revision", 2, "int64", "int64"),
+    ],
+    make: makeKeyChange,
+    decode: decodeKeyChange,
+    encode: encodeKeyChange,
+  },
+  "quoratepb.AuthorsRequest": {
+    fullName: "quoratepb.AuthorsRequest",
+    fields: [
+      /* @__PURE__ */ field("changes", "changes", 1, "message", "quoratepb.KeyChange", { repeated: true }),
+    ],
+    make: makeAuthorsRequest,
+    decode: decodeAuthorsRequest,
+    encode: encodeAuthorsRequest,
+  },
+  "quoratepb.ChangeAuthor": {
+    fullName: "quoratepb.ChangeAuthor",
+    fields: [
+      /* @__PURE__ */ field("kind", "kind", 1, "enum", "quoratepb.ChangeAuthor.AuthorKind"),
+      /* @__PURE__ */ field("name", "name", 2, "string", "string"),
+    ],
+    make: makeChangeAuthor,
+    decode: decodeChangeAuthor,
+    encode: encodeChangeAuthor,
+  },
+  "quoratepb.AuthorsResponse": {
+    fullName: "quoratepb.AuthorsResponse",
+    fields: [
+      /* @__PURE__ */ field("header", "header", 1, "message", "etcdserverpb.ResponseHeader"),
+      /* @__PURE__ */ field("authors", "authors", 2, "message", "quoratepb.ChangeAuthor", { repeated: true }),
+      /* @__PURE__ */ field("availability", "availability", 3, "enum", "quoratepb.AuthorsResponse.AuthorsAvailability"),
+    ],
+    make: makeAuthorsResponse,
+    decode: decodeAuthorsResponse,
+    encode: encodeAuthorsResponse,
+  },
   "quoratepb.RevisionSpan": {
     fullName: "quoratepb.RevisionSpan",
     fields: [
@@ -2189,6 +2243,12 @@ export const enumDescriptors: Readonly<Record<string, EnumDescriptor>> = {
   },
   "mvccpb.Event.EventType": {
     values: EventType,
+  },
+  "quoratepb.ChangeAuthor.AuthorKind": {
+    values: AuthorKind,
+  },
+  "quoratepb.AuthorsResponse.AuthorsAvailability": {
+    values: AuthorsAvailability,
   },
   "raftpb.EntryType": {
     values: EntryType,
@@ -2644,6 +2704,16 @@ export const serviceDescriptors: Readonly<Record<string, readonly MethodDescript
 
 /** The services that only Quorate has. */
 export const ownServiceDescriptors: Readonly<Record<string, readonly MethodDescriptor[]>> = {
+  "quoratepb.Authors": [
+    {
+      name: "Authors",
+      path: "/quoratepb.Authors/Authors",
+      request: "quoratepb.AuthorsRequest",
+      response: "quoratepb.AuthorsResponse",
+      requestStream: false,
+      responseStream: false,
+    },
+  ],
   "quoratepb.History": [
     {
       name: "RevisionTimes",
@@ -2799,6 +2869,10 @@ export interface MessageTypes {
   "membershippb.DowngradeInfoSetRequest": ReturnType<typeof makeDowngradeInfoSetRequest>;
   "mvccpb.KeyValue": ReturnType<typeof makeKeyValue>;
   "mvccpb.Event": ReturnType<typeof makeEvent>;
+  "quoratepb.KeyChange": ReturnType<typeof makeKeyChange>;
+  "quoratepb.AuthorsRequest": ReturnType<typeof makeAuthorsRequest>;
+  "quoratepb.ChangeAuthor": ReturnType<typeof makeChangeAuthor>;
+  "quoratepb.AuthorsResponse": ReturnType<typeof makeAuthorsResponse>;
   "quoratepb.RevisionSpan": ReturnType<typeof makeRevisionSpan>;
   "quoratepb.RevisionTimesRequest": ReturnType<typeof makeRevisionTimesRequest>;
   "quoratepb.RevisionTimesResponse": ReturnType<typeof makeRevisionTimesResponse>;
@@ -3106,6 +3180,12 @@ export interface MethodTypes {
     kind: "serverStreaming";
     request: "grpc.health.v1.HealthCheckRequest";
     response: "grpc.health.v1.HealthCheckResponse";
+  };
+  "/quoratepb.Authors/Authors": {
+    service: "quoratepb.Authors";
+    kind: "unary";
+    request: "quoratepb.AuthorsRequest";
+    response: "quoratepb.AuthorsResponse";
   };
   "/quoratepb.History/RevisionTimes": {
     service: "quoratepb.History";

@@ -138,6 +138,23 @@ export const EventType = {
 } as const;
 export type EventType = (typeof EventType)[keyof typeof EventType];
 
+/** enum quoratepb.ChangeAuthor.AuthorKind; fields of this type are open: any int32 may arrive. */
+export const AuthorKind = {
+  UNKNOWN: 0,
+  USER: 1,
+  LEASE: 2,
+  NO_SUCH_CHANGE: 3,
+} as const;
+export type AuthorKind = (typeof AuthorKind)[keyof typeof AuthorKind];
+
+/** enum quoratepb.AuthorsResponse.AuthorsAvailability; fields of this type are open: any int32 may arrive. */
+export const AuthorsAvailability = {
+  AVAILABLE: 0,
+  AUTH_OFF: 1,
+  NOT_RECORDED: 2,
+} as const;
+export type AuthorsAvailability = (typeof AuthorsAvailability)[keyof typeof AuthorsAvailability];
+
 /** enum raftpb.EntryType; fields of this type are open: any int32 may arrive. */
 export const EntryType = {
   EntryNormal: 0,
@@ -9582,6 +9599,280 @@ export function writeEvent(m: Event, target: Uint8Array, start: number): number 
 export function encodeEvent(m: Event): Encoded<"mvccpb.Event"> {
   const bytes = allocate(sizeEvent(m));
   writeEvent(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.KeyChange */
+export interface KeyChange {
+  key: Uint8Array;
+  revision: number;
+}
+export function makeKeyChange(init: Partial<KeyChange> = {}): KeyChange {
+  return {
+    key: init.key ?? emptyBytes,
+    revision: init.revision ?? 0,
+  };
+}
+
+export function decodeKeyChange(bytes: Encoded<"quoratepb.KeyChange">, start = 0, end = bytes.length): KeyChange {
+  let at = start;
+  let key_ = emptyBytes;
+  let revision_: number = 0;
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = varintEnd(bytes, at - 1);
+    }
+    switch (tag) {
+      case 10: { // key
+        const to = readLength(bytes, at, end);
+        key_ = viewAt(bytes, at, to);
+        at = to;
+        break;
+      }
+      case 16: // revision
+        revision_ = readInt64(bytes, at, end);
+        at = varintEnd(bytes, at);
+        break;
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    key: key_,
+    revision: revision_,
+  };
+}
+
+export function sizeKeyChange(m: KeyChange): number {
+  let size = 0;
+  if (m.key.length !== 0) size += 1 + sizeDelimited(m.key.length);
+  if (m.revision !== 0) size += 1 + sizeInt64(m.revision);
+  return size;
+}
+export function writeKeyChange(m: KeyChange, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.key.length !== 0) {
+    target[at++] = 10;
+    at = writeBytes(m.key, target, at);
+  }
+  if (m.revision !== 0) {
+    target[at++] = 16;
+    at = writeInt64(m.revision, target, at);
+  }
+  return at;
+}
+export function encodeKeyChange(m: KeyChange): Encoded<"quoratepb.KeyChange"> {
+  const bytes = allocate(sizeKeyChange(m));
+  writeKeyChange(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.AuthorsRequest */
+export interface AuthorsRequest {
+  changes: KeyChange[];
+}
+export function makeAuthorsRequest(init: Partial<AuthorsRequest> = {}): AuthorsRequest {
+  return {
+    changes: init.changes ?? [],
+  };
+}
+
+export function decodeAuthorsRequest(bytes: Encoded<"quoratepb.AuthorsRequest">, start = 0, end = bytes.length): AuthorsRequest {
+  let at = start;
+  const changes_: KeyChange[] = [];
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = varintEnd(bytes, at - 1);
+    }
+    switch (tag) {
+      case 10: { // changes
+        const to = readLength(bytes, at, end);
+        changes_.push(decodeKeyChange(bytes as Uint8Array, varintEnd(bytes, at), to));
+        at = to;
+        break;
+      }
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    changes: changes_,
+  };
+}
+
+export function sizeAuthorsRequest(m: AuthorsRequest): number {
+  let size = 0;
+  for (const value of m.changes) size += 1 + sizeDelimited(sizeKeyChange(value));
+  return size;
+}
+export function writeAuthorsRequest(m: AuthorsRequest, target: Uint8Array, start: number): number {
+  let at = start;
+  for (const value of m.changes) {
+    target[at++] = 10;
+    at = writeUint32(sizeKeyChange(value), target, at);
+    at = writeKeyChange(value, target, at);
+  }
+  return at;
+}
+export function encodeAuthorsRequest(m: AuthorsRequest): Encoded<"quoratepb.AuthorsRequest"> {
+  const bytes = allocate(sizeAuthorsRequest(m));
+  writeAuthorsRequest(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.ChangeAuthor */
+export interface ChangeAuthor {
+  kind: number; // AuthorKind
+  name: string;
+}
+export function makeChangeAuthor(init: Partial<ChangeAuthor> = {}): ChangeAuthor {
+  return {
+    kind: init.kind ?? 0,
+    name: init.name ?? "",
+  };
+}
+
+export function decodeChangeAuthor(bytes: Encoded<"quoratepb.ChangeAuthor">, start = 0, end = bytes.length): ChangeAuthor {
+  let at = start;
+  let kind_: number = 0;
+  let name_: string = "";
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = varintEnd(bytes, at - 1);
+    }
+    switch (tag) {
+      case 8: // kind
+        kind_ = readInt32(bytes, at, end);
+        at = varintEnd(bytes, at);
+        break;
+      case 18: { // name
+        const to = readLength(bytes, at, end);
+        name_ = textAt(bytes, at, to);
+        at = to;
+        break;
+      }
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    kind: kind_,
+    name: name_,
+  };
+}
+
+export function sizeChangeAuthor(m: ChangeAuthor): number {
+  let size = 0;
+  if (m.kind !== 0) size += 1 + sizeInt32(m.kind);
+  if (m.name !== "") size += 1 + sizeText(m.name);
+  return size;
+}
+export function writeChangeAuthor(m: ChangeAuthor, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.kind !== 0) {
+    target[at++] = 8;
+    at = writeInt32(m.kind, target, at);
+  }
+  if (m.name !== "") {
+    target[at++] = 18;
+    at = writeText(m.name, target, at);
+  }
+  return at;
+}
+export function encodeChangeAuthor(m: ChangeAuthor): Encoded<"quoratepb.ChangeAuthor"> {
+  const bytes = allocate(sizeChangeAuthor(m));
+  writeChangeAuthor(m, bytes, 0);
+  return bytes;
+}
+
+/** message quoratepb.AuthorsResponse */
+export interface AuthorsResponse {
+  header: ResponseHeader | undefined;
+  authors: ChangeAuthor[];
+  availability: number; // AuthorsAvailability
+}
+export function makeAuthorsResponse(init: Partial<AuthorsResponse> = {}): AuthorsResponse {
+  return {
+    header: init.header,
+    authors: init.authors ?? [],
+    availability: init.availability ?? 0,
+  };
+}
+
+export function decodeAuthorsResponse(bytes: Encoded<"quoratepb.AuthorsResponse">, start = 0, end = bytes.length): AuthorsResponse {
+  let at = start;
+  let header_: ResponseHeader | undefined;
+  const authors_: ChangeAuthor[] = [];
+  let availability_: number = 0;
+  while (at < end) {
+    let tag = bytes[at++]!;
+    if (tag > 127) {
+      tag = longTag(bytes, at - 1, end);
+      at = varintEnd(bytes, at - 1);
+    }
+    switch (tag) {
+      case 10: { // header
+        const to = readLength(bytes, at, end);
+        header_ = readResponseHeader(bytes, varintEnd(bytes, at), to, header_);
+        at = to;
+        break;
+      }
+      case 18: { // authors
+        const to = readLength(bytes, at, end);
+        authors_.push(decodeChangeAuthor(bytes as Uint8Array, varintEnd(bytes, at), to));
+        at = to;
+        break;
+      }
+      case 24: // availability
+        availability_ = readInt32(bytes, at, end);
+        at = varintEnd(bytes, at);
+        break;
+      default:
+        at = skipField(bytes, at, end, tag);
+    }
+  }
+  return {
+    header: header_,
+    authors: authors_,
+    availability: availability_,
+  };
+}
+
+export function sizeAuthorsResponse(m: AuthorsResponse): number {
+  let size = 0;
+  if (m.header !== undefined) size += 1 + 1 + sizeResponseHeader(m.header);
+  for (const value of m.authors) size += 1 + sizeDelimited(sizeChangeAuthor(value));
+  if (m.availability !== 0) size += 1 + sizeInt32(m.availability);
+  return size;
+}
+export function writeAuthorsResponse(m: AuthorsResponse, target: Uint8Array, start: number): number {
+  let at = start;
+  if (m.header !== undefined) {
+    target[at++] = 10;
+    const lengthAt = at++;
+    at = writeResponseHeader(m.header, target, at);
+    target[lengthAt] = at - lengthAt - 1;
+  }
+  for (const value of m.authors) {
+    target[at++] = 18;
+    at = writeUint32(sizeChangeAuthor(value), target, at);
+    at = writeChangeAuthor(value, target, at);
+  }
+  if (m.availability !== 0) {
+    target[at++] = 24;
+    at = writeInt32(m.availability, target, at);
+  }
+  return at;
+}
+export function encodeAuthorsResponse(m: AuthorsResponse): Encoded<"quoratepb.AuthorsResponse"> {
+  const bytes = allocate(sizeAuthorsResponse(m));
+  writeAuthorsResponse(m, bytes, 0);
   return bytes;
 }
 

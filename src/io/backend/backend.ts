@@ -52,6 +52,11 @@ export class FileBackend implements Backend {
   readonly leaves: LeafSpace;
   /** While set, no batch is closed. A running commit continues. */
   isHeld = false;
+  /**
+   * Identifies the record of authors that belongs to this history. Each commit stamps it on its meta
+   * page. It may be changed only in the `setBeforeCommit` hook, and must then describe that batch.
+   */
+  authorsStamp: Uint8Array | undefined;
   readonly #options: BackendOptions;
   readonly #database: Database;
   readonly #buffer: ReadBuffer;
@@ -87,6 +92,8 @@ export class FileBackend implements Backend {
     this.#options = options;
     this.#database = database;
     if (database.hasTrustedSums) this.#checkpointSum = database.readCheckpointSum();
+    // Only a member opens the database with checksums. Other tools may rewrite its history.
+    if (options.sumsPath !== undefined) this.authorsStamp = database.readAuthorsStamp();
     this.#schedule = new CommitSchedule(options);
     this.#stepPages = options.stepPages ?? 64;
     this.#commitWait = new PrefetchWait(database, options.wake);
@@ -440,7 +447,11 @@ export class FileBackend implements Backend {
     assert(batch !== undefined, "a closed batch is committed");
     this.#options.failpoint?.("beforeCommit");
     const layout = this.#defragmentation?.commitOptions ?? { fillOf };
-    const options = { ...layout, checkpointSum: this.#checkpointSum };
+    const options = {
+      ...layout,
+      checkpointSum: this.#checkpointSum,
+      authorsStamp: this.authorsStamp,
+    };
     this.#timer.start();
     this.#database.startCommit(batch, options, (error) => this.#onCommitted(error));
     return true;

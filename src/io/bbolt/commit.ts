@@ -1,7 +1,13 @@
 import { assert, runToEnd } from "../../base/index.ts";
 import type { Batch, BucketChanges } from "./batch.ts";
 import { type Bucket, encodeBucketHeader } from "./format/bucket.ts";
-import { encodeMeta, encodeStamp, type Meta, noFreelist } from "./format/meta.ts";
+import {
+  encodeAuthorsStamp,
+  encodeMeta,
+  encodeStamp,
+  type Meta,
+  noFreelist,
+} from "./format/meta.ts";
 import { bucketElement, headerBytes, Page, pageFlag } from "./format/page.ts";
 import type { Freelist, PageRange } from "./pages/freelist.ts";
 import type { PageSums } from "./pages/page-sums.ts";
@@ -37,6 +43,8 @@ export interface CommitOptions {
   readonly mayShrink?: boolean | undefined;
   /** Stamps the meta page with the checksum of an index checkpoint that was made from this history. */
   readonly checkpointSum?: number | undefined;
+  /** See `encodeAuthorsStamp`. */
+  readonly authorsStamp?: Uint8Array | undefined;
 }
 
 /** What a commit needs to know of the database. */
@@ -122,8 +130,9 @@ export class Commit {
     if (sums !== undefined && usedPages !== undefined) {
       encodeStamp(page, "usedPages", this.#txid, usedPages + this.addedPages);
     }
-    const { checkpointSum } = this.#options;
+    const { checkpointSum, authorsStamp } = this.#options;
     if (checkpointSum !== undefined) encodeStamp(page, "checkpoint", this.#txid, checkpointSum);
+    if (authorsStamp !== undefined) encodeAuthorsStamp(page, this.#txid, authorsStamp);
     pager.file.write(page, (this.#txid % 2) * pager.pageBytes);
   }
 

@@ -8,7 +8,7 @@ import { CorruptFileError } from "./errors.ts";
 import { type Meta, noFreelist } from "./format/meta.ts";
 import { addUnreachablePages, eraseFreePages, freelistFromFile } from "./free-pages.ts";
 import type { FileImage } from "./image.ts";
-import { createDatabaseFile, readMeta, readStamp, takeLock } from "./open.ts";
+import { createDatabaseFile, readAuthorsStamp, readMeta, readStamp, takeLock } from "./open.ts";
 import { Freelist } from "./pages/freelist.ts";
 import { PageLoader, type PageRequest } from "./pages/page-loader.ts";
 import { PageSums } from "./pages/page-sums.ts";
@@ -167,6 +167,10 @@ export class Database {
   /** Reads the `checkpointSum` of the last commit. Another program's commit has none. */
   readCheckpointSum(): number | undefined {
     return readStamp(this.#file, "checkpoint", this.meta);
+  }
+  /** Reads the `authorsStamp` of the last commit. Another program's commit has none. */
+  readAuthorsStamp(): Uint8Array | undefined {
+    return readAuthorsStamp(this.#file, this.meta);
   }
   get openReaders(): number {
     return this.#readers.count;

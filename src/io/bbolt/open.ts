@@ -8,6 +8,7 @@ import {
 } from "../host/index.ts";
 import { InvalidDatabaseError, type MetaProblem } from "./errors.ts";
 import {
+  decodeAuthorsStamp,
   decodeMeta,
   decodeStamp,
   encodeMeta,
@@ -45,14 +46,16 @@ function metaAt(file: DiskFile, position: number): Meta | MetaProblem {
 }
 
 /** Returns the value stamped on the current meta page, if there is one. */
-export function readStamp(
-  file: DiskFile,
-  kind: StampKind,
-  { txid, pageBytes }: Meta,
-): number | undefined {
+export const readStamp = (file: DiskFile, kind: StampKind, meta: Meta): number | undefined =>
+  decodeStamp(readStamps(file, meta), kind, meta.txid);
+
+export const readAuthorsStamp = (file: DiskFile, meta: Meta): Uint8Array | undefined =>
+  decodeAuthorsStamp(readStamps(file, meta), meta.txid);
+
+/** Reads the current meta page up to the end of its stamps. */
+function readStamps(file: DiskFile, { txid, pageBytes }: Meta): Uint8Array {
   const page = Buffer.alloc(stampEnd);
-  const got = file.readInto(page, 0, page.length, (txid % 2) * pageBytes);
-  return got < page.length ? undefined : decodeStamp(page, kind, txid);
+  return page.subarray(0, file.readInto(page, 0, page.length, (txid % 2) * pageBytes));
 }
 
 /**

@@ -2,6 +2,7 @@
 // `Plan`, which is plain data for a preview. `applyPlan` writes it without overwriting a concurrent
 // change, and reports what is done and what remains.
 export { type ApplyOptions, applyPlan } from "./apply-plan.ts";
+export { type Author, AuthorReader, describeAuthor, readAuthors } from "./authors.ts";
 export { checkLimits } from "./limits.ts";
 export type { Change, KeyState, Plan, PlanOptions, Report, WantedKey } from "./plan.ts";
 export { contains, isOneKey, type KeyRange, rangeOf, scan, withPairs } from "./ranges.ts";

@@ -6,6 +6,10 @@ import { timeText } from "./moment.ts";
 
 const memberTimeoutMs = 3000;
 
+/** How long to wait for one of several members. The only one gets the client's own timeout. */
+export const memberTimeoutOf = ({ endpoints }: Etcd): number | undefined =>
+  endpoints.length > 1 ? memberTimeoutMs : undefined;
+
 export const noTimes = "this server does not record revision timestamps (Go's etcd never does)";
 
 export async function revisionAt(etcd: Etcd, timeMs: number): Promise<number> {
@@ -62,12 +66,12 @@ export async function timesFrom(
 
 /** Asks every endpoint, because each records its own times and Go's etcd none. Throws if all fail. */
 async function askEach<Answer>(
-  { endpoints }: Etcd,
+  etcd: Etcd,
   ask: (at: { endpoint: string; timeoutMs: number | undefined }) => Promise<Answer>,
 ): Promise<Answer[]> {
-  const timeoutMs = endpoints.length > 1 ? memberTimeoutMs : undefined;
+  const timeoutMs = memberTimeoutOf(etcd);
   const results = await Promise.allSettled(
-    endpoints.map((endpoint) => ask({ endpoint, timeoutMs })),
+    etcd.endpoints.map((endpoint) => ask({ endpoint, timeoutMs })),
   );
   const answers = results.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
   const errors = results.flatMap((one) => (one.status === "rejected" ? [one.reason as Error] : []));

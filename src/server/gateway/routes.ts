@@ -68,6 +68,7 @@ const servicePaths: Readonly<Record<string, Readonly<Record<string, readonly str
     Resign: ["election/resign"],
   },
   "quoratepb.Traffic": { Traffic: ["quorate/traffic"] },
+  "quoratepb.Authors": { Authors: ["quorate/authors"] },
   "quoratepb.History": {
     RevisionTimes: ["quorate/revision/times"],
     RevisionAt: ["quorate/revision/at"],

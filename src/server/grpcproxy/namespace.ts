@@ -135,6 +135,11 @@ export function namespaced(upstream: Upstream, prefix: Uint8Array): Upstream {
         space.leaveWatch(one),
       ),
     },
+    "/quoratepb.Authors/Authors": {
+      request: changing(proto.decodeAuthorsRequest, proto.encodeAuthorsRequest, ({ changes }) => {
+        for (const change of changes) enter(change);
+      }),
+    },
     "/etcdserverpb.Lease/LeaseTimeToLive": {
       response: changing(
         proto.decodeLeaseTimeToLiveResponse,

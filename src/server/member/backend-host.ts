@@ -37,6 +37,8 @@ export interface DurableBackend {
   readonly measuredInUseBytes: number | undefined;
   /** True if the commit in progress is long and nothing is waiting for it, so it can be slowed down. */
   readonly mayPause: boolean;
+  /** See `FileBackend.authorsStamp`. */
+  authorsStamp?: Uint8Array | undefined;
   /**
    * Starts or advances a commit. Call it once per turn. Returns true if it should be called again
    * soon.

@@ -23,6 +23,7 @@ import {
 import { type Message, type RawNode, type Snapshot, snapshotIndex } from "../../core/raft/index.ts";
 import { committingUntil } from "../../io/backend/index.ts";
 import { type Cancel, type Clock, drive, type Log } from "../../io/host/index.ts";
+import { AuthorRecord } from "../authors/index.ts";
 import { Authenticator } from "./authenticator.ts";
 import type { BackendDone, BackendHost, DurableBackend } from "./backend-host.ts";
 import { checkDatabaseReaches, checkLogReaches } from "./snapshot/committed-state.ts";
@@ -69,6 +70,8 @@ export class EtcdMember implements MemberState {
   readonly auth: AuthStore;
   readonly credentials: Credentials;
   readonly authenticator: Authenticator;
+  /** Undefined if the member records no authors. */
+  readonly authors: AuthorRecord | undefined;
   /** The header of every KV response. It is updated when the term changes. */
   readonly header: HeaderTemplate;
   readonly hub: WatchHub;
@@ -148,6 +151,7 @@ export class EtcdMember implements MemberState {
     this.raft = startRaft(deps);
     this.#commitSteps = new CommitSteps(this.clock, () => this.loop.wake());
     this.#snapshots = new SnapshotService(this, deps);
+    this.authors = this.#openAuthors();
     this.#machine = this.#makeMachine();
     this.#applier = new Applier(this.#machine);
     this.peers = this.#makePeers();
@@ -156,6 +160,12 @@ export class EtcdMember implements MemberState {
     this.leases = new LeaseService(this, deps);
     this.authenticator = new Authenticator(this, deps.random);
     this.duties = new ClusterDuties(this, deps);
+  }
+
+  #openAuthors(): AuthorRecord | undefined {
+    const { authors, clock, random, log } = this.#deps;
+    const database = { store: this.store, stamped: this.backend.durable };
+    return authors && new AuthorRecord({ ...authors, clock, random, log }, database);
   }
 
   #makeLongReads(): LongReads {
@@ -241,6 +251,7 @@ export class EtcdMember implements MemberState {
       records: this.#records,
       isOverQuota: (bytes) => this.isOverQuota(bytes),
       beforeCompaction: (revision) => this.hub.deferred.keepHistory(this.store, revision),
+      authored: this.authors?.add.bind(this.authors),
       discardsV2Data: this.options.discardsV2Data,
       stepKeys: this.options.applyStepKeys,
       nowMs: () => this.clock.nowMs(),
@@ -274,6 +285,7 @@ export class EtcdMember implements MemberState {
     if (index === 0) return;
     this.#records.saveConsistentIndex(index, term);
     this.#snapshots.committing(index, term);
+    this.authors?.beforeCommit();
   }
 
   /**
@@ -312,7 +324,10 @@ export class EtcdMember implements MemberState {
     this.peers?.transport.stop();
     const { durable } = this.backend;
     this.#deps.booted.wal.close((error) => {
-      stopBackend(durable, this.clock, (failed) => done(error ?? failed));
+      stopBackend(durable, this.clock, (failed) => {
+        if (this.authors === undefined) done(error ?? failed);
+        else this.authors.close(() => done(error ?? failed));
+      });
     });
   }
 
@@ -370,6 +385,7 @@ export class EtcdMember implements MemberState {
     this.#machine.store = this.store;
     this.#machine.records = this.#records;
     this.#applier.restored();
+    this.authors?.databaseReplaced({ store: this.store, stamped: backend.durable });
     this.duties.checkpoints.storeReplaced();
     this.compactions.storeReplaced(this.store);
     log.info("restoring alarm store");

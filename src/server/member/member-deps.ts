@@ -3,6 +3,7 @@ import type { Clock, Failpoint, Log, Random } from "../../io/host/index.ts";
 import type { Message } from "../../core/raft/index.ts";
 import type { AskPeer, RaftPort } from "../../io/rafthttp/index.ts";
 import type { Snapshotter } from "../../io/snap/index.ts";
+import type { AuthorsLocation } from "../authors/index.ts";
 import type { BackendHost } from "./backend-host.ts";
 import type { Booted } from "./start/bootstrap.ts";
 import type { Credentials } from "./credentials.ts";
@@ -65,6 +66,8 @@ export interface MemberDeps {
   readonly backend: BackendHost;
   /** Keeps the snapshot files. Without it the member takes no snapshots. */
   readonly snapshotter: Snapshotter | undefined;
+  /** Where the authors of changes are kept. Without it the member records none. */
+  readonly authors?: AuthorsLocation | undefined;
   readonly failpoint?: Failpoint | undefined;
   /** No turn runs while a failpoint is pausing the member. */
   readonly hold?: { readonly isHeld: boolean } | undefined;

@@ -6,6 +6,7 @@ import type { LoginQueue, Scheduler } from "../load/index.ts";
 import type { Digest, EtcdMember } from "../member/index.ts";
 import type { RevisionTimeline } from "../revision-times/index.ts";
 import { authHandlers } from "./auth/auth.ts";
+import { authorsHandlers } from "./maintenance/authors.ts";
 import { backendHandlers } from "./maintenance/backend-methods.ts";
 import { HealthService } from "./maintenance/health.ts";
 import { clusterHandlers } from "./cluster/cluster.ts";
@@ -90,6 +91,7 @@ export function services(member: EtcdMember, options: ServiceOptions): Services 
       ...maintenanceHandlers(context),
       ...backendHandlers(context, options.sha256, options.stopsOnDefrag ? health : undefined),
     }),
+    ...implement(context, "quoratepb.Authors", authorsHandlers(context)),
     ...(options.timeline === undefined
       ? []
       : implement(context, "quoratepb.History", historyHandlers(context, options.timeline))),

@@ -1,5 +1,8 @@
 import type { Etcd, Pair, WatchEvent } from "../../../client/index.ts";
 import {
+  type Author,
+  AuthorReader,
+  describeAuthor,
   leaseText,
   noTimes,
   rangeOf,
@@ -17,8 +20,9 @@ import { bytesJson, versionJson } from "../json.ts";
 import { sinceOf, timeWords } from "../moments.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 
-/** Lines are written together: a write for each takes longer than reading the history. */
-const outputCharacters = 64 * 1024;
+/** Versions are printed in batches, each with one request for their authors and one write. */
+const batchLengthMax = 1000;
+const batchBytesMax = 1024 * 1024;
 
 type Version = Pair | WatchEvent;
 
@@ -38,31 +42,59 @@ async function firstRevision(call: Call, etcd: Etcd): Promise<number> {
 export const history = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
     const since = await firstRevision(call, etcd);
-    const timeOf = await timesFrom(etcd, since);
+    const reader = new AuthorReader(etcd);
+    const [timeOf, { unavailable }] = await Promise.all([timesFrom(etcd, since), reader.read([])]);
     if (timeOf === undefined) call.err(`${noTimes}\n`);
     const onCompacted = (oldest: number): void =>
       call.err(`history before revision ${oldest} is compacted\n`);
     const asJson = isJson(call);
     const wordsOf = wordsFor(call);
-    let [count, text] = [0, ""];
-    for await (const version of storedVersions(etcd, targetOf(call), { since, onCompacted })) {
+    const textOf = (version: Version, author: Author | undefined): string => {
       const time = timeOf?.(version.modRevision);
+      if (asJson) return jsonLine(jsonOf(version, time, author));
       const timeColumn = timeOf === undefined ? [] : [timeWords(time)];
-      text += asJson
-        ? jsonLine(jsonOf(version, time))
-        : `${[version.modRevision, ...timeColumn, ...wordsOf(version)].join("  ")}\n` +
-          differenceLines(call, previousOf(version)?.bytes, pairOf(version)?.bytes);
-      count++;
-      if (text.length < outputCharacters) continue;
-      call.out(text);
-      text = "";
+      const words = [
+        version.modRevision,
+        ...timeColumn,
+        ...wordsOf(version),
+        ...authorWords(author),
+      ];
+      const difference = differenceLines(call, previousOf(version)?.bytes, pairOf(version)?.bytes);
+      return `${words.join("  ")}\n${difference}`;
+    };
+    let count = 0;
+    const versions = storedVersions(etcd, targetOf(call), { since, onCompacted });
+    for await (const batch of inBatches(versions)) {
+      const changes = batch.map((one) => ({ key: one.keyBytes, revision: one.modRevision }));
+      const found = unavailable === undefined ? await reader.read(changes) : undefined;
+      call.out(batch.map((version, at) => textOf(version, found?.authors[at])).join(""));
+      count += batch.length;
     }
-    call.out(text);
     if (count > 0) return 0;
     call.err("no changes were found in the remaining history\n");
     await suggestPrefix(call, etcd);
     return 1;
   });
+
+async function* inBatches(versions: AsyncIterable<Version>): AsyncGenerator<Version[]> {
+  let batch: Version[] = [];
+  let bytes = 0;
+  for await (const version of versions) {
+    batch.push(version);
+    bytes += (pairOf(version)?.bytes.length ?? 0) + (previousOf(version)?.bytes.length ?? 0);
+    if (batch.length < batchLengthMax && bytes < batchBytesMax) continue;
+    yield batch;
+    batch = [];
+    bytes = 0;
+  }
+  if (batch.length > 0) yield batch;
+}
+
+/** The author comes last, so that the other columns are the same with and without auth. */
+function authorWords(author: Author | undefined): string[] {
+  if (author === undefined) return [];
+  return [author.kind === "lease" ? describeAuthor(author) : `by ${describeAuthor(author)}`];
+}
 
 const pairOf = (version: Version): Pair | undefined =>
   "type" in version && version.type === "delete" ? undefined : version;
@@ -90,7 +122,11 @@ function wordsFor(call: Call): (version: Version) => string[] {
   };
 }
 
-const jsonOf = (version: Version, time: RevisionTime | undefined): object => ({
+const jsonOf = (
+  version: Version,
+  time: RevisionTime | undefined,
+  author: Author | undefined,
+): object => ({
   revision: version.modRevision,
   time: time?.isExact === true ? timeText(time.latestMs) : null,
   timeBefore: time?.isExact === false ? timeText(time.latestMs + 1000) : undefined,
@@ -98,4 +134,5 @@ const jsonOf = (version: Version, time: RevisionTime | undefined): object => ({
   ...bytesJson("key", version.keyBytes),
   before: versionJson(previousOf(version)),
   after: versionJson(pairOf(version)),
+  author,
 });

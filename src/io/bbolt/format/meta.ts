@@ -1,5 +1,6 @@
 // The two meta pages, which point to the root of the tree (bbolt/internal/common/meta.go).
 // Transaction T writes page T mod 2. The valid page with the higher transaction id is current.
+import { assert, crc32c } from "../../../base/index.ts";
 import type { MetaProblem } from "../errors.ts";
 import { wordSum } from "../pages/page-sum.ts";
 import { headerBytes, pageFlag } from "./page.ts";
@@ -12,16 +13,20 @@ export const metaBytes = headerBytes + checksummedBytes + 8;
 /**
  * The offsets of our stamps, in bytes that other programs leave zero. Each is three words and their
  * checksum. Two name a file beside the database: the page checksums, and the index checkpoint. The third
- * counts the pages in use.
+ * counts the pages in use, and the fourth belongs to the bytes at `authorsStampAt`.
  */
 const stampAt = {
   sums: metaBytes + 8,
   checkpoint: metaBytes + 24,
   usedPages: metaBytes + 40,
+  authorsSum: metaBytes + 56,
 } as const;
 export type StampKind = keyof typeof stampAt;
 const stampMagic = 0x5153544d;
-export const stampEnd = stampAt.usedPages + 16;
+/** The bytes that identify the member's record of authors. The stamp `authorsSum` has their CRC. */
+const authorsStampAt = stampAt.authorsSum + 16;
+const authorsStampBytes = 32;
+export const stampEnd = authorsStampAt + authorsStampBytes;
 /** "No freelist was written": every page that the tree does not reach is free. */
 export const noFreelist = -1;
 
@@ -109,6 +114,19 @@ export function decodeStamp(page: Uint8Array, kind: StampKind, txid: number): nu
   const value = view(page).getUint32(stampAt[kind] + 8, true);
   const expected = new Uint8Array(stampOf(txid, value).buffer);
   return expected.every((byte, at) => page[stampAt[kind] + at] === byte) ? value : undefined;
+}
+
+/** Stamps a meta page with 32 bytes that identify the member's record of authors. */
+export function encodeAuthorsStamp(page: Uint8Array, txid: number, stamp: Uint8Array): void {
+  assert(stamp.length === authorsStampBytes, "a stamp fills its place", stamp.length);
+  page.set(stamp, authorsStampAt);
+  encodeStamp(page, "authorsSum", txid, crc32c(0, stamp) >>> 0);
+}
+
+/** Returns undefined if the meta page of this transaction has no such stamp. */
+export function decodeAuthorsStamp(page: Uint8Array, txid: number): Uint8Array | undefined {
+  const stamp = page.subarray(authorsStampAt, stampEnd);
+  return decodeStamp(page, "authorsSum", txid) === crc32c(0, stamp) >>> 0 ? stamp : undefined;
 }
 
 function stampOf(txid: number, value: number): Uint32Array {

@@ -155,6 +155,16 @@ export const ownFlags = {
     "Keep history this long, such as 720h; 0 is off.",
   ),
   /**
+   * While auth is on, records [who made each change](../history.md#who-changed-it), and tells users
+   * who may read the key. With `false`, the member records and reports no names.
+   */
+  recordsAuthors: field(
+    "quorate-record-authors",
+    "bool",
+    "true",
+    "Record which user made each change.",
+  ),
+  /**
    * Keeps a cluster version of 3.5 or 3.6, so that every member can return to that etcd. It lasts
    * while one member has the flag, or until `quorate migrate confirm`. After that the flag does
    * nothing.

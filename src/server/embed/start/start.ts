@@ -299,6 +299,9 @@ function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
     booted,
     backend: backend.host,
     snapshotter,
+    authors: config.recordsAuthors
+      ? { disk: host.disk, path: join(config.dataDirectory, "member", "db.authors") }
+      : undefined,
     clock: hooks.hold === undefined ? host.clock : run.fence.clock(hooks.hold),
     random: host.random,
     log,

@@ -1,5 +1,6 @@
 // Identifies a caller and checks permissions (api/v3rpc/auth.go, EtcdServer.AuthInfoFromCtx). With auth
 // off, each check is one comparison and allocates nothing.
+import { emptyBytes } from "../../../base/index.ts";
 import { checkTxnAuth } from "../../../core/apply/index.ts";
 import type { AuthInfo, AuthStore } from "../../../core/auth/index.ts";
 import { EtcdError, errors, watchCancelReasons } from "../../../core/errors/index.ts";
@@ -97,6 +98,18 @@ export function requireRange(
   if (!auth.isEnabled) return;
   const info = identify(context, call);
   auth.checkRange(info, key, rangeEnd);
+  requireCurrent(auth, info);
+}
+
+/** Requires the permission to read each of the keys. @throws as requireRange */
+export function requireKeys(
+  context: ServerContext,
+  call: ServerCall,
+  keys: readonly Uint8Array[],
+): void {
+  const { auth } = context.member;
+  const info = requireUser(context, call);
+  for (const key of keys) auth.checkRange(info, key, emptyBytes);
   requireCurrent(auth, info);
 }
 
