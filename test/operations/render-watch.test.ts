@@ -1,6 +1,6 @@
 // quorate render --watch through the troubles of a cluster, with Go's etcd and with Quorate.
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
+import { chmodSync, rmSync, statSync } from "node:fs";
 import { describe, test } from "node:test";
 import { connect, type Etcd, op } from "../../src/client/index.ts";
 import { etcdctl } from "../e2e/command.ts";
@@ -45,6 +45,29 @@ async function followsChanges(kind: Kind): Promise<void> {
   await space.becomes("a.env", "A=x\nB=x\n");
 }
 
+async function noticesOtherWriters(): Promise<void> {
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  await using etcd = clientOf(server);
+  await using space = new Workspace(server.endpoint);
+  await etcd.txn().then(op.put("prod/a", "1"), op.put("test/a", "2")).commit();
+  for (const release of ["one", "two"]) space.write(`${release}/other`, "");
+  space.write("one/a.env", "");
+  chmodSync(space.path("one/a.env"), 0o604);
+  const job = space.start("ln -s one current; exec quorate render prod/ -o current/a.env --watch");
+  await job.prints(/wrote/);
+  await space.run("ln -sfn two current");
+  job.child.kill("SIGHUP");
+  await job.prints(/current\/a.env had disappeared. The new file has the mode 0604.*\nwrote/);
+  assert.equal(statSync(space.path("two/a.env")).mode & 0o777, 0o604);
+
+  space.write("two/a.env", "edited");
+  job.child.kill("SIGHUP");
+  await job.prints(/wrote/);
+  assert.doesNotMatch(job.output(), /keeps changing/);
+  space.start("exec quorate render test/ -o current/a.env --watch");
+  await job.prints(/current\/a.env keeps changing although its keys do not/);
+}
+
 async function survivesRestore(kind: Kind): Promise<void> {
   await using server = await ServerProcess.start({ kind });
   await using space = new Workspace(server.endpoint);
@@ -67,7 +90,7 @@ async function survivesRestore(kind: Kind): Promise<void> {
   await restore("");
   await job.prints(/up to date again/);
   await server.kill();
-  await job.prints(/a.env is stale/);
+  await job.prints(/a.env is stale: the cluster at \S*127.0.0.1:\d+ does not respond/);
   assert.equal(space.read("a.env"), "A=later\n");
   await restore("--initial-cluster-token other");
   await server.kill();
@@ -102,6 +125,10 @@ async function survivesRevocation(kind: Kind): Promise<void> {
 
 // These tests mostly wait for the next poll.
 describe("render --watch", { concurrency: true }, () => {
+  test(
+    "a file that disappears keeps its mode, and a second renderer is noticed",
+    noticesOtherWriters,
+  );
   for (const kind of bothKinds) {
     test(`${kind}: transactions arrive whole, and bad settings keep the last good file`, () =>
       followsChanges(kind));

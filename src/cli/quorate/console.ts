@@ -58,8 +58,8 @@ export async function runConsole(call: Call): Promise<void> {
     throw new ExitError(128, `--audit-log needs a readable file: ${errorText(error)}`);
   }
   const settings = await readSettings(call);
-  const onBug = (error: Error): void =>
-    void process.stderr.write(`quorate: ${failureText(error)}\n`);
+  call.treatOutputAsLog?.();
+  const onBug = (error: Error): void => call.err(`quorate: ${failureText(error)}\n`);
   const { url } = await startConsole(settings, nodeClock, address, { ...options, onBug }).catch(
     (error: unknown) => {
       throw new ExitError(1, errorText(error));

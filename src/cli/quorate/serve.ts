@@ -1,4 +1,5 @@
 import { realpathSync } from "node:fs";
+import { logPipe } from "../../io/host/node/index.ts";
 import { setV8Flags } from "../../io/node-internals/index.ts";
 import { ignoreSignals, runServer, type TerminalOutput, tuneMemory } from "../etcd/index.ts";
 import { keepRunning } from "../exit/index.ts";
@@ -18,7 +19,8 @@ export async function serve(argv: readonly string[]): Promise<void> {
 }
 
 function terminalOutput(): TerminalOutput {
-  const write = (text: string): void => void process.stderr.write(text);
+  // A write to process.stderr would crash the server once its terminal is closed.
+  const write = (text: string): void => logPipe("stderr").write(text);
   const log = new TerminalLog(write);
   return {
     log: log.asLog(),

@@ -1,6 +1,7 @@
 // The program's default input and output.
 import { terminalSafeJson } from "../../base/index.ts";
 import type { Call, SignalTrap, ProcessIo } from "../../io/command-line/index.ts";
+import { LogOutput } from "./log-output.ts";
 
 /** After `trapSignals`, a failed write must not change the exit code. */
 let areSignalsTrapped = false;
@@ -13,8 +14,12 @@ function onWriteError(stream: NodeJS.WriteStream, error: NodeJS.ErrnoException):
   if (!isClosedPipe) write("stderr", `Error: cannot write the output: ${error.message}\n`);
   if (areSignalsTrapped) return;
   if (!isClosedPipe) process.exit(1);
-  // A closed pipe ends the process by SIGPIPE, as is usual in Unix. Node ignores that signal, and
-  // adding and removing a listener restores its default action.
+  exitBySigpipe();
+}
+
+/** A closed pipe ends a process by SIGPIPE, as is usual in Unix. */
+function exitBySigpipe(): void {
+  // Node ignores that signal. Adding and removing a listener restores its default action.
   const nothing = (): void => {};
   process.on("SIGPIPE", nothing);
   process.off("SIGPIPE", nothing);
@@ -23,10 +28,21 @@ function onWriteError(stream: NodeJS.WriteStream, error: NodeJS.ErrnoException):
 
 let hasInput = false;
 const used = new Set<NodeJS.WriteStream>();
+/** Set by `treatOutputAsLog`. */
+let logs: { stdout: LogOutput; stderr: LogOutput; exitsOnClosedPipe: boolean } | undefined;
+
+function treatOutputAsLog({ exitsOnClosedPipe } = { exitsOnClosedPipe: false }): void {
+  logs = { stdout: new LogOutput("stdout"), stderr: new LogOutput("stderr"), exitsOnClosedPipe };
+}
 
 /** Opens a stream at its first use, because each costs a twentieth of the start time. */
 function write(name: "stdout" | "stderr", data: string | Uint8Array): void {
   if (data.length === 0) return;
+  if (logs !== undefined) {
+    logs[name].write(data);
+    if (logs.exitsOnClosedPipe && logs[name].failure === "EPIPE") exitBySigpipe();
+    return;
+  }
   const stream = process[name];
   if (!used.has(stream)) {
     used.add(stream);
@@ -57,6 +73,8 @@ export const standardOutput = {
   err: (text: string): void => write("stderr", text),
   environment: process.env,
   trapSignals,
+  treatOutputAsLog,
+  isLogFailing: (): boolean => logs?.stderr.failure !== undefined,
   input: (): AsyncIterable<Uint8Array> => {
     hasInput = true;
     return process.stdin;

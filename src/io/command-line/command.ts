@@ -59,6 +59,13 @@ export interface ProcessIo {
   readonly input?: () => AsyncIterable<Uint8Array>;
   /** Keeps signals and failed output from ending the process, until the result is disposed of. */
   readonly trapSignals?: () => SignalTrap;
+  /**
+   * For a command whose result is its work, and not what it prints. From now on, output that cannot be written
+   * is dropped and the process continues. Signals keep their meanings.
+   */
+  readonly treatOutputAsLog?: (options?: { readonly exitsOnClosedPipe: boolean }) => void;
+  /** After `treatOutputAsLog`, returns true if the last message to standard error could not be written. */
+  readonly isLogFailing?: () => boolean;
 }
 
 export interface SignalTrap extends Disposable {

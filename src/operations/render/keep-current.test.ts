@@ -5,7 +5,14 @@ import { keepCurrent, type RenderHost } from "./keep-current.ts";
 import { pollMs, reloadRetryMsMax, type RenderResult, settleTimesMax } from "./schedule.ts";
 
 const settleMs = 200;
-const kinds = ["change", "silent change", "unreachable", "failed", "reload fails", "heal"] as const;
+const kinds = [
+  "change",
+  "silent change",
+  "unreachable",
+  "check-failed",
+  "reload fails",
+  "heal",
+] as const;
 type Event = readonly [atMs: number, kind: (typeof kinds)[number]];
 
 /** A store, a file and a program in virtual time. Events also happen during a render or a reload. */
@@ -19,7 +26,7 @@ class World implements RenderHost {
   readonly #workMs: number;
   readonly #endMs: number;
   #nowMs = 0;
-  #fault: "unreachable" | "failed" | undefined;
+  #fault: "unreachable" | "check-failed" | undefined;
   #reloadFails = false;
   #onChange = (): void => {};
 
@@ -72,7 +79,7 @@ class World implements RenderHost {
     this.#nowMs = atMs;
     if (kind === "change" || kind === "silent change") this.versions.store++;
     if (kind === "change") this.#onChange();
-    if (kind === "unreachable" || kind === "failed") this.#fault = kind;
+    if (kind === "unreachable" || kind === "check-failed") this.#fault = kind;
     if (kind === "reload fails") this.#reloadFails = true;
     if (kind !== "heal") return;
     this.#fault = undefined;
@@ -123,7 +130,7 @@ test("a reload that an earlier process left undone runs at the start", async () 
 });
 
 test("at the start only an outage is waited out, and it is reported once", async () => {
-  await assert.rejects(new World([[0, "failed"]]).run(), /failed/);
+  await assert.rejects(new World([[0, "check-failed"]]).run(), /failed/);
   const world = await new World([
     [0, "unreachable"],
     [30_000, "heal"],

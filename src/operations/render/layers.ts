@@ -20,6 +20,15 @@ export interface StoredKey {
 /** The keys of one source. A later layer overrides an earlier one. */
 export type Layer = readonly StoredKey[];
 
+/** Tells two reads of the same sources apart: a put raises the revision, and a deletion lowers the count. */
+export interface KeysVersion {
+  readonly keyCount: number;
+  readonly modRevisionMax: number;
+}
+
+/** A source that is not optional has no keys. */
+export class NoKeysError extends OperationError {}
+
 const keysMax = 100_000;
 const bytesMax = 64 * 1024 * 1024;
 const slash = 0x2f;
@@ -34,7 +43,7 @@ export async function readLayers(
   etcd: Etcd,
   sources: readonly Source[],
   signal?: AbortSignal,
-): Promise<{ revision: number; layers: Layer[] }> {
+): Promise<{ revision: number; layers: Layer[]; version: KeysVersion }> {
   const reads = sources.map((source) => op.list(targetOf(source), { limit: keysMax + 1 }));
   const { revision, results } = await etcd
     .txn()
@@ -53,7 +62,9 @@ export async function readLayers(
     }));
     return layerOf(source, keys);
   });
-  return { revision, layers };
+  const pairs = results.flat();
+  const modRevisionMax = pairs.reduce((max, { modRevision }) => Math.max(max, modRevision), 0);
+  return { revision, layers, version: { keyCount: pairs.length, modRevisionMax } };
 }
 
 /** etcd does not say which part of a transaction it has refused. */
@@ -75,17 +86,18 @@ function layerOf(source: Source, keys: readonly StoredKey[]): Layer {
     throw new OperationError(`${subject} has more than 100,000 keys or 64 MiB`);
   const layer = keys.filter((key) => !isFolder(key));
   if (layer.length > 0 || source.isOptional) return layer;
-  throw new OperationError(`${subject} ${source.kind === "key" ? "does not exist" : "is empty"}`);
+  throw new NoKeysError(`${subject} ${source.kind === "key" ? "does not exist" : "is empty"}`);
 }
 
 /**
- * Calls `onChange` whenever the source may have changed. Returns when the watch has failed or was aborted.
+ * Calls `onChange` whenever the source may have changed, with the revision if it is known to have changed.
+ * Returns when the watch has failed or was aborted.
  * The failure is not reported, because only a read can tell whether the file is stale.
  */
 export async function watchSource(
   etcd: Etcd,
   source: Source,
-  onChange: () => void,
+  onChange: (revision?: number) => void,
   signal: AbortSignal,
 ): Promise<void> {
   try {
@@ -93,7 +105,7 @@ export async function watchSource(
     await watch.ready;
     // A write may have come between the last read and the start of this watch.
     onChange();
-    for await (const _ of watch.batches()) onChange();
+    for await (const { revision } of watch.batches()) onChange(revision);
   } catch (error) {
     if (!(error instanceof EtcdError)) throw error;
   }

@@ -1,8 +1,19 @@
 // The decisions of `render --watch`: when to render, when to reload, and when to give up. It does no I/O.
 
+/** Why a render left the file as it was. Delivery reports contain these codes, so they must not change. */
+export const staleCodes = [
+  "unreachable",
+  "read-refused",
+  "no-keys",
+  "invalid-settings",
+  "check-failed",
+  "write-failed",
+] as const;
+export type StaleCode = (typeof staleCodes)[number];
+
 export type RenderResult =
   | { readonly outcome: "written" | "unchanged"; readonly needsReload: boolean }
-  | { readonly outcome: "unreachable" | "failed"; readonly reason: string };
+  | { readonly outcome: StaleCode; readonly reason: string };
 
 type Step =
   | { readonly action: "render" | "reload" }
@@ -28,6 +39,11 @@ export class Schedule {
     this.#settleMs = settleMs;
   }
 
+  /** True from the replacement of the file until its reload has succeeded. */
+  get isReloadDue(): boolean {
+    return this.#reloadAtMs !== Infinity;
+  }
+
   /** May be called at any time, also during a render or a reload. */
   changed(nowMs: number): void {
     this.#changes = { firstMs: this.#changes?.firstMs ?? nowMs, lastMs: nowMs };
@@ -48,7 +64,7 @@ export class Schedule {
     this.#pollAtMs = nowMs + pollMs;
     if ("reason" in result) {
       // At the start, anything but an outage is probably a mistake in the command line.
-      return result.outcome === "failed" && !this.#hasRendered ? result.reason : undefined;
+      return result.outcome !== "unreachable" && !this.#hasRendered ? result.reason : undefined;
     }
     const hasNewContent = result.outcome === "written" || !this.#hasRendered;
     this.#hasRendered = true;

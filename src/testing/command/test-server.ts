@@ -7,6 +7,7 @@ import { startTestCluster } from "../test-cluster.ts";
 import { startTestEtcd } from "../test-etcd.ts";
 import { openControl, type Target } from "./control.ts";
 import { childEnvironment } from "../../io/command-line/index.ts";
+import { logPipe } from "../../io/host/node/index.ts";
 
 const membersMax = 9;
 
@@ -79,7 +80,7 @@ function run(command: readonly string[], variables: Record<string, string>): Pro
     child.once("error", (error: NodeJS.ErrnoException) => {
       const isMissing = error.code === "ENOENT" || isMissingFromPath(program);
       const why = isMissing ? "command not found" : error.message;
-      process.stderr.write(`quorate test-server: ${program}: ${why}\n`);
+      logPipe("stderr").write(`quorate test-server: ${program}: ${why}\n`);
       // The shell's exit codes for "not found" and "not executable".
       resolve(isMissing ? 127 : 126);
     });

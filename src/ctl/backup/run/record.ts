@@ -24,6 +24,7 @@ const metricsConnectionsMax = 64;
 
 export const record = (call: Call): Promise<void> =>
   withWorkspace(call, "record", async (workspace) => {
+    call.treatOutputAsLog?.();
     const { settings, log, archiveWithoutRetries } = workspace;
     const [policy, cluster, status] = [
       readPolicy(settings),

@@ -64,6 +64,8 @@ export async function keepAlive(call: Call): Promise<void> {
     if (answer.TTL <= 0) throw new ExitError(2, errors.leaseNotFound().message);
     return client.show(keepAliveView, answer);
   }
+  // Go's etcdctl ignores a failed write, so a full disk does not let the lease expire.
+  call.treatOutputAsLog?.({ exitsOnClosedPipe: true });
   await untilAborted(keepLeaseAlive(client, id, (answer) => client.show(keepAliveView, answer)));
   if (client.style.format === "simple") call.out(`lease ${leaseHex(id)} expired or revoked.\n`);
 }

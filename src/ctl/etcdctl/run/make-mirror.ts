@@ -38,6 +38,8 @@ export async function makeMirror(call: Call): Promise<void> {
   const targetSettings = { ...settings, endpoints: [destination], login, tls: targetTls(call) };
   using target = await clientFor(call, targetSettings);
   using source = await clientFor(call, settings);
+  // Go's etcdctl ignores a failed write, so a full disk does not stop the mirror.
+  call.treatOutputAsLog?.({ exitsOnClosedPipe: true });
   const mirror = new Mirror(source, target);
   const ended = new AbortController();
   const report = async (): Promise<void> => {

@@ -1,10 +1,10 @@
 // The file that render writes, with its check and reload commands.
 import { existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
-import { escapeForTerminal } from "../../../base/index.ts";
+import { equalBytes, escapeForTerminal } from "../../../base/index.ts";
 import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
 import { OperationError } from "../../../operations/connection/index.ts";
-import { followLinks, replaceFile, siblingOf } from "./replace-file.ts";
+import { type FileAccess, followLinks, replaceFile, siblingOf } from "./replace-file.ts";
 import { runShellCommand } from "./shell-command.ts";
 
 const advice: Readonly<Record<string, string>> = {
@@ -12,6 +12,11 @@ const advice: Readonly<Record<string, string>> = {
   EACCES: ". This user must be able to read the file and to write to its directory",
   EBUSY: ". A file that is a mount point cannot be replaced, so mount its directory",
 };
+
+/** One rewrite may follow a manual edit. A series of them means that another program keeps writing the file. */
+const rewritesBeforeWarning = 2;
+
+export class CheckFailedError extends OperationError {}
 
 export class OutputFile {
   /** Safe to print. */
@@ -21,6 +26,10 @@ export class OutputFile {
   /** Where --output led at the last update. */
   #path: string;
   #hasWarnedOfAcl = false;
+  /** The file as the last successful update left it. */
+  #last: { readonly content: Uint8Array; readonly access: FileAccess } | undefined;
+  /** How many updates in a row had to put the same content back. */
+  #rewrites = 0;
 
   constructor(call: Call, signal: AbortSignal) {
     this.#call = call;
@@ -42,7 +51,7 @@ export class OutputFile {
     const hasReload = flags.string("reload") !== "";
     const beforeRename = async (candidate: string): Promise<void> => {
       const failure = await this.#run("check", candidate);
-      if (failure !== undefined) throw new OperationError(failure);
+      if (failure !== undefined) throw new CheckFailedError(failure);
       if (hasReload && !existsSync(this.#marker)) await writeFile(this.#marker, "", { flag: "wx" });
     };
     const onUnknownAcl = (): void => {
@@ -55,8 +64,12 @@ export class OutputFile {
     try {
       this.#path = await followLinks(flags.string("output"));
       const mode = Number.parseInt(flags.string("mode"), 8);
-      if (await replaceFile(this.#path, content, { mode, beforeRename, onUnknownAcl }))
-        return { outcome: "written", needsReload: hasReload };
+      const options = { mode, lastAccess: this.#last?.access, beforeRename, onUnknownAcl };
+      const { outcome, access } = await replaceFile(this.#path, content, options);
+      if (outcome === "created" && this.#last !== undefined) this.#warnOfLoss(access);
+      this.#countRewrites(content, { wasReplaced: outcome === "replaced" });
+      this.#last = { content, access };
+      if (outcome !== "unchanged") return { outcome: "written", needsReload: hasReload };
       return { outcome: "unchanged", needsReload: hasReload && existsSync(this.#marker) };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
@@ -65,6 +78,25 @@ export class OutputFile {
       const cause = message.split(",")[0];
       throw new OperationError(`cannot write ${this.name}: ${cause}${advice[code] ?? ""}`);
     }
+  }
+
+  #warnOfLoss({ mode, uid, gid }: FileAccess): void {
+    const octal = (mode & 0o777).toString(8).padStart(4, "0");
+    this.#call.err(
+      `warning: ${this.name} had disappeared. The new file has the mode ${octal} and the owner ${uid}:${gid}. ` +
+        "If the old file had an ACL, set it again\n",
+    );
+  }
+
+  #countRewrites(content: Uint8Array, { wasReplaced }: { wasReplaced: boolean }): void {
+    const isRewrite =
+      wasReplaced && this.#last !== undefined && equalBytes(this.#last.content, content);
+    this.#rewrites = isRewrite ? this.#rewrites + 1 : 0;
+    if (this.#rewrites !== rewritesBeforeWarning) return;
+    this.#call.err(
+      `warning: ${this.name} keeps changing although its keys do not. ` +
+        "Another program writes it too, perhaps a second quorate render. Run only one for each file\n",
+    );
   }
 
   /** Returns the reason if it fails. */
@@ -87,6 +119,8 @@ export class OutputFile {
       environment: { ...childEnvironment(this.#call.environment), QUORATE_FILE: path },
       timeoutMs: flags.durationMs("exec-timeout"),
       signal: this.#signal,
+      // The command shares our log. Most programs fail if they cannot write their output.
+      output: this.#call.isLogFailing?.() === true ? "ignore" : "inherit",
     });
     return failure === undefined ? undefined : `the ${flag} command ${failure}`;
   }

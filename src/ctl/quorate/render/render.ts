@@ -6,6 +6,7 @@ import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { OperationError } from "../../../operations/connection/index.ts";
 import {
   keepCurrent,
+  NoKeysError,
   readLayers,
   renderLayers,
   type RenderOptions,
@@ -16,7 +17,7 @@ import {
 import { interruption, pause } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { renderOptionsOf, sourcesOf } from "./options.ts";
-import { OutputFile } from "./output-file.ts";
+import { CheckFailedError, OutputFile } from "./output-file.ts";
 
 interface Job {
   readonly call: Call;
@@ -27,12 +28,18 @@ interface Job {
   notes: ReadonlySet<string>;
 }
 
+interface Rendered {
+  readonly content: Uint8Array;
+  readonly revision: number;
+}
+
 const watchRetryMs = 1000;
 
 export function render(call: Call): Promise<number | void> {
   const { flags } = call;
   const options = renderOptionsOf(call);
   const sources = sourcesOf(call, call.arguments, options.format === "raw" ? "key" : "prefix");
+  if (flags.bool("watch")) call.treatOutputAsLog?.();
   if (flags.isChanged("check") && !flags.string("check").includes("QUORATE_FILE"))
     call.err(
       "warning: --check does not mention $QUORATE_FILE, so it may check the old file instead of the new one\n",
@@ -44,10 +51,7 @@ export function render(call: Call): Promise<number | void> {
   });
 }
 
-async function readContent(
-  job: Job,
-  signal?: AbortSignal,
-): Promise<{ content: Uint8Array; revision: number }> {
+async function readContent(job: Job, signal?: AbortSignal): Promise<Rendered> {
   const { revision, layers } = await readLayers(job.etcd, job.sources, signal);
   const { content, notes } = renderLayers(layers, job.options);
   for (const note of notes) if (!job.notes.has(note)) job.call.err(`${note}\n`);
@@ -58,9 +62,8 @@ async function readContent(
 async function update(
   job: Job,
   file: OutputFile,
-  signal: AbortSignal,
+  { content, revision }: Rendered,
 ): ReturnType<OutputFile["update"]> {
-  const { content, revision } = await readContent(job, signal);
   const result = await file.update(content);
   if (result.outcome === "written") job.call.err(`wrote ${file.name} at revision ${revision}\n`);
   return result;
@@ -70,7 +73,7 @@ async function writeOnce(job: Job): Promise<void> {
   using trap = job.call.trapSignals?.();
   const signal = trap?.signal ?? new AbortController().signal;
   const file = new OutputFile(job.call, signal);
-  const { outcome, needsReload } = await update(job, file, signal);
+  const { outcome, needsReload } = await update(job, file, await readContent(job, signal));
   if (outcome === "unchanged") job.call.err(`${file.name} is already up to date\n`);
   const failure = needsReload ? await file.reload() : undefined;
   if (failure !== undefined)
@@ -81,12 +84,24 @@ async function writeOnce(job: Job): Promise<void> {
     );
 }
 
-function failureOf(error: unknown): RenderResult {
-  if (error instanceof OperationError) return { outcome: "failed", reason: error.message };
+function readFailureOf({ etcd }: Job, error: unknown): RenderResult {
+  if (error instanceof NoKeysError) return { outcome: "no-keys", reason: error.message };
+  if (error instanceof OperationError) {
+    const outcome = error.cause instanceof EtcdError ? "read-refused" : "invalid-settings";
+    return { outcome, reason: error.message };
+  }
   if (!(error instanceof EtcdError)) throw error;
   const isOutage =
     error.isRetryable || error.code === Code.Unavailable || error.code === Code.DeadlineExceeded;
-  return { outcome: isOutage ? "unreachable" : "failed", reason: escapeForTerminal(error.message) };
+  if (!isOutage) return { outcome: "read-refused", reason: escapeForTerminal(error.message) };
+  const reason = `the cluster at ${etcd.endpoints.join(", ")} does not respond (${error.message})`;
+  return { outcome: "unreachable", reason: escapeForTerminal(reason) };
+}
+
+function writeFailureOf(error: unknown): RenderResult {
+  if (!(error instanceof OperationError)) throw error;
+  const outcome = error instanceof CheckFailedError ? "check-failed" : "write-failed";
+  return { outcome, reason: error.message };
 }
 
 async function watch(job: Job): Promise<void> {
@@ -102,6 +117,11 @@ async function watch(job: Job): Promise<void> {
       await pause(watchRetryMs, signal);
     }
   };
+  const renderFile = async (): Promise<RenderResult> => {
+    const rendered = await readContent(job, signal).catch((error) => readFailureOf(job, error));
+    if ("outcome" in rendered) return rendered;
+    return update(job, file, rendered).catch(writeFailureOf);
+  };
   let watches: Promise<void>[] = [];
   call.err(`watching for changes to render into ${file.name}\n`);
   try {
@@ -114,7 +134,7 @@ async function watch(job: Job): Promise<void> {
           // Node undoes nohup, so without a handler a logout would stop the updates.
           process.on("SIGHUP", onChange);
         },
-        render: () => update(job, file, signal).catch(failureOf),
+        render: renderFile,
         reload: () => file.reload(),
         log: (message) => call.err(`${message}\n`),
       },

@@ -5,9 +5,17 @@ import { lstat, open, readFile, readlink, realpath, rename, rm, stat } from "nod
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import { OperationError } from "../../../operations/connection/index.ts";
 
+export interface FileAccess {
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+}
+
 interface ReplaceOptions {
   /** The permissions of a new file. */
   readonly mode: number;
+  /** The mode and owner that the file last had. They are used if it has disappeared since. */
+  readonly lastAccess: FileAccess | undefined;
   /** Gets the path of the complete new file. If it throws, the old file is kept. */
   readonly beforeRename: (candidate: string) => Promise<void>;
   /** Called if the old file may have an ACL that could not be copied. */
@@ -39,18 +47,26 @@ export async function followLinks(path: string): Promise<string> {
 export const siblingOf = (path: string, extension: string): string =>
   join(dirname(path), `.${basename(path)}.${extension}`);
 
-/** Returns false if the file already has this content. `path` must not be a symbolic link. */
+interface Replacement {
+  /** `unchanged` means that the file already had this content. */
+  readonly outcome: "unchanged" | "replaced" | "created";
+  /** The mode and owner that the file has now. */
+  readonly access: FileAccess;
+}
+
+/** `path` must not be a symbolic link. */
 export async function replaceFile(
   path: string,
   content: Uint8Array,
   options: ReplaceOptions,
-): Promise<boolean> {
+): Promise<Replacement> {
   const old = await stat(path).catch(ignoreMissing);
   if (old?.isFile() === false) throw new OperationError("--output is not a regular file");
-  if (old?.size === content.length && (await readFile(path)).equals(content)) return false;
+  if (old?.size === content.length && (await readFile(path)).equals(content))
+    return { outcome: "unchanged", access: old };
   const candidate = siblingOf(path, `${randomBytes(6).toString("hex")}.tmp`);
   try {
-    await writeCandidate(
+    const access = await writeCandidate(
       candidate,
       content,
       old && { path, mode: old.mode, uid: old.uid, gid: old.gid },
@@ -58,19 +74,19 @@ export async function replaceFile(
     );
     await options.beforeRename(candidate);
     await rename(candidate, path);
+    return { outcome: old === undefined ? "created" : "replaced", access };
   } catch (error) {
     await rm(candidate, { force: true });
     throw error;
   }
-  return true;
 }
 
 async function writeCandidate(
   path: string,
   content: Uint8Array,
-  old: { path: string; mode: number; uid: number; gid: number } | undefined,
-  { mode, onUnknownAcl }: ReplaceOptions,
-): Promise<void> {
+  old: (FileAccess & { readonly path: string }) | undefined,
+  { mode, lastAccess, onUnknownAcl }: ReplaceOptions,
+): Promise<FileAccess> {
   const file = await open(path, "wx", 0o600);
   try {
     const created = await file.stat();
@@ -81,14 +97,23 @@ async function writeCandidate(
         );
       });
     }
+    let wantedMode = old?.mode ?? mode;
+    if (old === undefined && lastAccess !== undefined) {
+      // The last mode is used only with the last owner, because it could open the file to another group.
+      await file.chown(lastAccess.uid, lastAccess.gid).then(
+        () => (wantedMode = lastAccess.mode),
+        () => {},
+      );
+    }
     // With an ACL, the group bits are its mask. Without that ACL they would open the file to its group.
     const mayHaveAcl =
       process.platform === "linux" && old !== undefined && (old.mode & 0o070) !== 0;
     if (mayHaveAcl && !copyAcl(old.path, file.fd)) onUnknownAcl();
-    await file.chmod((old?.mode ?? mode) & 0o777);
+    await file.chmod(wantedMode & 0o777);
     await file.writeFile(content);
     // Without this, a power failure after the rename could leave an empty file.
     await file.sync();
+    return await file.stat();
   } finally {
     await file.close();
   }

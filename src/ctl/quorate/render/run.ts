@@ -24,6 +24,7 @@ export async function run(call: Call): Promise<number> {
       "specify which variables may be set, for example with --allow 'PORT,DB_*' or " +
         "--env-prefix APP_. Otherwise a key such as LD_PRELOAD could take over the program",
     );
+  call.treatOutputAsLog?.();
   const environment = childEnvironment(call.environment);
   await withEtcd(call, async (etcd) => {
     const { layers } = await readLayers(etcd, sources);

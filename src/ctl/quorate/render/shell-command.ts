@@ -6,6 +6,7 @@ interface ShellOptions {
   readonly environment: NodeJS.ProcessEnv;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
+  readonly output: "inherit" | "ignore";
 }
 
 const hasProcessGroups = process.platform !== "win32";
@@ -13,14 +14,14 @@ const hasProcessGroups = process.platform !== "win32";
 /** Returns how the command failed, such as "exited with 1", or undefined if it succeeded. */
 export function runShellCommand(
   command: string,
-  { environment, timeoutMs, signal }: ShellOptions,
+  { environment, timeoutMs, signal, output }: ShellOptions,
 ): Promise<string | undefined> {
   if (signal.aborted) return Promise.resolve("was interrupted");
   return new Promise((resolve) => {
     const child = spawn(command, {
       shell: true,
       env: environment,
-      stdio: ["ignore", "inherit", "inherit"],
+      stdio: ["ignore", output, output],
       detached: hasProcessGroups,
     });
     const finish = (failure: string | undefined): void => {

@@ -15,13 +15,16 @@ class LogPipe {
   #isRetryDue = false;
   #dropped = 0;
   #onDropped: (lines: number) => void = () => {};
+  /** The code of the error, such as ENOSPC, if the last write failed. */
+  failure: string | undefined;
 
   constructor(file: number) {
     this.#file = file;
   }
 
   /** If the line is dropped, `onDropped` is called once the reader has caught up. */
-  write(line: string, onDropped: (lines: number) => void): void {
+  write(line: string | Uint8Array, onDropped: (lines: number) => void = () => {}): void {
+    this.failure = undefined;
     if (this.#backlogBytes >= backlogBytesMax || this.#dropped > 0) {
       this.#dropped++;
       this.#onDropped = onDropped;
@@ -38,11 +41,13 @@ class LogPipe {
     try {
       while (this.#backlog.length > 0) this.#writeFirst();
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "EAGAIN") {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === "EAGAIN") {
         this.#retryLater();
         return false;
       }
       // The reader is gone, or the disk is full. Keep serving without the lines, as zap does.
+      this.failure = code;
       this.#backlog = [];
       this.#backlogBytes = 0;
     }
