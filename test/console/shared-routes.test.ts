@@ -104,6 +104,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     compare: withSelections({ from: "1", to: "" }),
     compareMembers: [{}],
     convertDraft: [{ draft }],
+    delivery: withSelections({ revision }),
     environments: promotions.map((each) => ({ ...each, start: 0 })),
     exportKeys: withSelections({ format: "yaml" }),
     identity: [{}],
@@ -155,7 +156,7 @@ async function shownBy(
 
 /** For root, these show the secret. That proves that their arguments reach it. */
 const revealing =
-  "accounts changes compare environments exportKeys leases oldestVersion preview previewMore search services tree value valueAsFile watch whoMay".split(
+  "accounts changes compare delivery environments exportKeys leases oldestVersion preview previewMore search services tree value valueAsFile watch whoMay".split(
     " ",
   );
 

@@ -17,7 +17,9 @@ const pages = [
     styles: [
       theme,
       "node_modules/uplot/dist/uPlot.min.css",
-      ...["frame", "components", "keys"].map((name) => `src/console/page/styles/${name}.css`),
+      ...["frame", "components", "delivery", "keys"].map(
+        (name) => `src/console/page/styles/${name}.css`,
+      ),
     ],
     files: ["src/console/page/index.html", "src/console/page/icon.svg"],
   },

@@ -12,6 +12,7 @@ import { Changes, Deleted } from "./views/changes.tsx";
 import { Charts } from "./views/charts.tsx";
 import { Cluster } from "./views/cluster.tsx";
 import { Compare } from "./views/compare.tsx";
+import { DeliveryView } from "./views/delivery.tsx";
 import { Environments } from "./views/environments.tsx";
 import { Keys } from "./views/keys.tsx";
 import { Leases } from "./views/leases.tsx";
@@ -33,6 +34,9 @@ const views = [
   { name: "charts", title: "Charts", View: Charts, shortcut: "8" },
   { name: "traffic", title: "Traffic", View: Traffic, shortcut: "9" },
 ] as const;
+
+/** Only links lead to this view, so it is not in the navigation. */
+const deliveryView = { name: "delivery", title: "Delivery", View: DeliveryView };
 
 function isOfferedView(name: string, shared: Answer<"identity">["shared"]): boolean {
   if (shared === undefined) return true;
@@ -76,7 +80,8 @@ function Frame() {
   // After a reload, only the server knows whose cookie this is.
   useEffect(() => void (shared && (login.value ??= { user, token: "" })), [shared !== undefined]);
   const offered = views.filter((view) => isOfferedView(view.name, shared));
-  const { name, title, View } = offered.find((view) => view.name === viewName.value) ?? views[0];
+  const { name, title, View } =
+    [...offered, deliveryView].find((view) => view.name === viewName.value) ?? views[0];
   useEffect(() => void (document.title = `${title} · Quorate console`), [title]);
   return (
     <div class="frame">

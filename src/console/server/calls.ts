@@ -5,6 +5,7 @@ import { accounts, identity, signIn, signOut, whoMay } from "./reads/access.ts";
 import { changes, oldestVersion, watch } from "./reads/changes.ts";
 import { cluster, compareMembers, largest, traffic } from "./reads/cluster.ts";
 import { compare } from "./reads/compare.ts";
+import { delivery } from "./reads/delivery.ts";
 import { draftCalls } from "./reads/edit.ts";
 import { environments } from "./reads/environments.ts";
 import { exportKeys, search, value, valueAsFile } from "./reads/keys.ts";
@@ -25,6 +26,7 @@ const calls = {
   cluster,
   compare,
   compareMembers,
+  delivery,
   environments,
   exportKeys,
   identity,

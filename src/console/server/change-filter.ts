@@ -1,5 +1,6 @@
 // Which changes a list shows.
 import type { WatchEvent } from "../../client/index.ts";
+import { isReportKey, reportsPrefix } from "../../operations/delivery/index.ts";
 import { render, escapeBytes } from "../../operations/values/index.ts";
 import type { Selection } from "./context.ts";
 
@@ -33,9 +34,12 @@ const covers = (name: string, key: string): boolean =>
 
 export function passes(
   event: WatchEvent,
-  { text = "", onlyDeletions, hidesLeased, hidden = [] }: ChangeFilter,
+  { selection, text = "", onlyDeletions, hidesLeased, hidden = [] }: ChangeFilter,
 ): boolean {
   const after = event.type === "put" ? event : undefined;
+  // Each change of a setting is followed by a report from every machine, which would push it off the page.
+  const selected = "key" in selection ? selection.key : selection.prefix;
+  if (isReportKey(event.keyBytes) && !selected.startsWith(reportsPrefix)) return false;
   if (hidden.some((name) => covers(name, escapeBytes(event.keyBytes)))) return false;
   if (onlyDeletions === true && after !== undefined) return false;
   if (hidesLeased === true && ((after ?? event.previous)?.lease ?? 0n) !== 0n) return false;

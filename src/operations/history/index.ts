@@ -46,4 +46,4 @@ export {
   timesFrom,
   UnknownRevisionError,
 } from "./revision-times.ts";
-export { storedVersions } from "./stored-history.ts";
+export { storedEvents, storedVersions } from "./stored-history.ts";

@@ -6,6 +6,7 @@ import type { Author, ChangeFilter, ChangeSet } from "../../server/index.ts";
 import { type Answer, showsAuthors, stream } from "../api.ts";
 import { isVisible, refreshes, sleep, useCall, useTask } from "../loading.ts";
 import { Icon, More, Pending } from "./basics.tsx";
+import { DeliveryLink } from "./delivery.tsx";
 import { Edits } from "./edits.tsx";
 import { ChangeTime, DateAndTime } from "./time.tsx";
 
@@ -139,7 +140,11 @@ function LockLine({ change, all }: { change: ChangeSet; all: readonly ChangeSet[
   );
 }
 
-function ChangeCards({ items, buttons }: Pick<FeedProps, "buttons"> & Pick<Page, "items">) {
+function ChangeCards({
+  items,
+  feed,
+  buttons,
+}: Pick<FeedProps, "feed" | "buttons"> & Pick<Page, "items">) {
   const { data: authors, error } = useCall(
     "authors",
     { revisions: items.map(({ revision }) => revision) },
@@ -170,7 +175,10 @@ function ChangeCards({ items, buttons }: Pick<FeedProps, "buttons"> & Pick<Page,
                 </p>
               )}
             </Edits>
-            <div class="change-buttons">{buttons(items[at]!)}</div>
+            <div class="change-buttons">
+              {buttons(items[at]!)}
+              <DeliveryLink selection={feed.filter.selection} revision={revision} />
+            </div>
           </article>
         ),
       )}
@@ -183,7 +191,7 @@ const FeedPage = ({
   ...props
 }: FeedProps & { page: Page }) => (
   <>
-    <ChangeCards items={items} buttons={props.buttons} />
+    <ChangeCards items={items} feed={props.feed} buttons={props.buttons} />
     {searchedTo && (
       <p class="empty" role="status">
         Searched back to revision {searchedTo.revision}

@@ -4,6 +4,7 @@ import type { Answer } from "../api.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { counted, Heading, Icon, More, Pending } from "../components/basics.tsx";
+import { Delivery } from "../components/delivery.tsx";
 import { SideBySide } from "../components/edits.tsx";
 import { mayWrite, mayWriteSome } from "../rights.ts";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
@@ -90,6 +91,9 @@ function Comparison({ page }: { page: Page }) {
             Undo
           </Action>
         </p>
+      )}
+      {revision !== undefined && (
+        <Delivery key={revision} selection={selection} revision={revision} />
       )}
       <div class="row toolbar">
         <p class="grow">{summaryOf(page)}</p>

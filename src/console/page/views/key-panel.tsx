@@ -6,6 +6,7 @@ import { type Answer, call, download } from "../api.ts";
 import { useCall } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { Choice, CopyCommand, Icon, More, Pending } from "../components/basics.tsx";
+import { DeliveryLink } from "../components/delivery.tsx";
 import { DiffLines } from "../components/edits.tsx";
 import { Feed, PauseButton, useFeed } from "../components/feed.tsx";
 import type { Field } from "../components/fields.tsx";
@@ -101,6 +102,7 @@ function OldestVersion({ name, compactedAt }: { name: string; compactedAt: numbe
       </div>
       <div class="change-buttons">
         <RestoreButton name={name} revision={revision} />
+        <DeliveryLink selection={{ key: name }} revision={revision} />
       </div>
     </article>
   );

@@ -6,6 +6,7 @@
 //   NAME/ID with a lease     an instance of our registry, or any other key that lives as long as its process
 import { id64Hex } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
+import { isReportKey } from "../../../operations/delivery/index.ts";
 import { isClaimKey } from "../../../operations/history/index.ts";
 import { escapeBytes, summarizeValue, textOf } from "../../../operations/values/index.ts";
 
@@ -47,6 +48,7 @@ export function serviceKeyOf({
   lease,
   createRevision,
 }: Pair): ServiceKey | undefined {
+  if (isReportKey(keyBytes)) return undefined;
   const endpoint = endpointOf(bytes);
   if (lease === 0n && endpoint === undefined) return undefined;
   const key = escapeBytes(keyBytes);

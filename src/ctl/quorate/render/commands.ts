@@ -32,6 +32,10 @@ With --format raw the arguments are keys, and the file is the value of the last 
     string("check", "a shell command that must accept the new content, which is in $QUORATE_FILE"),
     string("reload", "a shell command to run after the file has changed"),
     duration("exec-timeout", "how long the check or the reload command may take", 120_000),
+    string(
+      "report",
+      "a name for this machine; --watch then tells the console what it has delivered",
+    ),
     ...sharedFlags,
   ],
   arguments: atLeast(1),

@@ -4,11 +4,14 @@ import { escapeForTerminal } from "../../../base/index.ts";
 import { Code, type Etcd, EtcdError } from "../../../client/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { OperationError } from "../../../operations/connection/index.ts";
+import { DeliveryProgress, type Renderer, Reporter } from "../../../operations/delivery/index.ts";
 import {
   keepCurrent,
+  type KeysVersion,
   NoKeysError,
   readLayers,
   renderLayers,
+  type RenderHost,
   type RenderOptions,
   type RenderResult,
   type Source,
@@ -18,6 +21,7 @@ import { interruption, pause } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { renderOptionsOf, sourcesOf } from "./options.ts";
 import { CheckFailedError, OutputFile } from "./output-file.ts";
+import { reportedRendererOf } from "./report.ts";
 
 interface Job {
   readonly call: Call;
@@ -31,6 +35,7 @@ interface Job {
 interface Rendered {
   readonly content: Uint8Array;
   readonly revision: number;
+  readonly version: KeysVersion;
 }
 
 const watchRetryMs = 1000;
@@ -39,6 +44,7 @@ export function render(call: Call): Promise<number | void> {
   const { flags } = call;
   const options = renderOptionsOf(call);
   const sources = sourcesOf(call, call.arguments, options.format === "raw" ? "key" : "prefix");
+  const reported = reportedRendererOf(call, sources);
   if (flags.bool("watch")) call.treatOutputAsLog?.();
   if (flags.isChanged("check") && !flags.string("check").includes("QUORATE_FILE"))
     call.err(
@@ -47,16 +53,16 @@ export function render(call: Call): Promise<number | void> {
   return withEtcd(call, async (etcd) => {
     const job: Job = { call, etcd, sources, options, notes: new Set() };
     if (flags.string("output") === "") return call.out((await readContent(job)).content);
-    return flags.bool("watch") ? watch(job) : writeOnce(job);
+    return flags.bool("watch") ? watch(job, reported) : writeOnce(job);
   });
 }
 
 async function readContent(job: Job, signal?: AbortSignal): Promise<Rendered> {
-  const { revision, layers } = await readLayers(job.etcd, job.sources, signal);
+  const { revision, layers, version } = await readLayers(job.etcd, job.sources, signal);
   const { content, notes } = renderLayers(layers, job.options);
   for (const note of notes) if (!job.notes.has(note)) job.call.err(`${note}\n`);
   job.notes = new Set(notes);
-  return { content, revision };
+  return { content, revision, version };
 }
 
 async function update(
@@ -104,14 +110,28 @@ function writeFailureOf(error: unknown): RenderResult {
   return { outcome, reason: error.message };
 }
 
-async function watch(job: Job): Promise<void> {
+async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
   const { call, etcd, sources } = job;
   const stop = new AbortController();
   const { signal } = stop;
   setMaxListeners(Infinity, signal);
-  interruption().addEventListener("abort", () => stop.abort());
+  const interrupted = interruption();
+  interrupted.addEventListener("abort", () => stop.abort());
   const file = new OutputFile(call, signal);
-  const follow = async (source: Source, onChange: () => void): Promise<void> => {
+  const progress = new DeliveryProgress();
+  const log = (message: string): void => call.err(`${message}\n`);
+  let requestRender = (): void => {};
+  const onLost = (): void => {
+    progress.doubtRevisions();
+    requestRender();
+  };
+  const reporter =
+    reported && new Reporter(etcd, reported, { state: () => progress.state, onLost, pause, log });
+  const onChange = (revision?: number): void => {
+    if (revision !== undefined) progress.keysChanged(revision);
+    requestRender();
+  };
+  const follow = async (source: Source): Promise<void> => {
     while (!signal.aborted) {
       await watchSource(etcd, source, onChange, signal);
       await pause(watchRetryMs, signal);
@@ -120,28 +140,31 @@ async function watch(job: Job): Promise<void> {
   const renderFile = async (): Promise<RenderResult> => {
     const rendered = await readContent(job, signal).catch((error) => readFailureOf(job, error));
     if ("outcome" in rendered) return rendered;
-    return update(job, file, rendered).catch(writeFailureOf);
+    const result = await update(job, file, rendered).catch(writeFailureOf);
+    if (!("reason" in result)) progress.fileIsCurrent(rendered);
+    return result;
   };
-  let watches: Promise<void>[] = [];
-  call.err(`watching for changes to render into ${file.name}\n`);
+  const host: RenderHost = {
+    nowMs: () => performance.now(),
+    pause,
+    subscribe: (request) => (requestRender = request),
+    render: renderFile,
+    reload: () => file.reload(),
+    log,
+    onStatus(status) {
+      progress.stepIsDone(status);
+      reporter?.notify();
+    },
+  };
+  // Node undoes nohup, so without a handler a logout would stop the updates.
+  process.on("SIGHUP", () => requestRender());
+  log(`watching for changes to render into ${file.name}`);
+  const tasks = [...sources.map(follow), reporter?.run(signal)];
   try {
-    await keepCurrent(
-      {
-        nowMs: () => performance.now(),
-        pause,
-        subscribe(onChange) {
-          watches = sources.map((source) => follow(source, onChange));
-          // Node undoes nohup, so without a handler a logout would stop the updates.
-          process.on("SIGHUP", onChange);
-        },
-        render: renderFile,
-        reload: () => file.reload(),
-        log: (message) => call.err(`${message}\n`),
-      },
-      { name: file.name, settleMs: call.flags.durationMs("settle"), signal },
-    );
+    await keepCurrent(host, { name: file.name, settleMs: call.flags.durationMs("settle"), signal });
   } finally {
     stop.abort();
-    await Promise.all(watches);
+    await Promise.all(tasks);
+    await reporter?.close({ isOrderly: interrupted.aborted });
   }
 }

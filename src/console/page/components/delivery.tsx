@@ -1,0 +1,225 @@
+// Says how many machines have a change, and names the others with their reasons.
+import { useRef, useState } from "preact/hooks";
+import { errorText } from "../../../base/index.ts";
+import type { DeliveryRow, DeliverySummary, Selection } from "../../server/index.ts";
+import { type Answer, stream } from "../api.ts";
+import { isVisible, sleep, useTask } from "../loading.ts";
+import { linkTo } from "../route.ts";
+import { counted, KeyLink } from "./basics.tsx";
+
+interface Change {
+  readonly selection: Selection;
+  readonly revision: number;
+}
+
+const retryMs = 3000;
+/** Inside another view, only this many rows are listed, so that the rest of the page stays visible. */
+const openRowsMax = 8;
+
+export const DeliveryLink = ({ selection, revision }: Change) => (
+  <a href={linkTo("delivery", { ...selection, revision })}>Delivery</a>
+);
+
+function useDelivery(change: Change): Answer<"delivery"> | undefined {
+  const [answer, setAnswer] = useState<Answer<"delivery">>();
+  const digest = useRef<string | undefined>(undefined);
+  const follow = async (abort: AbortSignal): Promise<void> => {
+    for await (const next of stream("delivery", { ...change, digest: digest.current }, abort)) {
+      setAnswer(next);
+      if ("whyUnknown" in next) return;
+      digest.current ??= next.digest;
+    }
+    throw new Error("The connection to the console server was lost.");
+  };
+  useTask(
+    async (abort) => {
+      while (isVisible.peek() && !abort.aborted) {
+        try {
+          return await follow(abort);
+        } catch (error) {
+          // The last count may be wrong by now, so it does not stay on the page.
+          if (!abort.aborted) setAnswer({ whyUnknown: errorText(error) });
+        }
+        await sleep(retryMs);
+      }
+    },
+    [isVisible.value],
+  );
+  return answer;
+}
+
+const keptFile = "It keeps its old file.";
+
+const states: Record<DeliveryRow["state"], readonly [tone: string, label: string, text: string]> = {
+  gone: ["bad", "gone", "Its renderer has died or cannot reach the cluster."],
+  "reload-failed": ["bad", "reload failed", "Its reload command fails, and is being retried."],
+  unreachable: ["bad", "stale", `It cannot read the keys in time. ${keptFile}`],
+  "read-refused": ["bad", "stale", `The cluster refuses to let it read the keys. ${keptFile}`],
+  "no-keys": ["bad", "stale", `One of its prefixes has no keys. ${keptFile}`],
+  "invalid-settings": ["bad", "stale", `The keys cannot be written in its format. ${keptFile}`],
+  "check-failed": ["bad", "stale", `Its check command rejects the new content. ${keptFile}`],
+  "write-failed": ["bad", "stale", "It cannot write its file."],
+  stale: ["bad", "stale", keptFile],
+  waiting: ["warn", "waiting", "It has not reported this change yet."],
+  "no-effect": [
+    "accent",
+    "no effect",
+    "Its file stayed the same. A later prefix may override the change, or it had the value already.",
+  ],
+  delivered: ["good", "delivered", ""],
+  stopped: ["neutral", "stopped", "Its renderer was stopped, so it is not counted."],
+};
+
+function reasonOf({ state, hasChange, isFailing }: DeliveryRow): string {
+  const [, , text] = states[state];
+  if (state === "gone" || state === "stopped")
+    return `${text} It ${hasChange ? "had" : "had not"} reported this change.`;
+  return hasChange && isFailing ? `${text} It cannot deliver the current settings.` : text;
+}
+
+function Row({ row, isDetailed }: { row: DeliveryRow; isDetailed: boolean }) {
+  const [tone, label] = states[row.state];
+  return (
+    <li>
+      <b class="key">{row.name}</b>
+      <span class={`badge ${tone}`}>{label}</span>
+      <div>
+        {reasonOf(row)}
+        {(isDetailed || row.sharesName || row.state === "no-effect") && (
+          <p class="muted">
+            <span class="key">{row.file}</span> on <span class="key">{row.host}</span>
+            {row.prefixes.length > 0 && ", from "}
+            <span class="key">{row.prefixes.join(" ")}</span>
+          </p>
+        )}
+      </div>
+    </li>
+  );
+}
+
+function Rows(props: { rows: readonly DeliveryRow[]; count: number; isDetailed: boolean }) {
+  const { rows, count, isDetailed } = props;
+  if (count === 0) return null;
+  return (
+    <>
+      <ul class="machines">
+        {rows.map((row) => (
+          <Row row={row} isDetailed={isDetailed} />
+        ))}
+      </ul>
+      {count > rows.length && (
+        <p class="muted">And {(count - rows.length).toLocaleString("en")} more.</p>
+      )}
+    </>
+  );
+}
+
+function headlineOf({ counts, hidesReports, exceptions }: DeliverySummary): string {
+  const { machines, having, unchanged } = counts;
+  if (machines === 0) {
+    const running = exceptions.count > 0 ? "running renderer" : "machine";
+    const visible = hidesReports ? " that you may see" : "";
+    return `Delivery is unknown. No ${running}${visible} reports on these keys.`;
+  }
+  const subject = `${having.toLocaleString("en")} of ${counted(machines, "machine")}`;
+  const sentence = `${subject}${hidesReports ? " that you may see" : ""} ${machines === 1 ? "has" : "have"} this change`;
+  if (unchanged === 0) return `${sentence}.`;
+  return `${sentence}, but it had no effect on ${counted(unchanged, "machine")}.`;
+}
+
+function toneOf(summary: DeliverySummary): string {
+  const { counts, exceptions, invalid, hidesReports, isTruncated } = summary;
+  if (counts.machines === 0) return "neutral";
+  if (exceptions.rows.some(({ state }) => states[state][0] === "bad")) return "bad";
+  if (counts.having < counts.machines) return "warn";
+  const isComplete = exceptions.count + invalid.count === 0 && !hidesReports && !isTruncated;
+  return isComplete ? "good" : "accent";
+}
+
+function Caveats({ summary }: { summary: DeliverySummary }) {
+  const { counts, exceptions, invalid, hidesReports, isTruncated, historyStart, digest } = summary;
+  const hasRenderers = counts.machines + exceptions.count > 0;
+  return (
+    <>
+      {!hasRenderers && (
+        <p class="muted">
+          A machine reports if it runs <code>quorate render --watch --report NAME</code>.
+        </p>
+      )}
+      {hidesReports && (
+        <p class="muted">
+          Your roles let you read only some reports, so there may be more machines.
+        </p>
+      )}
+      {isTruncated && (
+        <p class="muted">
+          There are too many reports, so some machines are missing from the count.
+        </p>
+      )}
+      {invalid.count > 0 && (
+        <p class="muted">
+          Not counted: {counted(invalid.count, "invalid report")}, such as{" "}
+          <span class="key">{invalid.keys[0]}</span>
+        </p>
+      )}
+      {digest === undefined && (
+        <p class="muted">
+          This revision is compacted. Only the keys that have not changed since are considered.
+        </p>
+      )}
+      {hasRenderers && historyStart !== undefined && (
+        <p class="muted">A renderer that ended before revision {historyStart} is not shown.</p>
+      )}
+    </>
+  );
+}
+
+function Summary({ summary, isDetailed }: { summary: DeliverySummary; isDetailed: boolean }) {
+  const { exceptions, delivered, keys } = summary;
+  const open = isDetailed ? exceptions.rows : exceptions.rows.slice(0, openRowsMax);
+  return (
+    <>
+      {isDetailed && (
+        <p class="row links">
+          {keys.first.map((key) => (
+            <KeyLink name={key} />
+          ))}
+          {keys.count > keys.first.length &&
+            `and ${counted(keys.count - keys.first.length, "more key")}`}
+        </p>
+      )}
+      <Rows rows={open} count={exceptions.count} isDetailed={isDetailed} />
+      {isDetailed && <Rows {...delivered} isDetailed />}
+      <Caveats summary={summary} />
+    </>
+  );
+}
+
+function Headline({ answer }: { answer: Answer<"delivery"> | undefined }) {
+  if (answer === undefined) return <b class="dot neutral">Reading the machines' reports…</b>;
+  if ("whyUnknown" in answer)
+    return <b class="dot neutral">Delivery is unknown. {answer.whyUnknown}</b>;
+  return <b class={`dot ${toneOf(answer)}`}>{headlineOf(answer)}</b>;
+}
+
+/** Follows one change. The caller must give it a new `key` for another change. */
+export function Delivery({ isDetailed = false, ...change }: Change & { isDetailed?: boolean }) {
+  const answer = useDelivery(change);
+  const summary = answer !== undefined && "counts" in answer ? answer : undefined;
+  const hasRows = summary !== undefined && summary.exceptions.count + summary.delivered.count > 0;
+  return (
+    <section class="card stack delivery" aria-label="Delivery">
+      <div class="row spread">
+        <p aria-live="polite">
+          <Headline answer={answer} />
+        </p>
+        {hasRows && !isDetailed && (
+          <a href={linkTo("delivery", { ...change.selection, revision: change.revision })}>
+            All machines
+          </a>
+        )}
+      </div>
+      {summary && <Summary summary={summary} isDetailed={isDetailed} />}
+    </section>
+  );
+}

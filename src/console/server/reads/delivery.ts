@@ -1,0 +1,185 @@
+// Which machines have a change, from the reports of `render --watch --report`.
+import { createHash } from "node:crypto";
+import { encodeUtf8 } from "../../../base/index.ts";
+import { isCompacted } from "../../../client/index.ts";
+import {
+  deliveryOf,
+  type MachineDelivery,
+  readReports,
+  type RendererDelivery,
+  ReportSet,
+  reportsPrefix,
+} from "../../../operations/delivery/index.ts";
+import {
+  covers,
+  listRanges,
+  rangeOf,
+  type RangeSet,
+  revisionAt,
+  UnknownRevisionError,
+} from "../../../operations/history/index.ts";
+import { escapeBytes } from "../../../operations/values/index.ts";
+import { type Context, currentRevision, eventsBetween, type Selection } from "../context.ts";
+import { liveAnswers } from "../live.ts";
+import { mayRead, readableRanges } from "../permissions.ts";
+
+/** A renderer that has ended is remembered for this long, if the server records times. */
+const recentMs = 24 * 60 * 60 * 1000;
+/** The server goes through the changes of all keys to find those of the reports. */
+const historyRevisionsMax = 100_000;
+const rowsMax = 200;
+const namedKeysMax = 5;
+
+interface Request {
+  readonly selection: Selection;
+  readonly revision: number;
+  /** From an earlier answer. After a restore, the same revision can be a different change. */
+  readonly digest?: string | undefined;
+}
+
+interface Change {
+  readonly revision: number;
+  readonly keys: readonly Uint8Array[];
+  /** Undefined if the revision is compacted. `keys` then lacks those that were deleted or have changed again. */
+  readonly digest: string | undefined;
+}
+
+/** Returns the change, or the reason why it is not known. */
+async function readChange(context: Context, request: Request): Promise<Change | string> {
+  const { etcd, signal } = context;
+  const { revision } = request;
+  if (!Number.isSafeInteger(revision) || revision < 1) return "That is not a revision.";
+  const ranges = await readableRanges(context, request.selection);
+  if (revision > (await currentRevision(context, ranges[0]!)))
+    return `Revision ${revision} does not exist. The cluster may have been restored from a backup.`;
+  const keys: Uint8Array[] = [];
+  const hash = createHash("sha256");
+  try {
+    for await (const event of eventsBetween(context, ranges, revision, revision)) {
+      keys.push(Uint8Array.from(event.keyBytes));
+      hash.update(event.keyBytes).update(event.type === "put" ? event.bytes : event.type);
+    }
+  } catch (error) {
+    if (!isCompacted(error)) throw error;
+    const filter = { modifiedFrom: revision, modifiedTo: revision, keysOnly: true, signal };
+    for await (const { keyBytes } of listRanges(etcd, ranges, filter)) keys.push(keyBytes);
+    if (keys.length > 0) return { revision, keys, digest: undefined };
+    return `Revision ${revision} has been compacted, so its keys are no longer known.`;
+  }
+  const digest = hash.digest("hex");
+  if (request.digest !== undefined && request.digest !== digest)
+    return `Revision ${revision} is now a different change. The cluster may have been restored from a backup.`;
+  if (keys.length === 0) return `Revision ${revision} changed no key here that you may read.`;
+  return { revision, keys, digest };
+}
+
+/** The revision of a day ago, or an older one if that is not known exactly. */
+function recentRevision({ etcd, clock }: Context): Promise<number> {
+  return revisionAt(etcd, clock.wallMs() - recentMs).catch((error: unknown) =>
+    error instanceof UnknownRevisionError ? error.revision : 1,
+  );
+}
+
+const shown = (text: string): string => escapeBytes(encodeUtf8(text));
+
+const rowOf = ({ state, report }: RendererDelivery, { revision }: Change) => ({
+  state,
+  name: report.name,
+  host: shown(report.host),
+  file: shown(report.file),
+  prefixes: report.prefixes.map(shown),
+  /** A renderer that has ended may have delivered the change before. */
+  hasChange: report.revision >= revision,
+  /** A renderer that has the change may fail to deliver a later one. */
+  isFailing: report.stale !== null || report.reloadFailed,
+});
+
+export type DeliveryRow = ReturnType<typeof rowOf> & {
+  /** Another row has the same name, so the host and the file must tell them apart. */
+  readonly sharesName: boolean;
+};
+
+/** The rows that need attention come first, so that the limit cuts off the others. */
+function rowsOf(machines: readonly MachineDelivery[], change: Change) {
+  const renderers = machines.flatMap((machine) => machine.renderers);
+  const uses = new Map<string, number>();
+  for (const { report } of renderers) uses.set(report.name, (uses.get(report.name) ?? 0) + 1);
+  const listOf = (chosen: readonly RendererDelivery[]) => ({
+    count: chosen.length,
+    rows: chosen.slice(0, rowsMax).map((renderer): DeliveryRow => ({
+      ...rowOf(renderer, change),
+      sharesName: uses.get(renderer.report.name)! > 1,
+    })),
+  });
+  return {
+    exceptions: listOf(renderers.filter(({ state }) => state !== "delivered")),
+    delivered: listOf(renderers.filter(({ state }) => state === "delivered")),
+  };
+}
+
+function summaryOf(change: Change, reports: ReportSet) {
+  const { machines, invalidKeys } = deliveryOf(change, reports);
+  const counted = machines.filter(({ state }) => state !== "stopped");
+  const having = counted.filter(({ state }) => state === "delivered" || state === "no-effect");
+  return {
+    counts: {
+      machines: counted.length,
+      having: having.length,
+      unchanged: having.filter(({ renderers }) =>
+        renderers.every(({ state }) => state !== "delivered"),
+      ).length,
+    },
+    ...rowsOf(machines, change),
+    invalid: {
+      count: invalidKeys.length,
+      keys: invalidKeys.slice(0, namedKeysMax).map((key) => escapeBytes(key.subarray(0, 200))),
+    },
+    isTruncated: reports.isTruncated,
+  };
+}
+
+async function* follow(context: Context, change: Change, ranges: RangeSet) {
+  const { etcd, signal } = context;
+  const until = await currentRevision(context, ranges[0]!);
+  const wanted = Math.min(change.revision, await recentRevision(context));
+  const since = Math.max(1, wanted, until - historyRevisionsMax);
+  const reports = new ReportSet(change.revision);
+  const first = await readReports(etcd, ranges, reports, { since, until, signal });
+  const facts = {
+    digest: change.digest,
+    keys: { count: change.keys.length, first: change.keys.slice(0, namedKeysMax).map(escapeBytes) },
+    hidesReports: !covers(ranges, rangeOf({ prefix: reportsPrefix })),
+    /** Set if the history begins so late that a renderer which ended recently may be missing. */
+    historyStart: first > Math.max(1, wanted) ? first : undefined,
+  };
+  let hasChanged = true;
+  yield* liveAnswers(context, {
+    ranges,
+    options: { revision: until + 1 },
+    collect(event) {
+      reports.apply(event);
+      hasChanged = true;
+    },
+    async take() {
+      if (!hasChanged) return undefined;
+      hasChanged = false;
+      return { ...facts, ...summaryOf(change, reports) };
+    },
+  });
+}
+
+export type DeliverySummary =
+  ReturnType<typeof follow> extends AsyncGenerator<infer Summary> ? Summary : never;
+
+/** Follows the reports. Each answer is the whole picture. An answer with `whyUnknown` is the last. */
+export async function* delivery(
+  context: Context,
+  request: Request,
+): AsyncGenerator<DeliverySummary | { whyUnknown: string }> {
+  const change = await readChange(context, request);
+  if (typeof change === "string") return yield { whyUnknown: change };
+  const ranges = await readableRanges(context, { prefix: reportsPrefix });
+  if (!(await mayRead(context.etcd, ranges[0]!)))
+    return yield { whyUnknown: `Your roles do not let you read the reports in ${reportsPrefix}.` };
+  yield* follow(context, change, ranges);
+}

@@ -1,0 +1,130 @@
+// Decides which machines have a change. It does no I/O.
+import { compareBytes, encodeUtf8, equalBytes, firstIndex } from "../../base/index.ts";
+import { type StaleCode, staleCodes } from "../render/index.ts";
+import { hashOfKey, type Report } from "./report.ts";
+import type { ReportEntry, ReportSet } from "./report-set.ts";
+
+/** From the state that needs attention most to the one that needs it least. */
+const states = [
+  "gone",
+  "reload-failed",
+  ...staleCodes,
+  "stale",
+  "waiting",
+  "no-effect",
+  "delivered",
+  "stopped",
+] as const;
+
+/** `stale` stands for a code that this version does not know. */
+type State = (typeof states)[number];
+
+export interface RendererDelivery {
+  readonly state: State;
+  readonly report: Report;
+}
+
+/** The renderers with the same name on the same host. */
+export interface MachineDelivery {
+  readonly name: string;
+  readonly host: string;
+  /** The state of its first renderer. */
+  readonly state: State;
+  /** Only those that read the changed keys, with the worst state first. */
+  readonly renderers: readonly RendererDelivery[];
+}
+
+export interface Delivery {
+  /** The machines that read the changed keys, with the worst state first. */
+  readonly machines: readonly MachineDelivery[];
+  /** The keys below the prefix of the reports that are not valid reports. */
+  readonly invalidKeys: readonly Uint8Array[];
+}
+
+interface ValidEntry extends ReportEntry {
+  readonly report: Report;
+  readonly hasEnded: boolean;
+}
+
+function groupBy<Item>(items: readonly Item[], idOf: (item: Item) => string[]): Item[][] {
+  const groups = new Map<string, Item[]>();
+  for (const item of items) {
+    const id = JSON.stringify(idOf(item));
+    if (!groups.has(id)) groups.set(id, []);
+    groups.get(id)!.push(item);
+  }
+  return [...groups.values()];
+}
+
+/**
+ * Leaves out the renderers that were restarted. The entries are those of one file. A new renderer stands for
+ * one that has ended and wrote nothing after the new one began, so one of two clones still shows as gone.
+ */
+function withoutRestarted(entries: readonly ValidEntry[]): ValidEntry[] {
+  const starts = entries.map(({ createRevision }) => createRevision).toSorted((a, b) => a - b);
+  let unused = 0;
+  return entries
+    .toSorted((a, b) => a.modRevision - b.modRevision)
+    .filter(({ hasEnded, modRevision }) => {
+      if (!hasEnded) return true;
+      while (unused < starts.length && starts[unused]! <= modRevision) unused++;
+      return unused++ >= starts.length;
+    });
+}
+
+/** Returns a function that tells whether a renderer reads any of the keys. */
+function readerTest(keys: readonly Uint8Array[]): (report: Report) => boolean {
+  const sorted = keys.toSorted(compareBytes);
+  let hashes: ReadonlySet<string> | undefined;
+  const hasKeyBelow = (text: string): boolean => {
+    const prefix = encodeUtf8(text);
+    const key = sorted[firstIndex(sorted, (each) => compareBytes(each, prefix) >= 0)];
+    return key !== undefined && equalBytes(key.subarray(0, prefix.length), prefix);
+  };
+  const hasHash = (hash: string): boolean => (hashes ??= new Set(keys.map(hashOfKey))).has(hash);
+  return ({ prefixes, keyHashes }) => prefixes.some(hasKeyBelow) || keyHashes.some(hasHash);
+}
+
+const isStaleCode = (code: string): code is StaleCode => staleCodes.some((each) => each === code);
+
+function stateOf({ report, hasEnded, hadNoEffect }: ValidEntry, revision: number): State {
+  if (report.stopped) return "stopped";
+  if (hasEnded) return "gone";
+  if (report.revision >= revision) return hadNoEffect ? "no-effect" : "delivered";
+  if (report.stale !== null) return isStaleCode(report.stale) ? report.stale : "stale";
+  return report.reloadFailed ? "reload-failed" : "waiting";
+}
+
+const compareStates = (a: { state: State }, b: { state: State }): number =>
+  states.indexOf(a.state) - states.indexOf(b.state);
+
+const nameOrder = new Intl.Collator("en", { numeric: true });
+
+function machineOf(entries: readonly ValidEntry[], revision: number): MachineDelivery {
+  const renderers = entries
+    .map((entry) => ({ state: stateOf(entry, revision), report: entry.report }))
+    .toSorted(compareStates);
+  const { state, report } = renderers[0]!;
+  return { name: report.name, host: report.host, state, renderers };
+}
+
+export function deliveryOf(
+  { revision, keys }: { readonly revision: number; readonly keys: readonly Uint8Array[] },
+  { live, ended }: Pick<ReportSet, "live" | "ended">,
+): Delivery {
+  const valid = (entries: readonly ReportEntry[], { isDeleted }: { isDeleted: boolean }) =>
+    entries.flatMap(({ report, ...entry }): ValidEntry[] =>
+      report === undefined ? [] : [{ ...entry, report, hasEnded: isDeleted || report.stopped }],
+    );
+  const all = [...valid(live, { isDeleted: false }), ...valid(ended, { isDeleted: true })];
+  const readsKeys = readerTest(keys);
+  // A restart may change the prefixes, so restarts are matched before the prefixes are looked at.
+  const readers = groupBy(all, ({ report }) => [report.name, report.host, report.file])
+    .flatMap(withoutRestarted)
+    .filter(({ report }) => readsKeys(report));
+  const machines = groupBy(readers, ({ report }) => [report.name, report.host])
+    .map((entries) => machineOf(entries, revision))
+    .toSorted((a, b) => compareStates(a, b) || nameOrder.compare(a.name, b.name));
+  const invalidKeys = live.filter(({ report }) => report === undefined).map(({ key }) => key);
+  return { machines, invalidKeys };
+}

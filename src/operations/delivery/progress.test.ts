@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { RenderStatus } from "../render/index.ts";
+import { DeliveryProgress } from "./progress.ts";
+
+type Keys = readonly [keyCount: number, modRevisionMax: number, content: string];
+
+function renderer() {
+  const progress = new DeliveryProgress();
+  const step = (reload: RenderStatus["reload"], stale?: RenderStatus["stale"]): number[] => {
+    progress.stepIsDone({ stale, reload });
+    return [progress.state!.revision, progress.state!.contentRevision];
+  };
+  const render = (revision: number, keys: Keys, reload: RenderStatus["reload"] = "done") => {
+    const [keyCount, modRevisionMax, text] = keys;
+    const version = { keyCount, modRevisionMax };
+    progress.fileIsCurrent({ revision, version, content: Buffer.from(text) });
+    return step(reload);
+  };
+  return { progress, step, render };
+}
+
+test("the revision advances with a put or a deletion, and not with the cluster's revision", () => {
+  const { render } = renderer();
+  assert.deepEqual(render(10, [2, 5, "a"]), [10, 10]);
+  assert.deepEqual(render(11, [2, 5, "a"]), [10, 10]);
+  assert.deepEqual(render(12, [2, 12, "a"]), [12, 10]);
+  assert.deepEqual(render(13, [1, 12, "a"]), [13, 10]);
+  assert.deepEqual(render(14, [1, 14, "b"]), [14, 14]);
+});
+
+test("a key that came and went between two reads advances the revision once", () => {
+  const { progress, render } = renderer();
+  render(10, [1, 5, "a"]);
+  progress.keysChanged(13);
+  assert.deepEqual(render(11, [1, 5, "a"]), [10, 10]);
+  assert.deepEqual(render(13, [1, 5, "a"]), [13, 10]);
+  assert.deepEqual(render(14, [1, 5, "a"]), [13, 10]);
+});
+
+test("nothing is delivered until the reload succeeds, even if a change without effect follows", () => {
+  const { render, step } = renderer();
+  render(10, [1, 5, "a"]);
+  assert.deepEqual(render(11, [1, 11, "b"], "due"), [10, 10]);
+  assert.deepEqual(step("failed"), [10, 10]);
+  assert.deepEqual(render(13, [1, 13, "b"], "failed"), [10, 10]);
+  assert.deepEqual(step("done", "check-failed"), [13, 11]);
+});
+
+test("revisions from before a restore are not claimed", () => {
+  const { progress, render, step } = renderer();
+  render(100, [1, 100, "new"]);
+  assert.deepEqual(render(50, [1, 40, "old"], "failed"), [0, 0]);
+  assert.deepEqual(step("done"), [50, 50]);
+  progress.doubtRevisions();
+  assert.equal(progress.state, undefined);
+  assert.deepEqual(step("done", "no-keys"), [0, 0]);
+  assert.deepEqual(render(70, [1, 40, "old"]), [50, 50]);
+  assert.deepEqual(render(71, [1, 40, "other history"]), [71, 71]);
+});

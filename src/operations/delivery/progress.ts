@@ -1,0 +1,74 @@
+// Works out what a renderer has delivered, from its reads and their results. It does no I/O.
+import { equalBytes } from "../../base/index.ts";
+import type { KeysVersion, RenderStatus } from "../render/index.ts";
+import type { DeliveryState } from "./report.ts";
+
+/** One read of all sources, and the file's content that it gave. */
+interface Rendering {
+  readonly revision: number;
+  readonly version: KeysVersion;
+  readonly content: Uint8Array;
+}
+
+type Revisions = Pick<DeliveryState, "revision" | "contentRevision">;
+
+const nothing: Revisions = { revision: 0, contentRevision: 0 };
+
+export class DeliveryProgress {
+  /** The last rendering that reached the file. Its revision is that of the first read that saw those keys. */
+  #file: (Rendering & Revisions) | undefined;
+  #delivered = nothing;
+  #status: RenderStatus | undefined;
+  /** The newest revision that a watch has reported. */
+  #eventRevision = 0;
+  /** False while the revisions of `#file` may belong to a history that a restore has replaced. */
+  #isFileConfirmed = false;
+
+  /** Undefined until the first step is done, and from `doubtRevisions` until the next one. */
+  get state(): DeliveryState | undefined {
+    if (this.#status === undefined) return undefined;
+    const { stale = null, reload } = this.#status;
+    return { ...this.#delivered, stale, reloadFailed: reload === "failed" };
+  }
+
+  /** A key that is created and deleted between two reads shows only in a watch. */
+  keysChanged(revision: number): void {
+    this.#eventRevision = Math.max(this.#eventRevision, revision);
+  }
+
+  /** The file has this content now, whether or not it had to be written. */
+  fileIsCurrent(rendering: Rendering): void {
+    const { revision, version, content } = rendering;
+    const last = this.#file;
+    const isSameHistory = last !== undefined && last.revision <= revision;
+    const isSameContent = isSameHistory && equalBytes(last.content, content);
+    const hasSameKeys =
+      isSameContent &&
+      last.version.keyCount === version.keyCount &&
+      last.version.modRevisionMax === version.modRevisionMax &&
+      (this.#eventRevision <= last.revision || this.#eventRevision > revision);
+    if (!isSameHistory) {
+      this.#delivered = nothing;
+      this.#eventRevision = 0;
+    }
+    this.#isFileConfirmed = true;
+    // Every report raises the cluster's revision. Following that would make the reports trigger each other.
+    if (hasSameKeys) return;
+    this.#file = { ...rendering, contentRevision: isSameContent ? last.contentRevision : revision };
+  }
+
+  stepIsDone(status: RenderStatus): void {
+    this.#status = status;
+    if (status.reload !== "done" || this.#file === undefined || !this.#isFileConfirmed) return;
+    const { revision, contentRevision } = this.#file;
+    this.#delivered = { revision, contentRevision };
+  }
+
+  /** The cluster may have been restored, so no revision is claimed until a render succeeds again. */
+  doubtRevisions(): void {
+    this.#delivered = nothing;
+    this.#status = undefined;
+    this.#eventRevision = 0;
+    this.#isFileConfirmed = false;
+  }
+}

@@ -1,0 +1,132 @@
+// Keeps a renderer's report in the cluster. It runs next to the render loop, which never waits for it.
+import { randomBytes } from "node:crypto";
+import { errorText, escapeForTerminal } from "../../base/index.ts";
+import {
+  type CallOptions,
+  type Etcd,
+  EtcdError,
+  isLeaseNotFound,
+  isPermissionDenied,
+  type Lease,
+} from "../../client/index.ts";
+import { type DeliveryState, encodeReport, type Renderer, reportsPrefix } from "./report.ts";
+
+/** A renderer that dies shows as gone after this time. */
+const leaseTtlSeconds = 15;
+/** How often the stored report is verified, and a failed write is retried. */
+const verifyMs = 5000;
+/** How long the last report may delay the exit. */
+const stopTimeoutMs = 2000;
+
+interface ReporterHost {
+  /** Returns undefined while there is nothing to report. */
+  readonly state: () => DeliveryState | undefined;
+  /** Called when the stored report is not the last one that was written, as after a restore. */
+  readonly onLost: () => void;
+  /** Returns early when the signal aborts. */
+  readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
+  readonly log: (message: string) => void;
+}
+
+export class Reporter {
+  readonly #etcd: Etcd;
+  readonly #renderer: Renderer;
+  readonly #host: ReporterHost;
+  /** Each process has its own key, so that two with the same name cannot hide each other's failures. */
+  readonly #key: string;
+  #lease: Lease | undefined;
+  #written: { readonly state: DeliveryState; readonly revision: number } | undefined;
+  #wakeUp = new AbortController();
+  #failure: string | undefined;
+
+  constructor(etcd: Etcd, renderer: Renderer, host: ReporterHost) {
+    this.#etcd = etcd;
+    this.#renderer = renderer;
+    this.#host = host;
+    this.#key = `${reportsPrefix}${renderer.name}/${randomBytes(6).toString("hex")}`;
+  }
+
+  /** Call it when the state may have changed. */
+  notify(): void {
+    if (this.#unwrittenState() !== undefined) this.#wakeUp.abort();
+  }
+
+  /** Runs until the signal aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    signal.addEventListener("abort", () => this.#wakeUp.abort(), { once: true });
+    while (!signal.aborted) {
+      this.#wakeUp = new AbortController();
+      try {
+        await this.#verify(signal);
+        const state = this.#unwrittenState();
+        if (state !== undefined) await this.#write(state, signal);
+        if (this.#written !== undefined) this.#logFailure(undefined);
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!(error instanceof EtcdError)) throw error;
+        if (isLeaseNotFound(error)) this.#lease?.release();
+        this.#logFailure(this.#reasonOf(error));
+      }
+      await this.#host.pause(verifyMs, this.#wakeUp.signal);
+    }
+  }
+
+  /** Removes the report after `run` has returned. Only an orderly stop is recorded, so all else shows as gone. */
+  async close({ isOrderly }: { isOrderly: boolean }): Promise<void> {
+    const lease = this.#lease;
+    if (lease === undefined) return;
+    const signal = AbortSignal.timeout(stopTimeoutMs);
+    const state = this.#host.state() ?? this.#written?.state;
+    try {
+      if (isOrderly && state !== undefined) await this.#put(state, { stopped: true }, { signal });
+      await lease.revoke({ signal });
+    } catch (error) {
+      // A renderer that never managed to report has logged that already.
+      if (this.#written !== undefined)
+        this.#host.log(`cannot report the stop: ${this.#reasonOf(error)}`);
+    } finally {
+      lease.release();
+    }
+  }
+
+  #unwrittenState(): DeliveryState | undefined {
+    const state = this.#host.state();
+    return JSON.stringify(state) === JSON.stringify(this.#written?.state) ? undefined : state;
+  }
+
+  /** The lease may have expired, somebody may have changed the key, or a restore may have taken it back. */
+  async #verify(signal: AbortSignal): Promise<void> {
+    if (this.#written === undefined) return;
+    const stored = await this.#etcd.get(this.#key, { signal });
+    if (stored?.modRevision === this.#written.revision && this.#lease?.isAlive === true) return;
+    if (stored?.modRevision !== this.#written.revision) this.#host.onLost();
+    if (stored === undefined) this.#lease?.release();
+    this.#written = undefined;
+  }
+
+  async #write(state: DeliveryState, signal: AbortSignal): Promise<void> {
+    if (this.#lease?.isAlive !== true)
+      this.#lease = await this.#etcd.lease({ ttlSeconds: leaseTtlSeconds, signal });
+    const { revision } = await this.#put(state, { stopped: false }, { signal });
+    this.#written = { state, revision };
+  }
+
+  #put(state: DeliveryState, { stopped }: { stopped: boolean }, options: CallOptions) {
+    const text = encodeReport({ ...this.#renderer, ...state, stopped });
+    return this.#etcd.put(this.#key, text, { ...options, lease: this.#lease });
+  }
+
+  #reasonOf(error: unknown): string {
+    const text = escapeForTerminal(errorText(error));
+    if (!isPermissionDenied(error)) return text;
+    return `${text}: your roles must allow you to read and write ${reportsPrefix}${this.#renderer.name}/`;
+  }
+
+  #logFailure(failure: string | undefined): void {
+    if (failure === this.#failure) return;
+    this.#failure = failure;
+    this.#host.log(
+      failure === undefined ? "the report is up to date again" : `cannot report: ${failure}`,
+    );
+  }
+}

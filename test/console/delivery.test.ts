@@ -1,0 +1,366 @@
+// Real renderers report, and the console says which machines have a change, on Go's etcd and on Quorate.
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { describe, test } from "node:test";
+import { isDeepStrictEqual } from "node:util";
+import { type Etcd, op } from "../../src/client/index.ts";
+import type { ChangeSet, DeliverySummary } from "../../src/console/server/index.ts";
+import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { bothKinds, type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { Workspace } from "../operations/render-workspace.ts";
+import { until, untilTrue } from "../until.ts";
+import { addTeam, makeCertificates, passwordOf, startSharedConsole, Visitor } from "./team.ts";
+import {
+  answers,
+  ask,
+  button,
+  card,
+  confirm,
+  link,
+  press,
+  sees,
+  startTestConsole,
+} from "./test-console.ts";
+
+type Answer = DeliverySummary & { whyUnknown?: string };
+
+const reports = { prefix: "_quorate/delivery/" };
+const flags = ["--unsafe-no-fsync", "--bcrypt-cost=4"];
+
+/** Such as `["1 of 2", "web2 gone"]`. */
+const brief = ({ whyUnknown, counts, exceptions }: Answer): string[] =>
+  whyUnknown !== undefined
+    ? [whyUnknown]
+    : [
+        `${counts.having} of ${counts.machines}`,
+        ...exceptions.rows.map(({ name, state }) => `${name} ${state}`),
+      ];
+
+const reportOf = async (etcd: Etcd, name: string) =>
+  (await etcd.list({ prefix: `${reports.prefix}${name}/` }).all()).at(-1);
+
+const forged = (name: string, fields: object = {}): string =>
+  JSON.stringify({
+    version: 1,
+    name,
+    host: "host",
+    file: "/app.env",
+    prefixes: ["prod/"],
+    keyHashes: [],
+    revision: 1,
+    contentRevision: 1,
+    stale: null,
+    reloadFailed: false,
+    stopped: false,
+    ...fields,
+  });
+
+async function start(kind: Kind) {
+  const server = await ServerProcess.start({ kind, flags });
+  const testConsole = await startTestConsole([server.endpoint]);
+  const { url, etcd } = testConsole;
+  const space = new Workspace(server.endpoint);
+  await etcd.txn().then(op.put("prod/a", "1"), op.put("prod/b", "1")).commit();
+  const look = async (revision: number, more: object = {}): Promise<Answer> => {
+    const request = { selection: { prefix: "" }, revision, ...more };
+    for await (const answer of answers<Answer>(url, "delivery", request)) return answer;
+    return assert.fail("no answer");
+  };
+  return {
+    server,
+    url,
+    etcd,
+    space,
+    look,
+    put: async (key: string, value: string) => (await etcd.put(key, value)).revision,
+    render: (name: string, words = "prod/") =>
+      space.start(`exec quorate render -o ${name}.env --watch --report ${name} ${words}`),
+    async shows(revision: number, ...expected: string[]): Promise<void> {
+      let seen: string[] = [];
+      const isSeen = async () => isDeepStrictEqual((seen = brief(await look(revision))), expected);
+      await untilTrue("the delivery", isSeen).catch((error: unknown) =>
+        assert.deepEqual(seen, expected, String(error)),
+      );
+    },
+    /** Kills a renderer, and ends its lease without the wait. */
+    async kill(job: ReturnType<Workspace["start"]>, name: string): Promise<void> {
+      job.child.kill("SIGKILL");
+      await job.status;
+      await etcd.leases.revoke((await reportOf(etcd, name))!.lease);
+    },
+    async [Symbol.asyncDispose]() {
+      await space[Symbol.asyncDispose]();
+      testConsole[Symbol.dispose]();
+      await server.dispose();
+    },
+  };
+}
+
+async function reportsItsState(kind: Kind): Promise<void> {
+  await using fleet = await start(kind);
+  const { etcd, space, put, shows } = fleet;
+  const web = fleet.render(
+    "web",
+    `prod/ host/ --optional host/ --check '! grep hush "$QUORATE_FILE"' --reload '! test -e down'`,
+  );
+  space.start("exec quorate render prod/b --format raw -o b --watch --report raw");
+  await shows(2, "2 of 2");
+  await shows(await put("prod/a", "2"), "1 of 1");
+  await shows(await put("host/a", "own"), "1 of 1");
+  await shows(await put("prod/a", "3"), "1 of 1", "web no-effect");
+  await shows((await etcd.delete("host/a")).revision, "1 of 1");
+  assert.equal(space.read("web.env"), "A=3\nB=1\n");
+
+  await shows(await put("prod/b", "hush"), "1 of 2", "web check-failed");
+  await shows(await put("prod/hush key", "1"), "0 of 1", "web invalid-settings");
+  await shows(
+    (await etcd.delete({ prefix: "prod/" })).revision,
+    "0 of 2",
+    "raw no-keys",
+    "web no-keys",
+  );
+  space.write("down", "");
+  const failed = await put("prod/a", "4");
+  await shows(failed, "0 of 1", "web reload-failed");
+  const withoutEffect = await put("prod/a", "4");
+  // The file is written again only to show that the renderer has read that revision.
+  rmSync(space.path("web.env"));
+  await space.becomes("web.env", "A=4\n");
+  await shows(withoutEffect, "0 of 1", "web reload-failed");
+  rmSync(space.path("down"));
+  await shows(failed, "1 of 1");
+  await shows(withoutEffect, "1 of 1", "web no-effect");
+  for await (const event of etcd.history(reports))
+    assert.doesNotMatch(event.type === "put" ? event.text : "", /hush|prod\/[ab]|exited/);
+
+  // Neither other keys nor renders without a change cause a report.
+  const quiet = await put("other", "1");
+  for (const _ of [1, 2]) {
+    rmSync(space.path("web.env"));
+    web.child.kill("SIGHUP");
+    await space.becomes("web.env", "A=4\n");
+  }
+  assert.equal(await put("other", "2"), quiet + 1);
+  assert.deepEqual(brief(await fleet.look(quiet)), ["0 of 0"]);
+}
+
+async function staysOutOfTheWay(kind: Kind): Promise<void> {
+  await using fleet = await start(kind);
+  const { url, etcd, space, shows } = fleet;
+  const web = fleet.render("web");
+  await shows(2, "1 of 1");
+  const changed = async (prefix: string): Promise<number[]> =>
+    (await ask<{ items: ChangeSet[] }>(url, "changes", { selection: { prefix } })).items.map(
+      ({ revision }) => revision,
+    );
+  assert.deepEqual([await changed(""), await changed(reports.prefix)], [[2], [3]]);
+  await shows(await fleet.put("prod/a", "2"), "1 of 1");
+  const before = await reportOf(etcd, "web");
+  // A stopped process cannot repair its report, so any write to it would show.
+  web.child.kill("SIGSTOP");
+  await space.run("quorate export --prefix '' >all.json; quorate import all.json");
+  await space.run("quorate revert --prefix '' --to 2");
+  const after = await reportOf(etcd, "web");
+  web.child.kill("SIGCONT");
+  assert.ok(after === undefined || after.modRevision === before!.modRevision);
+  await space.becomes("web.env", "A=1\nB=1\n");
+  assert.match(
+    await space.run("quorate render _quorate/ -o a.env --watch --report web", 128),
+    /reports are stored below _quorate\/delivery\//,
+  );
+  assert.match(await space.run("quorate render prod/ -o a.env --report web", 128), /needs --watch/);
+}
+
+async function tellsEndsApart(kind: Kind): Promise<void> {
+  await using fleet = await start(kind);
+  const { etcd, put, shows } = fleet;
+  const [one, two, three] = ["one", "two", "three"].map((name) => fleet.render(name));
+  await shows(2, "3 of 3");
+  // This lease expires by itself.
+  one!.child.kill("SIGKILL");
+  two!.child.kill("SIGTERM");
+  assert.equal(await two!.status, 0);
+  await one!.status;
+  const revision = await put("prod/a", "2");
+  await shows(revision, "1 of 2", "one gone", "two stopped");
+  await fleet.kill(three!, "three");
+  await shows(revision, "0 of 2", "one gone", "three gone", "two stopped");
+  fleet.render("one");
+  fleet.render("two");
+  await shows(revision, "2 of 3", "three gone");
+
+  // As after an outage that is longer than the lease.
+  await etcd.leases.revoke((await reportOf(etcd, "one"))!.lease);
+  await etcd.put((await reportOf(etcd, "two"))!.key, "garbage");
+  await shows(revision, "2 of 3", "three gone");
+  const compacted = await put("other", "1");
+  await etcd.compact(compacted);
+  await shows(revision, "2 of 2");
+  const { historyStart, digest } = await fleet.look(revision);
+  assert.deepEqual([historyStart, digest], [compacted, undefined]);
+  assert.match((await fleet.look(3)).whyUnknown!, /has been compacted/);
+}
+
+async function survivesRestore(kind: Kind): Promise<void> {
+  await using fleet = await start(kind);
+  const { server, etcd, space, put, shows } = fleet;
+  fleet.render("web", "prod/ --check '! test -e refuse' # $QUORATE_FILE");
+  await shows(2, "1 of 1");
+  await space.run("etcdctl snapshot save saved.db");
+  for (let count = 0; count < 20; count++) await put("other", "1");
+  const lost = await put("prod/a", "lost");
+  await shows(lost, "1 of 1");
+  const { digest } = await fleet.look(lost);
+  space.write("refuse", "");
+  await server.kill();
+  rmSync(server.dataDirectory, { recursive: true });
+  await space.run(`etcdutl snapshot restore saved.db --data-dir ${server.dataDirectory} \
+    --initial-cluster default=${server.peerUrl} --initial-advertise-peer-urls ${server.peerUrl}`);
+  await server.restart();
+  await until("the cluster", () => etcd.get("prod/a").catch(() => undefined));
+  assert.match((await fleet.look(lost)).whyUnknown!, /does not exist.*restored/);
+  const revision = await put("prod/a", "new");
+  assert.ok(revision < lost);
+  for (let count = 0; count < 30; count++) await put("prod/b", "2");
+  assert.match((await fleet.look(lost, { digest })).whyUnknown!, /now a different change/);
+  await shows(revision, "0 of 1", "web check-failed");
+  rmSync(space.path("refuse"));
+  await shows(revision, "1 of 1");
+  assert.equal(space.read("web.env"), "A=new\nB=2\n");
+}
+
+async function respectsRoles(kind: Kind): Promise<void> {
+  await using server = await ServerProcess.start({ kind, flags });
+  await using space = new Workspace(server.endpoint);
+  using certificates = await makeCertificates();
+  const settings = { "prod/": "read" } as const;
+  await using root = await addTeam(
+    { endpoints: server.endpoint },
+    {
+      eu: { ...settings, [`${reports.prefix}eu/web/`]: "readwrite" },
+      us: settings,
+      all: { ...settings, [reports.prefix]: "read" },
+      some: { ...settings, [`${reports.prefix}eu/`]: "read" },
+      none: settings,
+    },
+  );
+  const { revision } = await root.put("prod/a", "1");
+  const [, us] = ["eu", "us"].map((user) =>
+    space.start(
+      `exec quorate render prod/ -o ${user}.env --watch --report ${user}/web --user "${user}:${passwordOf(user)}"`,
+    ),
+  );
+  await us!.prints(/cannot report: .*read and write _quorate\/delivery\/us\/web\//);
+  await root.put("prod/a", "2");
+  await space.becomes("us.env", "A=2\n");
+  await root.auth.allow("us", "readwrite", { prefix: `${reports.prefix}us/web/` });
+  await us!.prints(/the report is up to date again/);
+  await until("the other report", () => reportOf(root, "eu/web"));
+
+  using shared = await startSharedConsole(server.endpoint, certificates);
+  const request = { selection: { prefix: "" }, revision };
+  const signIn = (user: string) => new Visitor(shared.url, certificates).signIn(user);
+  const seenBy = async (user: string) => (await signIn(user)).ask<Answer>("delivery", request);
+  const all = await seenBy("all");
+  assert.deepEqual([brief(all), all.hidesReports], [["2 of 2"], false]);
+  const some = await seenBy("some");
+  assert.deepEqual([brief(some), some.hidesReports], [["1 of 1"], true]);
+  assert.doesNotMatch(JSON.stringify(some), /us\/web/);
+  assert.match((await seenBy("none")).whyUnknown!, /roles do not let you read the reports/);
+
+  await root.auth.disallow("eu", { prefix: "prod/" });
+  const later = { ...request, revision: (await root.put("prod/a", "3")).revision };
+  let isRevoked = false;
+  for await (const { answer, failure } of (await signIn("all")).lines("delivery", later)) {
+    if (failure !== undefined) return assert.ok(isRevoked, failure.message);
+    if (isRevoked || !brief(answer as Answer).includes("eu/web read-refused")) continue;
+    await root.auth.revokeRole("all", "all");
+    isRevoked = true;
+  }
+  assert.fail("the view outlived the permission");
+}
+
+async function countsThousands(kind: Kind): Promise<void> {
+  await using fleet = await start(kind);
+  const { etcd } = fleet;
+  const lease = await etcd.lease({ ttlSeconds: 600 });
+  for (let batch = 0; batch < 50; batch++) {
+    const puts = Array.from({ length: 100 }, (_, at) => {
+      const name = `web${100 * batch + at}`;
+      const text = forged(name, at === 0 ? {} : { revision: 2, contentRevision: 2 });
+      return op.put(`${reports.prefix}${name}/1`, text, { lease });
+    });
+    await etcd
+      .txn()
+      .then(...puts)
+      .commit();
+  }
+  const { counts, exceptions, delivered } = await fleet.look(2);
+  assert.deepEqual(
+    [counts.having, counts.machines, exceptions.rows.length, delivered.rows.length],
+    [4950, 5000, 50, 200],
+  );
+  await lease.revoke();
+  assert.equal((await fleet.look(2)).exceptions.count, 5000);
+}
+
+async function showsPromotion(kind: Kind): Promise<void> {
+  await using fleet = await start(kind);
+  const { url, etcd, space } = fleet;
+  await etcd.txn().then(op.put("staging/a", "2"), op.put("staging/b", "1")).commit();
+  await using browser = await launchBrowser();
+  const { page, problems } = await openPage(browser, `${url}#delivery?revision=2`);
+  await sees(page, "Delivery is unknown. No machine reports on these keys.");
+  fleet.render("web1");
+  const web2 = fleet.render("web2");
+  fleet.render("web3", "prod/ --reload '! test -e down'");
+  await sees(page, "3 of 3 machines have this change.");
+
+  space.write("down", "");
+  await page.goto(`${url}#environments?source=staging/&target=prod/`);
+  await press(button(page, "Select new and changed"));
+  await press(button(page, "Promote 1 key"));
+  await confirm(page, "Promote");
+  const row = (name: string) => page.getByRole("listitem").filter({ hasText: name });
+  await sees(page, "2 of 3 machines have this change.");
+  await sees(row("web3"), "Its reload command fails");
+  await assertAccessible(page);
+  await screenshot(page, "console-delivery");
+  rmSync(space.path("down"));
+  await sees(page, "3 of 3 machines have this change.");
+  await fleet.kill(web2, "web2");
+  await sees(row("web2"), /has died.*It had reported this change/);
+
+  const lease = await etcd.lease({ ttlSeconds: 600 });
+  const markup = "<img src=x onerror=alert(1)>";
+  const text = forged("forged", { host: markup, file: "\u202e\n", stale: markup });
+  await etcd.put(`${reports.prefix}forged/1`, text, { lease });
+  await etcd.put(`${reports.prefix}${markup}/1`, forged(markup), { lease });
+  await page.goto(`${url}#changes`);
+  await press(link(card(page, `Revision ${(await etcd.get("prod/a"))!.modRevision}`), "Delivery"));
+  await sees(page, "2 of 4 machines have this change.");
+  await sees(row("forged"), markup);
+  await sees(page, `Not counted: 1 invalid report, such as ${reports.prefix}${markup}/1`);
+  assert.equal(await page.locator("main img").count(), 0);
+  assert.doesNotMatch(await page.locator("main").innerText(), /\u202e/);
+  await page.setViewportSize({ width: 360, height: 740 });
+  await assertAccessible(page);
+  assert.ok(await page.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+  assert.deepEqual(problems, []);
+}
+
+// These tests mostly wait for a poll, a retry or a lease.
+describe("delivery", { concurrency: 4 }, () => {
+  for (const kind of bothKinds) {
+    test(`${kind}: a death, a stop, a restart, a lost lease and a compaction`, () =>
+      tellsEndsApart(kind));
+    test(`${kind}: a renderer reports each state, and only when it changes`, () =>
+      reportsItsState(kind));
+    test(`${kind}: a promotion shows its machines in a browser, then and later`, () =>
+      showsPromotion(kind));
+    test(`${kind}: a restore takes the delivered revision back`, () => survivesRestore(kind));
+    test(`${kind}: renderers and viewers need permissions`, () => respectsRoles(kind));
+    test(`${kind}: reports stay out of Changes, imports and reverts`, () => staysOutOfTheWay(kind));
+    test(`${kind}: 5,000 renderers are counted`, () => countsThousands(kind));
+  }
+});
