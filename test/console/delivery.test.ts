@@ -75,7 +75,7 @@ async function start(kind: Kind) {
     put: async (key: string, value: string) => (await etcd.put(key, value)).revision,
     render: (name: string, words = "prod/") =>
       space.start(`exec quorate render -o ${name}.env --watch --report ${name} ${words}`),
-    async shows(revision: number, ...expected: string[]): Promise<void> {
+    shows: async (revision: number, ...expected: string[]): Promise<void> => {
       let seen: string[] = [];
       const isSeen = async () => isDeepStrictEqual((seen = brief(await look(revision))), expected);
       await untilTrue("the delivery", isSeen).catch((error: unknown) =>
@@ -111,6 +111,9 @@ async function reportsItsState(kind: Kind): Promise<void> {
   await shows((await etcd.delete("host/a")).revision, "1 of 1");
   assert.equal(space.read("web.env"), "A=3\nB=1\n");
 
+  await space.run("until mkdir b; do rm b; done");
+  await shows(await put("prod/b", "2"), "1 of 2", "raw write-failed");
+  await space.run("rmdir b");
   await shows(await put("prod/b", "hush"), "1 of 2", "web check-failed");
   await shows(await put("prod/hush key", "1"), "0 of 1", "web invalid-settings");
   await shows(
@@ -176,12 +179,16 @@ async function tellsEndsApart(kind: Kind): Promise<void> {
   const { etcd, put, shows } = fleet;
   const [one, two, three] = ["one", "two", "three"].map((name) => fleet.render(name));
   await shows(2, "3 of 3");
-  // This lease expires by itself.
+  // These two leases expire by themselves. To the cluster, a paused process is like one behind a partition.
+  three!.child.kill("SIGSTOP");
   one!.child.kill("SIGKILL");
   two!.child.kill("SIGTERM");
   assert.equal(await two!.status, 0);
   await one!.status;
   const revision = await put("prod/a", "2");
+  await shows(revision, "0 of 2", "one gone", "three gone", "two stopped").finally(() =>
+    three!.child.kill("SIGCONT"),
+  );
   await shows(revision, "1 of 2", "one gone", "two stopped");
   await fleet.kill(three!, "three");
   await shows(revision, "0 of 2", "one gone", "three gone", "two stopped");
@@ -189,7 +196,7 @@ async function tellsEndsApart(kind: Kind): Promise<void> {
   fleet.render("two");
   await shows(revision, "2 of 3", "three gone");
 
-  // As after an outage that is longer than the lease.
+  // A renderer repairs its report.
   await etcd.leases.revoke((await reportOf(etcd, "one"))!.lease);
   await etcd.put((await reportOf(etcd, "two"))!.key, "garbage");
   await shows(revision, "2 of 3", "three gone");
@@ -204,7 +211,7 @@ async function tellsEndsApart(kind: Kind): Promise<void> {
 async function survivesRestore(kind: Kind): Promise<void> {
   await using fleet = await start(kind);
   const { server, etcd, space, put, shows } = fleet;
-  fleet.render("web", "prod/ --check '! test -e refuse' # $QUORATE_FILE");
+  const web = fleet.render("web", "prod/ --check '! test -e refuse' # $QUORATE_FILE");
   await shows(2, "1 of 1");
   await space.run("etcdctl snapshot save saved.db");
   for (let count = 0; count < 20; count++) await put("other", "1");
@@ -227,6 +234,11 @@ async function survivesRestore(kind: Kind): Promise<void> {
   rmSync(space.path("refuse"));
   await shows(revision, "1 of 1");
   assert.equal(space.read("web.env"), "A=new\nB=2\n");
+
+  await server.kill();
+  web.child.kill("SIGTERM");
+  assert.equal(await web.status, 0);
+  assert.match(web.output(), /cannot report the stop/);
 }
 
 async function respectsRoles(kind: Kind): Promise<void> {

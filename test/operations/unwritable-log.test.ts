@@ -66,7 +66,9 @@ async function followsChanges(etcd: Etcd, space: Workspace): Promise<void> {
   }
 }
 
-describe("an unwritable log", { concurrency: 3, ...linuxOnly("/dev/full") }, () => {
+const options = { concurrency: 4, ...linuxOnly("/dev/full") };
+
+describe("a log that fails while the command runs", options, () => {
   test("render --watch survives a full disk, and logs again when there is space", async () => {
     await using cluster = await start();
     const { etcd, space } = cluster;
@@ -117,7 +119,9 @@ describe("an unwritable log", { concurrency: 3, ...linuxOnly("/dev/full") }, () 
     // Like etcd, it prints that it is stopping, and then ends by the signal.
     assert.equal(await job.stop(), "143");
   });
+});
 
+describe("a log that fails from the start", options, () => {
   for (const [fault, redirect] of Object.entries({
     "full disk": fullDisk,
     "closed pipe": closedPipe,
@@ -168,7 +172,9 @@ describe("an unwritable log", { concurrency: 3, ...linuxOnly("/dev/full") }, () 
       await space.run(`${redirect}; quorate test-server -- ./missing`, 127);
     });
   }
+});
 
+describe("output that a program reads", options, () => {
   test("like Go's, lease keep-alive survives a full disk but not a closed pipe", async () => {
     await using cluster = await start();
     const { etcd, space } = cluster;

@@ -7,7 +7,7 @@ import { textOf } from "../values/index.ts";
 
 /** A report's key is this prefix, the machine's name, a slash, and an ID that each process chooses. */
 export const reportsPrefix = "_quorate/delivery/";
-export const reportBytesMax = 8192;
+const reportBytesMax = 8192;
 const nameLengthMax = 128;
 const formatVersion = 1;
 const prefixBytes = encodeUtf8(reportsPrefix);

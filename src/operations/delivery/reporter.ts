@@ -4,7 +4,6 @@ import { errorText, escapeForTerminal } from "../../base/index.ts";
 import {
   type CallOptions,
   type Etcd,
-  EtcdError,
   isLeaseNotFound,
   isPermissionDenied,
   type Lease,
@@ -63,7 +62,6 @@ export class Reporter {
         if (this.#written !== undefined) this.#logFailure(undefined);
       } catch (error) {
         if (signal.aborted) return;
-        if (!(error instanceof EtcdError)) throw error;
         if (isLeaseNotFound(error)) this.#lease?.release();
         this.#logFailure(this.#reasonOf(error));
       }

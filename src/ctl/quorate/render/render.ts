@@ -159,7 +159,8 @@ async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
   // Node undoes nohup, so without a handler a logout would stop the updates.
   process.on("SIGHUP", () => requestRender());
   log(`watching for changes to render into ${file.name}`);
-  const tasks = [...sources.map(follow), reporter?.run(signal)];
+  const tasks = sources.map(follow);
+  if (reporter !== undefined) tasks.push(reporter.run(signal));
   try {
     await keepCurrent(host, { name: file.name, settleMs: call.flags.durationMs("settle"), signal });
   } finally {
