@@ -7,14 +7,14 @@ import {
   setScheduledCompaction,
 } from "./compact-marks.ts";
 import { Pins } from "./pins.ts";
+import { inRanges, radixSort } from "./radix-sort.ts";
 import { leastKey } from "../key.ts";
 import { type HashStorage, RevisionHash } from "../hash/revision-hash.ts";
 import type { RecordSums } from "../hash/record-sums.ts";
-import { orderOf, type TreeIndex } from "../tree/index.ts";
+import type { TreeIndex } from "../tree/index.ts";
 
-/** Superseded records that are sorted together. That takes about 2 ms. */
-const sortedRecordsMax = 32 * 1024;
-const sortedPerUnit = 16;
+/** The most superseded records that are sorted together. Sorting takes 8 bytes for each. */
+const sortedRecordsMax = 2 * 1024 * 1024;
 const rangesPerUnit = 16;
 const copiedBytesPerUnit = 1024;
 
@@ -135,48 +135,53 @@ export class Compactor {
   /** Whether a compaction at `revision` keeps no revision at or below it. */
   #keepsNothing(revision: number): boolean {
     const { tombstones } = this.#index;
-    let low = 0;
-    let high = tombstones.size;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (tombstones.mainAt(middle) < revision) low = middle + 1;
-      else high = middle;
-    }
-    const keepsTombstone = low < tombstones.size && tombstones.mainAt(low) === revision;
+    const below = tombstones.countBelow(revision);
+    const keepsTombstone = below < tombstones.size && tombstones.mainAt(below) === revision;
     return !keepsTombstone && this.#index.count(leastKey, undefined, revision, Infinity) === 0;
   }
 
   /**
-   * Deletes in revision order, so that a commit rewrites each page once. The records stay queued until all
-   * sorted ones are deleted, because a HashKV in between must skip the others.
+   * The queue is in the order in which records were superseded, and the file is in the order in which they
+   * were written. They are deleted in the file's order, so that each page is read and rewritten only once.
+   * They stay queued until all sorted ones are deleted, because a HashKV in between must skip the others.
    */
   *#deleteSuperseded(revision: number, budget: Budget): Job {
     const { superseded, keys } = this.#index;
     while (superseded.headMain() <= revision) {
-      const order = this.#sortSuperseded(revision);
-      budget.left -= Math.floor(order.length / sortedPerUnit);
-      for (let at = 0; at < order.length; at++) {
+      const nodes = yield* this.#sortSuperseded(revision, budget);
+      for (let next = 0; next < nodes.length; next = this.#deleteNodes(nodes, next, budget)) {
         if (budget.left <= 0) yield* budget.pause();
-        budget.left--;
-        const node = superseded.refAt(order[at]!);
-        // A tombstone's record is deleted through the queue of tombstones.
-        if (!keys.isDead(node)) this.#delete(keys.main(node), keys.sub(node), false);
       }
-      for (let count = 0; count < order.length; count++) {
-        keys.releaseNode(superseded.refAt(0));
-        superseded.dropHead();
-      }
+      yield* inRanges(nodes.length, budget, (from, to) => {
+        for (let count = from; count < to; count++) {
+          keys.releaseNode(superseded.refAt(0));
+          superseded.dropHead();
+        }
+      });
     }
   }
 
-  #sortSuperseded(revision: number): ArrayLike<number> {
+  *#sortSuperseded(revision: number, budget: Budget): Job<Uint32Array> {
     const { superseded, keys } = this.#index;
-    const count = Math.min(superseded.size, sortedRecordsMax);
-    const mains: number[] = [];
-    for (let at = 0; at < count && superseded.mainAt(at) <= revision; at++) {
-      mains.push(keys.main(superseded.refAt(at)));
+    const nodes = new Uint32Array(Math.min(superseded.countBelow(revision + 1), sortedRecordsMax));
+    yield* inRanges(nodes.length, budget, (from, to) => {
+      for (let at = from; at < to; at++) nodes[at] = superseded.refAt(at);
+    });
+    const bySub = yield* radixSort(nodes, (node) => keys.sub(node), budget);
+    return yield* radixSort(bySub, (node) => keys.main(node), budget);
+  }
+
+  /** Deletes the records of the nodes from `from` on while the budget lasts. Returns the next position. */
+  #deleteNodes(nodes: Uint32Array, from: number, budget: Budget): number {
+    const { keys } = this.#index;
+    let at = from;
+    for (; at < nodes.length && budget.left > 0; at++) {
+      budget.left--;
+      const node = nodes[at]!;
+      // A tombstone's record is deleted through the queue of tombstones.
+      if (!keys.isDead(node)) this.#delete(keys.main(node), keys.sub(node), false);
     }
-    return orderOf(mains);
+    return at;
   }
 
   /** Returns false if the budget was used up. */

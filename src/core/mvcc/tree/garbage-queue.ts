@@ -51,6 +51,18 @@ export class GarbageQueue {
     return this.#blockAt(this.#head + index).mains[(this.#head + index) % blockEntries]!;
   }
 
+  /** Returns the number of entries whose main revision is below `main`. */
+  countBelow(main: number): number {
+    let low = 0;
+    let high = this.size;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.mainAt(middle) < main) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
   subAt(index: number): number {
     return this.#blockAt(this.#head + index).subs[(this.#head + index) % blockEntries]!;
   }
