@@ -5,6 +5,7 @@ import { Arena } from "./arena.ts";
 
 /** The value length that stands for "the key is deleted". */
 export const deleted = -1;
+const nearPositions = 8;
 const copyBytes = Buffer.prototype.copy;
 
 /**
@@ -124,6 +125,15 @@ export class Operations {
       else high = middle;
     }
     return low;
+  }
+
+  /** Like `lowerBound`, but faster if the result is close to `from`, as it is during a merge. */
+  lowerBoundNear(key: Uint8Array, from: number): number {
+    const end = Math.min(this.#count, from + nearPositions);
+    for (let at = from; at < end; at++) {
+      if (this.#compare(at, key) >= 0) return at;
+    }
+    return this.lowerBound(key, end);
   }
 
   /** The position of `key`, or -1. */

@@ -44,7 +44,7 @@ function childrenFor(branch: Page, operations: Operations, from: number, to: num
     end = Math.min(branch.count, child + 2);
     ids.push(...childrenOf(branch, start, end));
     if (child + 1 === branch.count) break;
-    next = Math.max(next + 1, operations.lowerBound(branch.key(child + 1), next));
+    next = Math.max(next + 1, operations.lowerBoundNear(branch.key(child + 1), next));
   }
   return ids;
 }
@@ -168,7 +168,7 @@ export class TreeUpdate {
       let touchEnd = touchTo;
       if (child + 1 < count) {
         const bound = page.key(child + 1);
-        end = Math.min(to, this.#operations.lowerBound(bound, next));
+        end = Math.min(to, this.#operations.lowerBoundNear(bound, next));
         touchEnd = Math.min(touchTo, this.#touch.lowerBound(bound, nextTouch));
       }
       const isUnchangedLeaf = height === 1 && next === end;
