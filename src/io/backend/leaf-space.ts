@@ -1,11 +1,19 @@
-import { revisionKey } from "../../core/mvcc/index.ts";
-import { CorruptFileError, type Database } from "../bbolt/index.ts";
+import { ownBytes } from "../../base/index.ts";
+import { revisionKeyLength, writeRevisionKey } from "../../core/mvcc/index.ts";
+import {
+  compareKeyAt,
+  CorruptFileError,
+  type Database,
+  type DatabaseView,
+} from "../bbolt/index.ts";
 import { DiskError } from "../host/index.ts";
 
 interface Leaf {
   readonly id: number;
   /** With the neighbour that it may absorb. */
   readonly bytes: number;
+  /** The lowest key that belongs in a later leaf, if there is one. */
+  readonly end?: Uint8Array | undefined;
 }
 
 /** Tells a compaction how much space its deletions need. */
@@ -16,16 +24,33 @@ export interface LeafSpace {
   freeBytesFor(leafBytes: number): number;
 }
 
-export const leafSpaceOf = (database: Database): LeafSpace => ({
-  leafOf: (main, sub) => leafOfRecord(database, main, sub),
-  freeBytesFor: (leafBytes) => database.freeBytesFor(leafBytes),
-});
+/** A compaction deletes in key order, so most records lie in the leaf that was found last. */
+export function leafSpaceOf(database: Database): LeafSpace {
+  const key = new Uint8Array(revisionKeyLength);
+  let last: { view: DatabaseView; from: Uint8Array; leaf: Leaf } | undefined;
+  const isInLastLeaf = (): boolean => {
+    if (last?.view !== database.view) return false;
+    const { from, leaf } = last;
+    if (compareKeyAt(from, 0, from.length, key) > 0) return false;
+    return leaf.end === undefined || compareKeyAt(leaf.end, 0, leaf.end.length, key) > 0;
+  };
+  return {
+    leafOf(main, sub) {
+      writeRevisionKey(main, sub, false, key, 0);
+      if (isInLastLeaf()) return last!.leaf;
+      const leaf = findLeaf(database, key);
+      last = leaf && { view: database.view, from: ownBytes(key), leaf };
+      return leaf;
+    },
+    freeBytesFor: (leafBytes) => database.freeBytesFor(leafBytes),
+  };
+}
 
-function leafOfRecord(database: Database, main: number, sub: number): Leaf | undefined {
+function findLeaf(database: Database, key: Uint8Array): Leaf | undefined {
   let leaf: Leaf | undefined;
   const find = (): void => {
     const bucket = database.view.bucket("key");
-    leaf = bucket && database.view.leafSize(bucket, revisionKey(main, sub, false));
+    leaf = bucket && database.view.leafSize(bucket, key);
   };
   try {
     if (database.prefetches) database.withoutWaiting(find);

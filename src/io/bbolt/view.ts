@@ -7,7 +7,7 @@ import type { PageRequest } from "./pages/page-loader.ts";
 import type { Pager } from "./pages/pager.ts";
 import { Cursor, leafFor, positionOf } from "./tree/cursor.ts";
 import { bucketAt, walkTree } from "./tree/walk.ts";
-import { leafSize, pagesAhead, pagesOfKeys } from "./tree/scan-ahead.ts";
+import { type LeafSize, leafSize, pagesAhead, pagesOfKeys } from "./tree/scan-ahead.ts";
 
 /**
  * Called with each element of a bucket that is not itself a bucket, in key order; the value follows
@@ -80,7 +80,7 @@ export class DatabaseView {
   }
 
   /** See `leafSize`. */
-  leafSize(bucket: Bucket, key: Uint8Array): { id: number; bytes: number } {
+  leafSize(bucket: Bucket, key: Uint8Array): LeafSize {
     return leafSize(this.#pager, bucket, key);
   }
 

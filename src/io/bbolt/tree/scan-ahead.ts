@@ -40,12 +40,13 @@ export function* pagesAhead(
     yield height === 1 ? { ids, pagesMax: aheadPages } : { ids, spanMax: 1 };
   }
   let pages = 0;
-  for (const child of row) {
+  for (const [at, child] of row.entries()) {
     if (pages >= aheadPages) {
       end = child;
       break;
     }
-    pages += spanOf(pager, child.id);
+    // A leaf has no overflow if another leaf starts on the next page, so its header need not be read.
+    pages += row[at + 1]?.id === child.id + 1 ? 1 : spanOf(pager, child.id);
   }
   return end && ownBytes(pager.page(end.parent).key(end.position));
 }
@@ -69,28 +70,33 @@ export function* pagesOfKeys(
   }
 }
 
+export interface LeafSize {
+  readonly id: number;
+  readonly bytes: number;
+  /** The lowest key that belongs in a later leaf. It is undefined for the last leaf. */
+  readonly end: Uint8Array | undefined;
+}
+
 /**
  * Finds a key's leaf. The size includes its right neighbour, which a leaf absorbs when it becomes small. Only the
  * header of a large leaf is read, so the bucket's keys must be short enough that no branch overflows.
  */
-export function leafSize(
-  pager: Pager,
-  bucket: Bucket,
-  key: Uint8Array,
-): { id: number; bytes: number } {
-  if (bucket.inline !== undefined) return { id: 0, bytes: 0 };
+export function leafSize(pager: Pager, bucket: Bucket, key: Uint8Array): LeafSize {
+  if (bucket.inline !== undefined) return { id: 0, bytes: 0, end: undefined };
   let id = bucket.root;
+  let end: Uint8Array | undefined;
   let neighbour: number | undefined;
   for (let depth = 0; depth <= heightMax; depth++) {
     const span = spanOf(pager, id);
     if (span > 1 || pager.page(id).isLeaf) {
       const absorbed = neighbour === undefined ? 0 : spanOf(pager, neighbour);
-      return { id, bytes: (span + absorbed) * pager.pageBytes };
+      return { id, bytes: (span + absorbed) * pager.pageBytes, end };
     }
     const branch = pager.page(id);
     const at = childFor(branch, key);
     id = branch.child(at);
     neighbour = at + 1 < branch.count ? branch.child(at + 1) : undefined;
+    if (neighbour !== undefined) end = ownBytes(branch.key(at + 1));
   }
   throw pager.corrupt(id, `page ${id}: the tree is too deep`);
 }
