@@ -3,7 +3,7 @@ import type { ScanPosition } from "../backend.ts";
 import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 
 /** Each entry takes 20 bytes, so checksums are cached only while records average at least this size. */
-const averageBytesMin = 640;
+const averageBytesMin = 512;
 /**
  * This many entries are kept whatever their size, because a large database may begin with small records.
  */
