@@ -65,6 +65,17 @@ test("a compaction is at full speed as soon as a caller waits for it", () => {
   assert.deepEqual(store.budgets, [256, 8, 2000]);
 });
 
+test("the pauses are short while a caller waits, unless longer ones are configured", () => {
+  const slicesIn20Ms = (sleepMs: number): number => {
+    const clock = new ManualClock();
+    const store = sliced(99);
+    new CompactionRunner(store, clock, silentLog, { sleepMs }).whenDone(() => {});
+    clock.advance(20);
+    return store.budgets.length;
+  };
+  assert.deepEqual([1, 10, 20].map(slicesIn20Ms), [21, 11, 2]);
+});
+
 test("near the quota, a compaction does not wait for a snapshot, because writers would fill the file", () => {
   const clock = new ManualClock();
   const store = sliced(3);

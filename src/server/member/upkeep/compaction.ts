@@ -20,6 +20,9 @@ import { type DatabaseSize, sizeFields } from "../../../io/backend/index.ts";
 import { CompactionCommits, type Quota } from "./compaction-commits.ts";
 import { CompactionPace } from "./compaction-pace.ts";
 
+const sleepMsDefault = 10;
+const awaitedSleepMs = 2;
+
 export interface CompactionOptions {
   readonly sleepMs: number;
   /** etcd's `--compaction-batch-limit`: records looked at between two pauses. */
@@ -56,7 +59,18 @@ export class CompactionRunner {
   /** Starts deleting, unless that is already in progress, and continues until nothing is left. */
   run(): void {
     if (this.#running || this.#stopped) return;
-    this.#cancel = drive(this.#clock, this.#compacting(), () => this.#options.sleepMs);
+    this.#cancel = drive(this.#clock, this.#compacting(), () => this.#pauseMs());
+  }
+
+  /**
+   * etcd pauses after each 1,000 records. Our slices are limited by time, so with large values we pause
+   * several times as often. A caller that waits must not pay for that, unless the operator has asked for
+   * longer pauses.
+   */
+  #pauseMs(): number {
+    const { sleepMs } = this.#options;
+    const isHurried = this.#waiting.length > 0 && sleepMs <= sleepMsDefault;
+    return isHurried ? Math.min(sleepMs, awaitedSleepMs) : sleepMs;
   }
 
   /** Calls back when every compaction accepted so far has deleted what it could. */
