@@ -11,31 +11,35 @@ export type Flags = Readonly<Record<string, string | number | boolean>>;
 /** The options of {@link startServer}. */
 export interface ServerOptions {
   /**
-   * The same flags as the program `etcd` takes. Default: its defaults, but `log-level` is `error`.
-   * An undefined value counts as absent. The other flags override those of a `config-file`.
+   * The same flags as the `etcd` program takes, with the same defaults, except that `log-level` is
+   * `error`. An undefined value counts as absent. If `config-file` is given, the other flags
+   * override its settings.
    */
   // Only `any` both accepts undefined values and can be read as `Flags`. `startServer` checks the types.
   // oxlint-disable-next-line typescript/no-explicit-any
   readonly flags?: Readonly<Record<string, any>>;
   /**
-   * Gives up a start that waits, as for a quorum or a locked directory, and releases its ports and files.
-   * It does not stop a member that has started.
+   * Aborts a start that is waiting, for example for a quorum or a locked directory, and releases
+   * its ports and files. It does not stop a member that has already started.
    */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Called when the member stops after a disk failure or a broken invariant. By default the error is
-   * thrown uncaught, which ends the process.
+   * Called when the member stops after a disk failure or a violated invariant. By default, the
+   * error is thrown as an uncaught exception, which makes the process exit.
    */
   readonly onFailure?: (error: Error) => void;
 }
 
 /** A member that runs in this process. `await using` stops it at the end of the block. */
 export interface RunningServer {
-  /** The advertised client URLs, as `connect` of `quorate/client` takes them. */
+  /** The advertised client URLs, which can be passed to `connect` from `quorate/client`. */
   readonly endpoints: readonly string[];
   /** Resolves when the member has stopped, with the reason: `stop()`, or its removal from the cluster. */
   readonly stopped: Promise<"stopped" | "removed">;
-  /** Waits for running calls, syncs the files and releases the ports. It may be called twice. */
+  /**
+   * Waits for running requests, syncs the files and releases the ports. It is safe to call more
+   * than once.
+   */
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
@@ -73,7 +77,8 @@ export async function startServer(
   const { startServer: start } = await loadStart();
   const starting = new AbortController();
   let onRemoved = (): void => starting.abort(new Error(removedText));
-  // The default level hides warnings, but a backup or console that was asked for must not fail unheard.
+  // The default level hides warnings, but the failure of a backup or console that was requested
+  // must be visible.
   const featureLog = config.logLevel === "error" ? warningsAsErrors(log) : log;
   const running = await start(await withMembersByDns(config, log), log, {
     backupLog: featureLog,

@@ -1,13 +1,16 @@
-// Advances the time of a test's members, and waits for the effects. Leases are aged by the whole duration
-// at once, shortly before the end. Otherwise a waiter could win a lock in the middle of an advance, and
-// lose it again before the advance is over.
+// Advances the time of a test's members, and waits for the effects. Leases are aged by the whole
+// duration at once, shortly before the end. Otherwise a waiter could acquire a lock in the middle
+// of an advance, and lose it again before the advance is over.
 import { type Duration, millisecondsOf } from "./duration.ts";
 import type { TestMember } from "./test-member.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
 /** The largest step. A leader treats half a second as a stall and would extend its leases. */
 const stepMsMax = 250;
-/** Steps are more faithful than a jump, so they are taken for as long as they are quick. */
+/**
+ * Steps are more realistic than a jump, so they are used up to these durations, which they cover
+ * quickly.
+ */
 const steppedMsMax = { alone: 2 * 3_600_000, cluster: 40_000 };
 /** The steps before a jump let a pending election end. */
 const firstStepsMs = 6000;

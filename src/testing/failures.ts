@@ -4,15 +4,18 @@ import { serviceDescriptors } from "../core/proto/index.ts";
 import type { ServerCall, Status } from "../io/grpc/index.ts";
 
 /**
- * The error for each method's next call: `{ nextPut: "leader changed" }`. One of etcd's texts gets
- * etcd's status code. Any other is Unavailable.
+ * The error for each method's next call, such as `{ nextPut: "leader changed" }`. One of etcd's
+ * error messages gets etcd's status code, and any other message gets Unavailable.
  */
 export type Failures = Readonly<Record<`next${string}`, string>>;
 
 /** The client's names for two methods. */
 const aliases: Readonly<Record<string, string>> = { Get: "Range", Delete: "DeleteRange" };
 
-/** A misspelt name would let a test pass without its failure. */
+/**
+ * Resolves a method's name. It throws for a misspelt one, which would let a test pass without its
+ * failure.
+ */
 function methodOf(name: string): string {
   const given = name.replace(/^next/, "");
   const method = aliases[given] ?? given;

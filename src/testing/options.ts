@@ -1,4 +1,7 @@
-/** Throws a TypeError for an unknown option, with which a test would run against another server. */
+/**
+ * Throws a TypeError for an unknown option. Ignoring it would run the test against a different
+ * server than intended.
+ */
 export function checkOptionNames(call: string, options: object, known: readonly string[]): void {
   if (typeof options !== "object" || options === null) {
     throw new TypeError(`the options of ${call} must be an object`);

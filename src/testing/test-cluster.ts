@@ -19,7 +19,7 @@ export interface TestClusterOptions {
 const exchangeMs = 2;
 const electionTimeoutMs = 30_000;
 
-/** Several members in this process. They are numbered: 0, 1, 2. */
+/** A cluster of several members in this process. Members are identified by their index, from 0. */
 export class TestCluster implements AsyncDisposable {
   readonly #members: readonly TestMember[];
   readonly #clock: VirtualClock;
@@ -65,12 +65,15 @@ export class TestCluster implements AsyncDisposable {
     });
   }
 
-  /** The members' client URLs, by their numbers. */
+  /** The members' client URLs, by index. */
   get endpoints(): string[] {
     return this.#members.map(({ options }) => options.clientUrl);
   }
 
-  /** The leader's number, or undefined. A leader that was cut off may believe it leads for a while. */
+  /**
+   * The leader's index, or undefined if there is none. A partitioned leader may still be reported
+   * for a while.
+   */
   get leader(): number | undefined {
     const terms = this.#members.map((member) =>
       member.isRunning && member.isLeader ? member.server.loop.term : -1,
@@ -80,7 +83,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Waits until a member other than `except` leads, and returns its number.
+   * Waits until a member other than `except` is the leader, and returns its index.
    * @throws {Error} If none is elected within 30 s.
    */
   async newLeader(except?: number): Promise<number> {
@@ -94,7 +97,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Lets only the members of one group reach each other. Clients still reach all.
+   * Splits the cluster into groups, so that a member can reach only those in its own group. Clients
+   * can still reach all members.
    * @throws {RangeError} If there is no such member.
    * @example cluster.partition([0], [1, 2]);
    */
@@ -109,7 +113,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Stops a member. Its data and its ports stay.
+   * Stops a member gracefully. It keeps its data and its ports.
    * @throws {RangeError} If there is no such member.
    */
   async stop(member: number): Promise<void> {
@@ -117,7 +121,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Ends a member as a crash would: it finishes no call, writes nothing more, and hands no leadership over.
+   * Stops a member as if it had crashed: it finishes no requests, writes nothing more, and does not
+   * transfer the leadership.
    * @throws {RangeError} If there is no such member.
    */
   kill(member: number): void {
@@ -125,7 +130,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Starts a member, and resolves when it serves clients. That takes a majority of running members.
+   * Starts a member, and resolves when it serves clients. That requires a majority of the members
+   * to be running.
    * @throws {RangeError} If there is no such member.
    */
   async start(member: number): Promise<void> {
@@ -163,7 +169,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Moves the clock of all members on, and resolves when the expired leases are revoked.
+   * Advances the clock of all members, and resolves when the leases that expired have been revoked.
    * @throws {TypeError} If a unit is unknown.
    * @throws {RangeError} If the duration is empty or negative.
    */
@@ -172,8 +178,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Ends all members and frees their ports.
-   * @throws {Error} If a member has failed by itself.
+   * Stops all members and frees their ports.
+   * @throws {Error} If a member had failed unexpectedly.
    */
   async close(): Promise<void> {
     const stopped = this.#members.map((member) => member.stop("at once"));
@@ -212,7 +218,7 @@ export async function startTestCluster(
   return await TestCluster.open(members, options);
 }
 
-/** Members that started are closed when one did not. */
+/** Starts all members. If one fails to start, the others are stopped again. */
 async function startAll(members: readonly TestMember[]): Promise<void> {
   const started = await Promise.allSettled(members.map((member) => member.start()));
   const failed = started.find((one) => one.status === "rejected");

@@ -11,16 +11,16 @@ import { VirtualClock } from "./virtual-clock.ts";
 export interface TestEtcdOptions {
   /** etcd's flags without their dashes: `{ "max-txn-ops": 10 }`. */
   readonly flags?: Readonly<Record<string, string | number | boolean>>;
-  /** Listens at a unix socket of this path, and on no port. */
+  /** Listens on a Unix socket at this path, instead of on a port. */
   readonly socket?: string;
-  /** A fixed port; a free one by default. */
+  /** The client port. Default: any free port. */
   readonly port?: number;
 }
 
 /** How long a member caches its free disk space. */
 const freeSpaceCacheMs = 250;
 
-/** One etcd in this process. */
+/** A single etcd server in this process. */
 export class TestEtcd implements AsyncDisposable {
   readonly #member: TestMember;
   readonly #clock: VirtualClock;
@@ -53,13 +53,14 @@ export class TestEtcd implements AsyncDisposable {
   get endpoint(): string {
     return this.#member.options.clientUrl;
   }
-  /** The client URL in an array, as a cluster has its own. */
+  /** The client URL in an array, to match `TestCluster.endpoints`. */
   get endpoints(): string[] {
     return [this.endpoint];
   }
 
   /**
-   * Moves the server's clock on, and resolves when the expired leases are revoked. Clients' clocks stay.
+   * Advances the server's clock, and resolves when the leases that expired have been revoked. The
+   * clients' clocks are not affected.
    * @throws {TypeError} If a unit is unknown.
    * @throws {RangeError} If the duration is empty or negative.
    * @example await server.advance({ seconds: 61 });
@@ -85,13 +86,13 @@ export class TestEtcd implements AsyncDisposable {
     this.#member.failures.plan(failures);
   }
 
-  /** Fills the disk. Writes are refused with NOSPACE until `makeRoom`. */
+  /** Simulates a full disk. Writes are rejected with NOSPACE until `makeRoom` is called. */
   fill(): void {
     this.#setFull(true);
   }
 
   /**
-   * Frees the disk, and ends the alarm.
+   * Frees the disk, and clears the alarm.
    * @throws {Error} If the server is stopped.
    */
   async makeRoom(): Promise<void> {
@@ -104,7 +105,7 @@ export class TestEtcd implements AsyncDisposable {
     this.#clock.skip(freeSpaceCacheMs);
   }
 
-  /** Stops the server and closes all connections. The data and the port stay. */
+  /** Stops the server and closes all connections. It keeps its data and its port. */
   stop(): Promise<void> {
     return this.#member.stop();
   }
@@ -129,8 +130,8 @@ export class TestEtcd implements AsyncDisposable {
   }
 
   /**
-   * Ends the server and frees its port. The process does not exit before this.
-   * @throws {Error} If the server has failed by itself.
+   * Stops the server and frees its port. Until this is called, the server keeps the process alive.
+   * @throws {Error} If the server had failed unexpectedly.
    */
   close(): Promise<void> {
     return this.#member.stop("at once").finally(this.#releasePorts);

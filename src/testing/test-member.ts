@@ -1,5 +1,5 @@
-// One member of a test: the real server on a disk in memory and a clock that can be moved on. It may be
-// stopped and started again, and keeps its disk and its ports.
+// One member of a test: the real server, with an in-memory disk and a clock that can be advanced.
+// It can be stopped and started again, and keeps its disk and its ports.
 import type { PeerDialer } from "../io/http/index.ts";
 import { type Disk, silentLog } from "../io/host/index.ts";
 import { nodeRandom } from "../io/host/node/index.ts";
@@ -93,7 +93,7 @@ export class TestMember {
     return this.#running.member;
   }
 
-  /** Takes this time off every lease. A negative time is added, as after a stall. */
+  /** Subtracts this time from every lease. A negative time extends them, as after a stall. */
   ageLeases(ms: number): void {
     this.#running?.member.lessor.stoodStill(-ms);
   }

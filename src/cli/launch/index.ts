@@ -1,2 +1,3 @@
-// cli/launch: what every program does first, whether a shell script, a package manager or `node` started it.
+// cli/launch: the startup steps that all programs share, whether they are run by a shell script, a
+// package manager or `node`.
 export { closeUnwantedDebugger, disableDebuggerSignal, launch, launchScript } from "./launch.ts";

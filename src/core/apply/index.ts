@@ -1,6 +1,7 @@
-// core/apply: the replicated state machine. It applies a committed entry and returns the answer and the
-// changes. The same entries give the same state on every member. It coordinates mvcc, lease, auth and
-// membership, which do not know each other. It never waits, and an error means that nothing changed.
+// core/apply: the replicated state machine. It applies one committed entry at a time, and returns
+// the response and the resulting changes. The same entries produce the same state on every member.
+// It coordinates mvcc, lease, auth and membership, which do not depend on each other. It never
+// blocks, and an error means that nothing changed.
 export { type Answer, isPieced, type Outcome, type Response } from "./answer.ts";
 export { Alarms } from "./alarms.ts";
 export { Applier, applyCompaction, type EntryOutcome } from "./applier.ts";

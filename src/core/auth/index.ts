@@ -1,6 +1,7 @@
-// core/auth: users, roles and permissions (etcd's auth store). Errors, their order and the stored records
-// match etcd's. A failed change changes nothing. Passwords arrive hashed and tokens come from a provider,
-// so this module needs no cryptography, clock or randomness. With auth off, a check costs one comparison.
+// core/auth: users, roles and permissions (etcd's auth store). Its errors, the order of its checks
+// and its stored records match etcd's. An operation that fails changes nothing. Passwords arrive
+// already hashed, and tokens come from a provider, so the module needs no cryptography, clock or
+// randomness. With auth off, a check costs one comparison.
 export { encodeBase64 } from "./base64.ts";
 export { noTokens } from "./no-tokens.ts";
 export type { AuthInfo, TokenProvider } from "./ports.ts";

@@ -1,6 +1,7 @@
-// core/errors: each of etcd's errors, with its gRPC code and exact text. `errors.compacted()` always
-// returns the same frozen object, so throwing captures no stack and `===` works. Other modules decide
-// when an error applies. Errors of our own do not belong here.
+// core/errors: a catalogue of etcd's errors, each with its gRPC code and exact text. A function
+// such as `errors.compacted()` always returns the same frozen object, so throwing it captures no
+// stack, and it can be compared with `===`. Other modules decide when an error applies. Quorate's
+// own errors do not belong here.
 export { errorByMessage, errors, watchCancelReasons } from "./catalog.ts";
 export { Code, codeName } from "./code.ts";
 export { EtcdError, statusText } from "./etcd-error.ts";

@@ -1,3 +1,4 @@
-// core/lease: leases, their keys and their expiry. Time is a parameter, in milliseconds of the host's
-// monotonic clock. The caller stores the records and deletes the keys.
+// core/lease: tracks leases, their keys and their expiry. It has no clock: callers pass the time,
+// in milliseconds of the host's monotonic clock. The caller also stores the lease records and
+// deletes the keys.
 export { type LeaseRecord, Lessor, type LessorOptions } from "./lessor.ts";

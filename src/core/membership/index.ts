@@ -1,5 +1,5 @@
-// core/membership: the members of the cluster, with ids and URLs as in etcd's records. Only applied
-// entries change them. Counting votes is raft's job.
+// core/membership: the members of the cluster, with their IDs and URLs as in etcd's records. They
+// change only when an entry is applied. Counting votes is left to core/raft.
 export { Cluster, type MembershipChange } from "./cluster.ts";
 export {
   type ConfChangeContext,

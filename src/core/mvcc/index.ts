@@ -1,8 +1,10 @@
-// core/mvcc: every uncompacted revision of every key. Revisions, versions, counts and hashes match
-// etcd's exactly. A transaction is one revision, invisible until it is complete. Compaction and hashing
-// run in slices. The store never waits and never fails halfway. It knows no lessor, users or raft: a
-// transaction returns its events and lease changes to the caller. Each function says which bytes it
-// borrows.
+// core/mvcc: the multi-version key-value store, which keeps every uncompacted revision of every key
+// (docs/internals/mvcc.md). Revisions, versions, counts and hashes match etcd's exactly.
+//
+// A transaction creates one revision, which is invisible until it is complete. Compaction and
+// hashing run in slices. The store never blocks, and never fails halfway through a change. It knows
+// nothing about the lessor, users or Raft: a transaction returns its events and lease changes to
+// the caller. Each function documents which bytes it borrows.
 export {
   type Backend,
   type RecordBucket,

@@ -1,8 +1,9 @@
-// core/raft: one consensus node, compatible with go.etcd.io/raft v3.7. A RawNode takes messages,
-// proposals and ticks. Each Ready tells its host what to save, apply and send. If hosts save before
-// they send, no two nodes apply different entries at one index. The same inputs give the same outputs.
-// A broken invariant throws InvariantError. The node never waits, reads a clock or inspects the data it
-// replicates.
+// core/raft: one Raft node, compatible with go.etcd.io/raft v3.7 (docs/internals/raft.md).
+//
+// The host feeds a RawNode with messages, proposals and ticks, and each Ready tells it what to
+// save, apply and send. As long as hosts save before they send, no two nodes apply different
+// entries at the same index. The node is deterministic: it never blocks, reads a clock or inspects
+// the data that it replicates. A violated invariant throws InvariantError.
 export { type AnyConfChange, asV2, decodeChange } from "./conf-change/change.ts";
 export type { Peer } from "./bootstrap.ts";
 export { electionTimeoutTicks } from "./election-timeout.ts";

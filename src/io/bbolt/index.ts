@@ -1,8 +1,10 @@
-// io/bbolt: reads and writes bbolt 1.5 database files. A commit is atomic under any crash: it writes
-// unreachable pages, syncs, writes the meta page and syncs again. Work runs in steps that the caller
-// sizes, and syncs run off the caller's thread. The page cache is bounded and outside the JavaScript
-// heap. Reading any file gives data or a CorruptFileError with the offset. This module uses no clock or
-// randomness and knows no bucket names.
+// io/bbolt: reads and writes bbolt 1.5 database files (docs/internals/bbolt.md).
+//
+// A commit is atomic under any crash: it writes its data to pages that are not reachable yet,
+// syncs, writes the meta page, and syncs again. Work runs in steps whose size the caller chooses,
+// and syncs run off the caller's thread. The page cache is bounded, and is outside the JavaScript
+// heap. Reading any file, however damaged, gives either data or a CorruptFileError with the offset.
+// The module uses no clock or randomness, and knows no bucket names.
 export { Batch } from "./batch.ts";
 export type { CommitOptions } from "./commit.ts";
 export type { DatabaseOptions } from "./database-options.ts";

@@ -1,5 +1,6 @@
-// io/dns: looks up service records and addresses as Go's resolver does, with the search list of resolv.conf.
-// A name whose DNS server is silent delays no other name.
+// io/dns: looks up SRV records and addresses as Go's resolver does, using the search list in
+// resolv.conf. A lookup whose DNS server does not respond does not delay the lookups of other
+// names.
 export { isLookupBlocked, lookup, lookupAll, lookupFrom, lookupName, lookupOne } from "./lookup.ts";
 export { nodeResolver, type Resolver } from "./node-resolver.ts";
 export {

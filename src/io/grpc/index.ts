@@ -1,7 +1,7 @@
-// io/grpc: a gRPC server on io/http2, with framing, status, metadata, deadlines and all four kinds of
-// calls. Behaviour and texts match grpc-go, which etcd's clients expect. A handler sees only whole
-// messages, and gets no callback after its call ends. Slow clients cause back-pressure. This module knows
-// no service and never compresses answers.
+// io/grpc: a gRPC server on top of io/http2, with framing, status, metadata, deadlines and all four
+// kinds of call. Its behaviour and error texts match grpc-go's, which etcd's clients expect. A
+// handler sees only whole messages, and gets no callbacks after its call has ended. Slow clients
+// cause back-pressure. The module knows no particular service, and never compresses responses.
 export type { CallStats, SlowCalls } from "./call-host.ts";
 export { unknownMethod as unknownMethodStatus } from "./call-head.ts";
 export { parseTimeout } from "./timeout.ts";

@@ -1,6 +1,6 @@
-// io/host: interfaces for disk, clock, randomness and log. Modules are given these ports, so the
-// simulator can supply its own. Every disk failure is a DiskError with Go's text. The implementations
-// for Node are in node/index.ts.
+// io/host: the interfaces for the disk, clock, randomness and logging. They are injected into other
+// modules, so that the simulator can supply its own. Every disk failure is a DiskError with Go's
+// error text. The implementations for Node are in node/index.ts.
 export { type Cancel, type Clock, every } from "./clock.ts";
 export {
   type Disk,

@@ -1,5 +1,6 @@
-// io/initial-cluster: derives a cluster's first members and ids from its flags, and compares URLs by
-// what they resolve to. A starting member and a restore get the same ids and error texts.
+// io/initial-cluster: derives a cluster's initial members and their IDs from its flags, and
+// compares URLs by the addresses that they resolve to. It is shared so that a starting member and a
+// restore get the same IDs and error messages.
 export {
   checkAdvertised,
   clusterIdOf,

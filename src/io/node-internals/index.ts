@@ -1,5 +1,6 @@
-// io/node-internals: every use of Node's private fields and of V8's flags (docs/adr/0038-node-internals.md).
-// Each function has a way through Node's public interfaces too, which it takes while the internals are off.
+// io/node-internals: contains every use of Node's private fields and of V8's flags
+// (docs/adr/0038-node-internals.md). Each function has a fallback that uses only Node's public
+// interfaces, for when the internals are turned off.
 export { prepareAlert } from "./bad-certificate.ts";
 export { descriptorOf } from "./descriptor.ts";
 export { RefusalAlert } from "./refusal-alert.ts";

@@ -1,6 +1,6 @@
-// io/snap: the files of `member/snap` that are not the live database: raft snapshots (`.snap`) and
-// databases received from other members (`.snap.db`). A file gets its final name only when it is
-// complete and durable. The member decides when to make or install a snapshot.
+// io/snap: manages the files in `member/snap` other than the live database: Raft snapshots
+// (`.snap`), and databases received from other members (`.snap.db`). A file gets its final name
+// only once it is complete and durable. The member decides when to take or install a snapshot.
 export { SnapError, Snapshotter } from "./snapshotter.ts";
 export { encodeSnapFile, readSnapFile } from "./snap-file.ts";
 export type { DatabaseReceiver } from "./database-receiver.ts";

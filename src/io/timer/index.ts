@@ -1,5 +1,5 @@
-// io/timer: Node's timer for delays of any length. Go's timers have no limit, and so flags and deadlines
-// have none.
+// io/timer: timers for delays of any length. Node's are limited to about 25 days, but Go's are not,
+// so etcd's flags and deadlines can be longer.
 
 /** Ends a wait; harmless when it already ended. */
 export type Cancel = () => void;

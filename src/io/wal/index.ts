@@ -1,6 +1,7 @@
-// io/wal: the write-ahead log, in etcd's format. Records confirmed by `done` survive any crash, in
-// order. A damaged log is refused, unless a torn write explains the damage; then it is cut. A failed
-// sync is never retried. Completion is reported by callback.
+// io/wal: the write-ahead log, in etcd's format (docs/internals/wal.md). A write reports its
+// completion through a `done` callback, after which its records survive any crash, in order. If a
+// torn write explains the damage to a log, its tail is truncated, and any other damage is an error.
+// A failed sync is never retried.
 export { emptyHardState, isEmptyHardState } from "./record.ts";
 export {
   newestSnapshotEntry,

@@ -1,5 +1,5 @@
-// io/x509: the verdict on a peer's certificate, by the rules and with the texts of Go's crypto/x509.
-// Listeners, members, proxies, tools and the client all ask here. OpenSSL only checks the signatures.
+// io/x509: verifies a peer's certificate, with the rules and error texts of Go's crypto/x509.
+// Listeners, members, proxies, tools and the client all use it. OpenSSL only checks the signatures.
 export { type Certificate, nameOnlyPem, peerCertificates } from "./certificate.ts";
 export { connectTls, type TlsDialOptions, verifyingServer } from "./connect.ts";
 export { dialError, handshakeError } from "./handshake-error.ts";

@@ -1,5 +1,6 @@
-// server/config: turns flags, ETCD_* variables and a configuration file into one checked Config. Each
-// value is read as etcd reads it, or refused with etcd's text. The only I/O is reading that file.
+// server/config: turns flags, ETCD_* variables and a configuration file into one validated Config.
+// Each value is parsed as etcd parses it, or rejected with etcd's error message. The only I/O is
+// reading that file.
 export type { Config } from "./config.ts";
 export { configFrom } from "./read-config.ts";
 export { namesFounders } from "./config-cluster.ts";

@@ -1,6 +1,7 @@
-// server/embed: assembles one member from the modules of `server`, and gives it the real disk, sockets and
-// clock. `start` and `stop` hold the order of those, `listen` the ports, and `features` connects the other
-// modules to the member. Signals, exit codes and the console belong to its callers.
+// server/embed: assembles one member from the modules of `server`, and gives it the real disk,
+// sockets and clock. The folders `start` and `stop` define the order of startup and shutdown,
+// `listen` opens the ports, and `features` connects the other modules to the member. Signals, exit
+// codes and the console are left to its callers.
 import type * as start from "./start/start.ts";
 
 export {

@@ -1,7 +1,10 @@
-// server/healing: a member with damaged files gets its data again from its peers, under its own id and by
-// Raft messages alone. It promises that no file is moved before a quorum has proved to work without this
-// member, and that the member neither votes nor serves until it has all that it may have forgotten.
-// docs/internals/healing.md has the argument. It opens no socket and takes no clock.
+// server/healing: repairs a member whose files are damaged, by fetching its data again from its
+// peers. The member keeps its ID, and uses only Raft messages.
+//
+// No file is moved until a quorum has been shown to work without this member. The member then
+// neither votes nor serves clients until it has recovered everything that it may have forgotten.
+// docs/internals/healing.md explains why that is safe. The module opens no sockets, and gets its
+// clock from the member.
 export { askMembersByHttp } from "./ask-members.ts";
 export { Healer } from "./healer.ts";
 export { RemovedError } from "./preparation.ts";

@@ -1,6 +1,7 @@
-// server/metrics: the content of /metrics. Modules count in plain fields, which are read at each scrape,
-// so requests allocate nothing. All of etcd's names, kinds, labels and buckets exist from the start. A
-// family is zero until `MetricsRegistry.feed` gives it a source.
+// server/metrics: produces the content of /metrics. Other modules count in plain fields, which are
+// read at each scrape, so counting a request allocates nothing. All of etcd's metric names, types,
+// labels and buckets exist from startup. A family reports zero until `MetricsRegistry.feed` gives
+// it a source.
 export {
   addAutopilotMetrics,
   addHandshakeMetrics,

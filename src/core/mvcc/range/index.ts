@@ -1,5 +1,5 @@
-// core/mvcc/range: reads many keys at one revision, straight into response bytes. Orders, limits and
-// filters match etcd's Range.
+// core/mvcc/range: reads a range of keys at one revision, directly into the bytes of a response.
+// Sorting, limits and filters match etcd's Range.
 export { type RangeChunk, RangeStream } from "./range-stream.ts";
 export { SlicedRange } from "./sliced-range.ts";
 export { SlicedSort } from "./sliced-sort.ts";

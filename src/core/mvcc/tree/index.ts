@@ -1,5 +1,6 @@
-// core/mvcc/tree: the ordered key index, outside the JavaScript heap. Search, insert, delete and count
-// take O(log n). It covers every uncompacted revision. It holds no values and never calls the backend.
+// core/mvcc/tree: the ordered index of keys, stored outside the JavaScript heap. It covers every
+// uncompacted revision. Searching, inserting, deleting and counting take O(log n). It contains no
+// values, and never calls the backend.
 export type { Ref } from "./arena.ts";
 export { imageBlockBytes, IndexImageWriter } from "./index-image.ts";
 export { KeyState } from "./key-state.ts";

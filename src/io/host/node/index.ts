@@ -1,4 +1,5 @@
-// io/host/node: the ports of io/host on Node. Only the composition root, tests and tools import it.
+// io/host/node: implements the interfaces of io/host on Node. It is imported only by the code that
+// assembles a program, and by tests and tools.
 export { exitByReplacing, exitDespiteBlockedThreads, mayBlockExit } from "./blocked-threads.ts";
 export { failureText } from "./error-stack.ts";
 export { duplicateDescriptor, trimMalloc } from "./addon.ts";

@@ -1,5 +1,5 @@
-// server/embed/discovery: how the first members of a cluster find each other, through another etcd or
-// by DNS. It is loaded only when needed.
+// server/embed/discovery: lets the initial members of a cluster find each other, through another
+// etcd or by DNS. It is loaded only when needed.
 import type { Id64 } from "../../../base/index.ts";
 import { type Log } from "../../../io/host/index.ts";
 import { type ClientTls, clientTls, defaultTls, noTls } from "../../../io/http/index.ts";
