@@ -1,12 +1,13 @@
-// Records users and roles in the journal. A watch does not report them, so they are polled. Each change is
-// recorded with the revisions between which it happened.
+// Records users and roles in the journal. A watch does not report changes to them, so they are
+// polled. Polling cannot tell the exact revision of a change, so each change is recorded with the
+// two revisions between which it happened.
 import { readAuth } from "../archive/auth-image.ts";
 import type { Context } from "./context.ts";
 import { discard, download } from "./download.ts";
 import type { Journal } from "./journal.ts";
 
 const idlePollMs = 500;
-/** Reading the users blocks the member, so the next read waits a millisecond per this many records. */
+/** Reading all users blocks the member. The next read is delayed by 1 ms per this many records. */
 const recordsPerPauseMs = 20;
 
 export class AuthTracker {
@@ -21,7 +22,10 @@ export class AuthTracker {
     this.#journal = journal;
   }
 
-  /** Checks the users inside a member. That is cheap, so it runs after every write. */
+  /**
+   * Checks for changed users when the backup runs inside a member. Comparing the version is cheap,
+   * so this runs after every write.
+   */
   checkLocal(): void {
     const { local, host } = this.#context;
     if (local === undefined) return;
@@ -35,14 +39,17 @@ export class AuthTracker {
     journal.addAuth(image, { revision, timeMs: host.clock.wallMs() });
   }
 
-  /** Asks the cluster if there were writes since the last time, and otherwise twice a second. */
+  /** Polls the cluster if there have been writes since the last poll, or after `idlePollMs`. */
   async pollIfDue(): Promise<void> {
     const { revision, auth } = this.#journal;
     const wasPolledRecently = this.#context.host.clock.nowMs() - this.#polledAtMs < idlePollMs;
     if (!wasPolledRecently || revision > auth.knownUntil) await this.poll();
   }
 
-  /** Calls run one at a time, because they share a scratch file. */
+  /**
+   * Polls the cluster's users and roles. Calls run one at a time, because they share a scratch
+   * file.
+   */
   poll(): Promise<void> {
     const poll = (): Promise<void> => this.#poll();
     return (this.#polling = this.#polling.then(poll, poll));
@@ -59,7 +66,7 @@ export class AuthTracker {
     if (noticed.version < journal.auth.version) return;
     journal.awaitAuth(noticed.version);
     if (journal.awaitsFirstSnapshot) return;
-    // etcd's API gives password hashes only as part of a snapshot. This one is not uploaded.
+    // etcd's API exposes password hashes only in a snapshot, so download one. It is not uploaded.
     const path = `${scratch.folder}/auth.db`;
     const downloaded = await download(this.#context, path);
     const image = downloaded.auth;

@@ -14,7 +14,7 @@ import { reportFailure } from "./status.ts";
 const pollMs = 1000;
 const leaseLookupMs = 100;
 const authPollMs = 100;
-/** The writer checks this often that the store still has its snapshot. */
+/** How often the writer checks that its base snapshot is still in the backup storage. */
 const baseCheckMs = 5000;
 const catchUpPollMs = 10;
 const hashMs = 3_600_000;
@@ -58,7 +58,7 @@ export class BackupSession {
     this.#hashAtMs = context.host.clock.nowMs() + hashMs;
   }
 
-  /** Resolves after the end, when everything that was received is stored. */
+  /** Runs the session. Resolves once it has ended and everything that it received is stored. */
   async run(): Promise<void> {
     const { intervalMs } = this.#policy;
     const leases = this.#leases;
@@ -83,7 +83,7 @@ export class BackupSession {
         () => Math.min(intervalMs, pollMs),
         () => this.#journal.head.writeIfDue(intervalMs),
       ),
-      // A long list is asked for less often: 100,000 leases every 100 seconds.
+      // The more leases there are, the less often they are listed: 100,000 every 100 seconds.
       this.#repeatDespiteFailures(
         () => Math.max(pollMs, leases.count),
         () => leases.list(() => this.#catchUp()),
@@ -114,7 +114,7 @@ export class BackupSession {
       ),
     ];
     await Promise.all(essential);
-    // The cluster may be gone for good, so the last changes do not wait for the other tasks.
+    // The cluster may be gone for good, so store the last changes without waiting for other tasks.
     await this.#journal
       .flush()
       .then(() => this.#journal.head.write())
@@ -122,7 +122,7 @@ export class BackupSession {
     this.#report();
   }
 
-  /** Reads what the cluster has acknowledged so far, ahead of an orderly stop. */
+  /** Reads everything that the cluster has acknowledged so far. Called before a graceful stop. */
   async drain(): Promise<void> {
     await this.#catchUp();
     await this.#leases.list(() => this.#catchUp());
@@ -142,7 +142,10 @@ export class BackupSession {
     }
   }
 
-  /** Only a change of users waits for the store, so their times stay known while that is down. */
+  /**
+   * Polls the users. It waits for an upload only after they have changed, so polling continues
+   * while the backup storage is down, and a change still gets an accurate time.
+   */
   async #pollAuth(): Promise<void> {
     const { version } = this.#journal.auth;
     await this.#auth.pollIfDue();
@@ -158,7 +161,10 @@ export class BackupSession {
     this.#report();
   }
 
-  /** Notices a member that is cut off, and a watch that is behind. Also records compactions. */
+  /**
+   * Reads the cluster's revision, which detects a member that is cut off and a watch that has
+   * fallen behind. Also records compactions.
+   */
   async #probe(): Promise<void> {
     const { source, host } = this.#context;
     const journal = this.#journal;
@@ -174,7 +180,8 @@ export class BackupSession {
     if (compacted === this.#compacted || compacted > journal.revision) return;
     this.#compacted = compacted;
     journal.addCompaction(compacted);
-    // The stored changes are compacted or belong to earlier runs, so only a new hash can prove this history.
+    // The next writer must prove that the cluster matches the backup. It cannot compare this run's
+    // changes if they are all compacted or if there are none, so record a new hash for it.
     if (compacted === journal.revision || journal.revision === journal.run.revision)
       this.#hashAtMs = 0;
   }
@@ -206,7 +213,7 @@ export class BackupSession {
     this.#journal.addHash(await source.hash(this.#journal.revision));
   }
 
-  /** Begins `task` once in every period, until the session ends. */
+  /** Starts `task` once per period, until the session ends. */
   async #repeat(periodMs: () => number, task: () => Promise<void>): Promise<void> {
     const { clock } = this.#context.host;
     const { signal } = this.#end;

@@ -23,10 +23,13 @@ export interface Stored {
 
 export type Verdict =
   | { readonly is: "same"; readonly stored: Stored; readonly revision: number }
-  /** "restored": the cluster has the stored keys, but a new log. "locked": our keys do not open it. */
+  /**
+   * "restored": the cluster has the stored data, but a new Raft log. "locked": none of our
+   * encryption keys opens the timeline.
+   */
   | { readonly is: "different" | "unknown" | "damaged" | "restored" | "locked" }
   | { readonly is: "another cluster"; readonly stored: Stored }
-  /** Our keys do not open it, and the writer must not begin another timeline in its place. */
+  /** None of our encryption keys opens the timeline, and the writer must not begin a new one. */
   | { readonly is: "refused"; readonly error: KeyError };
 
 export const positionOf = async ({ source }: ComparisonContext): Promise<Position> => ({
@@ -78,7 +81,7 @@ async function compareData(
 ): Promise<Verdict> {
   const { timeline, marks } = stored;
   const [tip, snapshot] = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
-  // Every cluster begins with the same empty revision. Only the users can tell two of them unlinked there.
+  // Every cluster begins with the same empty revision, so only the users can tell two apart there.
   const authVersion = Math.max(...marks.map((mark) => mark.authVersion));
   const hasOtherUsers = authVersion > firstAuthVersion && authVersion !== live.authVersion;
   if (hasOtherUsers && (tip?.revision ?? 1) === 1 && (snapshot?.revision ?? 1) === 1)
@@ -97,7 +100,10 @@ async function compareData(
   return { is: byHash === "different" ? "different" : "unknown" };
 }
 
-/** None of these numbers ever falls in one cluster. A restore resets the term and the index. */
+/**
+ * The term, the Raft index and the auth version never decrease in one cluster. A restore resets the
+ * term and the index.
+ */
 const isBehind = (live: Mark, stored: Mark): boolean =>
   live.term < stored.term ||
   live.raftIndex! < (stored.raftIndex ?? 0) ||
@@ -117,8 +123,8 @@ export async function compareChanges(
   if (stored.length === 0 || last < compacted) return "unknown";
   const kept = stored.filter(({ revision }) => revision > compacted);
   if (kept.length > 0) return (await watchEquals(context, kept)) ? "same" : "different";
-  // Only the revision of the compaction is left. An older etcd drops its deletions, so a difference proves
-  // nothing, and the watch may stay silent.
+  // Only the compaction revision itself is left to compare. Older etcd versions drop the deletions
+  // at that revision, so a difference proves nothing, and the watch may deliver no events at all.
   const answered = new AbortController();
   const lastRevision = stored.filter(({ revision }) => revision === last);
   const isEqual = await Promise.race([
@@ -148,7 +154,7 @@ export async function compareHash(
 ): Promise<Comparison> {
   if ((await source.compacted(0)) > stored.revision) return "unknown";
   const live = await source.hash(stored.revision);
-  // A hash depends on the last compaction.
+  // Hashes are comparable only if they were taken after the same compaction.
   if (live?.compactRevision !== stored.compactRevision) return "unknown";
   return live.hash === stored.hash ? "same" : "different";
 }

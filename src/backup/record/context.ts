@@ -19,15 +19,15 @@ export interface Policy {
 export const defaultSizes = {
   /** A snapshot is uploaded in parts of this size. */
   partBytes: 8 << 20,
-  /** A batch of this size is uploaded at once, and the watch waits meanwhile. */
+  /** A batch that reaches this size is uploaded immediately. The watch pauses during the upload. */
   batchBytesMax: 8 << 20,
-  /** This many small objects of changes are replaced by one. */
+  /** Small change objects are merged into one when there are this many. */
   mergedBatchesMax: 256,
-  /** The small objects stay this long after that. */
+  /** How long the small objects are kept after they have been merged. */
   replacedMs: 60_000,
   /**
-   * This many bytes of changes, or the size of the last snapshot if that is more, cause an extra
-   * snapshot.
+   * An extra snapshot is taken after this many bytes of changes, which bounds the work of a
+   * restore. If the last snapshot is larger than this, its size is the limit.
    */
   replayBytesMax: 1 << 30,
 };
@@ -37,9 +37,12 @@ export interface LocalMember {
   backend(): Backend;
   revision(): number;
   authVersion(): number;
-  /** The database as it was at one commit. */
+  /** Returns a consistent image of the database as of one commit. */
   copy(): Promise<FileImage>;
-  /** HashKV, in steps that let writes go first. Rejects as that call does, and when `signal` aborts. */
+  /**
+   * Computes HashKV in steps, so that writes are not delayed. Rejects with the errors of that call,
+   * or when `signal` aborts.
+   */
   hash(revision: number, signal: AbortSignal): Promise<KeyValueHash>;
 }
 

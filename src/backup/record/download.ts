@@ -1,5 +1,6 @@
-// Copies a snapshot from the member into the scratch folder. A slow store then keeps no transaction open in
-// the member, and an upload can be resumed.
+// Copies a snapshot from the member into the scratch folder before it is uploaded. With a local
+// copy, slow backup storage does not keep a transaction open in the member, and an interrupted
+// upload can be resumed.
 import { createHash } from "node:crypto";
 import { humanSize } from "../../base/index.ts";
 import { scheduledCompaction } from "../../core/mvcc/index.ts";
@@ -10,7 +11,7 @@ import type { Point } from "../archive/names.ts";
 import { sleep } from "../waiting.ts";
 import type { Context, LocalMember } from "./context.ts";
 
-/** The scratch folder may share its disk with a member, whose WAL needs space to grow. */
+/** Free space that must remain. The scratch folder may share a disk with a member's growing WAL. */
 const spareBytes = 256 << 20;
 /** The copy is synced in steps of this size, because a large sync would delay those of the WAL. */
 const syncedBytes = 2 << 20;
@@ -25,7 +26,10 @@ export interface Downloaded extends Point {
   readonly auth: AuthImage;
 }
 
-/** Writes the database, durably and without etcd's trailing checksum, which is verified. */
+/**
+ * Downloads the database to `path` and syncs it. etcd's trailing checksum is verified, but not
+ * written.
+ */
 export async function download(context: Context, path: string): Promise<Downloaded> {
   const { disk } = context.host;
   const file = disk.open(path, { create: true, truncate: true });
@@ -46,7 +50,7 @@ export async function download(context: Context, path: string): Promise<Download
   }
 }
 
-/** Removes a large file without holding up the thread. */
+/** Removes a large file in steps, without blocking the thread. */
 export async function discard(context: Context, path: string): Promise<void> {
   const { disk } = context.host;
   if (!existsOn(disk, path)) return;
@@ -68,7 +72,7 @@ export async function yieldToClients({ host, pauseMs }: Context, bytes: number):
   if (ms > 0) await sleep(host.clock, ms);
 }
 
-/** A piece of the database, borrowed until the next. */
+/** A piece of the database. Its buffer is valid only until the next piece is read. */
 interface Piece {
   readonly blob: Uint8Array;
   readonly remainingBytes: number;
@@ -99,7 +103,10 @@ async function receive(
   return { bytes, timeMs };
 }
 
-/** Allocates no buffers: every few dozen megabytes of them would cause a full garbage collection. */
+/**
+ * Reads the database of the local member. It reuses its buffers, because every few dozen megabytes
+ * of new ones would cause a full garbage collection.
+ */
 async function* localPieces({ signal }: Context, local: LocalMember): AsyncGenerator<Piece, void> {
   const copy = await local.copy();
   try {

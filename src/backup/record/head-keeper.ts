@@ -1,11 +1,14 @@
-// Keeps the head of a run, which says how far the run has been stored. A restore would otherwise take a run
-// that has lost its last objects for a shorter one.
+// Writes the head of a run: an empty object whose name says how far the run has been stored.
+// Without a head, a restore could not tell a run that has lost its last objects from a shorter run.
 import { type Head, headName } from "../archive/names.ts";
 import type { Context } from "./context.ts";
 
-/** While changes keep coming, the head is written this often. One per batch would double the requests. */
+/**
+ * How often the head is written while changes keep arriving. Writing it after every batch would
+ * double the number of requests.
+ */
 const busyMs = 5000;
-/** Heads pile up in a store that forbids removal, so they are rare there. */
+/** How often the head is written if the storage forbids removal, so that old heads accumulate. */
 const unremovedMs = 300_000;
 
 export class HeadKeeper {
@@ -13,7 +16,10 @@ export class HeadKeeper {
   /** The head that is not stored yet, and when its batch was stored. */
   #next: { head: Head; sinceMs: number } | undefined;
   #writtenAtMs = -Infinity;
-  /** The last two heads are kept. A listing under way could otherwise miss both the old and the new one. */
+  /**
+   * The names of the stored heads. The last two are kept, because a listing in progress could
+   * otherwise miss both the old head and the new one.
+   */
   readonly #names: string[] = [];
   #canRemove = true;
   #writing = Promise.resolve();

@@ -1,4 +1,4 @@
-// The changes of one run: collected into batches, and uploaded in order.
+// The journal collects the changes of one run into batches, and uploads the batches in order.
 import { assert, type Id64, id64Hex } from "../../base/index.ts";
 import type { KeyValueHash } from "../../core/mvcc/index.ts";
 import type { AuthImage } from "../archive/auth-image.ts";
@@ -12,11 +12,14 @@ import type { Beginning } from "./lineage.ts";
 import { Merger } from "./merger.ts";
 import type { Position } from "./source.ts";
 
-/** Changes of users that wait for the watch to reach their revision. Further ones replace the last. */
+/**
+ * How many changes to users may wait for the watch to reach their revision. Beyond that, a new
+ * change replaces the last one.
+ */
 const heldAuthChangesMax = 16;
 /** Lease changes at one revision share a time stamp for this long. */
 const leaseStampMs = 50;
-/** About what one lease adds to a batch. */
+/** The approximate number of bytes that one lease adds to a batch. */
 const leaseBytes = 24;
 
 export class Journal {
@@ -27,13 +30,16 @@ export class Journal {
   sequence: number;
   /** The last revision that was added. */
   revision: number;
-  /** The last revision that is in the store. */
+  /** The last revision that has been uploaded. */
   storedRevision: number;
-  /** All batches before this one are in the store. */
+  /** All batches with a lower sequence number have been uploaded. */
   storedSequence: number;
   /** The size of the stored batches before compression. */
   storedBytes = 0;
-  /** The newest users that were read, and the last revision at which they are known to be right. */
+  /**
+   * `version` is that of the newest users that were read, and `knownUntil` is the last revision at
+   * which they are known to be current. `noticedVersion` may not have been read yet.
+   */
   readonly auth: { version: number; knownUntil: number; noticedVersion: number };
   /** True until the run has a snapshot, which also supplies the first users. */
   awaitsFirstSnapshot: boolean;
@@ -79,7 +85,7 @@ export class Journal {
     return this.#writer.bytes + this.#metadataBytes >= this.#context.sizes.batchBytesMax;
   }
 
-  /** Whether leases and users alone fill a batch. They are recorded while the watch waits. */
+  /** Whether leases and users alone fill a batch. They keep arriving while the watch is paused. */
   get isFullOfMetadata(): boolean {
     return this.#metadataBytes >= this.#context.sizes.batchBytesMax;
   }
@@ -102,13 +108,13 @@ export class Journal {
     this.touch();
   }
 
-  /** Records the revision that the cluster has just answered with. */
+  /** Records the revision that the cluster has just reported. */
   addProbe(probe: Probe): void {
     this.#lags.add(probe, this.revision);
     if (this.#lags.hasLags) this.touch();
   }
 
-  /** Records a lease's granted TTL in seconds, or 0 for its end. */
+  /** Records a lease's granted TTL in seconds. A TTL of 0 means that the lease has ended. */
   addLease(id: Id64, ttl: number): void {
     const now = this.#now();
     let last = this.#leaseChanges.at(-1);
@@ -119,7 +125,7 @@ export class Journal {
     this.touch();
   }
 
-  /** Records that every other lease has ended. */
+  /** Records that all leases except `ids` have ended. */
   keepOnlyLeases(ids: readonly Id64[]): void {
     this.#leaseChanges.push({ ...this.#now(), only: ids.map((id) => id64Hex(id)), ttls: {} });
     this.#metadataBytes += ids.length * leaseBytes;
@@ -138,7 +144,7 @@ export class Journal {
     this.auth.noticedVersion = version;
   }
 
-  /** Records the users that the cluster had at a point, unless newer ones are known. */
+  /** Records the users that the cluster had at a revision, unless newer ones are already known. */
   addAuth(image: AuthImage, { revision, timeMs }: Point): void {
     if (image.version <= this.auth.version) return;
     const held = this.#authChanges.filter((change) => change.revision > this.revision);
@@ -161,12 +167,12 @@ export class Journal {
     this.touch();
   }
 
-  /** Resolves when all that was added is stored. After a failure, nothing more is uploaded. */
+  /** Uploads everything that has been added. After one flush has failed, all later ones fail too. */
   flush(): Promise<void> {
     return (this.#uploading = this.#uploading.then(() => this.#upload()));
   }
 
-  /** Like `flush`, for the watch, which is not read meanwhile. */
+  /** Like `flush`, but records that the watch is paused until the upload ends. */
   makeRoom(): Promise<void> {
     return this.#lags.pauseFor(this.flush());
   }
@@ -218,7 +224,8 @@ export class Journal {
       compacted: this.#compacted,
       hash: this.#hash,
     });
-    // While nothing is written, every batch repeats the hash. The next writer needs it as its proof.
+    // While the revision stays the same, every batch repeats the hash. The next writer needs it to
+    // prove that the cluster matches the backup.
     if (this.#hash?.revision !== end.revision) this.#hash = undefined;
     [this.#authChanges, this.#leaseChanges] = [held, []];
     [this.#compacted, this.#metadataBytes, this.#isDirty] = [undefined, 0, false];

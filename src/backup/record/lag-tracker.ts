@@ -1,19 +1,23 @@
-// Notices when the writer reads changes late, so that their time stamps do not say when they happened.
+// Detects when the writer reads changes late, so that their time stamps do not tell when they
+// happened.
 //
-// A change is stamped when the watch delivers it. The watch waits while a full batch cannot be uploaded, and a
-// writer may be frozen or cut off. The probe goes on asking for the cluster's revision, so each two probes enclose
-// a stretch of time whose first and last revision are known. The stretches during which the writer was behind go
-// into the batch. For example, the store is down from 10:00 to 10:30, and all probes from 10:05 on answer 15.
-// A restore to 10:20 then gives revision 15, although that was stamped 10:30.
+// A change is stamped when the watch delivers it. That can be much later than the write: the watch
+// pauses while a full batch cannot be uploaded, and the writer may be frozen or cut off.
+//
+// The probe keeps asking for the cluster's revision, so two consecutive probes bound an interval
+// whose first and last revisions are known. The intervals during which the writer was behind are
+// stored in the batch as lags. For example, the backup storage is down from 10:00 to 10:30, and
+// every probe from 10:05 on returns revision 15. A restore to 10:20 then gives revision 15,
+// although that revision was stamped 10:30.
 import type { Clock } from "../../io/host/index.ts";
 import { type Lag, takeOverMs } from "../archive/batch.ts";
 import type { Point } from "../archive/names.ts";
 
-/** The writer is behind when it has not read a revision this long after a probe has shown it. */
+/** The writer is behind if it has not read a revision this long after a probe reported it. */
 const lateMs = 1000;
-/** It is also behind when the watch has waited this long for an upload. */
+/** The writer is also behind if the watch has been paused this long for an upload. */
 const pausedMs = 100;
-/** Beyond this many stretches in one batch, neighbours are joined. */
+/** When a batch has this many lags, adjacent ones are merged in pairs. */
 const lagsMax = 10_000;
 
 /** A time on the wall clock and on the monotonic one. */
@@ -27,7 +31,7 @@ export const instantOf = (clock: Clock): Instant => ({
   nowMs: clock.nowMs(),
 });
 
-/** The cluster's answer, and when it was asked. */
+/** A revision that the cluster reported, and when the request for it was sent. */
 export interface Probe {
   readonly revision: number;
   readonly asked: Instant;
@@ -43,11 +47,11 @@ export class LagTracker {
   /** The writer has been behind at some time since the last probe. */
   #wasBehind: boolean;
   #pausedAtMs = Infinity;
-  /** The stretches since `#awaited`, which count if that turns out to be late. */
+  /** The intervals since `#awaited` was probed. They become lags if that revision is read late. */
   #recent: Lag[] = [];
   #lags: Lag[] = [];
 
-  /** `stored` is where the writer before this one ended. */
+  /** `stored` is the point at which the previous writer stopped. */
   constructor(clock: Clock, first: Probe, stored: Point) {
     this.#clock = clock;
     this.#last = first;
@@ -61,7 +65,7 @@ export class LagTracker {
     return this.#lags.length > 0;
   }
 
-  /** The watch is not read until `upload` has ended. */
+  /** Waits for `upload`, and records that the watch is paused meanwhile. */
   async pauseFor(upload: Promise<void>): Promise<void> {
     this.#pausedAtMs = this.#clock.nowMs();
     await upload;
@@ -69,7 +73,10 @@ export class LagTracker {
     this.#pausedAtMs = Infinity;
   }
 
-  /** Call it as soon as the probe has its answer. `read` is the last revision that the watch has delivered. */
+  /**
+   * Records a probe. Must be called as soon as its response arrives. `read` is the last revision
+   * that the watch has delivered.
+   */
   add(probe: Probe, read: number): void {
     const nowMs = this.#clock.nowMs();
     if (read >= (this.#awaited?.revision ?? 0)) this.#awaited = undefined;
@@ -83,7 +90,7 @@ export class LagTracker {
     [this.#last, this.#wasBehind] = [probe, isBehind];
   }
 
-  /** The stretches for the batch that is being closed. The last one has no end revision yet. */
+  /** Returns the lags for the batch that is being closed. The last may have no end revision yet. */
   take(): Lag[] {
     return [...this.#lags.splice(0), ...(this.#isInDoubt() ? [this.#sinceLastProbe()] : [])];
   }
@@ -100,7 +107,7 @@ export class LagTracker {
   #sinceLastProbe(): Lag {
     const { revision, asked } = this.#last;
     const from: Point = { revision, timeMs: asked.wallMs };
-    // A leap of the wall clock does not stretch it.
+    // Measure the length on the monotonic clock, so that a jump of the wall clock has no effect.
     return { from, untilMs: from.timeMs + Math.ceil(this.#clock.nowMs() - asked.nowMs) };
   }
 

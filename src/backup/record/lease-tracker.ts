@@ -1,19 +1,21 @@
-// Records leases in the journal. A watch names each key's lease, but reports no grant, TTL or revocation.
+// Records leases in the journal. A watch reports the lease ID of each key, but no grants, TTLs or
+// revocations. The tracker therefore looks up the TTL of each new lease, and lists the leases
+// regularly to find those that have ended.
 import { type Id64 } from "../../base/index.ts";
 import { forEachConcurrently } from "../waiting.ts";
 import type { Journal } from "./journal.ts";
 import type { Source } from "./source.ts";
 
 const parallelLookups = 16;
-/** Lookups per round for leases that no new key names. */
+/** Limits the TTL lookups per round for leases that were found by a listing and not on a new key. */
 const listedLookupsMax = 100;
 
 export class LeaseTracker {
   readonly #source: Source;
   readonly #journal: Journal;
-  /** The leases that are known, each with the number of the last listing begun before it was seen. */
+  /** The known leases. Each maps to the number of the last listing that began before it was seen. */
   readonly #known = new Map<Id64, number>();
-  /** Leases whose TTL has not been fetched yet. */
+  /** Leases whose TTL has not been fetched yet: those seen on a key, and those only listed. */
   readonly #used = new Set<Id64>();
   readonly #listed = new Set<Id64>();
   #listings = 0;
@@ -64,7 +66,8 @@ export class LeaseTracker {
    * changes made so far: the end of a lease must be recorded after the deletion of its keys.
    */
   list(catchUp: () => Promise<void>): Promise<void> {
-    // One listing at a time: an older one would end the leases that only a newer one has seen.
+    // Listings run one at a time. An older one would treat leases that only a newer one saw as
+    // ended.
     const list = (): Promise<void> => this.#list(catchUp);
     return (this.#listing = this.#listing.then(list, list));
   }

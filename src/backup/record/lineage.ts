@@ -1,6 +1,9 @@
-// Decides which timeline a writer continues. A cluster id does not identify a history: a cluster that was
-// restored or founded again may have the id of the old one. A writer continues a timeline only when the
-// newest stored state is proved to be the cluster's own.
+// Decides which timeline a writer continues.
+//
+// A cluster ID does not identify a history: a cluster that was restored or bootstrapped again may
+// have the same ID as the old one. A writer therefore continues a timeline only if it can prove
+// that the newest stored state is part of the cluster's history. It compares the last stored
+// changes with those that the cluster still has or, if they are compacted, compares a stored hash.
 import { assert } from "../../base/index.ts";
 import type { Manifest } from "../archive/manifest.ts";
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
@@ -36,30 +39,30 @@ import { type Instant, instantOf } from "./lag-tracker.ts";
 import type { Members, Position } from "./source.ts";
 import { reportFailure } from "./status.ts";
 
-/** Writers that begin a timeline at the same moment back off and try again, this many times at most. */
+/** Writers that begin a timeline at the same moment back off and retry, at most this many times. */
 const foundingAttemptsMax = 6;
 const foundingPauseMsMax = 500;
-/** A writer compares its cluster with this many timelines of the same cluster id. */
+/** A writer compares its cluster with at most this many timelines that have the same cluster ID. */
 const comparedTimelinesMax = 8;
 
 export interface Beginning {
   readonly run: Run;
   readonly position: Position;
-  /** When the cluster was asked for that position. The store may have kept the writer waiting since. */
+  /** When `position` was requested. Slow backup storage may have delayed the writer since then. */
   readonly asked: Instant;
-  /** When the batch was closed that the run continues. */
+  /** The closing time of the batch that the run continues. */
   readonly parentEndMs?: number;
   /** Version of the users and roles that the run inherits; 0 when it inherits nothing. */
   readonly authVersion: number;
-  /** The last revision at which the inherited users are known to be right. */
+  /** The last revision at which the inherited users are known to be current. */
   readonly authKnownUntil: number;
   /** The newest snapshot from which the run can be restored. */
   readonly base: Snapshot | undefined;
-  /** `findBeginning` has stored it. */
+  /** The run's manifest, which `findBeginning` has already stored. */
   readonly manifest: Manifest;
-  /** A timeline with this cluster's id that was left because it could not be compared. */
+  /** A timeline with this cluster's ID that was not continued because it could not be compared. */
   readonly unproved: Timeline | undefined;
-  /** The timeline holds a snapshot or changes. */
+  /** Whether the timeline holds a snapshot or changes. */
   readonly hasData: boolean;
 }
 
@@ -78,7 +81,7 @@ export async function findBeginning(
     const beginning = await chooseBeginning(context, ids, intervalMs, sharedTimeline);
     const name = await writeManifest(context, beginning.run, beginning.manifest);
     if (beginning.hasData || attempts === foundingAttemptsMax) return beginning;
-    // If two writers each write and then list, at least one sees the other.
+    // Check for a concurrent writer. If two each write and then list, at least one sees the other.
     const known = new Set([beginning.run.timeline, ...ids]);
     if ((await archive.store.call("listTimelines")).every((id) => known.has(id))) return beginning;
     await archive.remove(name).catch(() => {});
@@ -86,7 +89,7 @@ export async function findBeginning(
   }
 }
 
-/** Returns the object's name. */
+/** Stores a manifest, and returns the name of its object. */
 export async function writeManifest(
   { archive, host }: Context,
   run: Run,
@@ -181,17 +184,19 @@ async function findOwnTimeline(
   for (const id of new Set([...(await regainedTimelines(context)), ...ids])) {
     const timeline = await context.archive.recent(id);
     if (timeline === undefined) continue;
-    // Asked after the listing, so that no other writer of this history can have stored a later state.
+    // Read the cluster's state after the listing. No other writer of the same history can then have
+    // stored a later state.
     const asked = instantOf(context.host.clock);
     const live = await liveMarkOf(context);
     const verdict = await compareTimeline(context, timeline, live);
-    // An old timeline that cannot be read, such as an archived one, is no gap behind a later one.
+    // An unreadable timeline, such as an archived one, is not a gap if a later timeline exists.
     if (verdict.is === "damaged" && others.last !== undefined) continue;
     if (verdict.is === "refused") {
       if (newest === undefined) refused.push({ timeline, error: verdict.error });
       continue;
     }
-    // A timeline that cannot be opened may continue this one, unless it is shown to be a copy's.
+    // A timeline that we cannot decrypt may be the continuation of this one. It can be ignored only
+    // if it provably belongs to a copy of the cluster.
     if (verdict.is !== "another cluster" && newest === undefined)
       refused = refused.filter((each) => !isOfCopy(each.timeline, timeline, live));
     if (verdict.is !== "another cluster" && refused.length > 0) break;
@@ -221,19 +226,25 @@ function wasWrittenByCopy(other: Timeline, own: Compared | undefined): boolean {
   return isCopyOf(other.id, { id: own.timeline.id, runs: runPeriodsOf(own.timeline), beside });
 }
 
-/** Whether a timeline is another cluster's, by its names alone: it is ahead, or was begun while `own` went on. */
+/**
+ * Reports whether `other` belongs to another cluster, judging only by the names of its objects: it
+ * begins ahead of this cluster, or it began while `own` was still being written.
+ */
 const isOfCopy = (other: Timeline, own: Timeline, live: Mark): boolean =>
   (own.newest.revision <= live.revision && other.objects[0]!.revision > live.revision) ||
   own.lastWrite.timeMs > timelineStartMs(other.id)! + heartbeatMs;
 
-/** The last written timelines that hold keys under another cluster id. */
+/** The last written timelines that hold keys under another cluster ID. */
 interface Others {
   last?: Stored;
-  /** It shares a member's name with this cluster. */
+  /** The last one that shares a member name with this cluster. */
   namesake?: Stored;
-  /** It shares a peer URL too, which a copy on other machines does not. */
+  /** The last one that also shares a peer URL, which a copy on other machines would not. */
   sameAddress?: Stored;
-  /** Members that were restored have another id, and return to this one when they start on empty disks. */
+  /**
+   * The last one that shares a member name and is ahead of this cluster. Restored members get
+   * another cluster ID, and return to the original ID when they start on empty disks.
+   */
   ahead?: Timeline;
 }
 
@@ -241,7 +252,7 @@ function noteOther(others: Others, stored: Stored, own: Members, live: Mark): vo
   const { timeline, manifest } = stored;
   if ((timeline.newestRestorable()?.revision ?? 1) === 1) return;
   others.last ??= stored;
-  // One name is enough: members come and go, and a manifest follows only at the next review.
+  // One shared name is enough: members change, and the manifest is only updated at the next review.
   if (manifest?.members.some((name) => own.members.includes(name)) !== true) return;
   if (manifest.peerUrls?.some((url) => own.peerUrls.includes(url))) others.sameAddress ??= stored;
   others.namesake ??= stored;
@@ -249,8 +260,9 @@ function noteOther(others: Others, stored: Stored, own: Members, live: Mark): vo
 }
 
 /**
- * For a cluster whose id is new to the store. It has lost its predecessor's data if it was bootstrapped and
- * not restored. The autopilot draws a new id at each bootstrap, and new addresses give one too.
+ * Checks for data loss when the cluster's ID is new to the backup storage. If the cluster was
+ * bootstrapped instead of restored, it has lost its predecessor's data. A new bootstrap can change
+ * the ID, because the autopilot picks a new one each time and because new addresses also give one.
  */
 async function checkPredecessor(context: Context, others: Others): Promise<void> {
   const { last, namesake, sameAddress } = others;
@@ -258,17 +270,20 @@ async function checkPredecessor(context: Context, others: Others): Promise<void>
   if (stored === undefined) return;
   const { timeline, manifest } = stored;
   const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: manifest?.intervalMs };
-  // A cluster with other names may share the store.
+  // An unrelated cluster, with other member names, may be using the same backup storage.
   if (namesake === undefined && isBeingWritten(written, context.host.clock.wallMs())) return;
   const live = await liveMarkOf(context);
-  // Each revision takes an entry of the log. Only a restore brings revisions without their entries.
+  // Every revision takes a Raft entry, so only a restored cluster has more revisions than entries.
   if (live.revision > live.raftIndex!) return;
   const origin = await compareOrigin(context, stored, live);
   if (origin === "different" || (origin === "unknown" && timeline.newest.revision > live.revision))
     await reportDataLoss(context, timeline, live);
 }
 
-/** Compares the oldest stored keys, which a cluster shares with each timeline that it was restored from. */
+/**
+ * Compares the cluster with the oldest stored data. A cluster shares that data with every timeline
+ * that it was restored from.
+ */
 async function compareOrigin(
   context: Context,
   { timeline, marks }: Stored,
@@ -284,7 +299,10 @@ async function compareOrigin(
   return await compareChanges(context, timeline, Math.min(first.revision, live.revision));
 }
 
-/** The lost timelines that the cluster has again, as when its volume has come back. Warns of the others. */
+/**
+ * Returns the timelines that were recorded as lost but match the cluster again, for example because
+ * its volume is back. Acknowledges those losses, and warns about the cluster's other ones.
+ */
 async function regainedTimelines(context: Context): Promise<string[]> {
   const { archive } = context;
   const regained: string[] = [];
@@ -302,7 +320,10 @@ async function regainedTimelines(context: Context): Promise<string[]> {
   return regained;
 }
 
-/** It is recorded before the new timeline begins, after which no writer would find it again. */
+/**
+ * Records a data loss. This must happen before the new timeline begins, because no writer would
+ * detect the loss afterwards.
+ */
 async function reportDataLoss(context: Context, timeline: Timeline, live: Mark): Promise<void> {
   if ((timeline.newestRestorable()?.revision ?? 1) === 1) return;
   if (await isGivenUp(context.archive, timeline)) return;
@@ -340,7 +361,8 @@ async function compareTimeline(context: Context, timeline: Timeline, live: Mark)
     if (error instanceof KeyError && !archive.isEncrypted) return { is: "refused", error };
     if (!(error instanceof DamagedObjectError || error instanceof KeyError)) throw error;
     if (error instanceof UnknownKeyError) {
-      // The other writer has a newer key file. A second timeline would hide that.
+      // Another writer is active and has a newer key file. A second timeline would hide that
+      // mistake.
       const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: undefined };
       if (isBeingWritten(written, host.clock.wallMs())) return { is: "refused", error };
       reportFailure(context, error);

@@ -8,11 +8,14 @@ interface Uploaded {
   readonly bytes: number;
 }
 
-/** Nothing depends on a merge. It is skipped if it fails, or if another is under way. */
+/** Merging is only an optimization. A merge is skipped if it fails, or if another is in progress. */
 export class Merger {
   readonly #context: Context;
   readonly #small: Uploaded[] = [];
-  /** Merged objects are removed at a later merge. A listing could otherwise miss them and their copy. */
+  /**
+   * The objects that have been merged. They are not removed until a later merge, because a listing
+   * in progress could otherwise miss both them and their replacement.
+   */
   readonly #replaced: { names: string[]; atMs: number }[] = [];
   #isMerging = false;
 
@@ -20,7 +23,7 @@ export class Merger {
     this.#context = context;
   }
 
-  /** Takes every batch of the run, in order, after its upload. */
+  /** Must be called for every batch of the run, in order, after its upload. */
   add(batch: Uploaded): void {
     const { batchBytesMax, mergedBatchesMax } = this.#context.sizes;
     const isSmall = batch.bytes <= batchBytesMax / 2;

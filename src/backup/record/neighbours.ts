@@ -1,19 +1,26 @@
-// Notices other clusters that back up into the same folder. It only reports them: the backup goes on.
+// Detects other clusters that back up into the same folder. They are reported, and the backup
+// continues.
 import { DamagedObjectError, KeyError } from "../archive/envelope.ts";
 import type { Manifest } from "../archive/manifest.ts";
 import { folderOf, type Head, timelineStartMs } from "../archive/names.ts";
 import type { Context } from "./context.ts";
 
-/** This many of the newest timelines are looked at, and as many that were written last when the run began. */
+/**
+ * How many of the newest timelines are watched. So are the same number of the timelines that were
+ * written most recently when the run began.
+ */
 const watchedTimelines = 4;
-/** An idle writer stores a head every minute, and every five in a store that forbids removal. */
+/**
+ * A timeline counts as abandoned after this long without a new head. An idle writer stores a head
+ * every minute, or every five minutes if the storage forbids removal.
+ */
 const silenceMs = 660_000;
 
 export class Neighbours {
   readonly #context: Context;
   readonly #own: { readonly timeline: string; readonly clusterId: string };
   #earlier: readonly string[] | undefined;
-  /** The names of each timeline's heads at the last look. */
+  /** The names of each timeline's heads at the last check. */
   #heads = new Map<string, Set<string>>();
   /** When each timeline of another cluster was last seen to grow, on the monotonic clock. */
   readonly #grewAtMs = new Map<string, number>();
@@ -23,7 +30,10 @@ export class Neighbours {
     this.#own = own;
   }
 
-  /** The timelines of other clusters that are being written. That takes two looks, but no other clock. */
+  /**
+   * The timelines that other clusters are writing. They are found by comparing two listings, so the
+   * result does not depend on another machine's clock.
+   */
   get living(): string[] {
     return [...this.#grewAtMs.keys()];
   }
@@ -66,7 +76,7 @@ export class Neighbours {
     this.#grewAtMs.set(run.timeline, host.clock.nowMs());
   }
 
-  /** Undefined when it cannot be read, as with another key. */
+  /** Returns undefined if the manifest cannot be read, for example because it has another key. */
   async #manifestOf(run: Head["run"]): Promise<Manifest | undefined> {
     const { archive } = this.#context;
     const [name] = await archive.store.call("listAll", `${folderOf(run)}/manifest-`);

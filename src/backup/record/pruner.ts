@@ -1,4 +1,5 @@
-// Removes the backups that have expired. It runs beside the writer, because a large store takes hours.
+// Removes expired backups. Pruning runs concurrently with the writer, because it can take hours in
+// a large archive.
 import { abortable } from "../../client/wire/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import type { Snapshot } from "../archive/names.ts";
@@ -15,12 +16,12 @@ import { inspectTimelines, irreplaceable } from "../inspect.ts";
 import type { Context } from "./context.ts";
 
 /**
- * A task pauses this long for each object that it has listed. However large the store is, a task then lists
- * 10,000 objects a minute on average, which are ten requests to S3.
+ * A task pauses this long for each object that it has listed. However large the archive is, the
+ * task then lists 10,000 objects a minute on average, which is ten requests to S3.
  */
 export const pauseMsPerObject = 6;
 
-/** How many of the store's newest snapshots `trustedNowMs` gets, from which ages are counted. */
+/** How many of the newest snapshots are passed to `trustedNowMs`, from which ages are measured. */
 const newestSnapshotsMax = 100;
 
 export class Pruner {
@@ -34,14 +35,17 @@ export class Pruner {
     this.#retention = retention;
   }
 
-  /** Objects expire when a snapshot is added, or when an upload or a run has been idle for `activeMs`. */
+  /**
+   * Prunes if anything can have expired. That happens when a snapshot is added, or when an upload
+   * or a run has been idle for `activeMs`.
+   */
   async pruneIfDue(timeline: Timeline | undefined): Promise<void> {
     const { archive, host, log, signal } = this.#context;
     const [atMs, newest] = [host.clock.nowMs(), timeline?.snapshots.at(-1)];
     if (timeline === undefined || atMs < this.#pausedUntilMs) return;
     if (this.#last?.newest?.timeMs === newest?.timeMs && atMs < (this.#last?.atMs ?? 0) + activeMs)
       return;
-    // A store that refuses removals is not listed again at once.
+    // Set the pause first, so that storage that refuses removals is not listed again immediately.
     this.#pausedUntilMs = atMs + activeMs;
     const rules = { ...this.#retention, nowMs: host.clock.wallMs() };
     const pruning = { timeline: timeline.id, rules, bases: basesInUse(timeline, rules.nowMs) };

@@ -1,4 +1,4 @@
-// A continuous backup: one session after the other, until it is stopped.
+// Runs a continuous backup. Whenever a session fails, it starts a new one, until it is stopped.
 import { setMaxListeners } from "node:events";
 import type { Archive } from "../archive/archive.ts";
 import { Scratch } from "../scratch.ts";
@@ -16,7 +16,7 @@ export class Recorder {
   readonly #policy: Policy;
   /** After it aborts, no new session begins. */
   readonly #stopping = new AbortController();
-  /** After it aborts, no request goes to the store. */
+  /** After it aborts, no request goes to the backup storage. */
   readonly #stopped = new AbortController();
   #sessionEnd = new AbortController();
   #session: BackupSession | undefined;
@@ -24,7 +24,7 @@ export class Recorder {
   #sharedTimeline: string | undefined;
   readonly #running: Promise<void>;
 
-  /** Starts at once. Failures are logged, counted and retried without end. */
+  /** Starts the backup. Failures are logged, counted and retried indefinitely. */
   constructor(options: BackupOptions, policy: Policy) {
     this.#options = options;
     this.#policy = policy;
@@ -33,7 +33,7 @@ export class Recorder {
     this.#running = this.#run();
   }
 
-  /** Stores what the cluster has acknowledged, as far as that is possible in `graceMs`, and ends. */
+  /** Stops the backup, after spending up to `graceMs` on storing what the cluster has acknowledged. */
   async stop(graceMs: number): Promise<void> {
     const { host, status } = this.#options;
     const halfGrace = (): Promise<void> => sleep(host.clock, graceMs / 2, this.#stopped.signal);

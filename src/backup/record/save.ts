@@ -1,4 +1,4 @@
-// One snapshot on demand.
+// Saves a single snapshot on demand.
 import type { Archive } from "../archive/archive.ts";
 import { headName, onDemand, type Snapshot } from "../archive/names.ts";
 import { expiredOnDemand, isPromise, type Retention, type Rules } from "../archive/retention.ts";
@@ -11,7 +11,7 @@ import { pruneTimelines } from "./pruner.ts";
 import { finishUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { Source } from "./source.ts";
 
-/** Stores a snapshot, and applies the retention to those that were saved this way. */
+/** Stores a snapshot, and applies the retention to the snapshots that were saved on demand. */
 export async function saveSnapshot(
   options: BackupOptions,
   retention: Retention,
@@ -37,8 +37,9 @@ export async function saveSnapshot(
 }
 
 /**
- * A cluster that compacts between two saves begins a timeline with each. The count therefore runs through its
- * earlier timelines, as far back as each follows the one before it.
+ * Removes expired on-demand snapshots. If the cluster compacts between two saves, each save begins
+ * a new timeline. The snapshots are therefore counted across the cluster's earlier timelines, as
+ * long as each timeline follows the one before it.
  */
 export async function pruneSaved(archive: Archive, current: string, rules: Rules): Promise<void> {
   const timelines = await archive.timelines({ withoutChanges: true });

@@ -1,11 +1,14 @@
-// When snapshots are due.
+// Parses the schedule that says when snapshots are due.
 import { Cron } from "croner";
 import { parseDuration } from "../../base/index.ts";
 
 /** Returns the first time after `afterMs` at which a snapshot is due. */
 export type Schedule = (afterMs: number) => number;
 
-/** Reads a cron expression in UTC, a name such as `@daily`, or `@every 6h`. Undefined for anything else. */
+/**
+ * Parses a cron expression in UTC, a name such as `@daily`, or `@every 6h`. Returns undefined for
+ * anything else.
+ */
 export function parseSchedule(given: string, nowMs: number): Schedule | undefined {
   const text = given.trim().toLowerCase();
   if (text.startsWith("@every")) {

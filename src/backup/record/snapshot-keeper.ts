@@ -1,5 +1,5 @@
-// Makes sure that a run has a recent snapshot to be restored from. It also reviews the store: it notices
-// lost objects and other clusters' writes.
+// Makes sure that a run has a recent snapshot to be restored from. It also reviews the backup
+// storage regularly, to detect lost objects and writes by other clusters.
 import { findFork } from "../archive/forks.ts";
 import type { Manifest } from "../archive/manifest.ts";
 import { isCopyOf, runPeriodsOf, withOpenEnd } from "../archive/copies.ts";
@@ -21,9 +21,12 @@ import { finishUpload, hasUnfinishedUpload, prepareUpload, resumeUpload } from "
 import { reportGap } from "./status.ts";
 import { pauseMsPerObject } from "./pruner.ts";
 
-/** The timeline is listed this often, or more seldom if it is large. */
+/** How often the timeline is listed. A large timeline is listed less often. */
 const reviewMs = 60_000;
-/** After the wall clock has leapt by a minute, snapshots and removals wait this long for it to leap back. */
+/**
+ * After the wall clock jumps by more than a minute, snapshots and pruning pause for this long, in
+ * case it jumps back.
+ */
 const leapPauseMs = 10_000;
 const comparedRuns = 8;
 const besideMax = 16;
@@ -41,14 +44,14 @@ export class ForkError extends Error {
 }
 
 export interface SnapshotHooks {
-  /** Resolves when every change made so far is in the store. */
+  /** Resolves when every change made so far has been uploaded. */
   storeChanges(): Promise<void>;
   /** Called when a snapshot has been copied from the cluster. */
   onSnapshot(): void;
 }
 
 export class SnapshotKeeper {
-  /** When the base was last seen in the store, on the monotonic clock. */
+  /** When the base snapshot was last seen in the backup storage, on the monotonic clock. */
   baseSeenAtMs = -Infinity;
   readonly #hooks: SnapshotHooks;
   readonly #context: Context;
@@ -62,15 +65,16 @@ export class SnapshotKeeper {
   /** Pairs of runs, and objects, that showed no fork and need not be read again. */
   readonly #agreedPairs = new Set<string>();
   #reviewAtMs = 0;
-  /** The timeline at the last review, and when a new snapshot may cause the next. */
+  /** The timeline as it was at the last review. */
   #reviewed: Timeline | undefined;
+  /** A new snapshot does not trigger a review before this time. */
   #pausedUntilMs = 0;
   #lookAtMs = 0;
   #lossesReadAtMs = -Infinity;
   /** The journal's stored bytes when the last snapshot was taken. */
   #baseBytes = 0;
 
-  /** The wall clock minus the monotonic one, and when that last leapt. */
+  /** The wall clock minus the monotonic clock. A change in this offset is a jump of the wall clock. */
   #clockOffsetMs: number;
   #leaptAtMs = -Infinity;
 
@@ -100,12 +104,15 @@ export class SnapshotKeeper {
     return this.base === undefined || this.#hasClockLeapt() ? undefined : this.#reviewed;
   }
 
-  /** Reviews the store and takes a snapshot, if either is due. @throws ForkError */
+  /**
+   * Reviews the backup storage and takes a snapshot, if either is due.
+   *  @throws ForkError
+   */
   async step(): Promise<void> {
     const context = this.#context;
     if (this.#hasClockLeapt() && this.base !== undefined) return;
     if (context.host.clock.nowMs() >= this.#reviewAtMs) {
-      // A listing shows a run only by its batches.
+      // A run appears in a listing only once it has a batch, so store one first.
       const { storedSequence, run } = this.#journal;
       if (storedSequence === run.sequence || hasUnfinishedUpload(context))
         await this.#hooks.storeChanges();
@@ -121,7 +128,7 @@ export class SnapshotKeeper {
     journal.awaitsFirstSnapshot = false;
     journal.touch();
     this.#hooks.onSnapshot();
-    // The changes before the snapshot go first. The store would otherwise show a hole until the next upload.
+    // Upload the changes before the snapshot first, or the timeline would show a hole meanwhile.
     await this.#hooks.storeChanges();
     await finishUpload(context, upload);
     this.#baseBytes = storedBytes;
@@ -130,7 +137,10 @@ export class SnapshotKeeper {
     if (context.host.clock.nowMs() >= this.#pausedUntilMs) await this.#review();
   }
 
-  /** Reads the base's mark, which is small. A store that was emptied or unmounted has lost it. */
+  /**
+   * Checks that the base snapshot still exists by reading its mark, which is small. This detects
+   * storage that was emptied or unmounted.
+   */
   async checkBase(): Promise<void> {
     const { archive, host } = this.#context;
     const { base } = this;
@@ -145,7 +155,7 @@ export class SnapshotKeeper {
     if (mark === undefined) this.#reviewAtMs = 0;
   }
 
-  /** The next review stores what this finds. */
+  /** Looks for other clusters in the same folder. The next review records them in the manifest. */
   async lookForNeighbours(): Promise<void> {
     if (this.base === undefined || this.#context.host.clock.nowMs() < this.#lookAtMs) return;
     this.#lookAtMs = this.#context.host.clock.nowMs() + reviewMs;
@@ -181,7 +191,7 @@ export class SnapshotKeeper {
   #isDue(): boolean {
     const { host, status, sizes } = this.#context;
     const nowMs = host.clock.wallMs();
-    // A snapshot that a wrong clock has dated in the future does not postpone the next.
+    // Ignore snapshots that a wrong clock dated in the future, or they would postpone the next one.
     const last = this.#bases.findLast((base) => !isFromFuture(base, nowMs));
     if (last === undefined) {
       status.snapshotDueMs = Math.min(status.snapshotDueMs || nowMs, nowMs);
@@ -198,7 +208,7 @@ export class SnapshotKeeper {
     const journal = this.#journal;
     const listedBefore = archive.listed;
     let found = await this.#list();
-    // A listing is not atomic: it may overlap with another writer's removals.
+    // A listing is not atomic and may overlap with another writer's removals, so confirm a loss.
     if (this.#lossIn(found) !== undefined) found = await this.#list();
     const { timeline, bases, holes } = found;
     if (timeline !== undefined) await this.#refuseFork(timeline);
@@ -224,7 +234,8 @@ export class SnapshotKeeper {
       .filter((span) => span.run.id === run.id && nextSequence(span) >= storedSequence)
       .map(({ snapshot }) => snapshot)
       .filter((snapshot) => !this.#damaged.has(snapshotName(snapshot)));
-    // A listing shows some of the objects that are stored while it runs, and misses others.
+    // A listing may miss objects that are uploaded while it runs, so ignore holes at newer
+    // revisions.
     const holes = (timeline?.holes() ?? [])
       .map(({ firstRevision }) => firstRevision)
       .filter((revision) => revision <= storedRevision);
@@ -252,7 +263,7 @@ export class SnapshotKeeper {
       throw new ForkError(timeline.id, { hasOwnWrites: storedRevision <= revision });
   }
 
-  /** Whether one of the last runs has stored users that this cluster has not reached. */
+  /** Reports whether a recent run has stored a newer version of the users than this cluster has. */
   async #hasNewerUsers(timeline: Timeline): Promise<boolean> {
     const { archive, source } = this.#context;
     const ends = timeline.changesOfRuns().map((objects) => objects.at(-1)!);

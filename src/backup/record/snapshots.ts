@@ -1,5 +1,5 @@
-// Taking a snapshot and uploading it in parts. A record beside the local copy lets the next process finish
-// an interrupted upload.
+// Takes a snapshot and uploads it in parts. A record next to the local copy lets the next process
+// finish an interrupted upload.
 import { humanSize } from "../../base/index.ts";
 import { existsOn, readWholeFile, unlinkIfThere, writeWholeFile } from "../../io/host/index.ts";
 import type { AuthImage } from "../archive/auth-image.ts";
@@ -73,7 +73,7 @@ export async function finishUpload(
   });
 }
 
-/** Finishes the upload that an earlier run left, unless a newer snapshot has made it useless. */
+/** Finishes the upload that an earlier run left, unless a newer snapshot has made it obsolete. */
 export async function resumeUpload(context: Context): Promise<void> {
   const upload = readUploadRecord(context);
   if (upload === undefined) return await removeLocalCopy(context);
@@ -88,7 +88,7 @@ export async function resumeUpload(context: Context): Promise<void> {
 export const hasUnfinishedUpload = (context: Context): boolean =>
   readUploadRecord(context) !== undefined;
 
-/** Undefined when there is no record, or it does not match the copy. */
+/** Returns undefined if there is no record, or if it does not match the local copy. */
 function readUploadRecord(context: Context): Upload | undefined {
   const { disk } = context.host;
   try {
@@ -101,7 +101,10 @@ function readUploadRecord(context: Context): Upload | undefined {
   }
 }
 
-/** Removes the record first, and durably, so that it never describes another copy. */
+/**
+ * Removes the record first, and syncs that, so that a crash cannot leave it describing a later
+ * copy.
+ */
 async function removeLocalCopy(context: Context): Promise<void> {
   const { disk } = context.host;
   if (!existsOn(disk, uploadRecordPath(context)) && !existsOn(disk, copyPath(context))) return;

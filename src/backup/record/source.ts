@@ -1,4 +1,5 @@
-// What a backup asks of a cluster. All calls go to one member, so that their answers fit together.
+// The calls that a backup makes to a cluster. They all go to one member, so that the responses are
+// consistent with each other.
 import { type Id64, id64Hex } from "../../base/index.ts";
 import {
   compactedAfter,
@@ -49,8 +50,8 @@ export class Source {
   }
 
   /**
-   * Chooses the member that first answers a linearizable read. Closing the wire ends all calls. Inside a
-   * member, `localHash` replaces the call HashKV.
+   * Connects to the first member that responds to a linearizable read. Closing the wire ends all
+   * calls. Inside a member, `localHash` replaces the HashKV call.
    */
   static async open(wire: Wire, timeoutMs: number, localHash?: LocalHash): Promise<Source> {
     const attempts = wire.endpoints.map(async (endpoint) => {
@@ -76,7 +77,7 @@ export class Source {
     };
   }
 
-  /** The revision of the last compaction, if it is above `known`; else `known`. */
+  /** Returns the revision of the last compaction if it is above `known`, and otherwise `known`. */
   async compacted(known: number): Promise<number> {
     const probe = { key: zero, revision: Math.max(known, 1), serializable: true };
     const options = { endpoint: this.endpoint, timeoutMs: this.#timeoutMs };
@@ -111,7 +112,7 @@ export class Source {
     return stream;
   }
 
-  /** Undefined when the revision is compacted. */
+  /** Returns the key-value hash at `revision`, or undefined if that revision is compacted. */
   async hash(revision: number): Promise<KeyValueHash | undefined> {
     try {
       const { hash, compactRevision } = await (this.#localHash?.(revision) ??
@@ -128,24 +129,30 @@ export class Source {
     return new Set(leases.map(({ ID }) => BigInt.asUintN(64, ID)));
   }
 
-  /** In seconds; 0 when the lease has ended. */
+  /** Returns the lease's granted TTL in seconds, or 0 if the lease has ended. */
   async grantedTtl(ID: Id64): Promise<number> {
     return (await this.#call(methods.leaseTimeToLive, { ID })).grantedTTL;
   }
 
-  /** The version of the users and roles, and a revision that is not older than it. */
+  /** Returns the version of the users and roles, and a revision that is at least as recent. */
   async authStatus(): Promise<{ version: number; revision: number }> {
     const { authRevision, enabled, header } = await this.#call(methods.authStatus, {});
     const version = authVersionOf({ revision: authRevision, isEnabled: enabled });
     return { version, revision: header!.revision };
   }
 
-  /** The member's commit index. After `position`, it is at least what any member had committed before. */
+  /**
+   * Returns the member's commit index. When called after `position`, it is at least the index that
+   * any member had committed before that call.
+   */
   async raftIndex(): Promise<number> {
     return (await this.#call(methods.status, {})).raftIndex;
   }
 
-  /** Both lists are sorted. A member that has not started yet has no name, and is given by its id. */
+  /**
+   * Returns the members' names and peer URLs, both sorted. A member that has not started yet has no
+   * name, so its ID is used.
+   */
   async members(): Promise<Members> {
     const { members } = await this.#call(methods.memberList, {});
     return {

@@ -1,9 +1,9 @@
-// How a backup is doing, and its metrics.
+// The status of a running backup, and the metrics that expose it.
 import type { Log, LogFields } from "../../io/host/index.ts";
 
 export class BackupStatus {
   isActive = false;
-  /** Every write acknowledged before this time can be restored; 0 while nothing can. */
+  /** Every write acknowledged before this time can be restored. 0 if nothing can be restored. */
   safeUntilMs = 0;
   /** The newest revision that can be restored. */
   revision = 0;
@@ -12,7 +12,7 @@ export class BackupStatus {
   uploadedBytes = 0;
   failures = 0;
   gaps = 0;
-  /** When a writer last found a gap; 0 for never. It is kept in the store. */
+  /** When a writer last found a gap, or 0 if none has. It is persisted in the manifest. */
   lastGapMs = 0;
   intervalMs = 0;
   /** How many timelines hold writes that the cluster has lost, without an acknowledgement. */
