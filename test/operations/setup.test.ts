@@ -17,6 +17,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { runQuorate } from "../../src/cli/quorate/run-quorate.ts";
+import { fencesOf } from "../../tools/manual/markdown.ts";
 import { projectRoot } from "../project-root.ts";
 
 const top = mkdtempSync(join(tmpdir(), "quorate-setup-"));
@@ -330,3 +331,83 @@ test(
     assert.match(folder.read("m1.key"), /^-----BEGIN PRIVATE KEY/);
   },
 );
+
+test("extra names reach every member's certificate, also on a replaced or added machine", async () => {
+  const folder = newFolder();
+  const namesOf = (name: string): string | undefined => folder.certificate(name).subjectAltName;
+  await folder.run(three);
+  const { settings } = folder.machine("m1");
+  await folder.run("init --san ETCD.example.com,10.0.0.100 --san *.db.example.com");
+  assert.equal(folder.machine("m1").settings, settings, "no member needs a restart");
+  assert.equal(await folder.run("init"), "no file has changed\n");
+  await folder.run("init m3=10.0.0.4 m4=db4");
+  await folder.run("certs renew m2");
+  for (const name of ["m1", "m2", "m3", "m4"]) {
+    const certificate = folder.certificate(name);
+    assert.ok(certificate.checkHost("etcd.example.com"), name);
+    assert.ok(certificate.checkHost("a.db.example.com") && certificate.checkIP("10.0.0.100"), name);
+  }
+  assert.ok(!folder.certificate("m3").checkIP("10.0.0.3"));
+  await folder.refuses("init --san https://etcd.example.com:2379", /without a scheme and a port/);
+  assert.match(await folder.run("init --san="), /new certificates lack etcd.example.com/);
+  assert.equal(namesOf("m1"), "IP Address:10.0.0.1");
+});
+
+test("init lists the names that were added by hand, and that a new certificate lacks", async () => {
+  const folder = newFolder();
+  await folder.run(`${three} --san etcd.example.com`);
+  writeFileSync(
+    join(folder.path, "etcd.conf"),
+    folder.read("etcd.conf").replace(/^QUORATE_INIT_SAN=.*\n/m, ""),
+  );
+  const output = await folder.run("init m3=10.0.0.4");
+  assert.match(output, /lacks these names, which existing certificates have: etcd.example.com.$/m);
+  assert.doesNotMatch(await folder.run(/quorate (init --san .*)/.exec(output)![1]!), /lacks/);
+  assert.ok(folder.certificate("m3").checkHost("etcd.example.com"));
+});
+
+for (const style of ["merge", "diff3"])
+  test(`init completes a git merge of two people's changes, in the style ${style}`, async () => {
+    const folder = newFolder();
+    const git = (script: string): string =>
+      folder.shell(`export GIT_DIR="$PWD.git" GIT_WORK_TREE="$PWD"
+        git() { command git -c user.name=a -c user.email=a@b -c merge.conflictStyle=${style} "$@"; }
+        ${script}`);
+    const versions = (): number[] =>
+      (JSON.parse(folder.read("history.json")) as { versions: { atMs: number }[] }).versions.map(
+        ({ atMs }) => atMs,
+      );
+    await folder.run(three);
+    git("git init -qb ours; git add -A; git commit -qm first; git checkout -qb theirs");
+    await folder.run("init --set quorate-backup-retention-age=30d");
+    const theirs = versions();
+    git("git add -A; git commit -qm theirs; git checkout -q ours");
+    await folder.run("init --set log-level=warn");
+    const ours = versions();
+    git("git add -A; git commit -qm ours; ! git merge theirs");
+    assert.match(await folder.run("init"), /Both sides of the conflict in history.json were kept/);
+    assert.ok([...ours, ...theirs].every((atMs) => versions().includes(atMs)));
+    assert.match(folder.machine("m1").settings, /RETENTION_AGE=30d[^]*LOG_LEVEL=warn/);
+    folder.shell("printf '<<<<<<< a\\nA=1\\n=======\\nA=2\\n>>>>>>> b\\n' >> etcd.conf");
+    await folder.refuses("init", /these files have merge conflicts: etcd.conf/);
+  });
+
+test("a command warns if other users can read the folder's secrets", async () => {
+  const folder = newFolder();
+  await folder.run(three);
+  folder.shell("chmod 755 .; chmod 644 ca.key backup.key");
+  for (const line of ["init", "certs show"])
+    assert.match(await folder.run(line), /^warning: .* can read backup.key, ca.key\./m);
+  folder.shell("chmod 700 .");
+  assert.equal(await folder.run("init"), "no file has changed\n");
+});
+
+test("the manual's revocation list names the revoked certificate", { skip }, async () => {
+  const folder = newFolder();
+  await folder.run(three);
+  await folder.run("certs issue app");
+  const fences = fencesOf(readFileSync(join(projectRoot, "docs/security.md"), "utf8"));
+  folder.shell(fences.find(({ body }) => body.includes("-gencrl"))!.body);
+  const list = folder.shell("openssl crl -inform DER -in revoked.crl -noout -text");
+  assert.ok(list.includes(`Serial Number: ${folder.certificate("app").serialNumber}`), list);
+});

@@ -35,6 +35,10 @@ changes the settings that you give. It keeps everything else.`,
     strings("set", "a server flag for all members, as FLAG=VALUE; FLAG= removes it", {
       isVerbatim: true,
     }),
+    strings(
+      "san",
+      "all extra names for the members' certificates, such as a load balancer's; --san= removes them",
+    ),
     strings("remove", "members to remove"),
     folder,
     dryRun,

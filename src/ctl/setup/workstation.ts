@@ -34,6 +34,7 @@ const changeFolder = (call: Call, commandOf: () => FolderCommand): Promise<void>
     call.out(linesOf([...(lines.length === 0 ? ["no file has changed"] : lines), ...folder.notes]));
     for (const { notes, advice } of messages)
       call.out(linesOf(notes) + safeLinesOf(advice.map(adviceText)));
+    call.err(linesOf(folder.warnings()));
   });
 
 /** These flags give the content of a file that goes to the machines. */
@@ -55,6 +56,7 @@ export function init(call: Call): Promise<void> {
     removed: call.flags.strings("remove"),
     flags: given,
     hasConsole: call.flags.isChanged("console") ? call.flags.bool("console") : undefined,
+    extraNames: call.flags.isChanged("san") ? call.flags.strings("san") : undefined,
     credentials: credentialsOf(call),
     storeCa: fileOf(call, "s3-endpoint-ca", /BEGIN CERTIFICATE/, "certificate"),
   }));
@@ -130,6 +132,7 @@ export function rotate(call: Call): Promise<void> {
 export const show = (call: Call): Promise<void> =>
   reportingFailure(async () => {
     using folder = folderOf(call);
+    call.err(linesOf(folder.warnings()));
     const facts = observeFolder(folder);
     const listed = listCertificates(facts).map(({ endMs, ...rest }) => ({
       ...rest,

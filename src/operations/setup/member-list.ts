@@ -8,6 +8,9 @@ import { variablesOf } from "../member-settings/index.ts";
 export type MemberList = Map<string, readonly string[]>;
 export type Variables = Readonly<Record<string, string | undefined>>;
 
+/** A setting of the folder's etcd.conf that `quorate init --san` keeps there. The machines do not get it. */
+export const extraNamesVariable = "QUORATE_INIT_SAN";
+
 export const variablesIn = (text: string): Variables =>
   variablesOf(text.replaceAll("\uFEFF", "").replaceAll("\r\n", "\n"), "etcd.conf").environment;
 
@@ -79,7 +82,7 @@ export function patternOf(text: string): string {
 export function settingsOf(text: string, name: string, host: string): string {
   const variables = variablesIn(text);
   if (variables["ETCD_NAME"] !== "@name@") return settingsOf(patternOf(text), name, host);
-  const changes: Record<string, string> = {};
+  const changes: Record<string, string | undefined> = { [extraNamesVariable]: undefined };
   for (const [variable, value = ""] of Object.entries(variables)) {
     // A member listens only on addresses.
     const isListen = variable.startsWith("ETCD_LISTEN_") || variable === "ETCD_QUORATE_CONSOLE";

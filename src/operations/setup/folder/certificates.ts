@@ -3,8 +3,9 @@ import { whyNotValidFor } from "../../../io/x509/index.ts";
 import { onWorkstation, refuse, refuseWith } from "../../machine/index.ts";
 import { bothUsages, type CertificateFacts, isSignedBy } from "../file-facts.ts";
 import { namedFiles } from "../file-kinds.ts";
-import { checkName, hostOf, membersOf, withoutBrackets } from "../member-list.ts";
+import { checkName, hostOf, membersOf } from "../member-list.ts";
 import { Draft, type FolderFacts, type Identity } from "./draft.ts";
+import { canonicalName, extraNamesOf, namesIn } from "./extra-names.ts";
 
 export const dayMs = 86_400_000;
 const appleDaysMax = 825;
@@ -109,17 +110,28 @@ export function issueMissingAdministrator(folder: Draft): void {
   issueInto(folder, "root", { subject: { commonName: "root" }, usages: ["clientAuth"], hosts: [] });
 }
 
-/** A member keeps the additional hosts of its last certificate, unless it has moved. */
-export function memberIdentity(folder: Draft, name: string, host: string): Identity {
+/**
+ * A member gets the setup's extra names. Unless it has moved, it also keeps the other names of its last
+ * certificate, apart from those in `dropped`.
+ */
+export function memberIdentity(
+  folder: Draft,
+  name: string,
+  host: string,
+  dropped: readonly string[] = [],
+): Identity {
   const last = certificateOf(folder, name);
   const hasStayed = last !== undefined && whyNotValidFor(last.names, host) === undefined;
   const allowed = peerNamesOf(folder);
   const keepsName =
     last !== undefined && (allowed.length === 0 || allowed.includes(last.names.commonName));
+  const kept = hasStayed ? namesIn(last).filter((one) => !dropped.includes(one)) : [];
+  // The member's own address may have been matched by a dropped wildcard.
+  const own = hasStayed && dropped.length === 0 ? [] : [canonicalName(host)];
   return {
     subject: keepsName ? last.subjectDer : { commonName: allowed[0] ?? "member" },
     usages: bothUsages,
-    hosts: hasStayed ? hostsOf(last) : [withoutBrackets(host)],
+    hosts: [...new Set([...own, ...kept, ...extraNamesOf(folder.variables)])],
   };
 }
 

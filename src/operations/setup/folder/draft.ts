@@ -63,6 +63,12 @@ export class Draft {
     return this.file(name)?.text;
   }
 
+  /** Unlike `read`, this returns undefined for a file that could not be read. */
+  peek(name: string): string | undefined {
+    const file = this.#files.get(name);
+    return file?.state === "known" ? file.value.text : undefined;
+  }
+
   has(name: string): boolean {
     return (this.#files.get(name)?.state ?? "absent") !== "absent";
   }

@@ -19,6 +19,7 @@ import {
 } from "../member-list.ts";
 import { guessMembership, importedVersions, mayBeAheadOfRecord } from "../unversioned-folders.ts";
 import { type Draft, drafting, type FolderFacts, type FolderStep } from "./draft.ts";
+import { mergedVersions, refuseConflicts } from "./git-conflicts.ts";
 
 const versionsFile = "history.json";
 
@@ -101,6 +102,12 @@ export function recordVersion(folder: Draft, settings: ReadonlyMap<string, strin
 /** Runs before each command that changes the folder, so that the versions include the state that it starts from. */
 export function planAdoption(facts: FolderFacts): Decision<FolderStep> {
   return drafting(facts, (folder) => {
+    refuseConflicts(folder);
+    const merged = mergedVersions(folder.read(versionsFile) ?? "");
+    if (merged !== undefined) {
+      folder.write(versionsFile, jsonText(merged));
+      folder.notes.push(`Both sides of the conflict in ${versionsFile} were kept.`);
+    }
     adoptRecord(folder);
     if (membersOf(folder.variables).size === 0) return;
     // A folder with nothing but an etcd.conf is still a template.

@@ -9,9 +9,11 @@ import {
   onWorkstation,
   refuse,
   refuseWith,
+  stagingPage,
   withVariables,
 } from "../../machine/index.ts";
 import {
+  extraNamesVariable,
   hostOf,
   listText,
   type MemberList,
@@ -32,6 +34,7 @@ import {
 } from "./certificates.ts";
 import { consoleSettings, prepareConsole } from "./console.ts";
 import type { Draft, Responses } from "./draft.ts";
+import { extraNamesOf, namesIn, noteMissingNames, parseExtraNames } from "./extra-names.ts";
 import { changeVersions } from "./folder-versions.ts";
 import { changedMembers, checkRemoval, type MemberChanges } from "./member-changes.ts";
 import { writeOperatorFiles } from "./operator-files.ts";
@@ -42,6 +45,8 @@ export interface InitOptions extends MemberChanges {
   readonly flags: ReadonlyMap<string, string>;
   /** Turns the shared console on or off. Undefined leaves it as it is. */
   readonly hasConsole?: boolean | undefined;
+  /** Replaces the extra names of the members' certificates. Undefined leaves them as they are. */
+  readonly extraNames?: readonly string[] | undefined;
   /** The texts of the store's credentials file and CA file. */
   readonly credentials?: string | undefined;
   readonly storeCa?: string | undefined;
@@ -65,6 +70,9 @@ export function initSetup(folder: Draft, options: InitOptions, responses: Respon
   const text = withVariables(before, {
     ...consoleSettings(old, options.hasConsole),
     ...changedSettings(old, options),
+    ...(options.extraNames && {
+      [extraNamesVariable]: parseExtraNames(options.extraNames).join() || undefined,
+    }),
     ...(isListChanged && { ETCD_INITIAL_CLUSTER: listText(members) }),
   });
   const variables = variablesIn(text);
@@ -79,7 +87,9 @@ export function initSetup(folder: Draft, options: InitOptions, responses: Respon
     changeVersions(folder, { established: listText(members), joining: [] });
   folder.edit("etcd.conf", text);
   writeSecrets(folder, variables, isInUse ? old : {}, options);
-  writeCertificates(folder, members, isInUse ? membersOf(old) : new Map());
+  const dropped = extraNamesOf(old).filter((name) => !extraNamesOf(variables).includes(name));
+  writeCertificates(folder, members, isInUse ? membersOf(old) : new Map(), dropped);
+  noteMissingNames(folder, old);
   if (options.hasConsole) prepareConsole(folder, text);
   for (const [name, urls] of members)
     folder.steps.push({
@@ -87,7 +97,13 @@ export function initSetup(folder: Draft, options: InitOptions, responses: Respon
       variables: variablesIn(settingsOf(text, name, hostOf(urls))),
     });
   writeOperatorFiles(folder, before, options.templates);
-  if (!isInUse)
+  noteMembers(folder, members, isInUse ? membersOf(old) : undefined);
+  retireMachines(folder, options.removed);
+}
+
+/** `installed` is undefined for a new setup. */
+function noteMembers(folder: Draft, members: MemberList, installed: MemberList | undefined): void {
+  if (installed === undefined)
     folder.notes.push(
       "Keep a copy of this folder in a safe place. Without backup.key, no backup can be restored.",
     );
@@ -95,12 +111,11 @@ export function initSetup(folder: Draft, options: InitOptions, responses: Respon
     folder.notes.push(
       `${members.size} members tolerate no more failures than ${members.size - 1}.`,
     );
-  for (const [name, urls] of membersOf(old))
-    if (isInUse && hostOf(members.get(name) ?? urls) !== hostOf(urls))
+  for (const [name, urls] of installed ?? [])
+    if (hostOf(members.get(name) ?? urls) !== hostOf(urls))
       folder.notes.push(
-        `If ${name} moves to another machine, disable etcd on the old one at ${hostOf(urls)}, now or when it returns.`,
+        `If ${name} moves to another machine, disable etcd on the old one at ${hostOf(urls)}, now or when it returns. If the new machine is only a copy, leave the old one running, and see ${stagingPage}.`,
       );
-  retireMachines(folder, options.removed);
 }
 
 /** Whether machines may be running with secrets that this folder no longer has. */
@@ -125,6 +140,7 @@ function retireMachines(folder: Draft, names: readonly string[]): void {
     folder.notes.push(
       "Writes that only a removed member has will be lost. If you ran quorate recover on it, first let the others rejoin it.",
       "If a member does not leave, add it again, install that list on all machines, and repeat the removal.",
+      "If this folder is a copy for a second cluster, leave the first cluster's machines running, and skip the rest.",
       `Wait until etcdctl member list no longer shows ${names.join(", ")}. Then run:`,
     );
   for (const name of names) {
@@ -210,7 +226,12 @@ function writeSecrets(
 }
 
 /** The machines of `installed` have certificates of their own, so the folder can do without theirs. */
-function writeCertificates(folder: Draft, members: MemberList, installed: MemberList): void {
+function writeCertificates(
+  folder: Draft,
+  members: MemberList,
+  installed: MemberList,
+  dropped: readonly string[],
+): void {
   if (!folder.has("ca.crt")) {
     if (
       installed.size > 0 ||
@@ -221,13 +242,23 @@ function writeCertificates(folder: Draft, members: MemberList, installed: Member
     folder.steps.push({ kind: "create-authority", keyName: "ca.key" });
   }
   const canIssue = installed.size === 0 || hasCurrentKey(folder);
+  const extraNames = extraNamesOf(folder.variables);
+  if (dropped.length > 0)
+    folder.notes.push(
+      `--san replaces the earlier list, so the new certificates lack ${dropped.join(", ")}. To confirm that, install them with --allow-older.`,
+    );
   for (const [name, urls] of members) {
     const last = certificateOf(folder, name);
     if (last !== undefined && hostsOf(last).length === 0)
       refuse(`${name}.crt is not a member's certificate; choose another name for the machine`);
-    if (last !== undefined && whyNotValidFor(last.names, hostOf(urls)) === undefined) continue;
+    const isCurrent =
+      last !== undefined &&
+      whyNotValidFor(last.names, hostOf(urls)) === undefined &&
+      extraNames.every((one) => namesIn(last).includes(one)) &&
+      !dropped.some((one) => namesIn(last).includes(one));
+    if (isCurrent) continue;
     if (canIssue || last !== undefined || String(installed.get(name)) !== String(urls))
-      issueInto(folder, name, memberIdentity(folder, name, hostOf(urls)));
+      issueInto(folder, name, memberIdentity(folder, name, hostOf(urls), dropped));
     else
       folder.notes.push(
         "This folder lacks the key of the newest CA. Copy ca.key here, or replace the CA if its key is lost: quorate certs rotate-ca",

@@ -1,7 +1,7 @@
 // The operator's folder. A command stages its changes here, and commits them together: it first records all
 // of them in one file, and then writes each. If it is killed between a new key and its certificate, the
 // next command finds that record and finishes it.
-import { existsSync, mkdirSync, readdirSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { lockFolder, readIfExists, removeFile, writeDurably } from "../../machine/index.ts";
 
@@ -9,6 +9,20 @@ const planName = ".quorate-plan.json";
 
 /** Everything else is for the operator's eyes only. */
 const isPublic = (name: string): boolean => /\.(?:crt|yml)$/.test(name);
+
+const isSecret = (name: string): boolean =>
+  /\.(?:key|setup|password|credentials)(?:\.orig)?$/.test(name);
+
+/** The secrets that other users can read. Git does not store modes, so a clone has them all. */
+function exposedSecrets(folder: string): string[] {
+  const modeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mode ?? 0;
+  // A user needs permission both to enter the folder and to read the file. Windows has no such modes.
+  const readBits = process.platform === "win32" ? 0 : (modeOf(folder) & 0o011) << 2;
+  if (readBits === 0) return [];
+  return readdirSync(folder)
+    .filter((name) => isSecret(name) && (modeOf(join(folder, name)) & readBits) !== 0)
+    .toSorted();
+}
 
 export class SetupFolder implements Disposable {
   readonly path: string;
@@ -26,6 +40,15 @@ export class SetupFolder implements Disposable {
     for (const [name, text] of JSON.parse(plan) as [string, string | null][])
       this.#staged.set(name, text);
     this.notes.push("An earlier command was interrupted. Its changes are included.");
+  }
+
+  /** Call it after `commit`, which makes the files that it writes private. */
+  warnings(): string[] {
+    const exposed = exposedSecrets(this.path);
+    if (exposed.length === 0) return [];
+    return [
+      `warning: other users of this machine can read ${exposed.join(", ")}. To prevent that, run chmod 700 on ${this.path}`,
+    ];
   }
 
   read(name: string): string | undefined {

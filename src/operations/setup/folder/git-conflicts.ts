@@ -1,0 +1,41 @@
+// Resolves what git leaves behind when two people have changed the folder. Their settings usually merge, but both
+// have appended to history.json and rewritten the machine files.
+import { refuse } from "../../machine/index.ts";
+import { parseJson } from "../machine-file.ts";
+import { listText, membersOf } from "../member-list.ts";
+import { isSetupVersions, type SetupVersions, withVersions } from "../versions.ts";
+import type { Draft } from "./draft.ts";
+
+const conflict = /^<{7}.*\r?\n([^]*?)(?:^\|{7}[^]*?)?^={7}\r?\n([^]*?)^>{7}.*\r?\n?/gm;
+
+const hasConflict = (text = ""): boolean => text.search(conflict) >= 0;
+
+/** The machine files are written again anyway. Only the operator can choose between two settings or two keys. */
+export function refuseConflicts(folder: Draft): void {
+  const names = [".conf", ".orig", ".crt", ".key", ".password", ".credentials"]
+    .flatMap((suffix) => folder.list(suffix))
+    .filter((name) => hasConflict(folder.peek(name)));
+  if (names.length === 0) return;
+  refuse(
+    `these files have merge conflicts: ${names.join(", ")}. Resolve them, and take a certificate and its key from the same side.`,
+    "Leave the conflicts in history.json and the .setup files as they are, and run quorate init",
+  );
+}
+
+/** Undefined unless the text has conflicts, and both sides are intact. */
+export function mergedVersions(text: string): SetupVersions | undefined {
+  if (!hasConflict(text)) return undefined;
+  const ours = parseJson(text.replaceAll(conflict, "$1"));
+  const theirs = parseJson(text.replaceAll(conflict, "$2"));
+  if (!isSetupVersions(ours) || !isSetupVersions(theirs)) return undefined;
+  // If the sides disagree about a member, the result is the one that cannot bootstrap an empty cluster.
+  const theirMembers = membersOf({ ETCD_INITIAL_CLUSTER: theirs.established });
+  const established = [...membersOf({ ETCD_INITIAL_CLUSTER: ours.established })].filter(([name]) =>
+    theirMembers.has(name),
+  );
+  return {
+    versions: withVersions(ours.versions, theirs.versions).toSorted((a, b) => a.atMs - b.atMs),
+    established: listText(new Map(established)),
+    joining: [...new Set([...ours.joining, ...theirs.joining])],
+  };
+}
