@@ -2,7 +2,7 @@
 // timeline.
 import { errorText } from "../base/index.ts";
 import type { Archive } from "./archive/archive.ts";
-import { readManifest } from "./archive/manifest.ts";
+import { type MemberIds, readManifest } from "./archive/manifest.ts";
 import { heartbeatMs } from "./archive/batch.ts";
 import { isCopyOf, type RunPeriod, runPeriodsOf } from "./archive/copies.ts";
 import { readDataLosses } from "./archive/data-loss.ts";
@@ -18,6 +18,7 @@ export interface TimelineReport {
   readonly members: readonly string[] | undefined;
   /** The members' peer URLs. Releases up to 0.4 did not record them. */
   readonly peerUrls?: readonly string[] | undefined;
+  readonly memberIds?: MemberIds | undefined;
   /** The timelines of other clusters that this one's writers saw growing. */
   readonly beside?: readonly string[] | undefined;
   /** True if its cluster's revision is higher than its Raft index, which only a restore can cause. */
@@ -144,9 +145,9 @@ export async function inspectTimeline(
     const manifest = await readManifest(archive, timeline);
     if (manifest !== undefined) {
       const { mark, members, writer: lastWriter, intervalMs, lastGapMs } = manifest;
-      const { peerUrls, beside } = manifest;
+      const { peerUrls, beside, memberIds } = manifest;
       const isRestored = mark.revision > (mark.raftIndex ?? Infinity);
-      const cluster = { clusterId: mark.clusterId, members, peerUrls, isRestored };
+      const cluster = { clusterId: mark.clusterId, members, peerUrls, memberIds, isRestored };
       return { ...listed, ...cluster, beside, lastWriter, intervalMs, lastGapMs };
     }
     const snapshot = timeline.snapshots.at(-1);

@@ -4,6 +4,11 @@ import { manifestName } from "./names.ts";
 import type { Timeline } from "./timeline.ts";
 import type { Archive } from "./archive.ts";
 
+export interface MemberIds {
+  readonly current: readonly string[];
+  readonly removed: readonly string[];
+}
+
 export interface Manifest {
   /** The cluster's state when the run began. */
   readonly mark: Mark;
@@ -11,6 +16,11 @@ export interface Manifest {
   readonly members: readonly string[];
   /** The peer URLs of all members. Releases up to 0.4 did not record them. */
   readonly peerUrls?: readonly string[];
+  /**
+   * The ids of the members and of the removed members, in hex. They show which side of a forced start wrote the
+   * timeline. Only a writer inside a member records them, and releases up to 0.6 did not.
+   */
+  readonly memberIds?: MemberIds | undefined;
   /** The timelines of other clusters that a writer saw growing while it wrote this one. */
   readonly beside?: readonly string[] | undefined;
   /** A member's name, or a command and its host. */

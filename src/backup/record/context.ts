@@ -4,6 +4,7 @@ import type { Backend, KeyValueHash } from "../../core/mvcc/index.ts";
 import type { FileImage } from "../../io/backend/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
+import type { MemberIds } from "../archive/manifest.ts";
 import type { Retention } from "../archive/retention.ts";
 import type { Scratch } from "../scratch.ts";
 import type { Schedule } from "./schedule.ts";
@@ -37,6 +38,7 @@ export interface LocalMember {
   backend(): Backend;
   revision(): number;
   authVersion(): number;
+  memberIds(): MemberIds;
   /** Returns a consistent image of the database as of one commit. */
   copy(): Promise<FileImage>;
   /**

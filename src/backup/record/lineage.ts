@@ -107,7 +107,8 @@ async function chooseBeginning(
   sharedTimeline: string | undefined,
 ): Promise<Beginning> {
   const { source, host, writer, status } = context;
-  const own = { ...(await source.members()), writer, intervalMs, keepsHead: true };
+  const memberIds = context.local?.memberIds();
+  const own = { ...(await source.members()), memberIds, writer, intervalMs, keepsHead: true };
   const run = { id: randomId(host.random), parent: noParent, sequence: 0 };
   const unlinked = { authVersion: 0, base: undefined, unproved: undefined, hasData: false };
   const found = await findOwnTimeline(context, ids, own, sharedTimeline);

@@ -288,6 +288,7 @@ export class SnapshotKeeper {
     const manifest = {
       ...this.#manifest,
       ...(await source.members()),
+      memberIds: this.#context.local?.memberIds(),
       beside: beside.length === 0 ? undefined : beside.slice(-besideMax),
       lastGapMs: status.lastGapMs,
       holes,

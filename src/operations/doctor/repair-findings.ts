@@ -49,7 +49,7 @@ export function repairFindings({ name, metrics, clockMs, askedMs }: MemberMetric
       severity: isRecent ? "warning" : "note",
       member: name,
       what: `was repaired ${times} ${formatDuration(ageSeconds * 1000)} ago`,
-      advice: `check its disk, and search its log for "repaired this member" to see what was damaged${files}`,
+      advice: `this is expected if you have replaced its disk or its machine. Otherwise check its disk, and search its log for "repaired this member" to see what was damaged${files}`,
     },
   ];
 }

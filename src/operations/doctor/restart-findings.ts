@@ -61,7 +61,8 @@ export function endFindings(subject: string, endMs: number): Finding[] {
   const what =
     days < 0 ? `${subject} has expired` : `${subject} expires in ${counted(days, "day")}`;
   const advice =
-    "renew the certificate; members reload their own certificate files at each handshake";
+    "renew the certificate (in a setup folder, run `quorate certs renew NAME`, or `quorate certs rotate-ca` for a CA); " +
+    "members reload their own certificate files at each handshake";
   return [{ severity: days < 7 ? "critical" : "warning", what, advice }];
 }
 
@@ -77,7 +78,9 @@ const handshakeFindings = (page: MemberMetrics): Finding[] =>
       direction === "to"
         ? `cannot open new connections to the peer at ${host}: ${reason}`
         : `refuses new peer connections from ${host}: ${reason}`,
-    advice: `connections that are already open keep working with a bad certificate; ${repairAdvice}`,
+    advice:
+      "this failure was seen in the last 15 seconds, so if you have just installed new certificates, wait that long and run the doctor again. " +
+      `Otherwise ${repairAdvice}; connections that are already open keep working with a bad certificate`,
   }));
 
 /** Explains a member without a status, if the others' handshakes with it fail. */

@@ -158,3 +158,22 @@ test("no check advises simply starting an absent member that may have been force
   assert.match(adviceFor("m"), /^do not start m until/);
   assert.match(adviceFor("other"), /^start the member/);
 });
+
+test("the warning about a forced member outlasts an acknowledged loss, and ends with that member's data", () => {
+  const warnsOf = (absentId: string, memberIds: TimelineReport["memberIds"]): boolean =>
+    judgeStore({
+      timelines: [timeline(20, minutesAgo(20), { id: "t0", memberIds }), timeline(10, nowMs)],
+      clusterId: "c1",
+      revisionBefore: 10,
+      revisionAfter: 10,
+      hasWaited: false,
+      nowMs,
+      absent: [{ id: absentId, name: "m", peerUrls: [] }],
+      respondingIds: ["b", "c"],
+    }).findings.some(({ what }) => what.startsWith("may have been forced"));
+  const forced = { current: ["a"], removed: ["b", "c"] };
+  assert.ok(warnsOf("a", forced));
+  assert.ok(!warnsOf("d", forced), "it has joined again with a new id");
+  assert.ok(!warnsOf("a", { current: ["a", "b", "c"], removed: [] }), "an ordinary timeline");
+  assert.ok(!warnsOf("a", { current: ["a", "e", "f"], removed: [] }), "the forced side serves");
+});

@@ -45,6 +45,13 @@ const checkWriter =
   "check that the backup process is running and uses this backup storage, " +
   "and check its log for failures";
 
+interface AbsentMember {
+  /** In hex. */
+  readonly id?: string;
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+}
+
 export interface StoreFacts {
   readonly timelines: readonly TimelineReport[];
   readonly clusterId: string;
@@ -55,7 +62,9 @@ export interface StoreFacts {
   readonly hasWaited: boolean;
   readonly nowMs: number;
   /** The members that did not respond. */
-  readonly absent?: readonly { readonly name: string; readonly peerUrls: readonly string[] }[];
+  readonly absent?: readonly AbsentMember[];
+  /** The ids of the members that did respond, in hex. */
+  readonly respondingIds?: readonly string[];
 }
 
 const newestRevision = (members: readonly SeenMember[]): number =>
@@ -93,7 +102,10 @@ export async function checkStore(
     revisionAfter,
     hasWaited,
     nowMs: Date.now(),
-    absent: members.filter(({ status }) => status === undefined).map(({ member }) => member),
+    absent: members
+      .filter(({ status }) => status === undefined)
+      .map(({ member }) => ({ ...member, id: id64Hex(member.id) })),
+    respondingIds: answering(members).map(({ member }) => id64Hex(member.id)),
   });
 }
 
@@ -170,7 +182,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
 /** An absent member is normally just started. If it was restored or forced, that stops the members that serve now. */
 function restoreFindings(
   first: TimelineReport,
-  { timelines, revisionAfter, absent = [] }: StoreFacts,
+  { timelines, revisionAfter, absent = [], respondingIds = [] }: StoreFacts,
 ): Finding[] {
   const later = timelines.filter(
     (one) =>
@@ -179,13 +191,18 @@ function restoreFindings(
       one.firstRevision > revisionAfter &&
       one.lastWriteMs > first.firstWriteMs,
   );
-  return absent.flatMap(({ name, peerUrls }): Finding[] => {
+  return absent.flatMap(({ id = "", name, peerUrls }): Finding[] => {
     const restored = later.findLast((one) => hasPeerUrl(one, peerUrls));
+    // A member gets a new id when it gives up its data, which ends this warning.
+    const hasRemovedTheOthers = ({ memberIds }: TimelineReport): boolean =>
+      memberIds?.current.includes(id) === true &&
+      respondingIds.some((one) => memberIds.removed.includes(one));
+    // Without ids, the only sign of a force is a loss that has not been acknowledged.
+    const wroteLostTimeline = ({ lostBy, lastWriter }: TimelineReport): boolean =>
+      lostBy === first.clusterId && lastWriter === `member ${name}`;
     const forced = timelines.findLast(
       (one) =>
-        one.clusterId === first.clusterId &&
-        one.lostBy === first.clusterId &&
-        one.lastWriter === `member ${name}`,
+        one.clusterId === first.clusterId && (hasRemovedTheOthers(one) || wroteLostTimeline(one)),
     );
     const timeline = restored ?? forced;
     if (timeline === undefined) return [];

@@ -1,5 +1,6 @@
 // What a backup inside a member reads directly, without an RPC.
 import { authVersionOf, type LocalMember } from "../../backup/index.ts";
+import { id64Hex } from "../../base/index.ts";
 import { abortable } from "../../client/wire/index.ts";
 import type { Cancel } from "../../io/host/index.ts";
 import { type EtcdMember, hashAt } from "../member/index.ts";
@@ -14,6 +15,10 @@ export const localMember = (member: EtcdMember, pauseMs = (): number => 0): Loca
   backend: () => member.backend.backend,
   revision: () => member.store.currentRevision,
   authVersion: () => authVersionOf(member.auth),
+  memberIds: () => ({
+    current: member.cluster.members().map(({ id }) => id64Hex(id)),
+    removed: member.cluster.removedIds().map(id64Hex),
+  }),
   copy: () =>
     new Promise((resolve, reject) => {
       member.backend.durable.snapshot((copy) =>
