@@ -38,6 +38,20 @@ export const operatorMutants: readonly Mutant[] = mutantsOf("operator", [
     "true) return [];",
   ],
   [
+    "operator-install-starts-blindly",
+    "install starts a recovered member while old members serve where it cannot see them",
+    "operations/setup/install/restart.ts",
+    "isInService || unseen.length === 0",
+    "true",
+  ],
+  [
+    "operator-install-starts-copy",
+    "install starts a clone of a member's machine at another address",
+    "operations/setup/install/plan.ts",
+    "    checkIsNotCopy(facts);",
+    "",
+  ],
+  [
     "operator-resumes-old-restore",
     "a restore uses the time that an abandoned run chose at an earlier incident",
     "operations/recovery/restore-scope.ts",

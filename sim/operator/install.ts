@@ -4,8 +4,9 @@ import type {
   AwaitStep,
   InstallStep,
   MemberFacts,
+  Move,
 } from "../../src/operations/setup/install/facts.ts";
-import { judgeComeback } from "../../src/operations/setup/install/restart.ts";
+import { formerUrls, judgeComeback } from "../../src/operations/setup/install/restart.ts";
 import type { MachineFile } from "../../src/operations/setup/machine-file.ts";
 import { membersOf, type Variables, variablesIn } from "../../src/operations/setup/member-list.ts";
 import { known } from "../../src/operations/setup/memory-folder.fixture.ts";
@@ -16,7 +17,7 @@ import type { Machine, Settings } from "./machine.ts";
 import { elect } from "./members.ts";
 import type { Disturbance } from "./recover.ts";
 import { dataOf } from "./recovery-host.ts";
-import { peersOf } from "./reports.ts";
+import { peerOf, peersOf } from "./reports.ts";
 import type { Setup } from "./setup.ts";
 import type { World } from "./world.ts";
 
@@ -44,6 +45,12 @@ const observeMember = (world: World, machine: Machine): MemberFacts => ({
     machine.settings === undefined ? { state: "absent" } : known(peersOf(machine, world.machines)),
 });
 
+function observeMove({ machines }: World, machine: Machine): Move | undefined {
+  if (machine.data === undefined || machine.advertisedUrl === machine.url) return undefined;
+  const peers = known(peersOf(machine, machines, { hasNewCertificate: true }));
+  return { peers, hasOldAddress: false, hasNewAddress: true };
+}
+
 /** Installs the machine's file from the current folder. Returns undefined if the command was killed. */
 export function runInstall(
   { world, setup }: { world: World; setup: Setup },
@@ -59,12 +66,17 @@ export function runInstall(
   etc.environment = machine.hasAddedForce ? { ETCD_FORCE_NEW_CLUSTER: "true" } : {};
   const data = dataOf(machine);
   const lineage = data.state === "known" ? known(data.value.lineage) : data;
+  const facts = { ...observeMember(world, machine), lineage };
+  const former = formerUrls(file, { ...facts, settings: known(etc.read("etcd.conf")) });
   const decision = etc.decide(
     { file, allowsOlder },
     {
-      ...observeMember(world, machine),
-      lineage,
+      ...facts,
       data: machine.data ? known(true) : { state: "absent" },
+      move: observeMove(world, machine),
+      formerPeers: world.machines
+        .filter(({ url }) => former.includes(url))
+        .map((one) => peerOf(one, machine)),
     },
   );
   if (decision.kind === "refuse") return decision;
@@ -103,13 +115,22 @@ export function runInstall(
 function restart(world: World, machine: Machine, etc: MemoryMachine): void {
   const voters = machine.data?.log.members.filter(({ isLearner }) => !isLearner) ?? [];
   const mustKeepQuorum = machine.isServing && voters.length > 2;
+  const wasStopped = unitOf(machine).phase === "stopped";
   const own = machine.process === undefined ? machine.data?.log.lineage : undefined;
-  const displaced = (machine.settings ? peersOf(machine, world.machines).others : []).find(
-    (peer) =>
+  // The old members also find a member that does not know them. A recovery that is in service has stopped them.
+  const isInService = world.leaders.some(
+    (one) => one.data!.log.lineage === own && machine.reaches(one),
+  );
+  const seen = machine.settings ? peersOf(machine, world.machines).others : [];
+  const displaced = world.machines.find(
+    (one) =>
       own !== undefined &&
-      peer.kind === "running" &&
-      peer.hasLeader &&
-      world.machine(peer.name).data!.log.lineage.beganMs < own.beganMs,
+      one.process?.leader !== undefined &&
+      one.data!.log.lineage.beganMs < own.beganMs &&
+      (seen.some(({ url, kind }) => url === one.url && kind === "running") ||
+        (!isInService &&
+          wasStopped &&
+          one.data!.log.members.some(({ name }) => name === machine.name))),
   );
   hold(
     displaced === undefined,

@@ -1,4 +1,4 @@
-// The invariants of the operator simulation that concern the data. docs/simulation.md lists all four.
+// The invariants of the operator simulation that concern the data. docs/simulation.md lists all five.
 import { hold } from "../judge/violation.ts";
 import type { Data, Lineage, Machine, Write } from "./machine.ts";
 import type { Storage } from "./storage.ts";
@@ -8,6 +8,7 @@ export const invariants = {
   data: "data stays safe",
   exit: "success means done",
   advice: "advice leads to health",
+  copies: "a copy does no harm",
 } as const;
 
 export class Judge {

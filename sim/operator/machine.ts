@@ -78,9 +78,10 @@ export class Machine {
   aside: Log[] = [];
   pendingRestore: RestoreChoice | undefined;
 
-  constructor(name: string) {
+  /** A copy of a machine has the name of its original, and may have another host. */
+  constructor(name: string, host = name) {
     this.name = name;
-    this.url = urlOf(name);
+    this.url = urlOf(host);
   }
 
   /** The member runs with data, and the autopilot has not stopped it. */
@@ -98,6 +99,11 @@ export class Machine {
 
   stop(): void {
     this.process = undefined;
+  }
+
+  /** The address in the member's settings. A copy keeps that of its original until it gets new settings. */
+  get advertisedUrl(): string {
+    return this.settings?.list.find(({ name }) => name === this.name)?.peerUrls[0] ?? this.url;
   }
 
   powerOff(): void {

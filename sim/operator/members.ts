@@ -92,7 +92,8 @@ export function elect(machines: readonly Machine[]): void {
     );
   for (const leader of active) {
     const { log } = leader.data!;
-    const memberOf = ({ data }: Machine) => log.members.find(({ id }) => id === data!.id);
+    const memberOf = ({ data, url }: Machine) =>
+      log.members.find(({ id, peerUrls }) => id === data!.id && peerUrls.includes(url));
     const followers = active.filter((one) => {
       const own = one.data!.log;
       const canFollow =

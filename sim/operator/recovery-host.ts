@@ -50,11 +50,13 @@ export class SimulatedHost implements RecoveryHost {
   }
 
   async observe(): Promise<Facts> {
-    const { url, settings, data, process, pendingRestore } = this.#machine;
+    const { url, advertisedUrl, settings, data, process, pendingRestore } = this.#machine;
     return {
       ...(await this.observePeers()),
       hasAutopilot: true,
-      ownUrls: [url],
+      ownUrls: [advertisedUrl],
+      foreignUrl: advertisedUrl === url ? undefined : advertisedUrl,
+      paths: { dataDirectory: "/var/lib/etcd/data", walDirectory: "" },
       listedUrls: settings!.list.flatMap(({ peerUrls }) => peerUrls),
       hasForceFlag: false,
       hadAddedFlags: this.#hadAddedFlags,

@@ -1,7 +1,7 @@
 // What the members and the commands see of the machines.
 import { type Id64, zeroId } from "../../src/base/index.ts";
 import { type Peer, type Peers, stateOfReport } from "../../src/operations/machine/peers.ts";
-import type { ClusterView, Report } from "../../src/server/autopilot/report.ts";
+import type { ClusterView, Listed, Report } from "../../src/server/autopilot/report.ts";
 import type { Answer, Answers } from "../../src/server/autopilot/survey.ts";
 import type { Machine } from "./machine.ts";
 
@@ -44,8 +44,8 @@ export function reportOf(machine: Machine, askerId = idOf(machine)): Report {
   };
 }
 
-function names({ process, data }: Machine, { name }: Machine): boolean {
-  const isIt = (one: { name: string }): boolean => one.name === name;
+function names({ process, data }: Machine, { url }: Machine): boolean {
+  const isIt = ({ peerUrls }: Listed): boolean => peerUrls.includes(url);
   return (
     process !== undefined &&
     (process.settings.list.some(isIt) || data?.log.members.some(isIt) === true)
@@ -88,15 +88,26 @@ export function peerOf(other: Machine, from: Machine): Peer {
   return { name, url, ...stateOfReport(reportOf(other, zeroId)) };
 }
 
-/** What `askPeers` returns on this machine. */
-export function peersOf(self: Machine, machines: readonly Machine[]): Peers {
-  const all = machines.map((other) => peerOf(other, self));
-  const listed = all.filter(
-    ({ name }) => name === self.name || self.settings!.list.some((one) => one.name === name),
-  );
+/** What `askPeers` returns on this machine. `hasNewCertificate` is for a copy whose settings are its original's. */
+export function peersOf(
+  self: Machine,
+  machines: readonly Machine[],
+  { hasNewCertificate = false } = {},
+): Peers {
+  const ownUrl = self.advertisedUrl;
+  const isAccepted = ownUrl === self.url || hasNewCertificate;
+  const all = machines.map((other): Peer => {
+    const { name, url } = other;
+    if (isAccepted) return peerOf(other, self);
+    return { name, url, kind: "unknown", reason: "its certificate was rejected" };
+  });
+  const isIn = (list: readonly Listed[], { url }: Peer): boolean =>
+    list.some(({ peerUrls }) => peerUrls.includes(url));
+  const listed = all.filter((peer) => peer.url === ownUrl || isIn(self.settings!.list, peer));
   const members = listed.flatMap((peer) => (peer.kind === "running" ? peer.members : []));
-  const known = all.filter(
-    (peer) => listed.includes(peer) || members.some(({ name }) => name === peer.name),
-  );
-  return { self: peerOf(self, self), others: known.filter(({ name }) => name !== self.name) };
+  const known = all.filter((peer) => listed.includes(peer) || isIn(members, peer));
+  return {
+    self: known.find(({ url }) => url === ownUrl)!,
+    others: known.filter(({ url }) => url !== ownUrl),
+  };
 }

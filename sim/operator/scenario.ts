@@ -1,6 +1,7 @@
 // Runs one seed of the operator simulation: mishaps and careless commands, and then only the advice.
 import { hold, Violation } from "../judge/violation.ts";
 import { type Action, actions, endFaults } from "./actions.ts";
+import { runCopySequence } from "./copies.ts";
 import { invariants } from "./judge.ts";
 import { Operator } from "./operator.ts";
 import { setUp, setupActions, tidySetup } from "./setup-actions.ts";
@@ -12,6 +13,9 @@ const stuckAfter = 4;
 
 /** Sequences with the setup commands take much longer, so only every tenth seed has them. */
 const setupEvery = 10;
+
+/** Every twentieth seed also runs a sequence with copies of machines, in a world of its own. */
+const copiesEvery = 20;
 
 const weighted = (table: typeof actions): Action[] =>
   table.flatMap(([weight, action]) => Array<Action>(weight).fill(action));
@@ -52,9 +56,15 @@ async function runSequence(world: World, { hasSetup }: { hasSetup: boolean }): P
 export async function runOperatorSeed(
   seed: number,
 ): Promise<{ story: readonly string[]; violation?: Violation }> {
-  const world = new World(seed);
+  let world = new World(seed);
   try {
     await runSequence(world, { hasSetup: seed % setupEvery === 0 });
+    if (seed % copiesEvery === 1) {
+      const { story } = world;
+      world = new World(seed);
+      world.story.push(...story, "a new cluster is set up");
+      await runCopySequence(world);
+    }
     return { story: world.story };
   } catch (error) {
     if (!(error instanceof Violation)) throw error;

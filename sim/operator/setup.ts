@@ -58,7 +58,7 @@ export class Setup {
   /** After the faults, the operator has settled on the current folder. */
   isChosen = false;
   readonly #world: World;
-  readonly #directories: ReadonlyMap<string, MemoryMachine>;
+  readonly #directories: Map<string, MemoryMachine>;
 
   constructor(world: World) {
     this.#world = world;
@@ -78,6 +78,10 @@ export class Setup {
   /** A machine's /etc/etcd. */
   etc(name: string): MemoryMachine {
     return this.#directories.get(name)!;
+  }
+
+  replaceEtc(name: string, etc: MemoryMachine): void {
+    this.#directories.set(name, etc);
   }
 
   /** `words` follow `quorate`. */

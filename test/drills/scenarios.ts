@@ -6,6 +6,7 @@ import { untilTrue } from "../until.ts";
 import { releases } from "./archives.ts";
 import { growth, newCa } from "./changes.ts";
 import { configFile } from "./config-file.ts";
+import { clone, moves } from "./copies.ts";
 import { losses } from "./losses.ts";
 import { mishaps } from "./mishaps.ts";
 import { fires, startPrometheus, untilSeries } from "./prometheus.ts";
@@ -96,10 +97,10 @@ try {
       ? {
           ...sequences,
           ...(hasAutopilot && { ...returns, ...replays }),
-          ...(hasAutopilot && growth),
+          ...(hasAutopilot && { ...growth, ...moves }),
           ...configFile,
         }
-      : { ...newCa, ...losses, ...returnAfterRestore, ...mishaps };
+      : { ...newCa, ...clone, ...losses, ...returnAfterRestore, ...mishaps };
   for (const [name, loss] of Object.entries(drills)) {
     if (words.length === 0 || words.some((word) => name.includes(word))) await drill(name, loss);
   }

@@ -165,7 +165,7 @@ def start():
 
 verb, *units = [word for word in sys.argv[1:] if not word.startswith("--")]
 assert units == ["etcd"] or verb in ("daemon-reload", "default"), sys.argv
-assert verb in ("daemon-reload", "default", "enable", "show", "start", "stop", "restart"), sys.argv
+assert verb in ("daemon-reload", "default", "disable", "enable", "show", "start", "stop", "restart"), sys.argv
 if verb == "show":
     states = {
         "": ("inactive", "dead", 0),
@@ -176,7 +176,9 @@ if verb == "show":
     print("ActiveState=%s\nSubState=%s\nMainPID=%s" % states[read(STATE)])
 if verb == "enable":
     write(ENABLED, "yes")
-if verb in ("stop", "restart"):
+if verb == "disable":
+    write(ENABLED, "")
+if verb in ("stop", "restart") or (verb == "disable" and "--now" in sys.argv):
     stop()
-if verb in ("start", "restart") or "--now" in sys.argv or (verb == "default" and read(ENABLED)):
+if verb in ("start", "restart") or (verb == "enable" and "--now" in sys.argv) or (verb == "default" and read(ENABLED)):
     start()

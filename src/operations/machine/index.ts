@@ -35,6 +35,7 @@ export {
   askPeer,
   askPeers,
   askSelf,
+  type KeyPair,
   lineageAt,
   isRunning,
   namesOf,
@@ -61,4 +62,6 @@ export {
   valueOf,
 } from "./decision.ts";
 export { adviceText, groupedAdviceLines, refusalText } from "./decision-text.ts";
+export { canListenAt } from "./addresses.ts";
+export { copyRefusal, type DataPaths, findOriginal, stagingPage } from "./copies.ts";
 export { lineageIn } from "./lineage.ts";

@@ -1,6 +1,7 @@
 // Asks the members how they are, on their peer ports and with this member's certificate. That needs neither a
 // quorum nor a user.
 import { isIPv4 } from "node:net";
+import { createSecureContext } from "node:tls";
 import { errorText, id64Hex } from "../../base/index.ts";
 import { type Member, parseMembers, quorumOf } from "../../core/membership/index.ts";
 import { lookupAll } from "../../io/dns/index.ts";
@@ -24,6 +25,8 @@ const answerTimeoutMs = 10_000;
 /** A member that runs with data. */
 export interface Running {
   readonly kind: "running";
+  /** The name that the process gives itself. A list may expect another member at its address. */
+  readonly reportedName?: string;
   readonly clusterId: string;
   readonly members: readonly Member[];
   readonly hasLeader: boolean;
@@ -78,13 +81,22 @@ export const lineageAt = (peer: Peer): Lineage | undefined =>
 const urlsOf = (peer: Peer): string[] => [peer.url, ...(lineageAt(peer)?.peerUrls ?? [])];
 export const namesOf = (peers: readonly Peer[]): string => peers.map(({ name }) => name).join(", ");
 
-/** Asks the members of --initial-cluster, and those that only a running member knows of. */
-export async function askPeers(config: Config): Promise<Peers> {
+/** A certificate and its private key, as PEM. */
+export interface KeyPair {
+  readonly cert: string;
+  readonly key: string;
+}
+
+/**
+ * Asks the members of --initial-cluster, and those that only a running member knows of. `keyPair` replaces
+ * the installed certificate, which the peers reject once the machine has another address.
+ */
+export async function askPeers(config: Config, keyPair?: KeyPair): Promise<Peers> {
   const urls = new Map(
     [...parseInitialCluster(config.initialCluster)].map(([name, all]) => [name, all[0]!]),
   );
   urls.set(config.name, config.advertisePeerUrls[0]!.text);
-  const ask: Ask = (name, url) => askPeer(config, name, url);
+  const ask: Ask = (name, url) => askPeer(config, name, url, keyPair);
   const peers = await findPeers(config.name, urls, ask);
   let own: Lineage | undefined;
   try {
@@ -143,9 +155,14 @@ export async function findPeers(
 export const askSelf = (config: Config): Promise<Peer> =>
   askPeer(config, config.name, config.advertisePeerUrls[0]!.text);
 
-export async function askPeer(config: Config, name: string, url: string): Promise<Peer> {
+export async function askPeer(
+  config: Config,
+  name: string,
+  url: string,
+  keyPair?: KeyPair,
+): Promise<Peer> {
   const isOwn = config.advertisePeerUrls.some(({ text }) => text === url);
-  const state = await stateAt(url, { config, isOwn }).catch(stateAfter);
+  const state = await stateAt(url, { config, isOwn, keyPair }).catch(stateAfter);
   return { name, url, ...state };
 }
 
@@ -175,6 +192,7 @@ interface Target {
   readonly config: Config;
   /** The request goes to this machine's member. */
   readonly isOwn: boolean;
+  readonly keyPair: KeyPair | undefined;
 }
 
 async function get(
@@ -183,7 +201,7 @@ async function get(
   path: string,
   target: Target,
 ): Promise<Page> {
-  const { config, isOwn } = target;
+  const { config, isOwn, keyPair } = target;
   const { info, isSelfSigned, listenUrls } =
     port === "peer"
       ? {
@@ -202,7 +220,9 @@ async function get(
     allowedCommonNames: [],
     allowedHostnames: [],
   };
-  const tls = /^(?:https|unixs):/.test(url) ? clientTls(trusting, silentLog)() : undefined;
+  let tls = /^(?:https|unixs):/.test(url) ? clientTls(trusting, silentLog)() : undefined;
+  if (tls !== undefined && keyPair !== undefined && port === "peer")
+    tls = { ...tls, secureContext: createSecureContext({ ...keyPair, ca: [] }) };
   const route = isOwn ? await ownRoute(url, listenUrls) : undefined;
   return await fetchPage(url.replace(/\?.*/, ""), path, { tls, route, timeoutMs: answerTimeoutMs });
 }
@@ -239,6 +259,7 @@ export function stateOfReport(report: Report): State {
   const { members, revision, isReady, lastTerm, lastIndex } = cluster;
   return {
     kind: "running",
+    reportedName: report.name,
     clusterId: id64Hex(cluster.clusterId),
     members,
     hasLeader: cluster.leaderId !== 0n,

@@ -149,3 +149,14 @@ test("a replacement that gives up its recovered data does not wait to join besid
   assert.match(textOf(outcome), /stays stopped, because .* serves as a/);
   assert.doesNotMatch(stepsOf(outcome), /start/);
 });
+
+test("a copy is told to move its own files aside, and never to stop its original", () => {
+  const self = { ...stopped, url: "https://copy:2380" };
+  for (const original of [serving("a"), running("a")]) {
+    const outcome = decide([self], { others: [serving("b"), serving("c"), original] });
+    assert.match(textOf(outcome), /^refused .*Leave the other machine running.*data.member/);
+    assert.ok(outcome.kind === "refuse" && outcome.advice.every(({ on }) => on === "here"));
+  }
+  const unbound = decide([serving("a"), serving("b")], { foreignUrl: "https://a:2380" });
+  assert.match(textOf(unbound), /^refused .*does not have that address/);
+});

@@ -277,7 +277,7 @@ function interruptionNotes(choice: RestoreChoice, pending: RestoreChoice | undef
 }
 
 function resultOf(
-  { sharedFlags }: RestoreRequest,
+  request: RestoreRequest,
   { self, hasAutopilot }: Facts,
   { timeline, at, revision, bump }: RestoreChoice,
   others: readonly Peer[],
@@ -287,11 +287,21 @@ function resultOf(
   if (hasAutopilot) return { notes: [result, newMachineNote], advice: joinAdvice(self, others) };
   const moment = at.timeMs === undefined ? String(revision) : timeText(at.timeMs);
   const flags = ["--timeline", timeline, "--at", moment, "--bump-revision", String(bump)];
-  return {
-    notes: [
-      result,
+  const command = ["quorate", "recover", "restore", ...flags, ...request.sharedFlags];
+  // The first restore requires that no member runs. A member that is restored without a quorum reports nothing.
+  const isFollowing = request.bump !== undefined;
+  const waiting = others.filter((one) => isFollowing && one.kind === "unknown" && one.isStarting);
+  const isRestored = (one: Peer): boolean =>
+    isFollowing && isRunning(one) && one.revision >= revision + bump;
+  const rest = others.filter((one) => !waiting.includes(one) && !isRestored(one));
+  const notes = [result];
+  if (waiting.length > 0)
+    notes.push(
+      `These members have started, and wait for a quorum: ${namesOf(waiting)}. If you have not restored one of them, run the same command there.`,
+    );
+  if (rest.length > 0)
+    notes.push(
       "The cluster serves when most members are restored. Add any further flags for the backup storage that you gave here.",
-    ],
-    advice: onEach(others, ["quorate", "recover", "restore", ...flags, ...sharedFlags]),
-  };
+    );
+  return { notes, advice: onEach(rest, command) };
 }

@@ -3,7 +3,7 @@ import type { Moment, TimelineReport } from "../../backup/index.ts";
 import type { Observed } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { Lineage } from "../../server/autopilot/index.ts";
-import { lineageAt, type Peer, type Peers } from "../machine/index.ts";
+import { type DataPaths, lineageAt, type Peer, type Peers } from "../machine/index.ts";
 
 interface CommonRequest {
   /** When the command began. */
@@ -105,6 +105,9 @@ export interface Facts extends Peers {
   /** This member's advertised peer URLs, and those of all members of its --initial-cluster. */
   readonly ownUrls: readonly string[];
   readonly listedUrls: readonly string[];
+  /** A peer URL that the member must listen on, although this machine does not have its address. */
+  readonly foreignUrl?: string | undefined;
+  readonly paths: DataPaths;
   /** The operator has put --force-new-cluster into the settings. */
   readonly hasForceFlag: boolean;
   /** An interrupted run had left flags in the settings when this run began. */

@@ -5,7 +5,7 @@ import { nodeDisk } from "../../io/host/node/index.ts";
 import { after } from "../../io/timer/index.ts";
 import { newestRevision } from "../../offline/index.ts";
 import { readLineage } from "../../server/autopilot/index.ts";
-import { askPeers, askSelf, type Peer, type Peers } from "../machine/index.ts";
+import { askPeers, askSelf, canListenAt, type Peer, type Peers } from "../machine/index.ts";
 import type { Facts, OwnData } from "./facts.ts";
 import { listedUrlsOf, type LocalMember, ownUrlsOf } from "./local-member.ts";
 import { clusterIdIn, databaseOf, hasFiles, isInUse, memberOf } from "./member-data.ts";
@@ -52,12 +52,19 @@ export async function observePeers(member: LocalMember): Promise<Peers> {
 
 export async function observe(member: LocalMember, hadAddedFlags: boolean): Promise<Facts> {
   const peers = await observePeers(member);
+  const listenUrls = member.config.listenPeerUrls.map(({ text }) => text);
+  const canListen = await Promise.all(listenUrls.map(canListenAt));
   return {
     ...peers,
     hasAutopilot: member.hasAutopilot,
     rejoins: member.config.autopilot?.rejoins === true,
     ownUrls: ownUrlsOf(member),
     listedUrls: listedUrlsOf(member),
+    foreignUrl: listenUrls.find((_, at) => !canListen[at]),
+    paths: {
+      dataDirectory: member.dataDirectory,
+      walDirectory: member.isWalSeparate ? member.walDirectory : "",
+    },
     hasForceFlag: member.config.forceNewCluster && !hadAddedFlags,
     hadAddedFlags,
     hasFiles: hasFiles(member),

@@ -2,7 +2,9 @@
 import { type Restore, supersedes } from "../../server/autopilot/index.ts";
 import {
   type Advice,
+  copyRefusal,
   type Decision,
+  findOriginal,
   isRunning,
   namesOf,
   offerFlag,
@@ -11,6 +13,7 @@ import {
   refusal,
   type Refusal,
   type RunningPeer,
+  stagingPage,
   startWarning,
 } from "../machine/index.ts";
 import { type Facts, type ForceRecord, ownLineage, type RestoreChoice } from "./facts.ts";
@@ -114,17 +117,30 @@ export function checkSelfIsKnown({ self }: Peers): Refusal | undefined {
   );
 }
 
-/** A machine whose name has moved cannot join, and a force or a restore there would make a second cluster. */
+/**
+ * A copy of a machine cannot join, and neither can a machine whose name has moved. A force or a restore there
+ * would make a second cluster.
+ */
 export function checkNameIsFree(facts: Facts): Refusal | undefined {
-  const { self, others } = facts;
+  const { self, others, foreignUrl } = facts;
+  // What responds at the member's address is then another machine, so nothing that was observed can be trusted.
+  if (foreignUrl !== undefined)
+    return refusal([
+      `${self.name} listens on ${foreignUrl}, but this machine does not have that address, so the member cannot start here.`,
+      `If this machine is a copy of another, leave that machine running, and see ${stagingPage}.`,
+      `If it has moved, first run quorate init ${self.name}=ADDRESS on your workstation, and install the new file here`,
+    ]);
+  const own = { name: self.name, urls: facts.ownUrls, lineage: ownLineage(facts) };
+  const original = findOriginal(own, others);
+  if (original !== undefined)
+    return copyRefusal(own, original, facts.hasFiles ? facts.paths : undefined);
   const namesake = others.find(
-    (one) =>
-      one.name === self.name && hasLeader(one) && !supersedes(ownLineage(facts), one.lineage),
+    (one) => one.name === self.name && hasLeader(one) && !supersedes(own.lineage, one.lineage),
   );
   if (namesake === undefined) return undefined;
   return refusal([
-    `another machine serves as ${self.name}, at ${namesake.url}. This machine is at ${self.url}.`,
-    "If that machine has replaced this one, run systemctl disable --now etcd here. Otherwise run it there first",
+    `another machine serves as ${self.name}, at ${namesake.url}, but its cluster does not record that address. This machine is at ${self.url}.`,
+    "If that machine has replaced this one, run systemctl disable --now etcd here. Otherwise run quorate doctor, which reports the conflict",
   ]);
 }
 

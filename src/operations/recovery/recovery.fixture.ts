@@ -133,6 +133,7 @@ export function factsOf(
     hasAutopilot: true,
     ownUrls: [self!.url],
     listedUrls: Array.from(names, urlOf),
+    paths: { dataDirectory: "/data", walDirectory: "" },
     hasForceFlag: false,
     hadAddedFlags: false,
     hasFiles: true,

@@ -65,6 +65,14 @@ export class MemoryMachine {
     this.files.set(name, describeText(text));
   }
 
+  clone(): MemoryMachine {
+    const copy = new MemoryMachine(this.#time);
+    for (const [name, file] of this.files) copy.files.set(name, file);
+    copy.record = this.record;
+    copy.#hasUnit = this.#hasUnit;
+    return copy;
+  }
+
   /** A new folder with a copy of /etc/etcd. */
   copyToFolder(): MemoryFolder {
     const folder = new MemoryFolder(this.#time, this.files);

@@ -1,7 +1,13 @@
 // What `quorate install` observes, and the steps that it can take. All of it is plain data.
 import type { Observed } from "../../../base/index.ts";
 import type { Lineage } from "../../../server/autopilot/index.ts";
-import type { Directory, Peers, Service, UnitState } from "../../machine/index.ts";
+import {
+  type Directory,
+  type Peer,
+  type Peers,
+  type Service,
+  type UnitState,
+} from "../../machine/index.ts";
 import type { CertificateFacts, FileFacts } from "../file-facts.ts";
 import type { NamedFile } from "../file-kinds.ts";
 import { type Goal, type InstallRecord, type MachineFile, recordName } from "../machine-file.ts";
@@ -60,6 +66,14 @@ export interface MemberFacts {
   readonly peers: Observed<Peers>;
 }
 
+/** What was observed because the install gives a member with data another peer address. */
+export interface Move {
+  /** Asked with the new certificate, at the addresses of the old settings. So `self` is at the old address. */
+  readonly peers: Observed<Peers>;
+  readonly hasOldAddress: boolean;
+  readonly hasNewAddress: boolean;
+}
+
 /** Adds the facts that depend on the new settings. */
 export interface InstallFacts extends MachineFacts, MemberFacts {
   readonly nowMs: number;
@@ -72,6 +86,9 @@ export interface InstallFacts extends MachineFacts, MemberFacts {
   /** The machine's files and directories, by path. */
   readonly files: ReadonlyMap<string, Observed<OwnFile>>;
   readonly directories: ReadonlyMap<string, Observed<Directory>>;
+  readonly move?: Move | undefined;
+  /** What responds at the `formerUrls` of a stopped member. */
+  readonly formerPeers?: readonly Peer[];
 }
 
 export interface AwaitStep {

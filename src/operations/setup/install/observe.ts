@@ -7,11 +7,16 @@ import { errorText, type Observed, variableOfFlag } from "../../../base/index.ts
 import { canonicalIp } from "../../../io/x509/index.ts";
 import { type Config, flagTable } from "../../../server/config/index.ts";
 import {
-  lineageIn,
+  askPeer,
+  askPeers,
+  canListenAt,
   isWithin,
+  type KeyPair,
+  lineageIn,
   observeDirectory,
   observeUnit,
   type Owner,
+  type Peer,
   type Peers,
   readIfExists,
   readService,
@@ -38,6 +43,7 @@ import {
   type InstallFacts,
   linkDirectory,
   type MachineFacts,
+  type Move,
   type OwnFile,
   recordFile,
   type SystemFacts,
@@ -131,6 +137,37 @@ export async function observePeers(
   } catch (error) {
     return { state: "unknown", reason: errorText(error) };
   }
+}
+
+/** Undefined unless the install changes the address of a member with data. */
+export async function observeMove(
+  file: MachineFile,
+  service: Service,
+  { data, flags }: Pick<InstallFacts, "data" | "flags">,
+): Promise<Move | undefined> {
+  const oldUrl = (await configOf(service)).advertisePeerUrls[0]!.text;
+  const newUrls = flags.get("initial-advertise-peer-urls")?.split(",") ?? [];
+  if (data.state !== "known" || !newUrls[0] || newUrls.includes(oldUrl)) return undefined;
+  return {
+    peers: await observePeers(service, (config) => askPeers(config, peerKeyPairOf(file))),
+    hasOldAddress: await canListenAt(oldUrl),
+    hasNewAddress: await canListenAt(newUrls[0]),
+  };
+}
+
+/** The certificate with which the member would connect to its peers, if the file has it. */
+function peerKeyPairOf({ settings, files }: MachineFile): KeyPair | undefined {
+  const named = namedFiles(variablesIn(settings));
+  const textOf = (flag: string): string | undefined =>
+    files[named.find((one) => one.flag === flag)?.name ?? ""];
+  const cert = textOf("peer-client-cert-file") ?? textOf("peer-cert-file");
+  const key = textOf("peer-client-key-file") ?? textOf("peer-key-file");
+  return cert === undefined || key === undefined ? undefined : { cert, key };
+}
+
+export async function observeUrls(service: Service, urls: readonly string[]): Promise<Peer[]> {
+  const config = await configOf(service);
+  return await Promise.all(urls.map((url) => askPeer(config, url, url)));
 }
 
 function observeFiles(

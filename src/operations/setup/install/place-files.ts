@@ -1,5 +1,5 @@
 // Decides which of a machine file's certificates and secrets replace the machine's own, by the table of kinds.
-import { onWorkstation, refuse, refuseWith, valueOf } from "../../machine/index.ts";
+import { onWorkstation, refuse, refuseWith, stagingPage, valueOf } from "../../machine/index.ts";
 import { backdatedMs, commonNamesOf, type FileFacts, includes, pemOf } from "../file-facts.ts";
 import { fileKinds, keyFlags, type NamedFile, namedFiles } from "../file-kinds.ts";
 import { digestOf } from "../versions.ts";
@@ -145,7 +145,8 @@ function mergeAuthorities(
   if (!isKnown)
     refuse(
       `${path} has no CA in common with this file, so the file is for another cluster or was written before the CA was replaced.`,
-      "Use the current folder of this machine's cluster, or rebuild the folder as docs/production.md describes",
+      "Use the current folder of this machine's cluster, or rebuild the folder as docs/production.md describes.",
+      `If this machine is a copy that should become a separate cluster, see ${stagingPage}`,
     );
   const endsRotation =
     file.origin !== undefined && present.some((one) => includes(facts.retired, one));

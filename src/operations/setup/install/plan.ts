@@ -16,6 +16,7 @@ import { digestOf, withVersions } from "../versions.ts";
 import type { Goal, InstallRecord } from "../machine-file.ts";
 import { type Variables, variablesIn, withoutBrackets } from "../member-list.ts";
 import { checkCertificates, urlsIn } from "./check-certificates.ts";
+import { checkIsNotCopy } from "./check-copy.ts";
 import { checkOrigin, divergences } from "./check-origin.ts";
 import {
   type InstallFacts,
@@ -43,6 +44,7 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Decis
   const plan = planSettings(request.file, facts);
   if (plan.kind === "refuse") return plan;
   return deciding(() => {
+    checkIsNotCopy(facts);
     const context = { ...request, facts, plan, slots: slotsOf(request, facts, plan) };
     const placed = placeFiles(context);
     const differences = divergences(context);
@@ -244,6 +246,10 @@ function notesOf(
       facts.flags.get("initial-cluster-state") === "existing"
         ? `${file.name} serves once the existing cluster has added it. Check that with quorate doctor.`
         : "A new cluster starts serving once all its members are running and can reach the backup storage.",
+    );
+  if (due === "start" && !plan.hasData && facts.flags.get("quorate-autopilot") !== "true")
+    notes.push(
+      `If this machine replaces a member of an existing cluster, ${file.name} serves only after you run this here: quorate recover disk`,
     );
   if (due !== undefined && awaited === undefined)
     notes.push(

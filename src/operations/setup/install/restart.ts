@@ -15,7 +15,8 @@ import {
   type UnitState,
   valueOf,
 } from "../../machine/index.ts";
-import type { Goal } from "../machine-file.ts";
+import type { Goal, MachineFile } from "../machine-file.ts";
+import { membersOf, variablesIn } from "../member-list.ts";
 import type { AwaitStep, InstallFacts, MemberFacts } from "./facts.ts";
 
 const comebackMsMax = 120_000;
@@ -45,20 +46,63 @@ export const isDisabled = ({ unit }: InstallFacts): boolean =>
 export const isDown = (facts: MemberFacts): boolean =>
   ["stopped", "crashed"].includes(phaseOf(facts));
 
+/**
+ * Where the members from before a recovery may be, if this member is stopped and holds recovered data. A restore
+ * records their addresses. A force does not, so every address that the setup is known to have had counts.
+ */
+export function formerUrls(
+  file: MachineFile,
+  facts: Pick<InstallFacts, "lineage" | "settings" | "unit" | "peers">,
+): string[] {
+  const { lineage, settings } = facts;
+  if (lineage.state !== "known" || phaseOf(facts) !== "stopped") return [];
+  const { restore, forcedMs, peerUrls } = lineage.value;
+  const lists = [
+    variablesIn(file.settings),
+    variablesIn(file.original.settings),
+    variablesIn(settings.state === "known" ? settings.value : ""),
+    { ETCD_INITIAL_CLUSTER: file.origin?.history.established ?? "" },
+  ];
+  const listed = lists
+    .flatMap((variables) => [...membersOf(variables)])
+    .flatMap(([name, urls]) => (name === file.name ? [] : urls));
+  const urls = new Set([...(restore?.peerUrls ?? []), ...(forcedMs > 0 ? listed : [])]);
+  return [...urls].filter((url) => !peerUrls.includes(url));
+}
+
 /** Why the member must not be started. Empty if it may be. */
 export function reasonToStayDown(facts: InstallFacts): string[] {
+  const { name, formerPeers = [] } = facts;
   const peers = facts.peers.state === "known" ? facts.peers.value : undefined;
   const isHeld = isDisabled(facts) && isDown(facts);
-  if (peers === undefined ? !isHeld : isRunning(peers.self)) return [];
+  if (peers === undefined && !isHeld && formerPeers.length === 0) return [];
+  if (peers !== undefined && isRunning(peers.self)) return [];
   const own = valueOf(facts.lineage, "the member's autopilot file");
-  const warning = peers === undefined ? [] : startWarning(peers, own);
+  const listed = peers?.others ?? [];
+  const others = [
+    ...listed,
+    ...formerPeers.filter(({ url }) => !listed.some((one) => one.url === url)),
+  ];
+  const warning = peers === undefined ? [] : startWarning({ ...peers, others }, own);
   if (warning.length > 0) return warning;
+  if (own === undefined || chosenMs(own) === 0) return [];
+  const danger =
+    "If machines from before that recovery serve, starting it takes their data out of service.";
   // Old members may serve at addresses that this machine cannot reach, or does not know.
-  const isRecovered = own !== undefined && chosenMs(own) > 0;
-  if (!isRecovered || !isHeld) return [];
+  if (isHeld)
+    return [
+      `${name} holds recovered data, and its unit is disabled. ${danger}`,
+      "If none do, or if you want that, run systemctl enable --now etcd here.",
+    ];
+  // While the recovered data is in service, starting one more of its members chooses nothing.
+  const isInService = others
+    .filter(isRunning)
+    .some(({ hasLeader, lineage }) => hasLeader && lineage?.clusterId === own.clusterId);
+  const unseen = formerPeers.filter(({ kind }) => kind === "silent" || kind === "unknown");
+  if (isInService || unseen.length === 0) return [];
   return [
-    `${facts.name} holds recovered data, and its unit is disabled. If machines from before that recovery serve, starting it takes their data out of service.`,
-    "If none do, or if you want that, run systemctl enable --now etcd here.",
+    `${name} holds recovered data, and it is unknown what runs at ${unseen.map(({ url }) => url).join(", ")}. ${danger}`,
+    "If none do, or if you want that, run systemctl start etcd here. Otherwise run systemctl disable etcd here, so that a reboot does not start it.",
   ];
 }
 

@@ -25,14 +25,16 @@ import { shippedFile } from "../release.ts";
 import { type AwaitStep, type InstallStep, recordFile } from "./facts.ts";
 import {
   observeMachine,
+  observeMove,
   observePeers,
   observeService,
   observeTargets,
+  observeUrls,
   readMachineFile,
 } from "./observe.ts";
 import { planInstall } from "./plan.ts";
 import { planSettings } from "./plan-settings.ts";
-import { judgeComeback, phaseOf } from "./restart.ts";
+import { formerUrls, judgeComeback, phaseOf } from "./restart.ts";
 
 const dropInFile = `${unitFile}.d/quorate-folders.conf`;
 const pollMs = 500;
@@ -69,8 +71,12 @@ export async function decideInstall(
     decision.kind === "run" &&
     !decision.steps.some(({ kind }) => kind === "systemctl");
   if (isQuiet || settings.own === undefined) return decision;
-  const peers = await observePeers(service, askPeers);
-  return planInstall(request, { ...facts, peers, unit: observeUnit() });
+  const [peers, move, formerPeers] = await Promise.all([
+    observePeers(service, askPeers),
+    observeMove(request.file, service, facts),
+    observeUrls(service, formerUrls(request.file, facts)),
+  ]);
+  return planInstall(request, { ...facts, peers, move, formerPeers, unit: observeUnit() });
 }
 
 /** Undefined for a step that the operator need not see. */
