@@ -38,18 +38,18 @@ export const operatorMutants: readonly Mutant[] = mutantsOf("operator", [
     "true) return [];",
   ],
   [
-    "operator-install-starts-blindly",
-    "install starts a recovered member while old members serve where it cannot see them",
-    "operations/setup/install/restart.ts",
-    "isInService || unseen.length === 0",
-    "true",
-  ],
-  [
     "operator-install-starts-copy",
     "install starts a clone of a member's machine at another address",
     "operations/setup/install/plan.ts",
     "    checkIsNotCopy(facts);",
     "",
+  ],
+  [
+    "operator-copy-raises-alarm",
+    "the doctor reports the loss that an isolated copy has recorded",
+    "backup/own-timeline.ts",
+    "if (doubtful.length === 0) return reports;",
+    "return reports;",
   ],
   [
     "operator-resumes-old-restore",

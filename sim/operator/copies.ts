@@ -1,12 +1,16 @@
 // Clones one machine of a healthy cluster or all of them, and checks that the cluster does not notice. In this
 // setup a copy at another address can only start after an install, because it cannot listen and its certificate
 // is rejected. sim/autopilot has the copies that start by themselves.
+import { relateByComparing } from "../../src/backup/own-timeline.ts";
+import { id64Hex } from "../../src/base/index.ts";
+import { judgeStore } from "../../src/operations/doctor/store-findings.ts";
 import type { Refusal } from "../../src/operations/machine/decision.ts";
 import { adviceText } from "../../src/operations/machine/decision-text.ts";
 import { hold } from "../judge/violation.ts";
 import { runInstall } from "./install.ts";
 import { invariants } from "./judge.ts";
 import { Machine } from "./machine.ts";
+import { elect, type Site, startMember } from "./members.ts";
 import { lostFlag, Operator } from "./operator.ts";
 import { runRecover } from "./recover.ts";
 import { Setup } from "./setup.ts";
@@ -116,6 +120,50 @@ async function startElsewhere(
   return copies;
 }
 
+/** The clones keep their addresses, in a network of their own that reaches only the backup storage. */
+function startIsolated(world: World, originals: readonly Machine[]): void {
+  const copies = originals.map((one) => clone(world, one, one.name));
+  writeAndSettle(world);
+  const site: Site = {
+    machines: copies,
+    storage: world.storage,
+    newId: () => world.newId(),
+    newLineage: (origin, clusterId) => world.newLineage(origin, clusterId),
+  };
+  for (const copy of copies) startMember(site, copy);
+  elect(copies);
+  const leader = copies.find((copy) => copy.process!.leader === copy);
+  if (leader === undefined) return;
+  world.nowMs += 15_000;
+  const timeline = world.storage.uploadFromCopy(leader.data!.log, world.nowMs);
+  world.story.push(`the isolated copies elect a leader, which writes timeline ${timeline}`);
+}
+
+/** Runs the doctor's check of the backup storage on the original cluster. */
+async function checkNoAlarm({ storage, leaders, nowMs }: World): Promise<void> {
+  hold(leaders.length > 0, invariants.copies, () => "the cluster has no leader");
+  const { lineage, revision } = leaders[0]!.data!.log;
+  const clusterId = id64Hex(lineage.clusterId);
+  const timelines = await relateByComparing(
+    storage.reports(),
+    clusterId,
+    async () =>
+      async ({ id }) => ({
+        is: storage.timeline(id).log.lineage === lineage ? "same" : "different",
+      }),
+  );
+  const { findings } = judgeStore({
+    timelines,
+    clusterId,
+    revisionBefore: revision,
+    revisionAfter: revision,
+    hasWaited: true,
+    nowMs,
+  });
+  const alarm = findings.find(({ severity }) => severity === "critical");
+  hold(alarm === undefined, invariants.copies, () => `the doctor says: ${alarm!.what}`);
+}
+
 const membershipOf = ({ data }: Machine): string =>
   String(data?.log.members.map(({ id, peerUrls }) => `${id}=${String(peerUrls)}`).toSorted());
 
@@ -125,7 +173,10 @@ export async function runCopySequence(world: World): Promise<void> {
   const cluster = world.installed;
   const membership = membershipOf(cluster[0]!);
   const originals = world.oneIn(3) ? cluster : [world.pick(cluster)];
-  const copies = await startElsewhere(operator, originals);
+  let copies: Machine[] = [];
+  if (world.oneIn(3)) startIsolated(world, originals);
+  else copies = await startElsewhere(operator, originals);
+  await checkNoAlarm(world);
   for (const machine of world.oneIn(2) ? cluster : cluster.toReversed()) {
     world.story.push(`${machine.name} restarts`);
     machine.stop();
@@ -136,12 +187,14 @@ export async function runCopySequence(world: World): Promise<void> {
   }
   for (const machine of cluster) {
     hold(
-      machine.isServing && membershipOf(machine) === membership,
+      membershipOf(machine) === membership,
       invariants.copies,
       () => `${machine.name} has the members ${membershipOf(machine)}, and not ${membership}`,
     );
+    hold(machine.isServing, invariants.copies, () => `${machine.name} does not serve`);
     world.judge.checkWrites(machine);
   }
+  await checkNoAlarm(world);
   for (const { name, process, data } of copies)
     hold(!(process && data), invariants.copies, () => `the copy of ${name} runs with its data`);
 }

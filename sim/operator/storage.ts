@@ -11,6 +11,8 @@ export interface Timeline {
   readonly firstRevision: number;
   readonly lastWriteMs: number;
   readonly log: Log;
+  /** A writer with this cluster id has recorded that it lacks the timeline's writes. */
+  readonly lostBy?: string;
 }
 
 export class Storage {
@@ -32,12 +34,29 @@ export class Storage {
     ];
   }
 
+  /** A copy that is behind its original's timeline records a loss, and begins a timeline of its own. */
+  uploadFromCopy(log: Log, nowMs: number): string {
+    const lostBy = id64Hex(log.lineage.clusterId);
+    const id = `${new Date(nowMs).toISOString().replaceAll(/[:-]|\.\d+/g, "")}-c0b1ed`;
+    this.timelines = [
+      ...this.timelines.map((one) => (one.log.lineage === log.lineage ? { ...one, lostBy } : one)),
+      {
+        id,
+        firstWriteMs: nowMs,
+        lastWriteMs: nowMs,
+        firstRevision: log.revision,
+        log: { ...log, lineage: { ...log.lineage } },
+      },
+    ];
+    return id;
+  }
+
   timeline(id: string): Timeline {
     return this.timelines.find((one) => one.id === id)!;
   }
 
   reports(): TimelineReport[] {
-    return this.timelines.map(({ id, firstWriteMs, firstRevision, lastWriteMs, log }) => ({
+    return this.timelines.map(({ id, firstWriteMs, firstRevision, lastWriteMs, log, lostBy }) => ({
       id,
       firstWriteMs,
       firstRevision,
@@ -51,6 +70,8 @@ export class Storage {
       holes: [],
       lastGapMs: 0,
       lastRevision: log.revision,
+      lostBy,
+      runs: [{ startMs: firstWriteMs, endMs: lastWriteMs }],
       unreadable: undefined,
     }));
   }

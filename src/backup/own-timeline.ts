@@ -18,10 +18,24 @@ const comparedTimelinesMax = 8;
  * lost, and neither are those of its copies, which get `isOfCopy`. `connect` is called only if the reports
  * leave a doubt.
  */
-export async function relateToCluster(
+export const relateToCluster = (
   reports: readonly TimelineReport[],
   clusterId: string,
   connect: () => Promise<ComparisonContext>,
+): Promise<readonly TimelineReport[]> =>
+  relateByComparing(reports, clusterId, async () => {
+    const context = await connect();
+    return (report) => verdictOn(context, report);
+  });
+
+/** Compares the running cluster's data with a timeline. */
+type Compare = (report: TimelineReport) => Promise<Pick<Verdict, "is">>;
+
+/** The rule of `relateToCluster`, which the operator simulation runs with its own comparison. */
+export async function relateByComparing(
+  reports: readonly TimelineReport[],
+  clusterId: string,
+  connect: () => Promise<Compare>,
 ): Promise<readonly TimelineReport[]> {
   const doubtful = reports
     .filter((report) => report.clusterId === clusterId)
@@ -30,10 +44,10 @@ export async function relateToCluster(
   if (doubtful.length === 0) return reports;
   const uncompared = new Map<string, string>();
   try {
-    const context = await connect();
+    const compareWith = await connect();
     for (const report of doubtful.toReversed()) {
-      const { is } = await verdictOn(context, report);
-      if (is === "same") return await withOwnTimeline(context, reports, report);
+      const { is } = await compareWith(report);
+      if (is === "same") return await withOwnTimeline(compareWith, reports, report);
       if (is === "unknown") uncompared.set(report.id, "the cluster has compacted those revisions");
     }
   } catch (error) {
@@ -52,7 +66,7 @@ async function verdictOn(context: ComparisonContext, { id }: TimelineReport): Pr
 }
 
 async function withOwnTimeline(
-  context: ComparisonContext,
+  compareWith: Compare,
   reports: readonly TimelineReport[],
   own: TimelineReport,
 ): Promise<TimelineReport[]> {
@@ -61,7 +75,7 @@ async function withOwnTimeline(
   for (const other of copiesOf(running, reports)) {
     // A second writer of the same cluster can also begin a timeline, for example after a gap.
     const isAhead = other.lastRevision > own.lastRevision;
-    if (!isAhead || (await verdictOn(context, other)).is !== "same") copies.add(other);
+    if (!isAhead || (await compareWith(other)).is !== "same") copies.add(other);
   }
   return reports.map((report) => {
     if (report !== own && !copies.has(report)) return report;
