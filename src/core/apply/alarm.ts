@@ -1,4 +1,4 @@
-// Alarm requests: they go through the log, so that every member refuses the same writes.
+// Applies Alarm requests. They go through the log, so that every member rejects the same writes.
 import {
   AlarmAction,
   type AlarmMember,
@@ -25,7 +25,7 @@ function changed(machine: Machine, request: AlarmRequest): AlarmMember[] {
       return alarms.list(alarm);
     case AlarmAction.ACTIVATE:
       if (alarm === AlarmType.NONE) return [];
-      // An alarm that is already raised is still part of the answer (AlarmStore.Activate).
+      // An alarm that is already raised is still part of the response (AlarmStore.Activate).
       if (!alarms.raise(alarm, memberID)) return [member];
       records.saveAlarm(member);
       effects.alarmChanged(member, true);

@@ -10,7 +10,7 @@ export class Alarms {
     for (const { alarm, memberID } of members) this.#membersOf(alarm).add(memberID);
   }
 
-  /** True when it was not raised before. */
+  /** Raises an alarm. Returns false if it was already raised. */
   raise(alarm: number, memberID: Id64): boolean {
     const members = this.#membersOf(alarm);
     if (members.has(memberID)) return false;
@@ -18,7 +18,7 @@ export class Alarms {
     return true;
   }
 
-  /** True when it was raised. */
+  /** Disarms an alarm. Returns false if it was not raised. */
   disarm(alarm: number, memberID: Id64): boolean {
     return this.#membersOf(alarm).delete(memberID);
   }

@@ -1,4 +1,4 @@
-// The answer to an applied request.
+// The types of response that applying a request can produce.
 import type { Id64 } from "../../base/index.ts";
 import { type Changes, PiecedWriter } from "../mvcc/index.ts";
 import type { ResponseHeader } from "../proto/index.ts";
@@ -7,7 +7,7 @@ import type { KvResponse, PiecedResponse } from "./response.ts";
 
 export type Outcome = Response | EtcdError;
 
-/** The answer to a rare request, such as a lease grant. It is encoded only when it is sent. */
+/** The response to a rare request, such as a lease grant. It is encoded only when it is sent. */
 export interface Answer {
   /** For the header: the store's revision after this request. */
   readonly revision: number;
@@ -16,8 +16,8 @@ export interface Answer {
 }
 
 /**
- * The response to an applied request. A KV response lacks its header, an `Answer` is encoded when it is
- * sent, and a large change is answered in pieces.
+ * The response to an applied request. A KV response lacks its header, an `Answer` is encoded when
+ * it is sent, and a large change has a response in pieces.
  */
 export type Response = KvResponse | PiecedResponse | Answer;
 
@@ -29,7 +29,7 @@ export const answer = (
   encode: (header: ResponseHeader) => Uint8Array,
 ): Answer => ({ revision, encode });
 
-/** What one KV request answers and what it changed. */
+/** The response to one KV request, and the changes that it made. */
 export interface KvOutcome {
   readonly response: KvResponse;
   readonly changes: Changes;

@@ -1,5 +1,5 @@
-// The replicated state machine. It applies a committed entry, and returns the answer and the changes
-// (etcdserver/apply/uber_applier.go).
+// The replicated state machine. It applies a committed entry, and returns the response and the
+// changes (etcdserver/apply/uber_applier.go).
 import { assert, type Id64, zeroId } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
 import { ReadAttempts, type Store, whenLoaded } from "../mvcc/index.ts";
@@ -69,7 +69,7 @@ export interface EntryOutcome {
   readonly kind?: InternalRaftRequestRequest["case"] | undefined;
 }
 
-/** The part of raft that puts a conf change into force. */
+/** The part of the Raft node that applies a configuration change. */
 export interface ConfChangeTaker {
   applyConfChange(change: ConfChange): ConfState;
 }
@@ -82,7 +82,7 @@ interface Unfinished extends Omit<EntryOutcome, "outcome"> {
   readonly term: number;
 }
 
-/** The result of a request that waits for its records. Nothing has changed. */
+/** Returned for a request whose records must first be loaded from disk. Nothing has changed yet. */
 const cold = Symbol("cold");
 
 export class Applier {
@@ -90,7 +90,7 @@ export class Applier {
   readonly #leases: LeaseLookup;
   #consistentIndex: number;
   #unfinished: Unfinished | undefined;
-  /** Applies the entry whose records were cold. */
+  /** Retries the entry that had to wait for its records to be loaded. */
   #retry: (() => EntryOutcome | undefined) | undefined;
   readonly #attempts = new ReadAttempts();
 
@@ -188,8 +188,9 @@ export class Applier {
   }
 
   /**
-   * Applies a conf change. One the membership refuses is given to raft without a node, so that raft
-   * knows it is settled (etcdserver.applyConfChange).
+   * Applies a configuration change. If the membership rejects it, Raft still receives it with a
+   * zero node ID, so that Raft knows that the change is no longer pending
+   * (etcdserver.applyConfChange).
    */
   applyConfChange(
     index: number,
@@ -217,9 +218,10 @@ export class Applier {
   }
 
   /**
-   * Reports the author if the entry has made a revision after `before`. The outcome does not tell that,
-   * because a write beyond the quota is applied and still fails. While auth is off, nothing has checked
-   * the name in the header.
+   * Reports the entry's author if the store's revision has advanced past `before`. The outcome
+   * cannot be used to decide this, because a write that exceeds the quota is applied and still
+   * returns an error. Nothing is reported while auth is off, because the name in the header is
+   * unverified then.
    */
   #reportAuthor(
     before: number,
@@ -251,7 +253,7 @@ export class Applier {
     try {
       return this.#dispatch(request, this.#machine.auth.isEnabled ? infoOf(header) : undefined);
     } catch (error) {
-      // Every check comes before the first change, so nothing is half done here.
+      // All checks run before the first change, so a failed request has changed nothing.
       if (error instanceof EtcdError) return error;
       throw error;
     }
@@ -333,7 +335,10 @@ export class Applier {
     return !this.#attempts.run(store, read, ({ add }) => visitRecordsRead(store, operation, add));
   }
 
-  /** Calls `go` when `step` can go on: at once, unless the last step met a cold record. */
+  /**
+   * Calls `go` when `step` can continue. That is immediately, unless the last step needed a record
+   * that is not in memory.
+   */
   whenLoaded(go: () => void): void {
     whenLoaded(this.#machine.store, go);
   }
@@ -357,7 +362,10 @@ export class Applier {
     return response;
   }
 
-  /** Runs a request that passed the quota when it was proposed, even if it exceeds the quota now. */
+  /**
+   * Runs a request that passed the quota check when it was proposed. If it exceeds the quota now,
+   * it is still applied, but its result is the `noSpace` error.
+   */
   #withinQuota(bytes: number, run: () => Response): Outcome {
     const isOver = bytes > 0 && this.#machine.isOverQuota(bytes);
     const applied = run();
@@ -369,7 +377,8 @@ const infoOf = (header: RequestHeader | undefined): AuthInfo | undefined =>
   header === undefined ? undefined : { username: header.username, revision: header.authRevision };
 
 /**
- * Compaction: the logical step (apply/backend.go Compaction). `store.compactStep` does the rest.
+ * Accepts a compaction, which makes older revisions unreadable (apply/backend.go Compaction). The
+ * records are deleted later, by `store.compacting`.
  * @throws compacted, futureRev
  */
 export function applyCompaction(store: Store, revision: number): KvResponse {

@@ -58,14 +58,20 @@ function checkOperationAuth(
   }
 }
 
-/** Whether every key of a lease may be written. @throws userEmpty, authOldRevision, permissionDenied */
+/**
+ * Checks that the user may write every key that is attached to a lease.
+ * @throws userEmpty, authOldRevision, permissionDenied
+ */
 export function checkLeaseWrite(guard: Guard, info: AuthInfo | undefined, lease: Id64): void {
   const { auth, lessor } = guard;
   if (!auth.isEnabled || !lessor.has(lease) || auth.adminRefusal(info) === undefined) return;
   for (const key of lessor.keysOf(lease)) auth.checkPut(info, key);
 }
 
-/** Whether every key of a lease may be read. @throws userEmpty, authOldRevision, permissionDenied */
+/**
+ * Checks that the user may read every key that is attached to a lease.
+ * @throws userEmpty, authOldRevision, permissionDenied
+ */
 export function checkLeaseRead(guard: Guard, info: AuthInfo | undefined, lease: Id64): void {
   const { auth, lessor } = guard;
   if (auth.adminRefusal(info) === undefined) return;

@@ -1,4 +1,4 @@
-// Requests about users, roles and auth itself, as they are applied (applierV3backend's Auth methods).
+// Applies requests about users, roles and auth itself (applierV3backend's Auth methods).
 import type { AuthInfo, AuthStore } from "../auth/index.ts";
 import {
   decodeAuthRoleAddRequest,
@@ -38,7 +38,10 @@ export interface AuthEntry {
 
 type Handler = (auth: AuthStore, entry: AuthEntry) => Encode;
 
-/** A change that only an administrator may ask for, and that answers with a header alone. */
+/**
+ * Builds the handler for a change that needs an administrator, and whose response has only a
+ * header.
+ */
 const change =
   <Request>(
     decode: (bytes: Uint8Array) => Request,
@@ -47,7 +50,7 @@ const change =
   (auth, { value, info }) => {
     checkAdmin(auth, info);
     run(auth, decode(value));
-    // All these responses have the same bytes.
+    // All these response types have the same encoding, so one encoder serves them all.
     return (header) => encodeAuthEnableResponse({ header });
   };
 

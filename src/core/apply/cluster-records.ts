@@ -1,5 +1,6 @@
-// The cluster's own records in the backend: buckets members, members_removed, cluster, alarm and the
-// few keys of meta that every commit carries (server/storage/schema).
+// Reads and writes the cluster's own records in the backend: the buckets `members`,
+// `members_removed`, `cluster` and `alarm`, and the keys of `meta` that every commit updates
+// (server/storage/schema).
 import {
   assert,
   bytesFromLatin1,
@@ -31,7 +32,7 @@ const consistentIndexKey = bytesFromLatin1("consistent_index");
 const termKey = bytesFromLatin1("term");
 const confStateKey = bytesFromLatin1("confState");
 
-/** Bucket `lease`: eight bytes, big-endian. */
+/** Returns a lease's key in bucket `lease`: its ID as eight big-endian bytes. */
 export const leaseKey = (id: Id64): Uint8Array => uint64Bytes(id);
 
 function uint64Bytes(value: bigint): Uint8Array {
@@ -62,7 +63,7 @@ export class ClusterRecords {
     this.#backend.put("members_removed", key, removedMark);
   }
 
-  /** Makes the records equal to these. */
+  /** Replaces all stored members and removed IDs with the given ones. */
   replaceMembers(members: readonly Member[], removed: readonly Id64[]): void {
     for (const bucket of ["members", "members_removed"] as const) {
       for (const [key] of this.#all(bucket)) this.#backend.delete(bucket, key);
@@ -138,7 +139,9 @@ export class ClusterRecords {
     this.#backend.delete("alarm", encodeAlarmMember(alarm));
   }
 
-  /** The last entry whose effects the backend holds; 0 for a new one. */
+  /**
+   * Returns the index of the last entry whose effects are in the backend, or 0 for a new backend.
+   */
   consistentIndex(): number {
     return this.#count(consistentIndexKey);
   }
@@ -153,7 +156,10 @@ export class ClusterRecords {
     if (term > 0) this.#backend.put("meta", termKey, uint64Bytes(BigInt(term)));
   }
 
-  /** JSON of raftpb.ConfState, ids as bare numbers, empty lists left out. */
+  /**
+   * Stores raftpb.ConfState as Go's JSON does: IDs are unquoted numbers, and empty lists are
+   * omitted.
+   */
   saveConfState(confState: ConfState): void {
     const list = (name: string, ids: readonly Id64[]): string =>
       ids.length > 0 ? `"${name}":[${ids.join(",")}],` : "";

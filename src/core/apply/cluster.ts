@@ -11,7 +11,7 @@ import {
 import { type Answer, answer } from "./answer.ts";
 import type { Machine } from "./machine.ts";
 
-/** These requests have an empty answer. */
+/** These requests have an empty response. */
 export const emptyAnswer = (machine: Machine): Answer =>
   answer(machine.store.currentRevision, () => new Uint8Array(0));
 

@@ -29,7 +29,9 @@ export function applyDeleteRange(store: Store, request: DeleteRangeRequest): KvO
   return { response: { revision: changes.revision, body }, changes };
 }
 
-/** DeleteRange in steps; undefined when few keys are to be deleted. */
+/**
+ * Plans a DeleteRange that runs in steps. Returns undefined if it is small enough to run at once.
+ */
 export function largeDeletion(
   { store, stepKeys = stepKeysDefault }: Machine,
   request: DeleteRangeRequest,
@@ -43,7 +45,8 @@ export function largeDeletion(
     if (!request.prevKv || ranges.recordBytes(key, end, most) <= stepBytes) return undefined;
   }
   const body = new PiecedWriter();
-  // Later entries and reads need not wait for previous values, and only one member needs them.
+  // Previous values are read from history after the deletion. Later entries and reads then do not
+  // wait for them, and only the member with the waiting client reads them.
   const rest = request.prevKv
     ? previousValues(store, { key, end, tag: prevKvsTag }, body, stepKeys)
     : undefined;
@@ -78,7 +81,7 @@ export function* deleteInSteps(
   }
 }
 
-/** Deletes, and writes `deleted` and the `prev_kvs` asked for to `body`. */
+/** Deletes the range, and writes the fields `deleted` and, if requested, `prev_kvs` to `body`. */
 export function runDeleteRange(
   store: Store,
   tx: WriteTx,
@@ -98,7 +101,9 @@ export function runDeleteRange(
   }
 }
 
-/** Relative cost of a key whose record is read, at worst from a page of its own. */
+/**
+ * Reading a key's record costs as much as changing this many keys, because it may take a page read.
+ */
 const recordCost = 8;
 
 /**
@@ -114,7 +119,7 @@ export function previousValues(
   const { ranges } = store;
   const most = { keys: Math.ceil(stepKeys / recordCost), bytes: pieceBytes };
   const reserved = end === "single" ? 0 : pieceBytes;
-  // Copy the keys, because the answer outlives its log entry.
+  // Copy the keys, because the response outlives its log entry.
   const range = {
     ...store.momentToRead(),
     end: end === "single" ? keyAfter(key) : end && ownBytes(end),

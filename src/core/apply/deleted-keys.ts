@@ -7,7 +7,7 @@ type Deletion = Pick<DeleteRangeRequest, "key" | "rangeEnd">;
 
 export class DeletedKeys {
   readonly #all: Deletion[] = [];
-  /** Made at the first question. It holds the first `#indexed` deletions. */
+  /** Built lazily by `has`. It contains the first `#indexed` deletions. */
   #tree: IntervalTree<true> | undefined;
   #indexed = 0;
 

@@ -19,7 +19,7 @@ const refusedWhenCorrupt = new Set<string>([
   "leaseRevoke",
 ]);
 
-/** The alarm's error for a request it stops, or undefined. */
+/** Returns the error with which a raised alarm rejects the request, or undefined if it may run. */
 export function refusedBy(
   alarms: Alarms,
   request: InternalRaftRequestRequest,

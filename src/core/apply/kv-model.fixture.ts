@@ -179,7 +179,7 @@ export class KvModel {
     });
   }
 
-  /** A range of one state; what `current` is only the header says. */
+  /** Reads a range from `state`. `current` is used only as the header's revision. */
   rangeOf(request: RangeRequest, state: State, current: number): ModelRange {
     return this.#range(request, state, current);
   }

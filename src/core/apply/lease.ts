@@ -51,7 +51,7 @@ function endLease(machine: Machine, id: Id64): Answer {
   return answer(machine.store.currentRevision, (header) => encodeLeaseRevokeResponse({ header }));
 }
 
-/** Like `applyLeaseRevoke`, in steps; undefined when few keys are attached. */
+/** Plans a lease revocation that runs in steps. Returns undefined if the lease has few keys. */
 export function largeRevocation(machine: Machine, id: Id64): LargeWork | undefined {
   const { lessor, stepKeys = stepKeysDefault } = machine;
   if (lessor.keyCount(id) <= stepKeys) return undefined;
@@ -71,7 +71,10 @@ export function largeRevocation(machine: Machine, id: Id64): LargeWork | undefin
   };
 }
 
-/** Sorts runs of keys, one in each step, then merges them as it deletes. Returns the first and last key. */
+/**
+ * Deletes the keys in byte order without one long sort: each step sorts one run of keys, and the
+ * runs are merged during the deletion. Returns the first and the last key.
+ */
 function* deleteKeysInSteps(
   keys: string[],
   tx: WriteTx,
@@ -106,7 +109,10 @@ function deleteKey(tx: WriteTx, key: Uint8Array): void {
   assert(deleted === 1, "a key attached to a lease exists", deleted);
 }
 
-/** Before 3.6 a checkpoint was lost with the process (lessor.shouldPersistCheckpoints). */
+/**
+ * Whether lease checkpoints are written to disk. Before 3.6 they were by default kept only in
+ * memory (lessor.shouldPersistCheckpoints).
+ */
 function persistsCheckpoints({ lessor, cluster }: Machine): boolean {
   const [major = 0, minor = 0] = (cluster.version ?? "0").split(".").map(Number);
   return lessor.persistsCheckpoints || major > 3 || (major === 3 && minor >= 6);

@@ -1,4 +1,4 @@
-// What a v2 request of etcd 3.5 or older means (etcdserver/apply_v2.go).
+// Interprets the v2 requests that etcd 3.5 and older write to the log (etcdserver/apply_v2.go).
 import { id64FromHex, parseVersion } from "../../base/index.ts";
 import { parseConfChangeContext } from "../membership/index.ts";
 import {

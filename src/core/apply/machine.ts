@@ -41,7 +41,9 @@ export interface Machine {
   readonly alarms: Alarms;
   readonly auth: AuthStore;
   readonly effects: Effects;
-  /** Lets watchers that have yet to read this revision keep the history that they need. */
+  /**
+   * Called before a compaction, so that watchers that are still behind it can keep their history.
+   */
   readonly beforeCompaction?: (revision: number) => void;
   /** Reports the user whose entry has made a revision. It is not called while auth is off. */
   readonly authored?:
@@ -51,7 +53,7 @@ export interface Machine {
   readonly discardsV2Data?: boolean | undefined;
   /** Keys changed in one step of a large change. Default: `stepKeysDefault`. */
   readonly stepKeys?: number | undefined;
-  /** Bytes of a large transaction's answer that are held, if not the default. */
+  /** Overrides how many bytes of a large transaction's response are cached in memory. */
   readonly cachedBytesMax?: number | undefined;
   /** Whether this many more bytes would exceed the quota. */
   isOverQuota(bytes: number): boolean;

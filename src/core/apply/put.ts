@@ -8,7 +8,7 @@ export const prevKvTag = 0x12;
 const view = new KeyValueView();
 
 /**
- * Put, as one transaction (etcdserver/txn/put.go). With an error nothing has changed.
+ * Applies a Put as one transaction (etcdserver/txn/put.go). If it throws, nothing has changed.
  * @throws leaseNotFound, keyNotFound
  */
 export function applyPut(store: Store, request: PutRequest, leases: LeaseLookup): KvOutcome {
@@ -20,7 +20,7 @@ export function applyPut(store: Store, request: PutRequest, leases: LeaseLookup)
   return { response: { revision: changes.revision, body }, changes };
 }
 
-/** What must hold before the first change of the transaction a put is part of. */
+/** Checks that a put can succeed. It must be called before its transaction changes anything. */
 export function checkPut(store: Store, request: PutRequest, leases: LeaseLookup): void {
   const { lease } = request;
   if (lease !== zeroId && !leases.leaseExists(lease)) throw errors.leaseNotFound();
@@ -28,7 +28,7 @@ export function checkPut(store: Store, request: PutRequest, leases: LeaseLookup)
   if (store.recordAt(request.key, store.readRevision) === undefined) throw errors.keyNotFound();
 }
 
-/** A checked put; writes `prev_kv` to `body` when there is one. */
+/** Runs a put that has passed `checkPut`, and writes `prev_kv` to `body` if it was requested. */
 export function runPut(
   store: Store,
   tx: WriteTx,

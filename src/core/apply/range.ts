@@ -3,12 +3,15 @@ import { ByteWriter, SlicedRange, type Store } from "../mvcc/index.ts";
 import type { RangeRequest } from "../proto/index.ts";
 import type { KvResponse, ReadInSteps } from "./response.ts";
 
-/** Most answers are small; a large range asks for more when it has seen two keys. */
+/**
+ * The initial buffer size. Most responses are small, and a large range grows the buffer once two
+ * keys have given it an estimate.
+ */
 const bytesExpected = 512;
 
 /**
- * Range at the request's revision (etcdserver/txn/range.go). The header's revision is the current
- * one, also for a read of the past.
+ * Reads a range at the request's revision (etcdserver/txn/range.go). The header's revision is the
+ * current one, even if an older revision is read.
  * @throws futureRev, compacted
  */
 export function readRange(store: Store, request: RangeRequest): KvResponse {
@@ -18,8 +21,8 @@ export function readRange(store: Store, request: RangeRequest): KvResponse {
 }
 
 /**
- * Reads a range at once. Returns undefined if the answer is too long; the caller then starts over in
- * steps.
+ * Reads a range at once. Returns undefined if the response is too long; the caller then starts over
+ * in steps.
  * @throws futureRev, compacted
  */
 export function readShortRange(
@@ -36,7 +39,7 @@ export function readShortRange(
 }
 
 /**
- * Plans a long range at the present revision. Its steps also end at `isSliceOver`.
+ * Plans a long range read as of now. A step also ends early when `isSliceOver` returns true.
  * @throws futureRev, compacted
  */
 export function readRangeInSteps(

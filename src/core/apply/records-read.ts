@@ -29,7 +29,10 @@ export function visitRecordsRead(store: Store, operation: Operation, visit: Visi
   new RecordsRead(store, visit, true).request(operation);
 }
 
-/** Reads the records of the first step of a write, so that a cold one shows before anything changes. */
+/**
+ * Reads the records that the first step of a write needs, so that a record that is not in memory is
+ * detected before anything changes.
+ */
 export function readRecordsOf(store: Store, operation: Operation): void {
   let [bytes, keys] = [0, 0];
   const read: Visit = (main, sub) => {

@@ -18,7 +18,9 @@ import {
 } from "../mvcc/index.ts";
 import { encodeResponseHeader, makeResponseHeader } from "../proto/index.ts";
 
-/** An answer without its header: the revision for the header, and all fields behind it. */
+/**
+ * A response without its header: the revision to put in the header, and the other encoded fields.
+ */
 export interface KvResponse {
   readonly revision: number;
   /** Undefined when there is nothing but the header. Its headroom can be used once. */
@@ -30,7 +32,7 @@ const revisionTag = 0x18;
 /** The tag of the RangeStreamResponse field that holds a chunk. */
 const streamedTag = 0x0a;
 
-/** A member's ResponseHeader, all but the revision already encoded. */
+/** A member's ResponseHeader, with every field except the revision already encoded. */
 export class HeaderTemplate {
   readonly #before: Uint8Array;
   #after: Uint8Array;
@@ -53,7 +55,7 @@ export class HeaderTemplate {
     return 2 + this.#length(revision);
   }
 
-  /** Writes the header as a field of a response; returns the position behind it. */
+  /** Writes the header as a field of a response; returns the position after it. */
   write(revision: number, target: Uint8Array, start: number): number {
     target[start] = headerTag;
     target[start + 1] = this.#length(revision);
@@ -86,17 +88,20 @@ export function encodeResponse(response: KvResponse, header: HeaderTemplate): Ui
   return body.buffer.subarray(body.start - size, body.at);
 }
 
-/** An answer that was read in steps, without its header. */
+/** A response that is built in steps, without its header. */
 export interface PiecedResponse {
   readonly revision: number;
   readonly body: PiecedWriter;
   /** Steps that complete `body` from history. */
   readonly rest?: Job | undefined;
-  /** What `rest` and deferred pieces read. The receiver pins it before a compaction takes another step. */
+  /**
+   * The ranges that `rest` and the deferred pieces read. The receiver must pin them before a
+   * compaction takes another step.
+   */
   readonly ranges?: readonly PinnedRange[];
 }
 
-/** The answer to a read that has yet to run. */
+/** The response to a read that has been planned, but has not run yet. */
 export interface ReadInSteps extends PiecedResponse {
   readonly rest: Job;
   readonly ranges: readonly PinnedRange[];
@@ -127,7 +132,7 @@ export function encodeChunkHead(
   return bytes;
 }
 
-/** A header inside a transaction's answer: the revision and nothing else. */
+/** Writes the header of a response nested in a transaction's response. It has only the revision. */
 export function writeInnerHeader(writer: ByteWriter, revision: number): void {
   const start = writer.beginMessage(headerTag);
   writer.countField(revisionTag, revision);

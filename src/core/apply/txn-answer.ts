@@ -5,12 +5,13 @@ import { stepBytes } from "./large-change.ts";
 /** Steps that append one response to `target`. */
 type Deferred = (target: PiecedWriter) => Job<unknown>;
 
-/** Short responses that are made in one step. */
+/** The most short responses that one step builds. */
 const stepResponsesMax = 16;
 
 /**
- * The answer of a transaction that runs in steps. Its ranges are read from history after it is applied, so later
- * entries do not wait for them. A member with no waiting client does not read them at all.
+ * The response of a transaction that runs in steps. Its ranges are read from history after it is
+ * applied, so later entries do not wait for them. A member with no waiting client does not read
+ * them at all.
  */
 export class TxnAnswer {
   /** Where the next response is written. */
@@ -23,13 +24,13 @@ export class TxnAnswer {
     this.end = body;
   }
 
-  /** Leaves a place for a response that `rest` makes. */
+  /** Reserves a position for a response that `rest` builds later. */
   defer(deferred: Deferred): void {
     this.end = this.end.adopt(new PiecedWriter());
     this.#parts.push({ deferred, after: this.end });
   }
 
-  /** The steps that complete the body; undefined if it is whole. */
+  /** Returns the steps that complete the body, or undefined if it is already complete. */
   rest(): Job | undefined {
     return this.#parts.length === 0 ? undefined : this.#complete();
   }

@@ -34,7 +34,10 @@ export function checkTxn(
   }
 }
 
-/** Stricter than a range on its own: here a negative revision counts as a revision. */
+/**
+ * This is stricter than for a Range outside a transaction, where a negative revision means the
+ * latest.
+ */
 function checkRangeRevision(store: Store, request: RangeRequest): void {
   if (request.revision === 0) return;
   if (request.revision > store.currentRevision) throw errors.futureRev();

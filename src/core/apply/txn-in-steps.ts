@@ -1,5 +1,5 @@
-// Runs a Txn that changes, compares or answers too much for one step. It gives the same answer as txn.ts,
-// which is several times faster for a small one.
+// Runs a Txn that changes, compares or returns too much for one step. It produces the same response
+// as txn.ts, which is several times faster for a small transaction.
 import { type Job, sizeCount } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
 import {
@@ -87,9 +87,9 @@ interface Steps {
   readonly tx: WriteTx;
   readonly path: PathReader;
   readonly stepKeys: number;
-  /** The step ends at this count of changes. */
+  /** The current step ends when the transaction has made this many changes. */
   pauseAt: number;
-  /** Bytes answered since the last pause. */
+  /** Bytes added to the response since the last pause. */
   bytes: number;
 }
 
@@ -158,8 +158,9 @@ function* runOperationInSteps(
 }
 
 /**
- * Plans a read-only transaction at the present revision. The store may change between its steps, which also
- * end at `isSliceOver`. They throw futureRev or compacted, if a range of the chosen branch cannot be read.
+ * Plans a read-only transaction at the current revision. The store may change between its steps,
+ * and a step also ends early when `isSliceOver` returns true. The steps throw futureRev or
+ * compacted if a range of the chosen branch cannot be read.
  */
 export function readTxnInSteps(
   store: Store,
@@ -168,7 +169,7 @@ export function readTxnInSteps(
 ): ReadInSteps {
   const revision = store.readRevision;
   const choosing = choosePathInSteps(store, request);
-  // Long comparisons choose the branch only after the store has moved on, so both are planned now.
+  // Long comparisons may finish only after the store has changed, so plan both branches now.
   const [success, failure] = [true, false].map((branch) => planBranch(store, request, branch));
   const body = new PiecedWriter();
   const counts: number[] = [];
@@ -192,7 +193,11 @@ export function readTxnInSteps(
 /** Appends a range's response to `target`, and returns the number of its keys. */
 type PlannedRange = (target: PiecedWriter, isSliceOver?: () => boolean) => Job<number>;
 
-/** Fixes what a range sees. Whoever runs it later must have pinned that. @throws futureRev, compacted */
+/**
+ * Captures the state that a range will read. The caller must pin that state until the range has
+ * run.
+ * @throws futureRev, compacted
+ */
 function planRange(store: Store, request: RangeRequest): PlannedRange {
   const [begin, revision] = [SlicedRange.plan(store, request), store.readRevision];
   const isPast = request.revision > 0;
@@ -210,7 +215,9 @@ function planRange(store: Store, request: RangeRequest): PlannedRange {
   };
 }
 
-/** The error of a branch is returned, because the branch may not be chosen. */
+/**
+ * Plans a branch's ranges. An error is returned, not thrown, because the branch may not be chosen.
+ */
 function planBranch(
   store: Store,
   request: TxnRequest,
@@ -224,7 +231,7 @@ function planBranch(
   }
 }
 
-/** Puts the response of one operation, which is whole, behind the others. */
+/** Appends the complete response of one operation to the transaction's response. */
 function appendOperation(body: PiecedWriter, tag: number, answer: PiecedWriter): void {
   const { length } = answer;
   const writer = body.writerFor(rangeHeadBytes);

@@ -1,4 +1,4 @@
-// Which transactions can be answered without the log.
+// Classifies the transactions that can be served without going through the Raft log.
 import type { RequestOp, TxnRequest } from "../proto/index.ts";
 
 /** Whether both branches contain only ranges. A nested transaction does not count as one. */

@@ -18,7 +18,7 @@ export function writtenRange(request: TxnRequest): KeyRange {
   return all ?? { key: emptyBytes, end: emptyBytes };
 }
 
-/** Everything that a transaction at `revision` may compare or answer with, in either branch. */
+/** Yields every range that a transaction at `revision` may compare or return, in either branch. */
 export function* txnRanges(request: TxnRequest, revision: number): Generator<PinnedRange> {
   const now = { at: revision, subEnd: Infinity };
   for (const compare of request.compare) yield pinnedRange(compare, now);

@@ -5,7 +5,7 @@ import { type RequestOp, SortTarget, type TxnRequest } from "../proto/index.ts";
 import { stepBytes } from "./large-change.ts";
 import type { PathReader } from "./txn-path.ts";
 
-/** Up to this many single records are answered without checking their size. */
+/** A transaction that returns at most this many single records is assumed to be small. */
 const recordsUnseen = 4;
 /** Reading this many keys counts as one change. A lock with thousands of waiters thus stays one step. */
 export const readsPerChange = 8;
@@ -44,7 +44,7 @@ function mayBeLargeIn(operations: readonly RequestOp[], keys: number): boolean {
 export interface TxnWeight {
   /** An upper bound on the changed keys, plus a share of those read. */
   keys: number;
-  /** Roughly the bytes of records in the answer. Counting stops above `stepBytes`. */
+  /** Roughly the bytes of records in the response. Counting stops above `stepBytes`. */
   bytes: number;
   /** Bytes put so far. Each later range may see them. */
   putBytes: number;
@@ -79,7 +79,7 @@ function weigh(store: Store, request: TxnRequest, path: PathReader, weight: TxnW
       weight.bytes += weight.putBytes;
       const count = store.ranges.count(key, rangeEndOf(rangeEnd), store.currentRevision);
       weight.keys += Math.min(count, visitedKeysMax(operation.value)) / readsPerChange;
-      // A sort by value reads every value, whatever it answers.
+      // A sort by value reads every value, even if it returns none.
       if (!countOnly && operation.value.sortTarget === SortTarget.VALUE) answers(key, rangeEnd);
       else if (!countOnly && !keysOnly) answers(key, rangeEnd, limit || Infinity);
     }

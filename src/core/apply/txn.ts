@@ -41,7 +41,7 @@ interface Run {
   readonly tx: WriteTx | undefined;
   readonly path: PathReader;
   readonly body: ByteWriter;
-  /** The run is given up when the body grows longer. */
+  /** The run is abandoned when the body exceeds this length. */
   readonly lengthMax: number;
 }
 
@@ -75,13 +75,13 @@ export function rangesOf(store: Store, request: TxnRequest, succeeded: boolean):
 /** A transaction with more scans is read in steps. */
 const scansMax = 4;
 
-/** Whether a range may visit many keys, however short its answer is. */
+/** Whether a range may visit many keys, however short its response is. */
 const isScan = ({ rangeEnd, revision, sortTarget }: RangeRequest): boolean =>
   rangeEnd.length > 0 && (revision > 0 || sortTarget !== SortTarget.KEY);
 
 /**
- * Runs a read-only transaction at once. Returns undefined if its comparisons or its answer are too long;
- * the caller then starts over in steps.
+ * Runs a read-only transaction at once. Returns undefined if its comparisons or its response are
+ * too long; the caller then starts over in steps.
  * @throws futureRev, compacted
  */
 export function readShortTxn(
@@ -96,7 +96,7 @@ export function readShortTxn(
   try {
     ranges = rangesOf(store, request, succeeded);
   } catch (error) {
-    // The error is the answer, and the comparisons were made.
+    // The read will not start over after an error, so count its comparisons now.
     countReads(store, path.comparisons);
     throw error;
   }

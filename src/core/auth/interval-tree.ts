@@ -1,7 +1,8 @@
-// A red-black tree of intervals, needed only for empty ranges (end at or before begin). Whether etcd
-// permits such a range depends on the shape of its tree (pkg/adt), because the search skips some grants.
-// Every member must apply or refuse a transaction with one alike, so this tree is built exactly as etcd's
-// is (Cormen et al., Introduction to Algorithms, 13.3).
+// A red-black tree of intervals, which is needed only to check empty ranges (end at or before
+// begin). Whether etcd permits such a range depends on the shape of its tree (pkg/adt), because the
+// search skips some grants. All members must reach the same decision on a transaction that contains
+// such a range, so this tree is built exactly like etcd's (Cormen et al., Introduction to
+// Algorithms, 13.3).
 import { compareBytes } from "../../base/index.ts";
 
 /** An interval's end. Undefined is greater than every key. */

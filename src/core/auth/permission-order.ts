@@ -1,6 +1,7 @@
-// The order of a role's permissions. etcd appends a new one, and sorts them by key with Go's sort.Sort. That is
-// pattern-defeating quicksort (Peters, 2021), which is not stable. The order of equal keys decides which permission
-// a later grant replaces, so every member must make the same exchanges.
+// The order of a role's permissions. etcd appends a new one, and sorts them by key with Go's
+// sort.Sort. That is pattern-defeating quicksort (Peters, 2021), which is not stable. The order of
+// equal keys decides which permission a later grant replaces, so every member must make the same
+// swaps.
 import { compareBytes } from "../../base/index.ts";
 
 interface Keyed {
@@ -63,7 +64,10 @@ class ShortSort {
     this.#items.splice(from, to - from, ...this.#items.slice(from, to).toSorted(byKey));
   }
 
-  /** Hoare's partition of the items behind the pivot, which is first. Those that go left stand before `end`. */
+  /**
+   * Hoare's partition of the items after the pivot, which is at `from`. Items that go left end up
+   * before the returned `end`.
+   */
   #partition(
     from: number,
     to: number,
@@ -83,7 +87,10 @@ class ShortSort {
     return places.toSorted((a, b) => byKey(this.#items[a]!, this.#items[b]!))[1]!;
   }
 
-  /** Exchanges the three items around the middle with others. A xorshift, seeded with the length, picks those. */
+  /**
+   * Swaps the three items around the middle with others, chosen by a xorshift seeded with the
+   * length.
+   */
   #shuffleMiddle(from: number, to: number): void {
     const length = to - from;
     let random = BigInt(length);

@@ -1,5 +1,6 @@
-// Simple tokens: sixteen random letters, a dot, and a log index. Every member makes the same ones from
-// the log and keeps them in memory for a while after their last use (auth/simple_token.go).
+// Simple tokens consist of sixteen random letters, a dot and a log index. Every member derives the
+// same tokens from the log, and keeps each in memory for a TTL after its last use
+// (auth/simple_token.go).
 import type { AuthInfo, TokenProvider } from "./ports.ts";
 
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
@@ -13,7 +14,10 @@ export interface SimpleTokenOptions {
   readonly nowMs: () => number;
 }
 
-/** Holds all unexpired tokens. Their number is limited only by the password check that each costs. */
+/**
+ * Holds all unexpired tokens. There is no limit on their number, other than that each one costs a
+ * password check.
+ */
 export class SimpleTokens implements TokenProvider {
   readonly refusal = undefined;
   readonly wantsPrefix = true;
@@ -65,7 +69,10 @@ export class SimpleTokens implements TokenProvider {
     return { username: token.username, revision };
   }
 
-  /** etcd removes a token at its next sweep, so a client that sleeps for one TTL between calls keeps it. */
+  /**
+   * Adds one sweep interval to the TTL. etcd removes an expired token only at its next sweep, so a
+   * client that sleeps for exactly one TTL between requests keeps its token.
+   */
   #expiryOf(nowMs: number): number {
     return nowMs + this.#options.ttlMs + sweepIntervalMs;
   }

@@ -21,13 +21,13 @@ import {
 import { AuthState, rootRole, rootUser } from "./state.ts";
 import { addUser, changePassword, deleteUser, grantRole, revokeRole, userOf } from "./users.ts";
 
-/** What Authenticate must know of a user before it looks at the password. */
+/** What Authenticate needs in order to check a user's password. */
 export interface StoredPassword {
   readonly hash: Uint8Array;
   readonly isGiven: boolean;
 }
 
-/** Changes throw an EtcdError before anything has changed. */
+/** The auth store. A method that fails throws an EtcdError before it has changed anything. */
 export class AuthStore {
   readonly #state: AuthState;
 
@@ -58,7 +58,10 @@ export class AuthStore {
     this.#state.recover(backend);
   }
 
-  /** Enabling twice is no error. @throws rootUserNotExist, rootRoleNotExist */
+  /**
+   * Enables auth. It does nothing if auth is already enabled.
+   * @throws rootUserNotExist, rootRoleNotExist
+   */
   enable(): void {
     const state = this.#state;
     if (state.enabled) {
@@ -94,7 +97,10 @@ export class AuthStore {
     return tokens.assign(username, revision, prefix, index);
   }
 
-  /** Returns undefined for an unknown user. The caller must still compare a hash, to take the same time. */
+  /**
+   * Returns undefined for an unknown user. The caller must still compare a hash, so that the timing
+   * does not reveal which users exist.
+   */
   passwordOf(username: string): StoredPassword | undefined {
     const user = this.#state.user(username);
     if (user === undefined) return undefined;

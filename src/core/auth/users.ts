@@ -66,7 +66,11 @@ export function changePassword(state: AuthState, request: AuthUserChangePassword
   state.log.info("changed a password of a user", { "user-name": name, "user-roles": user.roles });
 }
 
-/** Role root needs no record. A role held already changes nothing. @throws userNotFound, roleNotFound */
+/**
+ * Grants a role to a user. The role root can be granted without having been created, and granting a
+ * role twice changes nothing.
+ * @throws userNotFound, roleNotFound
+ */
 export function grantRole(state: AuthState, request: AuthUserGrantRoleRequest): void {
   const { user: name, role } = request;
   const user = userOf(state, name);

@@ -1,5 +1,6 @@
-// A heap of times at which to check a lease. A renewal that extends it leaves its entry; the check finds the new
-// time.
+// A heap of the times at which leases must be checked. A renewal that extends a lease does not
+// update the heap. When the old entry comes due, the lessor finds the new deadline and reschedules
+// it.
 import { MinHeap } from "../../base/index.ts";
 
 export interface Deadline<Subject> {
@@ -30,8 +31,8 @@ export class DeadlineHeap<Subject> {
   }
 
   /**
-   * Notes that a subject has ended. Once half of them may have, their entries are removed, in amortized
-   * constant time.
+   * Records that a subject was removed. Once up to half of the entries may be stale, they are all
+   * swept out, which takes amortized constant time.
    */
   ended(isThere: (subject: Subject) => boolean): void {
     this.#ended++;

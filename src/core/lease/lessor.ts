@@ -14,7 +14,7 @@ import { errors } from "../errors/index.ts";
 import { DeadlineHeap } from "./deadline-heap.ts";
 import { Promotion } from "./promotion.ts";
 
-/** Largest TTL etcd takes, in seconds. */
+/** The largest TTL that etcd accepts, in seconds. */
 const leaseTtlMax = 9_000_000_000;
 
 /** Leases whose deadline a new leader resets in one step of a few milliseconds. */
@@ -26,11 +26,14 @@ interface Lease {
   readonly ttl: number;
   /** Seconds left at the last checkpoint; 0 when none was made. */
   remainingTtl: number;
-  /** On the primary; elsewhere Infinity. Milliseconds on the host's monotonic clock. */
+  /** The deadline in milliseconds, not counting stalls. It is Infinity except on the primary. */
   expiryMs: number;
   /** The time of its entry in the heap of expiries. An entry with another time is outdated. */
   dueMs: number;
-  /** Keys as latin1 text; made with the first one, for most leases of a large table have none. */
+  /**
+   * The attached keys as latin1 text. The set is created lazily, because most leases of a large
+   * table have no keys.
+   */
   keys: Set<string> | undefined;
 }
 
@@ -79,7 +82,7 @@ function compareExpiry(a: Expiry, b: Expiry): number {
 export interface LeaseView {
   readonly id: Id64;
   readonly grantedTtl: number;
-  /** Whole seconds left, as TimeToLive answers; may be negative when a revoke is under way. */
+  /** The whole seconds left, as TimeToLive reports them. It may be negative during a revocation. */
   readonly remainingSeconds: number;
 }
 
@@ -99,7 +102,10 @@ export class Lessor {
   #leaseOfKey = new Map<string, Lease>();
   #expiries = deadlines();
   #checkpoints = deadlines();
-  /** Their revocation may be in the log, so a stall must not make them renewable again. */
+  /**
+   * Leases reported as expired. Their revocation may already be in the log, so excluding a stall
+   * from their time must not make them renewable again.
+   */
   readonly #revoking = new Set<Lease>();
   #primary = false;
   #promotion: Promotion<Lease> | undefined;
@@ -204,7 +210,7 @@ export class Lessor {
     this.#checkpoints.ended(isThere);
   }
 
-  /** A put moves the key to `id`, or away from any lease when it is 0. */
+  /** Attaches a key to lease `id`, or detaches it from its lease if `id` is 0. */
   setLease(key: Uint8Array, id: Id64): void {
     const text = latin1FromBytes(key);
     const before = this.#leaseOfKey.get(text);
@@ -241,7 +247,9 @@ export class Lessor {
     return isCheckpointed ? "checkpointed" : "alive";
   }
 
-  /** Renews on the primary; undefined when the lease is unknown or already past its time. */
+  /**
+   * Renews a lease. Returns undefined if it is unknown or expired, or if this is not the primary.
+   */
   renew(id: Id64, nowMs: number): { readonly ttl: number } | undefined {
     const lease = this.#leases.get(id);
     const now = this.#own(nowMs);
@@ -296,7 +304,7 @@ export class Lessor {
     };
   }
 
-  /** All ids, soonest to expire first; by id where that is unknown. */
+  /** Returns all lease IDs in order of expiry, and in order of ID where the expiry is unknown. */
   ids(): Id64[] {
     return [...this.idsInSteps()].flat();
   }
@@ -328,8 +336,9 @@ export class Lessor {
   }
 
   /**
-   * This member became leader: every lease gets its full time again, plus `extendMs`. `promoteMore`
-   * continues if there are many. A lease cannot expire before its turn.
+   * Makes this lessor the primary, because the member has become the leader. Every lease gets its
+   * full TTL, or its checkpointed remainder, plus `extendMs`. With many leases, `promoteMore`
+   * continues the work. A lease cannot expire before the promotion has reached it.
    */
   promote(nowMs: number, extendMs: number): void {
     this.#primary = true;
@@ -353,7 +362,7 @@ export class Lessor {
         this.#promotion = undefined;
         return;
       }
-      // Granted or renewed meanwhile.
+      // The lease was granted or renewed during the promotion, so it already has a deadline.
       if (lease.expiryMs !== Infinity) continue;
       const atMs = promotion.schedule((lease.remainingTtl || lease.ttl) * 1000);
       this.#begin(lease, promotion.startMs, atMs - promotion.startMs);
@@ -408,7 +417,9 @@ export class Lessor {
     return lease.expiryMs <= now || this.#revoking.has(lease);
   }
 
-  /** The host's time minus its stalls. All deadlines here use it. */
+  /**
+   * Converts the host's time to lease time, which excludes stalls. All deadlines use lease time.
+   */
   #own(nowMs: number): number {
     return nowMs - this.#standstillMs;
   }

@@ -12,7 +12,7 @@ export class Promotion<Lease> {
   readonly startMs: number;
   readonly #leases: Iterator<Lease>;
   readonly #isSpread: boolean;
-  /** How many expire in a second. */
+  /** The number of leases that expire in each second. */
   readonly #counts = new Map<number, number>();
   /** Maps a full second to the next one that is not full. */
   readonly #later = new Map<number, number>();

@@ -14,7 +14,10 @@ export class Cluster {
   readonly #members = new Map<Id64, Member>();
   readonly #removed = new Set<Id64>();
   readonly #learnersMax: number;
-  /** Lowest minor of all members, as X.Y.0; undefined until the leader has decided it. */
+  /**
+   * The cluster version: the lowest of all members' versions, as X.Y.0. It is undefined until the
+   * leader has decided it.
+   */
   version: string | undefined;
 
   constructor(options: { learnersMax: number }) {
@@ -26,7 +29,7 @@ export class Cluster {
     return this.version === undefined || /^3\.[0-6]\./.test(this.version);
   }
 
-  /** Sorted by id, as MemberList answers. */
+  /** Returns the members sorted by ID, which is the order of MemberList. */
   members(): Member[] {
     return [...this.#members.values()].toSorted((a, b) => compareId64(a.id, b.id));
   }
@@ -51,7 +54,10 @@ export class Cluster {
     for (const id of removed) this.#removed.add(id);
   }
 
-  /** Refuses what RaftCluster.ValidateConfigurationChange refuses; the entry is then a no-op. */
+  /**
+   * Throws for a change that etcd's RaftCluster.ValidateConfigurationChange rejects. The entry is
+   * then a no-op.
+   */
   validate(change: MembershipChange): void {
     const id = change.kind === "remove" ? change.id : change.context.member.id;
     if (this.#removed.has(id)) throw errors.memberNotFound();
@@ -111,7 +117,10 @@ export class Cluster {
     return member;
   }
 
-  /** A member publishes its name and client URLs; unknown and removed ones are ignored. */
+  /**
+   * Records the name and client URLs that a member published. Unknown and removed members are
+   * ignored.
+   */
   setAttributes(id: Id64, name: string, clientUrls: readonly string[]): Member | undefined {
     const known = this.#members.get(id);
     if (known === undefined) return undefined;

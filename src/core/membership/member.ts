@@ -5,7 +5,7 @@ export interface Member {
   readonly id: Id64;
   readonly peerUrls: readonly string[];
   readonly isLearner: boolean;
-  /** Empty until the member has published itself: it has not started yet. */
+  /** Empty until the member has started and published its attributes. */
   readonly name: string;
   readonly clientUrls: readonly string[];
 }
@@ -23,7 +23,10 @@ export const encodeMember = (member: Member): Uint8Array => encodeUtf8(memberJso
 export const encodeConfChangeContext = (context: ConfChangeContext): Uint8Array =>
   encodeUtf8(memberJson(context.member, context.isPromote));
 
-/** The record as text, as `/members` shows it too. Ids are bare uint64, which JSON.stringify cannot. */
+/**
+ * Formats a member's record, as it is stored and as `/members` serves it. The JSON is built by
+ * hand, because JSON.stringify cannot write a uint64 as a number.
+ */
 export function memberJson(member: Member, isPromote = false): string {
   const urls = isPromote ? "null" : goList(member.peerUrls);
   let text = `{"id":${member.id},"peerURLs":${urls}`;
@@ -57,7 +60,7 @@ export function parseWithIds(text: string): Record<string, unknown> | undefined 
   }
 }
 
-/** Reads what `/members` answers; undefined when it is not a list of members. */
+/** Parses the response of `/members`. Returns undefined if it is not a list of members. */
 export function parseMembers(text: string): Member[] | undefined {
   const list: unknown = parseWithIds(text);
   if (!Array.isArray(list)) return undefined;
@@ -71,7 +74,10 @@ export function parseMembers(text: string): Member[] | undefined {
   return members;
 }
 
-/** Reads either record; undefined when it is not one. Keys are matched as Go does, in any case. */
+/**
+ * Parses a member's record or a conf change context, and returns undefined if the text is neither.
+ * As in Go, keys are matched case-insensitively.
+ */
 export function parseConfChangeContext(text: string): ConfChangeContext | undefined {
   const parsed = parseWithIds(text);
   return parsed === undefined ? undefined : contextFrom(parsed);

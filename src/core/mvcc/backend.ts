@@ -28,7 +28,7 @@ export interface Backend extends BackendReader {
   delete(bucket: BucketName, key: Uint8Array): void;
   /** Bucket `key`, by revision. */
   readonly records: RecordBucket;
-  /** Undefined if no read of the records waits for a disk. */
+  /** Loads records from disk. It is undefined for a backend whose reads never wait for a disk. */
   readonly loader?: RecordLoader | undefined;
   /**
    * Set by the store while a revision is partly written. The backend must not commit or be copied
@@ -39,7 +39,9 @@ export interface Backend extends BackendReader {
 
 /** Bucket `key`: one record for each change, ordered by revision. */
 export interface RecordBucket {
-  /** Copies bytes[start, end). Revisions only ascend; each has one record. */
+  /**
+   * Appends a copy of bytes[start, end). Revisions must ascend, and each has exactly one record.
+   */
   append(
     main: number,
     sub: number,

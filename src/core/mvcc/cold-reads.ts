@@ -10,15 +10,21 @@ export interface ScanPosition {
 
 export const firstPosition: ScanPosition = { main: 0, sub: 0 };
 
-/** Records loaded after a read's first miss. Its next three misses each multiply that by four. */
+/**
+ * How many records are loaded after a read's first miss. Each of its next three misses multiplies
+ * that by four.
+ */
 const firstRecords = 256;
-/** After this many misses in a row a read blocks on the disk, so that it ends under any memory pressure. */
+/**
+ * After this many misses in a row, a read blocks on the disk. That guarantees that it finishes even
+ * if memory pressure keeps evicting its pages.
+ */
 const missesMax = 8;
 
 /** The records that a read will need when it runs again. They are only a hint. */
 export class WantedRecords {
   readonly revisions: ScanPosition[] = [];
-  /** Where a scan in the order of revisions goes on. */
+  /** The position at which a scan in revision order will continue. */
   scanFrom: ScanPosition | undefined;
   readonly #countMax: number;
 
@@ -26,7 +32,7 @@ export class WantedRecords {
     this.#countMax = firstRecords << (2 * Math.min(misses, 3));
   }
 
-  /** Returns false when there are enough. */
+  /** Adds a revision. Returns false once enough have been collected. */
   readonly add = (main: number, sub: number): boolean =>
     this.revisions.push({ main, sub }) < this.#countMax;
 }
@@ -41,7 +47,7 @@ export interface RecordLoader {
   isLoaded(read: () => void): boolean;
   /** Loads what the last attempt lacked, then calls `go`. If nothing was missing, it calls `go` at once. */
   whenLoaded(go: () => void): void;
-  /** Each long scan needs its own. */
+  /** Creates a prefetcher. Each long scan needs its own. */
   prefetcher(): Prefetcher;
 }
 
@@ -52,7 +58,7 @@ export interface Prefetcher {
 }
 
 export interface RecordSource {
-  /** Undefined if no read waits for a disk. */
+  /** Loads records from disk. It is undefined for a source whose reads never wait for a disk. */
   readonly loader?: RecordLoader | undefined;
 }
 
@@ -63,8 +69,8 @@ export function whenLoaded({ loader }: RecordSource, go: () => void): void {
 }
 
 /**
- * Scans records in the order of revisions, and has them loaded ahead. `read` goes on from a position until the
- * budget is used up. It returns the next position, or undefined at the end.
+ * Scans records in revision order, prefetching them as it goes. `read` continues from a position
+ * until the budget is used up, and returns the next position, or undefined at the end.
  */
 export function* scanning(
   { loader }: RecordSource,
@@ -80,11 +86,17 @@ export function* scanning(
   }
 }
 
-/** The attempts of one job. A driver that never calls `whenLoaded` still gets the right result. */
+/**
+ * Counts one job's consecutive misses. After too many, the read blocks on the disk, so a driver
+ * that never calls `whenLoaded` still gets the right result.
+ */
 export class ReadAttempts {
   #misses = 0;
 
-  /** See `RecordLoader.attempt`. `read` must leave nothing half done at any record that it reads. */
+  /**
+   * See `RecordLoader.attempt`. `read` can be interrupted at any record that it reads, so its state
+   * must be consistent there.
+   */
   run({ loader }: RecordSource, read: () => void, want: (wanted: WantedRecords) => void): boolean {
     if (loader === undefined || this.#misses >= missesMax) read();
     else if (!loader.attempt(read, want, this.#misses)) {

@@ -11,8 +11,8 @@ const modTag = 0x18;
 const view = new KeyValueView();
 
 /**
- * An event read back from the backend; its bytes are borrowed from the cursor. Which record it
- * replaced is looked up when asked.
+ * An event read back from the backend; its bytes are borrowed from the cursor. The record that it
+ * replaced is looked up on demand.
  */
 export class HistoricEvent implements StoreEvent {
   readonly tombstone: boolean;

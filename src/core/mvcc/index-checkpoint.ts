@@ -1,5 +1,5 @@
-// A saved key index, which spares a start from reading every record. The caller proves that it was made
-// from the backend's history.
+// A saved key index, which lets a member start without reading every record. The caller must verify
+// that it was made from this backend's history.
 import type { Backend } from "./backend.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
 
@@ -12,8 +12,9 @@ export interface IndexCheckpoint {
 }
 
 /**
- * Whether a checkpoint of this history is still usable: the backend has its newest record, and no
- * compaction has gone beyond it. That would have removed tombstones of keys that it takes to be alive.
+ * Returns true if a checkpoint of this history is still usable: the backend contains its newest
+ * record, and no compaction has passed its revision. Such a compaction could have removed the
+ * tombstones of keys that the checkpoint considers alive.
  */
 export function isUsable(checkpoint: IndexCheckpoint, backend: Backend): boolean {
   const { revision, compacted, blocks } = checkpoint;

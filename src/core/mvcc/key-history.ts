@@ -5,7 +5,7 @@ import { leastKey } from "./key.ts";
 import type { Store } from "./store.ts";
 import type { Ref } from "./tree/index.ts";
 
-/** The share of a budget that one revision or key takes. It is about one miss of the CPU's cache. */
+/** The budget charged for visiting one revision or key, which costs about one CPU cache miss. */
 const visitCost = 0.1;
 
 /** Returns those of `revisions` that changed the key, unless the change is compacted. */

@@ -5,8 +5,8 @@ import { emptyBytes, isOpenEnd } from "../../base/index.ts";
 export type RangeEnd = Uint8Array | "single" | undefined;
 
 /**
- * The end of a request's range: "single" is the one key asked for, undefined the end of all keys.
- * Requests spell the second as one zero byte (etcdserver/txn/delete.go mkGteRange).
+ * Decodes a request's range end. "single" means just the key itself. Undefined means that there is
+ * no upper bound, which a request encodes as one zero byte (etcdserver/txn/delete.go mkGteRange).
  */
 export function rangeEndOf(bytes: Uint8Array): RangeEnd {
   if (bytes.length === 0) return "single";

@@ -16,7 +16,10 @@ export interface StoreEvent {
   readonly previousSub: number;
 }
 
-/** A changed key that had or has a lease. Zero stands for none. The lessor knows the earlier one. */
+/**
+ * A changed key that had or now has a lease. `attached` is the new lease, or zero for none. The
+ * lessor knows the previous one.
+ */
 export interface LeaseChange {
   readonly key: Uint8Array;
   readonly attached: Id64;
@@ -31,7 +34,10 @@ export interface Changes {
 }
 
 const chunkBytes = 256 * 1024;
-/** Longer records get memory of their own, so that one kept event never pins much more than it. */
+/**
+ * Longer records are allocated separately, so that a retained event never pins much more memory
+ * than it needs.
+ */
 const sharedBytesMax = chunkBytes / 4;
 
 /** Allocates events from shared chunks. A full chunk is left to the garbage collector. */

@@ -94,7 +94,10 @@ export class Store {
     return this.#paused?.keysBefore ?? this.index.liveCount;
   }
 
-  /** Without the empty key, which a restore's bump leaves behind, and which no client can read. */
+  /**
+   * The key count without the empty key, which a restore's revision bump leaves behind and no
+   * client can read.
+   */
   get readableKeyCount(): number {
     return this.keyCount - Number(this.index.get(emptyBytes, this.#current, this.#state));
   }
@@ -125,7 +128,7 @@ export class Store {
     return this.#writing;
   }
 
-  /** Lets others read between two steps of the transaction; nobody may write. */
+  /** Pauses the transaction between two steps. Others may read meanwhile, but not write. */
   pauseWrite(): void {
     assert(this.#writing !== undefined, "a transaction that runs is paused");
     this.#paused = this.#writing;
@@ -155,7 +158,7 @@ export class Store {
   }
 
   /**
-   * The revision a read asks for: 0 or less is the latest.
+   * Resolves the revision that a read requested, where 0 or less means the latest.
    * @throws futureRev, compacted
    */
   revisionToRead(asked: number): number {
@@ -192,7 +195,7 @@ export class Store {
   /** The revision of the record that (main, sub) replaced; 0 if there was none or it is compacted. */
   previousOf(key: Uint8Array, main: number, sub: number): { main: number; sub: number } {
     const { keys } = this.index;
-    // The chain is whole only above what a compaction may have deleted.
+    // At or below `historyFrom`, a compaction may have freed parts of the key's chain of revisions.
     let ref = main <= this.historyFrom ? 0 : this.index.entryOf(key);
     while (
       ref !== 0 &&
@@ -260,24 +263,25 @@ export class Store {
   }
 
   /**
-   * Keeps these ranges readable until the returned function is called. Compactions go on, and copy the
-   * records that the ranges see into memory. A moment must be readable now, or covered by a longer pin.
+   * Keeps these ranges readable until the returned function is called. Compactions continue, and
+   * copy the records that the ranges see into memory. A moment must be readable now, or covered by
+   * a longer pin.
    */
   pin(ranges: readonly PinnedRange[], onKept?: OnKept): () => void {
     return this.pins.add(ranges, onKept);
   }
 
   /**
-   * Makes compactions above revision `after` wait, until the returned function is called. It is for work
-   * that needs all history, and ends without a client's help.
+   * Makes compactions above revision `after` wait, until the returned function is called. Use it
+   * only for work that needs all history and finishes without waiting for a client.
    */
   delayCompactions(after = this.#compacted): () => void {
     return this.#compactor.delay(after);
   }
 
   /**
-   * Keeps today's history readable for watchers, until the returned function is called. Later compactions
-   * are accepted and refuse other reads at once, but they delete nothing meanwhile.
+   * Keeps the current history readable for watchers, until the returned function is called. Later
+   * compactions are accepted and refuse other reads at once, but they delete nothing meanwhile.
    */
   keepHistory(): () => void {
     const from = this.#compacted;
@@ -305,13 +309,13 @@ export class Store {
   }
 
   /**
-   * HashKV at a revision, 0 being the current one. A revision that was compacted lately is
-   * answered with the hash of that compaction, as etcd does. Later compactions wait until the
-   * job has ended.
+   * Computes HashKV at a revision, where 0 means the current one. As in etcd, the revision of a
+   * recent compaction gets the hash that was stored for that compaction. Later compactions wait
+   * until the job has finished.
    * @throws compacted, futureRev
    */
   *hashByRevision(revision: number, budget = new Budget()): Job<KeyValueHash> {
-    // Revision 0 may itself have been compacted; etcd then answers with that compaction's hash.
+    // Revision 0 may itself have been compacted; etcd then returns that compaction's hash.
     const stored = this.#hashes.get(revision);
     if (stored !== undefined) return stored;
     if (revision > 0 && revision < this.#compacted) throw errors.compacted();
@@ -324,7 +328,8 @@ export class Store {
     });
     const release = this.delayCompactions();
     try {
-      // The first step only fixes what is hashed, so it may run within any other work.
+      // The first step only captures what will be hashed, so it is cheap enough to run within other
+      // work.
       yield* budget.pause();
       return yield* hash.computing(budget);
     } finally {
@@ -342,7 +347,7 @@ export class Store {
       keys.get(entry, this.#state);
       if (this.#state.leased) leased.push(entry);
     }
-    // In the order of revisions, each page is read once, and mostly in the file's order.
+    // Visiting the records in revision order reads each page once, and mostly in file order.
     for (const at of orderOf(leased.map((entry) => keys.main(entry)))) {
       const entry = leased[at]!;
       keys.get(entry, this.#state);
@@ -372,8 +377,8 @@ export class Store {
     const scheduled = scheduledCompaction(this.backend);
     const last = known instanceof IndexRestore ? known.newest : this.#restoreIndex(known);
     this.#compacted = finished;
-    // Everything up to a compaction may be deleted, its last tombstone included, so the newest
-    // record alone would let the revision go down (etcd issue 17780).
+    // A compaction may have deleted every record up to its revision, including the last tombstone.
+    // Using only the newest record could therefore move the revision backwards (etcd issue 17780).
     this.#current = Math.max(firstRevision, last, finished, scheduled);
     if (scheduled > finished) this.compact(scheduled);
   }

@@ -148,7 +148,7 @@ function continueScan(steps: Steps, scan: Scan): boolean | undefined {
 const comparesRecords = ({ target }: Compare): boolean =>
   target === CompareTarget.VALUE || target === CompareTarget.LEASE;
 
-/** Roughly how many steps the comparisons of all branches take at most. */
+/** Estimates the most steps that the comparisons of all branches can take. */
 export function comparisonSteps(store: Store, { compare, success, failure }: TxnRequest): number {
   let steps = 0;
   for (const one of compare) {

@@ -24,7 +24,7 @@ interface WriteView {
   endWrite(revision: number): void;
 }
 
-/** What the transactions of one store share, so that a put allocates only its event. */
+/** Scratch objects that a store's transactions share, so that a put allocates only its event. */
 export class WriteScratch {
   readonly before = new KeyState();
   readonly after = new KeyState();
@@ -171,7 +171,7 @@ export class WriteTx {
     return holdsAll ? deleted : undefined;
   }
 
-  /** Changes to leased keys since this was last asked. */
+  /** Returns the lease changes since the previous call. */
   takeLeaseChanges(): readonly LeaseChange[] {
     const changes = this.#leaseChanges ?? noLeaseChanges;
     this.#leaseChanges = undefined;

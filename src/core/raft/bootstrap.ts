@@ -13,8 +13,8 @@ export interface Peer {
 
 /**
  * Fills an empty log with one committed change per member, in term 1. All members must be given the
- * same peers in the same order. The changes are in force at once, so that the node may campaign,
- * and come again as committed entries (bootstrap.go).
+ * same peers in the same order. The changes take effect immediately, so that the node can campaign.
+ * The host also receives them as committed entries (bootstrap.go).
  */
 export function bootstrap(raft: RaftState, peers: readonly Peer[]): void {
   assert(peers.length > 0, "must provide at least one peer to Bootstrap");

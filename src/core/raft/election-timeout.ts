@@ -5,9 +5,9 @@ import { votersOf } from "./tracker/configuration.ts";
 
 /**
  * Ticks without a leader's message before this node campaigns. As in Go, it is random in
- * [electionTicks, 2 * electionTicks). With `rankedElections`, a follower of a known leader has a fixed
- * turn instead (ADR 0020). A node that lost an election or knows no leader stays random, because others
- * may assume another order.
+ * [electionTicks, 2 * electionTicks). With `rankedElections`, a follower of a known leader has a
+ * fixed timeout instead (ADR 0020). A node that lost an election or knows no leader stays random,
+ * because others may assume another order.
  */
 export function electionTimeoutTicks(raft: RaftState): number {
   const isRanked = raft.settings.rankedElections && raft.role === "follower";

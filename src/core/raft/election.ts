@@ -1,4 +1,4 @@
-// Elections: campaigns, vote requests and their answers.
+// Elections: campaigns, vote requests and their responses.
 import { assert, bytesFromLatin1, equalBytes, zeroId } from "../../base/index.ts";
 import { isPromotable } from "./membership.ts";
 import { isConfChange, type Message, MessageType, newMessage } from "./messages.ts";
@@ -22,7 +22,7 @@ export function startElection(raft: RaftState, campaign: Campaign): void {
     observer?.({ kind: "election refused", reason: "not promotable" });
     return;
   }
-  // With an outdated configuration, the node could count a quorum that no longer is one.
+  // With an outdated configuration, the node could win with votes that are no longer a quorum.
   if (hasUnappliedConfChange(raft)) {
     observer?.({ kind: "election refused", reason: "configuration change not applied" });
     return;
@@ -56,7 +56,7 @@ function runCampaign(raft: RaftState, campaign: Campaign): void {
   }
 }
 
-/** Committed entries wait to be applied, and one of them changes the configuration. */
+/** Returns true if a committed entry that is not yet applied changes the configuration. */
 function hasUnappliedConfChange(raft: RaftState): boolean {
   const { log, settings } = raft;
   let low = log.applied + 1;
@@ -101,8 +101,9 @@ export function receiveVote(raft: RaftState, message: Message): void {
 }
 
 /**
- * Answers a vote or pre-vote request. A node votes once per term, and only for a log at least as up
- * to date as its own. Learners vote too, because they may not yet know that they were promoted.
+ * Responds to a vote or pre-vote request. A node votes once per term, and only for a log at least
+ * as up to date as its own. Learners vote too, because they may not yet know that they were
+ * promoted.
  */
 export function answerVoteRequest(raft: RaftState, message: Message): void {
   const isPre = message.type === MessageType.MsgPreVote;

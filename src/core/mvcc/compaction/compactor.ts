@@ -98,7 +98,7 @@ export class Compactor {
 
   *#compact({ revision, previous, hashed }: Compaction, budget: Budget): Job {
     const hash = hashed ? yield* this.#hash(revision, previous).computing(budget) : undefined;
-    // As in etcd, a pause follows a full batch, even if that has the last record.
+    // As in etcd, pause after a full batch, even if that batch contained the last record.
     if (budget.left < 1) yield* budget.pause();
     yield* this.#keepPinned(revision, budget);
     yield* this.#deleteSuperseded(revision, budget);
@@ -112,7 +112,10 @@ export class Compactor {
     return new RevisionHash(this.#backend, this.#index, about, this.#sums);
   }
 
-  /** Offers the pins every record that will be deleted. Later pins are above the revision. */
+  /**
+   * Lets the pins copy each record that is about to be deleted. Pins that are added later read
+   * above `revision`, so they need none of these records.
+   */
   *#keepPinned(revision: number, budget: Budget): Job {
     const { superseded, keys } = this.#index;
     const { pins } = this;
@@ -141,9 +144,12 @@ export class Compactor {
   }
 
   /**
-   * The queue is in the order in which records were superseded, and the file is in the order in which they
-   * were written. They are deleted in the file's order, so that each page is read and rewritten only once.
-   * They stay queued until all sorted ones are deleted, because a HashKV in between must skip the others.
+   * Deletes the records that were superseded at or before `revision`.
+   *
+   * The queue has them in the order in which they were superseded, and the file in the order in
+   * which they were written. They are sorted into the file's order, so that each page is read and
+   * rewritten only once. The whole sorted batch stays queued until all of it is deleted, because a
+   * HashKV that runs meanwhile uses the queue to skip the records that are still there.
    */
   *#deleteSuperseded(revision: number, budget: Budget): Job {
     const { superseded, keys } = this.#index;

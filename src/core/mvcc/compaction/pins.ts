@@ -1,6 +1,9 @@
-// Lets long reads outlive a compaction. The database loses exactly what etcd's does: etcd counts a key's
-// records at a start, so a gap among them would give it wrong versions. What a read still sees is
-// therefore copied into memory, where etcd holds the whole answer.
+// Pins let long reads outlive a compaction.
+//
+// A compaction must delete exactly the records that etcd would delete. etcd computes a key's
+// version by counting its records at startup, so leaving an old record behind would give it wrong
+// versions. A record that a read still needs is therefore copied into memory before it is deleted.
+// etcd holds the whole response in memory instead.
 import { assert, compareBytes, keyAfter, ownBytes } from "../../../base/index.ts";
 import type { RecordCursor } from "../backend.ts";
 import { type Moment, rangeEndOf } from "../key.ts";
@@ -40,11 +43,13 @@ interface Pin {
   readonly onKept: OnKept | undefined;
 }
 
-/** Tells a pin's owner of a record that is now in memory for it, and perhaps for others too. */
+/**
+ * Tells a pin's owner that a record was copied into memory for it. Other pins may share the copy.
+ */
 export type OnKept = (record: object, bytes: number) => void;
 
 const keptBytesDefault = 64 * 1024 * 1024;
-/** The heap that a kept record takes beside its bytes. */
+/** The heap memory that a kept record takes in addition to its bytes. */
 const overheadBytes = 512;
 
 export class Pins {
@@ -76,7 +81,7 @@ export class Pins {
     };
   }
 
-  /** The number of pinned ranges that a compaction at `revision` may take something from. */
+  /** Returns how many pinned ranges may need a record that a compaction at `revision` deletes. */
   rangesUpTo(revision: number): number {
     let count = 0;
     for (const { ranges } of this.#pins) count += ranges.filter(({ at }) => at <= revision).length;

@@ -16,7 +16,10 @@ import { sumRecord } from "./record-sums.ts";
 /** Keys that a hash leaves out, by bucket. */
 export type HashIgnores = ReadonlyMap<BucketName, readonly Uint8Array[]>;
 
-/** What Maintenance.Hash leaves out: members differ in it (schema.DefaultIgnores). */
+/**
+ * The keys that Maintenance.Hash skips, because they differ between members
+ * (schema.DefaultIgnores).
+ */
 export const memberHashIgnores: HashIgnores = new Map([
   ["meta", ["consistent_index", "term", "storageVersion"].map(bytesFromLatin1)],
 ]);

@@ -42,11 +42,12 @@ export type SumVisitor = (
 ) => void;
 
 /**
- * The CRC of each record, in revision order. A compaction combines these, and reads only the records from
- * `end` on. Once it has read the newest, further records are summed as they are written.
+ * Caches the CRC of each record, in revision order. A compaction computes its hash by combining
+ * these CRCs, and has to read only the records from `end` on. Once it has read the newest record,
+ * further records are added to the cache as they are written.
  */
 export class RecordSums {
-  /** Every record before this revision is listed. It is undefined while all are. */
+  /** Every record before this revision is in the cache. It is undefined if all records are. */
   end: ScanPosition | undefined = { main: 0, sub: 0 };
   #mains = new Float64Array(0);
   /** Three words for each record: sub revision, CRC, and length with `tombstoneBit`, or 0 if deleted. */
@@ -80,7 +81,7 @@ export class RecordSums {
     return crc;
   }
 
-  /** Takes a record that was just written, while `end` is undefined. */
+  /** Adds a record that was just written. It must be called only while `end` is undefined. */
   addNewest(record: StoredRecord): void {
     if (this.isFull) this.end = { main: record.main, sub: record.sub };
     else this.add(record);

@@ -26,10 +26,12 @@ const sumsPerUnit = 4;
 const skippedSets = 16;
 
 /**
- * Computes HashKV in slices: CRC-32C over all records up to a revision (storage/mvcc/hash.go).
- * Later compactions must wait meanwhile. Members agree however far their deletions have come, because
- * the hash skips compacted records that etcd's index would not keep. Those are the ones in our garbage
- * queues, so no key is looked up.
+ * Computes HashKV in slices: the CRC-32C of all records up to a revision (storage/mvcc/hash.go).
+ * Later compactions must wait until it is done.
+ *
+ * Members get the same hash regardless of how many compacted records they have deleted so far,
+ * because the hash skips the records that etcd's index would have dropped. Those are exactly the
+ * records in our garbage queues, so no key has to be looked up.
  */
 export class RevisionHash {
   readonly #backend: Backend;
@@ -40,7 +42,7 @@ export class RevisionHash {
   readonly #keepsNothing: boolean;
   readonly #skipped = Array.from({ length: skippedSets }, () => new Set<number | string>());
   #crc = crc32c(0, bucketName);
-  /** Takes the sums of the records that are read, until it is full. */
+  /** The cache that receives the CRC of each record that is read, until it is full. */
   #sums: RecordSums | undefined;
 
   /** Only a compaction passes `sums`. A client's HashKV reads every record. */
@@ -95,7 +97,10 @@ export class RevisionHash {
     while (!sums.visit(Math.ceil(budget.left * sumsPerUnit), add)) yield* budget.pause();
   }
 
-  /** Hashes records up to the revision. While `#sums` has space, it reads on to store later records' sums. */
+  /**
+   * Hashes records up to the revision. While `#sums` has space, it continues past the revision to
+   * cache the CRCs of later records.
+   */
   #hash(cursor: RecordCursor, from: ScanPosition, budget: Budget): ScanPosition | undefined {
     let more = cursor.seekFrom(from.main, from.sub);
     for (; more && budget.left > 0; more = cursor.next()) {

@@ -22,7 +22,10 @@ export function hasRevisionFilters(request: RangeRequest): boolean {
 export const isSorted = (request: RangeRequest): boolean =>
   request.sortTarget !== SortTarget.KEY || request.sortOrder === SortOrder.DESCEND;
 
-/** Without an order etcd reads only one key more than the limit and sorts those. */
+/**
+ * Returns the most keys that a sort collects. If the request has no sort order, etcd reads only one
+ * key more than the limit, and sorts just those.
+ */
 export function sortedItemsMax(request: RangeRequest): number {
   const isEarly = isDefaultOrdering(request) && !hasRevisionFilters(request) && request.limit > 0;
   return isEarly ? request.limit + 1 : Infinity;
@@ -36,7 +39,10 @@ export function visitedKeysMax(request: RangeRequest): number {
   return request.limit > 0 ? request.limit : Infinity;
 }
 
-/** Bounds are inclusive and 0 is none (filterRangeResults). */
+/**
+ * Whether a revision filter excludes the key. Bounds are inclusive, and 0 means no bound
+ * (filterRangeResults).
+ */
 export function isFiltered(request: RangeRequest, state: KeyState): boolean {
   const { maxModRevision, minModRevision, maxCreateRevision, minCreateRevision } = request;
   return (

@@ -10,10 +10,16 @@ import { isSorted } from "./range-options.ts";
 import { sourceOf, visitRecordsOf } from "./range-records.ts";
 import { rangeEndBytes, type RangeOutcome, type RangeWriter } from "./range-writer.ts";
 
-/** One message of a stream: the body of its RangeResponse, and what the last one's header says. */
+/**
+ * One message of a stream: the body of its RangeResponse and, for the last one, the header's
+ * revision.
+ */
 export interface RangeChunk {
   readonly body: PiecedWriter;
-  /** What the body reads again. The receiver pins it before a compaction takes another step. */
+  /**
+   * The ranges that the body may read again. The receiver must pin them before a compaction takes
+   * another step.
+   */
   readonly ranges: readonly PinnedRange[];
   /** Only the last message has a header; its revision is the store's when the stream began. */
   readonly headerRevision: number | undefined;
@@ -121,7 +127,10 @@ export class RangeStream {
     return { body, ranges, headerRevision: undefined };
   }
 
-  /** A chunk can have megabytes. A piece that has left the cache is read again whole, so pieces are short. */
+  /**
+   * Reads a chunk in key order. A chunk can have megabytes, so it is split into short pieces: a
+   * piece that was evicted from the cache has to be read again in full.
+   */
   #readInOrder(moment: Moment): ChunkKeys {
     const { limit } = this.#request;
     const body = new PiecedWriter();
@@ -149,7 +158,7 @@ export class RangeStream {
     return { ...outcome, body: new PiecedWriter(writer) };
   }
 
-  /** Doubles or halves so that chunks land near the target (adjustChunkLimit). */
+  /** Doubles or halves the key limit, to keep chunks near the target size (adjustChunkLimit). */
   #nextLimit(written: number, bodyBytes: number): number {
     // etcd measures the whole response: header with revision, `more`, and a count of one key more.
     const header = 3 + sizeCount(this.#headerRevision);

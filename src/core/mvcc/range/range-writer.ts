@@ -1,5 +1,6 @@
-// Range: from the index straight into the bytes of a RangeResponse. A stored record is spliced in
-// as it is, so a key costs a seek and a copy (etcdserver/txn/range.go, kvstore_txn.go rangeKeys).
+// Reads a range from the index directly into the bytes of a RangeResponse. A stored record is
+// spliced in unchanged, so each key costs one seek and one copy (etcdserver/txn/range.go,
+// kvstore_txn.go rangeKeys).
 import { assert, emptyBytes, ownBytes } from "../../../base/index.ts";
 import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
 import type { RecordCursor } from "../backend.ts";
@@ -30,7 +31,7 @@ export interface ItemLimits {
   readonly items: number;
   /** Size of the values that were read for sorting. */
   readonly bytes: number;
-  /** Whether the request's own limit counts the keys when they are sorted. */
+  /** Whether the keys will be cut to the request's limit after they are sorted. */
   readonly isCutSorted: boolean;
 }
 
@@ -54,7 +55,7 @@ export interface RangeOutcome {
   /** Keys written. */
   written: number;
   more: boolean;
-  /** Keys in the range at its revision, whatever limit and filters say. */
+  /** The number of keys in the range at its revision, regardless of the limit and the filters. */
   count: number;
   /** The last key written, borrowed from the index; empty when there was none. */
   lastKey: Uint8Array;
@@ -252,7 +253,7 @@ export class RangeWriter {
     const current = at >= liveRevision && subEnd === undefined;
     const limit = request.limit > 0 ? request.limit : Infinity;
     const filtered = hasRevisionFilters(request);
-    // The count is not known to a stream, which always has a limit.
+    // A stream does not count its keys here, but it always has a limit.
     const expected = outcome.count === 0 ? limit : Math.min(outcome.count, limit);
     let gathered = !request.keysOnly && expected >= gatherKeysMin ? this.#emptyGather() : undefined;
     const started = writer.length;
@@ -272,7 +273,7 @@ export class RangeWriter {
       outcome.written++;
       if (gathered === undefined || outcome.written <= guessKeys) {
         this.#writeKeyValue(request, state, writer);
-        // The first keys' sizes are a fair guess at the others'.
+        // Estimate the size of the remaining keys from the first ones.
         if (outcome.written === guessKeys) {
           const each = (writer.length - started) / guessKeys;
           const bytes = Math.ceil(each * (expected - guessKeys) * 1.05) + 64;
@@ -298,7 +299,10 @@ export class RangeWriter {
     return gathered;
   }
 
-  /** Drops the key that only showed that there is more. */
+  /**
+   * Cuts the items to the limit. A key beyond the limit was read only to find out whether there are
+   * more.
+   */
   #cut(items: RangeItem[], limit: number, outcome: RangeOutcome): void {
     outcome.more = items.length > limit;
     if (outcome.more) items.length = limit;
@@ -407,12 +411,14 @@ export class RangeWriter {
       return;
     }
     const { buffer, start, end } = this.#seek(state);
-    // Reserve space for the closing fields, so that a one-key answer does not grow twice.
+    // Reserve space for the closing fields, so that a one-key response does not grow twice.
     writer.ensure(end - start + rangeEndBytes);
     writer.bytesField(kvsTag, buffer, start, end);
   }
 
-  /** keys_only is answered without the record, and so without its lease (etcd 3.7). */
+  /**
+   * keys_only is served from the index, without the record, and so without its lease (etcd 3.7).
+   */
   #writeFromIndex(state: KeyState, writer: ByteWriter): void {
     const key = this.#store.index.keys.key(state.entry);
     const { createRevision, main, version } = state;
@@ -436,7 +442,10 @@ export class RangeWriter {
   }
 }
 
-/** Writes what was gathered; the last key, if that is not the last that was gathered. */
+/**
+ * Writes the gathered records. If it stops early at `lengthMax`, it marks the outcome as cut and
+ * returns the entry of the last key written.
+ */
 function endGather(
   gathered: RecordGather,
   writer: ByteWriter,
@@ -452,15 +461,18 @@ function endGather(
   return gathered.entryOf(written - 1);
 }
 
-/** The fields `more` and `count`, behind all `kvs`. */
+/** Writes the fields `more` and `count`, which follow all `kvs`. */
 export function writeRangeEnd(writer: ByteWriter, more: boolean, count: number): void {
   if (more) writer.countField(moreTag, 1);
   writer.countField(countTag, count);
 }
 
-/** A field's head, and what `writeRangeEnd` writes. */
+/** Space for a field's tag and length, and for what `writeRangeEnd` writes. */
 export const rangeEndBytes = 32;
-/** Holds the values of one step of a sort. Further ones get memory of their own. */
+/**
+ * The size of the buffer for the values of one sorting step. Values that do not fit are allocated
+ * separately.
+ */
 const valuesBytes = 2 << 20;
 const guessKeys = 2;
 /** Longer records share their page with few others. Gathering them would only copy them twice. */

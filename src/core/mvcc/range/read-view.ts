@@ -2,7 +2,7 @@ import type { Backend } from "../backend.ts";
 import type { Pins } from "../compaction/pins.ts";
 import type { TreeCursor, TreeIndex } from "../tree/index.ts";
 
-/** What a range reads of a store. `Store` describes each member. */
+/** The part of a store that a range reads. See `Store` for the meaning of each member. */
 export interface ReadView {
   readonly backend: Backend;
   readonly index: TreeIndex;

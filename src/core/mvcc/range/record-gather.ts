@@ -25,13 +25,18 @@ const fieldsBytes = 1 << 16;
 const fieldBytesMax = fieldsBytes / 4;
 /** A tag of one byte and a length. */
 const fieldHeadBytes = 4;
-/** Between revisions further apart than this on average, hot records are quicker than pages. */
+/**
+ * If revisions are further apart than this on average, the hot record cache is faster than pages.
+ */
 const denseMax = 2;
-/** Between revisions this near, passing over records is quicker than a search. */
+/** If the next revision is at most this far ahead, scanning to it is faster than a search. */
 const nearMax = 32;
-/** Longer records share a page with few others, so passing over them reads pages for nothing. */
+/**
+ * Records longer than this are not scanned over. Few fit on a page, so that would read needless
+ * pages.
+ */
 const passedBytesMax = 2048;
-/** Between revisions this near, a step is quicker than a search. */
+/** If the next revision is at most this far ahead, stepping the cursor is faster than a search. */
 const stepsMax = 2;
 
 /** Collects revisions, then writes their records as fields, in the order they were added. */
@@ -59,7 +64,10 @@ export class RecordGather {
   readonly #wanted = new Int32Array(RecordRun.countMax);
   readonly #starts = new Int32Array(gatherKeysMax);
   readonly #ends = new Int32Array(gatherKeysMax);
-  /** Fields, then records in revision order, which end at `#heldEnd`. */
+  /**
+   * The staging area for fields, followed by the buffered records in revision order, up to
+   * `#heldEnd`.
+   */
   readonly #memory = new CopyMemory();
   #heldEnd = fieldsBytes;
   /** Size of the records that were examined but not held. */
@@ -95,7 +103,7 @@ export class RecordGather {
     this.#subs[at] = sub;
   }
 
-  /** The key at a slot, until others are added. */
+  /** Returns the index entry at a slot. It is valid until more records are added. */
   entryOf(slot: number): Ref {
     return this.#entries[slot]!;
   }
@@ -211,8 +219,8 @@ export class RecordGather {
         continue;
       }
       let before: number;
-      // Stop skipping at a run without a wanted record, because one revision may have thousands of
-      // records.
+      // Stop scanning at a run that has no wanted record, because one revision may have thousands
+      // of records.
       do {
         before = at;
         cursor.takeRun(this.#run);
@@ -315,7 +323,10 @@ export class RecordGather {
     }
   }
 
-  /** Several keys of one revision. A transaction's operations are too few for #order to be inexact. */
+  /**
+   * Sorts the slots of one main revision by sub revision. A transaction has few enough operations
+   * that the packed numbers in `#order` are exact.
+   */
   #sortRevision(first: number, sorted: number): number {
     let count = 0;
     for (let slot = first; slot !== 0; slot = this.#same[slot - 1]!) {

@@ -3,7 +3,10 @@ import { type RangeRequest, SortOrder, SortTarget } from "../../proto/index.ts";
 import type { ItemList } from "./item-list.ts";
 import { compareItems, type RangeItem } from "./sorted-range.ts";
 
-/** Bytes kept of each run's next value. Values that agree in these are read again to be compared. */
+/**
+ * How many leading bytes of each run's next value are kept. If two values agree in those, they are
+ * read again to be compared.
+ */
 const valueHeadBytes = 256;
 
 /** Sorted items, of which those before `at` are taken. */
@@ -55,7 +58,7 @@ export class RunMerger {
     if (run !== undefined && run.at + 1 < run.items.length) this.#valueOf(run.items.at(run.at + 1));
   }
 
-  /** Takes the first of all items. */
+  /** Removes and returns the next item in sort order. */
   take(): RangeItem | undefined {
     const run = this.#heap.pop();
     if (run === undefined) return undefined;

@@ -22,12 +22,13 @@ const partKeysMax = 1024;
 const firstKeys = 256;
 
 /**
- * A large range, read in steps between which the store may change, and answered as if it had been read
- * at once: all steps read one revision. The caller must pin `ranges` before a compaction takes another step,
- * and until the body has been sent, because the body may read its pieces again.
+ * A large range, read in steps between which the store may change, but with the same result as if
+ * it had been read at once, because all steps read one revision. The caller must pin `ranges`
+ * before a compaction takes another step, and until the body has been sent, because the body may
+ * read its pieces again.
  */
 export class SlicedRange {
-  /** The answer's body, whole when `reading` has ended. */
+  /** The response's body. It is complete when `reading` has finished. */
   readonly body = new PiecedWriter();
   /** For the header: the store's revision when the range began. */
   readonly headerRevision: number;
@@ -58,7 +59,8 @@ export class SlicedRange {
   }
 
   /**
-   * Fixes what a range will see, for a read that begins later. The caller must pin it until then.
+   * Captures the state that a range will read, for a read that begins later. The caller must pin
+   * that state until then.
    * @throws futureRev, compacted
    */
   static plan(store: Store, request: RangeRequest): () => SlicedRange | SlicedSort {
@@ -70,7 +72,8 @@ export class SlicedRange {
     });
     const countKeys = (): number =>
       store.ranges.count(own.key, rangeEndOf(own.rangeEnd), moment.at);
-    // The present is counted by rank. The past takes a scan, which can wait.
+    // Counting at the current revision is fast. An older revision needs a scan, so that is
+    // postponed.
     const count = moment.at < store.currentRevision ? undefined : countKeys();
     const needsSort = isSorted(request) && request.rangeEnd.length > 0 && !request.countOnly;
     return () =>
@@ -80,7 +83,7 @@ export class SlicedRange {
       });
   }
 
-  /** Made by `of`; `request` is its own. */
+  /** Use `of` to create one. The range takes ownership of `request`. */
   constructor(store: Store, request: RangeRequest, found: { moment: Moment; count: number }) {
     this.#store = store;
     this.headerRevision = store.readRevision;
@@ -152,7 +155,7 @@ export class SlicedRange {
     return outcome;
   }
 
-  // The sizes of the keys read are a fair guess at those of the others.
+  // Estimate the size of the remaining keys from those read so far.
 
   #keysIn(bytes: number): number {
     if (this.#written === 0) return firstKeys;

@@ -25,12 +25,15 @@ const aheadItems = 128;
 /** Approximate size of one item. */
 const itemBytes = 1024;
 
-/** A sort with a limit drops all but its first keys when it holds twice the limit and this many more. */
+/**
+ * A sort with a limit is pruned to that limit when it holds twice the limit plus this many items.
+ */
 const surplusItemsMax = 8192;
 
 /**
- * A large range that is not in key order, read in steps like `SlicedRange`. Runs of a few thousand keys
- * are sorted one by one, then merged into the answer. Values are held only while their run is sorted.
+ * A large range that is not in key order, read in steps like `SlicedRange`. Runs of a few thousand
+ * keys are sorted one by one, then merged into the response. Values are held only while their run
+ * is sorted.
  */
 export class SlicedSort {
   readonly body = new PiecedWriter();
@@ -48,7 +51,10 @@ export class SlicedSort {
   #gathered = 0;
   #written = 0;
 
-  /** Estimates the memory that sorting takes, beside the answer. It is 0 for a range in key order. */
+  /**
+   * Estimates the memory that sorting takes, in addition to the response. It is 0 for a range in
+   * key order.
+   */
   static bytesNeeded(store: Store, request: RangeRequest): number {
     const end = rangeEndOf(request.rangeEnd);
     if (end === "single" || !isSorted(request) || request.countOnly) return 0;
@@ -58,7 +64,10 @@ export class SlicedSort {
     return 2 * listedItemBytes * Math.min(count, held);
   }
 
-  /** Made by `SlicedRange.of`, which has counted the keys; `request` is its own. */
+  /**
+   * Use `SlicedRange.of` to create one, which counts the keys. The sort takes ownership of
+   * `request`.
+   */
   constructor(store: Store, request: RangeRequest, found: { moment: Moment; count: number }) {
     this.#store = store;
     this.headerRevision = store.readRevision;
@@ -118,7 +127,7 @@ export class SlicedSort {
     return found === wanted ? undefined : next;
   }
 
-  /** Writes one piece of the answer, and returns true if it was the last. */
+  /** Writes one piece of the response, and returns true if it was the last. */
   #merge(isSliceOver: (() => boolean) | undefined): boolean {
     const writer = new ByteWriter(Math.min(pieceBytes, itemBytes * this.#merger.size));
     const items: RangeItem[] = [];
@@ -160,7 +169,10 @@ export class SlicedSort {
     return count % timedItems === 0 || this.#request.sortTarget === SortTarget.VALUE;
   }
 
-  /** Fills `#ahead`, which stays empty at the end. Returns false if a cold value let it take nothing. */
+  /**
+   * Fills `#ahead`, which stays empty once all items are written. Returns false if it could take
+   * nothing, because a value must first be loaded.
+   */
   #takeAhead(isSliceOver: (() => boolean) | undefined): boolean {
     const { limit } = this.#request;
     const left = Math.min(this.#merger.size, limit > 0 ? limit - this.#written : Infinity);

@@ -1,5 +1,4 @@
-// Ranges in another order than by key are gathered, sorted and cut. Values are read only to sort by
-// them.
+// Sorts the keys of a range that is not in key order. Values are read only for a sort by value.
 import { emptyBytes } from "../../../base/index.ts";
 import { SortTarget } from "../../proto/index.ts";
 import type { KeyState, Ref } from "../tree/index.ts";
@@ -11,7 +10,10 @@ export interface RangeItem {
   readonly sub: number;
   readonly createRevision: number;
   readonly version: number;
-  /** The value is values[start, end), if it is sorted by. An array for each would treble the heap. */
+  /**
+   * In a sort by value, the value is values[start, end). Items share the array, because a view for
+   * each would triple the heap usage.
+   */
   values: Uint8Array;
   start: number;
   end: number;
@@ -28,7 +30,10 @@ export const rangeItem = (state: KeyState): RangeItem => ({
   end: 0,
 });
 
-/** Sorts items that came in key order; etcd leaves open how ties are ordered, we keep key order. */
+/**
+ * Sorts items that are given in key order. Ties stay in key order; etcd leaves their order
+ * unspecified.
+ */
 export function sortItems(items: RangeItem[], target: number, descending: boolean): void {
   if (target === SortTarget.KEY) {
     if (descending) items.reverse();
@@ -37,7 +42,7 @@ export function sortItems(items: RangeItem[], target: number, descending: boolea
   items.sort(compareItems(target, descending));
 }
 
-/** Below 0 when `a` comes first; 0 for ties, and for all when the order is that of keys. */
+/** Returns the comparator for a sort target. For the target KEY, it reports every pair as a tie. */
 export function compareItems(
   target: number,
   descending: boolean,

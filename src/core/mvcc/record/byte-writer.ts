@@ -18,11 +18,14 @@ const sparesBytesMax = 24 << 20;
 const spares: Uint8Array[] = [];
 let sparesBytes = 0;
 
-/** A spare of more than `bytesMax` would hold memory that its user is not charged for. */
+/**
+ * Returns a spare buffer or a new one. A spare larger than `bytesMax` is not used, because it would
+ * hold memory that its user is not charged for.
+ */
 function largeBuffer(bytes: number, bytesMax = Infinity): Uint8Array {
   const at = spares.findIndex(({ length }) => length >= bytes && length <= bytesMax);
   if (at >= 0) return takeSpare(at);
-  // Messages of nearly the same length then fit each other's buffers.
+  // Round the size up, so that messages of nearly the same length can reuse each other's buffers.
   return new Uint8Array(bytes <= poolBytes ? bytes : Math.ceil(bytes / poolBytes) * poolBytes);
 }
 
@@ -59,7 +62,9 @@ function takeFromPool(bytes: number): number {
   return at;
 }
 
-/** A buffer that grows as one message is written into it. Its memory is used again only by `release`. */
+/**
+ * A buffer that grows as one message is written into it. Its memory is reused only after `release`.
+ */
 export class ByteWriter {
   buffer: Uint8Array;
   /** The message is buffer[start, at). */
@@ -103,7 +108,8 @@ export class ByteWriter {
 
   /** Returns the buffer to the pool. The writer and all views of it become invalid. */
   release(): void {
-    // Short answers follow one another, and so reuse memory that the processor has cached.
+    // Give the space back to the pool, so that consecutive short responses reuse memory that is in
+    // the CPU cache.
     if (this.buffer === pool && this.#end === poolUsed) poolUsed = this.start - headroomBytes;
     else giveBack(this.buffer);
     this.buffer = emptyBytes;
@@ -117,7 +123,7 @@ export class ByteWriter {
     this.buffer[this.at++] = value;
   }
 
-  /** A tag of one byte and a count; nothing when the count is 0. */
+  /** Writes a varint field with a one-byte tag. As in proto3, a value of 0 is omitted. */
   countField(tag: number, value: number): void {
     if (value === 0) return;
     this.ensure(12);
@@ -125,7 +131,7 @@ export class ByteWriter {
     this.at = writeCount(value, this.buffer, this.at + 1);
   }
 
-  /** A tag of one byte, the length of from[start, end), and those bytes. */
+  /** Writes from[start, end) as a length-delimited field with a one-byte tag. */
   bytesField(tag: number, from: Uint8Array, start: number, end: number): void {
     const length = end - start;
     this.ensure(length + 6);

@@ -1,10 +1,12 @@
-// Any bytes at all, taken for a stored record, end in a view of those bytes or in an InvariantError:
-// a damaged file stops a member, it never hangs one.
+// Checks that reading arbitrary bytes as a stored record gives either a view within those bytes or
+// an InvariantError. A damaged file may stop a member, but must never hang it.
 import { assert, InvariantError, type RandomSource } from "../../../base/index.ts";
 import { encodeKeyValue, makeKeyValue } from "../../proto/index.ts";
 import { KeyValueView } from "./key-value.ts";
 
-/** Reads `bytes` as a record; true when it is one. Throws when a promise is broken. */
+/**
+ * Reads `bytes` as a record, and returns whether it is valid. Throws if the view is inconsistent.
+ */
 export function fuzzKeyValue(bytes: Uint8Array): boolean {
   const view = new KeyValueView();
   try {

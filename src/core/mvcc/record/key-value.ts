@@ -77,7 +77,7 @@ export class KeyValueView {
   createRevision = 0;
   modRevision = 0;
   version = 0;
-  /** The value with its tag and length begins here; equal to `valueEnd` when it is empty. */
+  /** The offset of the value's tag. It equals `valueEnd` if the value is empty. */
   valueField = 0;
   valueStart = 0;
   valueEnd = 0;

@@ -176,7 +176,8 @@ export class PiecedWriter {
   #read(piece: DeferredPiece): ByteWriter {
     const cached = this.cache.get(piece);
     if (cached !== undefined) return cached;
-    // A source asks for a little more room than it uses, which would double the buffer.
+    // A source reserves a little more space than it uses. Without this slack, the buffer would
+    // double.
     const writer = new ByteWriter(piece.length + (piece.length >> 4) + 128);
     piece.write(writer);
     assert(

@@ -1,5 +1,5 @@
 // Keys of bucket `key`: eight bytes of main revision, `_`, eight bytes of sub revision, both big
-// endian, and a `t` behind them for a tombstone (storage/mvcc/revision.go). Byte order is revision
+// endian, and a trailing `t` for a tombstone (storage/mvcc/revision.go). Byte order is revision
 // order.
 import { assert, readUint64BE, writeUint64BE } from "../../../base/index.ts";
 
@@ -8,7 +8,7 @@ export const tombstoneKeyLength = 18;
 const separator = 0x5f;
 const tombstoneMark = 0x74;
 
-/** Writes a revision's key at `at`; returns the position behind it. */
+/** Writes a revision's key at `at`; returns the position after it. */
 export function writeRevisionKey(
   main: number,
   sub: number,

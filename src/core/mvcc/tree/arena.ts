@@ -8,10 +8,16 @@ const chunkShift = 17;
 export const chunkUnits = 1 << chunkShift;
 export const chunkMask = chunkUnits - 1;
 const smallUnitsMax = 512;
-/** Blocks that a checkpoint brings have their exact size. Those are well below this one. */
+/**
+ * Blocks up to this size are not rounded up. The blocks of a checkpoint have their exact size, so
+ * they must all be below this limit.
+ */
 const exactUnitsMax = 16_384;
 
-/** A free block serves only its own size, so very large ones come in eight sizes for each power of two. */
+/**
+ * Returns a block's size in units. A free block can be reused only for the same size, so very large
+ * blocks are rounded up to one of eight sizes per power of two.
+ */
 function unitsOf(byteLength: number): number {
   const units = (byteLength + 7) >>> 3;
   if (units <= exactUnitsMax) return units;
@@ -24,7 +30,7 @@ function unitsOf(byteLength: number): number {
  * never move, so a ref stays valid until it is freed. A 32-bit ref can address 32 GiB.
  */
 export class Arena {
-  /** Three views of each chunk; a reader takes the one whose unit it needs. */
+  /** Each chunk viewed as bytes, as 32-bit words and as doubles. */
   readonly bytes: Uint8Array[] = [];
   readonly words: Uint32Array[] = [];
   readonly doubles: Float64Array[] = [];
@@ -40,7 +46,10 @@ export class Arena {
     return this.#usedBytes;
   }
 
-  /** Takes whole chunks, in an empty arena; their first word says how many units are in use. */
+  /**
+   * Takes over whole chunks. The arena must be empty. A chunk's first word is its number of used
+   * units.
+   */
   adopt(chunks: readonly Uint8Array[]): void {
     assert(this.bytes.length === 0, "an arena is filled once");
     for (const chunk of chunks) {

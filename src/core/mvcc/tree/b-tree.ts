@@ -73,7 +73,7 @@ export class BTree {
     return this.#findInLeaf(key, path);
   }
 
-  /** The entry at `path`; 0 behind the leaf's last. */
+  /** Returns the entry at `path`, or 0 if the position is past the leaf's last entry. */
   entryAt(path: TreePath): Ref {
     const words = this.leaves.words(path.leaf);
     const base = this.leaves.base(path.leaf);
@@ -103,13 +103,13 @@ export class BTree {
     }
   }
 
-  /** Marks the entry at `path` as alive or dead; it must have been the other. */
+  /** Marks the entry at `path` as live or dead. This must change its state. */
   turn(path: TreePath, live: boolean): void {
     setLive(this.leaves.words(path.leaf), this.leaves.base(path.leaf), path.position, live);
     this.#count(path, live ? 1 : -1);
   }
 
-  /** Puts a new entry where `find` said its key is missing. */
+  /** Inserts a new entry at the position that `find` returned for its missing key. */
   insert(key: Uint8Array, entry: Ref, path: TreePath, state: KeyState): void {
     if (this.leaves.words(path.leaf)[this.leaves.base(path.leaf)] === leafCapacity) {
       this.#splitLeaf(key, path);
@@ -343,7 +343,7 @@ export class BTree {
     const rightId = parent.children[leftIndex + 1]!;
     const right = this.inners[rightId]!;
     if (left.count + right.count > mergedMax) return;
-    // The parent's separator comes down before the right node's first child.
+    // Move the parent's separator down, in front of the right node's first child.
     right.separators[0] = parent.separators[leftIndex + 1]!;
     right.moveTo(left, 0);
     this.separators.refresh(left);
@@ -359,7 +359,10 @@ interface NewChild {
   readonly newest: number;
 }
 
-/** The left one of `index` and a neighbour of it; -1 when it has none. */
+/**
+ * Pairs child `index` with a sibling, and returns the left one's index, or -1 if there is no
+ * sibling.
+ */
 function leftOfPair(parent: InnerNode, index: number): number {
   if (index + 1 < parent.count) return index;
   return index - 1;

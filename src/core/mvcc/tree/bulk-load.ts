@@ -152,7 +152,7 @@ function note(garbage: Garbage, main: number, sub: number, ref: Ref): void {
   garbage.refs.push(ref);
 }
 
-/** Pushes by ascending main revision. */
+/** Pushes the garbage onto the queue in ascending order of main revision. */
 function queue({ mains, subs, refs }: Garbage, into: GarbageQueue): void {
   const order = orderOf(mains);
   for (const at of order) into.push(mains[at]!, subs[at]!, refs[at]!);

@@ -1,6 +1,7 @@
-// The index as it was at one revision, as the arena's own blocks: entries in key order, each followed
-// by the older revisions that are kept. All refs are valid when the blocks are loaded as an arena's
-// first chunks. An arena never allocates unit 0 of a block; here it says how far the block is filled.
+// An image of the index at one revision, in the arena's own format: the entries in key order, each
+// followed by its uncompacted older revisions. All refs are valid when the blocks are loaded as an
+// arena's first chunks. Unit 0 of each block is not allocated, and stores how many units of the
+// block are in use.
 import { assert, keyAfter, ownBytes } from "../../../base/index.ts";
 import { leastKey } from "../key.ts";
 import { type Arena, chunkMask, chunkOf, chunkUnits, type Ref } from "./arena.ts";
@@ -38,7 +39,10 @@ export class IndexImageWriter {
     this.#cursor = index.cursor();
   }
 
-  /** Writes about `count` keys; true when it is over: the last block is then among `blocks`. */
+  /**
+   * Writes about `count` keys. Returns true when the writer is done, and `blocks` then includes the
+   * last block, unless `isPossible` is false.
+   */
   step(count: number): boolean {
     this.#cursor.start(this.#last === undefined ? leastKey : keyAfter(this.#last), undefined);
     const { keys } = this.#index;
@@ -102,7 +106,10 @@ export class IndexImageWriter {
     return (block * chunkUnits + unit) >>> 0;
   }
 
-  /** Words 0 to 4 and 6: all but the link and the key. */
+  /**
+   * Copies words 0 to 4 and 6, which is everything except the link and the key. Returns false if
+   * the version is too large for an image.
+   */
   #copyNode(arena: Arena, ref: Ref): boolean {
     const words = arena.words[chunkOf(ref)]!;
     const from = (ref & chunkMask) << 1;

@@ -11,9 +11,12 @@ export class InnerNode {
   /** The length of the prefix that all separators share. `heads` has the next four bytes of each. */
   prefixLength = 0;
   readonly heads = new Uint32Array(innerCapacity);
-  /** Numbers of leaves or of inner nodes, as the level says. */
+  /** The children's IDs. They are leaves or inner nodes, depending on this node's level. */
   readonly children = new Uint32Array(innerCapacity);
-  /** separators[i] is at most every key below child i and above every key before; [0] is unused. */
+  /**
+   * separators[i] is at most every key in child i, and greater than every key in earlier children.
+   * separators[0] is unused.
+   */
   readonly separators = new Uint32Array(innerCapacity);
   readonly live = new Uint32Array(innerCapacity);
   readonly newest = new Float64Array(innerCapacity);

@@ -17,7 +17,7 @@ const nodeBytes = 32;
 const deadFlag = 0x8000_0000;
 const leasedFlag = 0x4000_0000;
 const subMask = 0x3fff_ffff;
-/** A version that 32 bits cannot hold is kept in a map beside the arena. */
+/** Marks a version that does not fit into 32 bits. It is stored in a map outside the arena. */
 const versionElsewhere = 0xffff_ffff;
 
 /** Where an entry's key begins in its chunk's bytes. */
@@ -29,7 +29,10 @@ export const entryUnits = (keyLength: number): number => (nodeBytes + keyLength 
 
 export class KeyIndex {
   readonly arena: Arena;
-  /** Compaction has freed, or is freeing, what hangs from a revision at or below this one. */
+  /**
+   * Links to older nodes must not be followed from a revision at or below this one, because
+   * compaction has freed those nodes or is freeing them.
+   */
   compacted = -1;
   /** Compacted revisions that pinned reads still see, by entry, oldest first. */
   readonly kept = new Map<Ref, KeyState[]>();
@@ -39,7 +42,7 @@ export class KeyIndex {
     this.arena = arena;
   }
 
-  /** A new entry for `key`; `next` fills it. */
+  /** Allocates an entry for `key`. The caller must fill it with `set`. */
   create(key: Uint8Array): Ref {
     const ref = this.arena.allocate(nodeBytes + key.length);
     const chunk = chunkOf(ref);
@@ -67,7 +70,7 @@ export class KeyIndex {
     return this.arena.words[chunkOf(ref)]![((ref & chunkMask) << 1) + 7]!;
   }
 
-  /** The key's bytes, borrowed: the entry's own memory. */
+  /** Returns the key as a borrowed view of the entry's memory. */
   key(ref: Ref): Uint8Array {
     const start = keyStart(ref);
     return this.arena.bytes[chunkOf(ref)]!.subarray(start, start + this.keyLength(ref));
@@ -164,8 +167,9 @@ export class KeyIndex {
   }
 
   /**
-   * The key as it was at the end of main revision `at`; false, and not `live`, when it did not
-   * exist. Below the compacted revision, only what is pinned can be read. `subEnd` is that of a `Moment`.
+   * Reads the key's state at the end of main revision `at`, and returns false if the key did not
+   * exist then. Below the compacted revision, only pinned revisions can be read. See `Moment` for
+   * `subEnd`.
    */
   getAt(entry: Ref, at: number, into: KeyState, subEnd?: number): boolean {
     let ref = entry;

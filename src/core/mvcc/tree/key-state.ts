@@ -14,7 +14,7 @@ export class KeyState {
   version = 0;
   /** False for a key that does not exist then. */
   live = false;
-  /** Whether the newest record names a lease; known of the current state only. */
+  /** Whether the newest record has a lease. It is reliable only for the current state. */
   leased = false;
 
   clear(): void {

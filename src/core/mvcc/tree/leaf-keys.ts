@@ -11,7 +11,9 @@ export class LeafKeys {
     this.#leaves = leaves;
   }
 
-  /** Shortens the leaf's shared prefix to what `key`, about to be put in, shares. */
+  /**
+   * Shortens the leaf's shared prefix so that it also covers `key`, which is about to be inserted.
+   */
   narrow(id: LeafId, key: Uint8Array): void {
     const words = this.#leaves.words(id);
     const base = this.#leaves.base(id);
@@ -23,7 +25,10 @@ export class LeafKeys {
     if (shared < words[base + 1]!) this.#setPrefix(id, shared);
   }
 
-  /** Recomputes the shared prefix, which may be longer after removals. A short one is only slower. */
+  /**
+   * Recomputes the shared prefix, which may be longer after removals. A prefix that is too short is
+   * still correct, but makes searches slower.
+   */
   lengthen(id: LeafId): void {
     const prefixLength = this.#sharedByAll(id);
     if (prefixLength > this.#leaves.words(id)[this.#leaves.base(id) + 1]!) {
@@ -40,7 +45,7 @@ export class LeafKeys {
     this.lengthen(to);
   }
 
-  /** Moves all entries of `from` behind those of `to`. */
+  /** Appends all entries of `from` to `to`. */
   join(from: LeafId, to: LeafId): void {
     this.#move(from, to, 0);
     this.#setPrefix(to, this.#sharedByAll(to));
@@ -73,7 +78,10 @@ export class LeafKeys {
     }
   }
 
-  /** How long a prefix all keys of the leaf share: as long as its first and last do. */
+  /**
+   * Returns the length of the prefix that all keys of the leaf share, which its first and last key
+   * determine.
+   */
   #sharedByAll(id: LeafId): number {
     const words = this.#leaves.words(id);
     const base = this.#leaves.base(id);

@@ -36,7 +36,7 @@ export class LeafPool {
     this.#free.push(id);
   }
 
-  /** The array a leaf lies in; `base` says where. */
+  /** Returns the array that contains a leaf. `base` returns the leaf's offset in it. */
   words(id: LeafId): Uint32Array {
     return this.#chunks[id >> leafShift]!;
   }

@@ -2,7 +2,7 @@ import { type Arena, chunkMask, chunkOf, type Ref } from "./arena.ts";
 import type { InnerNode } from "./inner-node.ts";
 import { compareFrom, headOf, sharedFrom, sharedLength } from "./key-order.ts";
 
-/** Separators of inner nodes: keys of their own in the arena, no longer than they must be. */
+/** The separator keys of inner nodes. Each is stored in the arena, and is as short as possible. */
 export class Separators {
   readonly #arena: Arena;
 
@@ -42,7 +42,7 @@ export class Separators {
     return sharedFrom(key, from, this.#arena.bytes[chunk]!, (word << 2) + 4, length);
   }
 
-  /** Notes that a child was put in at `index`: keeps the node's prefix and heads right. */
+  /** Updates the node's prefix and heads after a child was inserted at `index`. */
   inserted(inner: InnerNode, index: number): void {
     const { separators, count } = inner;
     if (count > 2) {
@@ -56,7 +56,7 @@ export class Separators {
     this.refresh(inner);
   }
 
-  /** Finds prefix and heads again after children were moved. */
+  /** Recomputes the node's prefix and heads after children were moved. */
   refresh(inner: InnerNode): void {
     const { separators, heads, count } = inner;
     if (count < 2) return;

@@ -22,7 +22,10 @@ export class TreeCursor {
     this.#tree = tree;
   }
 
-  /** Goes before the first key at or above `key`; stops before `end` when there is one. */
+  /**
+   * Positions the cursor before the first key at or above `key`. Iteration stops before `end`, if
+   * given.
+   */
   start(key: Uint8Array, end: Uint8Array | undefined): void {
     this.#bounded = end !== undefined;
     this.#tree.find(key, this.#path);

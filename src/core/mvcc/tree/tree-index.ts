@@ -25,7 +25,7 @@ export class TreeIndex {
   readonly tombstones = new GarbageQueue();
   /** The revisions of compacted tombstones whose keys stay in the index for pinned reads, by entry. */
   readonly #keptTombstones = new Map<Ref, Pick<Change, "main" | "sub">>();
-  /** Those that no read needs any more. The next compaction forgets their keys. */
+  /** The kept tombstones that no read needs any more. The next compaction removes their keys. */
   readonly released = new GarbageQueue();
   readonly #path = new TreePath();
   readonly #scratch = new KeyState();
@@ -165,7 +165,8 @@ export class TreeIndex {
     const state = this.#scratch;
     if (this.tree.find(key, this.#path)) {
       const entry = this.tree.entryAt(this.#path);
-      // A second tombstone in a row means nothing; compaction takes its record away.
+      // A second tombstone in a row changes nothing. Queue it, so that compaction deletes its
+      // record.
       if (this.keys.isDead(entry)) {
         this.tombstones.push(main, sub, entry);
         return;

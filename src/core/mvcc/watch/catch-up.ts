@@ -15,10 +15,10 @@ const sweepsMax = 8;
 // A watcher at most this far ahead of a sweep joins it. The last free sweep is reserved for watchers at
 // most this far behind the present.
 const nearRevisions = 2048;
-// A slice ends with the revision that reaches one of these.
+// A slice ends with the revision in which it reaches this limit or one of the other slice limits.
 const sliceRecordsMax = 1000;
 const assignRoundsMax = 8;
-// A watcher that changes its list costs as much as this many records read.
+// Moving a watcher to another list costs as much as reading this many records.
 const moveUnits = 4;
 // Sending this many bytes costs about as much as reading one record.
 const bytesPerUnit = 512;
@@ -77,7 +77,7 @@ export class CatchUp {
   #endSub = 0;
   readonly #visit = (event: StoreEvent): boolean => this.#read(event);
 
-  /** `wake` is called when a sweep that waited for the disk can go on. */
+  /** `wake` is called when a sweep that waited for the disk can continue. */
   constructor(
     source: () => WatchSource,
     counts: WatchCounts,
@@ -123,8 +123,9 @@ export class CatchUp {
   }
 
   /**
-   * Reads and delivers until about `budget` units are spent: a record read or a watcher given
-   * something is one, a watcher moved to another list four. Returns whether more can be done now.
+   * Reads and delivers until about `budget` units are spent. Reading a record or sending to a
+   * watcher costs one unit, and moving a watcher to another list costs `moveUnits`. Returns true if
+   * more can be done now.
    */
   run(budget: number): boolean {
     let left = budget - moveUnits * this.#assignEntering(Math.ceil(budget / moveUnits));
@@ -234,7 +235,8 @@ export class CatchUp {
     const isRead = sweep.attempts.run(this.#source(), read, (wanted) => this.#want(sweep, wanted));
     if (!isRead) this.#load(sweep);
     if (sweep.sub > 0) return this.#records;
-    // Programs take etcd's first response for the whole history, so a short history is not sent in slices.
+    // Some programs assume that etcd's first response contains the whole history, so keep gathering
+    // until the sweep is done or full. A short history then arrives in one response.
     if (sweep.position <= head && !isFull(sweep.fanout)) return this.#records;
     const sendUnits = Math.floor(sweep.fanout.bytesToSend / bytesPerUnit);
     return this.#records + sendUnits + sweep.fanout.deliver(sweep.position - 1);
@@ -317,7 +319,10 @@ export class CatchUp {
     return settled.length;
   }
 
-  /** Compaction overtook the sweep. Watchers that needed the removed history end; the others continue. */
+  /**
+   * Handles a compaction that overtook the sweep. Watchers that needed the removed history are
+   * canceled, and the others continue.
+   */
   #skipCompacted(sweep: Sweep): void {
     const compacted = this.#source().historyFrom;
     // The rest of a half-read revision is gone, so drop the first half too.

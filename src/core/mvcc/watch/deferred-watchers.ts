@@ -27,7 +27,10 @@ export class DeferredWatchers {
     return this.#watchers.has(watcher);
   }
 
-  /** Call it before a compaction at `revision`. A later `settle` lets the history go. */
+  /**
+   * Holds the history before a compaction at `revision`, if a watcher needs it. `settle` releases
+   * it.
+   */
   keepHistory(source: WatchSource, revision: number): void {
     const isValid = revision > source.compactedRevision && revision <= source.currentRevision;
     if (isValid && this.#need(revision))
@@ -39,7 +42,10 @@ export class DeferredWatchers {
     if (this.#need(Infinity)) this.#progressWanted.add(stream);
   }
 
-  /** Ends the waits that are over. Call it in each turn. */
+  /**
+   * Repeats the progress requests and releases the history that no longer have to wait. It must be
+   * called in each turn.
+   */
   settle(): void {
     const isAnyLeft = this.#watchers.size > 0 && this.#need(Infinity);
     for (const stream of this.#progressWanted) {
@@ -54,7 +60,10 @@ export class DeferredWatchers {
     }
   }
 
-  /** Whether one has yet to read this revision or an older one. Nobody waits for a client that does not read. */
+  /**
+   * Returns true if a deferred watcher has yet to read this revision or an older one. Watchers
+   * whose clients have stopped reading are dropped, so that nothing waits for them.
+   */
   #need(revision: number): boolean {
     for (const watcher of this.#watchers) {
       if (!isReading(watcher)) this.#watchers.delete(watcher);

@@ -10,7 +10,7 @@ export interface EncodedEvent {
   readonly revision: number;
   readonly tombstone: boolean;
   readonly created: boolean;
-  /** Without prev_kv; undefined when no receiver wanted it so. */
+  /** The frame without prev_kv; undefined if no watcher wants it. */
   readonly plain: Uint8Array | undefined;
   /** The frame with prev_kv; undefined if no watcher wants it. */
   readonly withPrevious: Uint8Array | undefined;
@@ -22,9 +22,9 @@ export interface EventRun {
   readonly firstRevision: number;
   /** The revision in the response's header. */
   readonly headerRevision: number;
-  /** One frame an event: tag, length and Event message. */
+  /** One frame per event: tag, length and Event message. */
   readonly frames: readonly Uint8Array[];
-  /** The sum of the frames. */
+  /** The total length of the frames. */
   readonly byteLength: number;
   /** Events for which etcd would read the previous value, once for each watcher. */
   readonly previousReads: number;
@@ -34,12 +34,13 @@ export interface EventRun {
   carried: object | undefined;
 }
 
-// For a watcher that is behind, several revisions share a response, but only up to this size: clients with
-// gRPC's usual receive limit of 4 MiB must be able to read what etcd would have sent them in pieces.
-// It is also what a stream that has stopped reading holds while memory is scarce.
+// The size limit for a response that combines several revisions, for a watcher that is behind.
+// Clients with gRPC's usual receive limit of 4 MiB must be able to read whatever etcd would have
+// sent them as separate responses. This is also how much a stream that has stopped reading holds
+// while memory is scarce.
 const sharedRunBytesMax = 64 * 1024;
 
-/** A longer run is sent in slices, when its delivery is over. */
+/** A run longer than this is sent in slices, after the delivery has finished. */
 const longRunBytes = 1024 * 1024;
 
 // (field << 3) | 2, length-delimited.

@@ -50,7 +50,7 @@ export class Fanout {
   /** Copies what it needs: the event's bytes may be reused once this returns. */
   gather(event: StoreEvent, index: WatcherIndex): void {
     const found = this.#found;
-    // A cold previous value may have ended the last call halfway.
+    // The previous call may have been interrupted by a previous value that was not in memory.
     if (found.length > 0) found.length = 0;
     index.match(event.key, found);
     if (found.length === 0) return;
@@ -95,8 +95,9 @@ export class Fanout {
   }
 
   /**
-   * The KeyValue one revision before the event. Not there for a creation, nor when that revision is
-   * compacted, even if the record itself still is (etcd reads at mod_revision - 1, v3rpc/watch.go).
+   * Returns the key's KeyValue one revision before the event. There is none for a creation, or if
+   * that revision is compacted, even if the record still exists (etcd reads at mod_revision - 1,
+   * v3rpc/watch.go).
    */
   #previousOf(event: StoreEvent): Uint8Array | undefined {
     if (event.created || event.mainRevision - 1 < this.#source().historyFrom) return undefined;

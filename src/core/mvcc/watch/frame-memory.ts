@@ -1,5 +1,6 @@
-// Memory for frames, which live from the change that made them to the end of the delivery. Carving
-// them from chunks that are used again costs 0.1 µs; a typed array of its own costs over 1 µs.
+// Memory for event frames, which live from the change that produced them until the end of the
+// delivery. Allocating from reused chunks costs 0.1 µs, while a separate typed array costs over 1
+// µs.
 
 /** Enough for the longest response of several revisions. */
 const chunkBytes = 320 * 1024;

@@ -11,17 +11,17 @@ import { WatcherIndex } from "./watcher-index.ts";
 // A turn that publishes more than this is delivered in several parts.
 const pendingBytesMax = 4 * 1024 * 1024;
 const pendingCountMax = 20_000;
-// Each new event adds this to the budget of `catchUp`, and more by its length, so that a lagging watcher
-// gains on busy writers.
+// Each new event adds this much to the budget of `catchUp`, plus an amount for its length, so that
+// a lagging watcher can catch up with busy writers.
 const budgetPerEvent = 4;
 const extraBudgetMax = 20_000;
 // A watcher that had to wait, and is then more than this many revisions behind, catches up in batches.
 // Otherwise a member that cannot send responses as fast as writes arrive would fall behind without limit.
 const unbatchedRevisionsMax = 5000;
 const progressIntervalMinMs = 100;
-// Longer progress intervals can rely on the heartbeat's turns.
+// Progress intervals longer than this need no timer, because the heartbeats cause enough turns.
 const tickedIntervalMs = 1000;
-// A timer may come a fraction early.
+// A timer may fire a fraction of a millisecond early.
 const timerEarlyMs = 1;
 
 export interface WatchHubOptions {
@@ -30,7 +30,10 @@ export interface WatchHubOptions {
   readonly random: RandomSource;
   /** --watch-progress-notify-interval; raised to 100 ms, the least etcd allows. */
   readonly progressIntervalMs: number;
-  /** Called when `catchUp` has work where it had none, or (`inMs` > 0) `tick` will have. */
+  /**
+   * Requests a turn: immediately when `catchUp` has new work, or in `inMs` when `tick` will have
+   * work.
+   */
   readonly onWork?: (inMs: number) => void;
 }
 
@@ -111,7 +114,7 @@ export class WatchHub {
     if (events.length === 1 && loader !== undefined) {
       return loader.isLoaded(() => live.gather(first!, synced));
     }
-    // Half a revision could not be taken back, so all previous values are read first.
+    // A partly gathered revision cannot be undone, so read all previous values first.
     const read = (): void => events.forEach((event) => live.readPrevious(event, synced));
     if (loader?.isLoaded(read) === false) return false;
     for (const event of events) live.gather(event, synced);

@@ -15,7 +15,8 @@ interface Node<Value> {
 export class IntervalTree<Value> {
   #root: Node<Value> | undefined;
   #size = 0;
-  // A fixed sequence: the shape of the tree need not be secret, only balanced.
+  // The state of a fixed pseudo-random sequence. Priorities only balance the tree, so they need not
+  // be unpredictable.
   #priority = 0x9e3779b9;
 
   get size(): number {

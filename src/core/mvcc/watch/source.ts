@@ -54,7 +54,7 @@ export interface WatchCounts {
 export interface WatchSink {
   /** Whether the sink takes more events now. */
   readonly ready: boolean;
-  /** Whether it is not ready only until a later round, whatever any client does. */
+  /** True if the sink is only waiting for a later scheduler round, and not for its client. */
   readonly awaitsTurn?: boolean;
   /** Whether it takes this run now. A refusal makes `ready` false. */
   takes?(run: EventRun): boolean;

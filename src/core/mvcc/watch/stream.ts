@@ -21,7 +21,10 @@ export interface WatchSpec {
   readonly fragment: boolean;
 }
 
-/** `refused` is the reason text a client sees, etcd's own (storage/mvcc/watcher.go). */
+/**
+ * The result of creating a watcher. `refused` is etcd's text for the reason
+ * (storage/mvcc/watcher.go).
+ */
 export type WatchCreated =
   | { readonly watchId: WatchId; readonly refused?: undefined }
   | { readonly watchId: -1; readonly refused: string };
@@ -75,8 +78,8 @@ export class WatchStream {
   }
 
   /**
-   * Adds a watcher. The caller acknowledges it before it lets the hub deliver: `create` itself
-   * hands nothing to the sink.
+   * Adds a watcher. It sends nothing to the sink, so that the caller can acknowledge the watcher
+   * before the hub's next delivery.
    */
   create(spec: WatchSpec): WatchCreated {
     this.#host.assertQuiet();
@@ -101,7 +104,7 @@ export class WatchStream {
     return { watchId };
   }
 
-  /** Ends a watcher and frees its id. False when there is none of that id. */
+  /** Cancels a watcher and frees its ID. Returns false if there is no watcher with that ID. */
   cancel(watchId: WatchId): boolean {
     this.#host.assertQuiet();
     const watcher = this.#watchers.get(watchId);
@@ -118,7 +121,7 @@ export class WatchStream {
   requestProgress(): void {
     this.#host.assertQuiet();
     if (this.#closed) return;
-    // Earlier events must be sent before the progress answer.
+    // Earlier events must be sent before the progress response.
     this.#host.flush();
     if (!this.sink.ready) {
       this.#progressWanted = true;
@@ -167,7 +170,10 @@ export class WatchStream {
     this.#parked = watcher;
   }
 
-  /** One progress tick: a response for each synced watcher that asked and was sent nothing. */
+  /**
+   * Sends a progress notification to each synced watcher that requested them and has received no
+   * event since the last tick.
+   */
   tickProgress(revision: number | undefined): void {
     for (const watcher of this.#watchers.values()) {
       if (!watcher.has(option.progress)) continue;

@@ -69,7 +69,8 @@ export class WatcherIndex {
   /** Removes up to `max` watchers and returns them. */
   take(max: number): Watcher[] {
     const taken: Watcher[] = [];
-    // One iterator for all: a new one would walk over every entry deleted before.
+    // Use a single iterator, because each new one would have to skip all the entries deleted so
+    // far.
     for (const group of this.#single.values()) {
       if (taken.length >= max) return taken;
       this.#takeFrom(group, max, taken);

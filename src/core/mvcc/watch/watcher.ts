@@ -18,16 +18,17 @@ export const WatcherState = {
 } as const;
 export type WatcherState = (typeof WatcherState)[keyof typeof WatcherState];
 
-// The options share one small integer: with 100,000 watchers each field of its own is 800 kB.
-// The lowest three bits are the variant: watchers of one group with the same variant receive
-// the same bytes.
+// The options are bits of one small integer, because with 100,000 watchers each extra field costs
+// 800 kB. The lowest three bits are the variant. Watchers of one group with the same variant
+// receive the same bytes.
 export const option = {
   previous: 1,
   noPut: 2,
   noDelete: 4,
   /**
-   * Several revisions may share a response until the watcher is synced again. Many programs mishandle such
-   * responses, and etcd sends them only to a watcher that is behind. It changes only outside a group.
+   * Several revisions may share a response until the watcher is synced again. Many programs
+   * mishandle such responses, and etcd sends them only to a watcher that is behind. The bit must
+   * not change while the watcher is in a group.
    */
   batches: 8,
   fragment: 16,
@@ -93,7 +94,10 @@ export class Watcher {
 
 const nothingPending: EncodedEvent[] = [];
 
-/** All watchers of one index on the same range: what matches one of them matches them all. */
+/**
+ * The watchers of one index that have the same range, so that a key is matched once for all of
+ * them.
+ */
 export class WatcherGroup {
   readonly index: WatcherIndex;
   readonly key: string;
@@ -152,7 +156,9 @@ export class WatcherGroup {
   }
 }
 
-/** No key: the range end of a watcher on exactly one key. Keys are text with one character a byte. */
+/**
+ * The range end of a watcher on exactly one key. Keys are latin1 text, with one character per byte.
+ */
 export const singleKey = "";
 /** Above every key: the range end of "all keys from here on". No byte maps to this character. */
 export const openEnd = "\uffff";

@@ -152,10 +152,11 @@ class Draft {
   }
 
   #track(id: Id64, { isLearner }: { isLearner: boolean }): void {
-    // Probing begins at our last entry: the first refusal shows where the follower's log really ends.
+    // Start probing at our last entry. The first rejection reveals where the follower's log ends.
     const next = Math.max(this.#lastIndex, 1);
     const progress = new Progress(id, next, this.#tracker.newInflights(), isLearner);
-    // A newcomer counts as active, else a quorum check could come before its first answer.
+    // A new node counts as active. Otherwise a quorum check before its first response could make
+    // the leader step down.
     progress.recentActive = true;
     this.progress.set(id, progress);
   }

@@ -6,8 +6,8 @@ import { ProgressTracker } from "../tracker/tracker.ts";
 import { type ChangeOutcome, Changer } from "./changer.ts";
 
 /**
- * The configuration `state` describes, with fresh progress for everyone in it.
- * `limits` are those of the tracker that will take it over.
+ * Builds the configuration that `state` describes, with fresh progress for each node. `limits` are
+ * those of the tracker that will use it.
  */
 export function restoreConfiguration(
   limits: ProgressTracker["limits"],
@@ -20,7 +20,8 @@ export function restoreConfiguration(
     if (outcome.refusal === undefined) tracker.switchTo(outcome.config, outcome.progress);
     return outcome.refusal;
   };
-  // In (1 2 3)&&(2 3 4) the group was first (2 3 4): those voters come back one by one ...
+  // To restore the joint configuration (1 2 3)&&(2 3 4), first add the old voters (2 3 4) one by
+  // one.
   const wasJoint = state.votersOutgoing.length > 0;
   const target = targetChanges(state);
   const first = wasJoint ? addVoters(state.votersOutgoing) : target;
@@ -28,7 +29,7 @@ export function restoreConfiguration(
     const refusal = take(changer.simple([change]));
     if (refusal !== undefined) return { refusal };
   }
-  // ... and become the outgoing half when the change to (1 2 3) is entered.
+  // Then enter the joint change to (1 2 3), which makes the old voters the outgoing half.
   if (wasJoint) {
     const removals = change(ConfChangeType.ConfChangeRemoveNode, state.votersOutgoing);
     const refusal = take(changer.enterJoint([...removals, ...target], state.autoLeave));

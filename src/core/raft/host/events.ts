@@ -27,7 +27,10 @@ export type RaftEvent =
       readonly grantedCount: number;
       readonly rejectedCount: number;
     }
-  /** The node was asked for its vote; "leased" means that it follows a live leader and did not answer. */
+  /**
+   * The node was asked for its vote; "leased" means that it follows a live leader and ignored the
+   * request.
+   */
   | {
       readonly kind: "vote asked";
       readonly from: Id64;

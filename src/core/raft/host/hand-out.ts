@@ -30,7 +30,7 @@ export class HandOut {
     this.#lastHardState = hardStateOf(raft);
   }
 
-  /** Nothing is saved yet, so the next Ready must bring the hard state. */
+  /** Makes the next Ready include the hard state, because none has been saved yet. */
   forgetHardState(): void {
     this.#lastHardState = { term: 0, vote: zeroId, commit: 0 };
   }

@@ -20,7 +20,7 @@ export interface DroppedProposal {
 
 export type Refusal =
   | DroppedProposal
-  /** A message that only a node may send to itself came from outside. */
+  /** A local message type, which a node may only send to itself, arrived from a peer. */
   | { readonly kind: "local message"; readonly message: string }
   /** No working node could have sent this message. */
   | { readonly kind: "malformed message"; readonly message: string }
