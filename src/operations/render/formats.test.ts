@@ -4,7 +4,7 @@ import { parse } from "dotenv";
 import { scaled } from "../../../test/scale.ts";
 import { imported } from "../transfer/imported.fixture.ts";
 import { defaults, rendered, samplesOf } from "./rendered.fixture.ts";
-import { whyUnsafe } from "./variables.ts";
+import { variablesOf, whyUnsafe } from "./variables.ts";
 
 const json = (...layers: Record<string, string>[]): unknown =>
   JSON.parse(rendered("json", layers).text);
@@ -118,4 +118,81 @@ test("an item that replaces a stored list is reported, and an empty section has 
   assert.match(rendered("json", [{ hosts: '["a"]' }, item]).notes, /removes all of/);
   assert.equal(rendered("json", [item, item]).notes, "");
   assert.throws(() => json({ db: "" }, { "db/host": "h" }), /empty section, delete it/);
+});
+
+test("files keep the bytes that version 0.6.0 wrote, so that an upgrade reloads nothing", () => {
+  const layers = [
+    { "db/port": "1", "a[0]": "x", "a[2]": "y", l: '["a"]', "m/x": "${A_0}", z: "1.10" },
+    { "db.port": "2", "db.user": "u", "a[0]": "z", "l[0]": "b", "b/c/d": "true" },
+  ];
+  assert.equal(
+    rendered("env", layers).text,
+    "A_0=z\nB_C_D=true\nDB_PORT=2\nDB_USER=u\nL_0=b\nM_X='${A_0}'\nZ=1.10\n",
+  );
+  assert.equal(
+    rendered("properties", layers).text,
+    "a[0]=z\nb.c.d=true\ndb.port=2\ndb.user=u\nl[0]=b\nm.x=${A_0}\nz=1.10\n",
+  );
+  assert.equal(
+    rendered("yaml", layers).text,
+    '"a[0]": "z"\ndb.user: "u"\n"l[0]": "b"\nz: "1.10"\ndb:\n  port: 2\nm:\n  x: "${A_0}"\nb:\n  c:\n    d: true\n',
+  );
+});
+
+test("a stored Spring condition is written, with a warning", () => {
+  for (const name of ["spring/config/activate/on-profile", "spring.profiles"]) {
+    for (const format of ["properties", "yaml"] as const) {
+      const { text, notes } = rendered(format, [{ a: "1" }, { [name]: "test" }]);
+      assert.match(text, /test/);
+      assert.match(notes, /^"1\/spring.*" is a condition for the whole file/);
+    }
+  }
+  assert.equal(rendered("yaml", [{ "spring.profiles.active": "a" }]).notes, "");
+});
+
+test("a value that has lost its type by accident is reported, and ordinary text is not", () => {
+  for (const a of ["false\n", " 5", "False", '["a"]\n', "['a']"]) {
+    assert.match(rendered("json", [{ a }]).notes, /"0\/a" is written as a string/);
+    assert.equal(rendered("json", [{ a }], { isAllStrings: true }).notes, "");
+  }
+  for (const a of ["1.10", "007", "+4912345", "12345678901234567890", "no", "text\n"])
+    assert.equal(rendered("json", [{ a }]).notes, "");
+});
+
+test("a variable is written before those that refer to it", () => {
+  const { text, notes } = rendered("env", [{ A: "${C:-x}", B: "1", C: "${D}", D: "1" }]);
+  assert.equal(text, "D=1\nC='${D}'\nA='${C:-x}'\nB=1\n");
+  assert.doesNotMatch(notes, /missing|later prefix/);
+  const cycle = rendered("env", [{ A: "${C:-x}", B: "${A}${D}", C: "${B}", D: "1" }]);
+  assert.deepEqual(cycle.text.match(/^\w/gm), ["D", "A", "B", "C"]);
+  assert.match(cycle.notes, /cycle.*: "0\/A"$/);
+  assert.match(
+    rendered("env", [{ A: "${B}", B: "1" }], { envPrefix: "X_" }).notes,
+    /missing.*: "0\/A"$/,
+  );
+  assert.match(rendered("env", [{ A: "${B}" }, { B: "1" }]).notes, /later prefix: "0\/A"$/);
+  const chain = Array.from({ length: 20_000 }, (_, at) => [`V${at}`, `\${V${at + 1}}`] as const);
+  assert.ok(rendered("env", [Object.fromEntries(chain)]).text.startsWith("V19999="));
+});
+
+test("run reports that it does not expand a reference", () => {
+  const layer = Object.entries({ A: "${B}", B: "${other}" }).map(([name, value]) => ({
+    key: Buffer.from(name),
+    name: Buffer.from(name),
+    value: Buffer.from(value),
+  }));
+  assert.deepEqual(variablesOf([layer], defaults).notes, [
+    '"A" refers to a variable, and is passed on without expanding it',
+  ]);
+});
+
+test("a value that some .env readers would change is reported, or refused on request", () => {
+  const strict = { refusesExpansion: true };
+  for (const a of ["pa$word", "$2a$10$abcDEF", "x$(echo y)z", "${B}", "a\\$"]) {
+    assert.match(rendered("env", [{ a }]).notes, /"0\/a" contains a \$ .*Next.js.*quorate run/);
+    assert.throws(() => rendered("env", [{ a }], strict), /--refuse-expansion .*"0\/a"/);
+  }
+  for (const a of ["^a+$", "5 $ each", "$.path"])
+    assert.deepEqual(rendered("env", [{ a }], strict), { text: `A='${a}'\n`, notes: "" });
+  assert.equal(rendered("env", [{ a: "1", b: "$x" }], { ...strict, allowed: ["A"] }).text, "A=1\n");
 });

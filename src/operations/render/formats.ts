@@ -1,12 +1,12 @@
 // Turns layers into the content of a file.
 import { OperationError } from "../connection/index.ts";
-import { envText } from "./env.ts";
+import { conditionKindOf, isList, quotedKey, whyText } from "../settings/index.ts";
+import { renderEnv } from "./env.ts";
 import type { Layer } from "./layers.ts";
 import { jsonText, yamlText } from "./nested.ts";
 import { propertiesText } from "./properties.ts";
-import { mergeLayers, quotedKey, replacedListNotes, spellingNotes, valueText } from "./settings.ts";
-import { isCompactList, isList } from "../settings/index.ts";
-import { type VariableOptions, variablesOf } from "./variables.ts";
+import { type Setting, type Settings, settingsOf, valueText } from "./settings.ts";
+import type { VariableOptions } from "./variables.ts";
 
 export const renderFormats = ["env", "properties", "json", "yaml", "raw"] as const;
 type RenderFormat = (typeof renderFormats)[number];
@@ -15,6 +15,8 @@ export interface RenderOptions extends VariableOptions {
   readonly format: RenderFormat;
   /** JSON and YAML get no numbers, booleans or lists. */
   readonly isAllStrings: boolean;
+  /** A .env file gets no value that a reader could expand or run. */
+  readonly refusesExpansion?: boolean;
 }
 
 interface Rendered {
@@ -35,46 +37,62 @@ export function renderLayers(layers: readonly Layer[], options: RenderOptions): 
   const { format, separator } = options;
   if (format === "raw") return renderRaw(layers);
   if (format === "env") return renderEnv(layers, options);
-  const naming = { separator, nameOf: (property: string) => property };
-  const settings = mergeLayers(layers, naming);
-  const lists = settings.filter((setting) => isList(valueText(setting)));
+  const combined = settingsOf(layers, { separator, nameOf: (property) => property });
+  const { settings } = combined;
+  const notes = [...combined.notes, ...settings.flatMap(conditionNotes)];
   if (format === "properties") {
-    const notes = lists.map(
-      (list) => `${quotedKey(list)} is written as text, because only JSON and YAML have lists`,
-    );
-    return {
-      content: Buffer.from(propertiesText(settings)),
-      notes: [...spellingNotes(settings), ...notes],
-    };
+    for (const list of settings.filter((setting) => isList(valueText(setting))))
+      notes.push(`${quotedKey(list)} is written as text, because only JSON and YAML have lists`);
+    return { content: Buffer.from(propertiesText(settings)), notes };
   }
-  const notes = lists
-    .filter((list) => !options.isAllStrings && !isCompactList(valueText(list)))
-    .map(
-      (list) =>
-        `${quotedKey(list)} is written as a string. To get a list, store it as compact JSON, such as ["a","b"]`,
-    );
   const write = format === "json" ? jsonText : yamlText;
   return {
     content: Buffer.from(write(settings, options)),
-    notes: [...spellingNotes(settings), ...replacedListNotes(layers, settings, naming), ...notes],
+    notes: [
+      ...notes,
+      ...replacedListNotes(combined),
+      ...(options.isAllStrings ? [] : settings.flatMap(typeNotes)),
+    ],
   };
+}
+
+/** A rendered file is a single document, so a condition in any prefix governs the settings of all. */
+function conditionNotes(setting: Setting): string[] {
+  if (conditionKindOf(setting.name) === undefined || setting.value.length === 0) return [];
+  return [
+    `${quotedKey(setting)} is a condition for the whole file, so Spring may ignore every setting ` +
+      "or fail to start. Delete this key",
+  ];
+}
+
+function typeNotes(setting: Setting): string[] {
+  const text = valueText(setting);
+  const why = whyText(text);
+  if (why === undefined) return [];
+  // A number in another spelling is often meant as text, such as the version 1.10 or the code 007.
+  if (why.resembles === "number" && why.spelling !== text.trim()) return [];
+  const advice = {
+    list: 'store it as compact JSON, such as ["a","b"]',
+    boolean: "store true or false, without spaces or a line break",
+    number: "store it without spaces or a line break",
+  }[why.resembles];
+  return [`${quotedKey(setting)} is written as a string. To get a ${why.resembles}, ${advice}`];
+}
+
+/** In JSON and YAML, only Spring reads the name `hosts[0]` as an item of the list `hosts`. */
+function replacedListNotes({ settings, removals }: Settings): string[] {
+  const names = new Set(settings.map(({ name }) => name));
+  return removals
+    .filter(({ removed, by }) => by.name.startsWith(`${removed.name}[`) && names.has(by.name))
+    .map(
+      ({ removed, by }) =>
+        `${quotedKey(by.entry)} removes all of ${quotedKey(removed.entry)}, and only Spring reads it as a list item. ` +
+        "For other programs, override the whole list",
+    );
 }
 
 function renderRaw(layers: readonly Layer[]): Rendered {
   const last = layers.flat().at(-1);
   if (last === undefined) throw new OperationError("none of the keys exists");
   return { content: last.value, notes: [] };
-}
-
-function renderEnv(layers: readonly Layer[], options: VariableOptions): Rendered {
-  const { variables, notes } = variablesOf(layers, options);
-  if (variables.length === 0 && layers.some((layer) => layer.length > 0))
-    throw new OperationError(
-      `no key matches --allow ${options.allowed.join(",")}, so the file would be empty`,
-    );
-  for (const variable of variables.filter(({ value }) => value.includes("${")))
-    notes.push(
-      `${quotedKey(variable)} contains \${, which python-dotenv expands unless interpolate=False`,
-    );
-  return { content: Buffer.from(envText(variables)), notes };
 }

@@ -1,15 +1,7 @@
 // Writes nested JSON and YAML. Every string in YAML is quoted, so YAML 1.1 and 1.2 read the same values.
 import { unicodeEscape } from "./properties.ts";
-import { quotedKey, refuse, type Setting, valueText } from "./settings.ts";
-import { isTypedValue, jsonTokens } from "../settings/index.ts";
-
-interface Node {
-  /** The setting of a leaf, or the first setting below a map. */
-  readonly setting: Setting;
-  readonly children?: Tree;
-}
-
-type Tree = Map<string, Node>;
+import { refuse, type Setting, valueText } from "./settings.ts";
+import { isTypedValue, jsonTokens, quotedKey, type Tree, treeOf } from "../settings/index.ts";
 
 interface NestedOptions {
   readonly isAllStrings: boolean;
@@ -20,24 +12,12 @@ const depthMax = 100;
 /** YAML allows 1,024 characters between the start of a name and its colon. */
 const yamlNameLengthMax = 1000;
 
-function treeOf(settings: readonly Setting[]): Tree {
-  const root: Tree = new Map();
-  // Shorter paths go first, so a conflict always shows as a leaf on the way down.
-  for (const setting of settings.toSorted((a, b) => a.path.length - b.path.length)) {
+function checkedTreeOf(settings: readonly Setting[]): Tree<Setting> {
+  for (const setting of settings) {
     if (setting.path.includes("")) refuse(setting, "has an empty segment in its name");
     checkDepth(setting, setting.path.length);
-    let tree = root;
-    for (const part of setting.path.slice(0, -1)) {
-      const node = tree.get(part);
-      if (node?.children === undefined) {
-        if (node !== undefined) checkPlaceholder(node.setting, setting);
-        tree.set(part, { setting, children: new Map() });
-      }
-      tree = tree.get(part)!.children!;
-    }
-    tree.set(setting.path.at(-1)!, { setting });
   }
-  return root;
+  return treeOf(settings, checkPlaceholder);
 }
 
 /** Defaults often have an empty map, such as `resources: {}`, for a later layer to fill. */
@@ -69,18 +49,18 @@ function checkDepth(setting: Setting, depth: number): void {
 }
 
 export function jsonText(settings: readonly Setting[], options: NestedOptions): string {
-  const write = (tree: Tree, indent: string): string => {
+  const write = (tree: Tree<Setting>, indent: string): string => {
     const members = [...tree].map(([name, { setting, children }]) => {
       const value = children ? write(children, `${indent}  `) : tokensOf(setting, options).join("");
       return `\n${indent}  ${JSON.stringify(name)}: ${value}`;
     });
     return `{${members.join(",")}\n${indent}}`;
   };
-  return `${write(treeOf(settings), "")}\n`;
+  return `${write(checkedTreeOf(settings), "")}\n`;
 }
 
 export function yamlText(settings: readonly Setting[], options: NestedOptions): string {
-  const write = (tree: Tree, indent: string): string => {
+  const write = (tree: Tree<Setting>, indent: string): string => {
     const members = [...tree].map(([name, { setting, children }]) => {
       const start = `${indent}${yamlName(setting, name)}:`;
       if (children) return `${start}\n${write(children, `${indent}  `)}`;
@@ -91,7 +71,7 @@ export function yamlText(settings: readonly Setting[], options: NestedOptions): 
     });
     return members.join("");
   };
-  return write(treeOf(settings), "") || "{}\n";
+  return write(checkedTreeOf(settings), "") || "{}\n";
 }
 
 function yamlName(setting: Setting, name: string): string {

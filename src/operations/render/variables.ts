@@ -1,17 +1,9 @@
 // Settings as environment variables, and the rules for which of them may be set.
 import { escapeForTerminal } from "../../base/index.ts";
-import { isList } from "../settings/index.ts";
+import { isList, pathOf, propertyOf, quotedKey, referencesIn } from "../settings/index.ts";
 import { escapeBytes, textOf } from "../values/index.ts";
 import type { Layer, StoredKey } from "./layers.ts";
-import {
-  mappedName,
-  mergeLayers,
-  type Naming,
-  quotedKey,
-  refuse,
-  spellingNotes,
-  valueText,
-} from "./settings.ts";
+import { type Naming, refuse, settingsOf, valueText } from "./settings.ts";
 
 export interface VariableOptions {
   readonly separator: string;
@@ -26,6 +18,13 @@ export interface Variable {
   readonly key: Uint8Array;
   readonly name: string;
   readonly value: string;
+  /** The index of the layer that the value comes from. */
+  readonly layer: number;
+}
+
+interface Variables {
+  readonly variables: Variable[];
+  readonly notes: string[];
 }
 
 const variableName = /^[A-Za-z_]\w*$/;
@@ -62,25 +61,36 @@ function variableNameOf(property: string, { envPrefix, keepsCase }: VariableOpti
   return envPrefix + (keepsCase ? name : name.replaceAll(/[a-z]+/g, (word) => word.toUpperCase()));
 }
 
+/** Returns the variables for a program's environment, in which nothing expands a reference. */
+export function variablesOf(layers: readonly Layer[], options: VariableOptions): Variables {
+  const { variables, notes } = allowedVariables(layers, options);
+  const names = new Set(variables.map(({ name }) => name));
+  for (const variable of variables) {
+    if (referencesIn(variable.value).some((name) => names.has(name)))
+      notes.push(
+        `${quotedKey(variable)} refers to a variable, and is passed on without expanding it`,
+      );
+  }
+  return { variables, notes };
+}
+
 /** A key that is not allowed is only reported, whatever its name and value are. */
-export function variablesOf(
-  layers: readonly Layer[],
-  options: VariableOptions,
-): { variables: Variable[]; notes: string[] } {
+export function allowedVariables(layers: readonly Layer[], options: VariableOptions): Variables {
   const { allowed, separator } = options;
   const naming: Naming = { separator, nameOf: (property) => variableNameOf(property, options) };
   const notes: string[] = [];
   const admit = (stored: StoredKey): boolean => {
     if (allowed.length === 0) return true;
-    const name = mappedName(textOf(stored.name) ?? escapeBytes(stored.name), naming);
+    const path = pathOf(textOf(stored.name) ?? escapeBytes(stored.name), separator);
+    const name = naming.nameOf(propertyOf(path));
     if (allowed.some((pattern) => matches(pattern, name))) return true;
     notes.push(`skipped ${quotedKey(stored)}: --allow does not list ${escapeForTerminal(name)}`);
     return false;
   };
   const admitted = layers.map((layer) => layer.filter(admit));
-  const settings = mergeLayers(admitted, naming);
-  const variables = settings.map((setting) => {
-    const { key, name } = setting;
+  const combined = settingsOf(admitted, naming);
+  const variables = combined.settings.map((setting) => {
+    const { key, name, layer } = setting;
     if (!variableName.test(name))
       refuse(setting, `becomes "${escapeForTerminal(name)}", which is not a variable name`);
     const value = valueText(setting);
@@ -90,9 +100,9 @@ export function variablesOf(
       notes.push(
         `${quotedKey(setting)} is a list, so ${name} contains JSON. If the program expects a,b as Spring does, store it that way`,
       );
-    return { key, name, value };
+    return { key, name, value, layer };
   });
   for (const pattern of allowed)
     if (!variables.some(({ name }) => matches(pattern, name))) notes.push(`no key sets ${pattern}`);
-  return { variables, notes: [...notes, ...spellingNotes(settings)] };
+  return { variables, notes: [...notes, ...combined.notes] };
 }

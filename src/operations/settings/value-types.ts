@@ -27,7 +27,7 @@ const compactJson = (json: string): string =>
     .join("");
 
 /** True for a list in the form that an import stores. No other form would come back unchanged. */
-export const isCompactList = (text: string): boolean => isList(text) && compactJson(text) === text;
+const isCompactList = (text: string): boolean => isList(text) && compactJson(text) === text;
 
 /** True if the text is rendered as something other than a string. */
 export const isTypedValue = (text: string): boolean =>

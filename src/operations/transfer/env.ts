@@ -50,7 +50,10 @@ export function readEnv(file: ImportFile): void {
           `the # in ${quoted(name)} is stored as part of the value. Node's dotenv treats it as a comment`,
         );
       if (mayExpand && /\$[{A-Z_]/.test(value))
-        file.note(line, "variables such as ${NAME} are stored as written");
+        file.note(
+          line,
+          "variables such as ${NAME} are stored as written, for the program to expand",
+        );
       file.add(line, name, value);
     }
     line += 1 + lineFeedsIn(text);

@@ -42,12 +42,14 @@ export interface ImportOptions {
 }
 
 export interface Imported {
+  /** The file's name, as in the options. */
+  readonly name: string;
   readonly format: ImportFormat;
-  /** In the file's order, ready for `planState`. */
+  /** In the file's order. */
   readonly keys: readonly WantedKey[];
   /** What a person should know about how the file was read. Safe to print. */
   readonly notes: readonly string[];
-  /** The Spring profiles that the file names. Pass those of all files to `checkProfiles`. */
+  /** The Spring profiles that the file names. */
   readonly profiles: readonly string[];
 }
 
@@ -59,7 +61,8 @@ const fileBytesMax = 500 * 1024 * 1024;
  *
  * @throws OperationError at the first mistake or ambiguity, with its line and the expected form.
  * @example
- * const { keys } = parseImport(bytes, { name: "app.yaml", prefix: Buffer.from("app/") });
+ * const options = { prefix: Buffer.from("app/") };
+ * const { keys } = combineFiles([parseImport(bytes, { ...options, name: "app.yaml" })], options);
  * const report = await applyPlan(etcd, await planState(etcd, keys));
  */
 export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported {
@@ -131,11 +134,11 @@ function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
     file,
     isProperties && !isJson ? { ...options, format: "properties" } : options,
   );
-  if (profiles.length > 0 && format !== "properties" && format !== "nested")
+  if (profiles.length > 0 && !["properties", "nested", "toml"].includes(format))
     file.note(1, `the format ${format} has no profiles, so all keys are read`);
   if (file.keys.length === 0) file.note(1, "this file has no keys");
   const notes = [...file.notes, ...(format === "list" || format === "csv" ? lockNotes(file) : [])];
-  return { format, keys: file.keys, notes, profiles: [...file.profiles] };
+  return { name, format, keys: file.keys, notes, profiles: [...file.profiles] };
 }
 
 /** CSV and the exports of earlier versions mark no leases. Only its name, `NAME/LEASE`, shows a lock. */
@@ -161,13 +164,13 @@ function read(
     .slice(0, 4096);
   if (start.startsWith("```")) file.refuse(1, "remove the Markdown ``` lines around the content");
   if (format === "properties") {
-    const settings = chooseSettings(file, readProperties(file), profiles);
+    const settings = chooseSettings(file, readProperties(file), { profiles, separator });
     noteRenderLosses(file, settings);
     for (const { line, key, value } of settings) file.add(line, key, value);
     return format;
   }
   if (format === "toml") {
-    readNested(file, [tomlTree(file)], { separator, profiles: [], isGuessed: false });
+    readNested(file, [tomlTree(file)], { separator, profiles, isGuessed: false });
     return format;
   }
   if (start === "") return format ?? "list";
@@ -195,7 +198,7 @@ function checkNotProperties(file: ImportFile): void {
   const lines = file.text.split("\n");
   const advice = "If this is a Java properties file, choose the format properties";
   const profile = lines.findIndex((line) => line.startsWith("spring.config.activate."));
-  if (profile >= 0 && /^#---/m.test(file.text))
+  if (profile >= 0)
     file.refuse(profile + 1, `the format env would merge this Spring profile. ${advice}`);
   const differing = lines.findIndex((line) =>
     /^\s*(?:!|[\w-]+\.[^=]*=(?:\s*["']|.*(?:\s#|\\)))/.test(line),

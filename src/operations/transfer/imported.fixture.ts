@@ -1,3 +1,4 @@
+import { combineFiles } from "./combine-files.ts";
 import { type ImportOptions, parseImport } from "./import.ts";
 
 /** The keys and notes of a file, as text. */
@@ -5,9 +6,10 @@ export function imported(
   content: string | Uint8Array,
   options: ImportOptions,
 ): { keys: Record<string, string>; notes: string } {
-  const { keys, notes } = parseImport(Buffer.from(content), options);
+  const file = parseImport(Buffer.from(content), options);
+  const { keys, notes } = combineFiles([file], options);
   const pairs = keys.map(
     ({ key, value }) => [Buffer.from(key).toString(), Buffer.from(value!).toString()] as const,
   );
-  return { keys: Object.fromEntries(pairs), notes: notes.join("\n") };
+  return { keys: Object.fromEntries(pairs), notes: [...file.notes, ...notes].join("\n") };
 }

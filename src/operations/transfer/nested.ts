@@ -13,18 +13,23 @@ interface NestedOptions {
 
 export function readNested(file: ImportFile, trees: readonly Tree[], options: NestedOptions): void {
   const documents = trees.map((tree) => settingsOf(file, tree, options));
-  const hint =
-    trees.length > 1 && options.profiles.length === 0
-      ? ". With --profile default, a later document overrides an earlier one"
-      : "";
-  const lines = new Map<string, number>();
-  const settings = chooseSettings(file, documents, options.profiles);
+  const settings = chooseSettings(file, documents, options);
+  // Documents without profiles may be unrelated, so one overrides another only on request.
+  if (documents.length > 1 && options.profiles.length === 0) {
+    const hint = ". With --profile default, a later document overrides an earlier one";
+    checkUnique(file, documents.flat(), hint);
+  }
+  checkUnique(file, settings, "");
   noteRenderLosses(file, settings);
-  for (const { line, key, value } of settings) {
+  for (const { line, key, value } of settings) file.add(line, key, value);
+}
+
+function checkUnique(file: ImportFile, settings: readonly Setting[], hint: string): void {
+  const lines = new Map<string, number>();
+  for (const { line, key } of settings) {
     if (lines.has(key))
       file.refuse(line, `the key ${quoted(key)} also appears on line ${lines.get(key)}${hint}`);
     lines.set(key, line);
-    file.add(line, key, value);
   }
 }
 

@@ -20,7 +20,7 @@ const forms = [
 /** An expression, profiles that it matches, and profiles that it does not. */
 const expressions = [
   ["test", ["test"], ["default"]],
-  ["dev, test", ["test"], ["prod"]],
+  ["dev, test", ["test"], ["default"]],
   ["!test", ["default"], ["test"]],
   ["test & (eu | us)", ["us", "test"], ["test"]],
 ] as const;
@@ -42,7 +42,8 @@ test("a profile is never merged unasked, and overrides the main settings when it
       () => imported(form.replace("WHEN", wrong), { name, profiles: ["a"] }),
       /not a valid profile expression/,
     );
-  assert.match(imported(form, { name, profiles: ["tset"] }).notes, /no document uses .*"tset"/);
+  assert.throws(() => imported(form, { name, profiles: ["tset"] }), /no document uses .*"tset"/);
+  assert.match(imported("a: 1", { name, profiles: ["tset"] }).notes, /no document uses .*"tset"/);
 });
 
 test("a later document overrides another spelling of a property, and a whole list", () => {
@@ -56,14 +57,30 @@ test("a later document overrides another spelling of a property, and a whole lis
   );
 });
 
-test("a file of one profile, and documents without profiles, need no choice", () => {
-  const name = "a.yml";
-  assert.deepEqual(imported("spring.profiles: dev\na: 1", { name }).keys, {
-    "spring.profiles": "dev",
-    a: "1",
-  });
-  assert.deepEqual(imported("spring.profiles.active: dev\n---\na: 1", { name }), {
-    keys: { "spring.profiles.active": "dev", a: "1" },
-    notes: "a.yml:3: the file's 2 documents are merged",
+test("a file of one profile needs a choice too, and its condition is not stored", () => {
+  for (const [name, text] of [
+    ["a.yml", "spring.profiles: dev\na: 1"],
+    ["a.json", '{"spring":{"config":{"activate":{"on-profile":"dev"}}},"a":1}'],
+    ["a.toml", 'a = 1\n[spring.config.activate]\non-profile = "dev"'],
+    ["a.properties", "spring.config.activate.on-profile=dev\na=1"],
+  ] as const) {
+    assert.throws(() => imported(text, { name }), /"dev". Choose one with --profile NAME$/);
+    assert.deepEqual(imported(text, { name, profiles: ["dev"] }).keys, { a: "1" });
+  }
+  assert.throws(
+    () => imported("spring.config.activate.on-profile=dev", { name: "standard input" }),
+    /choose the format properties/,
+  );
+});
+
+test("documents without profiles need no choice, and a stored choice of profiles is reported", () => {
+  const { keys, notes } = imported("spring.profiles.active: dev\n---\na: 1", { name: "a.yml" });
+  assert.deepEqual(keys, { "spring.profiles.active": "dev", a: "1" });
+  assert.match(
+    notes,
+    /^a.yml:3: the file's 2 documents are merged\n.*"spring.profiles.active" is stored/,
+  );
+  assert.deepEqual(imported("a[0]=1\na[1]=2\n#---\na[0]=3", { name: "a.properties" }).keys, {
+    "a[0]": "3",
   });
 });

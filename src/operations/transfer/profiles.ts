@@ -1,5 +1,5 @@
 // Chooses among the documents of a Spring file, of which some apply only under a profile.
-import { OperationError } from "../connection/index.ts";
+import { combineLayers, conditionKindOf, pathOf } from "../settings/index.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
 import type { Tree } from "./syntax-tree.ts";
 
@@ -15,11 +15,8 @@ export interface Setting {
 
 type Document = readonly Setting[];
 
-/** `spring.profiles` is the form from before Spring Boot 2.4. */
-const onProfile = /^spring\.(?:config\.activate\.on[-_]?profile|profiles)(?:\[\d+\])?$/i;
-const onPlatform = /^spring\.config\.activate\.on[-_]?cloud[-_]?platform$/i;
 const isCondition = ({ property, value }: Setting): boolean =>
-  value !== "" && (onProfile.test(property) || onPlatform.test(property));
+  value !== "" && conditionKindOf(property) !== undefined;
 
 /** A list in YAML arrives as JSON, whose brackets and quotes mean nothing here. */
 const tokensOf = (expression: string): string[] =>
@@ -28,71 +25,61 @@ const isName = (token: string): boolean => !"!&|(),".includes(token);
 const tokensMax = 1000;
 
 /**
- * With profiles, it returns the settings that apply to them, and a later document overrides an earlier one.
- * Without any, it returns all settings, and refuses a file in which that would merge a profile.
+ * Returns the settings of the documents that apply to the profiles, without their conditions. A later
+ * document overrides an earlier one. A file that has a condition is refused if no profile is chosen.
  */
 export function chooseSettings(
   file: ImportFile,
   documents: readonly Document[],
-  profiles: readonly string[],
+  { profiles, separator }: { readonly profiles: readonly string[]; readonly separator: string },
 ): Setting[] {
   const conditions = documents.flat().filter(isCondition);
   const names = new Set(conditions.flatMap(({ value }) => tokensOf(value)).filter(isName));
   for (const name of names) file.profiles.add(name);
-  if (profiles.length === 0) {
-    if (documents.length < 2) return documents.flat();
-    if (conditions.length > 0)
-      file.refuse(
-        conditions[0]!.line,
-        `this file has settings for the Spring profiles ${[...names].map(quoted).join(", ")}. ` +
-          "Choose one with --profile NAME, or import the main settings with --profile default",
-      );
-    file.note(documents[1]![0]?.line ?? 1, `the file's ${documents.length} documents are merged`);
-    return documents.flat();
+  if (profiles.length === 0 && conditions.length > 0) {
+    const hasMainSettings = documents.some((document) => !document.some(isCondition));
+    file.refuse(
+      conditions[0]!.line,
+      `this file has settings for the Spring profiles ${[...names].map(quoted).join(", ")}. ` +
+        "Choose one with --profile NAME" +
+        (hasMainSettings ? ", or import the main settings with --profile default" : ""),
+    );
   }
-  for (const name of profiles)
-    if (name !== "default" && !names.has(name))
-      file.note(1, `no document uses the profile ${quoted(name)}`);
-  const settings = documents
+  if (profiles.length === 0 && documents.length > 1)
+    file.note(documents[1]![0]?.line ?? 1, `the file's ${documents.length} documents are merged`);
+  const chosen = documents
     .filter((document) => applies(file, document, profiles))
-    .reduce(overridden, []);
-  for (const { line, property } of settings)
+    .map((document) => document.filter((setting) => !isCondition(setting)));
+  const settings = chosen.length === 1 ? chosen[0]! : combineDocuments(file, chosen, separator);
+  for (const { line, property } of settings) {
     if (/^spring\.profiles\.(?:active|default|include|group)\b/.test(property))
       file.note(
         line,
-        `${quoted(property)} is stored, but only --profile selects which documents are imported`,
+        `${quoted(property)} is stored, but only --profile selects which documents are imported, ` +
+          "and no other file is read because of it",
       );
-  return settings.filter((setting) => !isCondition(setting));
+  }
+  return settings;
 }
 
-/**
- * Refuses a profile that none of the files names, because a typo would import the main settings. Files
- * without any profiles offer no wrong choice, so they pass.
- */
-export function checkProfiles(chosen: readonly string[], named: readonly string[]): void {
-  const unknown = chosen.find((name) => name !== "default" && !named.includes(name));
-  if (unknown === undefined || named.length === 0) return;
-  throw new OperationError(
-    `no document uses the profile ${quoted(unknown)}. ` +
-      `Choose from ${[...new Set(named)].map(quoted).join(", ")}, ` +
-      "or import the main settings with --profile default",
+function combineDocuments(
+  file: ImportFile,
+  documents: readonly Document[],
+  separator: string,
+): Setting[] {
+  const layers = documents.map((document) =>
+    document.map((setting) => ({ ...setting, path: pathOf(setting.key, separator) })),
   );
-}
-
-/** A property keeps the key of its first spelling. A list such as `a[0]`, `a[1]` is replaced as a whole. */
-function overridden(earlier: Document, later: Document): Document {
-  const stemOf = ({ property }: Setting): string => property.replace(/\[\d+\].*/, "");
-  const replaced = new Set(later.map(stemOf));
-  const keys = new Map(earlier.map(({ property, key }) => [property, key]));
-  return [
-    ...earlier.filter((setting) => !replaced.has(stemOf(setting))),
-    ...later.map((setting) => ({ ...setting, key: keys.get(setting.property) ?? setting.key })),
-  ];
+  const { settings, warnings } = combineLayers(layers);
+  for (const { entry, text } of warnings) file.note(entry.line, text);
+  return settings.map(({ entry, first }) => ({ ...entry, key: first.key }));
 }
 
 const applies = (file: ImportFile, document: Document, profiles: readonly string[]): boolean =>
-  [onProfile, onPlatform].every((kind) => {
-    const conditions = document.filter((each) => isCondition(each) && kind.test(each.property));
+  ["profile", "platform"].every((kind) => {
+    const conditions = document.filter(
+      (each) => isCondition(each) && conditionKindOf(each.property) === kind,
+    );
     return conditions.length === 0 || conditions.some((each) => matches(file, each, profiles));
   });
 

@@ -30,3 +30,7 @@ test("an import warns that patterns lose their order, except in a list", () => {
   assert.match(notesOf("r[/admin/**]=a\nr[/**]=b", "a.properties"), /order of names.*admin/);
   assert.doesNotMatch(notesOf('r: [{"/admin/**": a}, {"/**": b}]\nb: 1'), /order/);
 });
+
+test("an import warns of a property that would become a list", () => {
+  assert.match(notesOf('a=["x","y"]\nb=5\nc=true\nd=[x]', "a.properties"), /as lists.*: "a"$/);
+});

@@ -1,11 +1,8 @@
 // etcd stores neither types nor the order of names. Only an import can see that a file relied on them.
-import { escapeForTerminal } from "../../base/index.ts";
-import { isTypedValue } from "../settings/index.ts";
+import { isList, isTypedValue, quotedKeys } from "../settings/index.ts";
 import type { ImportFile } from "./import-file.ts";
 import type { Setting } from "./profiles.ts";
 import { literalInList, type Tree } from "./syntax-tree.ts";
-
-const namedKeysMax = 20;
 
 const warnings = {
   boolean:
@@ -15,6 +12,8 @@ const warnings = {
   empty: "will write an empty string instead of null. Check how your program reads",
   string:
     "will write these strings without their quotes, which changes their type. Check how your program reads",
+  structure:
+    "will write these strings as lists or maps in JSON and YAML. To keep them as text, render properties, or use --strings for",
   order: "does not keep the order of names. If the first matching pattern wins, use a list for",
 };
 type Loss = keyof typeof warnings;
@@ -43,17 +42,18 @@ export function noteRenderLosses(file: ImportFile, settings: readonly Setting[])
   const affected = new Map<Loss, Setting[]>();
   for (const setting of settings) {
     const losses = new Set(setting.tree && lossesOf(setting.tree));
+    // Spring converts a number or boolean back to text, but it cannot do that for a list or a map.
+    const { tree, value } = setting;
+    if (tree === undefined && isTypedValue(value) && (isList(value) || value === "{}"))
+      losses.add("structure");
     if (settings.length > 1 && /[*^]/.test(setting.key)) losses.add("order");
     for (const loss of losses) {
       if (!affected.has(loss)) affected.set(loss, []);
       affected.get(loss)!.push(setting);
     }
   }
-  for (const [loss, all] of affected) {
-    const names = all.slice(0, namedKeysMax).map(({ key }) => `"${escapeForTerminal(key)}"`);
-    const more = all.length > names.length ? ` and ${all.length - names.length} more` : "";
-    file.note(all[0]!.line, `quorate render ${warnings[loss]}: ${names.join(", ")}${more}`);
-  }
+  for (const [loss, all] of affected)
+    file.note(all[0]!.line, `quorate render ${warnings[loss]}: ${quotedKeys(all)}`);
 }
 
 export const isRenderWarning = (note: string): boolean =>

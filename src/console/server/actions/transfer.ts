@@ -1,5 +1,5 @@
 // Copying, renaming and importing keys.
-import { concatBytes, equalBytes, humanSize } from "../../../base/index.ts";
+import { concatBytes, equalBytes, humanSize, keyAfter } from "../../../base/index.ts";
 import {
   contains,
   keyCount,
@@ -11,14 +11,16 @@ import {
   type WantedKey,
 } from "../../../operations/history/index.ts";
 import {
-  checkProfiles,
+  combineFiles,
   type Imported,
   importFormats,
   parseImport,
+  storedKeyNotes,
 } from "../../../operations/transfer/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { hiddenKeyWarnings, permissionsOf } from "../permissions.ts";
+import { commandsFor, deleteRecipe } from "../recipes.ts";
 import {
   type PlanArguments,
   plannedBytesMax,
@@ -140,14 +142,20 @@ const hasFullKeys = ({ format, keys }: Imported, folder: Uint8Array): boolean =>
 function parseInFolder(
   args: Import,
   parse: (prefix?: Uint8Array) => Imported,
-): Imported & { offers: PlanOption[] } {
+): { imported: Imported; prefix?: Uint8Array; offers: PlanOption[] } {
   const prefix = unescaped(args.prefix);
   const plain = args.prefix !== "" && args.prefix === args.folder ? parse() : undefined;
-  if (plain === undefined || !hasFullKeys(plain, prefix)) return { ...parse(prefix), offers: [] };
+  if (plain === undefined || !hasFullKeys(plain, prefix))
+    return { imported: parse(prefix), prefix, offers: [] };
   const offer = { name: "addsFolder", label: `Add the prefix ${args.prefix} to every key anyway` };
-  if (args.addsFolder === true) return { ...parse(prefix), offers: [offer] };
+  if (args.addsFolder === true) return { imported: parse(prefix), prefix, offers: [offer] };
   const warning = `This file contains full key names, so the prefix ${args.prefix} is not added.`;
-  return { ...plain, offers: [{ ...offer, warning }] };
+  return { imported: plain, offers: [{ ...offer, warning }] };
+}
+
+function deleteCommand(context: Context, key: string): string {
+  const bytes = Buffer.from(key);
+  return commandsFor(context, deleteRecipe({ from: bytes, to: keyAfter(bytes) }))!["etcdctl"]!;
 }
 
 async function importFile(context: Context, args: Import): Promise<Plan> {
@@ -158,29 +166,35 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
     );
   const encoding = args.encoding?.trim() || undefined;
   const chosen = args.profile?.match(/[^\s,]+/g) ?? [];
-  const { keys, notes, format, profiles, offers } = parseInFolder(args, (prefix) =>
+  const { imported, prefix, offers } = parseInFolder(args, (start) =>
     parseImport(Buffer.from(file.base64, "base64"), {
       name: file.name,
       format: importFormats.find((each) => each === args.format),
-      prefix,
+      prefix: start,
       encoding,
       profiles: chosen,
     }),
   );
-  checkProfiles(chosen, profiles);
+  const { keys, settings, notes } = combineFiles([imported], { prefix, profiles: chosen });
   // All keys are read at one revision, so that the same plan can be made again.
   const at = args.at ?? (keys[0] && (await currentRevision(context, { from: keys[0].key })));
   const plan = await planState(context.etcd, keys, { ...planOptions(context, args), at, ifAbsent });
+  const { etcd, signal } = context;
+  const storedNotes = await storedKeyNotes(etcd, settings, { prefix, ifAbsent, signal });
+  const storedWarnings = storedNotes.map(({ text, obsolete = [] }) => {
+    const commands = obsolete.map((key) => deleteCommand(context, key));
+    return commands.length > 0 ? `${text}, after the import: ${commands.join(" && ")}` : text;
+  });
   const { options = [], ...rest } = await actionPlanOf(context, plan, args, {
     permissions: await permissionsOf(context),
-    warnings: notes,
+    warnings: [...imported.notes, ...notes, ...storedWarnings],
     expiredLabel: "Include all keys with leases, even if they will never expire",
   });
   const [warning] = overwriteWarnings(plan);
   const keep = { name: "ifAbsent", label: "Keep existing keys", warning };
   return {
     ...rest,
-    prompt: `The file was read as "${format}"${encoding ? ` in ${encoding}` : ""}: ${keyCount(keys.length)}, ${plan.unchanged} unchanged.`,
+    prompt: `The file was read as "${imported.format}"${encoding ? ` in ${encoding}` : ""}: ${keyCount(keys.length)}, ${plan.unchanged} unchanged.`,
     options: [...offers, ...(warning !== undefined || ifAbsent === true ? [keep] : []), ...options],
   };
 }

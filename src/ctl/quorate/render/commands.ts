@@ -24,6 +24,7 @@ With --format raw the arguments are keys, and the file is the value of the last 
       completions: ["env", "properties", "json", "yaml", "raw"],
     }),
     bool("strings", "write every value of JSON or YAML as a string"),
+    bool("refuse-expansion", "refuse a value with a $ that some .env readers would expand or run"),
     string("mode", "the permissions of a new file; an existing file keeps its own", {
       default: "0600",
     }),

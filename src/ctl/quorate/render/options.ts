@@ -56,16 +56,25 @@ export function renderOptionsOf(call: Call): RenderOptions {
   const format =
     choiceOf(call, "format", renderFormats) ??
     formatOfFile(basename(output)) ??
-    wrongUsage("choose a --format: env, properties, json, yaml or raw");
+    wrongUsage(
+      "choose a --format: env, properties, json, yaml or raw. " +
+        "For any other kind of file, such as TOML, store the file as one value and use raw",
+    );
   const refuseFlags = (names: readonly string[], needed: string): void => {
     const given = names.find((name) => flags.isChanged(name));
     if (given !== undefined) wrongUsage(`--${given} needs ${needed}`);
   };
   if (output === "") refuseFlags(["watch", "check", "reload", "mode"], "--output");
-  if (format !== "env") refuseFlags(["allow", "env-prefix", "keep-case"], "the format env");
+  if (format !== "env")
+    refuseFlags(["allow", "env-prefix", "keep-case", "refuse-expansion"], "the format env");
   if (!/^0?[0-7]{3}$/.test(flags.string("mode")))
     wrongUsage("--mode must be octal permissions, such as 0640");
   if (flags.durationMs("settle") < 0) wrongUsage("--settle cannot be negative");
   if (flags.durationMs("exec-timeout") <= 0) wrongUsage("--exec-timeout must be greater than 0");
-  return { ...variableOptionsOf(call), format, isAllStrings: flags.bool("strings") };
+  return {
+    ...variableOptionsOf(call),
+    format,
+    isAllStrings: flags.bool("strings"),
+    refusesExpansion: flags.bool("refuse-expansion"),
+  };
 }

@@ -11,15 +11,17 @@ import {
   type Report,
 } from "../../../operations/history/index.ts";
 import {
-  checkProfiles,
+  combineFiles,
   exporter,
   exportFormats,
   type Imported,
   importFormats,
   parseImport,
+  storedKeyNotes,
 } from "../../../operations/transfer/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { suggestedCommand } from "../../printing/index.ts";
 import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { readDirectory } from "../import-directory.ts";
@@ -27,25 +29,19 @@ import { exportPages } from "../export-pages.ts";
 import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
 import { userNameOf } from "../../../operations/connection/index.ts";
 
-type Input = Pick<Imported, "keys" | "profiles">;
-
 /** All files are read and checked before the first key is put. */
 export const importKeys = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, settings) => {
-    const files: Input[] = [];
+    const options = sharedOptionsOf(call);
+    const files: Imported[] = [];
     for (const path of call.arguments) files.push(await readImport(call, path));
-    checkProfiles(
-      profilesOf(call),
-      files.flatMap(({ profiles }) => profiles),
-    );
+    const combined = combineFiles(files, options);
+    for (const note of combined.notes) call.err(`${note}\n`);
     const ifAbsent = call.flags.bool("if-absent");
     if (ifAbsent && call.flags.bool("force"))
       throw new ExitError(128, "--if-absent and --force cannot be used together");
-    const plan = await planWrites(
-      etcd,
-      files.flatMap(({ keys }) => keys),
-      { ...planOptionsOf(call), ifAbsent },
-    );
+    const plan = await planWrites(etcd, combined.keys, { ...planOptionsOf(call), ifAbsent });
+    const storedNotes = await storedKeyNotes(etcd, combined.settings, { ...options, ifAbsent });
     const existing = plan.leftOut.filter(({ reason }) => reason === "exists").length;
     const leased = plan.leftOut.filter(({ reason }) => isLeaseReason(reason));
     const summaryOf = (count: number, verb: string, appeared = 0): string =>
@@ -72,25 +68,35 @@ export const importKeys = (call: Call): Promise<number | void> =>
         "hint: add --leased to import keys whose lease does " +
           "not exist in this cluster. They will never expire\n",
       );
+    // Until the new keys are all written, the old ones are still needed.
+    for (const { text, obsolete = [] } of status === 0 ? storedNotes : []) {
+      call.err(obsolete.length > 0 ? `${text}:\n` : `${text}\n`);
+      for (const key of obsolete)
+        call.err(`    ${suggestedCommand(call, ["etcdctl", "del"], { key })}\n`);
+    }
     if (call.flags.bool("dry-run")) call.err(`${summaryOf(plan.changes.length, "would be put")}\n`);
     return status;
   });
 
-const profilesOf = ({ flags }: Call): string[] =>
-  flags.strings("profile").map((each) => each.trim());
+function sharedOptionsOf({ flags }: Call): {
+  prefix: Uint8Array;
+  separator: string;
+  profiles: string[];
+} {
+  const separator = flags.string("separator");
+  if (separator === "") throw new ExitError(128, "--separator must not be empty");
+  const profiles = flags.strings("profile").map((each) => each.trim());
+  return { prefix: Buffer.from(flags.string("prefix")), separator, profiles };
+}
 
 /** The path `-` is standard input. */
-async function readImport(call: Call, path: string): Promise<Input> {
+async function readImport(call: Call, path: string): Promise<Imported> {
   const name = path === "-" ? "standard input" : path;
-  const separator = call.flags.string("separator");
-  if (separator === "") throw new ExitError(128, "--separator must not be empty");
   const options = {
+    ...sharedOptionsOf(call),
     name,
-    separator,
-    profiles: profilesOf(call),
     encoding: call.flags.string("encoding") || undefined,
     format: choiceOf(call, "format", importFormats),
-    prefix: Buffer.from(call.flags.string("prefix")),
   };
   // If this fails, reading the file reports why.
   const stats = path === "-" ? undefined : await stat(path).catch(() => undefined);
@@ -111,7 +117,7 @@ async function readImportDirectory(
   call: Call,
   path: string,
   options: { prefix: Uint8Array; separator: string },
-): Promise<Input> {
+): Promise<Imported> {
   const subject = `${escapeForTerminal(path)} is a directory, so each of its files becomes one value`;
   // A pattern such as config/* may match a directory that the user has not thought of.
   if (call.arguments.length > 1) throw new ExitError(1, `${subject}. Import it separately`);
@@ -121,13 +127,14 @@ async function readImportDirectory(
     throw new ExitError(1, escapeForTerminal(`${path}: ${errorText(error)}`));
   });
   for (const note of [subject, ...notes]) call.err(`${note}\n`);
-  const input = { keys, profiles: [] };
+  // The files are records: their names and contents are not read as settings.
+  const input: Imported = { name: path, format: "list", keys, notes, profiles: [] };
   suggestSlash(call, options.prefix, input);
   return input;
 }
 
 /** `--prefix dev` and the name `port` make `devport`. */
-function suggestSlash(call: Call, prefix: Uint8Array, { keys: [first] }: Input): void {
+function suggestSlash(call: Call, prefix: Uint8Array, { keys: [first] }: Imported): void {
   if (first === undefined || prefix.length === 0) return;
   const joint = latin1FromBytes(first.key.subarray(prefix.length - 1, prefix.length + 1));
   if (/^[a-z\d]{2}$/i.test(joint))
