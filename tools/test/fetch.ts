@@ -5,6 +5,7 @@ import { fetchedVersions, npmTool } from "../../test/npm-tool.ts";
 import { nodeFolder, nodeVersions } from "../../test/package/nodes.ts";
 import { goModuleFolder } from "../../test/peers/go-module.ts";
 import { fetchedOldVersions, oldEtcd, oldRestoreTool } from "../../test/peers/old-etcd.ts";
+import { springBoot, whyNoSpringBoot } from "../../test/settings/spring-boot.ts";
 import { root } from "./stages.ts";
 
 console.error(
@@ -16,6 +17,7 @@ for (const version of nodeVersions) nodeFolder(version);
 for (const module of ["go.etcd.io/etcd/api/v3", "go.etcd.io/raft/v3"]) goModuleFolder(module);
 for (const version of fetchedOldVersions) oldEtcd(version);
 oldRestoreTool("3.5.16");
+if (whyNoSpringBoot() === false) springBoot();
 if (whyNoPytest() === false) {
   pythonClient();
   pythonParsers();

@@ -1,0 +1,71 @@
+// What import says about the keys that are already stored, and the options of render for settings.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { connect } from "../../src/client/index.ts";
+import { backingKind, ServerProcess } from "../e2e/server-process.ts";
+import { quorate, refusalOf } from "../operations/quorate.ts";
+import { Workspace } from "../operations/render-workspace.ts";
+import { waitMsMax } from "../wait-limit.ts";
+
+test("a second import deletes nothing, and says what is left over", async (context) => {
+  await using server = await ServerProcess.start({ kind: backingKind });
+  await using space = new Workspace(server.endpoint);
+  const where = { endpoints: [server.endpoint] };
+  const etcd = connect({ ...where, timeoutMs: waitMsMax });
+  context.after(() => etcd.close());
+  const importing = async (text: string, ...flags: string[]): Promise<string> => {
+    space.write("a.properties", text);
+    const { status, err } = await quorate(where, "import", space.path("a.properties"), ...flags);
+    assert.equal(status, 0, err);
+    return err;
+  };
+  const keysIn = async (prefix: string): Promise<string[]> =>
+    (await etcd.list({ prefix }).all()).map(({ key }) => key.slice(prefix.length));
+
+  await context.test("the printed commands delete only the obsolete keys", async () => {
+    const stored = ["db/host", "it's[0]", "it's[1]", "other", "pages[404]", "spring.profiles"];
+    for (const name of stored) await etcd.put(`-a/${name}`, "old");
+    const text = "it's[0]=new\ndb.host=new\npages[503]=new";
+    assert.match(await importing(text, "--prefix=-a/", "--dry-run"), /left over/);
+    const commands = (await importing(text, "--prefix=-a/")).match(/(?<=^ {4}).*/gm)!;
+    assert.equal((await keysIn("-a/")).length, stored.length + 2);
+    await space.run(`unset ETCDCTL_ENDPOINTS\n${commands.join("\n")}`);
+    assert.deepEqual(await keysIn("-a/"), [
+      "db.host",
+      "it's[0]",
+      "other",
+      "pages[404]",
+      "pages[503]",
+    ]);
+    assert.doesNotMatch(await importing(text, "--prefix=-a/"), /etcdctl/);
+  });
+
+  await context.test(
+    "--if-absent reports a list that it extends, and advises no deletion",
+    async () => {
+      await importing("a[0]=1\nb[0]=1\nb[1]=1", "--prefix=b/");
+      const said = await importing("a[0]=2\na[1]=2\nb[0]=2", "--prefix=b/", "--if-absent");
+      assert.match(said, /mixture: "b\/a\[1\]"$/m);
+      assert.doesNotMatch(said, /etcdctl/);
+    },
+  );
+
+  await context.test("render refuses a $ on request, and points to raw for TOML", async () => {
+    await etcd.put("c/password", "pa$word");
+    const flags = ["c/", "--refuse-expansion", "-o"];
+    assert.match(await refusalOf(where, "render", ...flags, space.path(".env")), /"c\/password"/);
+    assert.equal(space.read(".env"), undefined);
+    assert.match(await refusalOf(where, "render", ...flags, space.path("a.json")), /format env/);
+    assert.match(await refusalOf(where, "render", "c/", "-o", space.path("a.toml")), /TOML.*raw/);
+  });
+
+  await context.test("a user who may not read the whole prefix can still import", async () => {
+    await space.run(`etcdctl user add root:pw; etcdctl user add ann:pw; etcdctl role add app
+      etcdctl role grant-permission app readwrite --prefix d/app/
+      etcdctl user grant-role ann app; etcdctl auth enable`);
+    const user = "--user=ann:pw";
+    assert.match(await importing("app/a[0]=1\napp/a[1]=1", "--prefix=d/", user), /could not look/);
+    assert.doesNotMatch(await importing("app/b=1", "--prefix=d/", user), /could not look/);
+    assert.match(await importing("d/app/a[0]=2", user), /etcdctl del 'd\/app\/a\[1\]'/);
+  });
+});

@@ -1,0 +1,67 @@
+// Imports a project's files and renders them, in each of the ways that a team would.
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after } from "node:test";
+import { connect } from "../../src/client/index.ts";
+import { startTestEtcd } from "../../src/testing/index.ts";
+import { quorate } from "../operations/quorate.ts";
+import { waitMsMax } from "../wait-limit.ts";
+
+const server = await startTestEtcd();
+const etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+const root = mkdtempSync(join(tmpdir(), "quorate-settings-"));
+after(async () => {
+  etcd.close();
+  await server.close();
+  rmSync(root, { recursive: true });
+});
+
+let count = 0;
+
+/** Writes the files into a new directory, and returns it. */
+export function directoryWith(files: readonly (readonly [string, string])[]): string {
+  const directory = join(root, String(count++));
+  mkdirSync(directory);
+  for (const [name, text] of files) writeFileSync(join(directory, name), text);
+  return directory;
+}
+
+export type Way = "one import" | "a prefix for each file" | "one import after another";
+
+interface Delivery {
+  readonly way: Way;
+  readonly paths: readonly string[];
+  readonly format: string;
+  readonly profiles?: readonly string[];
+}
+
+/** The user follows the advice: they choose profiles when they are asked to, and delete leftover keys. */
+export async function deliver(delivery: Delivery): Promise<{ text: string; messages: string[] }> {
+  const { way, paths, format, profiles = [] } = delivery;
+  const start = `p${count++}/`;
+  const prefixes = new Set<string>();
+  let printed = "";
+  const imports = way === "one import" ? [paths] : paths.map((path) => [path]);
+  for (const [index, files] of imports.entries()) {
+    const prefix = way === "a prefix for each file" ? `${start}${index}/` : start;
+    const command = ["import", ...files, `--prefix=${prefix}`];
+    let said = await quorate(etcd, ...command);
+    if (said.status !== 0) {
+      assert.match(said.err, /ith --profile/);
+      // A profile that the files do not mention would be refused as a typo.
+      const offered =
+        way === "one import" ? profiles : profiles.filter((name) => said.err.includes(`"${name}"`));
+      const chosen = offered.join() || "default";
+      said = await quorate(etcd, ...command, `--profile=${chosen}`);
+    }
+    assert.equal(said.status, 0, said.err);
+    for (const [, key] of said.err.matchAll(/etcdctl del '?([^' ]+)/g)) await etcd.delete(key!);
+    printed += said.err;
+    prefixes.add(prefix);
+  }
+  const flags = [`--format=${format}`, `--optional=${[...prefixes].join()}`];
+  const { status, out, err } = await quorate(etcd, "render", ...prefixes, ...flags);
+  return { text: status === 0 ? out : "", messages: (printed + err).split("\n") };
+}
