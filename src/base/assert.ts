@@ -1,7 +1,10 @@
 // Assertions of our own invariants. They are always on, because a member that contradicts itself must
 // stop.
 
-/** An index, a size or an id. Keys and values are no such thing, so a failure never logs what users stored. */
+/**
+ * An index, a size or an ID. The type excludes keys and values, so a failed assertion never logs
+ * user data.
+ */
 type Figure = number | bigint | undefined;
 
 /** Thrown when an invariant is broken. The member stops; nothing recovers from it. */
@@ -39,7 +42,10 @@ export function unreachable(value: never): never {
   throw new InvariantError(`unhandled case: ${String(value)}`);
 }
 
-/** Whether only a fault of ours throws such an error. An InvariantError loses its class between threads. */
+/**
+ * Returns true for an error that only a bug in our code throws. An InvariantError is recognized by
+ * its message, because it loses its class when it is passed between threads.
+ */
 export const isBug = (error: unknown): boolean =>
   [TypeError, RangeError, ReferenceError].some((bug) => error instanceof bug) ||
   (error instanceof Error && error.message.startsWith("invariant violated: "));

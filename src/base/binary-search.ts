@@ -1,4 +1,7 @@
-/** A binary search for the first item that has reached something; the length if none has. */
+/**
+ * Returns the index of the first item that satisfies the predicate, or the length if none does. It
+ * is a binary search, so all later items must satisfy it too.
+ */
 export function firstIndex<Item>(
   items: readonly Item[],
   hasReached: (item: Item) => boolean,

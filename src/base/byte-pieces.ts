@@ -1,9 +1,15 @@
 import { concatBytes, emptyBytes } from "./bytes.ts";
 
-/** Shorter pieces are copied together, because each object takes about 200 bytes beside its content. */
+/**
+ * Shorter pieces are copied together, because each object takes about 200 bytes in addition to its
+ * content.
+ */
 const shortBytesMax = 4096;
 
-/** Collects a body or a message. Its memory is in proportion to its length, however the sender cuts it. */
+/**
+ * Collects a body or a message. Its memory use is proportional to the total length, even if the
+ * sender splits it into tiny pieces.
+ */
 export class BytePieces {
   length = 0;
   readonly #pieces: Uint8Array[] = [];

@@ -1,7 +1,9 @@
-// Shortens a long message to one with the same CRC-32C, by 128-bit XORs alone. WebAssembly reaches neither
-// the CRC nor the carry-less multiply instruction, but the polynomial divides
-// x^209 + x^144 + x^54 + x^39 + x^14 + 1, and so also that sum with x^32 in place of x. A word can therefore
-// be removed by XORing it into five later ones (the method of Sam Russell's "Chorba").
+// Shortens a long message to one with the same CRC-32C, using only 128-bit XORs.
+//
+// WebAssembly has neither a CRC instruction nor a carry-less multiplication. But the CRC's
+// polynomial divides x^209 + x^144 + x^54 + x^39 + x^14 + 1, and therefore also that sum with x^32
+// in place of x. So a word can be removed by XORing it into five later ones (the method of Sam
+// Russell's "Chorba").
 import { wasmBytes } from "./crc32c-fold.wasm.ts";
 import { wasmModule, type WasmExports, wasmPageBytes } from "./wasm-module.ts";
 
@@ -43,7 +45,7 @@ export function fold(register: number, message: Uint8Array): Uint8Array | undefi
   memory.set(message, messageAt);
   for (let at = 0; at < wordBytes; at++) memory[messageAt + at]! ^= register >>> (8 * at);
   run(messageAt - spanBytes, restAt - spanBytes, messageAt);
-  // The rest takes the XORs of the removed words, and passes none on.
+  // The remaining bytes receive the XORs of the removed words, but are not folded any further.
   memory.copyWithin(resultAt, restAt, restAt + restBytes);
   memory.fill(0, restAt, restAt + restBytes + vectorBytes);
   run(restAt - spanBytes, restAt - spanBytes + restBytes, resultAt);

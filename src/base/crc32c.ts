@@ -1,5 +1,5 @@
-// CRC-32/Castagnoli in the form Go's hash/crc32 `Update` has: continued across records, so that
-// crc32c(crc32c(0, a), b) is the sum of a followed by b. WAL records and HashKV use it.
+// CRC-32C (Castagnoli), which WAL records and HashKV use. Like `Update` in Go's hash/crc32, it can
+// be continued: crc32c(crc32c(0, a), b) is the checksum of a followed by b.
 import { fold, foldBytesMax, foldBytesMin } from "./crc32c-fold.ts";
 import { wasmBytes } from "./crc32c.wasm.ts";
 import { wasmModule, wasmPageBytes } from "./wasm-module.ts";

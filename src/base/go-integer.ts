@@ -9,7 +9,10 @@ const ranges = {
   uint32: { least: 0n, most: 2n ** 32n - 1n },
 } as const;
 
-/** Like strconv, it gives a value beside its error: 0, or the nearest of the type. */
+/**
+ * Like strconv, it returns a value along with an error: 0 for invalid syntax, and the nearest value
+ * of the type for an overflow.
+ */
 export function parseInteger(
   text: string,
   type: keyof typeof ranges,

@@ -12,7 +12,7 @@ export function peerUrls(texts: readonly string[]): string[] | undefined {
   return urls.map(printedUrl).toSorted();
 }
 
-/** Go's strings.TrimSpace. JavaScript's `trim` also takes U+FEFF, and leaves U+0085. */
+/** Go's strings.TrimSpace. JavaScript's `trim` differs: it removes U+FEFF, and keeps U+0085. */
 function trimSpace(text: string): string {
   const isSpace = (at: number): boolean => /\p{White_Space}/u.test(text.charAt(at));
   let [start, end] = [0, text.length];
@@ -124,7 +124,7 @@ const userProblem = (authority: string): string | undefined => {
   return escapeProblem(user, false);
 };
 
-/** Only an IPv6 address stands in brackets (netip.ParseAddr). */
+/** Checks a host in brackets, which must be an IPv6 address (netip.ParseAddr). */
 function addressProblem(inner: string): string | undefined {
   const [address = "", zone] = inner.split("%25", 2);
   if (/^\d+(\.\d+){3}$/.test(address)) return "invalid IP-literal";

@@ -1,4 +1,4 @@
-// Sizes as etcd's log has them (go-humanize Bytes): `36 kB`, `1.2 GB`.
+// Formats sizes as etcd's log does (go-humanize Bytes): `36 kB`, `1.2 GB`.
 
 const units = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 

@@ -1,6 +1,6 @@
-// The form of all long work: a generator that yields after each short step. Whoever runs it decides when the
-// next step begins: `drive` (io/host) for a member's own work, the scheduler (server/load) for a client's call,
-// and `runToEnd` for a tool that has nothing else to do.
+// All long-running work is a job: a generator that yields after each short step. Its runner decides
+// when the next step begins. That is `drive` (io/host) for a member's own work, the scheduler
+// (server/load) for a client's request, and `runToEnd` for a tool that has nothing else to do.
 
 /**
  * A bare `yield` ends a step. A job that yields a `Suspension` also waits for that. A job is canceled with
@@ -17,7 +17,7 @@ export class Budget {
   left: number;
   readonly #perStep: () => number;
 
-  /** `perStep` is asked before each step. */
+  /** `perStep` is called before each step, and returns that step's budget. */
   constructor(perStep: () => number = () => Infinity) {
     this.#perStep = perStep;
     this.left = perStep();

@@ -76,7 +76,7 @@ function checkQuorum(raft: RaftState): void {
 
 /** The follower has everything up to `index`. The leader's own disk reports in the same way. */
 function receiveAcknowledgement(raft: RaftState, progress: Progress, index: number): void {
-  // No follower can have more of our log than we have.
+  // Ignore an acknowledgement beyond our last index, because no follower can have those entries.
   if (index > raft.log.lastIndex()) return;
   // A probed follower may repeat its match index. That still shows it is alive and where its log ends.
   const isProbeAnswered = progress.state === "probe" && progress.match === index;
@@ -86,7 +86,8 @@ function receiveAcknowledgement(raft: RaftState, progress: Progress, index: numb
       progress.becomeReplicate();
       break;
     case "snapshot":
-      // If our log continues the follower's, send entries again, whichever snapshot it got.
+      // If our log has the entries that the follower needs next, resume replication. It does not
+      // matter which snapshot got the follower there.
       if (progress.match + 1 >= raft.log.firstIndex()) {
         progress.becomeProbe();
         progress.becomeReplicate();
@@ -138,6 +139,7 @@ function receiveSnapshotStatus(progress: Progress, { isFailed }: { isFailed: boo
   // After a failure, the follower's log is unchanged.
   if (isFailed) progress.pendingSnapshot = 0;
   progress.becomeProbe();
-  // After a success, wait for the follower's response. After a failure, retry when it answers a heartbeat.
+  // After a success, wait for the follower's response. After a failure, retry when it responds to a
+  // heartbeat.
   progress.appendPaused = true;
 }

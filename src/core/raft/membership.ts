@@ -1,4 +1,4 @@
-// The configuration in force: applied changes and snapshots replace it.
+// Maintains the active configuration, which applied changes and snapshots replace.
 import { assert, zeroId } from "../../base/index.ts";
 import { asV2, type AnyConfChange, passageOf } from "./conf-change/change.ts";
 import { type ChangeOutcome, Changer } from "./conf-change/changer.ts";
@@ -40,7 +40,7 @@ function outcomeOf(raft: RaftState, change: AnyConfChange): ChangeOutcome {
   }
 }
 
-/** Puts a stored configuration into force, at the start or with a snapshot. */
+/** Activates a stored configuration, at startup or when a snapshot is restored. */
 export function restoreMembership(raft: RaftState, confState: ConfState): void {
   const { limits } = raft.tracker;
   const restored = restoreConfiguration(limits, raft.log.lastIndex(), confState);

@@ -48,7 +48,7 @@ export const localApplyThread: Id64 = 0xffff_ffff_ffff_fffen;
 export const isLocalTarget = (id: Id64): boolean =>
   id === localAppendThread || id === localApplyThread;
 
-/** Types a node sends only to itself; from anyone else they are refused. */
+/** Local types, which a node sends only to itself. They are rejected if they come from a peer. */
 const localTypes = flagsOf([
   MessageType.MsgHup,
   MessageType.MsgBeat,

@@ -48,8 +48,9 @@ function admitChange(raft: RaftState, entry: Entry, index: number): void {
 }
 
 /**
- * Why a configuration change may not enter the log now. At most one may be there unapplied, or two
- * majorities that do not overlap could be in force at once.
+ * Returns the reason why a configuration change may not be appended now, if there is one. The log
+ * may hold at most one unapplied change. Otherwise two majorities that do not overlap could be
+ * active at once.
  */
 function reasonAgainst(
   raft: RaftState,
@@ -92,7 +93,10 @@ function increaseUncommittedSize(raft: RaftState, size: number): boolean {
   return true;
 }
 
-/** The entries are committed and applied; their bytes count no longer. */
+/**
+ * Stops counting the entries towards the limit on uncommitted bytes, because they have been
+ * applied.
+ */
 export function reduceUncommittedSize(raft: RaftState, entries: readonly Entry[]): void {
   raft.uncommittedSize = Math.max(0, raft.uncommittedSize - payloadSize(entries));
 }

@@ -231,8 +231,9 @@ export class RawNode {
 }
 
 /**
- * A received proposal may come twice, and its sender may have numbered the entries. That includes one
- * in this node's name: a former leader forwards it back.
+ * Copies a received proposal, and clears the terms and indexes of its entries. The same proposal
+ * may be delivered twice, and its sender may already have numbered the entries. That is true even
+ * of a proposal from this node, which a former leader can forward back to it.
  */
 const ownCopy = (proposal: Message): Message => ({
   ...proposal,

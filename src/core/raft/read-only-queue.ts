@@ -13,7 +13,7 @@ export interface ReadState {
   readonly requestContext: Uint8Array;
 }
 
-/** A request and the commit index when it came. */
+/** A read request, and the commit index when it arrived. */
 export interface PendingRead {
   readonly request: Message;
   readonly index: number;

@@ -1,15 +1,17 @@
-// Linearizable reads without an entry in the log: the leader answers with its commit index, once it
-// is sure that it still leads and that its commit index is no older than the request.
+// Serves linearizable reads without a log entry (ReadIndex). The leader responds with its commit
+// index, once it is sure that it still leads and that the index is no older than the request.
 import { assert, zeroId } from "../../base/index.ts";
 import { type Message, MessageType, newMessage } from "./messages.ts";
 import { send } from "./outbox.ts";
 import { broadcastHeartbeat, hasCommittedInTerm } from "./replication.ts";
 import type { RaftState } from "./state.ts";
 
-/** Further reads are dropped. Their members retry, as after any loss. */
+/**
+ * Reads beyond this limit are dropped. Their members retry them, as they do for any lost message.
+ */
 const waitingReadsMax = 65_536;
 
-/** A read reached the leader, from its own host or from a follower. */
+/** Handles a read on the leader, whether it comes from the local host or from a follower. */
 export function receiveReadIndex(raft: RaftState, request: Message): void {
   if (request.entries.length === 0) return;
   if (raft.tracker.isSingleton()) {
@@ -33,7 +35,7 @@ export function releasePendingReads(raft: RaftState): void {
   for (const request of requests) confirm(raft, request);
 }
 
-/** A follower has echoed a heartbeat that asked it to confirm reads. */
+/** Handles a follower's response to a heartbeat that asked it to confirm reads. */
 export function receiveReadAck(raft: RaftState, message: Message): void {
   raft.readOnly.acknowledge(message.from, message.context);
   for (const read of raft.readOnly.takeConfirmed(raft.tracker.config)) {

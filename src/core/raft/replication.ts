@@ -1,4 +1,4 @@
-// The leader's sending: entries, heartbeats, the commit index, and snapshots for followers that are too
+// Sends the leader's entries, heartbeats and commit index, and snapshots to followers that are too
 // far behind.
 import { assert, emptyBytes } from "../../base/index.ts";
 import { payloadSize } from "./log/entry-size.ts";
@@ -68,7 +68,7 @@ function maybeSendSnapshot(raft: RaftState, progress: Progress): boolean {
   return true;
 }
 
-/** Sends heartbeats to all followers. Their answers also confirm waiting reads. */
+/** Sends heartbeats to all followers. Their responses also confirm waiting reads. */
 export function broadcastHeartbeat(raft: RaftState): void {
   const context = raft.readOnly.heartbeatContext() ?? emptyBytes;
   for (const progress of raft.tracker.ordered) {
@@ -83,8 +83,9 @@ export function broadcastHeartbeat(raft: RaftState): void {
 }
 
 /**
- * Commits what a quorum has. Only an entry of this term is committed by counting; those before it
- * follow (raft paper 5.4.2). True when the commit index moved.
+ * Advances the commit index to what a quorum has acknowledged, and returns true if it moved. Only
+ * an entry of the current term is committed by counting replicas. Earlier entries are committed
+ * along with it (Raft paper, 5.4.2).
  */
 export function maybeCommit(raft: RaftState): boolean {
   const index = raft.tracker.committedIndex();
@@ -93,6 +94,9 @@ export function maybeCommit(raft: RaftState): boolean {
   return true;
 }
 
-/** Whether this term has committed anything: before that a leader cannot know all commits. */
+/**
+ * Whether an entry of the current term is committed. Until then, a new leader's commit index may be
+ * behind.
+ */
 export const hasCommittedInTerm = (raft: RaftState): boolean =>
   raft.log.matchTerm(raft.log.committed, raft.term);

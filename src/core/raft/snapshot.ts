@@ -14,7 +14,7 @@ import {
 import { send } from "./outbox.ts";
 import type { RaftState } from "./state.ts";
 
-/** Restores or ignores a snapshot, and answers with the index that this log now reaches. */
+/** Restores or ignores a snapshot, and responds with the index that this log now reaches. */
 export function receiveSnapshot(raft: RaftState, message: Message): void {
   const snapshot = message.snapshot ?? emptySnapshot();
   const outcome = restore(raft, snapshot);
@@ -34,7 +34,8 @@ function restore(raft: RaftState, snapshot: Snapshot): "restored" | "ignored" | 
   const index = snapshotIndex(snapshot);
   if (index <= raft.log.committed) return "ignored";
   const confState = snapshotConfState(snapshot);
-  // A node must refuse a snapshot whose configuration lacks it: other code relies on finding itself.
+  // Ignore a snapshot whose configuration does not include this node, because other code assumes
+  // that the node can find itself there.
   const { voters, learners, votersOutgoing } = confState;
   if (![...voters, ...learners, ...votersOutgoing].includes(raft.id)) return "ignored";
   if (raft.log.matchTerm(index, snapshotTerm(snapshot))) {

@@ -1,4 +1,5 @@
-// Every field of one node, with its invariant. Behaviour lives in the files beside this one.
+// The fields of one node, with their invariants. The behaviour is in the other files of this
+// directory.
 import { type Id64, zeroId } from "../../base/index.ts";
 import type { Settings } from "./host/config.ts";
 import { RaftLog } from "./log/log.ts";
@@ -30,7 +31,7 @@ export class RaftState {
   // Outgoing.
   /** May go out at once. None is addressed to this node. */
   messages: Message[] = [];
-  /** Votes and acknowledgements: they go out when everything up to now is on disk. */
+  /** Votes and acknowledgements. They are sent only when all state up to now is on disk. */
   messagesAfterAppend: Message[] = [];
   readStates: ReadState[] = [];
 

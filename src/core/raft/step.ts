@@ -15,7 +15,7 @@ import type { RaftState } from "./state.ts";
 
 /** Handles one message. The resulting work goes into the next Ready. */
 export function step(raft: RaftState, message: Message): Refusal | undefined {
-  // Requests of our own host and forwarded ones have no term.
+  // Local and forwarded requests have term 0, which is not treated as stale.
   if (message.term > raft.term) {
     if (!enterHigherTerm(raft, message)) return undefined;
   } else if (message.term < raft.term && message.term !== 0) {

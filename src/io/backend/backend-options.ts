@@ -17,13 +17,13 @@ export interface BackendOptions extends Pick<
   readonly noSync?: boolean | undefined;
   /** Nothing is ever committed, and others may read the file, too. It must exist. */
   readonly readOnly?: boolean | undefined;
-  /** See `DatabaseOptions.onlyGrows`. It suits a few changes to a large file. */
+  /** See `DatabaseOptions.onlyGrows`. It is meant for making a few changes to a large file. */
   readonly onlyGrows?: boolean | undefined;
   /** etcd's `--quota-backend-bytes`. Near it, commits wait for the freelist instead of growing the file. */
   readonly quotaBytes?: number | undefined;
   /** Most pages that one `maybeCommit` may touch. Default: 64, about 1 to 2 ms. */
   readonly stepPages?: number | undefined;
-  /** Called when `maybeCommit` would have something to do before the interval is over. */
+  /** Requests a call of `maybeCommit`, because it has work to do before the interval ends. */
   readonly wake?: (() => void) | undefined;
   /** Called when a failed commit leaves the disk's content unknown. The member must stop. */
   readonly onFailure: (error: Error) => void;
@@ -51,7 +51,7 @@ export function databaseOptionsOf(options: BackendOptions): DatabaseOptions {
     isLocked: options.isLocked === true,
     onlyGrows: options.onlyGrows === true,
     sumsPath: options.sumsPath,
-    // A damaged file must serve nothing more, whichever read found the damage.
+    // A damaged file must not serve any more requests, regardless of which read found the damage.
     onDamage: options.onFailure,
     ...(options.cacheBytesMax === undefined ? {} : { cacheBytesMax: options.cacheBytesMax }),
   };

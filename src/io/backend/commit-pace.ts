@@ -6,7 +6,10 @@ import type { ReadBuffer } from "./read-buffer.ts";
 const smallStep = 1 / 4;
 /** A commit that falls behind writes one page of 4 KiB for this many incoming bytes. */
 const incomingBytesPerPage = 1024;
-/** A commit is behind once this many bytes have come in. It also caps what one step makes up for. */
+/**
+ * A commit is behind once the open batch has this many bytes. It also limits the bytes that one
+ * step makes up for.
+ */
 const matchedBytesMax = 2 * 1024 * 1024;
 /** A commit is long once it has touched this many pages more than its new bytes take. */
 const longPagesMin = 128;
@@ -14,8 +17,9 @@ const longPagesMin = 128;
 const bytesPerPageMin = 2048;
 
 /**
- * Every page lengthens the turn, so small batches take small steps. Large batches take larger
- * steps. While the next batch grows large, a step also outruns what came in since the last one.
+ * Decides the size of each commit step. Every page lengthens the member's turn, so a small batch
+ * takes small steps, and a large batch takes larger ones. While the next batch is growing large,
+ * each step also writes more than has arrived since the previous step, so that the commit keeps up.
  */
 export class CommitPace {
   readonly #buffer: ReadBuffer;

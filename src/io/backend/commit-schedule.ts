@@ -5,11 +5,20 @@ import type { BackendOptions } from "./backend-options.ts";
 
 /** A batch is committed early when it holds this many bytes. */
 export const batchBytesMax = 16 * 1024 * 1024;
-/** A commit takes three syncs and rewrites the tree's upper pages, which outweighs a smaller batch. */
+/**
+ * A commit takes three syncs and rewrites the tree's upper pages. For a batch smaller than this,
+ * that fixed cost dominates.
+ */
 const smallBatchBytesMax = 1024 * 1024;
-/** Only a flow of writes that has lasted this long is committed less often. A burst would save little. */
+/**
+ * Small batches are committed less often only once writes have kept arriving for this long.
+ * Delaying the commits of a short burst would save little.
+ */
 const flowMsMin = 5000;
-/** etcd commits most changes of these at once. They are too rare for waiting to save anything. */
+/**
+ * etcd commits most changes to these buckets immediately. They are too rare for a delay to save
+ * anything.
+ */
 const urgentBuckets = new Set<BucketName>([
   "auth",
   "authUsers",
@@ -24,13 +33,13 @@ export class CommitSchedule {
   readonly #intervalMs: number;
   readonly #smallIntervalMs: number;
   #committedMs: number | undefined;
-  /** The batch's operations at the last look, and when that count last changed. */
+  /** The batch's operation count at the last `observe`, and the time at which it last changed. */
   #operationCount = 0;
   #grownMs = -Infinity;
   #flowBeganMs = 0;
   #isUrgent = false;
   #hasDeletion = false;
-  /** Whether the last closed batch had either. */
+  /** Whether the last closed batch had an urgent change or a deletion. */
   #wasPressing = false;
 
   constructor(options: BackendOptions) {
@@ -52,7 +61,10 @@ export class CommitSchedule {
     if (urgentBuckets.has(bucket)) this.#isUrgent = true;
   }
 
-  /** A copy of the file should not have a deleted key for longer than a copy of etcd's has. */
+  /**
+   * Notes a deletion, which must not be delayed: a copy of our file should not contain a deleted
+   * key for longer than a copy of etcd's file would.
+   */
   keyDeleted(): void {
     this.#hasDeletion = true;
   }
@@ -66,7 +78,10 @@ export class CommitSchedule {
     return nowMs - this.#committedMs! >= (mayWait ? this.#smallIntervalMs : this.#intervalMs);
   }
 
-  /** Whether the running commit must not take its time, for its own sake or for that of the open batch. */
+  /**
+   * Whether the running commit must finish promptly, because of its own content or the open
+   * batch's.
+   */
   isPressing({ operationCount }: Batch): boolean {
     const isFull = operationCount >= this.batchLimit;
     return this.#wasPressing || this.#isUrgent || this.#hasDeletion || isFull;

@@ -3,8 +3,8 @@ import { type Clock, sleep } from "../host/index.ts";
 import type { FileBackend } from "./backend.ts";
 
 /**
- * Advances commits and defragmentation where no member's turn does: at a start, at a stop, in a replaced
- * database and in a tool. While the backend waits for the disk, it looks again every `idleMs`.
+ * Drives commits and defragmentation when no member's turn does: at startup, at shutdown, for a
+ * replaced database and in tools. While the backend waits for the disk, this polls every `idleMs`.
  */
 export function* committingUntil(
   isDone: () => boolean,
@@ -27,7 +27,7 @@ export function* committingAll(backend: FileBackend, clock: Clock): Job {
   });
   while (outcome === undefined && backend.fullError === undefined) {
     backend.maybeCommit(clock.nowMs());
-    // A timer would not keep the process alive, but a sync does.
+    // Wait for the sync's callback and not for a timer, which would not keep the process alive.
     yield backend.isSyncingLastCommit ? (task) => void (waiting = task) : undefined;
   }
   const error = outcome?.error ?? backend.fullError;

@@ -23,18 +23,21 @@ const arrivalsMax = 4;
 const settlingCommits = 2;
 /** The most bytes truncated per step. Truncating 16 MiB at once took 7 ms on ext4. */
 const truncatedBytesMax = 2 * 1024 * 1024;
-/** Steps before the next commit. On a slow or busy disk one is always due, and would leave no time for any. */
+/**
+ * The steps to run before the next commit may start. On a slow or busy disk a commit is always due,
+ * and would otherwise starve the defragmentation.
+ */
 const stepsPerCommit = 16;
 /**
- * A pass ends at the newest record, so it must outrun the writers. It covers one page for this many
- * written bytes. They fill half a page at most.
+ * A pass ends at the newest record, so it must outrun the writers. It covers one extra page for
+ * this many written bytes, which fill at most half a page.
  */
 const writtenBytesPerPage = 1024;
 /** Free space is reported if it exceeds twice the slack by this much. */
 const reportedBytesMin = 1024 * 1024;
 
 type Step = "commit" | "again" | "wait" | "over";
-/** Yielding nothing means "again". */
+/** A bare `yield` asks for another step. */
 type Steps<Result = void> = Generator<"commit" | "wait" | void, Result>;
 type Moves = Pick<CommitOptions, "touch" | "vacate">;
 
@@ -112,22 +115,30 @@ export class Defragmentation {
     this.#hasDeletions = true;
   }
 
-  /** A further call expects the space of what was compacted since the start, so all is then done again. */
+  /**
+   * Notes that another Defragment request has joined this run. That request expects to reclaim
+   * whatever was compacted since the run began, so the run is repeated if there were deletions.
+   */
   joined(): void {
     this.#runsAgain ||= this.#hasDeletions;
   }
 
-  /** Ends it early; what was moved stays moved. */
+  /**
+   * Stops the defragmentation with an error. The pages that were already moved stay where they are.
+   */
   fail(error: Error): void {
     this.#end(error);
   }
 
-  /** A commit has ended. It has moved what was planned, and added `writtenBytes` of keys and values. */
+  /**
+   * Records a finished commit, which moved the planned pages and added `writtenBytes` of keys and
+   * values.
+   */
   committed(writtenBytes = 0): void {
     const pages = Math.floor(writtenBytes / writtenBytesPerPage);
     this.#moves = undefined;
     this.#stepsOwed = stepsPerCommit;
-    // Twice as many, so that a plan is mostly ready before the next commit.
+    // Cover twice as many pages, so that a plan is usually ready before the next commit.
     this.#pagesOwed = 2 * pages;
     this.#plannedPagesMin += pages;
   }
@@ -146,7 +157,7 @@ export class Defragmentation {
     try {
       this.#database.truncateUnused();
     } catch (error) {
-      // The caller learns of the full disk, which is the cause.
+      // Ignore this error. The caller is told about the full disk, which is the root cause.
       if (!(error instanceof DiskError)) throw error;
     }
   }
@@ -176,7 +187,8 @@ export class Defragmentation {
       yield* this.#slide();
       yield* this.#settle();
     }
-    // The file cannot be truncated below the end that the older meta page knows.
+    // Commit again, because the file cannot be truncated below the older meta page's high-water
+    // mark.
     yield* this.#commit(undefined);
   }
 
@@ -223,7 +235,10 @@ export class Defragmentation {
     }
   }
 
-  /** Pages take space twice while they move, so a plan covers little more than there is room for. */
+  /**
+   * A page takes up space twice while it moves, so a plan covers little more than fits into free
+   * space.
+   */
   #nextPlanPages(roomPages: number): number {
     const forWriters = this.#plannedPagesMin;
     this.#plannedPagesMin = 0;
@@ -263,7 +278,10 @@ export class Defragmentation {
     while (database.truncateUnusedInBackground(truncatedBytesMax, truncated)) yield "wait";
   }
 
-  /** etcd's new file has no compacted value. Ours keeps a few free pages, and snapshots would copy them. */
+  /**
+   * Overwrites the free pages with zeros. etcd's defragmented file contains no compacted values.
+   * Ours keeps a few free pages, whose old content snapshots would otherwise copy.
+   */
   *#erase(): Steps {
     let from: number | undefined = 0;
     while (from !== undefined) {

@@ -1,6 +1,6 @@
-// The index checkpoint file: 1 MiB blocks and a trailer with their checksums. It is written without a
-// sync and used only if every checksum matches, and the database names the checksum of the trailer.
-// Without it, a start reads the records.
+// The index checkpoint file consists of 1 MiB blocks and a trailer with their checksums. It is
+// written without a sync, so it is used only if every checksum matches and the database is stamped
+// with the trailer's checksum. Without a usable file, startup rebuilds the index from the records.
 import { type IndexCheckpoint, imageBlockBytes } from "../../core/mvcc/index.ts";
 import { wordSum } from "../bbolt/index.ts";
 import { type Disk, DiskError, type DiskFile, unlinkIfThere } from "../host/index.ts";

@@ -10,7 +10,7 @@ import { DiskError } from "../host/index.ts";
 
 interface Leaf {
   readonly id: number;
-  /** With the neighbour that it may absorb. */
+  /** The leaf's size, including the neighbour that it may absorb. */
   readonly bytes: number;
   /** The lowest key that belongs in a later leaf, if there is one. */
   readonly end?: Uint8Array | undefined;

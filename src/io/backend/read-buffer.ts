@@ -61,7 +61,7 @@ export class BufferCursor {
   /** Goes to the first element whose key is not below `key`; false when there is none. */
   seek(key: Uint8Array): boolean {
     if (!this.isCurrent) this.#refresh();
-    // An empty batch may have got its first operations since.
+    // The batch may have received its first operations for this bucket since the last seek.
     this.#newer ??= this.#buffer.active.find(this.#bucket)?.operations;
     this.#newerAt = this.#newer?.lowerBound(key) ?? 0;
     this.#olderAt = this.#older?.lowerBound(key) ?? 0;
@@ -83,7 +83,10 @@ export class BufferCursor {
     return this.#tree!.position;
   }
 
-  /** Elements from the current one to the end of the leaf, or 1 when a batch may come between. */
+  /**
+   * The number of elements from the current one to the end of the leaf, or 1 if a batch may have a
+   * key among them.
+   */
   get countInLeaf(): number {
     const { leaf } = this;
     if (leaf === undefined) return 1;

@@ -90,7 +90,8 @@ class FileRecordCursor implements RecordCursor {
   }
 
   next(): boolean {
-    // A commit that ended meanwhile replaced the pages, not the records.
+    // A commit has finished and replaced the pages. The records are the same, so seek to the next
+    // one.
     if (!this.#cursor.isCurrent) return this.#seekBehind();
     return this.#cursor.next() && this.#take();
   }

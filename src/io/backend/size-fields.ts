@@ -1,4 +1,4 @@
-// The size of the database as etcd's log lines give it.
+// Formats the size of the database for etcd's log lines.
 import { formatDuration, humanSize } from "../../base/index.ts";
 import type { Clock, Log, LogFields } from "../host/index.ts";
 

@@ -66,7 +66,7 @@ export interface CommitBase {
  * failed sync, the disk's content is unknown.
  */
 export class Commit {
-  /** Pages allocated less pages freed. */
+  /** The number of pages allocated minus the number freed. */
   addedPages = 0;
   readonly #base: CommitBase;
   readonly #batch: Batch;

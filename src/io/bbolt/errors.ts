@@ -1,6 +1,6 @@
 // Errors for invalid file contents. They never indicate a bug in this code.
 
-/** A page that is not what the format says. `offset` is where it begins in the file, in bytes. */
+/** A page that violates the file format. `offset` is the page's byte offset in the file. */
 export class CorruptFileError extends Error {
   override readonly name = "CorruptFileError";
   readonly file: string;

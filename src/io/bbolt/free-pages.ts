@@ -50,8 +50,8 @@ export function* addUnreachablePages(
 }
 
 /**
- * Overwrites up to `pages` free pages with zeros, from page `from` on. Returns where to go on, or
- * undefined at the end.
+ * Overwrites up to `pages` free pages with zeros, from page `from` on. Returns the page at which to
+ * continue, or undefined at the end.
  */
 export function eraseFreePages(
   file: DiskFile,

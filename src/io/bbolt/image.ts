@@ -5,12 +5,14 @@ import type { Pager } from "./pages/pager.ts";
 const readAheadPages = 64;
 const prefetchBytes = 4 * 1024 * 1024;
 const prefetchedBytesMin = 1024 * 1024;
-/** The most pages whose verdict is postponed. */
+/** The limit on `#suspects`: pages with a wrong checksum that are checked again later. */
 const suspectsMax = 1024 * 1024;
 
 /** Tells which pages belong to a transaction. Free or newer pages may hold anything. */
 export interface SeenPages {
-  /** Reads the rest of the file at once, unless `isListed`. */
+  /**
+   * Unless `isListed`, this first walks the rest of the file synchronously to build the freelist.
+   */
   isSeen(id: number): boolean;
   isListed(): boolean;
 }
@@ -26,7 +28,10 @@ export class FileImage {
   readonly close: () => void;
   readonly #pager: Pager;
   readonly #seen: SeenPages;
-  /** Pages with a wrong checksum that may turn out to be free. They are judged before the last bytes. */
+  /**
+   * Pages with a wrong checksum that may turn out to be free. They are checked again before the
+   * image's last bytes are returned.
+   */
   readonly #suspects: number[] = [];
   readonly #metas: Buffer;
   readonly #ahead: Buffer;

@@ -12,7 +12,7 @@ export class Readers {
   get txids(): Iterable<number> {
     return this.#byTxid.keys();
   }
-  /** No reader sees a page from here on. */
+  /** The highest high-water mark of any reader. No reader sees a page at or above it. */
   get highWater(): number {
     let mark = 0;
     for (const { highWater } of this.#byTxid.values()) mark = Math.max(mark, highWater);

@@ -20,7 +20,9 @@ export type ElementVisitor = (
   valueEnd: number,
 ) => boolean | void;
 
-/** The database as one meta page describes it. Valid while its pages are not written over. */
+/**
+ * The database as one meta page describes it. The view is valid until its pages are overwritten.
+ */
 export class DatabaseView {
   readonly meta: Meta;
   readonly #pager: Pager;
@@ -113,8 +115,8 @@ function visitLeaf(page: Page, visit: ElementVisitor): boolean {
 }
 
 /**
- * A view that later commits do not change: the pages it can see are not written over until it is
- * closed. Long-lived ones make the file grow.
+ * A view that later commits do not change, because its pages are not reused until it is closed. A
+ * long-lived one therefore makes the file grow.
  */
 export class ReadTransaction extends DatabaseView {
   readonly #pager: Pager;

@@ -1,15 +1,17 @@
-// Keeps a name that DNS does not answer from delaying the lookups of other names.
+// Prevents a name whose DNS server does not respond from delaying the lookups of other names.
 //
-// Node calls the system's resolver on at most two threads of libuv's pool, and cannot cancel a call. If the
-// name server of a lost member is silent, the dials to that member fill both threads for ten seconds each,
-// and the living members cannot find each other. So a name is first probed with a DNS query of our own, which
-// needs no thread. The probe only decides when the system is asked, and the system's result is the one that
-// counts: after SERVFAIL, for example, the system asks the next name server, and the probe does not.
+// Node calls the system's resolver on at most two threads of libuv's pool, and cannot cancel a
+// call. If the name server of a lost member is silent, the dials to that member fill both threads
+// for ten seconds each, and the healthy members cannot find each other. So a name is first probed
+// with a DNS query of our own, which needs no thread. The probe only decides when the system is
+// asked, and the system's result is the one that counts: after SERVFAIL, for example, the system
+// asks the next name server, and the probe does not.
 //
-// A name that the probe finds, or that fails quickly, goes to the system at once. Names that fail slowly or get
-// no response go one at a time, which leaves a thread for the others. They queue when their probe has ended,
-// because a process cannot exit during a call of the system's resolver. They queue earlier if the system has
-// other sources than the hosts file and DNS, such as mDNS or a caching daemon, which may know the name.
+// A name that the probe finds, or that fails quickly, goes to the system at once. Names that fail
+// slowly or get no response go one at a time, which leaves a thread for the others. They queue when
+// their probe has ended, because a process cannot exit during a call of the system's resolver. They
+// queue earlier if the system has other sources than the hosts file and DNS, such as mDNS or a
+// caching daemon, which may know the name.
 import type { After, Cancel } from "../timer/index.ts";
 
 /** A DNS query that is under way. */
@@ -29,7 +31,7 @@ export interface Question<Answer> {
 
 /** A probe that takes longer makes its name a slow one. */
 export const slowAfterMs = 500;
-/** While this many slow names are queued, a further one fails with the error of its probe. */
+/** When this many slow names are queued, any further one fails with the error of its probe. */
 export const slowNamesMax = 64;
 
 export class LookupGate {
@@ -65,7 +67,10 @@ export class LookupGate {
     }
   }
 
-  /** A queued name is probed again and again, so that it need not wait for the others once DNS has it. */
+  /**
+   * Waits until the system's resolver may be called. A queued name is probed repeatedly, so that it
+   * need not wait for the others once DNS resolves it.
+   */
   async #waitForTurn(question: Question<unknown>): Promise<void> {
     const { key } = question;
     for (let probe = question.probe(); probe !== undefined; probe = question.probe()) {
@@ -82,7 +87,10 @@ export class LookupGate {
     this.#leaveQueue(key);
   }
 
-  /** Resolves when the name is first in the queue. A name keeps its place, and gets none in a full queue. */
+  /**
+   * Resolves when the name is first in the queue. A name that is already queued keeps its position.
+   * If the queue is full, the name is not added, and the promise never resolves.
+   */
   #joinQueue(key: string): Promise<"turn"> {
     return new Promise((resolve) => {
       if (this.#slow.size >= slowNamesMax && !this.#slow.has(key)) return;

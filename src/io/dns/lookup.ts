@@ -13,7 +13,7 @@ import { searchedNames, systemFile } from "./system-files.ts";
 const isProbed =
   process.platform === "linux" && !("bun" in process.versions || "deno" in process.versions);
 
-/** The timeout doubles with each try, so a silent server is given up after about 15 s. */
+/** The timeout doubles with each try, so the probe gives up on a silent server after about 15 s. */
 const probeLimits = { timeout: 1000, tries: 4 };
 
 const gate = new LookupGate(

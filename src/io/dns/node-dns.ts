@@ -1,4 +1,4 @@
 import type * as dns from "node:dns";
 
-/** Loaded at the first name, so that a program that dials only addresses starts sooner. */
+/** Loads node:dns on first use, so that a program that dials only IP addresses starts sooner. */
 export const nodeDns = (): typeof dns => process.getBuiltinModule("node:dns");

@@ -2,7 +2,10 @@ import { Code } from "../../core/errors/index.ts";
 import type { CancelReason, EndListener, ServerCall } from "./method.ts";
 import type { Status } from "./status.ts";
 
-/** Those who wait for the end of one call. Each is told once, in the order in which they came. */
+/**
+ * The listeners for the end of one call. Each is called once, in the order in which they were
+ * added.
+ */
 export class EndListeners {
   #listeners: EndListener[] | undefined = undefined;
 

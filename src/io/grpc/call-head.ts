@@ -9,7 +9,7 @@ import { binaryFault, FieldMetadata, type Metadata, quoted, textOfOctets } from 
 import { headOf, type Status } from "./status.ts";
 import { parseTimeout } from "./timeout.ts";
 
-/** Why a call is turned away before any handler sees it. */
+/** The status with which a call is rejected before any handler sees it. */
 export interface Refusal extends Status {
   readonly httpStatus: number;
 }
@@ -24,7 +24,7 @@ export interface CallHead {
   readonly encoding: string;
   readonly contentType: string;
   readonly replyHead: FieldList | readonly FieldToSend[];
-  /** What the server says of the method, once it has been asked. */
+  /** The cached result of the server's `isShortLived` for this method. */
   isShortLived?: boolean;
 }
 
@@ -138,7 +138,7 @@ function refusalOf(
     const what = `Received a HEADERS frame with :method ${quoted(head.method)}`;
     return internal(405, `${what} which should be POST`);
   }
-  // A timeout this short has expired before the call can start. grpc-go gives the same answer.
+  // A timeout this short has expired before the call can start. grpc-go gives the same response.
   if (timeoutMs !== undefined && timeoutMs < timeoutMsMin) {
     return { httpStatus: 200, code: Code.DeadlineExceeded, message: "context deadline exceeded" };
   }

@@ -27,7 +27,7 @@ export interface CallStats {
   readonly responseBytes: number;
   /** Borrowed. Undefined when it is longer than KeptRequests keeps. */
   readonly request: Uint8Array | undefined;
-  /** The first and last bytes of the answer. Undefined after an error. */
+  /** The first and last bytes of the response. Undefined after an error. */
   readonly response: { readonly head: Uint8Array; readonly tail: Uint8Array } | undefined;
 }
 

@@ -19,7 +19,7 @@ export class DeadlineWheel {
   readonly #clock: Clock;
   readonly #heads: (Deadlined | undefined)[] = Array.from({ length: slots }, () => undefined);
   readonly #onTimer = (): void => this.#advance();
-  /** Every slot before this one has been looked at. Slots are counted since the clock's start. */
+  /** All slots before this one have been processed. Slots are numbered from the clock's start. */
   #nextSlot = 0;
   #timerSlot = Infinity;
   #cancelTimer: Cancel | undefined;
@@ -31,7 +31,7 @@ export class DeadlineWheel {
 
   add(entry: Deadlined): void {
     if (this.size === 0) this.#nextSlot = Math.floor(this.#clock.nowMs() / slotMs);
-    // Rounded up, so that nothing expires early.
+    // Round up, so that nothing expires early.
     const due = Math.max(this.#nextSlot, Math.ceil(entry.deadlineMs! / slotMs));
     const at = due & (slots - 1);
     const head = this.#heads[at];

@@ -33,9 +33,9 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
   #reader: MessageReader | undefined = undefined;
   /** The only request of a server-streaming call, until the client has closed its side. */
   #onlyRequest: Uint8Array | undefined = undefined;
-  /** The length of a complete request that waits for its answer. */
+  /** The length of a complete request that waits for its response. */
   #pendingBytes = 0;
-  /** Nothing more of the request is wanted. */
+  /** Set when no more of the request body is needed. */
   #wantsNoMore = false;
   #isPaused = false;
   #bodyEnded = false;
@@ -52,11 +52,11 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
     this.call = (head.memo ??= readCallHead(head, host.methods, host.methodCounts)) as CallHead;
   }
 
-  /** Ends the call without its handler, which learns of it as of a cancellation. */
+  /** Ends the call without involving its handler, which sees this as a cancellation. */
   abstract fail(status: Status): void;
   /** The request of a unary call, borrowed. */
   abstract onRequest(message: Uint8Array): void;
-  /** A handler has thrown. */
+  /** Called when a handler has thrown an exception. */
   abstract onFault(error: unknown): void;
 
   get ended(): boolean {
@@ -124,7 +124,7 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
     const isCut = this.#reader?.endsInMessage === true;
     const method = this.call.method!;
     if (method.kind === "unary") {
-      // grpc-go's text for a request that never came, or came in part.
+      // grpc-go's texts for a request message that is missing or incomplete.
       this.fail({ code: Code.Unknown, message: isCut ? "unexpected EOF" : "EOF" });
     } else if (isCut) {
       this.fail({ code: Code.Internal, message: "unexpected EOF" });
@@ -137,7 +137,7 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
     }
   }
 
-  /** Charges a complete request until `stopReading`. */
+  /** Charges a complete request to the byte account, until `stopReading`. */
   holdRequest(bytes: number): void {
     this.#pendingBytes = bytes;
     this.#charge();
@@ -161,7 +161,10 @@ export abstract class IncomingCall extends Http2Stream implements MessageSink {
     }
   }
 
-  /** Tells the windows what this call holds and what it still needs. */
+  /**
+   * Tells flow control how many bytes this call holds, and how many its current message still
+   * needs.
+   */
   #charge(): void {
     if (this.localEnded) return;
     const { windows } = this.connection;

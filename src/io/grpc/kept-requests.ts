@@ -13,8 +13,8 @@ export interface Piece {
 const newPiece = (): Piece => ({ bytes: new Uint8Array(pieceBytes), used: 0, requests: 0 });
 
 /**
- * Copies of the requests of unanswered calls. A buffer is reused when all its calls have ended, so a
- * copy allocates nothing and usually hits the processor's cache.
+ * Keeps copies of the requests of pending calls, for the log of slow calls. A buffer is reused when
+ * all its calls have ended, so a copy allocates nothing and usually hits the CPU cache.
  */
 export class KeptRequests {
   #piece: Piece = newPiece();

@@ -1,5 +1,6 @@
-// A body of any bytes is the same messages wherever it is cut, within the limit, or is refused; and what
-// stands in its head, grpc-timeout and binary metadata, is a value or grpc-go's words.
+// Fuzzes the message reader and the request headers. However a body is split, it must give the same
+// messages, all within the size limit, or be rejected. grpc-timeout and binary metadata must give
+// either a value or grpc-go's error text.
 import { mutate, mutateText } from "../../../test/fuzz/mutation.ts";
 import {
   assert,
@@ -32,7 +33,7 @@ class RecordingSink implements MessageSink {
   }
 }
 
-/** Reads `bytes` in pieces; `pauses` lets messages be unwanted now and then. */
+/** Reads `bytes` in pieces. `pauses` decides when the sink temporarily stops accepting messages. */
 function transcript(bytes: Uint8Array, pieceBytes: () => number, pauses: () => boolean): string {
   const sink = new RecordingSink();
   const reader = new MessageReader(sink);
@@ -51,7 +52,7 @@ function transcript(bytes: Uint8Array, pieceBytes: () => number, pauses: () => b
   return `${sink.text}${reader.endsInMessage ? "in a message" : "open"}`;
 }
 
-/** How one body ended; throws only when a promise was broken. */
+/** Fuzzes one body and returns the outcome. Throws only on a bug. */
 export function fuzzMessageReader(seed: number): string {
   const random = seededRandom(seed);
   const parts: Buffer[] = [];
@@ -77,13 +78,13 @@ export function fuzzMessageReader(seed: number): string {
 
 const timeouts = ["1S", "20M", "99999999H", "100m", "5u", "7n", "00000001S", "0S"];
 
-/** A grpc-timeout, mostly a sound one. */
+/** Returns a grpc-timeout value, which is usually valid. */
 export const timeoutInput = (seed: number): string => {
   const random = seededRandom(seed);
   return mutateText(random, timeouts[random.below(timeouts.length)]!, "0123456789HMSmun-+. ");
 };
 
-/** A value of binary metadata, mostly a sound one. */
+/** Returns a value of binary metadata, which is usually valid. */
 export function binaryInput(seed: number): string {
   const random = seededRandom(seed);
   const bytes = Buffer.alloc(random.below(24), random.below(256));
@@ -96,7 +97,7 @@ export const isTimeoutAccepted = (text: string): boolean => typeof parseTimeout(
 export const isBinaryAccepted = (value: string): boolean =>
   binaryFault("x-bin", value) === undefined;
 
-/** How the head of one call ended; throws only when a promise was broken. */
+/** Fuzzes the headers of one call and returns the outcome. Throws only on a bug. */
 export function fuzzCallHead(seed: number): string {
   const timeout = parseTimeout(timeoutInput(seed));
   if (typeof timeout === "number")

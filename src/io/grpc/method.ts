@@ -1,4 +1,5 @@
-// What a handler sees of gRPC: a call to answer, and where its requests go.
+// The interfaces that a gRPC handler sees: the call that it responds to, and the sink for its
+// requests.
 import type { Holder } from "../byte-account/index.ts";
 import type { Metadata } from "./metadata.ts";
 import type { Status } from "./status.ts";
@@ -21,9 +22,9 @@ export type EndListener = (status: Status, cancelled: CancelReason | undefined) 
 
 /** What one connection's calls to one method and key prefix cost. Each layer adds its part. */
 export interface CallUsage {
-  /** Stands for the user, else the certificate's common name, else the host. */
+  /** Identifies the client: by user, or else by the certificate's common name, or else by host. */
   readonly client: object;
-  /** Stands for that client's calls to this method and prefix, on all connections. */
+  /** Identifies that client's calls to this method and prefix, across all connections. */
   readonly group: object;
   sentBytes: number;
   /** Time that the scheduler has spent on its steps, and time that they waited. */
@@ -41,9 +42,12 @@ export interface ServerCall {
   /** On the server's clock. */
   readonly deadlineMs: number | undefined;
   readonly peer: Peer;
-  /** The status is sent, or the stream or connection is gone: sending is then a no-op. */
+  /** True once the status is sent, or the stream or connection is gone. Sending is then a no-op. */
   readonly ended: boolean;
-  /** The answer to a unary call: headers, message and OK in one go. The bytes are copied. */
+  /**
+   * Responds to a unary call with headers, the message and the OK status at once. The bytes are
+   * copied.
+   */
   reply(message: Uint8Array): void;
   /**
    * Sends one part of a message that is too large to copy at once. The first part comes with `total`,
@@ -54,23 +58,24 @@ export interface ServerCall {
   /** If this is present, all parts of a message go here before the first goes to `sendPart`. They are borrowed. */
   measurePart?(part: Uint8Array, total?: number): void;
   /**
-   * Copies and sends one message of a stream. Returns false once more than `sendBufferBytesHigh` is
-   * unread, until all has left. `onDrain` follows then.
+   * Copies and sends one message of a stream. Once more than `sendBufferBytesHigh` bytes are
+   * queued, it returns false until the queue is empty, and `onDrain` is then called.
    */
   send(message: Uint8Array): boolean;
   /** Message bytes that wait for the client. */
   readonly bufferedBytes: number;
-  /** The bytes that the client's window takes now. */
+  /** How many bytes the client's flow-control window accepts now. */
   readonly room: number;
-  /** Its part of the byte account. A call within the process has none. */
+  /** The call's share of the byte account. An in-process call has none. */
   readonly holder?: Holder;
   /** Set where traffic is accounted. */
   usage?: CallUsage | undefined;
   /** Ends the call after the messages already sent. Without any, the response is trailers-only. */
   end(status: Status): void;
   /**
-   * Ends the call so that its client repeats it, even within a message, where no status can be sent. It is
-   * only for calls without effect. Only gRPC's own transport has it.
+   * Ends the call in a way that makes its client retry it. This works even in the middle of a
+   * message, where no status can be sent. Use it only for calls without side effects. Only the
+   * HTTP/2 transport implements it.
    */
   refuse?(): void;
   /** Whether `sendPart` has begun a message and not completed it. Only gRPC's own transport has it. */
@@ -78,7 +83,7 @@ export interface ServerCall {
   /** Stops the delivery of messages. Flow control then stops the client. */
   pause(): void;
   resume(): void;
-  /** Ends the call without its handler, which learns of it as of a cancellation. */
+  /** Ends the call without involving its handler, which sees this as a cancellation. */
   fail(status: Status, reason?: CancelReason): void;
   /** Adds a listener. It is called once, after the call has ended, unless it has ended already. */
   onEnd(listener: EndListener): void;
@@ -103,8 +108,9 @@ export type MethodHandler =
   | {
       readonly kind: "stream";
       /**
-       * `one`: a server-streaming method. `message` is then called once, after the client has closed
-       * its side; any other number of requests is answered with grpc-go's cardinality violation.
+       * `one`: a server-streaming method. `message` is then called once, after the client has
+       * closed its side; any other number of requests is rejected with grpc-go's cardinality
+       * violation.
        */
       readonly requests?: "one";
       open(call: ServerCall): RequestSink;

@@ -1,4 +1,5 @@
-// One gRPC call on an HTTP/2 stream: its beginning, its answers and its end.
+// The response side of a gRPC call on an HTTP/2 stream. It dispatches the request, sends the
+// responses and ends the call.
 import { concatBytes, emptyBytes, ownBytes, prefixBytes, writeUint32BE } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import { stalledText } from "../byte-account/index.ts";
@@ -23,7 +24,7 @@ const shortTimeoutMs = 20;
 
 // The prefix of the message being sent; copied before the call that uses it returns.
 const prefix = new Uint8Array(prefixBytes);
-/** etcd's limit. Twice as much would not fit the prefix. */
+/** The largest response, as in etcd. The length prefix could not express twice as much. */
 const sendBytesMax = 2 ** 31 - 1;
 
 export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
@@ -36,11 +37,11 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   wheelNext: Deadlined | undefined = undefined;
   wheelPrevious: Deadlined | undefined = undefined;
   wheelSlot = -1;
-  /** Counted as begun, and not yet as ended. */
+  /** Whether the metrics have counted the call as started, but not yet as ended. */
   #isStarted = false;
   readonly #endListeners = new EndListeners();
   #wantsDrain = false;
-  /** What `sendPart` has yet to get of the message that it has begun. */
+  /** The bytes of the current message that `sendPart` has not received yet. */
   #missingBytes = 0;
   #record: CallRecord | undefined = undefined;
 
@@ -108,7 +109,8 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
     if (this.ended) return;
     this.#finish(status.code);
     if (this.isInMessage && status.code === Code.DeadlineExceeded) {
-      // grpc-go's server ends a late call so. Its client would report a status here as "unexpected EOF".
+      // This is how grpc-go's server ends a call that misses its deadline. Its client would report
+      // a status in the middle of a message as "unexpected EOF".
       this.reset(errorCode.cancel);
     } else if (this.headSent) {
       this.sendTrailers(trailersOf(status));
@@ -129,8 +131,9 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   }
 
   /**
-   * An upload is refused in words. So is a watch, with Internal, after which clients resume it. Any other
-   * answer is reset, because grpc-go would report a status within a message only as "unexpected EOF".
+   * Ends a stalled call to free its memory. An upload gets an error status. So does a watch, with
+   * the code Internal, after which clients resume it. Any other response is reset, because grpc-go
+   * would report a status in the middle of a message only as "unexpected EOF".
    */
   override evict(): void {
     const method = this.call.method!;
@@ -163,8 +166,9 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   }
 
   /**
-   * The length of an answer is not known before its handler runs. So while the account is full, a request
-   * waits if its client would not take even a short answer.
+   * Dispatches a unary request, or delays it. The size of a response is not known before its
+   * handler runs. So while the byte account is full, a request waits unless its client's window has
+   * room for at least a short response.
    */
   onRequest(message: Uint8Array): void {
     if (!this.connection.account.isFull || this.room >= shortMessageBytes) {
@@ -253,17 +257,20 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
     writeUint32BE(total, prefix, 1);
   }
 
-  /** Once false, it stays false until `onDrain`. */
+  /**
+   * Returns whether the queue is within `bytesMax`. Once it has returned false, it does so until
+   * `onDrain`.
+   */
   #isBelow(bytesMax: number): boolean {
     if (this.queuedBytes > bytesMax) this.#wantsDrain = true;
     return !this.#wantsDrain;
   }
 }
 
-/** The log reads only this much of an answer's beginning and end. */
+/** The log reads only this much of a response's beginning and end. */
 const endBytes = 64;
 
-/** What the log of slow calls needs to know of a unary call, from its request to its answer. */
+/** What the log of slow calls needs to know of a unary call, from its request to its response. */
 class CallRecord {
   readonly #host: CallHost;
   readonly #requestBytes: number;
@@ -281,11 +288,12 @@ class CallRecord {
     this.#at = (this.#piece?.used ?? 0) - request.length;
   }
 
-  /** Notes a part of the answer. The first comes with the `total`. */
+  /** Notes a part of the response. The first comes with the `total`. */
   addPart(part: Uint8Array, total: number | undefined): void {
     if (total !== undefined) {
       this.#parts = { total, head: emptyBytes, tail: emptyBytes };
-      // The client decides how long the rest takes.
+      // Copy the request out of the shared buffer, because a slow client could keep that buffer in
+      // use indefinitely.
       const request = this.#keptRequest();
       this.#request = request && ownBytes(request);
       this.release();
@@ -297,7 +305,9 @@ class CallRecord {
     parts.tail = concatBytes([parts.tail.subarray(-endBytes), part.subarray(-endBytes)]);
   }
 
-  /** Logs the call if it was slow. Without a `message`, the answer came in parts, or was an error. */
+  /**
+   * Logs the call if it was slow. Without a `message`, the response came in parts, or was an error.
+   */
   report(call: ServerCall, tookMs: number, message?: Uint8Array): void {
     const slowCalls = this.#host.slowCalls!;
     if (tookMs >= slowCalls.thresholdMs) {

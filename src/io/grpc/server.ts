@@ -31,7 +31,10 @@ export interface GrpcServerOptions {
   readonly maxConcurrentStreams?: number;
   /** Timeouts, keepalive and protocol limits, where they differ from the defaults. */
   readonly connection?: Partial<ConnectionOptions>;
-  /** Without it, compressed requests are refused as grpc-go without a compressor does. */
+  /**
+   * Decompresses requests. Without it, they are rejected as by a grpc-go server that has no
+   * compressor.
+   */
   readonly gunzip?: Gunzip;
   /**
    * Runs before each handler, and may refuse the call. For a unary call, it runs when the request is
@@ -39,11 +42,14 @@ export interface GrpcServerOptions {
    */
   readonly intercept?: (call: ServerCall) => Status | undefined;
   readonly slowCalls?: SlowCalls;
-  /** A handler threw something; the call has failed with Internal. */
+  /** Called when a handler has thrown. The call has already failed with Internal. */
   readonly onFault?: (call: ServerCall, error: unknown) => void;
   /** Bounds the memory of all calls. By default the server has one of its own. */
   readonly account?: ByteAccount;
-  /** Whether a method's calls end by themselves. Only their requests are charged and kept. */
+  /**
+   * Whether a method's calls finish on their own, as opposed to waiting indefinitely. Only the
+   * requests of such calls are charged to the account and kept for the log.
+   */
   readonly isShortLived?: (path: string) => boolean;
 }
 
@@ -92,12 +98,15 @@ export class GrpcServer {
     if (openOther !== undefined) connection.disablePingPolicy();
   }
 
-  /** Takes no new calls from so many more connections. */
+  /** Stops accepting new calls on `count` more connections. */
   drainSome(count: number): void {
     this.#http2.drainSome(count);
   }
 
-  /** Lets calls under way end and takes no new ones; after `graceMs` the rest is cut off. */
+  /**
+   * Stops accepting new calls, and lets running ones finish. Those that remain after `graceMs` are
+   * aborted.
+   */
   drain(graceMs: number): Promise<void> {
     return this.#http2.drain(graceMs);
   }
@@ -107,12 +116,14 @@ export class GrpcServer {
     this.#http2.close();
   }
 
-  /** Writes the answers given so far now, instead of after this round of the event loop. */
+  /** Writes the pending responses now, instead of after this round of the event loop. */
   flush(): void {
     this.#http2.flush();
   }
 
-  /** Whether any long request or answer is on its way, and moves. Ask repeatedly. */
+  /**
+   * Whether any large request or response is in transfer and making progress. It must be polled.
+   */
   isTransferring(): boolean {
     return this.#http2.isTransferring();
   }

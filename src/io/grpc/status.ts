@@ -29,7 +29,7 @@ const field = (name: string, value: string, repeats: boolean): FieldToSend => ({
   repeats,
 });
 
-/** The trailers of every call that went well. */
+/** The trailers of every successful call. */
 export const okTrailers = new FieldList([["grpc-status", "0"]]);
 
 export function trailersOf({ code, message }: Status): FieldList | readonly FieldToSend[] {
@@ -49,14 +49,14 @@ const protoHead = new FieldList([
   ["content-type", "application/grpc+proto"],
 ]);
 
-/** The head of an answer; `contentType` as `replyContentType` gives it. */
+/** Returns the response headers for a `contentType` from `replyContentType`. */
 export function headOf(contentType: string): FieldList | readonly FieldToSend[] {
   if (contentType === "application/grpc") return plainHead;
   if (contentType === "application/grpc+proto") return protoHead;
   return [field(":status", "200", true), field("content-type", contentType, false)];
 }
 
-/** An answer that is a status only: one header block, no message. */
+/** Builds a trailers-only response, which has one header block with the status, and no message. */
 export const trailersOnly = (
   httpStatus: number,
   contentType: string,

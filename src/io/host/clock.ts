@@ -6,7 +6,10 @@ export type Cancel = () => void;
 export interface Clock {
   /** Milliseconds since some start, with fractions; never goes back. */
   nowMs(): number;
-  /** Milliseconds since 1970 UTC; may jump. For people and certificates, never for intervals. */
+  /**
+   * Milliseconds since 1970 UTC. It may jump, so use it for display and certificates, never for
+   * intervals.
+   */
   wallMs(): number;
   /** Calls `fn` once, not before `ms` have passed. It does not keep the process alive. */
   after(ms: number, fn: () => void): Cancel;

@@ -1,7 +1,10 @@
 // Errors of the Disk port.
 import { errnoTexts } from "../../base/index.ts";
 
-/** A refused operation. `message` reads as Go's PathError: `open /a/b: no such file or directory`. */
+/**
+ * A failed disk operation. `message` has the form of Go's PathError: `open /a/b: no such file or
+ * directory`.
+ */
 export class DiskError extends Error {
   override readonly name = "DiskError";
   /** The errno's name, as `ENOSPC`. */

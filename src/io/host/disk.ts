@@ -1,7 +1,11 @@
-// The Disk port: files as a storage engine sees them. Nothing is durable before a sync says so.
+// The Disk port: files as a storage engine sees them. Nothing is durable until a sync has
+// completed.
 import { isDiskError } from "./disk-error.ts";
 
-/** Called once; an error means the bytes it covers may be lost and the sync must not be retried. */
+/**
+ * Called once when the operation ends. After an error, the bytes that a sync covered may be lost,
+ * and it must not be retried.
+ */
 export type Synced = (error: Error | undefined) => void;
 
 export interface OpenOptions {
@@ -15,7 +19,10 @@ export interface OpenOptions {
   readonly truncate?: boolean;
   /** Permission bits of a new file, before the umask. Default: 0o600. */
   readonly mode?: number;
-  /** Keeps Go's etcd off this WAL segment while it is open. Fails with EWOULDBLOCK if etcd holds it. */
+  /**
+   * Locks this WAL segment against Go's etcd while it is open. Fails with EWOULDBLOCK if etcd holds
+   * it.
+   */
   readonly recordLock?: boolean;
 }
 
@@ -27,7 +34,10 @@ export interface FileStat {
   readonly mode: number;
   /** Device and inode: equal for two paths exactly when they are one file. */
   readonly identity: string;
-  /** The inode's number, ctime and mtime. A copy can preserve only the last. Not on a disk in memory. */
+  /**
+   * The inode's number, ctime and mtime, of which a copy can preserve only mtime. A disk in memory
+   * has none.
+   */
   readonly inode?: {
     readonly number: number;
     readonly changedWallMs: number;
@@ -40,12 +50,14 @@ export interface Extent {
   readonly length: number;
 }
 
-/** A held lock. It ends with the process, or here; releasing twice is harmless. */
+/**
+ * A held lock. It is released by `release` or when the process exits. Releasing twice is harmless.
+ */
 export interface DiskLock {
   release(): void;
 }
 
-/** Paths are absolute or relative to the working directory. Every refusal is a `DiskError`. */
+/** Paths are absolute or relative to the working directory. Every failure is a `DiskError`. */
 export interface Disk {
   open(path: string, options?: OpenOptions): DiskFile;
   /** Replaces `to`. Durable after a sync of the directories it left and entered. */
@@ -53,7 +65,7 @@ export interface Disk {
   unlink(path: string): void;
   /** Creates the directory and its parents, unless they exist. Default mode: 0o700. */
   mkdir(path: string, mode?: number): void;
-  /** Removes the file or the whole tree. A missing path is no error. */
+  /** Removes the file or the whole tree. A missing path is not an error. */
   rmtree(path: string): void;
   /** Names in byte order. */
   readdir(path: string): string[];
@@ -66,7 +78,7 @@ export interface Disk {
   freeBytes(path: string): number;
   /**
    * Locks an existing file or directory. Returns undefined if it is already locked, even by this
-   * process. Throws ENOLCK where no lock can be had. See docs/adr/0008-file-locks.md.
+   * process. Throws ENOLCK if locking is not available. See docs/adr/0008-file-locks.md.
    */
   tryLock(path: string, mode?: "exclusive" | "shared"): DiskLock | undefined;
 }

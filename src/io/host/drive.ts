@@ -3,8 +3,8 @@ import type { Job, Suspension } from "../../base/index.ts";
 import type { Cancel, Clock } from "./clock.ts";
 
 /**
- * Runs the first step at once. Each further one waits for `pauseMs`, or for the next round of the event loop if
- * that is 0. An exception of the job is not caught, so it ends the process.
+ * Runs the first step at once. Each further one waits for `pauseMs`, or for the next round of the
+ * event loop if that is 0. An exception of the job is not caught, so it crashes the process.
  */
 export function drive(
   clock: Pick<Clock, "after" | "later">,
@@ -24,7 +24,8 @@ export function drive(
     isStepping = true;
     const { done, value: wait } = job.next();
     isStepping = false;
-    // A job that has canceled itself is closed here, because a running generator cannot be.
+    // A job that canceled itself is closed here, because a generator cannot be closed while it
+    // runs.
     if (isCanceled || done === true) job.return();
     else if (wait === undefined) resume();
     else wait({ resume });

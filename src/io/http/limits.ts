@@ -6,7 +6,10 @@ export interface ListenerLimits {
   /** Time limit for the bytes that identify the protocol, from accept or from the TLS handshake's end. */
   readonly sniffTimeoutMs: number;
   readonly tlsHandshakeTimeoutMs: number;
-  /** Concurrent handshakes. One more waits, or closes the oldest if that has stalled. */
+  /**
+   * The most concurrent handshakes. A further one waits, or replaces the oldest if that has
+   * stalled.
+   */
   readonly tlsHandshakesMax: number;
   readonly tlsHandshakeStalledMs: number;
   /** The rate and the burst of new handshakes. Others wait in a queue for their address. */

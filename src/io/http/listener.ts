@@ -14,8 +14,9 @@ export interface ListenerOptions {
 }
 
 /**
- * A server of Node accepts one connection in each round of the event loop. On a busy member, a crowd would wait in
- * the kernel's queue until its leases had ended. So this many servers share the listening socket.
+ * How many servers share the listening socket. A Node server accepts only one connection per event
+ * loop iteration, so on a busy member, many clients that connect at once would wait in the kernel's
+ * queue until their leases had expired.
  */
 export const acceptsPerRound = 8;
 
@@ -64,7 +65,7 @@ export class Listener {
   }
 
   async #bind(address: ListenAddress): Promise<void> {
-    // Node takes a number for a port.
+    // Node would interpret a numeric path as a port.
     if ("path" in address && Number(address.path) >= 0 && address.path !== "") {
       return listen(this.#first, { path: `./${address.path}` });
     }
@@ -80,7 +81,7 @@ export class Listener {
   #share(): void {
     const { duplicate } = this.#options;
     const descriptor = descriptorOf(this.#first);
-    // A worker of node:cluster would take the number for a descriptor of its primary.
+    // A node:cluster worker would interpret the number as a descriptor of its primary.
     if (duplicate === undefined || descriptor < 0 || cluster.isWorker) return;
     while (this.#servers.length < acceptsPerRound) {
       const fd = duplicate(descriptor);
@@ -95,7 +96,7 @@ export class Listener {
       { pauseOnConnect: true, noDelay: true, keepAlive: true },
       (socket) => this.#onSocket(socket),
     );
-    // A failed accept must not end the process.
+    // A failed accept must not crash the process.
     server.on("error", () => {});
     this.#servers.push(server);
     return server;
@@ -104,7 +105,7 @@ export class Listener {
   #onSocket(socket: Socket): void {
     const { connectionsMax, onSocket } = this.#options;
     if (countsProbes) (socket as ProbedSocket).setKeepAlive(true, probeMs, probeMs, probesMax);
-    // Each server answers in the next tick, before another connection is accepted.
+    // Each server reports its count in the next tick, before another connection is accepted.
     let open = 0;
     for (const server of this.#servers) server.getConnections((_error, count) => (open += count));
     process.nextTick(() => (open > connectionsMax ? socket.destroy() : onSocket(socket)));

@@ -26,7 +26,7 @@ export interface RemotePeer {
 export interface MuxOptions extends Pick<ListenerOptions, "duplicate"> {
   /** Takes an HTTP/2 connection; `first` are the bytes already read. Without it those are closed. */
   readonly onHttp2?: (stream: Duplex, peer: RemotePeer, first: Uint8Array) => void;
-  /** Answers HTTP/1 requests. Without it such connections are closed. */
+  /** Serves HTTP/1 requests. Without it such connections are closed. */
   readonly onHttp1?: RequestListener;
   /** Gets short, ordinary POSTs before `onHttp1` does, at a lower cost. */
   readonly onPlain?: PlainListener;
@@ -56,7 +56,10 @@ export class Mux {
   readonly #limits: ListenerLimits;
   readonly #listener: Listener;
   readonly #http1: Http1Server | undefined;
-  /** For a request whose lines end in a bare LF, as shell scripts write them. Go takes those. */
+  /**
+   * The server for requests whose lines end in a bare LF, as shell scripts write them. Go accepts
+   * those.
+   */
   #lenientHttp1: Http1Server | undefined;
   readonly #tls: TlsAcceptor | undefined;
   readonly #open = new Set<Duplex>();
@@ -89,12 +92,13 @@ export class Mux {
   }
 
   /**
-   * Stops accepting, and ends each HTTP/1 connection after its next answer or when it is idle. Resolves
-   * when all connections have closed, those of HTTP/2 too.
+   * Stops accepting, and ends each HTTP/1 connection after its next response or when it is idle.
+   * Resolves when all connections have closed, those of HTTP/2 too.
    */
   async drain(): Promise<void> {
-    // The kernel resets the connections that wait in its queue when the listener closes.
-    // They get only a few rounds, so that a steady flow of new ones cannot delay the drain.
+    // When the listener closes, the kernel resets the connections in its accept queue, so accept
+    // those first. This is limited to a few iterations, so that a steady flow of new connections
+    // cannot delay the drain.
     for (let seen = -1, rounds = 0; seen < this.#accepted && rounds < 3; rounds++) {
       seen = this.#accepted;
       await nextRound();
@@ -286,7 +290,8 @@ export class Mux {
       socket.unshift(first);
       return handOver();
     }
-    // In a drain Node's server answers, and tells the client that the connection closes.
+    // During a drain, leave requests to Node's server, which tells the client that the connection
+    // will close.
     const listener: PlainListener = (request, body, done) =>
       this.#isDraining ? undefined : onPlain(request, body, done);
     const plain = new PlainConnection({ socket, remoteAddress: peer.address, listener, handOver });
@@ -302,7 +307,7 @@ export class Mux {
 export const startsPerRound = 8;
 
 export class StartQueue {
-  /** The limit on connections bounds it. */
+  /** The queued starts. The limit on connections also bounds this queue. */
   readonly #waiting: (() => void)[] = [];
   #left = startsPerRound;
 
@@ -311,7 +316,7 @@ export class StartQueue {
     return this.#left === 0;
   }
 
-  /** Calls `start` now, or in order in a round to come. */
+  /** Calls `start` now, or queues it for a later event loop iteration. */
   run(start: () => void): void {
     if (this.isFull) return void this.#waiting.push(start);
     if (--this.#left === 0) setImmediate(this.#onRound);

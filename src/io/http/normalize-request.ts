@@ -7,7 +7,10 @@ const slash = 0x2f;
 const noHostOctet = /[^A-Za-z0-9!$%&()*+,\-.:;=[\]'_~]/;
 /** The absolute form, which a server must take (RFC 9112 §3.2.2): `http://host/path`. */
 const wholeUrl = /^[a-z][a-z0-9+.-]*:\/\/([^/?#]*)(.*)$/i;
-/** Node's limit in HTTP/1. Above it, a newer Node answers 431, but Node 20 silently drops fields. */
+/**
+ * Node's limit in HTTP/1. Above it, a newer Node responds with 431, but Node 20 silently drops
+ * fields.
+ */
 const fieldsMax = 1000;
 const badRequest = "400 Bad Request";
 

@@ -56,7 +56,10 @@ export class PeerAgents {
     for (const socket of this.#dialling) socket.destroy();
   }
 
-  /** Reads the TLS options anew for each connection, and resumes no session, so each is fully verified. */
+  /**
+   * Reads the TLS options again for each connection, and resumes no session, so each is fully
+   * verified.
+   */
   #tlsAgent(): TlsAgent {
     const { Agent: NodeTlsAgent } = nodeHttps();
     const tls = this.#tls ?? defaultTls;

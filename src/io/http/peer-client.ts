@@ -24,7 +24,7 @@ export interface PeerClientOptions {
   readonly dialTimeoutMs: number;
   /** Called for every new connection, so that renewed certificates apply at once. */
   readonly tls?: ClientTls;
-  /** Learns of each call over TLS that fails. */
+  /** Called for each call over TLS that fails. */
   readonly onTlsError?: ((host: string, error: Error) => void) | undefined;
   /** The local address to dial from (feature gate SetMemberLocalAddr). */
   readonly localAddress?: string;
@@ -233,7 +233,7 @@ class DirectBody {
     });
   }
 
-  /** Returns false if the body is left to Node, as for any unusual answer. */
+  /** Returns false if the body is left to Node, as for any unusual response. */
   read({ socket, headers }: IncomingMessage, events: BodyEvents): boolean {
     const first = this.#firstRead;
     const isOrdinary = first?.indexOf("HTTP/1.1 200 ") === 0 && first.includes(headEnd);
@@ -248,7 +248,8 @@ class DirectBody {
     };
     const adopted = adoptSocket(socket, push);
     if (adopted !== undefined) {
-      // Request and agent still know the old socket. Node reports its end as an aborted answer.
+      // The request and the agent still refer to the old socket. Node reports its close as an
+      // aborted response.
       socket.once("close", () => adopted.destroy());
       adopted.once("close", () => socket.destroy());
       adopted.on("error", events.onError);

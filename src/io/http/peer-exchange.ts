@@ -26,7 +26,10 @@ export interface PeerAnswerHead {
 }
 
 /** The events of a call. None fires before `open` has returned, or after `abort`. */
-/** No event follows `onEnd` or `onError`, which also tells of a call that failed. */
+/**
+ * No event follows `onEnd` or `onError`. A call that fails before any response also ends in
+ * `onError`.
+ */
 export interface PeerCallEvents extends PeerBodyEvents {
   onHead(head: PeerAnswerHead): void;
   /**
@@ -45,7 +48,7 @@ export interface PeerCall {
   end(): void;
   /** Destroys the connection. No event follows. */
   abort(): void;
-  /** As that of `PeerResponse`. */
+  /** See `PeerResponse.sendProgress`. */
   sendProgress?(): number;
 }
 

@@ -1,4 +1,4 @@
-// Writes an HTTP/1.1 answer straight to its socket, with the same bytes as Node's server.
+// Writes an HTTP/1.1 response straight to its socket, with the same bytes as Node's server.
 import type { Socket } from "node:net";
 import { sendProgressOf, writeAtOnce } from "../node-internals/index.ts";
 import { STATUS_CODES } from "./node-http.ts";
@@ -63,7 +63,7 @@ export class PlainAnswer {
     this.#end(`${start}${length}${dateAndConnection()}\r\n${body}`);
   }
 
-  /** Begins an answer of unknown length. */
+  /** Begins a response of unknown length. */
   begin(status: number, fields: Fields): void {
     if (this.#state !== "new") return;
     this.#state = "begun";

@@ -42,7 +42,7 @@ export class PlainConnection {
     this.#deps = deps;
   }
 
-  /** Whether no request is being read or answered here. */
+  /** Whether no request is being read or served here. */
   get isIdle(): boolean {
     return !this.#isAnswering && this.#unread === undefined;
   }
@@ -66,7 +66,8 @@ export class PlainConnection {
 
   #serve(bytes: Buffer): void {
     const { socket, listener } = this.#deps;
-    // Node's server knows how to hold back a client that does not read its answers.
+    // Hand over a client that does not read its responses, because Node's server can apply
+    // back-pressure.
     if (socket.writableNeedDrain || !this.#readHead(bytes)) return this.#handOver();
     const { head, request } = this.#last!;
     const length = head.length + request.bodyBytes;

@@ -19,8 +19,8 @@ export function protocolOf(bytes: Uint8Array): Protocol | undefined {
 const handshakeRecord = 0x16;
 
 /**
- * Reads until the protocol is known and hands over the bytes read, or destroys a stream that says
- * nothing for `timeoutMs`. Afterwards the stream is paused and otherwise untouched.
+ * Reads until the protocol is known, and passes on the bytes read. The stream is then paused and
+ * otherwise untouched. A stream that sends nothing for `timeoutMs` is destroyed.
  */
 export function sniff(
   stream: Duplex,

@@ -5,7 +5,7 @@ import { IncomingMessage } from "./node-http.ts";
 
 type Choose = (request: Message) => boolean;
 
-/** Node asks `shouldUpgradeCallback` from 24.9 on. */
+/** Node calls `shouldUpgradeCallback` from 24.9 on. */
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 const asks = major > 24 || (major === 24 && minor >= 9);
 

@@ -1,10 +1,11 @@
-// Any bytes of a client make messages within the limit or a WebSocketError, however they are cut.
+// Fuzzes the WebSocket frame reader. However the input is split, it must give messages within the
+// size limit, or a WebSocketError.
 import { assert, type RandomSource, seededRandom } from "../../base/index.ts";
 import { WebSocketFrameReader, WebSocketError } from "./websocket-frames.ts";
 
 export const fuzzedMessageBytesMax = 1000;
 
-/** What the reader makes of the bytes in these pieces; throws only when a promise was broken. */
+/** Returns a transcript of what the reader makes of these pieces. Throws only on a bug. */
 export function fuzzFrames(pieces: readonly Uint8Array[]): string {
   let transcript = "";
   const reader = new WebSocketFrameReader(
@@ -30,7 +31,7 @@ export function fuzzFrames(pieces: readonly Uint8Array[]): string {
   }
 }
 
-/** One to six frames of a client, most of them sound. */
+/** Returns one to six client frames, most of them valid. */
 export function randomFrames(random: RandomSource): Uint8Array {
   const parts: Buffer[] = [];
   for (let frame = random.below(6); frame >= 0; frame--) {
@@ -54,7 +55,7 @@ export function randomFrames(random: RandomSource): Uint8Array {
   return bytes;
 }
 
-/** How one stream ended; throws only when a promise was broken. */
+/** Fuzzes one stream and returns the outcome. Throws only on a bug. */
 export function fuzzWebSocketOne(seed: number): string {
   const random = seededRandom(seed);
   const bytes = randomFrames(random);

@@ -51,7 +51,7 @@ export class WebSocketFrameReader {
     this.#held = Buffer.concat([this.#held, this.#pieces.take()]);
     const taken = this.#held.length;
     while (this.#takeFrame());
-    // A view of the rest would keep the whole of a long frame.
+    // Copy the remainder, because a view of it would keep a whole long frame alive.
     if (2 * this.#held.length < taken) this.#held = Buffer.from(this.#held);
   }
 

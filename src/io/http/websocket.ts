@@ -145,7 +145,10 @@ export class WebSocketConnection {
     this.#stream.destroy();
   }
 
-  /** A client that does not read gets only its last ping answered (RFC 6455 §5.5.3). */
+  /**
+   * Responds to a ping. If the client is not reading, only its last ping gets a pong (RFC 6455
+   * §5.5.3).
+   */
   #answerPing(bytes: Uint8Array): void {
     this.#unansweredPing =
       this.#stream.writableNeedDrain || this.#frameBytesLeft > 0 ? bytes : undefined;
@@ -163,7 +166,7 @@ export class WebSocketConnection {
   }
 }
 
-/** Answers a request to upgrade as if it had been a plain one, and closes. */
+/** Rejects an upgrade request with a plain HTTP response, and closes the connection. */
 export function refuseUpgrade(stream: Duplex, status: number, name: string, text: string): void {
   stream.on("error", () => stream.destroy());
   const body = `${text}\n`;

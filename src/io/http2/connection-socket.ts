@@ -11,7 +11,10 @@ import { type Outgoing, recycleChunks } from "./output-buffer.ts";
 import type { RequestHead } from "./request-head.ts";
 import type { Http2Stream } from "./stream.ts";
 
-/** With this multiple of the sender's limit behind a blocked socket, we stop reading requests. */
+/**
+ * When the output for a blocked socket reaches this multiple of the sender's limit, we stop reading
+ * requests.
+ */
 const blockedFactor = 4;
 /**
  * A connection whose input has taken this long is read no further in that iteration of the event loop.
@@ -20,7 +23,9 @@ const blockedFactor = 4;
 const readMsMax = 2;
 /** After a GOAWAY, the peer has this long to read it before the socket is closed. */
 const lingerMs = 1_000;
-/** A long request or answer counts as under way until it has not moved for this long. */
+/**
+ * A large request or response counts as in transfer until it has made no progress for this long.
+ */
 const transferGapMs = 2_000;
 
 /** What a socket needs from its server. */
@@ -50,7 +55,9 @@ export class ConnectionSocket implements ConnectionHost {
   /** The time that input has taken since the last flush. */
   #readMs = 0;
   #endedMs: number | undefined;
-  /** The bytes of long requests and answers so far, and when they were last seen to move. */
+  /**
+   * The bytes of large requests and responses transferred so far, and when that count last changed.
+   */
   #transferredBytes = 0;
   #transferredMs = -Infinity;
   #sendProgress = 0;
@@ -106,7 +113,7 @@ export class ConnectionSocket implements ConnectionHost {
     return sendProgressOf(this.#duplex);
   }
 
-  /** Whether a long request or answer is on its way, and moves. Ask repeatedly. */
+  /** Whether a large request or response is in transfer and making progress. It must be polled. */
   isTransferring(nowMs: number): boolean {
     this.#noteSendProgress(nowMs);
     this.#noteTransfer(nowMs);
@@ -122,7 +129,8 @@ export class ConnectionSocket implements ConnectionHost {
       this.#noteSendProgress(nowMs);
     const isStuck =
       nowMs - Math.max(blockedMs, connection.aliveMs) > this.#owner.options.stallTimeoutMs;
-    // A closed socket answers a window update with a reset, which loses what the client has not read.
+    // Keep the socket open while the client is still reading. A closed socket responds to a window
+    // update with a TCP reset, which discards what the client has not read.
     const isLeft =
       this.#endedMs !== undefined &&
       nowMs - this.#endedMs > lingerMs &&

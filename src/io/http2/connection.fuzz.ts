@@ -15,7 +15,10 @@ import {
 const head = new FieldList([[":status", "200"]]);
 const trailers = new FieldList([["grpc-status", "0"]]);
 
-/** Feeds `bytes` to a new connection that answers every request. Throws if an invariant is violated. */
+/**
+ * Feeds `bytes` to a new connection that responds to every request. Throws if an invariant is
+ * violated.
+ */
 export function fuzzConnection(bytes: Uint8Array, cut: number): string {
   const peer = new TestConnection();
   for (let at = 0; at < bytes.length; at += cut) {

@@ -76,7 +76,7 @@ export class Http2Connection {
   /** A slot for the layer above. */
   owner: unknown = undefined;
   bytesReceived = 0;
-  /** When the peer last sent bytes, or took some that had to wait. */
+  /** When the peer last sent bytes, or read some from a blocked socket. */
   aliveMs: number;
   /** The error that ended the connection, if any. */
   failure: ConnectionError | undefined = undefined;

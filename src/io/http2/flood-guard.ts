@@ -1,6 +1,6 @@
-// Detects floods of frames that are legal one by one. Frames that follow from a client's calls are paid
-// for by those calls, so their rate has no limit. Other frames draw from a token bucket, and an empty
-// bucket ends the connection with ENHANCE_YOUR_CALM.
+// Detects floods of frames that are each legal. Every call earns credit for the frames that
+// normally accompany it, so busy clients are not limited. Other frames draw from a token bucket,
+// and an empty bucket closes the connection with ENHANCE_YOUR_CALM.
 import { ConnectionError, errorCode } from "./error-code.ts";
 
 export interface FloodLimits {
@@ -26,15 +26,17 @@ export const defaultFloodLimits: FloodLimits = {
  */
 const creditPerFrame = 4;
 /**
- * Each so many bytes that we send pay for one more. Go's net/http gives window back as its program reads,
- * with two frames for each 4 KiB.
+ * Every this many bytes that we send pay for one more control frame. Go's net/http returns window
+ * as its program reads, with two frames for each 4 KiB.
  */
 const bytesPerCredit = 512;
 /** Enough for one message to each stream of a full connection. */
 const creditMax = 262_144;
 /** After this many early resets the peer is pinged, to see whether it reads what we send. */
 const resetsBeforePing = 1000;
-/** More than a client can have in the kernel's buffers ahead of its acknowledgement. */
+/**
+ * This is more resets than the kernel's buffers can hold ahead of a client's ping acknowledgement.
+ */
 export const unconfirmedResetsMax = 100_000;
 
 class TokenBucket {
@@ -85,9 +87,10 @@ export class FloodGuard {
   }
 
   /**
-   * Counts a stream that was cancelled or refused before its answer, and returns true if the peer must
-   * be pinged. Clients with short deadlines cancel at any rate. A rapid-reset flood (CVE-2023-44487)
-   * differs in that it never waits for a round trip, and so evades the limit on concurrent streams.
+   * Counts a stream that was cancelled or refused before its response, and returns true if the peer
+   * must be pinged. Clients with short deadlines cancel at any rate. A rapid-reset flood
+   * (CVE-2023-44487) differs in that it never waits for a round trip, and so evades the limit on
+   * concurrent streams.
    */
   onEarlyReset(): boolean {
     if (++this.#unconfirmedResets > unconfirmedResetsMax) throw calm("too many resets");

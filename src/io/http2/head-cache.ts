@@ -55,7 +55,7 @@ function matches(
   return true;
 }
 
-/** FNV-1a. A collision costs a comparison and a decode, never a wrong answer. */
+/** FNV-1a. A collision costs a comparison and a decode, never a wrong result. */
 function hashOf(block: Uint8Array, start: number, end: number): number {
   let hash = 0x811c9dc5;
   for (let at = start; at < end; at++) hash = Math.imul(hash ^ block[at]!, 0x01000193);

@@ -1,11 +1,15 @@
-// Finds the receive window that a link needs, from its bandwidth-delay product. As in grpc-go, a PING
-// measures it: the bytes that arrive before its acknowledgement were on their way together.
+// Finds the receive window that a link needs, from its bandwidth-delay product. As in grpc-go, a
+// PING measures it: the bytes that arrive before its acknowledgement were in flight at the same
+// time.
 
-/** grpc-go's windows end here too. */
+/** The largest window, as in grpc-go. */
 export const linkWindowBytesMax = 16 * 1024 * 1024;
 /** A window is refilled when this share of it is used. */
 export const refillShare = 1 / 4;
-/** A window is this many times the product, so that a link on which more would fit can show it. */
+/**
+ * The window is this many times the measured product, so that the next measurement can detect a
+ * faster link.
+ */
 const headroom = 4;
 
 export const estimatePing: Uint8Array = Uint8Array.of(2, 4, 16, 16, 9, 14, 7, 7);
@@ -46,7 +50,8 @@ export class LinkEstimate {
     const tookMs = nowMs - this.#sentMs;
     this.#sentMs = undefined;
     this.onRoundTrip(tookMs);
-    // What has waited in a queue does not count. A larger window would only make that queue longer.
+    // Discount the time spent in queues, because a larger window would only make those queues
+    // longer.
     const share = tookMs > 0 ? this.#roundTripMsMin / tookMs : 0;
     this.windowBytes = Math.max(this.windowBytes, windowFor(headroom * share * this.#sampleBytes));
     return true;

@@ -7,7 +7,7 @@ import { frameHeaderBytes, framePayloadBytesMax } from "./frame.ts";
 const chunkBytes = 2 * (framePayloadBytesMax + frameHeaderBytes);
 const pooledChunksMax = 256;
 const pool: Buffer[] = [];
-/** A write up to this size is short, such as a renewal's answer or a small event. */
+/** A write up to this size is short, such as a lease renewal's response or a small event. */
 const shortBytes = 512;
 
 // Below this a copy into the chunk is cheaper than a segment of its own.
@@ -39,7 +39,8 @@ export class OutputBuffer {
   reserve(bytes: number): void {
     if (this.at + bytes <= this.chunk.length) return;
     this.#cut();
-    // One event goes to thousands of connections at once. A whole chunk for each would be far more than the pool.
+    // Use a small buffer if the pool is empty. One event can go to thousands of connections at
+    // once, and a whole chunk for each would take far more memory than the pool has.
     if (this.#wasShort && this.bytes + bytes <= shortBytes && pool.length === 0) {
       this.chunk = Buffer.allocUnsafe(shortBytes);
     } else {

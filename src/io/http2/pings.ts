@@ -9,7 +9,7 @@ export interface KeepalivePolicy {
   readonly permitWithoutStream: boolean;
   /** After this long without a byte we ping; Infinity for never. */
   readonly timeMs: number;
-  /** After this long without an answer we close. */
+  /** The connection is closed if the ping is not acknowledged within this time. */
   readonly timeoutMs: number;
 }
 
@@ -31,7 +31,10 @@ export class Pings {
   #sentAtMs: number | undefined;
   /** True where etcd's server has no keepalive policy. Only the flood guard then counts pings. */
   areFree = false;
-  /** Set whenever we send HEADERS or DATA: a ping that answers traffic is never a strike. */
+  /**
+   * Set whenever we send HEADERS or DATA, because a ping in response to traffic never counts as a
+   * strike.
+   */
   forgiven = false;
 
   constructor(policy: KeepalivePolicy) {

@@ -32,11 +32,17 @@ const scarceConnectionWindowBytes = 128 * 1024;
 const heldBytesHigh = 256 * 1024;
 /** Enough for a small call, and to learn the length of a large one. */
 const smallWindowBytes = 1024;
-/** With small initial windows, this many messages of up to 64 KiB at a time still need not fit. */
+/**
+ * While initial windows are small, this many messages of up to 64 KiB may still proceed at a time
+ * without fitting into the account.
+ */
 const shortMessagesMax = 4;
 /** A wide window that has not been used for this long is given back, if others may need it. */
 const wideIdleMsMax = 10_000;
-/** While a message arrives, we send window this often. Its client hears nothing else of us meanwhile. */
+/**
+ * While a message is arriving, we send a window update this often, because its client gets no other
+ * sign of life from us.
+ */
 const refillMs = 100;
 
 interface WindowsHost {
@@ -55,9 +61,15 @@ export class ReceiveWindows {
   #refilledMs = 0;
   /** Streams whose messages wait for memory. */
   readonly #waiting = new Set<Http2Stream>();
-  /** Those of them whose messages are short, oldest first, with the means to end their waits. */
+  /**
+   * The waiting streams with short messages, oldest first, each with the function that cancels its
+   * wait.
+   */
   readonly #waitingShort = new Map<Http2Stream, () => void>();
-  /** Streams whose short messages have got window without fitting, and are still held. */
+  /**
+   * Streams whose short messages got window without fitting into the account, and are still in
+   * memory.
+   */
   readonly #passedShort = new Set<Http2Stream>();
   /** The connection's window in the state "wide", and else 0. */
   #wideBytes = 0;
@@ -128,7 +140,10 @@ export class ReceiveWindows {
     this.onUpload(bytes, bytes + stream.needs);
   }
 
-  /** A part of a request has arrived. An announced length counts once the client has begun in earnest. */
+  /**
+   * Notes that part of a request has arrived. Its announced length widens the window only after the
+   * client has actually sent half of a default window.
+   */
   onUpload(arrivedBytes: number, length: number): void {
     if (2 * arrivedBytes >= defaultWindowBytes && length > this.initialStreamWindow) {
       this.#borrow(windowFor(2 * length));
@@ -153,7 +168,8 @@ export class ReceiveWindows {
     const isIdle = this.#host.nowMs - this.#refilledMs >= wideIdleMsMax;
     if (isIdle && this.#account.isShortOfWindow) this.#wideBytes = 0;
     this.#adjust();
-    // A client that has used its window cannot show that it is still there. One byte lets it.
+    // A client that has used up its window cannot show that it is still alive, so grant it one
+    // byte.
     for (const stream of this.#waiting) if (stream.receiveWindow <= 0) this.#widen(stream, 1);
   }
 
@@ -186,7 +202,10 @@ export class ReceiveWindows {
     return true;
   }
 
-  /** Gives a message up to twice what has arrived of it, or makes it wait until its rest fits. */
+  /**
+   * Grants a message up to twice the bytes that have arrived so far, or makes it wait until the
+   * rest of it fits into the account.
+   */
   #grant(stream: Http2Stream): void {
     const { needs, retained, holder } = stream;
     const most = (this.#account.isScarce ? 1 : 2) * retained;
@@ -194,7 +213,8 @@ export class ReceiveWindows {
     if (window < needs && 2 * stream.receiveWindow > window) return;
     if (holder.fits(needs)) return this.#widen(stream, window);
     this.#waiting.add(stream);
-    // The account resumes no more than has been freed, so the whole rest may come.
+    // The account resumes a waiter only when its bytes have been freed, so the whole rest can be
+    // granted then.
     const cancel = holder.wait(needs, () => this.#grantRest(stream));
     if (retained + needs > defaultWindowBytes) return;
     this.#waitingShort.set(stream, cancel);
@@ -202,8 +222,9 @@ export class ReceiveWindows {
   }
 
   /**
-   * Gives window to the oldest short messages that wait, although they do not fit. With the normal initial
-   * window they would not have had to ask, so a few small calls still pass a connection's stalled uploads.
+   * Grants window to the oldest waiting short messages, although they do not fit into the account.
+   * With the normal initial window they would not have needed a grant. This lets a few small calls
+   * overtake a connection's stalled uploads.
    */
   #passShort(): void {
     for (const [stream, cancelWait] of this.#waitingShort) {

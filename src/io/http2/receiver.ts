@@ -20,7 +20,8 @@ import {
   verdicts,
 } from "./stream-state.ts";
 
-// Resetting an older stream, or one that we have begun to answer, is an ordinary cancellation.
+// A reset counts as early only for a stream younger than this that has no response yet. Any other
+// reset is an ordinary cancellation.
 const youngStreamMs = 250;
 const resetsPing = Uint8Array.of(4, 4, 4, 8, 7, 0, 0, 0);
 
@@ -188,7 +189,7 @@ export class Receiver implements FrameSink {
     const stream = this.#streamFor("rstStream", id);
     const { nowMs } = this.#connection;
     if (id > this.lastStreamId) return this.#onEarlyReset();
-    // Netty and hyper answer each frame of a stream that they have forgotten with a reset.
+    // Netty and hyper send a reset for each frame on a stream that they have forgotten.
     if (stream === undefined) return this.#guard.onFlowFrame(nowMs);
     const isYoung = !stream.headSent && nowMs - stream.openedMs < youngStreamMs;
     this.#connection.remove(stream, false);

@@ -77,7 +77,10 @@ export class Sender {
     return this.blocked.bytes > blockedBytesHigh ? outputBytesLow : outputBytesHigh;
   }
 
-  /** What a stream's own window takes, up to its share of the next write. */
+  /**
+   * Returns how many more bytes a stream may queue: its send window, limited to its share of the
+   * next write.
+   */
   roomOf({ sendWindow, queuedBytes, connection }: Http2Stream): number {
     const bytes = connection.account.isScarce ? scarceRoomBytes : outputBytesHigh;
     const share = Math.floor(bytes / (1 + this.#ready.length - this.#readyAt));

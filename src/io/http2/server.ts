@@ -19,7 +19,7 @@ export interface Http2Stats {
   readonly openConnections: number;
   readonly openStreams: number;
   readonly bytesSent: number;
-  /** Answer bytes that wait for windows or sockets. */
+  /** Response bytes that wait for windows or sockets. */
   readonly bytesQueued: number;
 }
 
@@ -84,7 +84,7 @@ export class Http2Server {
     for (const socket of dirty) socket.flush();
   }
 
-  /** Sends GOAWAY on only so many connections, the oldest that have had none. */
+  /** Sends GOAWAY on the `count` oldest connections that have not had one yet. */
   drainSome(count: number): void {
     const connections = [...this.#sockets].map(({ connection }) => connection);
     for (const each of connections.filter(({ isDraining }) => !isDraining).slice(0, count))
@@ -119,7 +119,9 @@ export class Http2Server {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** Whether any long request or answer is on its way, and moves. Ask repeatedly. */
+  /**
+   * Whether any large request or response is in transfer and making progress. It must be polled.
+   */
   isTransferring(): boolean {
     const nowMs = this.#clock.nowMs();
     return [...this.#sockets].filter((socket) => socket.isTransferring(nowMs)).length > 0;

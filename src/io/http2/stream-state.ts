@@ -65,8 +65,9 @@ export const verdicts: Readonly<Record<StreamPhase, Readonly<Record<ReceivedFram
     rstStream: failProtocol,
     windowUpdate: failProtocol,
   },
-  // gRPC's C core may reset a cancelled call whose HEADERS it never sent. Like grpc-go, we keep the
-  // connection's other calls. Before its first stream a GOAWAY loses none, so there the RFC holds.
+  // gRPC's C core may reset a cancelled call whose HEADERS it never sent. Like grpc-go, we tolerate
+  // that, so that the connection's other calls survive. Before the first stream there are no calls
+  // to lose, so there we follow the RFC.
   "idle beside others": {
     data: failProtocol,
     headers: accept,

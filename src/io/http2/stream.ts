@@ -47,7 +47,7 @@ export abstract class Http2Stream implements HolderOwner {
   needs = 0;
   /** Body bytes so far, for content-length. */
   bodyBytes = 0;
-  /** Most streams hold nothing, and never get one. */
+  /** Created lazily, because most streams never hold memory. */
   #holder: Holder | undefined = undefined;
 
   constructor(connection: Http2Connection, id: number, head: RequestHead, isEnd: boolean) {
@@ -60,7 +60,7 @@ export abstract class Http2Stream implements HolderOwner {
     this.state = isEnd ? streamState.halfClosedRemote : streamState.open;
   }
 
-  /** The stream is in its connection's table; the request may be answered. */
+  /** Called once the stream is in its connection's table. A response may be sent from then on. */
   abstract onOpen(isEnd: boolean): void;
   /** Body bytes[start, end), borrowed until the call returns. `isEnd`: the last ones. */
   abstract onBody(bytes: Uint8Array, start: number, end: number, isEnd: boolean): void;
@@ -91,8 +91,9 @@ export abstract class Http2Stream implements HolderOwner {
   }
 
   /**
-   * A stream that waits for its whole connection makes progress while that does. So does an upload while
-   * any other of its connection does, because the client chooses which goes first.
+   * A count that changes while the stream makes progress. A stream that is waiting only for its
+   * connection counts the connection's progress. An upload counts that of all uploads on its
+   * connection, because the client chooses which goes first.
    */
   get progress(): number | undefined {
     const { bytesReceived, sender, windows } = this.connection;
@@ -112,7 +113,7 @@ export abstract class Http2Stream implements HolderOwner {
     this.#holder?.close();
   }
 
-  /** Head, one message and trailers in one go. The bytes are copied. */
+  /** Sends the headers, one message and the trailers at once. The bytes are copied. */
   respond(head: FieldList, prefix: Uint8Array, payload: Uint8Array, trailers: FieldList): void {
     if (isLocalClosed(this.state) || this.finishing) return;
     this.connection.sender.respond(this, head, prefix, payload, trailers);

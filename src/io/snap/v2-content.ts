@@ -33,7 +33,7 @@ export function readV2Store({ data, metadata }: Snapshot): V2Content | undefined
       mislisted: learners.filter((id) => listed.some((one) => one.id === id && !one.isLearner)),
       removed: Object.keys(removed?.Children ?? {}).map((name) => id64FromHex(name)),
       clusterVersion: version?.Value,
-      // The switch of v2 auth stays when its users and roles are deleted.
+      // Skip the flag that enables v2 auth, which remains after its users and roles are deleted.
       keys: Object.values(others)
         .flatMap(leavesOf)
         .filter((path) => path !== "/2/enabled"),

@@ -1,14 +1,18 @@
-// After a slow sync, the acknowledged clients write again almost at once. If the next sync began without
-// them, each would wait for that sync and then for its own.
+// Batches writes on a slow disk. The clients that a sync acknowledges write again almost
+// immediately. If the next sync began without them, each would have to wait for that sync and then
+// for its own.
 import type { Cancel, Clock } from "../host/index.ts";
 
-/** A faster sync is followed by the next at once. */
+/** After a sync faster than this, the next one is not delayed. */
 const slowSyncMsMin = 16;
 /** The next sync waits for at most this share of the last one's time. */
 const delayShare = 1 / 16;
 const delayMsMax = 10;
 
-/** Delays the sync after a slow one, until as many entries have come as that one acknowledged. */
+/**
+ * Delays the sync after a slow one, until as many entries have arrived as the slow one
+ * acknowledged.
+ */
 export class GroupCommit {
   readonly #clock: Pick<Clock, "after">;
   readonly #onDue: () => void;

@@ -21,7 +21,7 @@ interface SealedBatch {
   readonly next: SegmentName | undefined;
 }
 
-/** A segment that bears its temporary name until its head is durable. */
+/** A segment that keeps its temporary name until its first records are durable. */
 interface UnnamedSegment {
   readonly temporaryPath: string;
   readonly path: string;
@@ -110,8 +110,9 @@ export class LogWriter {
   }
 
   /**
-   * Ends the segment with the encoder's records, and begins `next` with those of `encodeHead`. Nothing else
-   * is written under the temporary name, because etcd reuses such a file without clearing it.
+   * Ends the segment with the encoder's records, and begins `next` with those of `encodeHead`. No
+   * other records are written under the temporary name, because etcd reuses such a file without
+   * clearing it.
    */
   cut(next: SegmentName, encodeHead: (encoder: RecordEncoder) => void, done: Synced): void {
     this.#waiting.push(done);
@@ -154,7 +155,7 @@ export class LogWriter {
     }
   }
 
-  /** Starts the next write and sync if there is anything that calls for one. */
+  /** Starts the next write and sync, if one is needed. */
   flush(): void {
     if (this.#busy || this.#failure !== undefined) return;
     let sealed = this.#sealed.shift();
@@ -383,7 +384,7 @@ export class LogWriter {
     }
   }
 
-  /** Ends the log, and fails every waiting save. */
+  /** Puts the log into the failed state, and fails every waiting save. */
   #fail(cause: unknown, waiting: readonly Synced[]): void {
     const message = errorText(cause);
     this.#failure ??= new WalError("failed", message, cause);

@@ -58,7 +58,10 @@ export interface WalLocation {
   readonly disk: Disk;
   readonly directory: string;
   readonly log?: Log;
-  /** Reads as Go's etcd does, which cannot tell a torn write from a synced end that was lost. */
+  /**
+   * Ignores the synced mark, like Go's etcd, which cannot tell a torn write from lost synced
+   * records.
+   */
   readonly ignoresMark?: boolean;
 }
 
@@ -201,8 +204,8 @@ export function readWal(location: WalLocation, start: WalStart): WalContent {
 }
 
 /**
- * Returns what `pick` makes of the entries after index `after`, leaving out those for which it gives
- * undefined. Nothing else is kept, so the log may be larger than memory. Throws as `readWal` does.
+ * Maps the entries after index `after` with `pick`, and returns the results that are not undefined.
+ * Nothing else is kept, so the log may be larger than memory. Throws like `readWal`.
  */
 export function pickFromWal<Picked>(
   location: WalLocation,

@@ -1,4 +1,5 @@
-// Any bytes at all must end in one of the four ways a log may end, without reading past the file.
+// Fuzzes the record decoder. Any input must give one of the four ways in which a log may end,
+// without a read past the end of the file.
 import { diskHost } from "../../../sim/disk/disk-host.ts";
 import { assert, concatBytes, seededRandom } from "../../base/index.ts";
 import { readEntry, readHardState, readSnapshot } from "./payload.ts";
@@ -7,7 +8,7 @@ import { RecordDecoder } from "./record-decoder.ts";
 import { RecordEncoder } from "./record-encoder.ts";
 import { WalError } from "./wal-error.ts";
 
-/** Decodes `bytes` as a log of one file; throws only when the decoder broke a promise. */
+/** Decodes `bytes` as a log of one file; throws only when the decoder has a bug. */
 export function fuzzRecordDecoder(bytes: Uint8Array): string {
   const { disk } = diskHost();
   const file = disk.open("/wal", { create: true });
@@ -33,7 +34,10 @@ export function fuzzRecordDecoder(bytes: Uint8Array): string {
 const soundLogs = new Map<number, Uint8Array>();
 const soundLogsMax = 256;
 
-/** One of some small logs, made once: making them costs more than reading them. */
+/**
+ * Returns one of several small valid logs. They are cached, because building them costs more than
+ * reading them.
+ */
 function soundLog(number: number, dataBytesMax: number): Uint8Array {
   const key = number * 4096 + dataBytesMax;
   const made = soundLogs.get(key);

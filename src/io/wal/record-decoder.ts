@@ -128,7 +128,7 @@ export class RecordDecoder {
       }
       return true;
     } catch (error) {
-      // A crash can leave an unreadable record that is not damage.
+      // A torn write can leave an unparsable record, so the caller decides whether this is damage.
       if (error instanceof MalformedError) return false;
       throw error;
     }
@@ -168,9 +168,10 @@ export class RecordDecoder {
   }
 
   /**
-   * An all-zero sector inside a record was never written before the crash. Zeros from mid-sector on,
-   * with nothing after the record, mean a write that failed midway. etcd refuses that log; our mark
-   * shows that the record was not acknowledged.
+   * Returns true if a crash explains the unreadable record. An all-zero sector inside it was never
+   * written. Zeros from the middle of a sector on, with nothing after the record, mean that a write
+   * failed midway. etcd rejects such a log, but our synced mark shows that the record was never
+   * acknowledged.
    */
   #isTorn(reader: SegmentReader, length: number): boolean {
     if (this.#endsInZeros(reader, length)) return true;

@@ -1,5 +1,6 @@
-// The frame of a record: eight bytes of length, a walpb.Record, zeros up to the next multiple of
-// eight, so that no length word ever straddles a sector (server/storage/wal/encoder.go).
+// A record's frame is eight bytes of length, a walpb.Record, and zeros up to the next multiple of
+// eight. The padding keeps a length word from straddling two sectors
+// (server/storage/wal/encoder.go).
 import type { HardState } from "../../core/proto/index.ts";
 
 export const RecordType = { metadata: 1, entry: 2, hardState: 3, crc: 4, snapshot: 5 } as const;

@@ -1,6 +1,9 @@
-// Records how far the log is durable, in a *.tmp file that etcd ignores. Damage below the mark cannot
-// be a torn write, so it is never cut off. A copy of a running member may read the mark later than the
-// log, so a mark counts only in the file that the member wrote it to.
+// Records how far the log is durable, in a *.tmp file that etcd ignores. Damage below the mark
+// cannot be a torn write, so it is never truncated.
+//
+// A backup of a running member may copy the mark later than the log, so that the mark is ahead of
+// it. A mark is therefore trusted only in the very file that the member wrote it to, and not in a
+// copy.
 import { crc32c } from "../../base/index.ts";
 import {
   type Cancel,
@@ -32,13 +35,19 @@ interface Mark extends SyncedPosition {
 const fileName = "synced.mark.tmp";
 /** The mark alternates between two sectors, so a torn write leaves the other intact. */
 const slotBytes = 512;
-/** A mark lost in a power cut protects less; one sync a second bounds how much. */
+/**
+ * How often the mark is synced. A power loss can set the mark back by this much, which only weakens
+ * the protection.
+ */
 const syncIntervalMs = 1000;
 /** The mark lags the log by this much, so that no write waits for it. */
 const writeIntervalMs = 100;
 /** A file that changed this long after its mark was written has been overwritten by another program. */
 const changeDelayMsMax = 2 * syncIntervalMs;
-/** A write sets both times of a file. `cp -a` sets one of them back. */
+/**
+ * A write sets a file's ctime and mtime together, while `cp -a` sets mtime back. A larger
+ * difference reveals a copy.
+ */
 const timesApartMsMax = 20;
 
 export const markPath = (directory: string): string => `${directory}/${fileName}`;

@@ -1,4 +1,4 @@
-// What reading or writing a log may refuse, with etcd's texts (server/storage/wal/wal.go).
+// The errors of reading or writing a log, with etcd's texts (server/storage/wal/wal.go).
 
 export type WalErrorCode =
   | "exists"
@@ -8,16 +8,16 @@ export type WalErrorCode =
   /** The file ends inside a record, or its last record was torn: `repairWal` may help. */
   | "unexpectedEof"
   | "crcMismatch"
-  /** Synced records are damaged or missing. The log is refused, not cut. */
+  /** Synced records are damaged or missing. Such a log is rejected, not truncated. */
   | "lost"
   | "metadataConflict"
   | "snapshotMismatch"
   | "snapshotNotFound"
   | "sliceOutOfRange"
   | "unexpectedBlock"
-  /** A record with a valid checksum is no protobuf message. Another program wrote it. */
+  /** A record with a valid checksum is not a protobuf message. Another program wrote it. */
   | "malformed"
-  /** A write or sync failed before: the log takes nothing more until it is reopened. */
+  /** An earlier write or sync failed. The log accepts nothing more until it is reopened. */
   | "failed"
   | "closed"
   | "invalidSnapshot";

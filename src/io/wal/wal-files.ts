@@ -150,9 +150,9 @@ function rewriteTail(file: DiskFile, mark: SyncedPosition | undefined, end: numb
 }
 
 /**
- * Clears what a torn write may have left after the end of the log. Those bytes were never acknowledged,
- * and would look like damage behind new records. The truncation is synced before any append, or a power
- * loss could bring some of them back.
+ * Clears what a torn write may have left after the end of the log. Those bytes were never
+ * acknowledged, and would look like damage after new records. The truncation is synced before any
+ * append, or a power loss could bring some of them back.
  */
 function clearBehind(file: DiskFile, offset: number, segmentBytes: number): void {
   const fileBytes = file.size();

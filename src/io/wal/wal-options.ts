@@ -33,9 +33,10 @@ export interface WalOptions {
    */
   readonly waitsForSpace?: boolean;
   /**
-   * Where syncs run. `background`, the default: on another thread; `done` comes after `save` returned.
-   * `inline`: on the calling thread; everything is done when `save` returns. A member never uses
-   * it, because a hung sync would stop its heartbeats and its clients' leases.
+   * Where syncs run. With `background`, the default, they run on another thread, and `done` is
+   * called after `save` has returned. With `inline` they run on the calling thread, and everything
+   * is done when `save` returns. A member never uses `inline`, because a hung sync would stop its
+   * heartbeats and its clients' lease renewals.
    */
   readonly syncing?: "background" | "inline";
 }

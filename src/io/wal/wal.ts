@@ -29,9 +29,9 @@ export interface WalTail {
 }
 
 /**
- * An open log. All records appended during one sync share the next write and fdatasync. The first failed
- * write or sync ends the log: every pending and later `done` gets that error, and no sync is retried.
- * With `waitsForSpace`, a write that finds the disk full is repeated instead.
+ * An open log. All records appended during one sync share the next write and fdatasync. The first
+ * failed write or sync is fatal for the log: every pending and later `done` gets that error, and no
+ * sync is retried. With `waitsForSpace`, a write that finds the disk full is repeated instead.
  */
 export class Wal {
   /** The size of the entries saved since the log was opened. */

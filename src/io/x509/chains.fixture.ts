@@ -101,7 +101,7 @@ export const pemOf = (chain: readonly Made[]): string =>
 export const keyOf = ({ keys }: Made): string =>
   String(keys.privateKey.export({ format: "pem", type: "pkcs8" }));
 
-/** Each entry has a reason code. The signature is no real one, since etcd does not check it. */
+/** Each entry has a reason code. The signature is fake, because etcd does not check it. */
 export function revocationList(serials: readonly string[]): Buffer {
   const time = text(0x17, "200101000000Z");
   const reason = seq(seq(der(6, "551d15"), der(4, "0a0101")));

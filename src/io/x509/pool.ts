@@ -29,8 +29,9 @@ export class CertificatePool {
   }
 
   /**
-   * When this pool stops vouching for a chain: the end of the longest-lived trusted certificate that the
-   * chain leads to. Other CAs of the pool do not count. Undefined if it leads to none.
+   * Returns when this pool stops trusting a chain, which is the expiry of the longest-lived trusted
+   * certificate that the chain leads to. Other CAs in the pool do not count. Returns undefined if
+   * it leads to none.
    */
   trustEndMs(sent: readonly Certificate[]): number | undefined {
     const isIssuer = (parent: Certificate, child: Certificate): boolean =>

@@ -88,7 +88,8 @@ function search(
         return false;
       const why = whyInvalid(parent, options) ?? whyNotIssuer(parent, chain);
       if (why === undefined && !isAnchor) return reachesRoot([...chain, parent]);
-      // Names are compared only in a trusted chain, because a stranger could make that expensive.
+      // Names are compared only in a trusted chain, because an unauthenticated client could make
+      // that expensive.
       const last = why ?? whyNamesRefused([...chain, parent]);
       error ??= last;
       return last === undefined;

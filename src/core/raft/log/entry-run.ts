@@ -35,7 +35,7 @@ export class EntryRun {
     return this.#items[this.#head + index - this.#first]!.term;
   }
 
-  /** Takes entries[from, length), which must follow without a gap. */
+  /** Appends entries[from, length), which must follow the last entry without a gap. */
   append(entries: readonly Entry[], from = 0): void {
     for (let at = from; at < entries.length; at++) {
       const entry = entries[at]!;

@@ -1,7 +1,7 @@
-// The sizes that raft's limits are stated in.
+// Computes the entry sizes to which Raft's limits apply.
 import { type Entry, sizeEntry } from "../messages.ts";
 
-/** No limit: what etcd's raft writes as the largest uint64. */
+/** Stands for "no limit", for which etcd's raft uses the largest uint64. */
 export const noLimit = Number.POSITIVE_INFINITY;
 
 /** The bytes the entries take on the wire, each without its own length prefix. */

@@ -73,8 +73,9 @@ export class RaftLog {
   }
 
   /**
-   * The highest index up to `index` whose term is at most `term`: the logs cannot agree after it.
-   * Where our own term is unknown the search ends, with term 0.
+   * Returns the highest index up to `index` whose term is at most `term`. Our log cannot match the
+   * other log after that point. If the search reaches an index whose term we do not know, it
+   * returns that index with term 0.
    */
   findConflictByTerm(index: number, term: number): { index: number; term: number } {
     for (let at = index; at > 0; at--) {
@@ -107,7 +108,8 @@ export class RaftLog {
     entries: readonly Entry[],
   ): number | undefined {
     if (!this.matchTerm(previousIndex, previousTerm)) return undefined;
-    // Entries we have already are left alone, or an old message would cut newer entries off.
+    // Skip the entries that we already have. Otherwise a delayed message would truncate newer
+    // entries.
     let from = 0;
     while (from < entries.length && this.matchTerm(entries[from]!.index, entries[from]!.term)) {
       from++;
@@ -179,7 +181,9 @@ export class RaftLog {
     return entries;
   }
 
-  /** Entries up to `index`, of `size` encoded bytes, were handed out to be applied. */
+  /**
+   * Records that the entries up to `index`, of `size` encoded bytes, were handed out to be applied.
+   */
   acceptApplying(index: number, size: number, { allowUnstable }: { allowUnstable: boolean }): void {
     assert(index <= this.#committed, "only what is committed is applied", index, this.#committed);
     assert(index >= this.#applying, "entries are applied in order", index, this.#applying);
@@ -190,7 +194,10 @@ export class RaftLog {
       this.#applyingSize >= this.#applyingSizeMax || index < this.#appliableIndex(allowUnstable);
   }
 
-  /** Entries up to `index` are applied; `size` encoded bytes of them had been handed out. */
+  /**
+   * Records that the entries up to `index` are applied, and releases `size` bytes of the apply
+   * limit.
+   */
   appliedTo(index: number, size: number): void {
     assert(index <= this.#committed, "only what is committed is applied", index, this.#committed);
     assert(index >= this.#applied, "the applied index never moves back", index, this.#applied);
@@ -230,7 +237,10 @@ export class RaftLog {
     return entries;
   }
 
-  /** Entries that are not on our own disk may be applied when the host writes before it applies. */
+  /**
+   * Returns the last index that may be applied. Entries that are not yet on our own disk count only
+   * with `allowUnstable`, which means that the host saves each Ready before it applies it.
+   */
   #appliableIndex(allowUnstable: boolean): number {
     return allowUnstable ? this.#committed : Math.min(this.#committed, this.unstable.offset - 1);
   }

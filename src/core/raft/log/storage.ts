@@ -18,7 +18,10 @@ export interface Storage {
 
   lastIndex(): number;
 
-  /** The first entry that `entries` can still give; one past the last when there is none. */
+  /**
+   * Returns the first index that `entries` can return, or the last index plus one if the log is
+   * empty.
+   */
   firstIndex(): number;
 
   /** The newest snapshot, or undefined if none is available yet. Raft then retries later. */

@@ -9,7 +9,7 @@ export class Unstable {
   #snapshot: Snapshot | undefined;
   #snapshotInProgress = false;
   readonly #entries: EntryRun;
-  /** Entries before it are being written. Invariant: offset <= inProgress <= next. */
+  /** The entries before this index are being written. Invariant: offset <= inProgress <= next. */
   #inProgress: number;
 
   /** `next` is the index the first unstable entry will have. */

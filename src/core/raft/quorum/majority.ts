@@ -9,7 +9,7 @@ export interface Voters<Voter> extends Iterable<Voter> {
 /** A set of voters that decides by majority. The empty set never blocks a joint quorum. */
 export type MajorityConfig = ReadonlySet<Id64>;
 
-/** "pending" means that the votes still missing can turn it either way. */
+/** "pending" means that the votes still missing could decide it either way. */
 export type VoteResult = "pending" | "lost" | "won";
 
 /** Returns the index that a voter has acknowledged, or undefined if unknown. */
@@ -22,9 +22,9 @@ export type VoteOf = (voter: Id64) => boolean | undefined;
 const acknowledged: number[] = [];
 
 /**
- * The highest index a majority of `voters` has acknowledged; a voter nothing is known of counts as
- * zero. Infinity for the empty set, so that half a joint configuration decides alone
- * (quorum/majority.go).
+ * Returns the highest index that a majority of `voters` has acknowledged. A voter with no known
+ * index counts as zero. The empty set gives Infinity, so that the other half of a joint
+ * configuration decides alone (quorum/majority.go).
  */
 export function majorityCommittedIndex<Voter>(
   voters: Voters<Voter>,
@@ -33,7 +33,7 @@ export function majorityCommittedIndex<Voter>(
   if (voters.size === 0) return Number.POSITIVE_INFINITY;
   let count = 0;
   for (const voter of voters) {
-    // Insertion keeps the list ascending; sets of voters are small.
+    // An insertion sort is fast enough, because there are few voters.
     const index = ackedIndex(voter) ?? 0;
     let at = count++;
     for (; at > 0 && acknowledged[at - 1]! > index; at--) acknowledged[at] = acknowledged[at - 1]!;

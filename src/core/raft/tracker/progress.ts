@@ -20,9 +20,9 @@ export class Progress {
   state: ProgressState = "probe";
   /** In state "snapshot", the index of the snapshot sent, which is `next` - 1. Otherwise zero. */
   pendingSnapshot = 0;
-  /** Whether the follower has answered since the last quorum check. */
+  /** Whether the follower has responded since the last quorum check. */
   recentActive = false;
-  /** Set while nothing may be sent before a heartbeat is answered. */
+  /** Set while no append may be sent until the follower responds to a heartbeat. */
   appendPaused = false;
   isLearner: boolean;
   readonly inflights: Inflights;
@@ -81,7 +81,7 @@ export class Progress {
     this.#check();
   }
 
-  /** An append with `count` entries of `bytes` of payload went out. */
+  /** Records that an append with `count` entries and `bytes` of payload was sent. */
   sentEntries(count: number, bytes: number): void {
     switch (this.state) {
       case "replicate":

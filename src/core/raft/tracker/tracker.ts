@@ -51,7 +51,7 @@ export class ProgressTracker {
   }
 
   get(id: Id64): Progress | undefined {
-    // Groups are small: to compare a few ids is cheaper than to hash one.
+    // Groups are small, so a linear search is cheaper than hashing an ID.
     for (const progress of this.#ordered) if (progress.id === id) return progress;
     return undefined;
   }
@@ -77,7 +77,7 @@ export class ProgressTracker {
     return index;
   }
 
-  /** Whether enough voters have answered since the last check. */
+  /** Whether a quorum of voters has responded since the last check. */
   isQuorumActive(): boolean {
     const heardOf = (id: Id64): boolean | undefined => {
       const progress = this.#progress.get(id);

@@ -1,5 +1,6 @@
-// A bucket as its parent's leaf holds it: root page id (8 bytes), sequence (8 bytes), and when the
-// root is 0 the whole bucket follows as one leaf page image (bbolt/internal/common/bucket.go).
+// Encodes a bucket as a value in its parent's leaf: the root page ID (8 bytes) and the sequence (8
+// bytes). If the root is 0, the bucket is inline, and its only leaf page follows
+// (bbolt/internal/common/bucket.go).
 import { headerBytes, Page, pageProblem } from "./page.ts";
 
 export interface Bucket {

@@ -11,9 +11,10 @@ const checksummedBytes = 56;
 /** The used bytes of a meta page: its header, 56 bytes of fields and their checksum. */
 export const metaBytes = headerBytes + checksummedBytes + 8;
 /**
- * The offsets of our stamps, in bytes that other programs leave zero. Each is three words and their
- * checksum. Two name a file beside the database: the page checksums, and the index checkpoint. The third
- * counts the pages in use, and the fourth belongs to the bytes at `authorsStampAt`.
+ * The offsets of our stamps, in bytes of the meta page that other programs leave zero. Each stamp
+ * is three words and their checksum. `sums` and `checkpoint` identify the files with the page
+ * checksums and the index checkpoint. `usedPages` counts the pages in use, and `authorsSum`
+ * protects the bytes at `authorsStampAt`.
  */
 const stampAt = {
   sums: metaBytes + 8,
@@ -27,7 +28,7 @@ const stampMagic = 0x5153544d;
 const authorsStampAt = stampAt.authorsSum + 16;
 const authorsStampBytes = 32;
 export const stampEnd = authorsStampAt + authorsStampBytes;
-/** "No freelist was written": every page that the tree does not reach is free. */
+/** Means that no freelist was written. Every page that the tree does not reach is then free. */
 export const noFreelist = -1;
 
 export interface Meta {
@@ -79,7 +80,7 @@ function isPlausible(meta: Meta): boolean {
   return root >= 2 && root < highWater;
 }
 
-/** Fills `page`, a whole page, with this meta; its place is page `txid % 2`. */
+/** Encodes the meta into `page`, which must be a whole page. It belongs at page ID `txid % 2`. */
 export function encodeMeta(page: Uint8Array, meta: Meta): void {
   page.fill(0);
   const data = view(page);

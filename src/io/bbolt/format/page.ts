@@ -9,7 +9,8 @@ export const bucketElement = 1;
 /** Page ids are refused above this: 2^40 pages of 4 KiB are 4 PiB. */
 const pageIdMax = 2 ** 40;
 
-// The format is the host's byte order. Every machine Node runs on that etcd supports is little-endian.
+// bbolt's format uses the host's byte order. Every platform that both Node and etcd support is
+// little-endian.
 assert(new Uint8Array(Uint32Array.of(1).buffer)[0] === 1, "this machine is little-endian");
 
 /**

@@ -21,9 +21,10 @@ interface PendingPages {
 }
 
 /**
- * Tracks the pages that may be written. A page freed by transaction T stays pending while a reader may
- * see it: one whose snapshot is at least as new as the page and older than T. Free pages are bits, so
- * that a file of 1 GiB costs 32 KiB and the lowest free page is found by scanning words.
+ * Tracks the pages that may be written. A page freed by transaction T stays pending while a reader
+ * may still see it, that is, while a reader's snapshot is at least as new as the page and older
+ * than T. Free pages are kept in a bitmap, which takes 32 KiB for a file of 1 GiB, and in which the
+ * lowest free page is found by scanning words.
  */
 export class Freelist {
   #bits = new Uint32Array(64);
@@ -251,7 +252,10 @@ export class Freelist {
     this.#taken = [];
   }
 
-  /** Gives up the free pages just below `highWater`, down to `floor`; returns the new mark. */
+  /**
+   * Removes the free pages just below `highWater`, down to `floor`, and returns the new high-water
+   * mark.
+   */
   trimBelow(highWater: number, floor: number): number {
     let mark = highWater;
     while (mark > floor && this.isFree(mark - 1)) {

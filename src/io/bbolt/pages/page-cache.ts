@@ -6,7 +6,10 @@ const framesMin = 64;
 /** Leaves with overflow, up to this size, reuse the memory of evicted ones. */
 const reusedBytesMax = 64 * 1024;
 const spareBytesMax = 2 * 1024 * 1024;
-/** A commit ends with the roots and the small buckets. The next reads them on the main thread, so they stay. */
+/**
+ * This many of the most recently written pages survive trimming. A commit writes the roots and the
+ * small buckets last, and the next commit reads them on the main thread.
+ */
 const keptWrittenPages = 64;
 
 /**
@@ -111,7 +114,7 @@ export class PageCache {
     this.#largeBytes -= page.length;
     if (this.#newest === page) this.#newest = undefined;
     if (!page.isShared || page.pins > 0) return;
-    // The sizes in use have changed, or many pages were rewritten.
+    // Too many spares mean that the sizes in use have changed, or that many pages were rewritten.
     if (this.#spareBytes + page.length > spareBytesMax) this.#dropSpares();
     const spares = this.#spares.get(page.length);
     if (spares === undefined) this.#spares.set(page.length, [page]);
@@ -179,7 +182,10 @@ export class PageCache {
     this.#shrink(Math.ceil(Math.max(2 * heldCount, pinnedEnd) / framesPerSlab) * framesPerSlab);
   }
 
-  /** Moves the pages of the frames that go into free ones. */
+  /**
+   * Reduces the cache to `frameCount` frames, and moves the pages of the removed frames into free
+   * ones.
+   */
   #shrink(frameCount: number): void {
     if (frameCount >= this.#frames.length) return;
     const moved = this.#frames.splice(frameCount).filter(({ id }) => id >= 0);

@@ -16,8 +16,8 @@ export interface PageRequest {
 const pagesMaxDefault = 16_384;
 const guessedSpanMax = 16;
 /**
- * Only a page's header tells its overflow. Round two loads the overflow, and round three corrects wrong
- * guesses.
+ * A page's overflow is known only from its header. The first round loads the headers, the second
+ * the overflow, and the third corrects wrong guesses.
  */
 const roundsMax = 3;
 

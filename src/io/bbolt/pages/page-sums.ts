@@ -9,8 +9,9 @@ import { decodeRecord, encodeBase, encodeChanges, type SumsRecord } from "./sums
 const changesBytesMin = 256 * 1024;
 const changedPagesMin = 4096;
 /**
- * Zeros are written ahead of the records, because overwriting allocated blocks syncs faster. The page
- * cache flushes what one write has made as a whole, so more zeros would lengthen every sync.
+ * Zeros are written ahead of the records, because overwriting allocated blocks syncs faster than
+ * appending. The OS flushes the data of one write as a unit, so writing more zeros would lengthen
+ * every sync.
  */
 const zeroAheadBytes = 4096;
 /** Pages above this have no sum: 16 TiB of 4 KiB pages. */
@@ -23,10 +24,12 @@ export interface SumsStamp {
 }
 
 /**
- * A checksum for every database page, in a sidecar file. Each commit syncs its pages' checksums before
- * its meta page, which carries their stamp. Other programs leave no stamp. Checksums that no stamp
- * covers are discarded, and such a page gets one at its first read. A failed commit leaves only
- * checksums of free pages.
+ * Keeps a checksum for every database page, in a sidecar file. Each commit syncs its pages'
+ * checksums before it writes its meta page, which carries their stamp.
+ *
+ * Other programs write no stamp. Checksums that no stamp covers are discarded, and each affected
+ * page gets a new one when it is first read. A failed commit leaves behind only checksums of free
+ * pages.
  */
 export class PageSums {
   readonly #disk: Disk;

@@ -15,7 +15,10 @@ const growBytes = 16 * 1024 * 1024;
 
 /** A new file is 16 MiB long. Until it has grown, prefetching is not worth a thread. */
 const prefetchedFileBytesMin = 2 * growBytes;
-/** Ends a read of `withoutWaiting`. One error serves all, because a stack is slow to capture. */
+/**
+ * Thrown to abort a read in `withoutWaiting`. It is reused, because capturing a stack trace is
+ * slow.
+ */
 const wouldWait = new Error("the read would wait for the disk");
 
 export interface PagerOptions {
@@ -25,7 +28,10 @@ export interface PagerOptions {
   readonly onDamage: ((error: CorruptFileError) => void) | undefined;
 }
 
-/** Pages of one file: read through a bounded cache, written in runs. Nothing else reads the file. */
+/**
+ * Reads the pages of one file through a bounded cache, and writes them in runs. All page reads go
+ * through it.
+ */
 export class Pager {
   readonly file: DiskFile;
   readonly name: string;
@@ -62,17 +68,18 @@ export class Pager {
   }
 
   /**
-   * A branch or leaf page, checked when it came from the file. Borrowed: the next call may give its
-   * memory to another page, unless it is pinned. Throws CorruptFileError.
+   * Returns a branch or leaf page, which was validated when it was read from the file. The page is
+   * borrowed: unless it is pinned, the next call may reuse its memory. Throws CorruptFileError.
    */
   page(id: number): Page {
     return this.#cache.find(id) ?? this.#load(id);
   }
 
   /**
-   * Like `page`, for a page that a commit may replace. Of a leaf with one long element it may read only the
-   * first page, which has its key and length. A leaf that had to be read gives its memory to the next one,
-   * so that the commit after a compaction does not fill the cache with pages that it frees.
+   * Like `page`, for a page that a commit may replace. If it is a leaf with one long element, only
+   * its first page may be read, which has the key and the length. A leaf that was not cached is
+   * evicted again by the next such read, so that the commit after a compaction does not fill the
+   * cache with pages that it is about to free.
    */
   pageOrHead(id: number): Page {
     const cached = this.#cache.find(id);

@@ -27,7 +27,10 @@ export interface MovePosition {
 }
 
 export interface MoveOptions {
-  /** Single pages from this one on are moved. A longer leaf might not fit into any gap. */
+  /**
+   * Single pages at or above this ID are moved. Leaves with overflow are not, because they might
+   * not fit into any gap.
+   */
   readonly cutoff: number;
   /** Where to resume. Default: the beginning. */
   readonly from: MovePosition | undefined;

@@ -1,4 +1,5 @@
-// Finds the pages that a scan or some lookups will read, so that they can be loaded beside other work.
+// Finds the pages that a scan or some lookups will read, so that they can be loaded in the
+// background.
 import { ownBytes } from "../../../base/index.ts";
 import type { Bucket } from "../format/bucket.ts";
 import { childFor } from "../format/inode.ts";
@@ -20,8 +21,9 @@ interface Child {
 }
 
 /**
- * Yields lists of pages, each to be loaded before the next is asked for. They hold the elements from
- * `from` on. Returns the first key that they leave out, or undefined at the bucket's end.
+ * Yields the pages that hold the elements from `from` on, in lists. Each list must be loaded before
+ * the next is requested. Returns the first key that is not covered, or undefined at the bucket's
+ * end.
  */
 export function* pagesAhead(
   pager: Pager,

@@ -181,7 +181,10 @@ export class TreeUpdate {
     }
   }
 
-  /** Puts operations [from, to) on either side of a leaf that is one long element, or in its place. */
+  /**
+   * Merges operations [from, to) with a leaf that has one long element. They go before or after the
+   * element, or replace it.
+   */
   *#mergeLone(page: Page, from: number, to: number, isTouched: boolean): Generator<void, void> {
     const operations = this.#operations;
     const { id } = page;
@@ -241,7 +244,8 @@ export class TreeUpdate {
     for (const position of cuts) {
       const end = Math.min(position, page.count);
       row.take(page, at, end);
-      // `#close` would give the long elements in a leaf of bbolt's their own leaves, which takes more pages.
+      // Keep a leaf that moves unchanged in one piece. If bbolt wrote it with several long
+      // elements, `#close` would give each its own leaf, which takes more pages.
       const isMovedWhole = end - at === page.count && row.count === page.count;
       if (isMovedWhole && row.count > 0) this.#emit(row, row.count);
       else this.#close(0);
@@ -408,7 +412,7 @@ export class TreeUpdate {
     return id;
   }
 
-  /** Closes the rows from below until one page is left: the root. */
+  /** Closes the rows from the bottom up, until only the root page is left. */
   *#finish(): Generator<void, NewRoot> {
     this.#atRightEdge = true;
     for (let height = 0; ; height++) {
@@ -432,7 +436,7 @@ export class TreeUpdate {
     const { chunk } = this.#keys;
     row.firstSource.copy(chunk, keyStart, row.firstStart, row.firstStart + keyLength);
     row.consume(1, row.size);
-    // This commit may have made the neighbour.
+    // Flush first, because the neighbour may be a page that this commit has just built.
     this.#pager.writer.flush();
     for (let height = above.height - 1; height >= row.height; height--) {
       const page = this.#pageAt(this.#level(height + 1).popChild(), height);
@@ -446,7 +450,7 @@ export class TreeUpdate {
   #rootFrom(row: Level): NewRoot | undefined {
     const { pageBytes } = this.#pager;
     assert(row.height === 0 || row.count > 0, "only a tree without any element is empty");
-    // A branch with a single child is no use: the child is the root.
+    // A branch with a single child is redundant, so the child becomes the root.
     if (row.isSingleChild) {
       const page = row.firstChild;
       row.abandon();

@@ -10,7 +10,10 @@ import type { Work } from "./work.ts";
 /** No valid tree is higher, because each level at least doubles the number of pages. */
 export const heightMax = 48;
 
-/** We give a longer leaf only one element, and a commit reads only its first page. */
+/**
+ * A leaf that we write with more pages than this has only one element, and a commit reads only its
+ * first page.
+ */
 export const sharedLeafPagesMax = 64;
 
 export interface WalkOptions {

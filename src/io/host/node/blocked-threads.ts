@@ -1,5 +1,6 @@
-// `process.exit` waits for every worker thread, and cannot stop one that is inside a system call. A thread that
-// reads a backup folder on a dead NFS server would thus keep a crashed or stopped member alive for good.
+// `process.exit` waits for every worker thread, and cannot stop one that is inside a system call. A
+// thread that reads a backup folder on a dead NFS server would thus keep a crashed or stopped
+// member alive forever.
 import { drainLogPipes } from "./log-pipe.ts";
 
 const threads = new Set<() => boolean>();

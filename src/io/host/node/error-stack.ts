@@ -10,7 +10,9 @@ const errorsMax = 8;
 /** `at name (PATH:line:column)` or `at PATH:line:column`. The path is absolute, and may have brackets. */
 const scriptFrame = /(?<=^ {4}at (?:async |.*? \()?)((?:\/|[A-Z]:\\).*\.js):(\d+):(\d+)(?=\)?$)/gm;
 
-/** What a command prints: the message, and for a bug the whole stack. */
+/**
+ * Returns the text that a command prints for a failure: the message, or the whole stack for a bug.
+ */
 export const failureText = (error: unknown): string =>
   isBug(error) ? `unexpected error: ${errorStack(error as Error)}` : errorText(error);
 
@@ -31,8 +33,9 @@ export function errorStack(error: Error): string {
 }
 
 /**
- * From this position of a script on, the code comes from another line of the source. Lines are counted from
- * the step before. `source` is given where the file changes.
+ * One step of a script's line table. From this position on, the code comes from another source
+ * line. Line numbers are relative to the previous step, and `source` is present where the file
+ * changes.
  */
 type Step = readonly [lines: number, column: number, sourceLines: number, source?: string];
 type Tables = Readonly<Record<string, readonly Step[]>>;
@@ -63,7 +66,7 @@ function stepsOf(path: string): readonly Step[] {
     cached = new WeakRef(tables);
     return tables[basename(path)] ?? [];
   } catch {
-    // The frame of the bundle is better than no line at all.
+    // Without the table, the stack shows the bundle's positions, which is better than nothing.
     return [];
   }
 }

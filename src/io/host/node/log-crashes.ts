@@ -1,4 +1,5 @@
-// What our programs do with an exception that nothing catches. The libraries leave that to their host.
+// Handles uncaught exceptions in our programs. The libraries leave that to the program that embeds
+// them.
 import type { Log } from "../log.ts";
 import { errorStack } from "./error-stack.ts";
 
@@ -10,12 +11,18 @@ function exitOnCrash(report: (error: unknown, origin: string) => void): void {
   });
 }
 
-/** A server logs one line. Node would print plain text, which a collector of JSON lines splits or drops. */
+/**
+ * Makes a server log a crash as one line. Node would print plain text, which a collector of JSON
+ * lines splits or drops.
+ */
 export function logCrashes(log: Log): void {
   exitOnCrash((error, origin) => log.fatal("unexpected error; exiting", { error, origin }));
 }
 
-/** A command prints the stack in lines of the source. Node would print those of the bundled scripts. */
+/**
+ * Makes a command print a crash's stack with source lines. Node would print those of the bundled
+ * scripts.
+ */
 export function printCrashes(program: string): void {
   exitOnCrash((error) => {
     const text = error instanceof Error ? errorStack(error) : String(error);

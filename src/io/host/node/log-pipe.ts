@@ -5,7 +5,7 @@ import { nodeClock } from "./node-clock.ts";
 
 const backlogBytesMax = 1024 * 1024;
 const retryMs = 20;
-/** How long a process that ends waits for the reader. */
+/** How long an exiting process waits for the reader. */
 const lingerMs = 1000;
 
 class LogPipe {
@@ -86,7 +86,10 @@ export function logPipe(name: "stdout" | "stderr"): LogPipe {
   return pipes.get(name)!;
 }
 
-/** Blocks until the waiting lines are written, or time is up. An exit calls this; a signal does not. */
+/**
+ * Blocks until the buffered lines are written or `lingerMs` has passed. It runs at exit, but not
+ * when a signal kills the process.
+ */
 export function drainLogPipes(): void {
   const endMs = performance.now() + lingerMs;
   const never = new Int32Array(new SharedArrayBuffer(4));

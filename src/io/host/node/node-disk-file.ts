@@ -17,7 +17,7 @@ import { nodeClock } from "./node-clock.ts";
 import { prefetch } from "./prefetch.ts";
 import { SlowReads } from "./slow-reads.ts";
 
-/** One descriptor. It is closed only when no background call uses it any more. */
+/** One open file descriptor. Closing it is deferred until no background operation uses it. */
 export class NodeDiskFile implements DiskFile {
   readonly path: string;
   #descriptor: number;

@@ -46,7 +46,7 @@ const isWindows = process.platform === "win32";
 /** Windows flushes only handles that may write. */
 const directoryAccess = isWindows ? constants.O_RDWR : constants.O_RDONLY;
 
-/** fsync of a directory: names are not covered by fdatasync everywhere. */
+/** Syncs a directory with fsync, because fdatasync does not cover its entries on every system. */
 function syncDirectory(path: string, done: Synced): void {
   let descriptor: number;
   try {

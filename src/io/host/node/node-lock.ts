@@ -1,5 +1,6 @@
-// The kernel's file locks, of the kinds that bbolt and etcd take (docs/adr/0008-file-locks.md).
-// A lock is either taken or held by somebody else. Every other outcome is an error.
+// The kernel's file locks, of the kinds that bbolt and etcd take (docs/adr/0008-file-locks.md). An
+// attempt either acquires the lock or finds that somebody else holds it. Every other outcome is an
+// error.
 import { closeSync, constants, openSync, statSync } from "node:fs";
 import { errorText } from "../../../base/index.ts";
 import { asDiskError, DiskError, withDiskError } from "../disk-error.ts";
@@ -121,7 +122,7 @@ function tryOpenLocked(
   }
 }
 
-/** The error for a lock that is neither taken nor held by somebody else. */
+/** The error for a lock that could not be acquired although nobody else is known to hold it. */
 export function cannotLock(path: string, reason: string): DiskError {
   const error = new DiskError("flock", path, "ENOLCK");
   error.message += ` (${reason}); refusing to continue, because a second writer would destroy the data`;

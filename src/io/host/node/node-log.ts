@@ -47,7 +47,10 @@ export function nodeLog(options: LogOptions): Log {
   return named("", write, options.level === "debug");
 }
 
-/** An error is logged with its stack from level `error` on, as by zap. A bug has it at any level. */
+/**
+ * Returns the stack trace field for an error. As in zap, it is added at level `error` and above.
+ * For a bug it is added at any level.
+ */
 function stackField(level: LogLevel, error: unknown): LogFields {
   if (!(error instanceof Error)) return {};
   const isGrave = zapLevels.indexOf(level) >= zapLevels.indexOf("error");
@@ -91,7 +94,10 @@ class Sampler {
     return count <= sampleFirst || (count - sampleFirst) % sampleEvery === 0;
   }
 
-  /** A stack trace costs more than the rest of a line, so each message takes one a second. */
+  /**
+   * A stack trace costs more than the rest of a log line, so it is captured only once a second per
+   * message.
+   */
   callerOf(level: LogLevel, message: string): string {
     const key = level + message;
     let caller = this.#callers.get(key);
@@ -121,7 +127,10 @@ type Sink = (line: string, json: string) => void;
 
 type OnDropped = (lines: number) => void;
 
-/** Synchronous writes: a line that was logged is not lost by the exit that follows it. */
+/**
+ * Opens the log's outputs. Writes are synchronous, so that an exit right after a line does not lose
+ * it.
+ */
 function destination(options: LogOptions, onDropped: OnDropped): (text: string) => void {
   const outputs = new Set(options.outputs.map((name) => (name === "default" ? "stderr" : name)));
   if (outputs.has("/dev/null")) return () => {};

@@ -73,7 +73,7 @@ export function nodeProcessStats(): () => ProcessStats {
       gcSeconds: pauses.byKind,
       lastGcSeconds: pauses.lastAtMs / 1000,
     };
-    // One scrape reads many figures in one go; the next one reads them again.
+    // Cache the figures for this event loop iteration, so that one scrape reads them only once.
     setImmediate(() => (cached = undefined));
     return cached;
   };

@@ -13,7 +13,7 @@ export interface PrefetchTask {
   readonly extents: readonly Extent[];
 }
 
-/** The thread has a heap of its own, so it ends when it is not needed. */
+/** The thread has its own heap, so it exits after being idle for this long. */
 const idleMsMax = 10_000;
 
 const scratchBytes = 128 * 1024;
@@ -25,10 +25,13 @@ const pooledExtentBytesMax = 64 * scratchBytes;
 
 let thread: PrefetchThread | undefined;
 let pooled = 0;
-/** Nobody looks at these bytes, so reads may share them. */
+/** The buffer for prefetch reads. Its content is never used, so concurrent reads may share it. */
 let scratch: Uint8Array | undefined;
 
-/** One place in the pool is kept for short tasks, so that the read of one key does not queue behind a list. */
+/**
+ * One slot in the pool is reserved for short tasks, so that the read of one key does not queue
+ * behind a list.
+ */
 function suitsPool(extents: readonly Extent[]): boolean {
   if (extents.length === 1 && extents[0]!.length <= scratchBytes) return pooled < pooledMax;
   const isSmall =

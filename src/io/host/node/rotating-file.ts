@@ -1,5 +1,6 @@
-// A log file that is rotated before it grows too large, as lumberjack does it for etcd: the old one
-// is named by the time, compressed if asked to, and removed when too old or too many.
+// A log file that is rotated before it grows too large, as lumberjack does for etcd. The old file
+// gets a timestamp in its name, is optionally compressed, and is removed when it is too old or
+// there are too many.
 import {
   closeSync,
   createReadStream,
@@ -67,7 +68,10 @@ export class RotatingFile {
     return this.#compressing;
   }
 
-  /** The old file is closed only once it is replaced, because its number may then be given to another file. */
+  /**
+   * Rotates the file. The old descriptor is closed only after it has been replaced, because its
+   * number can then be reused for another file.
+   */
   #turnOver(): void {
     const old = this.#file;
     // Somebody may have deleted or moved the file.
@@ -82,7 +86,10 @@ export class RotatingFile {
     this.#removeOld();
   }
 
-  /** name-2006-01-02T15-04-05.000.log; a name that is taken waits for the next millisecond. */
+  /**
+   * Returns a name like name-2006-01-02T15-04-05.000.log. If it is taken, the next millisecond is
+   * used.
+   */
   #backupPath(): string {
     const { folder, stem, extension } = partsOf(this.#path);
     for (let ms = this.#nowMs(); ; ms++) {
@@ -108,7 +115,10 @@ export class RotatingFile {
   }
 }
 
-/** Whoever could read the old file, such as a log shipper, can read the new one. */
+/**
+ * Copies the mode and owner, so that whoever could read the old file, such as a log shipper, can
+ * read the new one.
+ */
 function copyAccess(from: number, to: number): void {
   const { mode, uid, gid } = fstatSync(from);
   try {

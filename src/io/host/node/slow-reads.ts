@@ -11,7 +11,10 @@ const chunkBytes = 4096;
 /** The latest 64 MiB or more of what was prefetched are remembered. */
 const chunksMax = 16_384;
 
-/** After slow reads, takes all of a file as cold for a second, except what was just prefetched. */
+/**
+ * After slow reads, treats the whole file as uncached for a second, except for what was just
+ * prefetched.
+ */
 export class SlowReads {
   #readsSinceSlow = nearReads;
   #coldUntilMs = 0;

@@ -66,7 +66,7 @@ function lockDirectory(path: string): DiskLock | undefined {
   const { dev, ino } = withDiskError("stat", path, () => statSync(path, { bigint: true }));
   const handle = addon.createMutex(Buffer.from(`Global\\quorate-lock-${dev}-${ino}\0`));
   const code = errorCodeOf(handle);
-  // Another user's mutex answers "access denied".
+  // A mutex that another user holds gives "access denied".
   if (code === "EEXIST" || code === "EPERM") return undefined;
   if (code !== undefined) throw cannotLock(path, `CreateMutex returned ${code}`);
   let isHeld = true;
@@ -97,7 +97,10 @@ function replace(disk: Disk, from: string, to: string): void {
 
 let discardedCount = 0;
 
-/** Completes a `replace` of this path, or takes it back if the new file never arrived. Returns the path. */
+/**
+ * Completes an interrupted `replace` of this path, or undoes it if the new file never arrived.
+ * Returns the path.
+ */
 function recovered(path: string): string {
   const aside = asideOf(path);
   if (!existsSync(aside)) return path;

@@ -41,8 +41,9 @@ export async function whyNotFrom(
 }
 
 /**
- * Returns undefined if the host has one of the names. Otherwise the last lookup error, or "". All questions
- * are asked at once: members often share a certificate, and the name of a lost one may get no answer.
+ * Returns undefined if the host has one of the names, and otherwise the last lookup error or "".
+ * All lookups run in parallel, because members often share a certificate, and the lookup of a lost
+ * member's name may time out.
  */
 async function whyNotInDns(
   host: string,
@@ -56,7 +57,7 @@ async function whyNotInDns(
     return names.includes(bare) || suffixes.some((suffix) => bare.endsWith(suffix));
   };
   const isHost = (address: string): boolean => canonicalIp(address) === host;
-  /** Rejects unless an answer matches. */
+  /** Rejects unless one of the lookup's results matches. */
   const expect = async (answers: Promise<string[]>, matches: typeof isHost): Promise<void> => {
     if (!(await answers).some(matches)) throw new Error("");
   };

@@ -1,5 +1,5 @@
-// Judges the TLS files as they are now. A running member hides bad ones: it keeps the last good pair, and
-// its open connections need no handshake.
+// Checks the TLS files as they are now on disk. A running member does not notice bad ones, because
+// it keeps the last good pair and its open connections need no handshake.
 import { X509Certificate } from "node:crypto";
 import { errorText } from "../../../base/index.ts";
 import {
@@ -33,7 +33,10 @@ const pairsOf = (info: TlsInfo) =>
 const certificatesIn = (path: string): X509Certificate[] =>
   readValidCertificates(path).map((pem) => new X509Certificate(pem));
 
-/** The files that a start would refuse, or with which it would admit nobody. */
+/**
+ * Returns the files that would make startup fail, or with which no peer or client could be
+ * admitted.
+ */
 export function unusableTlsFiles(info: TlsInfo): TlsFileProblem[] {
   const problems: TlsFileProblem[] = [];
   const attempt = (file: TlsFile, use: () => unknown): void => {
@@ -93,7 +96,10 @@ export function tlsFileEnds(info: TlsInfo, nowMs = Date.now()): { file: TlsFile;
 const endsOf = (certificates: readonly Certificate[]): number[] =>
   certificates.map(({ notAfterMs }) => notAfterMs);
 
-/** Clients may depend on any CA of a file that has not signed the member's own certificate. */
+/**
+ * Returns the next CA expiry in a file that has not signed the member's own certificate. Clients
+ * may depend on any CA in it.
+ */
 function nextEndMs(pool: CertificatePool, nowMs: number): number {
   // A CA that was renewed with the same key lasts as long as its renewal.
   const ends = pool.certificates.map(({ subject, x509 }) =>

@@ -13,7 +13,10 @@ export interface PeerFailure {
 
 /** Members dial again within seconds, so a cause that has not recurred for this long is gone. */
 const recentMs = 15_000;
-/** Strangers choose the hosts and part of the reasons. */
+/**
+ * Limits on what is remembered, because unauthenticated clients control the hosts and part of the
+ * reasons.
+ */
 const peerFailuresMax = 16;
 const reasonLengthMax = 200;
 
@@ -38,7 +41,7 @@ export class PeerFailures {
       this.#add("to", host, translated);
   }
 
-  /** Port scans, probes and the doctor show no certificate, and do not count. */
+  /** Port scans, probes and the doctor present no certificate, so they are not recorded. */
   noteRejection({ error, names, remoteAddress }: Rejection): void {
     if (names !== undefined || error instanceof CertificateError)
       this.#add("from", splitHostPort(remoteAddress).host, error);

@@ -106,7 +106,7 @@ export function readPool(file: string): string[] {
   });
 }
 
-/** Like `readPool`, but skips the blocks that are no certificates (Go's AppendCertsFromPEM). */
+/** Like `readPool`, but skips the blocks that are not certificates (Go's AppendCertsFromPEM). */
 export function readValidCertificates(file: string): string[] {
   const text = readPem(file).toString("latin1");
   return [...text.matchAll(block)].flatMap(([pem]) => {

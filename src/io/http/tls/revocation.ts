@@ -4,7 +4,10 @@ import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
 import { revokedSerials } from "../../x509/index.ts";
 import { openError } from "./pem-files.ts";
 
-/** Some file systems keep times this coarsely, so a second write within it may leave them unchanged. */
+/**
+ * Some file systems have timestamps this coarse, so a second write within this time may not change
+ * them.
+ */
 const timeGrainMs = 2000;
 
 export class RevocationFile {

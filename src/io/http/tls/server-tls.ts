@@ -74,7 +74,10 @@ export class ServerTls {
     return new ServerTls(info, files, revoked, options);
   }
 
-  /** A trusted CA alone demands certificates too (TLSInfo.ServerConfig). */
+  /**
+   * Whether clients must present a certificate. A trusted CA file alone implies that
+   * (TLSInfo.ServerConfig).
+   */
   get wantsCertificate(): boolean {
     return this.#info.trustedCaFile !== "" || this.#info.clientCertAuth;
   }
@@ -102,7 +105,9 @@ export class ServerTls {
     });
   }
 
-  /** Judges the client after its handshake, which has proven only that it holds its certificate's key. */
+  /**
+   * Verifies the client's certificate. The handshake has proven only that the client holds its key.
+   */
   admit(socket: TLSSocket): Verdict | Promise<Verdict> {
     if (!this.wantsCertificate) return {};
     const roots = this.#files.trusted;

@@ -35,7 +35,10 @@ export interface HandshakeCounts {
 export interface TlsAcceptorOptions {
   readonly tls: ServerTls;
   readonly handshakeTimeoutMs: number;
-  /** Concurrent handshakes. One more waits, or ends the oldest once that has taken `stalledMs`. */
+  /**
+   * The most concurrent handshakes. A further one waits, or replaces the oldest once that has taken
+   * `stalledMs`.
+   */
   readonly handshakesMax: number;
   readonly stalledMs: number;
   readonly pace: HandshakePace;
@@ -45,19 +48,24 @@ export interface TlsAcceptorOptions {
   readonly onRejected: (rejection: Rejection) => void;
 }
 
-/** Interval at which queued handshakes are started while the rate or the room allows none. */
+/**
+ * How often queued handshakes are retried while the rate limit or the concurrency limit blocks
+ * them.
+ */
 const turnMs = 20;
 /** Handshakes that begin in one round of the event loop. Connected clients and peers are served between rounds. */
 export const handshakesPerRound = 8;
 /**
- * Handshakes in which we have answered the ClientHello. Their certificates can all arrive in one round, and each takes
- * a millisecond. Beyond this many, one more begins in each turn. Those that have stalled do not count.
+ * The limit on handshakes in which we have responded to the ClientHello, not counting stalled ones.
+ * Their certificates could all arrive in one event loop iteration, and each takes a millisecond to
+ * process. Above the limit, only one handshake begins at a time.
  */
 export const answeredHandshakesMax = 128;
 /**
- * A listener accepts few connections in each round, so handshakes slow accepting down. A crowd would then wait in the
- * kernel's queue until each client had given up, and get its handshake afterwards. So while connections keep
- * arriving, handshakes pause for this long, and then go on for as long.
+ * A listener accepts only a few connections per event loop iteration, so handshakes slow accepting
+ * down. When many clients connect at once, they would wait in the kernel's queue until they gave
+ * up, and only then get their handshakes. So while connections keep arriving, handshakes
+ * alternately pause and run for this long.
  */
 const acceptingMs = 100;
 
@@ -68,7 +76,7 @@ export class TlsAcceptor {
   readonly #queue: HandshakeQueue<WaitingSocket>;
   #isServing = false;
   #hasArrival = false;
-  /** Since when each round has accepted a connection. */
+  /** The time since which every event loop iteration has accepted a connection. */
   #acceptingSinceMs: number | undefined;
 
   constructor(options: TlsAcceptorOptions) {

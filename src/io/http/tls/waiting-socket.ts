@@ -1,5 +1,6 @@
-// A connection that waits for its handshake. It is read meanwhile, because only then does it show that its client
-// has given up. A handshake for that client would take its time from those who still wait.
+// A connection that is queued for its handshake. It is read meanwhile, because that is the only way
+// to notice that its client has given up. A handshake for such a client would only delay those who
+// are still waiting.
 import type { Socket } from "node:net";
 
 /** A ClientHello with a post-quantum key share has about 1,500 bytes. */
@@ -25,7 +26,10 @@ export class WaitingSocket {
     return this.socket;
   }
 
-  /** A socket ends only when its bytes have been taken. Those beyond a ClientHello stay in it, and stop the reading. */
+  /**
+   * A socket emits "end" only after its bytes are consumed, so consume up to the size of a
+   * ClientHello. Any further bytes stay in the socket, which then stops reading.
+   */
   readonly #onReadable = (): void => {
     while ((this.#first?.length ?? 0) < helloBytesMax) {
       const chunk = this.socket.read() as Buffer | null;

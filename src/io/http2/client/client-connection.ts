@@ -295,7 +295,7 @@ export class ClientConnection implements FrameSink {
     if (stream.isOver) return;
     if ((flags & frameFlag.endStream) !== 0) return this.#ended(stream);
     if (stream.isPaused || stream.receiveWindow > (1 - refillShare) * stream.fullWindow) return;
-    // A server punishes frequent pings, but not one that follows its own data.
+    // A server penalizes frequent pings, but not a ping that follows data from that server.
     if (this.#link.begin(this.#nowMs())) this.#sender.ping(estimatePing);
     this.#credit(stream);
     this.#events.wake();

@@ -31,7 +31,10 @@ export abstract class ClientStream {
   fullWindow = 0;
   isPaused = false;
 
-  /** Returns the window that this stream may have, of the one that the link needs. */
+  /**
+   * Returns how much of the window that the link needs this stream may use. Subclasses can lower
+   * it.
+   */
   limitWindow(wantedBytes: number): number {
     return wantedBytes;
   }
