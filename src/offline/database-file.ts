@@ -49,7 +49,7 @@ export function withFileName<Result>(path: string, read: () => Result): Result {
     if (error instanceof InvalidDatabaseError) {
       throw new UnusableFileError(`${problemOf(error)}: ${path} is not an etcd database`);
     }
-    // A damaged record can break an invariant, which is then no bug of ours.
+    // Damaged data can break an invariant, so here that does not indicate a bug.
     if (error instanceof CorruptFileError || error instanceof InvariantError) {
       const what =
         error instanceof InvariantError ? error.fact : error.message.replace(`${path}: `, "");

@@ -12,7 +12,7 @@ const stepMsMax = 250;
  * quickly.
  */
 const steppedMsMax = { alone: 2 * 3_600_000, cluster: 40_000 };
-/** The steps before a jump let a pending election end. */
+/** Steps run for this long before a jump, so that a pending election can finish. */
 const firstStepsMs = 6000;
 /** The last steps let the leader revoke the expired leases. */
 const lastStepsMs = 2000;

@@ -13,8 +13,8 @@ export type Failures = Readonly<Record<`next${string}`, string>>;
 const aliases: Readonly<Record<string, string>> = { Get: "Range", Delete: "DeleteRange" };
 
 /**
- * Resolves a method's name. It throws for a misspelt one, which would let a test pass without its
- * failure.
+ * Resolves a method's name. It throws for a misspelt one, which would otherwise let a test pass
+ * without the failure being injected.
  */
 function methodOf(name: string): string {
   const given = name.replace(/^next/, "");

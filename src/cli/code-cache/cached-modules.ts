@@ -42,7 +42,10 @@ export class CachedModules {
     return save !== undefined;
   }
 
-  /** With `path.join` for each script, V8 would spend milliseconds of a start on optimizing it. */
+  /**
+   * Concatenates instead of calling `path.join`, which V8 would spend milliseconds of startup
+   * optimizing.
+   */
   #fileOf(name: string): string {
     return this.#folder + sep + name.slice("./".length);
   }

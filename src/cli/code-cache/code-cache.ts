@@ -27,7 +27,8 @@ export interface CachedScript {
 
 /** A cache file that is missing, stale, damaged or another user's is ignored. */
 export function compileCached(source: Buffer, filename: string, cacheFile: string): CachedScript {
-  // V8 compares only the length of the source, and it crashes on damaged bytecode.
+  // Check the source and the cache with our own checksums. V8 compares only the source's length,
+  // and crashes on damaged bytecode.
   const sourceSum = crc32(source);
   const cachedData = readCache(cacheFile, sourceSum);
   const text = source.toString(isAscii(source) ? "latin1" : "utf8");
@@ -79,7 +80,10 @@ function writeCache(file: string, script: Script, sourceSum: number): void {
 
 export type Require = (name: string) => unknown;
 
-/** A `require` for the modules of a bundle, named "./FILE.js", and for Node's. `run` runs each once. */
+/**
+ * Returns a `require` for Node's modules and for a bundle's, which are named "./FILE.js". It calls
+ * `run` once for each bundled module.
+ */
 export function loaderOf(run: (name: string, exports: object, require: Require) => void): Require {
   const loaded = new Map<string, object>();
   return function load(name) {

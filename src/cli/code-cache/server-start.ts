@@ -1,5 +1,5 @@
-// Starts a server from cached bytecode (docs/adr/0018). Node writes its own cache only when a process exits,
-// and a server ends by a signal.
+// Starts a server from cached bytecode (docs/adr/0018). Node writes its own cache only when a
+// process exits, and a server is terminated by a signal.
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { nodeClock } from "../../io/host/node/index.ts";
@@ -20,7 +20,7 @@ export async function runFromBytecode(
   start: (load: Require) => Promise<void>,
 ): Promise<void> {
   setV8Flags();
-  // The image brings its bytecode along (tools/package/bytecode.ts).
+  // The container image ships with its bytecode (tools/package/bytecode.ts).
   const released = join(dirname(file), "bytecode");
   const folder = existsSync(released) ? released : cacheFolder;
   if (!folder) return start(process.getBuiltinModule("node:module").createRequire(file));

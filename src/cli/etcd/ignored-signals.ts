@@ -31,8 +31,9 @@ function isProfiledFromStart(): boolean {
 }
 
 /**
- * Node resets ignored signals before any script runs. On Linux, bin/launch.sh passes the kernel's mask on.
- * Without it, output that goes to no terminal is taken for nohup, which always redirects it.
+ * Returns the signals that were ignored when the process started. Node resets them before any
+ * script runs, so on Linux, bin/launch.sh passes the kernel's mask in a variable. Without it, we
+ * assume nohup if the output is not a terminal, because nohup always redirects it.
  */
 function ignoredAtStart(): (keyof typeof inherited)[] {
   const hexMask = process.env["QUORATE_SIGNALS_IGNORED"];

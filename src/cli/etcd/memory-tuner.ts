@@ -13,11 +13,14 @@ import { setHeapGrowth } from "../../io/node-internals/index.ts";
 import { heapGrowthPercent, type HeapUsage } from "./heap-growth.ts";
 
 const checkIntervalMs = 2000;
-/** The share of the time in which the event loop is at work, from which the process counts as busy. */
+/** The event loop utilization at or above which the process counts as busy. */
 const busyUtilization = 0.6;
 /** Below this utilization the process is idle, and its heap gets no headroom. */
 const idleUtilization = 0.02;
-/** After this many checks without load, the process is quiet. It then looks at its memory as often. */
+/**
+ * After this many checks without load, the process counts as quiet. It then checks its memory at
+ * the same interval.
+ */
 const quietChecks = 5;
 /** Trimming takes some milliseconds, so it waits until it may free this much. */
 const trimmedBytesMin = 4 * 1024 * 1024;

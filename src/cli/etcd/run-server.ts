@@ -1,4 +1,4 @@
-// The process: flags, log, signals and exit codes, as etcdmain has them.
+// Runs the server process, and handles flags, logging, signals and exit codes as etcdmain does.
 import { isLookupBlocked } from "../../io/dns/index.ts";
 import {
   drainLogPipes,
@@ -40,7 +40,7 @@ const logFlags = ["log-level", "log-format", "log-outputs", "config-file"] as co
 
 /** Output for a person at a terminal, in place of etcd's JSON log. */
 export interface TerminalOutput {
-  /** Takes the log, unless flags say where and how that is written. */
+  /** Receives the log, unless flags configure its destination or format. */
   readonly log: Log;
   /** Called once clients are served. */
   ready(config: Config, consoleUrl: string | undefined): void;
@@ -52,7 +52,7 @@ interface RunOptions {
   readonly offersConsole?: boolean;
 }
 
-/** Runs `etcd` with these arguments until a signal ends it. */
+/** Runs `etcd` with these arguments until a signal stops it. */
 export async function runServer(
   argv: readonly string[],
   { terminal, offersConsole = false }: RunOptions = {},
@@ -71,7 +71,7 @@ export async function runServer(
   const hasLogFlags = logFlags.some((name) => given.given.has(name));
   const log = terminal === undefined || hasLogFlags ? openLog(given, early) : terminal.log;
   if (log === undefined) return;
-  // A terminal's log has no stacks.
+  // The terminal's log omits stack traces, so crashes keep going to stderr's log there.
   if (log !== terminal?.log) logCrashes(log);
   const path = values.text.get("config-file");
   if (path !== "") {

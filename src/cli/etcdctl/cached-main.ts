@@ -19,7 +19,8 @@ function compile(cacheFolder: string | undefined): Script {
   const command = isHelp ? "help" : process.argv.find((word) => commonCommands.has(word));
   const name = `etcdctl-${command ?? "other"}-${process.version}-${process.arch}`;
   const { script, save } = compileCached(source, filename, join(cacheFolder, name));
-  // A command that failed has run too little of its code.
+  // Save the cache only after a success, because a failed command has compiled too little of its
+  // code.
   process.once("exit", (status) => {
     if (status === 0) save();
   });

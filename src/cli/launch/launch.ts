@@ -25,8 +25,9 @@ export function launch(program: string, file: string, run: (cache?: string) => v
 }
 
 /**
- * Node reads these flags only at its start, so a server that bin/launch.sh did not start replaces itself.
- * Whoever gives Node flags keeps them as they are, and a forked server keeps its channel.
+ * Restarts the process with the V8 flags that a server needs, if bin/launch.sh did not start it.
+ * Node reads these flags only at startup. Nothing happens if the user passed Node flags, or if the
+ * server was forked and has an IPC channel.
  */
 function restartWithFlags(): void {
   const { argv, env, execArgv, execPath, platform, versions } = process;

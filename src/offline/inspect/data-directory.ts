@@ -1,8 +1,10 @@
-// Reports what a member's data directory holds of its past, and what a start would make of it.
+// Reports what an older etcd has left in a member's data directory, and how startup would handle
+// it.
 //
-// Before 3.6, etcd reads its members from the newest `.snap` file and the log, and the records in its
-// database can be wrong for years. For example, 3.5.16 promotes a learner and leaves its record as it is. We
-// read the members from the database (ADR 0017), so a start first corrects these records.
+// Before 3.6, etcd reads its members from the newest `.snap` file and the log, so the records in
+// its database can be wrong for years. For example, 3.5.16 promotes a learner without updating its
+// record. We read the members from the database (ADR 0017), so startup first corrects these
+// records.
 import { join } from "node:path";
 import { type Id64, id64Hex } from "../../base/index.ts";
 import { admitsLegacyMembers, ClusterRecords } from "../../core/apply/index.ts";
@@ -35,7 +37,7 @@ export interface DirectoryOptions {
 export interface Refusal {
   readonly cause: string;
   readonly remedy: string;
-  /** The flag with which a start goes on all the same. */
+  /** The flag that lets the member start anyway. */
   readonly flag?: "quorate-discard-v2-data";
 }
 
@@ -55,7 +57,9 @@ export interface DirectoryReport {
   /** The members as the version that wrote the directory reads them. */
   readonly members: readonly Member[];
   readonly databaseMembers: readonly Member[];
-  /** What a start writes over the database's records; undefined if they are trusted. */
+  /**
+   * The membership that startup writes over the database's records; undefined if they are trusted.
+   */
   readonly correction: StoredMembership | undefined;
   /** In the newest snapshot. */
   readonly v2Keys: Sample;
@@ -118,7 +122,7 @@ export function inspectDataDirectory(options: DirectoryOptions): DirectoryReport
     v2Keys,
     v2Writes,
     hasUnappliedV2Write: found.hasUnappliedV2Write === true,
-    // A directory that Quorate has served keeps opening.
+    // Never refuse a directory that Quorate has already served.
     refusals: stored.isOurs ? [] : [...(found.refusals ?? []), ...v2Refusals(v2Keys, v2Writes)],
   };
 }
@@ -204,8 +208,8 @@ function baseAt(
 }
 
 /**
- * Like etcd, falls back on an older snapshot (Snapshotter.LoadNewestAvailable). Returns undefined if the
- * log cannot be read from there.
+ * Like etcd, falls back to an older snapshot (Snapshotter.LoadNewestAvailable). Returns undefined
+ * if the log cannot be read from there.
  */
 function replayOlder(wal: WalLocation, snapDirectory: string, stored: Stored): Read | undefined {
   try {
@@ -233,9 +237,10 @@ function replay(wal: WalLocation, base: Base, stored: Stored): Read {
 }
 
 /**
- * After `member update`, early versions list a learner as a voter and let it serve clients, but it has no
- * vote. Neither role is safe for us to take. The versions without that fault update the database's record,
- * so an update that leaves the URLs as they were does not show which version applied it.
+ * After `member update`, early versions list a learner as a voter and let it serve clients, but it
+ * has no vote. Neither role is safe for us to take. The versions without that bug update the
+ * database's record, so an update that leaves the URLs as they were does not show which version
+ * applied it.
  */
 function mislistedLearners(base: Base, replayed: Replayed, stored: Stored): Refusal[] {
   const isSame = (one: Member, other: Member): boolean =>

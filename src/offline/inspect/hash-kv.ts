@@ -1,4 +1,4 @@
-// HashKV of a database file, as its members would answer it (etcdutl's hashkv).
+// Computes the HashKV of a database file, as its member would (etcdutl's hashkv).
 import { runToEnd } from "../../base/index.ts";
 import { type KeyValueHash, Store } from "../../core/mvcc/index.ts";
 import type { Disk } from "../../io/host/index.ts";

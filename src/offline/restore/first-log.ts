@@ -21,7 +21,7 @@ export interface FirstLogOptions extends Host {
   readonly founders: InitialMembers;
 }
 
-/** The term of the founding entries. Their count is the database's consistent index. */
+/** The term of the bootstrap entries. Their count is the database's consistent index. */
 export const firstTerm = 1;
 
 /** Writes both durably. */

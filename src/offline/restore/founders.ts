@@ -1,4 +1,4 @@
-// The first members of a restored cluster, from flags read as a member reads them.
+// Derives the initial members of a restored cluster from the flags, as a starting member would.
 import { createHash } from "node:crypto";
 import { lookup } from "node:dns/promises";
 import { urlProblem } from "../../base/index.ts";

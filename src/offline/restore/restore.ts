@@ -22,14 +22,15 @@ export interface RestoreOptions extends FounderOptions, Host {
   readonly skipHashCheck?: boolean;
   /** Raises the newest revision by this amount, and marks all up to it as compacted. */
   readonly revisionBump?: number;
-  /** Only logged: files are read here, never mapped. */
+  /** This is only logged, because we read files and never map them. */
   readonly initialMemoryMapBytes?: number;
   readonly progress?: (copied: number, total: number) => void;
 }
 
 /**
- * Makes the directories of one member, whole and durable or not at all. Every member of a cluster is made
- * from the same snapshot and `initialCluster`, under its own name.
+ * Creates the directories of one member. They end up either complete and durable, or absent.
+ * Restore every member of a cluster from the same snapshot and `initialCluster`, each under its own
+ * name.
  */
 export async function restoreSnapshot(options: RestoreOptions): Promise<void> {
   const { disk, log, snapshotPath, dataDirectory } = options;
@@ -64,7 +65,10 @@ export async function restoreSnapshot(options: RestoreOptions): Promise<void> {
   log.info("restored snapshot", fields);
 }
 
-/** Throws as `restoreSnapshot` would about the flags and the directories, before there is a snapshot. */
+/**
+ * Runs the checks of `restoreSnapshot` on the flags and the directories, without needing a
+ * snapshot.
+ */
 export async function checkRestore(
   options: FounderOptions & Pick<RestoreOptions, "disk" | "dataDirectory" | "walDirectory">,
 ): Promise<void> {

@@ -14,7 +14,7 @@ interface RewriteOptions extends Pick<Host, "disk"> {
   readonly revisionBump?: number;
 }
 
-/** Replaces the members, and sets the consistent index to the last founding entry. */
+/** Replaces the members, and sets the consistent index to the last bootstrap entry. */
 export async function writeInitialMembers(
   { disk, log, revisionBump = 0 }: RewriteOptions,
   path: string,

@@ -8,7 +8,7 @@ import {
   writeWholeFile,
 } from "../../io/host/index.ts";
 
-/** Beside `member` in the data directory; servers ignore it. */
+/** Created next to `member` in the data directory. Servers ignore it. */
 const stagedName = "member.restoring";
 const firstSegment = "0000000000000000-0000000000000000.wal";
 
@@ -83,8 +83,9 @@ export class Staging {
   }
 
   /**
-   * Two directories cannot be renamed atomically. Until both are, the WAL is one that no server
-   * accepts. Without a WAL, a server would found its own cluster on the restored keys.
+   * Writes an invalid WAL as a guard. The two directories cannot be renamed atomically, and until
+   * both are in place, no server must start. Without a WAL, a server would bootstrap its own
+   * cluster on the restored keys.
    */
   #guard(walDirectory: string): void {
     const { disk } = this.#options;

@@ -40,7 +40,7 @@ export class AuditFile {
   #isTorn = false;
   readonly #waiting: string[] = [];
   #waitingCharacters = 0;
-  /** How many of the lost lines the file itself reports. */
+  /** How many of the lost lines have already been reported in the file itself. */
   #reported = 0;
   #cancelFlush: Cancel | undefined;
   #flushing = Promise.resolve();
@@ -96,7 +96,8 @@ export class AuditFile {
         this.drop(lines.length, error);
         this.#release();
       }
-      // A few lines wait for more, so that a busy member does not write after each request.
+      // Let a small batch wait for more lines, so that a busy member does not write after each
+      // request.
       if (!this.#isClosed && this.#waitingCharacters < batchCharacters) break;
     }
     this.#cancelFlush = undefined;

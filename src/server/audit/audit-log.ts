@@ -1,4 +1,4 @@
-// Watches calls and lease expiries, and writes one line when each has ended.
+// Observes calls and lease expiries, and writes one line for each when it has finished.
 import { concatBytes, emptyBytes, type Id64, ownBytes } from "../../base/index.ts";
 import { Code, EtcdError, errors } from "../../core/errors/index.ts";
 import { AlarmType, decodeCompactionResponse, MalformedError } from "../../core/proto/index.ts";
@@ -80,7 +80,7 @@ export class AuditLog {
   ): void {
     const member = this.#member;
     const { address: from, commonName: certificate } = call.peer;
-    // A change of password ends the token that it was made with.
+    // Look up the user now, because a password change invalidates the token that it was made with.
     const userBefore = userNameOf({ member }, call);
     const wasFull = member.alarms.isRaised(AlarmType.NOSPACE);
     call.onEnd((status) => {
@@ -107,14 +107,16 @@ export class AuditLog {
   }
 }
 
-/** Every answer begins with its header, so decoding it as a CompactionResponse reads just that. */
+/**
+ * Every response begins with its header, so decoding it as a CompactionResponse reads just that.
+ */
 const success = (answer: Uint8Array | undefined): Fields => ({
   result: "ok",
   revision: (answer && decodeCompactionResponse(answer).header?.revision) || undefined,
 });
 
 function failure({ code, message }: Status, wasFull = false): Fields {
-  // etcd applies the write that crosses the quota, and answers it with NOSPACE.
+  // etcd applies the write that exceeds the quota, and still responds with NOSPACE.
   const crossedQuota = !wasFull && message === errors.noSpace().message;
   const isOpen = undecided.has(code) || crossedQuota;
   return { result: isOpen ? "unknown" : "refused", error: message.slice(0, 1024) };
@@ -149,7 +151,7 @@ function keepAnswer(call: ServerCall): KeptAnswer {
 }
 
 /**
- * The leading fields of a long answer: the header, which is under 128 bytes, and field 2 if it is
+ * The leading fields of a long response: the header, which is under 128 bytes, and field 2 if it is
  * `succeeded` or `deleted`.
  */
 function leadingFields(part: Uint8Array): Uint8Array {

@@ -13,7 +13,9 @@ import {
 
 import * as proto from "../../core/proto/index.ts";
 
-/** The fields of a call's line, which may depend on its answer. Undefined if the call only reads. */
+/**
+ * The fields of a call's line, which may depend on its response. Undefined if the call only reads.
+ */
 export type Description = Fields | ((answer: Uint8Array | undefined) => Fields) | undefined;
 export type Describe = (request: Uint8Array, lessor: Lessor) => Description;
 

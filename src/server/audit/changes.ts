@@ -52,7 +52,7 @@ export function txnFields(request: TxnRequest, answer?: Uint8Array): Fields {
   return { succeeded: response?.succeeded, ...listed(txnChanges(request, response)) };
 }
 
-/** Follows the branches that were taken. Without an answer it lists both, marked `conditional`. */
+/** Follows the branches that were taken. Without a response it lists both, marked `conditional`. */
 function* txnChanges(txn: TxnRequest, answer: TxnResponse | undefined): Generator<Fields> {
   const succeeded = txn.compare.length === 0 || answer?.succeeded;
   const taken = succeeded === true ? txn.success : txn.failure;

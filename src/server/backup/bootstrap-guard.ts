@@ -1,4 +1,5 @@
-// --quorate-backup-guard-bootstrap: tells empty members whether their store lets them bootstrap a cluster.
+// --quorate-backup-guard-bootstrap: tells empty members whether the backup storage permits them to
+// bootstrap a cluster.
 import { type Archive, findPredecessors, identityText, recordWaiting } from "../../backup/index.ts";
 import { errorText } from "../../base/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
@@ -10,7 +11,10 @@ export interface GuardOptions {
   /** The names of the members that would bootstrap. */
   readonly names: readonly string[];
   readonly peerUrls: readonly string[];
-  /** The pause between two looks at the store. The caller must ask more often than that. */
+  /**
+   * The pause between two reads of the backup storage. The caller must call `objection` more often
+   * than that.
+   */
   readonly pauseMs: number;
 }
 
@@ -36,11 +40,14 @@ export class BootstrapGuard {
     );
   }
 
-  /** Returns why no cluster may be bootstrapped, by the last look at the store. It starts the next look. */
+  /**
+   * Returns the reason not to bootstrap, according to the last read of the backup storage. It also
+   * starts the next read when that is due.
+   */
   readonly objection = (): Wait | undefined => {
     const { clock, pauseMs } = this.#options;
     const nowMs = clock.nowMs();
-    // A cluster may have run while nobody asked.
+    // Discard an old result, because a cluster may have run since the last call.
     if (nowMs - this.#askedMs > pauseMs) this.#objection = this.#unread;
     this.#askedMs = nowMs;
     if (nowMs >= this.#nextReadMs) {

@@ -7,7 +7,7 @@ import { type EtcdMember, hashAt } from "../member/index.ts";
 
 /** Roughly how long one step of a hash takes. A put may have to wait for several steps. */
 const stepUs = { idle: 2000, besideWrites: 400 };
-/** After this time a hash makes no more pauses, so that it ends before its revision is compacted. */
+/** After this time a hash stops pausing, so that it finishes before its revision is compacted. */
 const pausingMsMax = 30_000;
 
 /** `pauseMs` gives the pause after each step of a hash; it is 0 while nobody writes. */

@@ -23,11 +23,11 @@ export interface MemberBackup {
   start(member: EtcdMember, methods: Methods, registry: MetricsRegistry): void;
   /** Stores the last changes, and closes. */
   stop(): Promise<void>;
-  /** Ends the connections to the store. */
+  /** Closes the connections to the backup storage. */
   close(): void;
 }
 
-/** Throws when a flag is wrong. A store that cannot be reached does not stop the member. */
+/** Throws when a flag is wrong. Unreachable backup storage does not stop the member. */
 export function memberBackup(
   options: Omit<Settings, "prefix"> & { log: Log; dataDirectory: string },
 ): MemberBackup {
@@ -68,7 +68,10 @@ export function memberBackup(
 
 const probeMs = 60_000;
 
-/** Every member looks at the store now and then, so that a wrong setting shows before that member leads. */
+/**
+ * Every member probes the backup storage periodically, so that a wrong setting is noticed before
+ * that member becomes the leader.
+ */
 function probeStore(
   archive: Archive,
   registry: MetricsRegistry,
@@ -86,7 +89,8 @@ function probeStore(
     isRunning = true;
     void archive.store
       .call("folders")
-      // A folder that is not mounted looks empty. So does a new store, until the leader has written to it.
+      // A folder that is not mounted looks empty. So does new storage, until the leader has written
+      // to it.
       .then(
         (folders) => (folders.length > 0 || mayBeEmpty ? (isUp = true) : fail("it is empty")),
         fail,

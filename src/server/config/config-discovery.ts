@@ -25,7 +25,7 @@ export interface DnsConfig {
   readonly serviceName: string;
 }
 
-/** grpc-go's time for a connection and for a ping's answer, where none is set. */
+/** grpc-go's default timeout for connecting and for a ping's acknowledgement. */
 const grpcTimeoutMs = 20_000;
 
 /** A configuration file's order of endpoints is kept. */

@@ -91,7 +91,7 @@ export function fileKeyOf(flag: string): string | undefined {
   return unsaid.has(flag) ? undefined : flag;
 }
 
-/** etcd reads these apart from the others. An empty text leaves their default. */
+/** etcd parses these keys separately from the others. An empty string leaves their default. */
 const configJsonKeys = new Set([
   "listen-peer-urls",
   "listen-client-urls",

@@ -63,7 +63,7 @@ export interface Config extends FlagFields, ConsoleConfig, SecurityConfig, LogCo
   readonly settings: ReadonlyMap<string, string>;
   /** Flags given explicitly, for warnings. */
   readonly given: ReadonlySet<string>;
-  /** What became of each setting that has a name of etcd 3.5 or 3.6. */
+  /** How each setting with a name from etcd 3.5 or 3.6 was handled. */
   readonly oldSettings: readonly OldSettingNote[];
   /** Set by the program `etcd`, for users of Bitnami's image. */
   readonly rootPasswordVariable?: { readonly name: string; readonly value: string };

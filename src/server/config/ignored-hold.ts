@@ -1,5 +1,6 @@
-// A configuration file replaces all flags and variables. A hold of the cluster version must not be lost
-// that way, because the version then rises, and the old etcd no longer starts on the files.
+// Guards --quorate-hold-cluster-version against being silently dropped. A configuration file
+// replaces all flags and variables. If the hold were lost that way, the cluster version would rise,
+// and the old etcd could no longer start on the files.
 import { variableOfFlag } from "../../base/index.ts";
 import { type FlagValues, UsageError } from "./flags.ts";
 

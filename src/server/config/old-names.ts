@@ -96,7 +96,10 @@ interface Values {
   readonly old: readonly OldSetting[];
 }
 
-/** Gives each old setting to its successor. `refusalOf` says why a member could not start with some values. */
+/**
+ * Maps each old setting to its successor. `refusalOf` returns why a member could not start with the
+ * given values.
+ */
 export function withOldSettings<Given extends Values>(
   given: Given,
   refusalOf: (values: Given) => string | undefined,

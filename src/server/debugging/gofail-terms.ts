@@ -52,7 +52,7 @@ function valueOf(text: string): TermValue {
   return inner as TermValue;
 }
 
-/** Milliseconds that `sleep` takes; undefined when its value is no duration. */
+/** Milliseconds that `sleep` takes; undefined when its value is not a duration. */
 export function sleepMs(value: TermValue): number | undefined {
   if (typeof value === "number") return value;
   if (typeof value !== "string") return undefined;

@@ -52,7 +52,10 @@ const failpointNames = [
   "walBeforeSync",
 ] as const;
 
-/** Failpoints in etcd's raft or apply goroutine. A sleep there holds only the member. */
+/**
+ * Whether etcd has this failpoint in its raft or apply goroutine. A sleep there pauses only the
+ * member, and not the process.
+ */
 const isOfTheMember = (name: string): boolean => /^(raft|beforeApply)/.test(name);
 
 /** Go's exit code of a panic. */
@@ -64,11 +67,11 @@ const badTerms = "failpoint: could not parse terms";
 
 export interface GofailHost {
   readonly random: () => number;
-  /** Ends the process at once. */
+  /** Exits the process immediately. */
   readonly die: (text: string) => void;
   /** Blocks the whole process, as when etcd sleeps while it holds a global lock. */
   readonly sleep: (ms: number) => void;
-  /** Stops the member; requests that do not need it are still answered. */
+  /** Pauses the member. Requests that do not need it are still served. */
   readonly hold: (ms: number) => void;
 }
 

@@ -1,5 +1,5 @@
-// Pauses the member but not the process. In etcd, a failpoint stops raft's or the applier's goroutine,
-// while probes and serializable reads are still answered.
+// Pauses the member but not the process. In etcd, a failpoint stops raft's or the applier's
+// goroutine, while probes and serializable reads are still served.
 import type { Cancel, Clock } from "../../io/host/index.ts";
 
 /** A clock whose callbacks wait while it is held. */

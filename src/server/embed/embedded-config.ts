@@ -3,7 +3,7 @@ import { type Config, configFrom, flagTable, parseFlags, readConfigFile } from "
 
 type Flags = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** These end the program `etcd`, or only make it print a warning. */
+/** Flags that only make the program `etcd` exit or print a warning, and so have no effect here. */
 const idleFlags = ["h", "help", "version", "memory-mlock"];
 const warned = new Set<string>();
 
@@ -11,7 +11,7 @@ interface Embedder {
   readonly name: string;
   /** These apply where neither a flag nor the file gives a value. */
   readonly defaults?: Readonly<Record<string, string>>;
-  /** Further flags that it does not carry out. */
+  /** Further flags that the embedding program does not implement. */
   readonly ignores?: readonly string[];
 }
 

@@ -8,10 +8,10 @@ export interface BodyEvents {
   end(): void;
 }
 
-/** Names and values in turn. */
+/** Header names and values, alternating. */
 export type HeaderFields = readonly string[];
 
-/** One request whose answer is JSON. */
+/** One request whose response is JSON. */
 export interface Exchange {
   readonly headers: Headers;
   readonly remoteAddress: string;
@@ -21,9 +21,9 @@ export interface Exchange {
   read(events: BodyEvents): void;
   pause(): void;
   resume(): void;
-  /** Sends a complete answer. */
+  /** Sends a complete response. */
   answer(status: number, fields: HeaderFields, json: string): void;
-  /** Begins an answer of many lines. */
+  /** Begins a response that consists of many lines. */
   begin(status: number, fields: HeaderFields): void;
   /** Sends one line, and flushes it. */
   line(json: string): void;
@@ -32,17 +32,20 @@ export interface Exchange {
   /** Sends the next bytes of it. The exchange takes ownership of them. */
   part(json: Uint8Array): void;
   endParts(isLine: boolean): void;
-  /** Ends an answer of many lines. */
+  /** Ends a response that `begin` started. */
   finish(): void;
-  /** Aborts the answer so that the client sees it is incomplete. */
+  /** Aborts the response so that the client sees it is incomplete. */
   abort(): void;
-  /** Calls `done` when a complete answer is sent or its client is gone. Absent if sending is immediate. */
+  /**
+   * Calls `done` when a complete response is sent or its client is gone. Absent if sending is
+   * immediate.
+   */
   whenSent?(done: () => void): void;
   /** Bytes that wait for the client. */
   readonly waitingBytes: number;
   /** Changes when the client takes bytes that have left `waitingBytes` for the system's buffer. */
   readonly sendProgress?: number;
   onDrain: (() => void) | undefined;
-  /** The client has gone before the answer was whole. */
+  /** Called if the client disconnects before the response is complete. */
   onGone: (() => void) | undefined;
 }

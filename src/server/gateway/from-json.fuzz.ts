@@ -1,5 +1,6 @@
-// Any bytes at all are cut and read as JSON, or refused in a JsonError; what is read is read alike when it
-// comes in pieces, and comes back as itself.
+// Fuzzes the gateway's JSON input. Any bytes must either parse or give a JsonError. The result must
+// not depend on how the input is split, and a parsed message must survive a round trip through
+// JSON.
 import { assert, type RandomSource, seededRandom } from "../../base/index.ts";
 import { fromJson } from "./from-json.ts";
 import { JsonError, JsonValues } from "./json-values.ts";
@@ -24,7 +25,7 @@ const seeds = [
   '{"name":"\\"\\\\","perm":{"permType":"READWRITE","key":"","unknown":[{},null,1.5e-7]}}',
 ];
 
-/** Reads `bytes` as values of the type: how it ended. Throws only when a promise was broken. */
+/** Parses `bytes` as values of the type, and returns the outcome. Throws only on a bug. */
 export function fuzzGatewayJson(type: string, bytes: Uint8Array, cut: number): string {
   const whole = read(type, [bytes]);
   const pieces = read(type, [bytes.subarray(0, cut), bytes.subarray(cut)]);
@@ -74,14 +75,17 @@ function mutatedJson(random: RandomSource, seed: string): Uint8Array {
   return bytes;
 }
 
-/** A body of some type, one in two of the type its JSON was made for. */
+/**
+ * Returns a mutated body and a type. Half of the time, it is the type that the JSON was written
+ * for.
+ */
 export function gatewayInput(random: RandomSource): { readonly type: string; bytes: Uint8Array } {
   const at = random.below(seeds.length);
   const type = types[random.below(2) === 0 ? at : random.below(types.length)]!;
   return { type, bytes: mutatedJson(random, seeds[at]!) };
 }
 
-/** How one body ended; throws only when a promise was broken. */
+/** Fuzzes one body and returns the outcome. Throws only on a bug. */
 export function fuzzGatewayOne(seed: number): string {
   const random = seededRandom(seed);
   const { type, bytes } = gatewayInput(random);

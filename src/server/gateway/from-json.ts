@@ -53,7 +53,7 @@ function* readMessage(descriptor: MessageDescriptor, tokens: JsonTokens): Readin
   if (tokens.read() !== "{") throw tokens.unexpected();
   const fields = fieldsOf(descriptor);
   const found: { number: number; part: WirePart }[] = [];
-  // A message has few fields, and each can come only once: lists are searched faster than sets are made.
+  // Use an array: a message has few fields, so searching it is faster than building a set.
   const seen: number[] = [];
   let seenOneofs: Set<string> | undefined;
   while (tokens.read() !== "}") {
@@ -128,7 +128,10 @@ function* readList(field: FieldDescriptor, tokens: JsonTokens): Reading<WirePart
 /** What protobuf calls the field's kind. */
 const kindName = ({ kind, type }: FieldDescriptor): string => (kind === "enum" ? "enum" : type);
 
-/** Numbers, enums and booleans as bigint, text and bytes as octets; undefined is to be left out. */
+/**
+ * Returns numbers, enums and booleans as bigints, and strings and bytes as octets. Undefined means
+ * that the field is omitted.
+ */
 function validScalar(
   field: FieldDescriptor,
   token: TokenKind,

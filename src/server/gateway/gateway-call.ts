@@ -27,11 +27,14 @@ const jsonType: HeaderFields = ["Content-Type", "application/json"];
 /** etcd's gateway forwards these gRPC response headers, so we send them too. */
 const answeredFields = [...jsonType, "Grpc-Metadata-Content-Type", "application/grpc"];
 
-/** The bytes of an answer that go into one write. */
+/** The bytes of a response that go into one write. */
 const roomBytes = 64 * 1024;
-/** With this much unread, every transport reports when it has drained. Less is not counted. */
+/**
+ * Every transport reports draining once this many bytes are unread. Smaller amounts are not charged
+ * to the account.
+ */
 const drainedFromBytes = 65 * 1024;
-/** A shorter whole answer is not counted as unread. */
+/** A complete response shorter than this is not charged as unread. */
 const countedAnswerBytes = 4096;
 
 interface CallOptions {
@@ -60,10 +63,10 @@ export class GatewayCall implements ServerCall, HolderOwner {
   readonly #clock: Clock;
   readonly #startedMs: number;
   readonly #account: ByteAccount;
-  /** Most calls hold nothing, and never get one. */
+  /** Created lazily, because most calls never hold memory. */
   #holder: Holder | undefined;
   #unreadBytes = 0;
-  /** The answer is whole, and is ended once it has been read. */
+  /** The response is complete, and the exchange will be finished once the client has read it. */
   #isFinishing = false;
   #hasBegun = false;
   #wantsDrain = false;
@@ -84,7 +87,8 @@ export class GatewayCall implements ServerCall, HolderOwner {
     this.#clock = options.clock;
     this.#account = options.account;
     this.#startedMs = options.clock.nowMs();
-    // No common name: etcd's gateway calls by a connection of its own, without a certificate.
+    // There is no common name, because etcd's gateway calls gRPC over its own connection, without
+    // the client's certificate.
     this.peer = { address: exchange.remoteAddress, commonName: undefined };
     if (counts !== undefined) counts.started++;
     exchange.onGone = () => this.#abort("connection");
@@ -206,7 +210,10 @@ export class GatewayCall implements ServerCall, HolderOwner {
     this.#exchange.begin(200, answeredFields);
   }
 
-  /** Once false, it stays false until `onDrain`. */
+  /**
+   * Returns whether the caller may keep sending. Once it has returned false, it does so until
+   * `onDrain`.
+   */
   #isBelowMark(): boolean {
     const { waitingBytes } = this.#exchange;
     if (waitingBytes < drainedFromBytes) return !this.#wantsDrain;

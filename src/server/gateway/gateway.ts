@@ -1,5 +1,5 @@
-// etcd's JSON gateway: a path is a method, the body its request, the answer its response (grpc-gateway
-// v2 as embed/serve.go sets it up).
+// etcd's JSON gateway. The URL's path selects a gRPC method, and the HTTP bodies carry its request
+// and response (grpc-gateway v2, as embed/serve.go sets it up).
 import { InvariantError } from "../../base/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import { ByteAccount, stalledText } from "../../io/byte-account/index.ts";
@@ -67,7 +67,7 @@ export class Gateway {
     return servedRoutes.has(path);
   }
 
-  /** Answers a request for a path below /v3/. */
+  /** Serves a request for a path below /v3/. */
   serve(method: string, path: string, exchange: Exchange): void {
     const route = servedRoutes.get(path);
     if (route === undefined) return refuse(exchange, Code.NotFound, "Not Found");
@@ -239,7 +239,7 @@ export class Gateway {
       if (body === undefined || Math.max(heldBytes, expected) <= freeUploadBytes) return;
       upload ??= new Upload(this.#uploadHost, exchange, () => giveUp(stalled));
       exchange.onGone = giveUp;
-      // A body of unknown length is taken to be half there.
+      // For a body of unknown length, assume that as much again is still to come.
       upload.update(heldBytes, expected > 0 ? Math.max(0, expected - heldBytes) : heldBytes);
     };
     const finish = (): void => {
@@ -261,7 +261,7 @@ export class Gateway {
         else account(length);
       },
       partial: (bytes) => {
-        // Nobody reads a second message.
+        // The request is already complete and no second message will be read, so stop receiving.
         if (body === undefined && bytes > freeUploadBytes) exchange.pause();
         account(bytes);
       },
@@ -304,7 +304,7 @@ const tooLarge = (length: number, max: number): Status => ({
   message: `grpc: received message larger than max (${length} vs. ${max})`,
 });
 
-/** An answer of the gateway itself. */
+/** Responds with an error from the gateway itself, without calling a method. */
 function refuse(exchange: Exchange, code: number, message: string): void {
   const status = { code, message };
   exchange.answer(httpStatusOf(code), errorFields(status), statusJson(status));

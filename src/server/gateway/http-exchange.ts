@@ -13,7 +13,7 @@ const chunkStart = (jsonBytes: number, isLine: boolean): string =>
   `${(jsonBytes + (isLine ? 1 : 0)).toString(16)}\r\n`;
 const chunkEnd = (isLine: boolean): string => (isLine ? "\n\r\n" : "\r\n");
 
-/** A request and its answer on Node's HTTP/1.1 server. */
+/** A request and its response on Node's HTTP/1.1 server. */
 export class HttpExchange implements Exchange {
   readonly headers: Headers;
   readonly remoteAddress: string;
@@ -25,7 +25,9 @@ export class HttpExchange implements Exchange {
   readonly #fields: HeaderFields;
   #isInChunk = false;
 
-  /** Every answer begins with `fields`. No header may have been set on the response: see `answer`. */
+  /**
+   * Every response begins with `fields`. No header may have been set on the response: see `answer`.
+   */
   constructor(request: IncomingMessage, response: ServerResponse, fields: HeaderFields) {
     this.#request = request;
     this.#response = response;
@@ -42,7 +44,7 @@ export class HttpExchange implements Exchange {
     return this.#response.writableLength;
   }
 
-  /** The socket of HTTP/2 also moves for other calls. */
+  /** An HTTP/2 socket also makes progress for other calls, so it says nothing about this one. */
   get sendProgress(): number {
     return this.#request.httpVersion === "2.0" ? 0 : sendProgressOf(this.#request.socket);
   }
@@ -67,7 +69,10 @@ export class HttpExchange implements Exchange {
     this.#request.resume();
   }
 
-  /** In one write: Node puts head and body together when both are text, and its head is a list. */
+  /**
+   * Sends the response in one write. Node combines head and body if both are text and the headers
+   * are given as a list.
+   */
   answer(status: number, fields: HeaderFields, json: string): void {
     const response = this.#response;
     if (response.headersSent || response.destroyed) return;
@@ -122,14 +127,16 @@ function destroy(this: IncomingMessage | ServerResponse): void {
   this.destroy();
 }
 
-/** A short request that has arrived whole, and its answer. Node's HTTP server takes no part. */
+/**
+ * A short request that has arrived completely, and its response. It bypasses Node's HTTP server.
+ */
 export class PlainExchange extends PlainAnswer implements Exchange {
   readonly headers: Headers;
   readonly remoteAddress: string;
   readonly isEndless = false;
   readonly #body: Uint8Array;
 
-  /** Every answer begins with `fields`. */
+  /** Every response begins with `fields`. */
   constructor(request: PlainRequest, body: Uint8Array, fields: HeaderFields, done: () => void) {
     super(request.socket, fields, done);
     this.headers = request.headers;

@@ -78,7 +78,7 @@ export class JsonBytes {
     this.at = end;
   }
 
-  /** Base64 of bytes[start, end), padded when they are no multiple of three. */
+  /** Base64 of bytes[start, end), padded if the length is not a multiple of three. */
   base64(bytes: Uint8Array, start: number, end: number): void {
     if (end - start > loopBytesMax) return this.#longBase64(bytes, start, end);
     this.ensure((((end - start + 2) / 3) | 0) * 4);

@@ -22,7 +22,10 @@ function plainText(bytes: Buffer, start: number, end: number): string | undefine
   return bytes.toString("latin1", start, end);
 }
 
-/** `JsonValues` refuses such text first. Should any get past it, reading must still end. */
+/**
+ * `JsonValues` rejects truncated text earlier. This error ensures that reading terminates even if
+ * some gets through.
+ */
 const cutOff = (): JsonError => new JsonError("proto: unexpected EOF");
 
 export class JsonTokens {

@@ -1,5 +1,5 @@
-// Converts protobuf bytes to JSON bytes as they arrive, without decoding to objects. An answer may be
-// gigabytes, so only the start of a field that spans two parts is buffered.
+// Converts protobuf bytes to JSON bytes as they arrive, without decoding to objects. A response may
+// be gigabytes, so only the start of a field that spans two parts is buffered.
 import { emptyBytes, readId } from "../../base/index.ts";
 import type { JsonBytes } from "./json-bytes.ts";
 import { type FieldShape, type MessageShape, print, shapeOf } from "./message-shape.ts";
@@ -251,7 +251,10 @@ interface LongText {
   readonly text: Uint8Array;
 }
 
-/** A cache of formatted ids. Every answer has the same member and cluster ids, which are slow to format. */
+/**
+ * A cache of formatted ids. Every response has the same member and cluster ids, which are slow to
+ * format.
+ */
 let longTexts: LongText[] = [];
 const longTextsMax = 8;
 

@@ -1,5 +1,6 @@
-// A message that is too large to convert at once. Clients parse each HTTP chunk or WebSocket frame alone, and
-// both begin with their length. So the message passes twice: to measure its JSON, and to write it.
+// A message that is too large to convert at once. Clients parse each HTTP chunk or WebSocket frame
+// on its own, so a message must be a single one, whose length comes first. The message is therefore
+// converted twice: once to measure its JSON, and once to write it.
 import { assert } from "../../base/index.ts";
 import { JsonBytes } from "./json-bytes.ts";
 import { JsonWriter } from "./json-writer.ts";
@@ -47,7 +48,7 @@ export class PartedMessage {
     this.#push(this.#counter, part, (this.#measuredBytes += part.length));
     this.jsonBytes += counted.at + counted.base64Bytes;
     counted.at = counted.base64Bytes = 0;
-    // The client may take long to read the message.
+    // Free the measuring buffer now, because the client may take a long time to read the message.
     if (this.#measuredBytes === this.#total) counted.buffer = Buffer.alloc(0);
   }
 

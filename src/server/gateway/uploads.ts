@@ -1,5 +1,5 @@
-// Decides when the body of a long JSON request is read. What has arrived is charged to the byte account
-// until the request is answered. The rest stays in its socket while it does not fit.
+// Decides when the body of a long JSON request is read. What has arrived is charged to the byte
+// account until the request has its response. The rest stays in its socket while it does not fit.
 import type { ByteAccount, Holder, HolderOwner } from "../../io/byte-account/index.ts";
 import type { Exchange } from "./exchange.ts";
 

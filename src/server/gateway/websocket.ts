@@ -1,5 +1,5 @@
-// A call over WebSocket, as etcd's wsproxy has it: each message is a piece of the request's body, each
-// line of the answer is a message.
+// A call over WebSocket, as in etcd's wsproxy. Each incoming message is a piece of the request
+// body, and each line of the response is sent as a message.
 import {
   type IncomingMessage,
   remoteAddressOf,
@@ -68,7 +68,8 @@ class WebSocketExchange implements Exchange {
   start(first: Uint8Array, options: WebSocketOptions): void {
     const events = {
       message: (bytes: Uint8Array): void => {
-        // A line break behind every message, so that a method with one request sees it end.
+        // Add a line break after every message, so that a method with a single request sees where
+        // it ends.
         this.#events?.bytes(bytes);
         this.#events?.bytes(newline);
       },

@@ -1,5 +1,5 @@
-// What a member does about the alarm CORRUPT. The alarm may name the wrong member, because a damaged leader
-// blames its followers. So each member compares its own hash with those of its peers.
+// Handles the CORRUPT alarm on one member. The alarm may name the wrong member, because a damaged
+// leader blames its followers. So each member compares its own hash with those of its peers.
 import {
   AlarmAction,
   AlarmType,
@@ -34,9 +34,11 @@ const revisionsOf = ({ revision, compactRevision }: HashAnswer): string =>
 const textOf = (answer: HashAnswer): string => `hash ${answer.hash} ${revisionsOf(answer)}`;
 
 /**
- * Any voter may become the source of a repair. So all that answer must agree, and must be a quorum.
- * Damage changes values, not revisions. A member at another revision has applied other requests than its
- * peers: it has "diverged", and their number does not show who is right.
+ * Decides from the hashes whether this member is damaged. Any voter may become the source of a
+ * repair, so all voters that respond must agree, and must form a quorum.
+ *
+ * Damage changes values, but not revisions. A member at a different revision has applied different
+ * requests than its peers. It has "diverged", and a majority does not show who is right.
  */
 export function verdictOf(roster: Roster, own: HashAnswer, peers: readonly PeerHash[]): Verdict {
   const texts = new Map(
@@ -53,9 +55,9 @@ export interface AlarmCheckDeps {
   readonly member: EtcdMember;
   readonly ask: AskPeer | undefined;
   readonly roster: () => Roster;
-  /** Only a member that was repaired for this alarm takes it back. */
+  /** Only a member that was repaired because of this alarm may disarm it. */
   readonly mayDisarm: () => boolean;
-  /** Whether the disk has space for the present database beside a new one. */
+  /** Whether the disk has space for both the current database and a new one. */
   readonly canKeepFiles: () => boolean;
   readonly fail: (error: Error) => void;
 }
@@ -100,7 +102,7 @@ export class AlarmCheck {
     });
   }
 
-  /** The alarm stops all writes, so the newest revisions of sound members are the same. */
+  /** The alarm stops all writes, so the newest revisions of healthy members are the same. */
   #compare(done: () => void): void {
     const { member, ask } = this.#deps;
     member.loop.readIndex((error) => {

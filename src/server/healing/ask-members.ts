@@ -15,7 +15,10 @@ export const askStaleMembersByHttp = (
   timeoutMs: number,
 ): AskMembers => memberLister(ask, clusterId, { paths: ["/members"], timeoutMs });
 
-/** Requests `paths` in order from the first peer URL that answers them all. The last one is the list. */
+/**
+ * Requests `paths` in order from the first peer URL that responds to them all. The last one is the
+ * list.
+ */
 function memberLister(
   ask: AskPeer,
   clusterId: Id64,

@@ -1,5 +1,5 @@
-// Decides which failures mean damaged data. A refused write, a full disk and a bug do not: no peer can
-// help.
+// Decides which failures indicate damaged data. A rejected write, a full disk and a bug do not, and
+// no peer could fix them.
 import { LostEntriesError } from "../../core/raft/index.ts";
 import { CorruptFileError, InvalidDatabaseError } from "../../io/bbolt/index.ts";
 import { DiskError } from "../../io/host/index.ts";
@@ -35,7 +35,7 @@ export function checkLogEnd({ storage, peers }: Booted, consistentIndex: number)
   throw new DamageError("log", `the log ends at entry ${last}, but entry ${known} was committed`);
 }
 
-/** The last term of a log that reads without a fault; undefined for a damaged one. */
+/** Returns the last term of the log, or undefined if the log is damaged. */
 export function loggedTerm({ disk, walDirectory }: HealingOptions): number | undefined {
   const wal = { disk, directory: walDirectory };
   try {

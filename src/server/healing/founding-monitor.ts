@@ -1,4 +1,5 @@
-// Runs the check below before a member joins Raft, under each new leader, and on each snapshot.
+// Runs the check of founding.ts before a member joins Raft, under each new leader, and on each
+// snapshot.
 import type { Member } from "../../core/membership/index.ts";
 import type { Synced } from "../../io/host/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
@@ -14,9 +15,15 @@ import {
   type MemberLists,
 } from "./founding.ts";
 
-/** Election timeouts under a leader after which a member publishes itself without an answer. */
+/**
+ * If the peers have not responded after this many election timeouts under a leader, the member
+ * publishes itself anyway.
+ */
 const unansweredTimeoutsMax = 3;
-/** Election timeouts without a commit after which peers that lack our record are not merely behind. */
+/**
+ * If nothing commits for this many election timeouts, peers that lack our record are assumed not to
+ * be merely lagging.
+ */
 const stalledTimeoutsMax = 5;
 const logIntervalMs = 60_000;
 
@@ -38,15 +45,18 @@ export class FoundingMonitor {
       stale: askStaleMembersByHttp(ask, clusterId, options.electionMs),
       linearizable: askMembersByHttp(ask, clusterId),
     };
-    // A snapshot can come before the peers' answers. It is newer than our state, and so proof enough.
+    // A snapshot can arrive before the peers respond. It is newer than our state, so its member
+    // list is proof enough.
     member.checkSnapshotsWith((members) =>
       foundingOf(this.#own(), members) === "anew" ? new FoundedAnewError() : undefined,
     );
   }
 
   /**
-   * Asks the peers that are up. Fails with a `FoundedAnewError`. Peers without our record can prove nothing
-   * while they have no leader, and this member could win their election. So it gives them time for one.
+   * Checks with the peers that are up, and fails with a `FoundedAnewError` if they have
+   * bootstrapped the cluster again. Peers that lack our record can prove nothing while they have no
+   * leader, and this member could win their election. So it gives them time to elect a leader
+   * first.
    */
   checkBeforeStart(done: Synced): void {
     const { clock, log, options } = this.#member;
@@ -60,7 +70,9 @@ export class FoundingMonitor {
     });
   }
 
-  /** Delays `publish` until the peers have answered, because publishing would erase the evidence. */
+  /**
+   * Delays `publish` until the peers have responded, because publishing would erase the evidence.
+   */
   start(publish: () => void, fail: (error: Error) => void): void {
     if (this.#isConfirmed) return this.#publish(publish, fail);
     const { log, loop, options } = this.#member;
@@ -83,7 +95,10 @@ export class FoundingMonitor {
     });
   }
 
-  /** From now on the peers can be replaced only while this member is cut off, and so loses its leader. */
+  /**
+   * Publishes, and then checks again under each new leader. From now on, the peers can be replaced
+   * only while this member is cut off, in which case it loses its leader.
+   */
   #publish(publish: () => void, fail: (error: Error) => void): void {
     const { loop, options } = this.#member;
     let checkedLeader = loop.lead;
@@ -112,8 +127,9 @@ export class FoundingMonitor {
       const { loop, clock, log } = this.#member;
       this.#updateStall();
       if (!this.#isStalled) return done(founding);
-      // Such peers may elect this member, and then reject its entries, so no linearizable list ever comes.
-      // Ending costs nothing: no write commits under this leader, and they are a quorum without it.
+      // Peers that lack our record may elect this member and then reject its entries, so that no
+      // linearizable member list ever arrives. Exiting costs nothing, because no write can commit
+      // under this leader, and the peers form a quorum without it.
       if (loop.isLeader && this.#isQuorumUnaware) return done("anew");
       if (clock.nowMs() - this.#loggedAtMs >= logIntervalMs) {
         this.#loggedAtMs = clock.nowMs();

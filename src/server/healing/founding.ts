@@ -1,8 +1,8 @@
-// Detects peers that have founded the cluster anew, for example on empty volumes. The same flags give the
-// same ids, so Raft takes their log for a continuation of this member's.
+// Detects peers that have bootstrapped the cluster again, for example on empty volumes. The same
+// flags give the same ids, so Raft mistakes their log for a continuation of this member's.
 //
-// Every member publishes its client URLs through the log, and they are never unset. A linearizable member
-// list without them therefore comes from another history.
+// Every member publishes its client URLs through the log, and they are never unset. A linearizable
+// member list without them therefore comes from another history.
 import type { Id64 } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { AskMembers } from "./ports.ts";
@@ -44,9 +44,10 @@ export interface MemberLists {
 }
 
 /**
- * Asks every other voter once. A stale list can prove "same", so a normal start needs no quorum and
- * waits only for the fastest peers. Only a linearizable list proves "anew". With "unknown", `unaware` has
- * the voters whose stale list has their own client URLs and lacks this member's.
+ * Asks every other voter once. A stale member list can prove "same", so a normal start needs no
+ * quorum and waits only for the fastest peers. Only a linearizable list can prove "anew". With
+ * "unknown", `unaware` lists the voters whose stale list has their own client URLs but lacks this
+ * member's.
  */
 export function checkFounding(
   own: Roster,
@@ -54,7 +55,8 @@ export function checkFounding(
   done: (founding: Founding, unaware?: readonly Member[]) => void,
 ): void {
   const voters = otherVoters(own);
-  // Peers that remember this member are subtracted. The rest can do harm only as a quorum.
+  // Each peer that remembers this member stops being a suspect. The others can do harm only if they
+  // form a quorum.
   let suspects = voters.length;
   const isSame = (): boolean => suspects < quorumOf(own);
   if (isSame() || hasPublished(own.members, own.id) !== true) return done("same");

@@ -52,7 +52,10 @@ export class Healer {
   #history: RepairHistory | undefined;
   #founding: FoundingMonitor | undefined;
   #roster: Roster | undefined;
-  /** The cluster replaces a member's record when it changes, so identity tells whether to write. */
+  /**
+   * The cluster replaces a member's object when it changes, so comparing identities shows whether
+   * to rewrite the roster.
+   */
   #writtenMembers: Roster["members"] = [];
   #repair: Repair | undefined;
   #alarm: AlarmCheck | undefined;
@@ -70,7 +73,7 @@ export class Healer {
     this.#repair = found ?? this.#storedRepair();
     this.#roster = this.#repair?.roster ?? this.#roster;
     if (this.#roster === undefined || this.#repair !== undefined) return;
-    // An operator has removed etcd's files and overlooked ours: this is a new member.
+    // If an operator has removed etcd's files and overlooked ours, this is a new member.
     if (!walExists(disk, walDirectory) && !existsOn(disk, databasePath(options))) this.#forget();
   }
 
@@ -126,7 +129,10 @@ export class Healer {
     throw new DamageError("log", "the data directory is empty, but this member has run before");
   }
 
-  /** Throws when the log ends early. Tells a member that is refilled who its peers are. */
+  /**
+   * Throws if the log ends too early. For a member that is being refilled, it also supplies the
+   * peers.
+   */
   checkBooted(booted: Booted, consistentIndex: number): Booted {
     const { id, clusterId } = booted;
     if (
@@ -167,7 +173,10 @@ export class Healer {
     this.#founding.checkBeforeStart(done);
   }
 
-  /** Starts the member. One that is refilled neither votes nor is ready until it has caught up. */
+  /**
+   * Starts the member. One that is being refilled does not vote or become ready until it has caught
+   * up.
+   */
   start(member: EtcdMember, booted: Booted, hooks: Hooks): void {
     const serve = (): void => {
       this.#watch(member, hooks);
@@ -205,7 +214,7 @@ export class Healer {
     }, schedulePublish);
   }
 
-  /** The repair that an error calls for. Undefined when the member has to end instead. */
+  /** Returns the repair that an error needs, or undefined if the member must exit instead. */
   diagnose(error: unknown): Repair | undefined {
     const part = damagedPart(error);
     if (part === undefined) return undefined;
@@ -215,7 +224,8 @@ export class Healer {
       return undefined;
     }
     const repair = { ...this.#found(part, damage), isRepeated: this.#isRefilling };
-    // The next start would find any other damage again. This one shows only under the present leader.
+    // Record this repair now. The next start would find any other damage again, but lost entries
+    // show only under the current leader.
     if (error instanceof LostEntriesError) unlessDiskRefuses(() => this.#save(repair));
     return repair;
   }
@@ -257,7 +267,8 @@ export class Healer {
         `${damage}: start on an empty directory with --initial-cluster-state=existing`,
       );
     }
-    // The log is set aside first. One that is still there may have been put back, or may have run on.
+    // The log is moved aside first. If it is still there, it may have been put back or have kept
+    // running, so the repair starts over.
     if (this.#isEnabled && repair.stage === "clearing" && hasOldFiles(this.#options)) {
       return { ...repair, stage: "found" };
     }
@@ -351,7 +362,10 @@ function orFail({ fail }: Hooks, run: () => void): void {
   }
 }
 
-/** Ignores disk errors of a write that is retried or only counts. A full disk must not stop the member. */
+/**
+ * Ignores disk errors for a write that will be retried or is only a statistic. A full disk must not
+ * stop the member.
+ */
 function unlessDiskRefuses(write: () => void): void {
   try {
     write();

@@ -29,19 +29,26 @@ export interface InquiryDeps {
   readonly options: Pick<HealingOptions, "clock" | "random" | "heartbeatMs" | "electionMs">;
   readonly link: RepairLink;
   readonly roster: Roster;
-  /** The member's own last term, where its log is sound. Without it every other voter must answer. */
+  /**
+   * The member's own last term, if its log is intact. Without it, every other voter must respond.
+   */
   readonly loggedTerm: number | undefined;
   readonly done: (outcome: InquiryResult) => void;
 }
 
-/** Leadership transfers to request. After that the leader is forced to step down, which costs an election. */
+/**
+ * How many leadership transfers to request. After that, the leader is forced to step down, which
+ * costs an election.
+ */
 const transfersMax = 2;
 
 export class Inquiry implements RaftPort {
   readonly #deps: InquiryDeps;
   readonly #transport: PeerTransport;
   readonly #stopTicks: Cancel;
-  /** Marks the reads of this inquiry: an answer to an earlier process proves nothing. */
+  /**
+   * Identifies the reads of this inquiry, because a response to an earlier process proves nothing.
+   */
   readonly #nonce: string;
   #roster: Roster;
   #isRosterCurrent = false;
@@ -127,7 +134,10 @@ export class Inquiry implements RaftPort {
     return `${this.#nonce} ${id64Hex(voter)}`;
   }
 
-  /** Only a follower or a leader passes a read on: that voter is no candidate holding a forgotten vote. */
+  /**
+   * Records a confirmed read. Only a follower or a leader forwards a read, so this voter is not a
+   * candidate that holds a vote which this member has forgotten.
+   */
   #readConfirmed({ entries: [entry], term }: Message): void {
     const context = entry && latin1FromBytes(entry.data);
     const voter = this.awaited.find(({ id }) => this.#contextFor(id) === context);
@@ -152,7 +162,10 @@ export class Inquiry implements RaftPort {
     return Math.max(loggedTerm ?? 0, ...this.#confirmed.values());
   }
 
-  /** A leader counts on what this member acknowledged, and never sends that again, until its term ends. */
+  /**
+   * Asks for a new term. Until its term ends, a leader relies on the entries that this member
+   * acknowledged, and never sends them again.
+   */
   #requestNewTerm({ from: leader, term }: Message, forgottenTerm: number): void {
     const { clock, electionMs } = this.#deps.options;
     if (clock.nowMs() < this.#requestAtMs) return;
@@ -182,7 +195,7 @@ export class Inquiry implements RaftPort {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#stopTicks();
-    // The transport may be the caller.
+    // Defer this, because it may have been called from within the transport that it stops.
     this.#deps.options.clock.later(() => {
       this.#transport.stop();
       this.#deps.done(outcome);

@@ -1,6 +1,6 @@
-// Small files beside etcd's. `roster` names this member and its peers, in case the log and the
-// database are unreadable. `repair` says how far a repair has come, and `repairs` counts the
-// finished ones. Each is a line of JSON and a line of checksum.
+// The small files that healing keeps next to etcd's. `roster` lists this member and its peers, in
+// case the log and the database are unreadable. `repair` records the stage of a repair, and
+// `repairs` counts the finished ones. Each has one line of JSON and one line with a checksum.
 import {
   crc32c,
   decodeUtf8,
@@ -22,10 +22,10 @@ export interface Roster {
 
 export interface Repair {
   /**
-   * - found: no file has been moved; the member waits for a sound quorum.
+   * - found: no file has been moved; the member waits for a healthy quorum.
    * - clearing: the files are being set aside.
    * - refilling: the member follows a leader and does not vote.
-   * - disarming: the member is sound; the alarm CORRUPT is still raised.
+   * - disarming: the member is repaired, but the alarm CORRUPT is still raised.
    */
   readonly stage: "found" | "clearing" | "refilling" | "disarming";
   readonly part: DamagedPart;
@@ -45,11 +45,11 @@ export interface Repair {
 export interface RepairHistory {
   readonly count: number;
   readonly lastWallMs: number;
-  /** Identifies the last repair, so that one which a crash repeats is counted once. */
+  /** Identifies the last repair, so that it is counted only once even if a crash repeats it. */
   readonly foundWallMs: number;
 }
 
-/** The voters beside this member. */
+/** The voters other than this member. */
 export const otherVoters = ({ id, members }: Roster): Member[] =>
   members.filter((member) => member.id !== id && !member.isLearner);
 
@@ -96,7 +96,10 @@ export class RecordFile<Content> {
     return JSON.parse(line, parsedIds) as Content;
   }
 
-  /** Like `read`, for a file that can be rebuilt. One run as root leaves such a file with that owner. */
+  /**
+   * Like `read`, but treats a permission error as a missing file. Use it for a file that can be
+   * rebuilt, which a single run as root may have left unreadable.
+   */
   readIfPermitted(): Content | undefined {
     try {
       return this.read();

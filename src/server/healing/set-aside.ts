@@ -7,7 +7,10 @@ import { createWal, walExists } from "../../io/wal/index.ts";
 import type { HealingOptions } from "./ports.ts";
 import type { Repair } from "./records.ts";
 
-/** Free space that a refill needs beside the database: two log files and the transport's reserve. */
+/**
+ * Free space that a refill needs in addition to the database: two log files and the transport's
+ * reserve.
+ */
 const spareBytes = 256 * 1024 * 1024;
 
 const asideOf = (path: string): string => `${path}.damaged`;
@@ -20,7 +23,7 @@ const storedPaths = ({ directory, walDirectory }: HealingOptions): string[] => [
 
 export const databasePath = ({ directory }: HealingOptions): string => `${directory}/snap/db`;
 
-/** Whether a log and a database are in place. The empty log of a repair has no database beside it. */
+/** Whether a log and a database are in place. The empty log of a repair has no database with it. */
 export const hasOldFiles = (options: HealingOptions): boolean =>
   walExists(options.disk, options.walDirectory) && existsOn(options.disk, databasePath(options));
 
@@ -59,7 +62,10 @@ export function setAside(options: HealingOptions, part: Repair["part"]): void {
   disk.syncDirectoryNow(directory);
 }
 
-/** The new log begins above the forgotten term, so Raft itself refuses every leader of the past. */
+/**
+ * Creates the new log. It begins above the forgotten term, so Raft itself rejects every earlier
+ * leader.
+ */
 export function beginLog(
   options: HealingOptions,
   { roster, forgottenTerm }: Repair,

@@ -9,7 +9,7 @@ import {
 import { replyError } from "./reply.ts";
 
 export interface AccessOptions {
-  /** --cors: `*`, or the origins that may ask. */
+  /** --cors: `*`, or the origins that are allowed. */
   readonly corsOrigins: readonly string[];
   /** --host-whitelist: `*`, or the host names that are ours. */
   readonly hostWhitelist: readonly string[];
@@ -48,8 +48,9 @@ export class AccessController {
   }
 
   /**
-   * Checks a request. Returns the header fields for its answer, as names and values in turn. Returns
-   * undefined if the request was refused or is a preflight; it has then been answered.
+   * Checks a request, and returns the headers for its response as alternating names and values.
+   * Returns undefined if it has already responded, because the request was rejected or is a
+   * preflight.
    */
   admit(request: IncomingMessage, response: ServerResponse): readonly string[] | undefined {
     const refusal = this.#logged(this.#check(request));
@@ -65,7 +66,7 @@ export class AccessController {
     return undefined;
   }
 
-  /** Like `admit` for a POST, but a refused request is neither answered nor logged. */
+  /** Like `admit` for a POST, but a rejected request gets no response and is not logged. */
   fieldsIfAdmitted(request: Request): readonly string[] | undefined {
     return this.#check(request) === undefined ? this.#corsFields(request) : undefined;
   }

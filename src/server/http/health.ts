@@ -1,4 +1,4 @@
-// /health, /livez and /readyz: what probes ask (etcdserver/api/etcdhttp/health.go).
+// Serves the probes /health, /livez and /readyz (etcdserver/api/etcdhttp/health.go).
 import { InvariantError, errorText } from "../../base/index.ts";
 import { AlarmType } from "../../core/proto/index.ts";
 import { probeRead, type EtcdMember } from "../member/index.ts";
@@ -34,7 +34,7 @@ const nonLearner: Check = (member, done) =>
       : "not supported for learner",
   );
 
-/** A check that throws has failed; a probe is answered whatever happens. */
+/** Makes an exception count as a failed check, so that the probe still gets a response. */
 const guarded =
   (check: Check): Check =>
   (member, done) => {

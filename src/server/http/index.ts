@@ -17,7 +17,7 @@ export { cleanPath, redirect } from "./redirect.ts";
 
 export interface HttpOptions {
   readonly health: HealthCounts;
-  /** Answers /metrics. */
+  /** Serves /metrics. */
   readonly metrics: RequestListener;
   readonly variables: ProcessVariables;
 }
@@ -53,7 +53,10 @@ export const peerHttp = (member: EtcdMember): RequestListener =>
     routeOf,
   );
 
-/** Peers are told a held cluster version as the member's own, which keeps every leader from raising it. */
+/**
+ * Serves /version. While the cluster version is held, peers are told that it is this member's own
+ * version, which keeps any leader from raising it.
+ */
 const version =
   (member: EtcdMember, heldVersion?: () => string | undefined): Handler =>
   (_request, response) => {

@@ -53,7 +53,7 @@ const downgradeEnabled =
     member.loop.readIndex((error) => end(error?.message));
   };
 
-/** Another member hands on what its client sent it: a token with or without `Bearer`. */
+/** Returns the client's token that another member forwarded, with or without `Bearer`. */
 const tokenOf = ({ headers }: IncomingMessage): string | undefined =>
   headers.authorization?.replace(/^Bearer /, "") || undefined;
 
@@ -83,7 +83,7 @@ const promote =
       member.log.warn("failed to promote a member", fields);
       const refusal = refusals.get(error);
       if (refusal !== undefined) return replyError(response, ...refusal);
-      // Only this answer of the peer port is wrapped in httptypes.HTTPError.
+      // Only this response of the peer port is wrapped in httptypes.HTTPError.
       response.statusCode = 500;
       replyJson(response, '{"message":"Internal Server Error"}');
     };

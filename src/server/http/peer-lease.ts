@@ -1,5 +1,5 @@
-// The paths below /leases of a peer port: what other members ask the primary lessor
-// (lease/leasehttp).
+// Serves the paths below /leases on a peer port, through which other members reach the primary
+// lessor (lease/leasehttp).
 import { EtcdError, errors } from "../../core/errors/index.ts";
 import {
   decodeLeaseInternalRequest,
@@ -77,7 +77,7 @@ const timeToLive =
   ({ leases }: EtcdMember): Answering =>
   (response, body) => {
     const request = decodeLeaseInternalRequest(body).leaseTimeToLiveRequest;
-    // Go's member answers this with a panic.
+    // Go's etcd panics on this request.
     if (request === undefined) return replyError(response, 400, "error unmarshalling request");
     const { ID, keys: wantsKeys } = request;
     leases.timeHere(ID, { wantsKeys }, (time) => {

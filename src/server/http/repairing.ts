@@ -7,7 +7,7 @@ const alive: Handler = (_request, response) => {
   response.end("ok\n");
 };
 
-/** Whether `repairingHttp` has an answer of its own for this URL. */
+/** Whether `repairingHttp` has a specific response for this URL. */
 export const isProbeUrl = (url = ""): boolean =>
   /^\/(?:livez|readyz|health|metrics)(?:[/?]|$)/.test(url);
 

@@ -1,4 +1,4 @@
-// Routing, request bodies and answers as Go's net/http has them.
+// Routing and responses that behave like Go's net/http.
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
 import { cleanPath, redirect } from "./redirect.ts";
 
@@ -8,7 +8,7 @@ export type Handler = (
   query: URLSearchParams,
 ) => void;
 
-/** http.Error: text/plain, nosniff and a newline behind the text. */
+/** http.Error: text/plain, nosniff and a newline after the text. */
 export function replyError(response: ServerResponse, status: number, text: string): void {
   response.statusCode = status;
   response.setHeader("Content-Type", "text/plain; charset=utf-8");

@@ -9,8 +9,8 @@ import type { MetricsRegistry } from "./registry.ts";
 import { contentType } from "./text-format.ts";
 
 /**
- * Serves /metrics. Like etcd it never answers in OpenMetrics, which would add `_total` to the names of some
- * counters.
+ * Serves /metrics. Like etcd it never responds in OpenMetrics, which would add `_total` to the
+ * names of some counters.
  */
 export function metricsListener(
   registry: MetricsRegistry,

@@ -27,7 +27,10 @@ const rows: Readonly<Record<string, Field>> = {
 const roundTripBounds = exponentialBounds(0.0001, 2, 16);
 const snapshotBounds = exponentialBounds(0.1, 2, 10);
 
-/** Beyond this many, the members that were heard of longest ago lose their histograms. They were removed. */
+/**
+ * Beyond this many peers, those with the oldest measurements lose their histograms. They are
+ * presumably removed members.
+ */
 const peersMax = 64;
 
 /** Histograms by member. */

@@ -33,7 +33,7 @@ export class MetricsRegistry {
     this.feed(family.name, read);
   }
 
-  /** Adds a family without labels, with the reader of its value. */
+  /** Adds a family without labels, with the function that reads its value. */
   addValue(family: Family, read: () => number | boolean): void {
     this.add([family]);
     this.feedValue(family.name, read);

@@ -6,10 +6,13 @@ import { TrafficClient, Flow } from "./flow.ts";
 import type { KeySpan } from "./request-key.ts";
 
 export const connectionsMax = 4096;
-/** Hosts beyond that, each counted as one connection. */
+/** Beyond the limit on connections, this many more hosts are tracked, each as one connection. */
 const hostsMax = 256;
 const flowsMax = 8192;
-/** A connection with this many flows gets prefixes of one segment, and with twice as many none. */
+/**
+ * Once a connection has this many flows, its new prefixes are cut to one segment. At twice as many,
+ * prefixes are no longer distinguished.
+ */
 export const connectionFlowsMax = 64;
 const segmentsMax = 2;
 const prefixBytesMax = 64;

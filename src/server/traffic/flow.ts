@@ -27,7 +27,8 @@ const noCounts = (): Counts => ({
   waitMs: 0,
 });
 
-// Writes are applied in batches and answers leave in batches, so their time is estimated from sizes.
+// Writes are applied in batches and responses are sent in batches, so their time is estimated from
+// sizes.
 const msPerCall = 0.01;
 const msPerReceivedByte = 4e-6;
 const msPerSentByte = 1e-6;
@@ -51,7 +52,10 @@ export class TrafficClient {
   }
 }
 
-/** The calls of one client on one connection, to one method and key prefix. Counts only grow. */
+/**
+ * The calls of one client on one connection, to one method and key prefix. Its counts only
+ * increase.
+ */
 export class Flow implements CallUsage, Counts {
   readonly client: TrafficClient;
   readonly address: string;

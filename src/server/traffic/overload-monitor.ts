@@ -1,4 +1,4 @@
-// Decides whether a member is overloaded, and logs who is to blame.
+// Decides whether a member is overloaded, and logs the heaviest client.
 import { formatDuration, humanSize, quoteBytes } from "../../base/index.ts";
 import type { TrafficRow } from "../../core/proto/index.ts";
 import type { Log } from "../../io/host/index.ts";
@@ -38,7 +38,7 @@ export class OverloadMonitor {
     const { elapsedMs, activeMs, cpuMs, costMs, waitMs, isShortOfMemory } = load;
     const isByClients = costMs >= Math.max(cpuShareMin * cpuMs, timeShareMin * elapsedMs);
     const isBusy = activeMs >= busyShare * elapsedMs && isByClients;
-    // More waiting than time means that, on average, more than one call waited.
+    // If the total wait exceeds the elapsed time, more than one call was waiting on average.
     const isStrained = isBusy || waitMs > elapsedMs || isShortOfMemory;
     // One stall of the process must not count as lasting strain.
     const stepMs = Math.min(elapsedMs, steadyMs / 2);

@@ -11,7 +11,10 @@ const none: Readonly<Growth> = { keys: 0, bytes: 0 };
 export class PendingGrowth implements Growth {
   keys = 0;
   bytes = 0;
-  /** Keys whose space a proposed transaction frees and uses again. No other may count on that space. */
+  /**
+   * Keys whose space a proposed transaction frees and uses again. No other write may rely on that
+   * space.
+   */
   readonly reusedKeys = new Set<string>();
   readonly #byKey = new Map<string, { writes: Set<Growth>; largest: Readonly<Growth> }>();
 

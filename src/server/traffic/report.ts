@@ -7,12 +7,15 @@ import { costMsOf, type Flow } from "./flow.ts";
 const dimensions = ["client", "address", "method", "prefix"] as const;
 export type Dimension = (typeof dimensions)[number];
 
-/** Ranks a client that reads nothing: 10 MB unread count like a second of processor time. */
+/** The weight of unread bytes in the ranking: 10 MB count as one second of CPU time. */
 const unreadBytesPerUs = 10;
-/** Ranks a client whose work runs on other threads: a hundred waiting calls count like a busy core. */
+/**
+ * The weight of waiting in the ranking, for work that runs on other threads: a hundred waiting
+ * calls count as one busy core.
+ */
 const waitUsPerUs = 100;
 
-/** @throws InvalidArgument for a name that is no dimension */
+/** @throws InvalidArgument for a name that is not a dimension */
 export function dimensionsOf(names: readonly string[]): readonly Dimension[] {
   const unknown = names.find((name) => !dimensions.includes(name as Dimension));
   if (unknown === undefined) return names.length === 0 ? dimensions : (names as Dimension[]);

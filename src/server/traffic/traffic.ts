@@ -32,7 +32,10 @@ const rowsMax = 1000;
 const unreadShareMax = 1 / 20;
 /** Processor time beyond this multiple of the calls' cost went to other work. */
 const cpuPerCostMax = 20;
-/** Accepting and closing a connection. It shows that a busy member is busy with clients. */
+/**
+ * The estimated cost of accepting and closing a connection. It lets a flood of connections count as
+ * client load.
+ */
 const msPerConnection = 0.1;
 
 /** Only these count against a user's rate. */

@@ -1,4 +1,5 @@
-// What a test asks of its server by plain HTTP: `curl -X POST "$QUORATE_TEST_URL/advance?seconds=11"`.
+// The HTTP API with which a test controls its server, as in `curl -X POST
+// "$QUORATE_TEST_URL/advance?seconds=11"`.
 import { errorText } from "../../base/index.ts";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -87,7 +88,7 @@ export async function openControl(
   target: Target,
 ): Promise<{ readonly url: string; close(): void }> {
   const server: Server = createServer((request, response) => {
-    // A page that a developer looks at meanwhile must not drive the server.
+    // Reject browsers, so that a web page that the developer has open cannot control the server.
     if (request.headers.origin !== undefined) return void response.writeHead(403).end();
     void answer(target, request.method ?? "", request.url ?? "/").then(([status, text]) => {
       response.writeHead(status, { "content-type": "text/plain" }).end(`${text}\n`);

@@ -66,7 +66,7 @@ const isMissingFromPath = (program: string): boolean =>
   !program.includes("/") &&
   !(process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, program)));
 
-/** Runs the command and forwards signals to it. This process ends when the command does. */
+/** Runs the command and forwards signals to it. This process exits when the command does. */
 function run(command: readonly string[], variables: Record<string, string>): Promise<number> {
   const [program = "", ...args] = command;
   const child = spawn(program, args, {

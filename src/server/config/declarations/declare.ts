@@ -65,8 +65,8 @@ export function field<Kind extends FlagKind, Value = ValueOfKind[Kind]>(
 }
 
 /**
- * A flag that is no field by itself. read-config.ts combines it with other flags, as the files of
- * TLS are combined, or parses it further and may refuse it, as with URLs.
+ * A flag that is not a field of `Config` by itself. read-config.ts either combines it with other
+ * flags, as for the TLS files, or parses it further and may reject it, as for URLs.
  */
 export function part<Kind extends FlagKind>(
   name: string,

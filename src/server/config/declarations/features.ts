@@ -74,7 +74,7 @@ export const featureFlags = {
   /** How many learners the cluster may have at once. A learner gets all data and does not vote. */
   maxLearners: field("max-learners", "int", "1", "Learners in the cluster, at most."),
   /**
-   * In etcd this sets how often the leader looks whether a downgrade has finished. Quorate only
+   * In etcd this sets how often the leader checks whether a downgrade has finished. Quorate only
    * logs the value.
    */
   downgradeCheckTimeMs: withoutEffect(

@@ -1,7 +1,7 @@
 // The flags of one member: its files, timers, listeners and limits.
 import { field, part, withoutEffect } from "./declare.ts";
 
-/** Peers send their link's heartbeats in time for this. */
+/** The minimum for the peer timeouts. Peers send link heartbeats often enough for this value. */
 const raftTimeoutMsMin = 5000;
 
 export const memberFlags = {
@@ -22,7 +22,7 @@ export const memberFlags = {
   walDirectory: field("wal-dir", "string", "", "Separate directory for the write-ahead log."),
   /**
    * After this many applied entries the member takes a Raft snapshot, and older log files may be
-   * deleted. This is no backup.
+   * deleted. This snapshot is not a backup.
    */
   snapshotCount: field(
     "snapshot-count",
@@ -163,7 +163,7 @@ export const memberFlags = {
     "2h0m0s",
     "Idle time before a ping; 0 is never.",
   ),
-  /** How long the member waits for the answer to its ping before it closes the connection. */
+  /** How long the member waits for the response to its ping before it closes the connection. */
   keepaliveTimeoutMs: field(
     "grpc-keepalive-timeout",
     "duration",

@@ -43,7 +43,7 @@ export function withProfiles(
   };
 }
 
-/** Answers paths below /debug/pprof/. The profilers are loaded and begin with this call. */
+/** Serves paths below /debug/pprof/. The profilers are loaded and started by this call. */
 export async function serveProfiles(): Promise<RequestListener> {
   const { ProcessProfiler } = await import("./profiler.ts");
   const profiler: ProcessProfiler = await ProcessProfiler.start(() => Date.now());

@@ -76,7 +76,10 @@ export async function requestProfile(
   }
 }
 
-/** The other side may be another user, and must not see half a file. The folder keeps strangers out. */
+/**
+ * Writes a file atomically and makes it readable, because the other side may run as another user
+ * and must not see a partial file. The directory's permissions keep everybody else out.
+ */
 async function writeWhole(path: string, bytes: Uint8Array): Promise<void> {
   const temporary = `${path}.tmp`;
   await files.rm(temporary, { force: true });

@@ -6,7 +6,7 @@ import type { Log } from "../../../io/host/index.ts";
 import { FoundPeers, memberKey, membersPrefix, type Registration, sizeKey } from "./found-peers.ts";
 import type { RegistryClient } from "./registry-client.ts";
 
-/** The discovery token cannot be used. This error ends the start. */
+/** The discovery token cannot be used. This error aborts startup. */
 export class DiscoveryError extends Error {
   constructor(message: string) {
     super(`discovery: ${message}`);

@@ -38,7 +38,7 @@ export class FoundPeers {
     return undefined;
   }
 
-  /** Whether `key` is not among the first `size`, and these are complete. */
+  /** Whether the first `size` members have all registered, and `key` is not among them. */
   isFullWithout(key: string, size: number): boolean {
     return this.count >= size && !this.#peers.slice(0, size).some((peer) => peer.key === key);
   }

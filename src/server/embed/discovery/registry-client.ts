@@ -132,7 +132,7 @@ function registrationOf(bytes: Uint8Array): Registration {
   return { key: textOf(key), urls: textOf(value), createRevision };
 }
 
-/** Bytes that are not UTF-8 give an empty text, which is no valid registration. */
+/** Bytes that are not UTF-8 give an empty text, which is not a valid registration. */
 const textOf = (bytes: Uint8Array): string => decodeUtf8(bytes)?.trim() ?? "";
 
 /** Returns the range of all keys that begin with `prefix`. */

@@ -90,7 +90,8 @@ function storeOf(member: EtcdMember): RetainedStore {
     },
     get usedShare() {
       const { backend, store } = member;
-      // History is discarded only for what has been measured. The index can always be measured.
+      // An unmeasured database size counts as 0, so that no history is discarded on a guess. The
+      // index can always be measured.
       const inUseBytes = backend.durable.measuredInUseBytes ?? 0;
       return Math.max(inUseBytes / quotaBytes, store.index.memoryBytes / indexBytes);
     },

@@ -1,4 +1,5 @@
-// The methods that a member serves: etcd's services, within the audit log, the traffic accounts and tracing.
+// Assembles the methods that a member serves: etcd's services, wrapped in the audit log, traffic
+// accounting and tracing.
 import { errorText } from "../../../base/index.ts";
 import type { ByteAccount } from "../../../io/byte-account/index.ts";
 import type { MethodHandler } from "../../../io/grpc/index.ts";
@@ -73,7 +74,7 @@ async function openAudit(
 
 type Methods = ReadonlyMap<string, MethodHandler>;
 
-/** Wraps the methods in spans if tracing is enabled. Its code is loaded only then. */
+/** Wraps the methods in spans if tracing is enabled. The tracing code is loaded only then. */
 async function traced(
   methods: Methods,
   options: TracingOptions | undefined,

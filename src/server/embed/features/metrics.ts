@@ -94,7 +94,7 @@ export class ServerMetrics {
   }
 
   /**
-   * Counts a call by the version its client says it speaks; false when that is not UTF-8
+   * Counts a call by the API version that its client reports. Returns false if that is not UTF-8
    * (newUnaryInterceptor).
    */
   count(call: ServerCall, kind: "unary" | "stream"): boolean {
@@ -140,7 +140,7 @@ function addFreeSpace(registry: MetricsRegistry, { dataDirectory, walDirectory }
       try {
         return path ? { labels: [directory], value: nodeHost.disk.freeBytes(path) } : [];
       } catch {
-        // A failing disk must not cost the other metrics.
+        // A failing disk must not prevent the other metrics from being reported.
         return [];
       }
     }),

@@ -1,4 +1,5 @@
-// Warns at a start of the requests on which this member and its peers of etcd 3.5 or 3.6 would disagree.
+// Warns at startup about the requests that this member would apply differently from its etcd 3.5 or
+// 3.6 peers.
 import type { AskPeer } from "../../../io/rafthttp/index.ts";
 import { mixedRiskOf } from "../../../release/index.ts";
 import { askVersions, type EtcdMember } from "../../member/index.ts";

@@ -91,7 +91,10 @@ function txnCounts(stats: CallStats): Counts {
   return { requests: taken.length, requestBytes, responses: 0 };
 }
 
-/** The varint that follows an answer's header as its second field: `deleted`, `succeeded`; else 0. */
+/**
+ * Returns the varint in field 2 of a response, which follows the header (`deleted` or `succeeded`),
+ * or 0 if it is absent.
+ */
 function secondField({ response }: CallStats): number {
   if (response === undefined) return 0;
   const { head } = response;
@@ -99,7 +102,10 @@ function secondField({ response }: CallStats): number {
   return head[at] === 0x10 ? readCount(head, at + 1) : 0;
 }
 
-/** A range's `count`, the last field of its answer; an answer of none is its header alone. */
+/**
+ * Returns a Range response's `count`, which is its last field. A response with a count of 0 has
+ * only a header.
+ */
 function rangeCount({ response, responseBytes }: CallStats): number {
   if (response === undefined) return 0;
   const { head, tail } = response;

@@ -33,7 +33,10 @@ export function readRootPassword(
   }
 }
 
-/** @throws when bcrypt could not take it. `source` is the file or variable that holds it. */
+/**
+ * Validates a password. `source` names the file or variable that it came from.
+ * @throws if it is empty, has several lines, or is too long for bcrypt.
+ */
 export function checkedPassword(password: string, source: string): string {
   if (password === "" || password.includes("\n") || Buffer.byteLength(password) > passwordBytesMax)
     throw new Error(`${source} must contain one line of 1 to ${passwordBytesMax} bytes`);
@@ -55,7 +58,7 @@ export function enableAuth(
   const take = (at: number): void => {
     if (member.loop.isStopped) return;
     if (member.auth.isEnabled) return ready();
-    // After the last step, somebody has disabled auth again.
+    // If all steps have run and auth is still off, somebody has disabled it again, so start over.
     steps[at % steps.length]!((outcome) => {
       if (!(outcome instanceof Error) || member.auth.isEnabled) return take(at + 1);
       if (outcome.message.endsWith("name already exists")) return take(at + 1);
@@ -66,7 +69,10 @@ export function enableAuth(
   take(0);
 }
 
-/** Somebody who has changed the file expects that root's password has changed too. */
+/**
+ * Warns if the file does not contain root's password. Whoever changed the file probably expects the
+ * password to have changed too.
+ */
 function warnUnlessRoots({ authenticator, log }: EtcdMember, password: string): void {
   authenticator.hasPassword(root, password, (matches) => {
     if (matches !== false) return;

@@ -1,4 +1,5 @@
-// Reads the files of a start again, so that a mistake in one shows before the next start fails.
+// Rereads the files that startup needs, so that a mistake in one is reported before the next
+// restart fails.
 import { accessSync, constants, statSync } from "node:fs";
 import { memberFlagPrefix } from "../../../backup/flags/index.ts";
 import { errorText } from "../../../base/index.ts";
@@ -47,8 +48,9 @@ export async function watchStartFiles(
       return [];
     }
   };
-  // What the member has started with does not stop a start. A peer may also have other rules than this
-  // member, such as an allow list that names only the others. So these count only while handshakes fail.
+  // Problems that already existed at startup evidently do not prevent a start. A peer may also have
+  // different rules than this member, such as an allow list that names only the others. So these
+  // problems are reported only while handshakes fail.
   const [failedAtStart, refusedAtStart] = [unreadable(readers), refusals()];
   const since = (atStart: FileProblem[], now: FileProblem[]): FileProblem[] =>
     now.filter((problem) => !atStart.map(keyOf).includes(keyOf(problem)));

@@ -98,7 +98,8 @@ function addMetrics(
       labels: ["client"],
     });
     registry.addSamples(family, () => {
-      // Anybody may read metrics, and only root may see who calls.
+      // With auth on, publish no clients: anybody may read the metrics, but only root may see who
+      // is calling.
       const rows = member.auth.isEnabled ? [] : traffic.rows(["client"]);
       const values = new Map<string, number>();
       for (const row of rows.slice(0, labelledClientsMax)) {

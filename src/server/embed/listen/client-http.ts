@@ -1,5 +1,6 @@
-// What a client address answers besides gRPC: access checks first, then the JSON gateway below /v3/, then
-// the paths of server/http (createMux and accessController in etcd's embed/serve.go).
+// Serves everything except gRPC on a client address. Access checks come first, then the JSON
+// gateway below /v3/, then the paths of server/http (createMux and accessController in etcd's
+// embed/serve.go).
 import {
   type IncomingMessage,
   type PlainListener,
@@ -31,7 +32,7 @@ export interface ClientHttpDeps {
   readonly others: RequestListener;
 }
 
-/** Whether a request to upgrade is one the gateway answers. */
+/** Whether an upgrade request asks for one of the gateway's WebSockets. */
 export function asksForWebSocket(request: IncomingMessage): boolean {
   renewPath(request);
   const { headers, url } = request;
@@ -84,7 +85,7 @@ export function clientHttpOf({ access, gateway, others }: ClientHttpDeps): Clien
 const pipelinedMax = 1024;
 const pipelinedCounts = new WeakMap<object, number>();
 
-/** As in Go, a pipelined request begins when the answer before it has left. */
+/** As in Go, a pipelined request starts only after the previous response has been sent. */
 function serveInOrder(
   gateway: Gateway,
   { method, path, fields }: { method: string; path: string; fields: readonly string[] },

@@ -9,7 +9,7 @@ import type { ClientListeners } from "./listeners.ts";
 import type { MemberRun } from "../start/member-run.ts";
 
 const pollMs = 100;
-/** Without a leader for this long, the other members probably cannot answer either. */
+/** Without a leader for this long, the other members probably cannot serve clients either. */
 const leaderlessMsMax = 500;
 const closedMsMax = 5000;
 
@@ -27,8 +27,8 @@ interface ClientPorts {
 }
 
 /**
- * Opens the ports at once, as etcd does, unless the member returns to a cluster. That member opens them
- * when it is ready, or is clearly not about to be.
+ * Opens the ports immediately, as etcd does, unless the member is returning to a cluster. Such a
+ * member opens them when it is ready, or when it is clear that it will not be ready soon.
  */
 export async function openClientPorts(
   { config, run, member }: Start,

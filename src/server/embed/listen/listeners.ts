@@ -33,7 +33,7 @@ export interface Listeners {
   close(): Promise<void>;
 }
 
-/** Sees a request first, and returns true if it has answered it. */
+/** Sees a request first, and returns true if it has responded to it. */
 export type Interceptor = (...exchange: Parameters<RequestListener>) => boolean;
 
 export async function listenContext(config: Config, log: Log): Promise<ListenContext> {

@@ -34,7 +34,7 @@ const uploadStepMs = 0.25;
 export interface Serving {
   readonly grpc: GrpcServer;
   readonly http: ClientHttp;
-  /** Answers on a metrics port. */
+  /** Handles the requests on a metrics port. */
   readonly metricsHttp: RequestListener;
   /** Tells the member that a client port has accepted a connection. */
   readonly noteConnection: () => void;
@@ -121,7 +121,7 @@ function makeGateway(
   { config, log, methods, metrics, account, served }: ServingDeps,
   intercept: Intercept,
 ): Gateway {
-  // Whose request it is shows only when it has been parsed.
+  // Uploads are accounted anonymously, because the caller is known only once the request is parsed.
   const uploads = { usage: anonymousUsage() };
   return new Gateway({
     account,

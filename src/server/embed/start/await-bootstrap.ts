@@ -1,4 +1,5 @@
-// The wait of --quorate-backup-guard-bootstrap, and what a member that waits for a cluster answers to probes.
+// Waits as --quorate-backup-guard-bootstrap requires, and responds to probes while a member waits
+// for a cluster.
 import { every } from "../../../io/host/index.ts";
 import type { RequestListener } from "../../../io/http/index.ts";
 import { parseInitialCluster } from "../../../io/initial-cluster/index.ts";
@@ -55,7 +56,8 @@ export async function awaitBootstrap(
       cancel();
       done();
     };
-    // A founder may start after the others have taken writes. The peers come first, so that it raises no alarm.
+    // An initial member may start after the others have already accepted writes. Ask the peers
+    // first, so that it does not report their backup as a problem.
     const askPeers = async (): Promise<void> => {
       isAsking = true;
       if (await isInServingCluster(asking)) end();

@@ -26,7 +26,7 @@ import { checkRestoredLog } from "./restored-log.ts";
 /** The optional fields are the autopilot's. */
 export interface Admitted {
   readonly peers: PeerListeners;
-  /** Answers probes until the member is ready. */
+  /** Serves probes until the member is ready. */
   readonly earlyProbes: Interceptor;
   readonly autopilot?: Autopilot;
   readonly admission?: Admission | undefined;

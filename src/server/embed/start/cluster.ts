@@ -102,7 +102,7 @@ export interface BootDeps {
   readonly forceNewCluster: boolean;
 }
 
-/** Founds a cluster, joins one, or restarts from the data directory. */
+/** Bootstraps a cluster, joins one, or restarts from the data directory. */
 export async function bootMember(deps: BootDeps, ask: AskPeer): Promise<Booted> {
   try {
     const { healer, backend } = deps;
@@ -135,7 +135,8 @@ async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
       "discovery token is ignored since cluster already initialized; valid logs are found";
     log.warn(warning, { "wal-dir": walDirectory });
   }
-  // An empty database was lost, not put back, and the mark must show whether the log is whole.
+  // Keep the mark if the database is empty. Such a database was lost and not restored from a copy,
+  // so the mark is still needed to show whether the log is complete.
   if (!isNew && new ClusterRecords(backend.host.backend).consistentIndex() > 0) {
     dropForeignMark({ disk: host.disk, directory: walDirectory, log }, backend.stampedTxid);
   }
@@ -160,7 +161,10 @@ async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
   });
 }
 
-/** Whether the joining member has published itself before, and no other process answers in its name. */
+/**
+ * Whether the joining member has published itself before, and no other process responds in its
+ * name.
+ */
 async function hasLostItsData({ local, remotes }: JoinedCluster, ask: AskPeer): Promise<boolean> {
   if (!remotes.some(({ id, clientUrls }) => id === local.id && clientUrls.length > 0)) return false;
   const isServed = (url: string): Promise<boolean> =>

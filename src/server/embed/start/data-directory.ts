@@ -19,9 +19,10 @@ const bitnami = `${bitnamiVolume}/data`;
  * Chooses the directory of a server in the container image that was given none. The image names its
  * volume in `QUORATE_FALLBACK_DATA_DIR`, because `ETCD_DATA_DIR` would conflict with `--data-dir`.
  *
- * The first that holds a member is used: the volume, etcd's default, or Bitnami's directory. A server with
- * a configuration file prefers the default to the volume. A new member goes to Bitnami's directory if a
- * volume is mounted there, so that its data outlives the container.
+ * The first of these that holds a member is used: the volume, etcd's default, or Bitnami's
+ * directory. A server with a configuration file prefers the default to the volume. A new member
+ * goes to Bitnami's directory if a volume is mounted there, so that its data outlives the
+ * container.
  *
  * Throws if a given directory has no member while Bitnami's directory has one.
  */
@@ -163,7 +164,7 @@ function checkDirectory(directory: string, disk: Disk, log: Log): boolean {
     // A second server may probe the same directory at the same moment.
     unlinkIfThere(disk, probe);
   } catch (error) {
-    // A member handles a full disk itself, and still answers reads.
+    // A member handles a full disk itself, and still serves reads.
     if (isOutOfSpace(error)) return true;
     const why = errorText(error);
     throw new Error(`cannot access data directory: ${why}`, { cause: error });

@@ -1,4 +1,5 @@
-// One run of a member inside its process. Damage or removal ends a run as a kill would, and another follows.
+// One run of a member inside its process. Damage or removal aborts a run as if the process were
+// killed, and a new run follows.
 import { join } from "node:path";
 import { Fence, type Host, type Log } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
@@ -83,7 +84,7 @@ export class MemberRun {
     return true;
   }
 
-  /** Closes everything and waits for nothing. No client and no peer is answered after this call. */
+  /** Closes everything and waits for nothing. No client or peer gets a response after this call. */
   abort(): void {
     this.#isAborted = true;
     for (const close of this.#closers.splice(0).toReversed()) void quietly(close);
@@ -95,6 +96,6 @@ async function quietly(close: () => unknown): Promise<void> {
   try {
     await close();
   } catch {
-    // A part of a damaged member may fail while it closes. The other parts must close all the same.
+    // A part of a damaged member may fail while it closes. The other parts must close anyway.
   }
 }

@@ -50,7 +50,7 @@ export async function checkOldDirectory(
     }
     return report.correction;
   } catch (error) {
-    // The start meets the same damage, and then repairs or reports it.
+    // Startup will hit the same damage, and then repair or report it.
     const kinds = [WalError, CorruptFileError, InvalidDatabaseError];
     if (kinds.some((kind) => error instanceof kind)) return undefined;
     throw error;
@@ -71,7 +71,10 @@ function unappliedRefusals(wal: WalLocation, databasePath: string): Refusal[] {
   return [{ cause, remedy }];
 }
 
-/** The flag must not promise a way back that does not exist. A new cluster has 3.0 until all members answer. */
+/**
+ * Rejects a hold of the cluster version if it could not allow a rollback. A new cluster has version
+ * 3.0 until all members have responded.
+ */
 function holdRefusals({ clusterVersion: version, isOurs }: DirectoryReport): Refusal[] {
   if (version === undefined || !isLessMinor(version, oldestHeldVersion)) return [];
   const cause = `its cluster version is ${version}, and only 3.5 or 3.6 can be held`;

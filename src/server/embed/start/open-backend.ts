@@ -137,7 +137,7 @@ const freeSpaceAgeMsMax = 200;
 /** The longest wait of a small batch that keeps growing, unless a flag sets the interval. */
 const smallBatchIntervalMs = 1000;
 
-/** Returns a check for a full disk, which caches the file system's answer briefly. */
+/** Returns a function that checks for a full disk. It caches the free space briefly. */
 function diskFullCheck(
   file: FileBackend,
   path: string,

@@ -43,7 +43,7 @@ function repairProbes(healer: Healer, log: Log): RequestListener {
   return repairingHttp(metricsListener(registry, { ok: 0, failed: 0 }, log));
 }
 
-/** Answers probes during a refill. Other requests wait for the member. */
+/** Serves probes during a refill. Other requests wait for the member. */
 export const probesDuringRefill =
   (healer: Healer, log: Log) =>
   (...[request, response]: Parameters<RequestListener>): boolean => {
@@ -56,7 +56,10 @@ export const probesDuringRefill =
 export const checkFounding = (healer: Healer, member: EtcdMember, link: PeerLink): Promise<void> =>
   settled((done) => healer.checkFounding(member, link.ask, done));
 
-/** Waits for a sound quorum and sets the damaged files aside, if there are any. Only probes are served. */
+/**
+ * Waits for a healthy quorum and sets the damaged files aside, if there are any. Only probes are
+ * served.
+ */
 export async function prepareRepair(
   run: MemberRun,
   listening: ListenContext,
@@ -106,7 +109,7 @@ export async function servingProbes<Result>(
 /** Operators still get the status, the alarms, the hashes and the members. */
 const showsNoData = /^\/etcdserverpb\.(Cluster\/|Auth\/Authenticate|Maintenance\/(?!Snapshot))/;
 
-/** Refuses the calls that would show data which the member's peers contradict. */
+/** Rejects the calls that would expose data which the member's peers contradict. */
 export const refuseWhileInDoubt =
   (healer: Healer, next: Intercept | undefined): Intercept =>
   (call) =>

@@ -55,7 +55,7 @@ export interface StartOptions {
   readonly fail: (error: Error) => void;
   /** The member is no longer in its cluster. With the autopilot it waits instead. */
   readonly removed: () => void;
-  /** Gives up a start that is not ready yet. The start then rejects with the signal's reason. */
+  /** Aborts a start that has not completed yet. The start then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /** Takes the lines of the backup. Default: the member's log. */
   readonly backupLog?: Log;
@@ -91,7 +91,10 @@ export async function startServer(
 
 type RunOptions = StartOptions & Failpoints & { readonly config: Config; readonly log: Log };
 
-/** Whatever is opened here without `host` must be given to `run`, which closes it for a repair. */
+/**
+ * Starts one run. Anything that is opened without going through `host` must be registered with
+ * `run`, which closes it for a repair.
+ */
 async function startRun(run: MemberRun, options: RunOptions): Promise<RunningServer> {
   const { config, log, dialer, failpoint, hold, watchFailpoints } = options;
   const { host, healer, fail } = run;

@@ -6,8 +6,8 @@ import { MemberRun, type RunDeps } from "./member-run.ts";
 export interface RunningServer {
   readonly member: EtcdMember;
   /**
-   * Lets calls under way end, hands the leadership over, writes the log and closes everything. "At once"
-   * waits for no call and no other member.
+   * Stops the member: lets running calls finish, transfers the leadership, flushes the log and
+   * closes everything. With "at once", it waits for neither calls nor other members.
    */
   stop(how?: "in order" | "at once"): Promise<void>;
 }
@@ -55,15 +55,15 @@ export class Supervisor implements RunningServer {
   }
 
   /**
-   * Ends the member as SIGKILL would: it writes nothing more, and tells nobody. A `start` that is under
-   * way resolves without a member.
+   * Stops the member as SIGKILL would: it writes nothing more, and notifies nobody. A pending
+   * `start` resolves without a member.
    */
   kill(): void {
     this.#isStopped = true;
     this.#run?.restart();
   }
 
-  /** A repair that is under way goes on at the next start. */
+  /** A repair in progress continues at the next start. */
   async stop(how?: "in order" | "at once"): Promise<void> {
     this.#isStopped = true;
     const { run, running } = this.#ready!;

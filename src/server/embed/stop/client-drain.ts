@@ -1,4 +1,4 @@
-// Sends a member's clients away before it stops or is removed (docs/adr/0035-orderly-stop.md).
+// Drains a member's clients before it stops or is removed (docs/adr/0035-orderly-stop.md).
 import { setImmediate as nextRound } from "node:timers/promises";
 import type { ByteAccount } from "../../../io/byte-account/index.ts";
 import type { GrpcServer } from "../../../io/grpc/index.ts";
@@ -6,17 +6,25 @@ import type { EtcdMember } from "../../member/index.ts";
 import type { Services } from "../../rpc/index.ts";
 import type { Listeners } from "../listen/listeners.ts";
 
-/** The grace period for running calls, and the extra time for writes that Raft has not answered by then. */
+/**
+ * The grace period for running calls, and the extra time for writes that Raft has not completed by
+ * then.
+ */
 const graceMs = 1000;
 const writeGraceMs = 1000;
-/** A transfer that moves may go on until the request timeout, as in etcd. It is looked at this often. */
+/**
+ * As in etcd, a large transfer that is making progress may continue until the request timeout. It
+ * is polled this often.
+ */
 const pollMs = 250;
-/** A transfer of HTTP/1 that has not moved for this long is given up. */
+/** An HTTP/1 transfer that has made no progress for this long is abandoned. */
 const gapMs = 2000;
 /**
- * More connections than this are a crowd, which is sent away in steps. A client that gets a GOAWAY dials again and again, and
- * thousands that did so in step would all meet the restarted member at once. Their streams go on until the last GOAWAY. Then
- * those end in steps too: opening all at once could stall the other members until leases expire.
+ * More connections than this are drained in steps. A client that gets a GOAWAY keeps redialling,
+ * and thousands that did so in lockstep would all hit the restarted member at once.
+ *
+ * Their streams stay open until the last GOAWAY has been sent, and are then closed in steps too.
+ * Reopening them all at once could stall the other members until leases expire.
  */
 const atOnceMax = 500;
 const stepSizeMin = 50;
@@ -49,8 +57,9 @@ export class ClientDrain {
   }
 
   /**
-   * Turns the member unready, and tells clients to go elsewhere. Resolves when their calls and the clean-up
-   * of those have ended, or after the grace period and any transfer that moves. Calls that are left go on until `close`.
+   * Marks the member as not ready, and tells clients to use another one. Resolves when their calls
+   * have finished and been cleaned up, or else after the grace period and any transfer that is
+   * still making progress. Remaining calls continue until `close`.
    */
   begin(reason: string, { isRemoval = false } = {}): Promise<void> {
     return (this.#drained ??= new Promise((resolve) => {
@@ -58,7 +67,8 @@ export class ClientDrain {
       member.unreadyReason = reason;
       served.health.shutdown();
       const closed = clients.drain();
-      // A removed member does not return. The clients of the only member have nowhere to go, so it should be quick.
+      // Drain without steps if the member is removed, because it will not return. Do the same for
+      // the only member, whose clients have nowhere else to go.
       const isQuick = isRemoval || member.cluster.members().length <= 1;
       const drainAll = (): void => {
         served.openCalls.drain();
@@ -112,7 +122,7 @@ export class ClientDrain {
     poll();
   }
 
-  /** Call this when Raft has stopped. It sends the last answers, and closes the connections. */
+  /** Call this when Raft has stopped. It sends the last responses, and closes the connections. */
   async close(): Promise<void> {
     const { served, grpc, clients } = this.#parts;
     served.openCalls.close();

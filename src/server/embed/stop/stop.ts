@@ -44,7 +44,8 @@ export async function stopMember(
   background.stop();
   const handOver = (): Promise<void> =>
     new Promise((done) => member.duties.leadership.handOver(done));
-  // A crowd that moves keeps the other members so busy that an election could fail.
+  // Transfer the leadership first. Many reconnecting clients can keep the other members so busy
+  // that an election fails.
   if (isOrderly && member.loop.isLeader && drain.hasCrowd) await handOver();
   await (isOrderly ? drain.begin("the member is stopping") : drain.close());
   await backup?.stop();
