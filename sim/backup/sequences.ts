@@ -40,6 +40,7 @@ const usersBetweenUploads =
 
 /** A writer looks for records of losses, and reviews its timeline, once a minute. */
 const reviewMs = 66_000;
+const noAlarm = "a copy raises no alarm of data loss for its original";
 
 /** Returns a cluster with a backup, and a copy of it that has no writer yet. */
 async function withCopy(script: Script): Promise<{ production: Cluster; copy: Cluster }> {
@@ -54,11 +55,7 @@ async function withCopy(script: Script): Promise<{ production: Cluster; copy: Cl
 async function expectNoAlarm(script: Script, { writers }: Cluster): Promise<void> {
   const { status } = writers.at(-1)!;
   await script.run(reviewMs, () => status.dataLosses > 0);
-  hold(
-    status.dataLosses === 0,
-    "a copy raises no alarm of data loss for its original",
-    () => `${status.dataLosses} losses`,
-  );
+  hold(status.dataLosses === 0, noAlarm, () => `${status.dataLosses} losses`);
 }
 
 async function restartWriter(script: Script, cluster: Cluster): Promise<void> {
@@ -78,7 +75,8 @@ export const sequences: Readonly<Record<string, Sequence>> = {
     script.killWriters(copy);
     await expectNoAlarm(script, production);
     const [own, copied] = (await reportsOf(script)).toSorted((a, b) => (a.id < b.id ? -1 : 1));
-    assert.deepEqual([isLost(own!), own!.copies], [false, [copied!.id]]);
+    hold(!isLost(own!), noAlarm, () => "the backup storage shows the original's timeline as lost");
+    assert.deepEqual(own!.copies, [copied!.id]);
   },
   "a copy keeps writing while the original restarts twice": async (script) => {
     const { production, copy } = await withCopy(script);
@@ -105,7 +103,9 @@ export const sequences: Readonly<Record<string, Sequence>> = {
     script.startWriter(copy);
     await script.rest(copy).then(() => script.puts(copy, 3));
     await expectNoAlarm(script, production);
-    assert.equal(await timelineCount(script), 2);
+    const losses = (await reportsOf(script)).map(({ lostBy }) => lostBy);
+    hold(!losses.some(Boolean), noAlarm, () => "the original has recorded a loss");
+    assert.equal(losses.length, 2, "the original has begun a new timeline");
     await script.puts(copy, 3, 700).then(() => restartWriter(script, production));
     await expectNoAlarm(script, production);
   },
