@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { releaseBuffer, takeBuffer } from "./buffer-pool.ts";
 
-test("a buffer is long enough, and is given out again only after its release", () => {
+test("a buffer is long enough, and is reused only after its release", () => {
   for (const length of [0, 1, 1056, 1057, 16_393, 131_104]) {
     const first = takeBuffer(length);
     assert.ok(first.length >= length);

@@ -17,7 +17,7 @@ function bitwise(sum: number, message: Uint8Array): number {
   return ~register >>> 0;
 }
 
-test("long messages of every alignment have the sum that the definition gives", () => {
+test("the checksum of a long message matches the definition at every alignment", () => {
   assert.ok(fold(0, bytes.subarray(0, foldBytesMin))!.length < 1000);
   for (const around of [foldBytesMax, foldBytesMin, 10_000, foldBytesMax + foldBytesMin]) {
     for (let length = around - 17; length <= around + 17; length++) {

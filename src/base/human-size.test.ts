@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { humanSize } from "./human-size.ts";
 
-test("sizes are those of go-humanize, halves to the even neighbour", () => {
+test("sizes are formatted like go-humanize, which rounds half to even", () => {
   for (const [bytes, text] of [
     [0, "0 B"],
     [9, "9 B"],

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseLoopbackAddress } from "./loopback.ts";
 
-test("only an address on loopback is read", () => {
+test("only loopback addresses are parsed", () => {
   assert.deepEqual(parseLoopbackAddress("80"), { host: "127.0.0.1", port: 80 });
   assert.deepEqual(parseLoopbackAddress(" http://[::1]:0/"), { host: "[::1]", port: 0 });
   for (const text of [

@@ -4,7 +4,7 @@ import { ManualDisk } from "../../test/manual-disk.ts";
 import { FileBackend } from "../io/backend/index.ts";
 import { commitAll } from "./durability.ts";
 
-test("a full disk ends a tool, which does not wait for space as a member does", async () => {
+test("a tool fails on a full disk, instead of waiting for space as a member does", async () => {
   const disk = new ManualDisk();
   const path = "db";
   const backend = FileBackend.open({ disk, path, onFailure: () => {} });

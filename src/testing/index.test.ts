@@ -20,7 +20,7 @@ async function get(wire: Wire, key: string): Promise<string | undefined> {
 const put = (wire: Wire, key: string, value = ""): Promise<unknown> =>
   wire.call(methods.put, { key: bytes(key), value: bytes(value) });
 
-test("a lease ends when the test says that its time is over, and not before", async () => {
+test("a lease expires when the test advances past its TTL, and not before", async () => {
   await using etcd = await startTestEtcd();
   await using wire = new Wire({ endpoints: etcd.endpoints });
   const { ID } = await wire.call(methods.leaseGrant, { TTL: 600 });
@@ -56,7 +56,7 @@ test("a full disk refuses writes until it is freed", async () => {
   assert.equal(await get(wire, "a"), "3");
 });
 
-test("a restart keeps the data and the address, and a compaction takes the history", async () => {
+test("a restart keeps the data and the address, and a compaction discards the history", async () => {
   await using etcd = await startTestEtcd();
   await using wire = new Wire({ endpoints: etcd.endpoints });
   await put(wire, "a", "1");
@@ -100,7 +100,7 @@ test("a leader that is cut off is replaced, and comes back as a follower", async
   assert.equal(await get(late, "a"), "1");
 });
 
-test("a member that is stopped is not missed by the others", async () => {
+test("the cluster accepts writes while a member is stopped, and that member catches up", async () => {
   await using cluster = await startTestCluster(3);
   await using wire = new Wire({ endpoints: cluster.endpoints });
   await put(wire, "a", "1");
@@ -158,7 +158,7 @@ test("a reset frees a disk that has refused a write", async () => {
   await put(wire, "a");
 });
 
-test("a long advance ends exactly the leases whose time is over, however many", async () => {
+test("a long advance expires exactly the leases that are due, however many there are", async () => {
   for (const start of [() => startTestEtcd(), () => startTestCluster(3)]) {
     await using server = await start();
     await using etcd = connect(server.endpoints);
@@ -175,7 +175,7 @@ test("a long advance ends exactly the leases whose time is over, however many", 
   }
 });
 
-test("a long advance ends a token", async () => {
+test("a long advance expires a token", async () => {
   await using server = await startTestEtcd({ flags: { "bcrypt-cost": 4 } });
   await using open = connect(server.endpoint);
   await open.auth.addUser("root", "secret");
@@ -189,7 +189,7 @@ test("a long advance ends a token", async () => {
   await assert.rejects(etcd.get("a"), /invalid auth token/);
 });
 
-test("the waiter gets the lock when an advance has ended the dead holder's lease", async () => {
+test("the waiter gets the lock when an advance has expired the dead holder's lease", async () => {
   await using server = await startTestEtcd();
   await using etcd = connect(server.endpoint);
   await using dead = connect(server.endpoint);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { CachedModules } from "./cached-modules.ts";
 
-test("scripts load each other once and keep their lines, with a cache as without", (context) => {
+test("scripts load each other once and keep their line numbers, with or without a cache", (context) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-modules-"));
   context.after(() => rmSync(folder, { recursive: true }));
   const main = [

@@ -24,7 +24,7 @@ test("a terminal shows errors, and routine start-up warnings only if the start f
   assert.deepEqual(text, ["warning: slow (took: 1s, id: 9223372036854775808)\n"]);
 });
 
-test("the greeting says where clients and data are, and a command that works there", () => {
+test("the greeting shows the client URL, the data directory and a command that works", () => {
   const usual = greeting(configFrom(parseFlags(["--data-dir=/var/lib/e"], {})), "etcdctl");
   assert.match(usual, /clients {3}http:\/\/localhost:2379\n/);
   assert.match(usual, /data {6}\/var\/lib\/e\n/);

@@ -297,7 +297,7 @@ test("under NOSPACE puts are refused, and deletions and compactions work", () =>
   assert.equal(textOf(apply("put", put("b"))), "ok");
 });
 
-test("a corrupt cluster reads and writes nothing; alarms and leases' checkpoints pass", () => {
+test("under CORRUPT reads and writes are rejected, but alarms and lease checkpoints are applied", () => {
   raise(AlarmType.CORRUPT);
   const corrupt = "etcdserver: corrupt cluster";
   assert.equal(textOf(apply("put", put("a"))), corrupt);
@@ -312,7 +312,7 @@ test("a corrupt cluster reads and writes nothing; alarms and leases' checkpoints
   assert.equal(textOf(apply("alarm", alarm(AlarmAction.DEACTIVATE, AlarmType.CORRUPT))), "ok");
 });
 
-test("a write that exceeds the quota when applied takes effect and is answered with no space", () => {
+test("a write that exceeds the quota when it is applied takes effect, but returns NOSPACE", () => {
   isOver = true;
   assert.equal(textOf(apply("put", put("a"))), "etcdserver: mvcc: database space exceeded");
   assert.equal(machine.store.currentRevision, 2);
@@ -321,7 +321,7 @@ test("a write that exceeds the quota when applied takes effect and is answered w
 
 // Alarms ---------------------------------------------------------------------------------------------
 
-test("an alarm is kept by its exact bytes and is there after a restart", () => {
+test("an alarm is stored in etcd's format and survives a restart", () => {
   raise(AlarmType.NOSPACE);
   assert.deepEqual(contents("alarm"), [["084d1001", ""]]);
   ({ machine, applier } = start());
@@ -331,7 +331,7 @@ test("an alarm is kept by its exact bytes and is there after a restart", () => {
   assert.equal(machine.alarms.isRaised(AlarmType.NOSPACE), false);
 });
 
-test("raising again answers again; disarming what is not raised answers nothing", () => {
+test("raising an alarm again returns it again, and disarming an absent alarm returns nothing", () => {
   const alarmsOf = (outcome: EntryOutcome["outcome"]): number => {
     assert.ok(outcome !== undefined && "encode" in outcome);
     return decodeAlarmResponse(outcome.encode(makeResponseHeader())).alarms.length;
@@ -429,7 +429,7 @@ test("a conf change keeps raft's configuration with bare 64-bit ids", () => {
   assert.equal(get("meta", encodeUtf8("confState")), `{"voters":[1],"auto_leave":false}`);
 });
 
-test("members are kept by hex id without padding; a removed one moves over for ever", () => {
+test("members are stored by unpadded hex ID, and a removed one moves to the removed members", () => {
   applyChange(ConfChangeType.ConfChangeAddNode, 0xabn);
   assert.equal(get("members", encodeUtf8("ab")), `{"id":171,"peerURLs":["http://10.0.0.1:171"]}`);
   const attributes = makeClusterMemberAttrSetRequest({
@@ -481,7 +481,7 @@ test("cluster version and downgrade are stored in etcd's format", () => {
   assert.deepEqual(answers, ["version undefined>3.7.0"]);
 });
 
-test("an empty backend knows nothing", () => {
+test("an empty backend has no cluster records", () => {
   const { records } = machine;
   assert.equal(records.clusterVersion(), undefined);
   assert.equal(records.downgrade(), undefined);

@@ -435,7 +435,7 @@ function checkEvent(
   assert.deepEqual(Uint8Array.from(event.kv), bytes);
 }
 
-test("answers, events, hashes and stored bytes are the model's, through compactions and restarts", () => {
+test("responses, events, hashes and stored bytes match the model across compactions and restarts", () => {
   for (let seed = 1; seed <= scaled(12, 40); seed++) {
     const history = new History(seed);
     for (let step = 0; step < 250; step++) {

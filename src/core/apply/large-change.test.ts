@@ -211,7 +211,7 @@ function looks(requests: Requests): (store: Store) => string {
   };
 }
 
-test("what is applied in steps answers and leaves the same as at once, and is not seen before", (context) => {
+test("a change applied in steps has the same result as one applied at once, and is atomic", (context) => {
   context.diagnostic(`QUORATE_SEED=${seed}`);
   for (let life = 0; life < scaled(9, 40); life++) {
     const [whole, stepped] = [new TestMachine(Infinity), new TestMachine(1 + (life % 3))];

@@ -59,7 +59,7 @@ test("a request without a key or with an unknown order is refused", () => {
   checkRangeRequest(makeRangeRequest({ key, sortOrder: 2, sortTarget: 4 }));
 });
 
-test("what a put ignores must not be given", () => {
+test("a put must not give a value or lease that it also asks to ignore", () => {
   const withValue = makePutRequest({ key, value: key, ignoreValue: true });
   refused(() => checkPutRequest(withValue), errors.valueProvided());
   refused(
@@ -69,7 +69,7 @@ test("what a put ignores must not be given", () => {
   checkPutRequest(makePutRequest({ key, ignoreValue: true, ignoreLease: true }));
 });
 
-test("a stream refuses orders and filters, after the key", () => {
+test("a range stream rejects sort orders and filters, after checking the key", () => {
   const check = (init: Parameters<typeof makeRangeRequest>[0]): void =>
     checkRangeStreamRequest(makeRangeRequest(init));
   refused(() => check({ sortOrder: 2 }), errors.emptyKey());
@@ -94,7 +94,7 @@ test("the limit on operations shrinks by what each level uses", () => {
   refused(() => check(deep, 2), errors.tooManyOps());
 });
 
-test("every part of a transaction is checked, on both arms and below", () => {
+test("every operation of a transaction is checked, in both branches and in nested ones", () => {
   const check = (init: Partial<TxnRequest>): void => checkTxnRequest(makeTxnRequest(init), 128);
   refused(() => check({ compare: [makeCompare()] }), errors.emptyKey());
   refused(() => check({ success: [range("")] }), errors.emptyKey());
@@ -128,7 +128,7 @@ test("a key written twice in one branch is refused, as far as etcd sees it", () 
   fine({ success: [remove("a", "\x00"), put("b")] });
 });
 
-test("nested transactions may hold more deletions than a call takes arguments, and as many puts", () => {
+test("nested transactions may have more deletions and puts than a function takes arguments", () => {
   let made = 0;
   const tree = (leaf: () => RequestOp, [width, ...below]: number[]): RequestOp[] =>
     Array.from({ length: width! }, () =>

@@ -50,7 +50,7 @@ function atOnce(store: Store, success: RequestOp[]): Uint8Array {
   return ownBytes(body!.buffer.subarray(body!.start, body!.at));
 }
 
-test("a transaction of large ranges is answered in steps as it is at once, whatever comes between", () => {
+test("a transaction of large ranges returns the same in steps as at once, despite other changes", () => {
   for (const success of [
     [range()],
     [single, range(), range({ countOnly: true }), single, range({ limit: 5000 }), single],
@@ -74,7 +74,7 @@ test("a transaction of large ranges is answered in steps as it is at once, whate
   }
 });
 
-test("the arm that the comparisons choose is read", () => {
+test("the branch that the comparisons choose is read", () => {
   const store = filled();
   const compare = [
     makeCompare({
@@ -92,7 +92,7 @@ test("the arm that the comparisons choose is read", () => {
   assert.ok(equalBytes(bytesOf(sliced.body), expected));
 });
 
-test("small reads and refusals are not sliced; one given up holds nothing", () => {
+test("small and rejected reads are not sliced, and an abandoned read pins nothing", () => {
   const store = filled();
   const of = (...success: RequestOp[]) =>
     pinned(store, readTxnInSteps(store, makeTxnRequest({ success })));
@@ -110,7 +110,7 @@ test("small reads and refusals are not sliced; one given up holds nothing", () =
   assert.ok(compactStep(store, Infinity));
 });
 
-test("long comparisons take steps, and see the revision of the first", () => {
+test("long comparisons run in steps, which all see the revision of the first step", () => {
   const all = { key: text("k/"), rangeEnd: text("k0") };
   const holding = [
     makeCompare({

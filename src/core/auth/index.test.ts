@@ -70,7 +70,7 @@ function enable(): void {
   auth.enable();
 }
 
-test("auth is enabled once root holds role root; enabling and disabling twice are no errors", () => {
+test("auth can be enabled once root has the role root, and enabling or disabling twice is harmless", () => {
   assert.equal(
     refusalOf(() => auth.enable()),
     "root user does not exist",
@@ -91,7 +91,7 @@ test("auth is enabled once root holds role root; enabling and disabling twice ar
   assert.equal(auth.isEnabled, false);
 });
 
-test("the revision is 1 at the first start and counts changes alone", () => {
+test("the auth revision is 1 at the first start, and only changes increase it", () => {
   assert.equal(auth.revision, 1);
   addUser("a");
   assert.equal(
@@ -112,7 +112,7 @@ test("the revision is 1 at the first start and counts changes alone", () => {
   assert.equal(auth.revision, 4);
 });
 
-test("records are etcd's bytes, and a store that begins on them is the same", () => {
+test("records have etcd's bytes, and a store loaded from them has the same state", () => {
   auth.addRole("r1");
   grant("r1", READWRITE, "foo", "fop");
   addUser("u");
@@ -182,7 +182,7 @@ test("root cannot be locked out while auth is on", () => {
   );
 });
 
-test("a role that is deleted is taken from everybody, and its permissions with it", () => {
+test("deleting a role revokes it and its permissions from all users", () => {
   enable();
   auth.addRole("r");
   grant("r", READ, "k");
@@ -205,7 +205,7 @@ test("roles of a user are in the order of their bytes, not of UTF-16", () => {
   assert.deepEqual(auth.rolesOf("a"), ["root", "z", "\uff00", "\u{1f600}"]);
 });
 
-test("names like __proto__ are names", () => {
+test("names like __proto__ are treated as ordinary names", () => {
   for (const name of ["__proto__", "constructor", "hasOwnProperty"]) {
     assert.equal(
       refusalOf(() => auth.rolesOf(name)),
@@ -218,7 +218,7 @@ test("names like __proto__ are names", () => {
   }
 });
 
-test("permissions are given on ranges that are not empty, and taken by the exact pair", () => {
+test("permissions are granted on non-empty ranges, and revoked by their exact key and range end", () => {
   auth.addRole("r");
   assert.equal(
     refusalOf(() => grant("r", READ, "")),
@@ -252,7 +252,7 @@ test("permissions are given on ranges that are not empty, and taken by the exact
   );
 });
 
-test("ranges of several grants that touch cover one request, and a gap of one key does not", () => {
+test("adjacent grants together cover a request, but not with a gap of one key", () => {
   enable();
   addUser("u");
   for (const role of ["r1", "r2"]) {
@@ -342,7 +342,7 @@ test("a token expires one TTL and at most a second after its last use, as in etc
   assert.equal(tokens.size, 1);
 });
 
-test("tokens of a user end with a new password, the user, and auth", () => {
+test("tokens are invalidated by changing the password, deleting the user or disabling auth", () => {
   enable();
   const hashedPassword = encodeBase64(encodeUtf8("other"));
   for (const end of [

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DeadlineHeap } from "./deadline-heap.ts";
 
-test("deadlines of ended subjects are removed early, and the rest come in order", () => {
+test("deadlines of removed subjects are swept early, and the rest stay in order", () => {
   const deadlines = new DeadlineHeap<number>();
   const there = new Set<number>();
   const isThere = (subject: number): boolean => there.has(subject);

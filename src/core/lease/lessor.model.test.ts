@@ -259,7 +259,7 @@ class History {
 
 const byId = (a: bigint, b: bigint): number => Number(a - b);
 
-test("the replicated part of a lease outlasts every change of role, and the leader's part none", () => {
+test("a lease's replicated state survives every change of role, and the leader's state does not", () => {
   for (const seed of seedsFrom(1, { count: 100 })) {
     const history = new History(seed);
     try {

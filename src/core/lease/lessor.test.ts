@@ -24,7 +24,7 @@ test("a granted lease has at least the minimum TTL and expires after it", () => 
   assert.deepEqual(lessor.expired(10_000, 10, 500), [2n]);
 });
 
-test("grants are refused in etcd's words", () => {
+test("invalid grants are rejected with etcd's errors", () => {
   const lessor = primary();
   lessor.grant(1n, 5, 0);
   assert.throws(() => lessor.grant(1n, 5, 0), errors.leaseExist());
@@ -32,7 +32,7 @@ test("grants are refused in etcd's words", () => {
   assert.throws(() => lessor.keysToRevoke(3n), errors.leaseNotFound());
 });
 
-test("a renewed lease lives its whole time again", () => {
+test("a renewed lease gets its full TTL again", () => {
   const lessor = primary();
   lessor.grant(1n, 5, 0);
   assert.deepEqual(lessor.renew(1n, 4000), { ttl: 5 });
@@ -123,7 +123,7 @@ test("a long lease is checkpointed every interval, a short or renewed one is not
   assert.deepEqual(lessor.checkpointsDue(1_200_200, 10), [{ id: 1n, remainingTtl: 700 }]);
 });
 
-test("with very many leases a new leader is through in pieces, and none of them is lost or early", () => {
+test("a new leader promotes very many leases in steps, and none is lost or expires early", () => {
   const lessor = new Lessor({ minTtl: 2 });
   for (let id = 1n; id <= 30_000n; id++) lessor.grant(id, 10 + Number(id % 7n), 0);
   lessor.promote(1000, 500);
@@ -145,7 +145,7 @@ test("with very many leases a new leader is through in pieces, and none of them 
   assert.equal(seen.size, 29_999);
 });
 
-test("time in which the member stood still brings no lease nearer to its end", () => {
+test("time during which the member was stalled does not count against a lease", () => {
   const lessor = primary();
   lessor.grant(1n, 5, 0);
   lessor.stoodStill(60_000);

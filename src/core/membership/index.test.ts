@@ -57,7 +57,7 @@ test("a member that is there already is not added again", () => {
   assert.equal(refusal(cluster, add(memberOf(1n))), "etcdserver: member ID already exist");
 });
 
-test("a peer URL in use is refused to new members and to updated ones, not to its owner", () => {
+test("a peer URL in use is rejected for new and updated members, but not for its owner", () => {
   const cluster = clusterOf(memberOf(1n), memberOf(2n));
   const { peerUrls } = memberOf(1n);
   const taken = "etcdserver: Peer URLs already exists";

@@ -169,7 +169,7 @@ test("a checkpoint is ignored after a later compaction, or without its newest re
   assert.equal(new Store(backend, late).checkpointRevision, 0);
 });
 
-test("a checkpoint made before a compaction's first step holds wherever that is interrupted", () => {
+test("a checkpoint made before a compaction starts stays valid wherever that is interrupted", () => {
   for (let steps = 0, isDone = false; !isDone; steps += 3) {
     const backend = testBackend();
     const store = new Store(backend);

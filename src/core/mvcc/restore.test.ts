@@ -4,7 +4,7 @@ import { testBackend } from "../../../test/test-backend.ts";
 import { Budget, bytesFromLatin1, zeroId } from "../../base/index.ts";
 import { IndexRestore, Store } from "./index.ts";
 
-test("a large record is a step of its own, so that several never come in one piece", () => {
+test("a large record takes a whole step, so that no step reads several", () => {
   const backend = testBackend();
   const store = new Store(backend);
   const large = new Uint8Array(8 * 1024 * 1024);

@@ -110,7 +110,7 @@ test("compaction keeps the newest record of each key, and a tombstone at its own
   }
 });
 
-test("wherever a compaction is cut off, the restarted store has the same keys and finishes it", () => {
+test("wherever a compaction is interrupted, the restarted store has the same keys and finishes it", () => {
   for (let steps = 0; steps < 25; steps++) {
     const backend = testBackend();
     const store = new Store(backend);
@@ -136,7 +136,7 @@ test("wherever a compaction is cut off, the restarted store has the same keys an
   }
 });
 
-test("the revision does not go down when compaction took the last record", () => {
+test("the revision does not decrease when a compaction has deleted the last record", () => {
   const backend = testBackend();
   const store = new Store(backend);
   put(store, "k");
@@ -149,7 +149,7 @@ test("the revision does not go down when compaction took the last record", () =>
   assert.equal(new Store(backend).currentRevision, 5);
 });
 
-test("a record without a key, as a restored backup has one, is indexed and disturbs nobody", () => {
+test("a record without a key, as in a restored backup, is indexed and affects no other key", () => {
   const backend = testBackend();
   backend.put("key", revisionKey(2, 0), text("\x0a\x01a\x10\x02\x18\x02\x20\x01"));
   backend.put("key", revisionKey(1_000_000, 0), new Uint8Array(0));
@@ -160,7 +160,7 @@ test("a record without a key, as a restored backup has one, is indexed and distu
   assert.equal(store.recordAt(text("a"), 1_000_000)?.length, 9);
 });
 
-test("a compaction deletes no more in a step than it is given", () => {
+test("a compaction deletes no more in a step than its budget allows", () => {
   const backend = testBackend();
   const store = new Store(backend);
   for (let round = 0; round < 500; round++) put(store, "k", String(round));

@@ -142,7 +142,7 @@ test("a copy of the file finds its bytes loaded", () => {
   assertWarm(disk);
 });
 
-test("a scan goes on when its backend closes during a prefetch", () => {
+test("a scan continues when its backend closes during a prefetch", () => {
   const { disk, backend } = coldBackend(900);
   let steps = 0;
   backend.loader!.prefetcher().whenLoaded({ main: 1, sub: 0 }, () => steps++);

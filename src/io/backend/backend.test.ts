@@ -197,7 +197,7 @@ test("a commit begins after the interval, or at the limit of operations, not bef
   assert.equal(backend.commits, 3);
 });
 
-test("the consistent index is in the same commit as what it describes, at every power cut", () => {
+test("the consistent index is in the same commit as its data, wherever the power fails", () => {
   const disk = new ManualDisk();
   const backend = open(disk);
   let index = 0;
@@ -306,7 +306,7 @@ test("stopping commits what was written", () => {
   assert.equal(Buffer.from(version!).toString(), "3.7.0");
 });
 
-test("while it is held no batch is closed, and what was asked for waits", () => {
+test("while the backend is held, no batch is closed, and requested commits wait", () => {
   const disk = new ManualDisk();
   const backend = open(disk);
   const [first, half] = [bytesFromLatin1("first"), bytesFromLatin1("half")];
@@ -331,7 +331,7 @@ test("while it is held no batch is closed, and what was asked for waits", () => 
   assert.ok(backend.commits > 1);
 });
 
-test("stopping while it is held leaves out what was written since the last commit", () => {
+test("stopping a held backend leaves out what was written since the last commit", () => {
   const disk = new ManualDisk();
   const backend = open(disk);
   backend.put("lease", bytesFromLatin1("whole"), noBytes);

@@ -37,11 +37,11 @@ test("large writes are committed in each interval", () => {
   assert.deepEqual(commitsOf(patient, 200_000, 5300).slice(-3), [5100, 5200, 5300]);
 });
 
-test("an interval that was asked for also holds for small writes", () => {
+test("an explicit batch interval also applies to small writes", () => {
   assert.deepEqual(commitsOf({ batchIntervalMs: 250 }, 1000, 5700).slice(-3), [5250, 5500, 5750]);
 });
 
-test("within a flow, a deletion waits one interval at most, and a change of users not at all", () => {
+test("during steady writes, a deletion waits at most one interval, and a user change not at all", () => {
   const commits = commitsOf(patient, 1000, 6500, (schedule, nowMs) => {
     if (nowMs === 5950) schedule.keyDeleted();
     if (nowMs === 6020) schedule.bucketChanged("authUsers");

@@ -103,7 +103,7 @@ for (const written of [2, 5, 9]) {
   });
 }
 
-test("reads and writes go on during a defragmentation, and a crash at any moment loses nothing", () => {
+test("reads and writes continue during a defragmentation, and a crash at any moment loses nothing", () => {
   const disk = new ManualDisk();
   const { backend, kept } = aged(disk, 0.25);
   let isDone = false;
@@ -233,7 +233,7 @@ test("a commit that is asked for during a defragmentation waits only a few steps
   assert.ok(backend.isDefragmenting);
 });
 
-test("a call right after a defragmentation has ended is answered too", () => {
+test("a request right after a defragmentation has finished also completes", () => {
   const disk = new ManualDisk();
   const { backend } = aged(disk, 0.02);
   let isDone = false;

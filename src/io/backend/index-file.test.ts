@@ -20,7 +20,7 @@ function written(blocks: number): ManualDisk {
   return disk;
 }
 
-test("what was written is read, and only under its name", () => {
+test("a checkpoint is read back as written, and only from its final name", () => {
   const checkpoint = new IndexFile(written(3), path, owner).load();
   assert.deepEqual([checkpoint?.revision, checkpoint?.compacted], [revision, -1]);
   assert.deepEqual(
@@ -33,7 +33,7 @@ test("what was written is read, and only under its name", () => {
   assert.equal(new IndexFile(new ManualDisk(), path, owner).load(), undefined);
 });
 
-test("a file with any single fault is none", () => {
+test("a file with a flipped bit, a truncation or a zeroed sector is ignored", () => {
   const seed = 77;
   const random = seededRandom(seed);
   const sound = written(2);
@@ -52,7 +52,7 @@ test("a file with any single fault is none", () => {
   }
 });
 
-test("one that was begun and left leaves the one before", () => {
+test("an abandoned checkpoint leaves the previous one in place", () => {
   const disk = written(1);
   const file = new IndexFile(disk, path, owner);
   const writer = file.begin()!;

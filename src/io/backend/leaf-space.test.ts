@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { ManualDisk } from "../../../test/manual-disk.ts";
 import { FileBackend } from "./backend.ts";
 
-test("a record's leaf does not depend on the order of the questions, and follows each commit", () => {
+test("a record's leaf does not depend on the order of the lookups, and follows each commit", () => {
   const disk = new ManualDisk();
   const backend = FileBackend.open({ disk, path: "db", onFailure: assert.ifError });
   let nowMs = 0;

@@ -32,7 +32,7 @@ test("a new file has bbolt's four pages", () => {
   assert.deepEqual(meta, expected);
 });
 
-test("readers go on during a commit and see the old state until it is durable", () => {
+test("readers continue during a commit and see the old state until it is durable", () => {
   const disk = new ManualDisk();
   const database = filled(disk, 3000);
   const batch = new Batch();
@@ -72,7 +72,7 @@ test("a cursor moves both ways, and seeks to the position of a missing key", () 
   assert.equal(count, 2000);
 });
 
-test("long pages that a walk meets are kept: the next walk reads nothing", () => {
+test("large pages that a walk reads are cached, so that the next walk reads nothing", () => {
   const disk = new ManualDisk();
   let database = Database.open({ disk, path });
   const batch = new Batch();
@@ -144,7 +144,7 @@ test("after a failed sync nothing more is written", () => {
   assert.throws(() => database.startCommit(batch, {}, () => {}), /one commit runs at a time/);
 });
 
-test("the image of a pinned transaction is a sound file, whatever is committed meanwhile", () => {
+test("the image of a pinned transaction is a valid file, whatever is committed meanwhile", () => {
   const disk = new ManualDisk();
   const database = filled(disk, 4000);
   const reader = database.beginRead();
@@ -175,7 +175,7 @@ test("the image of a pinned transaction is a sound file, whatever is committed m
   assert.equal(count, 4000);
 });
 
-test("pages under a long reader are not used again, and are when it ends", () => {
+test("pages that a long reader sees are not reused until it closes", () => {
   const disk = new ManualDisk();
   const database = filled(disk, 2000);
   const rewrite = (): void => {
@@ -196,7 +196,7 @@ test("pages under a long reader are not used again, and are when it ends", () =>
   assert.equal(database.size, withReader);
 });
 
-test("a file without a valid meta page is refused with bbolt's words", () => {
+test("a file without a valid meta page is refused with bbolt's error", () => {
   const disk = new ManualDisk();
   Database.open({ disk, path }).close();
   disk.contentOf(path).write(Uint8Array.of(9), 4096 + 20);
@@ -223,7 +223,7 @@ test("only one process writes a file", () => {
   Database.open({ disk, path }).close();
 });
 
-test("a file that only grows is changed without reading its pages, and stays sound", () => {
+test("a file that only grows is changed without reading its pages, and stays valid", () => {
   const disk = new ManualDisk();
   filled(disk, 4000).close();
   const database = Database.open({ disk, path, onlyGrows: true, cacheBytesMax: 0 });

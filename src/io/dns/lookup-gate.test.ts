@@ -76,7 +76,7 @@ test("only a slow name that finds the queue full fails with the error of its pro
   assert.equal(asked.length, slowNamesMax);
 });
 
-test("the system has the last word on a name that DNS denies at once, or finds slowly", async () => {
+test("the system's resolver decides on a name that DNS rejects at once, or finds slowly", async () => {
   const { ask, asked, pass } = gateOn({ hasOtherSources: false });
   const [denied, slow] = [ask("denied"), ask("slow")];
   denied.endProbe(new Error("ENOTFOUND"));
@@ -87,7 +87,7 @@ test("the system has the last word on a name that DNS denies at once, or finds s
   assert.deepEqual(asked, ["denied", "slow"]);
 });
 
-test("callers share a running lookup, and no answer is kept", async () => {
+test("callers share a running lookup, and no result is cached", async () => {
   const { ask, asked, pass } = gateOn({ hasOtherSources: false });
   const [first, second] = [ask("m1"), ask("m1")];
   first.endProbe(undefined);

@@ -40,7 +40,7 @@ test("without a list the domain of this machine is searched, if it has one", () 
   });
 });
 
-test("a whole name is found among the machine's hosts, by IPv4 first", () => {
+test("a fully qualified name is found in the hosts file, preferring IPv4", () => {
   const hosts = "::1 m1.x.io # old\n10.0.0.1\tM1.x.io m1\nfd00::2 m2.x.io\n";
   assert.equal(hostsAddress(hosts, "m1.x.io."), "10.0.0.1");
   assert.equal(hostsAddress(hosts, "m2.x.io."), "fd00::2");
@@ -64,7 +64,7 @@ test("the hosts file has whole names and addresses, in any case, outside its com
   );
 });
 
-test("only sources beside the hosts file and DNS count as others", () => {
+test("only sources other than the hosts file and DNS count as other sources", () => {
   assert.equal(hasOtherSources(""), false);
   assert.equal(
     hasOtherSources("passwd: sss\nhosts: files [NOTFOUND=continue] dns # mdns\n"),

@@ -16,11 +16,11 @@ test("a status message is percent-encoded UTF-8", () => {
   assert.equal(encodeMessage("\ud83d\ude00"), "%F0%9F%98%80");
 });
 
-test("Go's quotes", () => {
+test("text is quoted as Go quotes it", () => {
   assert.equal(quoted('a"b\\c\n\x01\xff'), '"a\\"b\\\\c\\n\\x01\\xff"');
 });
 
-test("grpc-timeout has eight digits and a unit, or grpc-go's complaint", () => {
+test("grpc-timeout is at most eight digits and a unit, or else gives grpc-go's error", () => {
   const good: [string, number][] = [
     ["1H", 3_600_000],
     ["2M", 120_000],
@@ -93,7 +93,7 @@ function headOf(
   return head;
 }
 
-test("calls are turned away with grpc-go's codes and words", () => {
+test("invalid calls are rejected with grpc-go's codes and messages", () => {
   const cases: [RequestHead, number, number, string][] = [
     [headOf({ path: "/pkg.Service/Nope" }), 200, 12, "unknown method Nope for service pkg.Service"],
     [headOf({ path: "/pkg.Other/Method" }), 200, 12, "unknown service pkg.Other"],
@@ -153,7 +153,7 @@ test("calls are turned away with grpc-go's codes and words", () => {
   );
 });
 
-test("a call is answered in the subtype it was asked in", () => {
+test("a response has the content subtype of its request", () => {
   const typeOf = (contentType: string): string =>
     readCallHead(headOf({ "content-type": contentType }), methods).contentType;
   assert.equal(typeOf("application/grpc"), "application/grpc");
@@ -186,7 +186,7 @@ const envelope = (flag: number, message: string): Buffer => {
   return Buffer.concat([prefix, Buffer.from(message, "latin1")]);
 };
 
-test("messages cut anywhere, or kept while nobody wants them, come whole and in order", () => {
+test("messages arrive complete and in order, however they are split or paused", () => {
   const seed = 17;
   const random = seededRandom(seed);
   for (let round = 0; round < 400; round++) {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { seededRandom } from "../../base/index.ts";
 import { KeptRequests, type Piece } from "./kept-requests.ts";
 
-test("a kept request stays whole until it is released, and its memory is used again", () => {
+test("a kept request stays intact until it is released, and its memory is then reused", () => {
   const random = seededRandom(7);
   const kept = new KeptRequests();
   const open: { piece: Piece; end: number; request: Uint8Array }[] = [];

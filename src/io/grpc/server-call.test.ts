@@ -120,7 +120,7 @@ test("a message of 2 GiB is refused before its first byte, as in etcd", () => {
   );
 });
 
-test("a call whose short deadline passes before its turn is not begun", () => {
+test("a call whose short deadline passes before it is dispatched never starts", () => {
   for (const [timeout, nowMs, isBegun] of [
     ["5m", 4, true],
     ["5m", 5, false],
@@ -218,7 +218,7 @@ test("while the budget is used up, a request waits only if its client gives no w
   assert.deepEqual(handled, [1, 3]);
 });
 
-test("a deadline resets a call within a message, and is a status between messages", (t) => {
+test("a deadline resets a call in the middle of a message, and sends a status between messages", (t) => {
   const late = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
   // A proxy ends its call with the status that it got.
   for (const expire of [

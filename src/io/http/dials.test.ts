@@ -49,7 +49,7 @@ test("the dial of an aborted call serves the next call", () => {
   assert.deepEqual(begun, ["first", "second"]);
 });
 
-test("a connection that is free is taken while dials fail, and one that closed is not", () => {
+test("an idle connection is used while dials fail, but a closed one is not", () => {
   const { dials, begun, under, call } = dialsToOneAddress();
   const first = call("first");
   dials.connected(under.shift()!);

@@ -33,7 +33,7 @@ async function listen(context: TestContext, options: Partial<ListenerOptions> = 
 }
 
 test(
-  "a crowd in the kernel's queue is accepted several in a round",
+  "connections in the kernel's queue are accepted several per event loop iteration",
   linuxOnly("a listen backlog above 128"),
   async (context) => {
     const { port, accepted } = await listen(context);
@@ -76,7 +76,7 @@ test("closing refuses new connections, and waits for every open one", async (con
   await closed;
 });
 
-test("a listener whose descriptor cannot be duplicated accepts all the same", async (context) => {
+test("a listener whose descriptor cannot be duplicated still accepts connections", async (context) => {
   const { accepted, crowd } = await listen(context, { duplicate: () => -1 });
   crowd(20);
   await untilTrue("all are accepted", () => accepted.length === 20);

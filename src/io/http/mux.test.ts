@@ -120,7 +120,7 @@ test("one port serves HTTP/1 and HTTP/2, however their first bytes are cut", asy
   assert.match(answer, /h1 \/cut$/);
 });
 
-test("a request body and a kept connection work behind the sniffing", async (context) => {
+test("request bodies and keep-alive connections work after protocol detection", async (context) => {
   const { port } = await serve(context, {
     onHttp1: (incoming, response) => void bodyOf(incoming).then((body) => response.end(body)),
   });
@@ -216,7 +216,7 @@ test("one port takes TLS and clear text, HTTP/1 and HTTP/2, when asked to", asyn
   assert.equal(await bodyOf(message), "h1 /tls");
 });
 
-test("a large answer crosses TLS whole", async (context) => {
+test("a large response arrives intact over TLS", async (context) => {
   const { port, http2 } = await serve(context, {
     tls: await serverTls(context, serverIdentity),
   });
@@ -300,7 +300,7 @@ test("CVE-2026-73500: handshakes past the limit push out the oldest", async (con
   for (const socket of stalled) socket.destroy();
 });
 
-test("a socket in a folder that is missing is refused for that", async () => {
+test("a socket in a missing directory fails with that reason", async () => {
   const path = join(tmpdir(), `quorate-none-${process.pid}`, "socket");
   const mux = new Mux({ onHttp1: () => {} });
   await assert.rejects(mux.listen({ path }), {

@@ -68,7 +68,7 @@ const stop = (server: Server | TcpServer): Promise<void> =>
     if ("closeAllConnections" in server) server.closeAllConnections();
   });
 
-test("pooled calls share connections, calls of their own do not", async () => {
+test("pooled calls share connections, and dedicated calls do not", async () => {
   const sockets = new Set<unknown>();
   const { server, url } = await serve((request, response) => {
     sockets.add(request.socket);
@@ -420,7 +420,7 @@ for (const scheme of ["http", "https"] as const) {
 // Only Node's internals show how much of a write is left.
 if (process.env["QUORATE_NODE_INTERNALS"] !== "off")
   test(
-    "a call tells that its peer reads, although its write has not drained",
+    "a call reports send progress while its peer reads, even before its write has drained",
     { skip: process.platform !== "linux" || !usesNodeInternals() },
     async (t) => {
       const server = createTcpServer().listen(0, "127.0.0.1");

@@ -71,7 +71,7 @@ test("a client may open thousands of streams before it has read their limit", ()
   assert.equal(peer.connection.failure, undefined);
 });
 
-test("thousands of answers may overtake the END_STREAM of their requests", () => {
+test("thousands of responses may overtake the END_STREAM of their requests", () => {
   const [peer, client] = connect();
   for (const id of ids(5000)) {
     peer.receive(client.headers(id, false), client.data(id, message, false));
@@ -99,7 +99,7 @@ test("twenty thousand streams may each widen their window after one event", () =
   assert.equal(peer.connection.failure, undefined);
 });
 
-test("acknowledgements of our SETTINGS are no flood", () => {
+test("acknowledgements of our SETTINGS do not count as a flood", () => {
   const [peer, client] = connect();
   peer.receive(client.headers(1, false));
   const { windows } = peer.connection;
@@ -141,7 +141,7 @@ test("a client may cancel calls whose headers it never sent, and keeps its other
 });
 
 // grpc-go widens its windows by the bytes that arrive between its ping and the acknowledgement.
-test("a delayed ping ack precedes all further data, and leaves as soon as window comes", () => {
+test("a delayed ping ack is sent before further data, as soon as window arrives", () => {
   const [peer, client] = [new TestConnection(), new TestClient()];
   const update = (id: number): Buffer => frame(frameType.windowUpdate, 0, id, uint32(16_384));
   peer.receive(client.preface, settingsAck, client.headers(1, true));

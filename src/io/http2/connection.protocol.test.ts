@@ -214,7 +214,7 @@ test("early resets have a limit for a peer that acknowledges no ping, and late o
   assert.equal(peer.streams.length - before, unconfirmedResetsMax + 1);
 });
 
-test("a client that widens its windows with each call, or cancels all its calls, is no flood", () => {
+test("a client that widens its windows with each call, or cancels all its calls, is not flooding", () => {
   const reset = (id: number): Buffer => frame(frameType.rstStream, 0, id, uint32(8));
   const idsOf = (count: number): number[] => Array.from({ length: count }, (_, at) => 2 * at + 1);
   const cCore = opened();
@@ -250,7 +250,7 @@ test("resets that a peer makes us send count too", () => {
   assert.equal(goAway(peer), errorCode.enhanceYourCalm);
 });
 
-test("floods of control frames end the connection; their answers stay small", () => {
+test("floods of control frames close the connection, and our replies stay small", () => {
   const floods: Record<string, (client: TestClient, at: number) => Uint8Array> = {
     settings: () => settingsFrame([setting.initialWindowSize, 70_000]),
     priority: (_c, at) => frame(frameType.priority, 0, 2 * at + 1, [0, 0, 0, 0, 1]),

@@ -62,7 +62,7 @@ test("a request that is split at any byte is parsed the same", () => {
   }
 });
 
-test("PING and SETTINGS are acknowledged ahead of answers that wait", () => {
+test("PING and SETTINGS are acknowledged ahead of queued responses", () => {
   const { peer, client } = opened();
   peer.receive(client.headers(1, true));
   peer.streams[0]!.sendHead(head, false);

@@ -168,7 +168,7 @@ test("the requests of many writers soon take one round trip together", () => {
   }
 });
 
-test("an answer of 30 MB takes six round trips at most, and two from then on", () => {
+test("a response of 30 MB takes six round trips at most, and two from then on", () => {
   const link = new Link(long);
   const trips = [0, 1].map(() => link.trips(1, { answerBytes: 30_000_000 }));
   assert.ok(trips[0]! <= 6 && trips[1] === 2, trips.join());
@@ -188,7 +188,7 @@ test("a client hears of the server while its request arrives over a narrow link"
   assert.ok(link.silentMsMax <= 150, `${link.silentMsMax} ms`);
 });
 
-test("a paused answer takes no more than its window", () => {
+test("a paused response receives no more than its window", () => {
   const link = new Link(long);
   const call = link.open(1, 10 * MiB);
   link.client.setPaused(call, true);

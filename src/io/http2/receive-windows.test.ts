@@ -164,7 +164,7 @@ test("streams that were cut short give back what they held", () => {
   assert.equal(uploader.shared.account.bytes, 0);
 });
 
-test("messages of up to 64 KiB need not fit beside their connection's uploads, four at a time", () => {
+test("up to four messages of 64 KiB or less proceed at a time, even if they exceed the budget", () => {
   const uploader = new Uploader();
   for (let at = 0; at < 10; at++) uploader.open(2 * at + 1, 1024 * KiB);
   for (const id of uploader.left.keys()) while (uploader.push(id, 16_384));
@@ -185,7 +185,7 @@ test("messages of up to 64 KiB need not fit beside their connection's uploads, f
   assert.equal(uploader.done, ids.length);
 });
 
-test("a short message passes the stalled uploads of its own connection", () => {
+test("a short message overtakes the stalled uploads of its own connection", () => {
   const uploader = new Uploader();
   for (let at = 0; at < 100; at++) uploader.open(2 * at + 1, 1024 * KiB);
   for (const id of uploader.left.keys()) {

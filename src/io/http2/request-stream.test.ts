@@ -152,7 +152,7 @@ test("the window of a body grows with what its handler has read", async () => {
   assert.deepEqual([connection.windows.held, connection.isFailed], [0, false]);
 });
 
-test("a client that holds its body back is told to continue, unless it has its answer", () => {
+test("a client that waits for 100 Continue gets it, unless it already has its response", () => {
   const { receive, written, open, connection } = serve((request, response) => {
     if (request.headers["refuse"] !== undefined) response.writeHead(403).end("no");
   });

@@ -70,7 +70,7 @@ function download() {
 
 const { stallTimeoutMs } = defaultConnectionOptions;
 
-test("a silent client that takes one write a minute gets its whole answer", () => {
+test("a silent client that reads one write a minute gets its whole response", () => {
   const { clock, socket, stream, takeWrite } = download();
   while (stream.queuedBytes > 0) {
     clock.advance(stallTimeoutMs);
@@ -84,7 +84,7 @@ test("a silent client that takes one write a minute gets its whole answer", () =
   assert.equal(socket.destroyed, true, "it has not taken the last write");
 });
 
-test("a silent client stays while the system's queue shrinks, though no write ends", (t) => {
+test("a silent client stays connected while the kernel's queue shrinks, though no write completes", (t) => {
   let shrinks = 0;
   t.mock.getter(ConnectionSocket.prototype, "sendProgress", () => shrinks);
   const { clock, socket } = download();

@@ -114,7 +114,7 @@ test("more steps than the history remembers overwrite the oldest", () => {
   assert.ok(text.includes('"Size":1000,"Front":3,"Back":3,"Capacity":1000},"StartIndex":4,'));
 });
 
-test("after any power loss a confirmed snap file is there, an unconfirmed one whole or unused", () => {
+test("after a power loss, a confirmed snap file exists, and an unconfirmed one is complete or unused", () => {
   const { host, snapshotter } = makeSnapshotter();
   let confirmed = false;
   snapshotter.saveSnap(snapshotAt(1, 7), (error) => {
@@ -162,7 +162,7 @@ function receive(host: DiskHost, snapshotter: Snapshotter, index: number): unkno
   return answers.filter((answer) => answer !== undefined);
 }
 
-test("a received database bears its name only when it is whole and durable", () => {
+test("a received database gets its final name only when it is complete and durable", () => {
   const { host, snapshotter } = makeSnapshotter();
   assert.throws(() => snapshotter.databasePath(7), /snap: snapshot file doesn't exist/);
   assert.deepEqual(receive(host, snapshotter, 7), []);
@@ -197,7 +197,7 @@ test("a power loss while a database is received leaves it whole or under a tempo
   } while (host.step());
 });
 
-test("a reception that fails or is given up leaves nothing behind", () => {
+test("a failed or aborted transfer leaves no file behind", () => {
   let failing: DiskOperation | undefined;
   const fault = (operation: DiskOperation): DiskFault | undefined =>
     operation === failing ? { code: "ENOSPC", writtenBytes: 100 } : undefined;
@@ -217,7 +217,7 @@ test("a reception that fails or is given up leaves nothing behind", () => {
   }
 });
 
-test("a long reception is synced while it lasts, and what a sync lost then is not forgotten", () => {
+test("a long transfer is synced along the way, and a failure of such a sync is reported", () => {
   const syncs: boolean[] = [];
   let isFailing = false;
   const fault = (operation: DiskOperation): DiskFault | undefined => {
@@ -249,7 +249,7 @@ test("a long reception is synced while it lasts, and what a sync lost then is no
   }
 });
 
-test("a reception given up while it is synced lets go of its file afterwards", () => {
+test("a transfer that is aborted during a sync closes its file afterwards", () => {
   const { host, snapshotter } = makeSnapshotter();
   const receiver = snapshotter.receiveDatabase(3);
   receiver.write(new Uint8Array(32 << 20), () => receiver.abort());
@@ -291,7 +291,7 @@ test("old files are released and purged, but never a database that waits to be i
   ]);
 });
 
-test("what broken-off receptions left is removed", () => {
+test("the files of interrupted transfers are removed", () => {
   const { host, snapshotter } = makeSnapshotter();
   for (const name of ["tmp123", "db", "other"]) {
     writeWholeFile(host.disk, `${directory}/${name}`, new Uint8Array(1));

@@ -36,7 +36,7 @@ test("the head of a real log is read and written as it was", () => {
   assert.equal(hexOf(rewritten(head)), hexOf(head));
 });
 
-test("entries and states have the presence of fields that etcd gives them", () => {
+test("entries and hard states encode the same fields as etcd's", () => {
   const encoder = new RecordEncoder(0);
   const none = new Uint8Array(0);
   encoder.appendEntry({ type: 0, term: 2, index: 2, data: none });
@@ -48,7 +48,7 @@ test("entries and states have the presence of fields that etcd gives them", () =
   assert.deepEqual(payloads, ["10021802", "0801100118012201aa", "0802100018ac02"]);
 });
 
-test("random entries of every size come back, and the chain of sums goes on over all of them", () => {
+test("random entries of every size are read back, with an unbroken checksum chain", () => {
   const random = seededRandom(11);
   const encoder = new RecordEncoder(0x1234_5678);
   const entries: Entry[] = [];
@@ -80,7 +80,7 @@ test("random entries of every size come back, and the chain of sums goes on over
   assert.equal(decoder.crc, encoder.crc);
 });
 
-test("the data of large entries is not copied but for its ends, and comes back among small ones", () => {
+test("only the ends of a large entry's data are copied, and it is read back among small entries", () => {
   const large = 100_000;
   const position = 1000;
   const encoder = new RecordEncoder(0, position, large);
@@ -123,7 +123,7 @@ test("records written after taking the buffer away do not change what was taken"
   assert.equal(hexOf(taken), copy);
 });
 
-test("a record longer than the file, cut short or torn is a crash; a flipped bit is damage", () => {
+test("an overlong, truncated or torn record counts as a crash, and a flipped bit as damage", () => {
   const encoder = new RecordEncoder(0);
   encoder.appendCrc();
   encoder.appendEntry({ type: 0, term: 1, index: 1, data: new Uint8Array(2000).fill(0x55) });
@@ -156,7 +156,7 @@ test("a record longer than the file, cut short or torn is a crash; a flipped bit
   assert.equal(ends(huge), "unexpectedEof");
 });
 
-test("a type is any number of 64 bits, and its record is judged by its sum", () => {
+test("a record's type may be any 64-bit number, and its checksum is still verified", () => {
   const none = "08ffffffffffffffff7f1000";
   const frame = `0c00000000000084${none}00000000`;
   const decoder = decoderOf(bytesFromHex(frame));

@@ -88,7 +88,7 @@ test("damage below the mark is refused with file, offset and advice, and nothing
   assert.ok(refused > 150, `${refused} refused`);
 });
 
-test("a record the disk refused midway, behind the mark, is cut off and the log goes on", () => {
+test("a partly written record after the mark is truncated, and the log continues", () => {
   const random = seededRandom(4);
   for (const cut of [20, 130, 300, 511]) {
     const { host, options } = written(random);
@@ -108,7 +108,7 @@ test("a record the disk refused midway, behind the mark, is cut off and the log 
   }
 });
 
-test("so is a long record that lacks only its last bytes, wherever in the reader's window it ends", () => {
+test("a long record that lacks only its last bytes is truncated, at any offset in the read window", () => {
   for (const length of [300_000, 600_000, 1_200_000]) {
     const { host, options } = written(seededRandom(4));
     let kept = new Uint8Array(0);
@@ -134,7 +134,7 @@ test("a torn or missing mark only protects less: the log opens", () => {
   assert.equal(readWal(options, start).lastIndex, entriesSaved);
 });
 
-test("a sync of the mark that fails ends the log, unless the disk is full", () => {
+test("a failed sync of the mark fails the log, unless the disk is full", () => {
   for (const [code, isOver] of [
     ["EIO", true],
     ["ENOSPC", false],

@@ -23,7 +23,7 @@ function warnings(lookMs: number): (readonly [string, LogFields | undefined])[] 
   return lines;
 }
 
-test("a sync of more than a second is warned of as etcd does", () => {
+test("a sync of more than a second logs etcd's warning", () => {
   const slow = ["slow fdatasync", { took: "1.5s", "expected-duration": "1s" }];
   assert.deepEqual(warnings(1500).at(-1), slow);
   assert.deepEqual(warnings(1000), []);

@@ -101,7 +101,7 @@ test("names and modes of files are etcd's, and closing leaves no spare", () => {
   assert.deepEqual(made.options.disk.readdir(directory), [first]);
 });
 
-test("saves that come during a sync share the next write and sync, and are answered in order", () => {
+test("saves that come during a sync share the next write and sync, and complete in order", () => {
   const operations: DiskOperation[] = [];
   const host = diskHost({
     fault: (operation) => {
@@ -121,7 +121,7 @@ test("saves that come during a sync share the next write and sync, and are answe
   assert.deepEqual(operations, ["write", "sync", "write", "sync"]);
 });
 
-test("a state that only moves the commit costs no disk, a vote or a term does", () => {
+test("a hard state that only moves the commit index is not synced, but a new vote or term is", () => {
   const operations: DiskOperation[] = [];
   const host = diskHost({
     fault: (operation) => {
@@ -227,7 +227,7 @@ test("a gap between entries, a wrong snapshot and foreign metadata are refused",
   );
 });
 
-test("a snapshot beyond its first needs a conf state", () => {
+test("any snapshot but the initial one needs a conf state", () => {
   const { wal } = makeWal();
   assert.throws(
     () => wal.saveSnapshot({ index: 1, term: 1, confState: undefined }, () => {}),
@@ -269,7 +269,7 @@ test("segments are cut, chained, released up to a snapshot and purged", () => {
   assert.equal(wal.lastIndex, 12);
 });
 
-test("a batch larger than many segments ends one of them, whatever else waits", () => {
+test("a batch larger than many segments ends only one segment, whatever else is waiting", () => {
   const made = makeWal();
   const answers: number[] = [];
   made.wal.save(state(1, 0), [entry(1)], () => answers.push(1));
@@ -287,7 +287,7 @@ test("a batch larger than many segments ends one of them, whatever else waits", 
   assert.deepEqual(indexesOf(openWal(made.options, start).content.entries), [1, 2, 3, 4]);
 });
 
-test("a log is open for appending once, with etcd's words for the second", () => {
+test("a log can be opened for appending only once, and a second open fails with etcd's error", () => {
   const made = makeWal();
   assert.throws(
     () => openWal(made.options, start),
@@ -344,7 +344,7 @@ test("a flipped bit in the middle is never repaired away", () => {
   assert.equal(made.host.disk.stat(`${name}.broken`), undefined);
 });
 
-test("bytes behind a zero length are cleared before anything is appended", () => {
+test("bytes after a zero length are cleared before anything is appended", () => {
   const made = makeWal();
   saved(made, state(1, 0), [entry(1)]);
   const end = made.wal.offset;
@@ -359,7 +359,7 @@ test("bytes behind a zero length are cleared before anything is appended", () =>
   assert.equal(wal.offset, end);
 });
 
-test("a log answers in order, and never before the call has returned", () => {
+test("saves complete in order, and never before the call has returned", () => {
   const made = makeWal({ segmentBytes: 1 << 20 });
   const answers: number[] = [];
   for (let index = 1; index <= 300; index++) {
@@ -401,7 +401,7 @@ test("a log whose name could not be made durable is put aside", () => {
   assert.deepEqual(host.disk.readdir("/member"), ["wal.broken.20260102.030405"]);
 });
 
-test("without fsync nothing is synced and all is answered", () => {
+test("without fsync, nothing is synced and every save completes", () => {
   const operations: DiskOperation[] = [];
   const host = diskHost({
     fault: (operation) => {
@@ -416,7 +416,7 @@ test("without fsync nothing is synced and all is answered", () => {
   assert.equal(openWal(made.options, start).content.entries.length, 5);
 });
 
-test("while a large write is away the log gathers records, and a close waits for both", () => {
+test("records are batched during a large background write, and a close waits for both", () => {
   const made = makeWal({ largeWriteBytes: 1000, segmentBytes: 1 << 20 });
   const answers: string[] = [];
   made.wal.save(state(1, 0), [entry(1, 1, 3000)], () => answers.push("large"));

@@ -71,7 +71,7 @@ function optionsFor(dataDirectory: string, change: Partial<RestoreOptions> = {})
   };
 }
 
-test("a restored member has the snapshot's keys, and of the cluster only its founders", async () => {
+test("a restored member has the snapshot's keys, and only the new cluster's initial members", async () => {
   const dataDirectory = newFolder();
   await restoreSnapshot(optionsFor(dataDirectory));
   const path = `${dataDirectory}/member/snap/db`;
@@ -137,7 +137,7 @@ test("a snapshot with a wrong digest leaves the directory empty for the next att
   await restoreSnapshot(optionsFor(dataDirectory));
 });
 
-test("a copy of a member's database is restored only with the flag, and only if it is sound", async () => {
+test("a copy of a member's database is restored only with the flag, and only if it is intact", async () => {
   const copy = join(folder, "copy.db");
   cpSync(snapshotPath, copy);
   const file = nodeDisk.open(copy);

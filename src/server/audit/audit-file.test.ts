@@ -67,7 +67,7 @@ test("lines that the disk does not take in time are dropped, and the file says h
   assert.deepEqual([report?.dropped, file.dropped], [1000 - kept.length, 1000 - kept.length]);
 });
 
-test("the log goes on after it could not be written", async () => {
+test("the log continues after it could not be written", async () => {
   const file = open("lost/log");
   renameSync(join(folder, "lost"), join(folder, "moved"));
   writeFileSync(join(folder, "lost"), "");

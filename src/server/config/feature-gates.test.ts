@@ -20,7 +20,7 @@ const alphas = [
   "PriorityRequest",
 ];
 
-test("gates have etcd's defaults, and the last one of a name counts", () => {
+test("gates have etcd's defaults, and the last value for a name wins", () => {
   const betas = ["TxnModeWriteWithSharedBuffer", "FastLeaseKeepAlive"];
   assert.deepEqual(whatIsOn(""), betas);
   assert.deepEqual(whatIsOn("PriorityRequest=true, PriorityRequest = f ,"), betas);

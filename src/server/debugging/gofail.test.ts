@@ -30,7 +30,7 @@ test("terms are gofail's: counts, chances, chains and values", () => {
   assert.equal(reach("neither"), undefined);
 });
 
-test("a sleep holds the member within its turn, and the whole process elsewhere", () => {
+test("a sleep in a failpoint of the member pauses the member, and elsewhere the whole process", () => {
   const { gofail, slept } = made();
   for (const name of ["raftBeforeSave", "one"]) {
     gofail.enable(name, "sleep(20)");
@@ -40,7 +40,7 @@ test("a sleep holds the member within its turn, and the whole process elsewhere"
   assert.deepEqual(slept, [-20, 20, 10]);
 });
 
-test("invalid terms and unknown failpoints are refused with gofail's words", () => {
+test("invalid terms and unknown failpoints are refused with gofail's errors", () => {
   const { gofail } = made();
   for (const terms of ["", "retrun", "return(", "return->", "2*", "panic)"]) {
     assert.equal(gofail.enable("one", terms), "failpoint: could not parse terms", terms);

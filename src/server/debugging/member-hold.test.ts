@@ -27,7 +27,7 @@ test("callbacks that fall due during a hold run in order after it", () => {
   assert.deepEqual(ran, ["before 5", "turn 100", "tick 100", "after 200"]);
 });
 
-test("a callback that holds the member again keeps the ones behind it", () => {
+test("a callback that pauses the member again delays the callbacks after it", () => {
   const clock = new ManualClock();
   const hold = new MemberHold(clock);
   const ran: number[] = [];

@@ -36,7 +36,7 @@ async function outcomeOf(read: () => Config | Promise<Config>): Promise<unknown>
   }
 }
 
-test("every flag means what it means on a command line, also beside a file, or causes one warning", async (t) => {
+test("every flag means what it means on a command line, even with a file, or causes one warning", async (t) => {
   const warn = t.mock.method(process, "emitWarning", () => {});
   writeFileSync(file, "{}");
   for (const spec of flagTable.values()) {

@@ -42,7 +42,7 @@ test("an unknown flag is refused with the nearest name", () => {
   assert.equal(nearestFlag("completely-else"), undefined);
 });
 
-test("bad values are refused in Go's words", () => {
+test("bad values are rejected with Go's messages", () => {
   assert.equal(
     refusal(() => parseFlags(["--heartbeat-interval=x"], {})).message,
     'invalid value "x" for flag -heartbeat-interval: parse error',

@@ -4,12 +4,12 @@ import { seedOf } from "../../../test/seed.ts";
 import { fuzzGateway } from "./from-json.fuzz.ts";
 import { fromJson } from "./from-json.ts";
 
-test("any JSON is read alike whole and in pieces, comes back as itself or is refused", (context) => {
+test("any JSON parses the same whole and in pieces, and either round-trips or is rejected", (context) => {
   const first = seedOf(context);
   assert.deepEqual([...fuzzGateway(first, 3000).keys()].toSorted(), ["refused", "values"]);
 });
 
-test("JSON that is cut off anywhere is refused, also where nobody has checked it before", () => {
+test("truncated JSON is rejected, even if no earlier check has seen it", () => {
   const json = Buffer.from('{"x":[{"y":"\\"z"},1],"success":[{"request_put":{"key":"YQ=="}}]}');
   const read = (length: number): Uint8Array =>
     fromJson("etcdserverpb.TxnRequest", json.subarray(0, length));

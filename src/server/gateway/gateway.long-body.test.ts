@@ -127,7 +127,7 @@ test("a long request is carried out in a turn of its own, unless its client has 
   assert.deepEqual(taken, [3 * MiB]);
 });
 
-test("a long transaction is taken apart in steps, of which others have their turn between", () => {
+test("a long transaction is parsed in steps, and other work runs between them", () => {
   const clock = new ManualClock();
   let turnsOfOthers = 0;
   const other = (): void => {

@@ -141,7 +141,7 @@ test("every method of etcd's API has a path, except those etcd gives none", () =
   assert.equal(routes.size, 51);
 });
 
-test("the OpenAPI document in docs is made of today's schemas", () => {
+test("the OpenAPI document in docs matches the current schemas", () => {
   const committed = readFileSync(new URL("../../../docs/openapi.json", import.meta.url), "utf8");
   const { info } = JSON.parse(committed) as { info: { version: string } };
   assert.equal(committed, `${JSON.stringify(openApi(info.version), undefined, 2)}\n`);
@@ -150,7 +150,7 @@ test("the OpenAPI document in docs is made of today's schemas", () => {
   }
 });
 
-test("a unary call answers once, with its status as HTTP has it", () => {
+test("a unary call responds once, with the matching HTTP status", () => {
   const { gateway, counts } = gatewayWith();
   const ok = post(gateway, "/v3/kv/put", `{"key":"YQ=="}`);
   assert.deepEqual([ok.status, ok.body], [200, "{}"]);
@@ -176,7 +176,7 @@ test("a handler that throws fails its call alone", () => {
   assert.deepEqual([status, body], [500, `{"code":13,"message":"internal error"}`]);
 });
 
-test("a body is refused as soon as it is too long, and a message when it is", () => {
+test("an oversized body is rejected as soon as it exceeds the limit, and so is an oversized message", () => {
   const { gateway } = gatewayWith();
   const exchange = new TestExchange();
   gateway.serve("POST", "/v3/kv/put", exchange);
@@ -261,7 +261,7 @@ test("a stream takes requests in any pieces, stops while it is paused, and ends 
   assert.equal(counts.get("/etcdserverpb.Watch/Watch")!.handled[Code.Canceled], 1);
 });
 
-test("an answer in parts is the JSON of the whole, for one and for streams; half of one is cut off", () => {
+test("a response in parts has the same JSON as a whole one, and an incomplete one is aborted", () => {
   const events = Array.from({ length: 300 }, (_, at) =>
     encodeEvent(makeEvent({ kv: encodeKeyValue(makeKeyValue({ key: bytes(`<key ${at}>`) })) })),
   );

@@ -65,7 +65,7 @@ function bytesOf(message: WirePart): Uint8Array {
 
 const plain = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
-test("every answer is written as its decoder would have it, in whatever parts it comes", (context) => {
+test("every response is written as its decoder would write it, however it is split", (context) => {
   const random = seededRandom(seedOf(context));
   const writer = new JsonWriter(new JsonBytes(16));
   for (let round = 0; round < 200; round++) {
@@ -94,7 +94,7 @@ test("a message whose fields are out of order is written by way of its decoder",
   assert.equal(toJson(type, bytes), `{"key":"aw==","value":"b2xk"}`);
 });
 
-test("numbers of 64 bits are written as what they are, signed or not", () => {
+test("64-bit numbers are written exactly, whether signed or unsigned", () => {
   const write = (type: string, number: number, value: bigint): string =>
     toJson(type, bytesOf(varintField(number, value)));
   assert.equal(write("mvccpb.KeyValue", 6, -5n), `{"lease":"-5"}`);

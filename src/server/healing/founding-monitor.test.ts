@@ -64,18 +64,18 @@ function run({ lead = 1n, running = [2n, 3n], published = [2n, 3n] } = {}) {
   return events;
 }
 
-test("a leader that commits nothing ends when a quorum has no record of it", () => {
+test("a leader that commits nothing exits when a quorum has no record of it", () => {
   assert.deepEqual(run(), ["FoundedAnewError"]);
 });
 
-test("a follower of such peers waits for their proof, and does not publish itself", () => {
+test("a follower of peers that have no record of it waits for proof, and does not publish itself", () => {
   assert.deepEqual(run({ lead: 2n }), ["logs"]);
 });
 
-test("a leader only logs while such peers are no quorum", () => {
+test("a leader only logs if the peers that have no record of it are not a quorum", () => {
   assert.deepEqual(run({ running: [2n] }), ["publishes", "logs"]);
 });
 
-test("a leader stays for empty peers, which are waiting for its data", () => {
+test("a leader keeps running for empty peers, which are waiting for its data", () => {
   assert.deepEqual(run({ published: [] }), ["publishes"]);
 });

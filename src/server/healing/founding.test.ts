@@ -38,7 +38,7 @@ test("only a linearizable list proves that a new cluster was bootstrapped", () =
   assert.deepEqual(foundingBy(["down", "down"], "forgot"), ["unknown"]);
 });
 
-test("peers that remember the member settle it when the others are no quorum", () => {
+test("peers that remember the member decide the check if the others are not a quorum", () => {
   assert.deepEqual(foundingBy(["knows", "knows"], "down"), ["same"]);
   assert.deepEqual(foundingBy(["down", "knows"], "down"), ["same"]);
   assert.deepEqual(foundingBy(["knows", "forgot", "forgot", "forgot"], "forgot"), ["anew"]);

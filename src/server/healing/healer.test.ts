@@ -18,7 +18,7 @@ const refilling: Repair = {
   isRepeated: false,
 };
 
-test("a refill ends once, also when a second snapshot cuts its commit short", (context) => {
+test("a refill finishes once, even if a second snapshot interrupts its commit", (context) => {
   context.mock.timers.enable({ apis: ["setTimeout"] });
   const directory = mkdtempSync(join(tmpdir(), "quorate-healer-"));
   context.after(() => rmSync(directory, { recursive: true }));

@@ -28,7 +28,7 @@ function ask(options: Partial<AccessOptions>, headers: Record<string, string>, m
   return { isAdmitted: fields !== undefined, status: response.statusCode, body, seen };
 }
 
-test("a host name that is not ours is refused against DNS rebinding, with etcd's words", () => {
+test("an unknown host name is rejected with etcd's text, to prevent DNS rebinding", () => {
   const hostWhitelist = ["ours.example", "10.0.0.1"];
   for (const host of ["ours.example", "ours.example:2379", "10.0.0.1:2379"]) {
     assert.ok(ask({ hostWhitelist }, { host }).isAdmitted, host);
@@ -52,6 +52,6 @@ test("only allowed origins get CORS headers, and a preflight is answered at once
   assert.deepEqual([preflight.isAdmitted, preflight.status], [false, 200]);
 });
 
-test("without a certificate nobody has a name that the gateway could refuse", () => {
+test("a client without a certificate has no common name, so the gateway admits it", () => {
   assert.ok(ask({ knowsByCertificate: () => true }, { host: "a" }).isAdmitted);
 });

@@ -47,7 +47,7 @@ test("the hash of the newest revision, as Go's JSON has it", () => {
   assert.equal(headers.get("x-etcd-cluster-id"), id64Hex(test.server.clusterId));
 });
 
-test("what cannot be answered is refused in etcd's words", () => {
+test("invalid requests are rejected with etcd's errors", () => {
   const test = leadingServer();
   const refused = (body: string, headers = {}): (string | number)[] => {
     const answer = ask(test, body, headers);
@@ -61,7 +61,7 @@ test("what cannot be answered is refused in etcd's words", () => {
   assert.deepEqual(refused("{}", other), [412, "cluster ID mismatch\n"]);
 });
 
-test("a member asks the others URL by URL, and reads what this path answers", () => {
+test("a member tries its peers' URLs one by one, and parses this path's response", () => {
   const test = leadingServer();
   const { server } = test;
   const peer = 7n as Id64;

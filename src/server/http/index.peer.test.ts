@@ -90,7 +90,7 @@ test("the primary lessor renews for another member, and says when there is no su
   assert.deepEqual([status, body], [404, "lease not found\n"]);
 });
 
-test("a batch renews the living leases, and only at the primary lessor", () => {
+test("a batch renews the unexpired leases, and only at the primary lessor", () => {
   const test = withLease();
   const batch = encodeLeaseCheckpointRequest({
     checkpoints: [7n, 8n].map((ID) => ({ ID, remainingTTL: 0 })),
@@ -131,7 +131,7 @@ test("a member that is not the primary lessor neither renews nor reports a TTL",
   );
 });
 
-test("requests about leases that are no messages, too large or not posted are refused", () => {
+test("lease requests that are malformed, too large or not POSTs are rejected", () => {
   const test = withLease();
   for (const path of ["/leases", "/leases/internal", "/leases/batch"]) {
     const broken = post(test, path, Uint8Array.of(0x0a, 0x7f));

@@ -77,7 +77,7 @@ test("a member that leads is healthy", () => {
   assert.equal(headers.get("content-type"), "text/plain; charset=utf-8");
 });
 
-test("without a leader /health says so, unless the question is about this member alone", () => {
+test("without a leader /health fails, unless the request asks only about this member", () => {
   const test = leaderless();
   const unhealthy = `{"health":"false","reason":"RAFT NO LEADER"}\n`;
   assert.deepEqual([ask(test, "/health").status, ask(test, "/health").body], [503, unhealthy]);
@@ -157,11 +157,11 @@ test("a failed check is reported with all others, and an excluded one is not run
   assert.equal(ask(test, "/livez").status, 200);
 });
 
-test("every check excluded is no check that fails", () => {
+test("a probe passes if all its checks are excluded", () => {
   assert.equal(ask(leaderless(), "/livez?exclude=serializable_read&verbose").body, "ok\n");
 });
 
-test("without a leader /readyz answers when its read has timed out", () => {
+test("without a leader /readyz responds when its read has timed out", () => {
   const test = leaderless();
   test.server.start(() => {});
   const answer = ask(test, "/readyz");
@@ -226,7 +226,7 @@ test("results of probes are counted", () => {
   assert.equal(counts.checks.get("readyz/non_learner")?.isOk, true);
 });
 
-test("a check that throws makes the probe fail, and it is answered all the same", () => {
+test("a check that throws fails the probe, which still gets a response", () => {
   const test = leadingServer();
   Object.defineProperty(test.server, "store", {
     get: () => {

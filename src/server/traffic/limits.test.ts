@@ -32,7 +32,7 @@ test("a mistake in the file is named", () => {
   }
 });
 
-test("a user gets a second's calls at once, then its rate, and others are not counted", () => {
+test("a user gets a burst of one second's calls and then its rate, and other users are not limited", () => {
   const rates = new UserRates(new Map([["ci", 10]]), 0);
   const taken = (name: string, nowMs: number): number =>
     Array.from({ length: 50 }, () => rates.take(name, { nowMs: () => nowMs })).filter(

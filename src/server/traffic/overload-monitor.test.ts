@@ -27,7 +27,7 @@ function run(...phases: [ticks: number, load: Partial<Load>][]): LogFields[] {
   return lines;
 }
 
-test("two seconds of saturation, waits or unread answers name the client, once a minute", () => {
+test("two seconds of saturation, waits or unread responses log the client, at most once a minute", () => {
   for (const load of [
     { activeMs: 450, cpuMs: 100, costMs: 60 },
     { waitMs: 900 },

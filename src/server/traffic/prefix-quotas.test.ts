@@ -43,7 +43,7 @@ test("only one of the transactions that free a key may use its space", () => {
   quotas.reserve(txn(remove("/a"), put("/e")));
 });
 
-test("the same holds for the space of a value that shrinks", () => {
+test("only one of the transactions that shrink a value may use its space", () => {
   const quotas = quotasOf(Infinity, 1000);
   quotas.reserve(txn(put("/a"), put("/c", 400)));
   assert.throws(() => quotas.reserve(txn(put("/a"), put("/d", 400))), /1.0 kB/);

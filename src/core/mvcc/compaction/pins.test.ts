@@ -42,7 +42,7 @@ function reader(store: Store, request: RangeRequest): { check(): void; release()
   return { check: () => assert.equal(read(), expected), release };
 }
 
-test("a reader that never ends keeps one record of each of its keys, and every compaction ends", () => {
+test("a reader that never finishes pins one record per key, and every compaction still finishes", () => {
   const store = new Store(testBackend());
   for (let at = 0; at < 4; at++) put(store, at, "x".repeat(10_000));
   const frozen = reader(store, keysOf(0, 2));

@@ -14,7 +14,7 @@ import { Stepper } from "../../../../test/jobs.ts";
 
 const text = bytesFromLatin1;
 
-test("Hash covers every bucket in name order, without what members differ in", () => {
+test("Hash covers every bucket in name order, except for the keys that differ between members", () => {
   const backend = testBackend();
   const store = new Store(backend);
   for (const key of ["a", "b"]) {

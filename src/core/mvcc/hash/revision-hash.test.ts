@@ -34,7 +34,7 @@ function compact(store: Store, revision: number): void {
 }
 
 // The literals were read from etcd 3.7.3 with `etcdctl endpoint hashkv` after the same commands.
-test("HashKV is etcd's through puts, deletes, a transaction and compactions", () => {
+test("HashKV matches etcd's across puts, deletes, a transaction and compactions", () => {
   const store = new Store(testBackend());
   const expect = (at: number, hash: number, compactRevision: number, revision: number): void => {
     assert.deepEqual(hashOf(store, at), { hash, compactRevision, revision });
@@ -114,7 +114,7 @@ const guarded = [
   [724436716, 1242, 1883],
 ] as const;
 
-test("HashKV between compactions has the values etcd guards, deleted already or not", () => {
+test("HashKV between compactions has etcd's known values, whether or not records are deleted yet", () => {
   for (const deletes of [true, false]) {
     const store = new Store(testBackend());
     for (const [row, [hash, compactRevision, revision]] of guarded.entries()) {
@@ -130,7 +130,7 @@ test("HashKV between compactions has the values etcd guards, deleted already or 
   }
 });
 
-test("a compaction under way waits for a hash, and a cancelled hash lets it go on", () => {
+test("a compaction under way waits for a hash, and a cancelled hash lets it continue", () => {
   const store = new Store(testBackend());
   for (let number = 0; number < 100; number++) put(store, "k", String(number));
   const expected = hashOf(store, 50);
@@ -146,7 +146,7 @@ test("a compaction under way waits for a hash, and a cancelled hash lets it go o
 
 // The literals are etcd 3.7.3's own, before and after `compact --physical 4`: it leaves out what the
 // index does not keep only where the index keeps something.
-test("where nothing lives the hash changes with the compaction, as etcd's does", () => {
+test("in a store without live keys, a compaction changes the hash as it does in etcd", () => {
   const store = new Store(testBackend());
   put(store, "a", "1");
   put(store, "a", "2");
@@ -157,7 +157,7 @@ test("where nothing lives the hash changes with the compaction, as etcd's does",
   assert.deepEqual(hashOf(store, 4), { hash: 1922329996, compactRevision: 3, revision: 4 });
 });
 
-test("ten compactions' hashes are kept, but none of one that began before the last had ended", () => {
+test("the last ten compaction hashes are kept, except those of overlapping compactions", () => {
   const store = new Store(testBackend());
   for (let number = 0; number < 20; number++) put(store, "k", String(number));
   compact(store, 2);

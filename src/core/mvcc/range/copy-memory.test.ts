@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { CopyMemory } from "./copy-memory.ts";
 
-test("pieces are copied where they are to go, also over each other and after the memory grew", () => {
+test("bytes are copied correctly, even if the ranges overlap or the memory has grown", () => {
   const memory = new CopyMemory();
   memory.bytes.set([1, 2, 3, 4], 10);
   memory.copy(12, 10, 4);
@@ -21,7 +21,7 @@ test("pieces are copied where they are to go, also over each other and after the
   );
 });
 
-test("what is not within the memory is refused, not written elsewhere", () => {
+test("a copy outside the memory throws, and writes nothing", () => {
   const memory = new CopyMemory();
   assert.throws(() => memory.copy(memory.bytes.length - 1, 0, 2), /out of bounds/);
 });

@@ -49,7 +49,7 @@ test("a record that was offered once, or is too long, is not kept", () => {
   assert.equal(hot.startOf(hot.find(6, 0)), 0);
 });
 
-test("a list asked for again and again while its keys change is what a first reading gives", () => {
+test("a repeated list matches an uncached read while its keys change", () => {
   const store = new Store(testBackend());
   const random = seededRandom(7);
   const keyOf = (at: number): Uint8Array => bytesFromLatin1(`/k/${String(at).padStart(5, "0")}`);

@@ -7,7 +7,7 @@ import { ByteWriter, Store } from "../index.ts";
 
 const text = bytesFromLatin1;
 
-test("answers of every number of keys are whole, one after another, however much memory they share", () => {
+test("consecutive responses of any size are intact, although they share pooled memory", () => {
   const store = new Store(testBackend());
   const request = makeRangeRequest({ key: text("k/"), rangeEnd: text("k0") });
   for (let keys = 1; keys <= 400; keys++) {

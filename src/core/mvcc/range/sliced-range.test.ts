@@ -80,7 +80,7 @@ function inSteps(
   return { answer: bytesOf(sliced.body), steps };
 }
 
-test("a range read in steps is answered as one read at once, whatever is asked of it", () => {
+test("a range read in steps returns the same as one read at once, with any options", () => {
   const store = filled(9500);
   for (const request of [
     all(),
@@ -100,7 +100,7 @@ test("a range read in steps is answered as one read at once, whatever is asked o
   }
 });
 
-test("the first key alone, in any order, is the first of all", () => {
+test("a sort with a limit of 1 returns the first key of the full sort, in any order", () => {
   const store = filled(5000);
   const { VERSION, CREATE, MOD, VALUE } = SortTarget;
   for (const sortTarget of [VERSION, CREATE, MOD, VALUE]) {
@@ -116,7 +116,7 @@ test("the first key alone, in any order, is the first of all", () => {
   }
 });
 
-test("writes and a compaction between the steps change nothing in the answer", () => {
+test("writes and a compaction between the steps change nothing in the response", () => {
   const store = filled(21_000);
   const revision = store.currentRevision;
   const expected = atOnce(store, all());
@@ -133,7 +133,7 @@ test("writes and a compaction between the steps change nothing in the answer", (
   assert.ok(compactStep(store, 1_000_000), "the compaction goes on when the range is read");
 });
 
-test("an answer is held in pieces of about 256 KiB: no memory of it grows or is copied as one", () => {
+test("a response is held in pieces of about 256 KiB, and is never grown or copied as a whole", () => {
   const store = filled(9000, "x".repeat(2000));
   for (const request of [all(), all({ sortTarget: SortTarget.VERSION })]) {
     const sliced = pinned(store, readRangeInSteps(store, request));
@@ -151,7 +151,7 @@ test("an answer is held in pieces of about 256 KiB: no memory of it grows or is 
   }
 });
 
-test("what is not held is read once more, as it was, although it has been compacted", () => {
+test("pieces that are not cached are read again unchanged, even after a compaction", () => {
   for (const request of [all(), all({ sortTarget: SortTarget.VALUE }), all({ limit: 8999 })]) {
     const store = filled(21_000, "x".repeat(100));
     const expected = atOnce(store, request);
@@ -215,7 +215,7 @@ test("small ranges, single keys and counts are not sliced", () => {
   }
 });
 
-test("a range given up lets a compaction go on that had no room for its records", () => {
+test("abandoning a range unblocks a compaction that had no room to keep its records", () => {
   const store = filled(2000);
   store.pins.keptBytesMax = 0;
   const sliced = pinned(store, readRangeInSteps(store, all()));
@@ -227,7 +227,7 @@ test("a range given up lets a compaction go on that had no room for its records"
   assert.ok(compactStep(store, 1_000_000));
 });
 
-test("a sort that drops all but its first keys on the way gives the same answer", () => {
+test("a sort that is pruned to its limit midway gives the same response", () => {
   const store = filled(24_000);
   const { KEY, VERSION, MOD, VALUE } = SortTarget;
   for (const sortTarget of [KEY, VERSION, MOD, VALUE]) {
@@ -237,7 +237,7 @@ test("a sort that drops all but its first keys on the way gives the same answer"
   }
 });
 
-test("values that differ only far behind their start are merged in order, also when none is held", () => {
+test("values with a long common prefix are merged in order, even if none is held in memory", () => {
   const store = new Store(testBackend());
   for (let at = 0; at < 700; at++) put(store, at, `${"v".repeat(5000)}${(at * 37) % 300}`);
   for (const length of [255, 256, 257]) put(store, 1000 - length, "v".repeat(length));

@@ -31,7 +31,7 @@ test("short and long appended messages follow the existing bytes, and writing ca
   assert.ok(whole.count <= 1 + 2 + 5 + 3, `${whole.count} pieces`);
 });
 
-test("memory that was given back piece by piece is given back once", () => {
+test("releasing a message whose pieces were already freed does not free them twice", () => {
   const body = written(3 * pieceBytes, 1);
   for (let at = 0; at < body.count; at++) body.free(at);
   body.release();

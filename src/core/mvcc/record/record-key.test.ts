@@ -15,7 +15,7 @@ function storeOf(keys: readonly string[], spread: number): Store {
   return store;
 }
 
-test("no read returns the record of another key, whichever way it takes", () => {
+test("no read path returns the record of another key", () => {
   const ascending = Array.from({ length: 100 }, (_, at) => `k${100 + at}`);
   const key = bytesFromLatin1("k150");
   const all = { key: bytesFromLatin1("k"), rangeEnd: bytesFromLatin1("l") };

@@ -7,7 +7,7 @@ test("the first block is never null, whatever its size", () => {
     assert.notEqual(new Arena().allocate(bytes), 0, `${bytes} bytes`);
 });
 
-test("very large blocks of nearly the same size take each other's place", () => {
+test("very large blocks of nearly the same size reuse each other's memory", () => {
   const arena = new Arena();
   for (let bytes = 500_000; bytes < 508_000; bytes += 8) arena.free(arena.allocate(bytes), bytes);
   assert.ok(arena.bytes.length <= 3, `${arena.bytes.length} chunks`);

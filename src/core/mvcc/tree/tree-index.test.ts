@@ -137,7 +137,7 @@ function run(seed: number, steps: number, makeKey: (random: RandomSource) => str
   assert.equal(pair.index.memoryBytes, 0, `seed ${seed}`);
 }
 
-test("the index agrees with a list of everything that happened, whatever the keys look like", () => {
+test("the index agrees with a log of all changes, whatever the keys look like", () => {
   for (const seed of seedsFrom(1, { count: 1 })) {
     run(seed, 3000, (random) => randomKey(random, "ab", 12));
     run(seed, 3000, (random) => randomKey(random, "a\x00\xff", 5));
@@ -150,7 +150,7 @@ test("the index agrees with a list of everything that happened, whatever the key
   }
 });
 
-test("ascending and descending keys make a tree that counts right", () => {
+test("a tree built from ascending or descending keys has correct counts", () => {
   for (const name of [(n: number) => n, (n: number) => 20_000 - n]) {
     const pair = new Pair();
     for (let number = 0; number < 20_000; number++) pair.put(String(name(number)).padStart(6, "0"));
@@ -178,7 +178,7 @@ test("a version beyond 32 bits is kept", () => {
   }
 });
 
-test("keys larger than a chunk of the arena are kept and given back", () => {
+test("keys larger than a chunk of the arena are stored and freed", () => {
   const index = new TreeIndex();
   const sizes = [5_000, 300_000, 1_200_000, 3_000_000];
   const keys = sizes.map((size, at) => new Uint8Array(size).fill(at + 1));

@@ -83,7 +83,7 @@ test("a watcher that is behind gets no progress notification", () => {
   assert.deepEqual(sink.take(), []);
 });
 
-test("a tick is asked for when the next progress notification is due; a late one delays none", () => {
+test("the hub requests a tick for the next progress notification, and a late tick causes no drift", () => {
   const world = new World(1000);
   const { sink, stream } = world.open();
   world.hub.tick(5000);
@@ -281,7 +281,7 @@ test("a turn that publishes megabytes is delivered in parts", () => {
   assert.equal(sink.take().length, 1);
 });
 
-test("sweeps gather a very large revision one after another, and a sink may put it off", () => {
+test("sweeps gather a very large revision one at a time, and a sink may postpone its delivery", () => {
   const world = new World();
   const value = "x".repeat(10_000);
   const revision = world.write(...Array.from({ length: 3000 }, (_, at) => `k${at}=${value}`));

@@ -347,12 +347,12 @@ function live(lives: number, makeHistory: () => MemoryHistory): void {
   }
 }
 
-test("in random lives each watcher receives what a replay of all history gives it", (context) => {
+test("in random scenarios, each watcher receives the same events as a replay of all history", (context) => {
   context.diagnostic(`QUORATE_SEED=${seed}`);
   live(scaled(40, 120), () => new MemoryHistory());
 });
 
-test("in random lives on the real store, too, each watcher receives just that", (context) => {
+test("in random scenarios on the real store, each watcher also receives exactly those events", (context) => {
   context.diagnostic(`QUORATE_SEED=${seed}`);
   live(scaled(20, 60), () => new StoreHistory());
 });

@@ -22,7 +22,7 @@ test("the revisions of one turn get a response each, in order across the watcher
   assert.deepEqual(shapes(sink), ["2: 2,2", "3: 3", "4: 4"]);
 });
 
-test("a watcher that had to wait gets a response for each revision, while one of the past gets a batch", () => {
+test("a watcher that had to wait gets a response per revision, and one started in the past a batch", () => {
   const world = new World();
   const waiting = world.open();
   const late = world.open();

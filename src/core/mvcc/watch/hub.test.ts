@@ -68,7 +68,7 @@ test("without a start revision a watcher sees what comes after its creation", ()
   assert.equal(world.hub.hasWork, false);
 });
 
-test("a watcher started in the past sees every revision once, in order, then goes on live", () => {
+test("a watcher started in the past sees every revision once, in order, and then live events", () => {
   const world = new World();
   const { sink, stream } = world.open();
   world.write("a=1");
@@ -113,7 +113,7 @@ test("revisions of history share a response up to 64 KiB, and a revision is neve
   ]);
 });
 
-test("many middling revisions, live or from history, make no response above gRPC's 4 MiB", () => {
+test("many medium-sized revisions, live or from history, never make a response exceed gRPC's 4 MiB", () => {
   const world = new World();
   const [live, late] = [world.open(), world.open()];
   live.stream.create(specOf("a"));
@@ -254,7 +254,7 @@ test("compaction during a long catch-up cancels the watchers that needed the his
   );
 });
 
-test("filters leave out puts or deletions, and what is filtered to nothing sends nothing", () => {
+test("filters drop puts or deletions, and no response is sent if nothing remains", () => {
   const world = new World();
   const { sink, stream } = world.open();
   stream.create(specOf("a", { noPut: true }));

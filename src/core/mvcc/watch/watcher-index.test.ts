@@ -9,7 +9,7 @@ import { seedOr } from "../../../../test/seed.ts";
 
 const seed = seedOr(20261122);
 
-test("an interval tree finds the intervals that hold a point or meet a range, always", () => {
+test("an interval tree finds exactly the intervals that contain a point or overlap a range", () => {
   const random = seededRandom(seed);
   const tree = new IntervalTree<string>();
   const naive = new Map<string, [string, string]>();
@@ -58,7 +58,7 @@ const found = (index: WatcherIndex, key: string): string[] => {
   return groups.map((group) => `${group.key}-${group.end}×${group.size}`).toSorted();
 };
 
-test("watchers on a key, on a range and on all above are found by key, equal ranges together", () => {
+test("watchers of a key, a range or an open range are found by key, and equal ranges share a group", () => {
   const index = new WatcherIndex();
   const watchers = [
     watcherOn("b", singleKey),

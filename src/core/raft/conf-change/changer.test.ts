@@ -13,7 +13,7 @@ import { restoreConfiguration } from "./restore.ts";
 const limits = { messagesMax: 3, bytesMax: Number.POSITIVE_INFINITY };
 const { ConfChangeAddNode, ConfChangeRemoveNode } = ConfChangeType;
 
-test("whatever changes follow each other, roles never overlap and every state can be restored", (t) => {
+test("after any sequence of changes, roles never overlap and the state can be restored", (t) => {
   const seed = seedOf(t);
   const random = seededRandom(seed);
   let joint = 0;
@@ -64,7 +64,7 @@ test("more than one change at once goes through a joint configuration", () => {
   assert.equal(change(1, byHand), "joint, left by proposal");
 });
 
-test("an entry gives back the change it was made of, and bytes without a meaning give nothing", () => {
+test("an entry decodes to the change that it was built from, and invalid bytes to undefined", () => {
   const change = { type: ConfChangeRemoveNode, nodeId: 7n, context: emptyBytes, id: 3n };
   assert.deepEqual(decodeChange(changeEntry(change)), change);
   const none = decodeChange(changeEntry(undefined))!;

@@ -58,7 +58,7 @@ test("a run of entries behaves as a plain array does, whatever is appended, cut 
   }
 });
 
-test("a long run is released piece by piece without keeping what is gone", () => {
+test("a long run is released piece by piece, and does not retain the released entries", () => {
   const run = new EntryRun(1);
   for (let index = 1; index <= 100_000; index++) {
     run.append([entry(index, 1)]);
@@ -67,7 +67,7 @@ test("a long run is released piece by piece without keeping what is gone", () =>
   assert.equal(run.next - run.first, 5);
 });
 
-test("a size limit cuts before the first entry that would pass it, and never takes nothing", () => {
+test("a size limit stops before the first entry that would exceed it, but takes at least one", () => {
   const storage = new MemoryStorage();
   storage.append([entry(1, 1, 10), entry(2, 1, 10), entry(3, 1, 10)]);
   const one = sizeEntry(entry(1, 1, 10));
@@ -102,7 +102,7 @@ test("a disk's acknowledgement counts only while the entry at its index is the o
   assert.equal(unstable.offset, 7);
 });
 
-test("entries that replace others being written are handed out again, those before them not", () => {
+test("entries that replace ones being written are handed out again, but earlier ones are not", () => {
   const unstable = new Unstable(5);
   unstable.truncateAndAppend(entries(5, [1, 1, 1]), 0);
   unstable.acceptInProgress();
@@ -111,7 +111,7 @@ test("entries that replace others being written are handed out again, those befo
   assert.deepEqual(unstable.nextEntries(), entries(6, [2]));
 });
 
-test("an append from before what is stable makes it unstable again", () => {
+test("an append that overwrites stable entries makes them unstable again", () => {
   const storage = new MemoryStorage();
   storage.append(entries(1, [1, 1, 1]));
   const log = new RaftLog(storage, noLimit);
@@ -140,7 +140,7 @@ test("an old append does not cut off newer entries", () => {
   assert.equal(log.lastIndex(), 3);
 });
 
-test("a conflict cuts from the first entry that differs, and none is cut that is committed", () => {
+test("a conflict truncates from the first differing entry, but never a committed one", () => {
   const log = new RaftLog(new MemoryStorage(), noLimit);
   log.append(entries(1, [1, 1, 1]));
   assert.equal(log.maybeAppend(1, 1, entries(2, [1, 2])), 3);
@@ -149,7 +149,7 @@ test("a conflict cuts from the first entry that differs, and none is cut that is
   assert.throws(() => log.maybeAppend(1, 1, entries(2, [3])), InvariantError);
 });
 
-test("the search for agreement skips a whole term of the other log at once", () => {
+test("the search for a matching entry skips a whole term of the other log at once", () => {
   const log = new RaftLog(new MemoryStorage(), noLimit);
   log.append(entries(1, [1, 3, 3, 4, 4, 5, 5, 5, 6]));
   assert.deepEqual(log.findConflictByTerm(9, 3), { index: 3, term: 3 });
@@ -171,7 +171,7 @@ test("committed entries are handed out until the bytes being applied reach the l
   assert.equal(log.nextCommitted(options).length, 1);
 });
 
-test("entries that only memory has are not applied where the disk is written on the side", () => {
+test("unstable entries are not applied when storage writes are asynchronous", () => {
   const log = new RaftLog(new MemoryStorage(), noLimit);
   log.append(entries(1, [1, 1]));
   log.commitTo(2);
@@ -201,7 +201,7 @@ test("memory storage replaces, compacts and refuses as etcd's does", () => {
   assert.throws(() => storage.append(entries(12, [4])), InvariantError);
 });
 
-test("a log that lacks what is committed says so in etcd's words", () => {
+test("a log that lacks committed entries fails with etcd's error text", () => {
   const log = new RaftLog(new MemoryStorage(), 100);
   log.append([entry(1, 1, 10)]);
   assert.throws(() => log.commitTo(2), {

@@ -40,7 +40,7 @@ test("a window that is full takes nothing more", () => {
   assert.throws(() => window.add(2, 0), InvariantError);
 });
 
-test("a lost probe does not move next; one append a heartbeat feels for the follower", () => {
+test("sending a probe does not advance next, and pauses further appends", () => {
   const progress = newProgress(10);
   assert.ok(!progress.isPaused());
   progress.sentEntries(3, 30);
@@ -63,7 +63,7 @@ test("appends run ahead while replicating, until the window is full", () => {
   assert.ok(!progress.isPaused());
 });
 
-test("after a snapshot probing goes on behind it, or at match when it failed", () => {
+test("after a snapshot, probing resumes after its index, or at match if it failed", () => {
   const arrived = newProgress(5);
   arrived.becomeSnapshot(20);
   assert.ok(arrived.isPaused());
@@ -76,7 +76,7 @@ test("after a snapshot probing goes on behind it, or at match when it failed", (
   assert.equal(failed.next, 1);
 });
 
-test("next stays behind match whatever refusal arrives late", () => {
+test("next stays above match, whatever rejection arrives late", () => {
   const progress = newProgress(10);
   progress.maybeUpdate(8);
   // The rejection of an earlier probe is stale.
@@ -89,7 +89,7 @@ test("next stays behind match whatever refusal arrives late", () => {
   assert.equal(progress.next, 9);
 });
 
-test("a commit index goes out of turn only while it can move the follower's", () => {
+test("a commit index is sent on its own only if it can advance the follower's", () => {
   const progress = newProgress(10);
   progress.maybeUpdate(9);
   progress.becomeReplicate();

@@ -17,7 +17,7 @@ function leafOf(keys: readonly string[]): Page {
   return page;
 }
 
-test("a key is found where it is, or where it would be", () => {
+test("a search finds a key's position, or where it would be inserted", () => {
   const page = leafOf(["b", "bb", "d"]);
   assert.equal(pageProblem(page, 7), undefined);
   const positions = ["a", "b", "ba", "bb", "c", "d", "e"].map((key) => {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { seededRandom } from "../../../base/index.ts";
 import { Freelist } from "./freelist.ts";
 
-test("a freed page is given out again only when no reader can see it", () => {
+test("a freed page is reused only when no reader can see it", () => {
   const freelist = new Freelist(10);
   freelist.addFree(20, 1);
   freelist.begin([]);
@@ -34,7 +34,7 @@ test("a transaction that is rolled back leaves the list as it was", () => {
   assert.deepEqual(seen, [5, 6, 7, 8, 9, 10, 11, 12, 13, 14]);
 });
 
-test("no page is given out twice, and runs are whole", () => {
+test("no page is allocated twice, and runs are contiguous", () => {
   const seed = 21;
   const random = seededRandom(seed);
   const freelist = new Freelist(0);
@@ -60,7 +60,7 @@ test("no page is given out twice, and runs are whole", () => {
   }
 });
 
-test("the lowest free pages come first when pages are moved down, and the top can be given up", () => {
+test("when pages are moved down, the lowest free pages come first, and the end can be trimmed", () => {
   const freelist = new Freelist(0);
   freelist.addFree(100, 64);
   freelist.addFree(7, 1);

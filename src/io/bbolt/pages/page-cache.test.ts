@@ -48,7 +48,7 @@ test("trimming frees what a burst has cached, and keeps the pages that are still
   assert.equal(cache.bytes, 0);
 });
 
-test("the pages that were written last outlast any idle time, in the few frames that stay", () => {
+test("the most recently written pages stay cached however long the cache is idle", () => {
   const cache = new PageCache(pageBytes, 64 * 1024 * 1024);
   for (let id = 2; id < 5000; id++) {
     const { bytes, start } = cache.admitWritten(id);

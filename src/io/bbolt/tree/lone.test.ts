@@ -68,7 +68,7 @@ function cost(traffic: Traffic, change: (batch: Batch) => void): number {
   return bytes;
 }
 
-test("what is put around a record of megabytes, or deletes it, does not touch its pages", () => {
+test("putting keys next to a record of megabytes, or deleting it, does not touch its pages", () => {
   const disk = new ManualDisk();
   const traffic = open(disk);
   commit(traffic, (batch) => {

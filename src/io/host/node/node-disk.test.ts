@@ -55,7 +55,7 @@ test(
 );
 
 test(
-  "a prefetch answers once, also beyond the file's end and after a close",
+  "a prefetch calls back once, even past the end of the file or after a close",
   linuxOnly("/proc"),
   async () => {
     const root = temporary();
@@ -134,7 +134,7 @@ test(
   },
 );
 
-test("a lock of another process is seen, and goes with that process", async () => {
+test("another process's lock is detected, and is released when that process exits", async () => {
   const root = temporary();
   const entry = new URL("./index.ts", import.meta.url).href;
   const program = `import { nodeDisk } from ${JSON.stringify(entry)};

@@ -72,13 +72,13 @@ test("a reader that falls too far behind is told how many lines it missed", asyn
   );
 });
 
-test("a process that exits first hands over the lines that wait", async () => {
+test("an exiting process flushes its buffered lines first", async () => {
   // The clock is frozen, so that a busy machine cannot run into the time limit.
   const ending = "performance.now = () => 0; process.exit(0);";
   assert.equal((await readLate(logging(9, ending), () => false)).length, 9);
 });
 
-test("the process goes on when the log's reader has closed the pipe", async () => {
+test("the process keeps running when the log's reader has closed the pipe", async () => {
   const child = logging(9);
   child.stderr.destroy();
   const [code] = (await once(child, "exit")) as [number];

@@ -45,7 +45,7 @@ function caDays(chain: readonly Made[], trusted: readonly Made[]): number {
   return (tlsFileEnds({ ...noTls, certFile, trustedCaFile }, nowMs).at(-1)!.endMs - nowMs) / dayMs;
 }
 
-test("a CA file ends with the CA that the member's certificate depends on", async () => {
+test("a CA file expires with the CA that the member's certificate depends on", async () => {
   const [old, next] = [await make("ca", 2), await make("ca", 3650)];
   const member = await make("member", 365, old);
   assert.equal(caDays([member], [old, next]), 2);
@@ -57,7 +57,7 @@ test("a CA file ends with the CA that the member's certificate depends on", asyn
   assert.equal(caDays([below, intermediate], [old, next]), 3650);
 });
 
-test("a file of the clients' CAs alone ends with the one that ends next", async () => {
+test("a file with only client CAs expires with the CA that expires next", async () => {
   const member = await make("member", 365, await make("server ca", 400));
   const [ended, old, next] = [await make("a", -5), await make("b", 2), await make("c", 3650)];
   assert.equal(caDays([member], [ended, old, next]), 2);

@@ -11,7 +11,7 @@ const rejection = (remoteAddress: string, error: Error) => ({
   isEof: false,
 });
 
-test("a dead peer and a caller without a certificate are no failed handshakes", () => {
+test("a dead peer and a caller without a certificate do not count as failed handshakes", () => {
   const failures = new PeerFailures(() => 0);
   failures.noteDial("a", Object.assign(new Error("refused"), { code: "ECONNREFUSED" }));
   failures.noteRejection(rejection("b:1", new Error("tls: client didn't provide a certificate")));

@@ -96,7 +96,7 @@ test("completed and failed handshakes are counted apart", async (context) => {
   silent.destroy();
 });
 
-test("in a crowd, no handshake ends another that is still under way", async (context) => {
+test("when many clients connect at once, no handshake evicts one that is still in progress", async (context) => {
   const { port, handshakes } = await listen(context, {
     tlsHandshakesMax: 1,
     tlsHandshakeStalledMs: Infinity,

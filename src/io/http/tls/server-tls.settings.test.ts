@@ -166,7 +166,7 @@ test("a client's address must match its certificate", async () => {
   );
 });
 
-test("our own certificate is etcd's: P-521, its hosts, its years, used again", async (context) => {
+test("a self-signed certificate matches etcd's in curve, hosts and validity, and is reused", async (context) => {
   const directory = join(folderOf(context), "fixtures", "client");
   const options = {
     directory,
@@ -193,7 +193,7 @@ test("our own certificate is etcd's: P-521, its hosts, its years, used again", a
   });
 });
 
-test("revoked serial numbers are read again, and an unreadable list refuses", async (context) => {
+test("the revocation list is reread, and an unreadable one rejects all clients", async (context) => {
   const path = join(folderOf(context), "crl.der");
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const write = async (...serialNumbers: bigint[]): Promise<void> => {
@@ -236,7 +236,7 @@ test("cipher suites have Go's names", () => {
   assert.doesNotMatch(openSslCiphers([]), /(^|:)AES/, "no RSA key exchange unless named");
 });
 
-test("files that cannot serve are refused in Go's words", async (context) => {
+test("unusable files are rejected with Go's error texts", async (context) => {
   const folder = folderOf(context);
   const own = {
     directory: folder,

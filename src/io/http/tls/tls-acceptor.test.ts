@@ -63,13 +63,13 @@ async function rounds(count: number): Promise<void> {
   for (let round = 0; round < count; round++) await nextRound();
 }
 
-test("a client that is alone waits for no timer", async (context) => {
+test("a single client's handshake starts without waiting for a timer", async (context) => {
   const { client, handshakes } = await listen(context);
   for (let at = 0; at < 5; at++) await client();
   assert.equal(handshakes.completed, 5);
 });
 
-test("a crowd is accepted first, and then gets a few handshakes in each round", async (context) => {
+test("a burst of connections is accepted first, and then gets a few handshakes per iteration", async (context) => {
   const { mux, crowd, begun } = await listen(context);
   crowd(100);
   await roundsUntil(() => begun() > 1);
@@ -111,7 +111,7 @@ test("a client that gives up while it waits gets no handshake", async (context) 
   assert.equal(begun(), 2);
 });
 
-test("slow clients hold only so many answered handshakes, and keep nobody out", async (context) => {
+test("slow clients can hold only a limited number of handshakes, and lock nobody out", async (context) => {
   const { crowd, client, begun } = await listen(context);
   crowd(answeredHandshakesMax + 20);
   await roundsUntil(() => begun() >= answeredHandshakesMax);

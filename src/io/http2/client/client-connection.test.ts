@@ -76,7 +76,7 @@ class ScriptedConnection {
   }
 }
 
-test("an answer comes as fields, body and end, and its stream is forgotten", () => {
+test("a response arrives as headers, body and end, and its stream is forgotten", () => {
   const played = new ScriptedConnection();
   const stream = played.open("hello");
   assert.deepEqual(played.written(), ["1 4 1 1", "0 1 1 5"]);
@@ -140,7 +140,7 @@ test("a server that sends more than its window loses the stream", () => {
   assert.equal(stream.events.at(-1), `reset ${errorCode.flowControlError}`);
 });
 
-test("GOAWAY names the streams that the server has not begun; those before go on", () => {
+test("GOAWAY fails the streams that the server has not begun, and earlier ones continue", () => {
   const played = new ScriptedConnection();
   const [first, second] = [played.open("a"), played.open("b")];
   played.written();
@@ -174,7 +174,7 @@ test("a cancelled stream gets no more callbacks", () => {
   assert.deepEqual(stream.events, []);
 });
 
-test("an answer that ends before the request does ends both", () => {
+test("a response that ends before its request closes the whole stream", () => {
   const played = new ScriptedConnection();
   const stream = played.open("a", false);
   played.written();

@@ -25,7 +25,7 @@ const answer = (...bytes: number[]): CallStats["response"] => {
   return { head: all, tail: all };
 };
 
-test("a call that took longer than the flag says is warned of with etcd's fields", () => {
+test("a call that is slower than the flag allows logs a warning with etcd's fields", () => {
   assert.equal(requestStats(300, silentLog, clock).thresholdMs, 300);
   const request = Uint8Array.of(0x0a, 1, 0x61, 0x12, 2, 0x62, 0x63);
   assert.deepEqual(lineOf("/etcdserverpb.KV/Put", { request, response: answer() }), {

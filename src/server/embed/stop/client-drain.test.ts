@@ -30,7 +30,7 @@ test("a stop waits for a lock's call to delete its key, although all clients hav
   await drained;
 });
 
-test("a stop waits for a transfer while that moves, up to the request timeout", async () => {
+test("a stop waits for a transfer that is making progress, up to the request timeout", async () => {
   const stopMs = async (protocol: "grpc" | "json", movesMs: number): Promise<number> => {
     const host = leadingServer();
     const { clock } = host;
@@ -62,7 +62,7 @@ test("a stop waits for a transfer while that moves, up to the request timeout", 
   assert.deepEqual([await stopMs("grpc", 1e6), await stopMs("json", 1e6)], [timeoutMs, timeoutMs]);
 });
 
-test("a crowd gets its GOAWAYs in steps, and then its streams end in steps, unless the member is alone or removed", async (t) => {
+test("many clients get GOAWAYs and then lose streams in steps, unless the member is alone or removed", async (t) => {
   const stop = async (connections: number, members: number, isRemoval = false) => {
     const host = leadingServer();
     const { clock, server } = host;
