@@ -1,5 +1,5 @@
-// Random histories against the model: every answer, every event, every lease change, every hash and
-// every stored byte, with compactions half done and restarts between.
+// Random histories against the model: every response, every event, every lease change, every hash
+// and every stored byte, with compactions half done and restarts between.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testBackend } from "../../../test/test-backend.ts";

@@ -72,7 +72,7 @@ class TestMachine {
   readonly applier: Applier;
   /** How many entries took more than one step. */
   large = 0;
-  /** Bytes of answers that were read after their entry. */
+  /** Bytes of responses that were read after their entry. */
   lateBytes = 0;
   largeRange: KeyRange | undefined;
   #index = 0;
@@ -113,7 +113,9 @@ class TestMachine {
     this.applier = new Applier(this.machine);
   }
 
-  /** Called between a large change and the reading of its answer, with the bytes made so far. */
+  /**
+   * Called between a large change and the reading of its response, with the bytes produced so far.
+   */
   beforeAnswer: ((bytes: number) => void) | undefined;
 
   apply(

@@ -109,7 +109,7 @@ export const errors = {
     "etcdserver: cluster has a downgrade job in progress",
   ),
   noInflightDowngrade: row(Code.FailedPrecondition, "etcdserver: no inflight downgrade job"),
-  // Ours alone: the answer to `quorate migrate confirm`.
+  // Only Quorate has this error. It is returned to `quorate migrate confirm`.
   holdStillNeeded: row(
     Code.FailedPrecondition,
     "quorate: a member is running an older etcd, or is not responding to its peers",

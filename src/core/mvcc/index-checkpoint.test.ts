@@ -91,7 +91,7 @@ class Load {
   }
 }
 
-/** Makes a checkpoint while the load goes on. */
+/** Makes a checkpoint while the load continues. */
 function checkpointOf(store: Store, load: () => void): IndexCheckpoint {
   const [revision, compacted] = [store.currentRevision, finishedCompaction(store.backend)];
   const blocks: Uint8Array[] = [];

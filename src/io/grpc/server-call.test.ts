@@ -153,7 +153,7 @@ test("a call whose short deadline passes before it is dispatched never starts", 
   }
 });
 
-/** A connection to a unary method that never answers. */
+/** A connection to a unary method that never responds. */
 function unaryConnection() {
   const shared = sharedBy();
   const handled: number[] = [];

@@ -13,7 +13,7 @@ const post = (path: string, body: string, more = ""): string =>
 
 interface Line {
   readonly socket: Socket;
-  /** Emits `held` with the answer and the server's socket of a request for /hold. */
+  /** Emits `held` with the response and the server's socket of a request for /hold. */
   readonly events: EventEmitter;
   /** Sends text, and returns what arrives up to and including `end`. */
   ask(text: string, end: string): Promise<string>;

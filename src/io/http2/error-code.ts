@@ -18,7 +18,7 @@ export const errorCode = {
 export type ErrorCode = number;
 
 /**
- * A connection error (RFC 9113 §5.4.1), which is answered with GOAWAY. The parser throws it and the
+ * A connection error (RFC 9113 §5.4.1), for which we send GOAWAY. The parser throws it and the
  * connection catches it, so no handler sees it.
  */
 export class ConnectionError extends Error {

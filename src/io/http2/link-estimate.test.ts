@@ -113,7 +113,7 @@ class Link {
     return call;
   }
 
-  /** Makes these calls at once, and returns the round trips until all are answered. */
+  /** Makes these calls at once, and returns the round trips until all have their responses. */
   trips(requestBytes: number, { answerBytes = 1, calls = 1 } = {}): number {
     const startMs = this.nowMs;
     for (let at = 0; at < calls; at++) this.open(requestBytes, answerBytes);

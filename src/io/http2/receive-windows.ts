@@ -17,7 +17,7 @@
 //
 // A larger initial window counts from the moment that we announce it. A smaller one counts only when the client
 // acknowledges it, because data may be on its way. Until then the connection's window is not refilled, so a
-// client that never acknowledges cannot go on sending, and borrowed window is returned only afterwards.
+// client that never acknowledges cannot keep sending, and borrowed window is returned only afterwards.
 import type { ByteAccount } from "../byte-account/index.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { defaultWindowBytes, setting } from "./frame.ts";

@@ -22,7 +22,7 @@ interface Exchange {
   readonly response: ServerResponse;
 }
 
-/** A connection whose requests wait in `exchanges` for the test to answer them. */
+/** A connection whose requests wait in `exchanges` for the test to respond to them. */
 function serve(listener?: RequestListener) {
   const exchanges: Exchange[] = [];
   const openStream = requestStreams(

@@ -46,7 +46,10 @@ test("connections can be drained a few at a time, the oldest first", () => {
   server.close();
 });
 
-/** A client that asks for a long answer with wide windows, and then sends nothing. Its socket is always full. */
+/**
+ * A client that asks for a long response with wide windows, and then sends nothing. Its socket is
+ * always full.
+ */
 function download() {
   const [clock, client] = [new ManualClock(), new TestClient()];
   const server = new Http2Server(

@@ -150,7 +150,7 @@ test("the snapshot of index 0 is never written, and a failed write leaves nothin
   assert.deepEqual(host.disk.readdir(directory), []);
 });
 
-/** Receives ten pieces of 700 bytes; gives the answers of all calls. */
+/** Receives ten pieces of 700 bytes; returns the results of all calls. */
 function receive(host: DiskHost, snapshotter: Snapshotter, index: number): unknown[] {
   const receiver = snapshotter.receiveDatabase(index);
   const answers: unknown[] = [];

@@ -5,7 +5,10 @@ import { diskHost } from "../../../sim/disk/disk-host.ts";
 import type { Disk } from "../host/index.ts";
 import { createWal } from "./index.ts";
 
-/** The longest wait of writers that come back 1 ms after each answer, once they have settled. */
+/**
+ * The longest wait of writers that write again 1 ms after each acknowledgement, once they have
+ * settled.
+ */
 function longestWaitMs(writers: number, syncMs: number): number {
   const host = diskHost();
   const clock = new ManualClock();

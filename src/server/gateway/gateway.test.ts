@@ -307,7 +307,7 @@ test("a response in parts has the same JSON as a whole one, and an incomplete on
   assert.deepEqual([one.status, one.body, one.isOver], [200, `{"prev_kv":{"key":"aw=="}}`, true]);
 });
 
-/** A decoder cannot tell: it leaves the key-values and events of an answer encoded. */
+/** A decoder cannot tell: it leaves the key-values and events of a response encoded. */
 function isWellFormed(type: string, message: Uint8Array): boolean {
   try {
     decodedToJson(type, message);

@@ -4,7 +4,7 @@ import { silentLog } from "../../io/host/index.ts";
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
 import { AccessController, type AccessOptions, setFields } from "./access.ts";
 
-/** What a request over clear text is answered with, and the headers set on the way. */
+/** Returns the response to a request without TLS, and the headers that were set for it. */
 function ask(options: Partial<AccessOptions>, headers: Record<string, string>, method = "GET") {
   const access = new AccessController({
     corsOrigins: [],

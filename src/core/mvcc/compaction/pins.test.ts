@@ -119,7 +119,7 @@ test("pins change neither what their readers see, nor the database and its hashe
         compact(plain);
         store.compact(store.currentRevision);
         if (choice < 99) continue;
-        // A HashKV runs beside the compaction that came before it.
+        // A HashKV runs during the compaction that came before it.
         const job = beginHash(store, 0);
         while (job.step(3) === undefined) compactStep(store, below(30));
         assert.deepEqual(job.step(1), runToEnd(plain.hashByRevision(0)), `seed ${seed}`);

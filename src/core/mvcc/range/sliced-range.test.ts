@@ -70,7 +70,9 @@ function inEveryOrder(): RangeRequest[] {
   return requests;
 }
 
-/** Reads to the end, doing something between the steps; returns the answer and the steps it took. */
+/**
+ * Reads to the end, doing something between the steps; returns the response and the steps it took.
+ */
 function inSteps(
   sliced: { readonly body: PiecedWriter; step(): boolean },
   between: () => void,

@@ -214,7 +214,7 @@ export class KeyIndex {
   }
 }
 
-/** Asserts that a sub revision fits beside the flags in its word. */
+/** Asserts that a sub revision fits into the word that it shares with the flags. */
 export function assertSub(sub: number): void {
   assert(sub <= subMask, "one transaction changes at most 2^30 keys", sub);
 }

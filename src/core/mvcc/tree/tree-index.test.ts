@@ -15,7 +15,7 @@ interface Known {
   readonly version: number;
 }
 
-/** The index beside a map from key to everything that ever happened to it. */
+/** The index, paired with a model that maps each key to all its changes. */
 class Pair {
   readonly index = new TreeIndex();
   readonly history = new Map<string, Known[]>();

@@ -1,10 +1,12 @@
-// Watchers that were synced, and read a revision from history only because it is very large, has a cold
-// previous value, or came in a busy round. In etcd they would have it already, so their clients must not
-// notice: a progress request waits for them, and a compaction cancels none of them.
+// Watchers that were synced, and read a revision from history only because it is very large, has a
+// cold previous value, or came in a busy round. In etcd they would have it already, so their
+// clients must not notice: a progress request waits for them, and a compaction cancels none of
+// them.
 //
-// For example, revision 7 deletes 50,000 keys, and revision 8 is compacted at once. The compaction is accepted,
-// and writes go on. A new watcher from revision 7 is refused, as in etcd. But the records are deleted only when
-// the deferred watchers are past revision 8, or their clients have stopped reading.
+// For example, revision 7 deletes 50,000 keys, and revision 8 is compacted at once. The compaction
+// is accepted, and writes continue. A new watcher from revision 7 is refused, as in etcd. But the
+// records are deleted only when the deferred watchers are past revision 8, or their clients have
+// stopped reading.
 import type { WatchSource } from "./source.ts";
 import type { WatchStream } from "./stream.ts";
 import { type Watcher, WatcherState } from "./watcher.ts";

@@ -21,6 +21,6 @@ test("mkdir creates parents, and fails where a file is in the way", () => {
 });
 
 test("mkdir gives up where a folder accepts no entries", linuxOnly("/proc"), () => {
-  // This folder exists but accepts no entries, and Linux answers ENOENT.
+  // This folder exists but accepts no entries, and Linux returns ENOENT.
   assert.throws(() => nodeDisk.mkdir("/proc/quorate"), /no such file or directory/);
 });

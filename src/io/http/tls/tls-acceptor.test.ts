@@ -1,4 +1,5 @@
-// A crowd of connections at one listener. Time stands still, and the tests count rounds of the event loop.
+// Many simultaneous connections at one listener. Time stands still, and the tests count rounds of
+// the event loop.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, connect, type Socket } from "node:net";

@@ -77,7 +77,7 @@ export const clusteringFlags = {
     "2s",
     "Keepalive time of discovery.",
   ),
-  /** How long the member waits for the discovery service to answer a ping. */
+  /** How long the member waits for the discovery service to respond to a ping. */
   discoveryKeepaliveTimeoutMs: part(
     "discovery-keepalive-timeout",
     "duration",

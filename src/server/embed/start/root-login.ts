@@ -1,9 +1,10 @@
 // Decides with which password, if any, a start enables auth.
 //
-// --quorate-root-password-file does so at every start. ETCD_ROOT_PASSWORD and ETCD_ROOT_PASSWORD_FILE, which
-// are those of Bitnami's image, count only at Quorate's first start on a data directory. A store that
-// Quorate has served therefore keeps its auth as it is. The first start may end before auth is enabled,
-// for example without a quorum. So it leaves the file member/enable-auth, and later starts go on with it.
+// --quorate-root-password-file does so at every start. ETCD_ROOT_PASSWORD and
+// ETCD_ROOT_PASSWORD_FILE, which are those of Bitnami's image, count only at Quorate's first start
+// on a data directory. A store that Quorate has served therefore keeps its auth as it is. The first
+// start may end before auth is enabled, for example without a quorum. So it leaves the file
+// member/enable-auth, and later starts continue the job.
 import { join } from "node:path";
 import { type Disk, type Log, unlinkIfThere } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
