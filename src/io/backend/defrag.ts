@@ -306,6 +306,8 @@ const slackFor = (used: number): number =>
 export function defragmentNow(database: Database): string | undefined {
   let failure: Error | undefined;
   let shortfall: string | undefined;
+  // Moving pages changes no revision, so the record of authors still belongs to this database.
+  const authorsStamp = database.readAuthorsStamp();
   database.listFreePages(Number.POSITIVE_INFINITY);
   const run = new Defragmentation(database, (error, reason) => {
     failure = error;
@@ -316,7 +318,7 @@ export function defragmentNow(database: Database): string | undefined {
     if (wanted === "over") break;
     if (wanted !== "commit") continue;
     try {
-      database.commitNow(new Batch(), run.commitOptions);
+      database.commitNow(new Batch(), { ...run.commitOptions, authorsStamp });
       run.committed();
     } catch (error) {
       run.fail(error as Error);

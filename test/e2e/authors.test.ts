@@ -1,0 +1,215 @@
+// An author is right or unknown, whatever happens to a member and its files.
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { cpSync, existsSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { connect } from "../../src/client/index.ts";
+import { readAuthors } from "../../src/operations/history/index.ts";
+import { damages, repairedLine } from "../healing/damage.ts";
+import { CertificateFolder } from "../integration/tls/certificates.ts";
+import { outputOf } from "../operations/quorate.ts";
+import {
+  type Change,
+  cheapPasswords,
+  connectAs,
+  enableAuth,
+  namesAt,
+  putAs,
+} from "../operations/team.ts";
+import { tool } from "../peers/peers.ts";
+import { projectRoot } from "../project-root.ts";
+import { until, untilTrue } from "../until.ts";
+import { waitMsMax } from "../wait-limit.ts";
+import { etcdctl, run } from "./command.ts";
+import { databaseOf } from "./directory.ts";
+import { freePorts, ServerProcess } from "./server-process.ts";
+import { steadyLeader, TestCluster } from "./test-cluster.ts";
+
+const memberOf = (server: ServerProcess): string => join(server.dataDirectory, "member");
+const authorsOf = (server: ServerProcess): string => join(memberOf(server), "db.authors");
+
+async function startAlone(): Promise<ServerProcess> {
+  const flags = [cheapPasswords, "--heartbeat-interval=20", "--election-timeout=100"];
+  const server = await ServerProcess.start({ kind: "quorate", flags });
+  await enableAuth(server.endpoint);
+  return server;
+}
+
+async function restore(server: ServerProcess, from: string, ...flags: string[]): Promise<void> {
+  rmSync(server.dataDirectory, { recursive: true });
+  const { code, stderr } = await run(tool("etcdutl"), [
+    ..."snapshot restore --skip-hash-check".split(" "),
+    from,
+    `--data-dir=${server.dataDirectory}`,
+    `--name=${server.name}`,
+    `--initial-advertise-peer-urls=${server.peerUrl}`,
+    ...flags,
+  ]);
+  assert.equal(code, 0, stderr);
+}
+
+test("authors survive a compaction, defragmentations, a kill and a forced start", async () => {
+  await using server = await startAlone();
+  const { endpoint } = server;
+  const changes = [
+    await putAs("ann", endpoint, "app/old"),
+    await putAs("bob", endpoint, "app/new"),
+  ];
+  await using root = connectAs("root", endpoint);
+  await root.compact((await root.put("other", "")).revision, { physical: true });
+  await root.maintenance.defragment();
+  await root.put("large", new Uint8Array(1_000_000));
+  await root.compact((await root.put("large", "")).revision, { physical: true });
+  await server.end("SIGTERM");
+  const { size } = statSync(databaseOf(server.dataDirectory));
+  await run(join(projectRoot, "bin/etcdutl"), ["defrag", `--data-dir=${server.dataDirectory}`]);
+  assert.ok(statSync(databaseOf(server.dataDirectory)).size < size);
+  await server.restart();
+  await server.kill();
+  await server.restart("--force-new-cluster");
+  assert.deepEqual(await namesAt(endpoint, changes), ["ann", "bob"]);
+  assert.match(await outputOf(root, "--user=bob:pw", "history", "app/old"), /same {2}by ann\n$/);
+});
+
+test("no name is taken from a history with the same keys, values and revisions", async () => {
+  await using server = await startAlone();
+  const { endpoint } = server;
+  const saved = join(server.dataDirectory, "../saved");
+  const shared = await putAs("ann", endpoint, "app/shared");
+  await server.end("SIGTERM");
+  cpSync(memberOf(server), saved, { recursive: true });
+  await server.restart();
+  const rewritten = await putAs("ann", endpoint, "app/k");
+  await server.end("SIGTERM");
+  const annsFile = join(server.dataDirectory, "../anns");
+  cpSync(authorsOf(server), annsFile);
+
+  const rewrite = async (): Promise<void> => {
+    assert.deepEqual(await putAs("bob", endpoint, "app/k"), rewritten);
+    await server.end("SIGTERM");
+  };
+  const namesWithAnnsFile = async (): Promise<string[]> => {
+    cpSync(annsFile, authorsOf(server));
+    await server.handOver("quorate");
+    const names = await namesAt(endpoint, [shared, rewritten]);
+    await server.end("SIGTERM");
+    return names;
+  };
+  for (const kind of ["quorate", "etcd"] as const) {
+    rmSync(memberOf(server), { recursive: true });
+    cpSync(saved, memberOf(server), { recursive: true });
+    await server.handOver(kind);
+    if (kind === "etcd") {
+      await using go = connectAs("root", endpoint);
+      assert.equal((await readAuthors(go, [shared])).unavailable, "not-quorate");
+    }
+    await rewrite();
+    assert.deepEqual(await namesWithAnnsFile(), [kind === "etcd" ? "unknown" : "ann", "unknown"]);
+  }
+  assert.ok(!existsSync(authorsOf(server)));
+
+  await restore(server, join(saved, "snap/db"), `--initial-cluster=default=${server.peerUrl}`);
+  await server.restart();
+  await rewrite();
+  assert.deepEqual(await namesWithAnnsFile(), ["unknown", "unknown"]);
+});
+
+test("requests to Go's etcd have authors too, with JWTs, certificates, locks and expiry", async (context) => {
+  const folder = new CertificateFolder();
+  context.after(() => rmSync(folder.path, { recursive: true }));
+  const ca = await folder.authority("ca");
+  const own = await folder.issue(
+    "server",
+    { hosts: ["127.0.0.1"], usages: ["clientAuth", "serverAuth"] },
+    ca,
+  );
+  const cy = await folder.issue("cy", { commonName: "cy", usages: ["clientAuth"] }, ca);
+  const secret = folder.write("secret", randomBytes(32).toString("hex"));
+  const secureUrl = `https://127.0.0.1:${(await freePorts(1))[0]}`;
+  await using cluster = await TestCluster.start(["etcd", "quorate"], {
+    flags: [cheapPasswords, steadyLeader, `--auth-token=jwt,priv-key=${secret},sign-method=HS256`],
+  });
+  const [go, ours] = cluster.members as [ServerProcess, ServerProcess];
+  await go.end("SIGTERM");
+  await go.restart(
+    `--listen-client-urls=http://${go.endpoint},${secureUrl}`,
+    `--cert-file=${own.certFile}`,
+    `--key-file=${own.keyFile}`,
+    `--trusted-ca-file=${ca.certFile}`,
+    "--client-cert-auth",
+  );
+  await cluster.moveLeader(go);
+  await enableAuth(go.endpoint, ["ann", "bob", "cy"]);
+  const ctl = async (user: string, ...args: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await etcdctl(go.endpoint, [`--user=${user}:pw`, ...args]);
+    assert.equal(code, 0, stderr);
+    return stdout;
+  };
+  await ctl("ann", "put", "app/k", "1");
+  await using certified = connect({
+    endpoints: secureUrl,
+    tls: { ca: ca.cert, cert: cy.cert, key: cy.key },
+    timeoutMs: waitMsMax,
+  });
+  await certified.put("app/k", "2");
+  await ctl("bob", "lock", "app/lock", "true");
+  await using ann = connectAs("ann", go.endpoint);
+  const lease = await ann.lease({ ttlSeconds: 1 });
+  await ann.put("app/leased", "", { lease });
+  lease.release();
+  await untilTrue("the lease expires", async () => (await ann.get("app/leased")) === undefined);
+
+  const endpoints = [go.endpoint, ours.endpoint];
+  const history = await outputOf({ endpoints }, "--user=ann:pw", "history", "app/", "--prefix");
+  assert.deepEqual(
+    history
+      .trimEnd()
+      .split("\n")
+      .map((line) => line.split("  ").at(-1)),
+    ["by ann", "by cy", "by bob", "by bob", "by ann", "lease expired or revoked"],
+  );
+});
+
+test("a repaired member knows no earlier author, and the others fill in while one is down", async () => {
+  const flags = [cheapPasswords, "--snapshot-count=5", "--snapshot-catchup-entries=2"];
+  await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], { flags });
+  const [damaged, other] = cluster.members as [ServerProcess, ServerProcess];
+  await enableAuth(cluster.endpoints);
+  const changes: Change[] = [await putAs("ann", cluster.endpoints, "app/k")];
+  await until(
+    "the author is known",
+    async () => (await namesAt(damaged.endpoint, changes))[0] === "ann" || undefined,
+  );
+  await damaged.end("SIGTERM");
+  await until(
+    "two members know the author",
+    async () => (await namesAt(cluster.endpoints, changes))[0] === "ann" || undefined,
+  );
+  damages["a lost database"](damaged.dataDirectory);
+  await damaged.restart();
+  await untilTrue("the member is repaired", () => damaged.log.includes(repairedLine));
+  changes.push(await putAs("bob", other.endpoint, "app/k"));
+  assert.deepEqual(await namesAt(damaged.endpoint, changes), ["unknown", "bob"]);
+  await until(
+    "the members are combined",
+    async () => (await namesAt(cluster.endpoints, changes)).join() === "ann,bob" || undefined,
+  );
+});
+
+test("members of two histories disagree, so the author is unknown", async () => {
+  await using one = await startAlone();
+  await using other = await startAlone();
+  const write = async (server: ServerProcess, users: string[], key: string): Promise<Change[]> => {
+    const changes: Change[] = [];
+    for (const user of users) changes.push(await putAs(user, server.endpoint, "app/k"));
+    return [...changes, await putAs("ann", server.endpoint, key)];
+  };
+  const changes = await write(one, ["ann", "ann"], "app/k");
+  await write(other, ["ann", "bob"], "app/elsewhere");
+  assert.deepEqual(await namesAt(`${one.endpoint},${other.endpoint}`, changes), [
+    "ann",
+    "unknown",
+    "unknown",
+  ]);
+});
