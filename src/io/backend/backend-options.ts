@@ -41,6 +41,9 @@ export interface BackendMeter {
   defragmented(seconds: number): void;
 }
 
+/** Called when the work is durable, or with the error that prevents it. */
+export type Done = (error: Error | undefined) => void;
+
 export function databaseOptionsOf(options: BackendOptions): DatabaseOptions {
   const { disk, path } = options;
   return {

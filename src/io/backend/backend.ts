@@ -14,7 +14,7 @@ import {
   type FileImage,
 } from "../bbolt/index.ts";
 import { DiskError, type Failpoint, isOutOfSpace } from "../host/index.ts";
-import { type BackendOptions, databaseOptionsOf } from "./backend-options.ts";
+import { type BackendOptions, databaseOptionsOf, type Done } from "./backend-options.ts";
 import { CommitPace } from "./commit-pace.ts";
 import { CommitSchedule } from "./commit-schedule.ts";
 import { CommitTimer } from "./commit-timer.ts";
@@ -25,9 +25,6 @@ import { FileRecords } from "./record-bucket.ts";
 import { type LeafSpace, leafSpaceOf } from "./leaf-space.ts";
 import { FileRecordLoader } from "./record-loader.ts";
 import { fillOf } from "./size-fields.ts";
-
-/** Called when the work is durable, or with the error that prevents it. */
-export type Done = (error: Error | undefined) => void;
 
 /** A larger open batch means that the disk cannot keep up with the writes. */
 const backlogBytesMax = 32 * 1024 * 1024;
@@ -52,10 +49,7 @@ export class FileBackend implements Backend {
   readonly leaves: LeafSpace;
   /** While set, no batch is closed. A running commit continues. */
   isHeld = false;
-  /**
-   * Identifies the record of authors that belongs to this history. Each commit stamps it on its meta
-   * page. It may be changed only in the `setBeforeCommit` hook, and must then describe that batch.
-   */
+  /** Ties each commit to a record of authors. Only the `setBeforeCommit` hook may change it. */
   authorsStamp: Uint8Array | undefined;
   readonly #options: BackendOptions;
   readonly #database: Database;
@@ -447,11 +441,8 @@ export class FileBackend implements Backend {
     assert(batch !== undefined, "a closed batch is committed");
     this.#options.failpoint?.("beforeCommit");
     const layout = this.#defragmentation?.commitOptions ?? { fillOf };
-    const options = {
-      ...layout,
-      checkpointSum: this.#checkpointSum,
-      authorsStamp: this.authorsStamp,
-    };
+    const { checkpointSum, authorsStamp } = this;
+    const options = { ...layout, checkpointSum, authorsStamp };
     this.#timer.start();
     this.#database.startCommit(batch, options, (error) => this.#onCommitted(error));
     return true;

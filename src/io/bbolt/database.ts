@@ -164,11 +164,10 @@ export class Database {
   get stampedTxid(): number {
     return this.#isStamped ? this.meta.txid : 0;
   }
-  /** Reads the `checkpointSum` of the last commit. Another program's commit has none. */
+  /** This and the next method read what the last commit has stamped. Other programs stamp nothing. */
   readCheckpointSum(): number | undefined {
     return readStamp(this.#file, "checkpoint", this.meta);
   }
-  /** Reads the `authorsStamp` of the last commit. Another program's commit has none. */
   readAuthorsStamp(): Uint8Array | undefined {
     return readAuthorsStamp(this.#file, this.meta);
   }
