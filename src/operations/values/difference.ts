@@ -1,6 +1,6 @@
 // What differs between two values, line by line.
 import { diffArrays } from "diff";
-import { type Format, formats, render } from "./formats.ts";
+import { type Format, formats, indentingHidesSpace, layoutChange, render } from "./formats.ts";
 
 export interface DiffLine {
   readonly kind: "removed" | "added" | "same" | "gap";
@@ -69,7 +69,11 @@ export function difference(before: Side, after: Side, size: DiffSize): DiffLine[
     lines.length <= extent.linesMax + 2
       ? lines
       : [...lines.slice(0, extent.linesMax), { kind: "gap", parts: ["more differences", "", ""] }];
-  return shown.flatMap((line) => [...(parents.get(line)?.() ?? []), line]);
+  const withParents = shown.flatMap((line) => [...(parents.get(line)?.() ?? []), line]);
+  const isAsStored = format === undefined || format === "Text" || format === "Hex";
+  const layout = isAsStored ? undefined : before && after && layoutChange(before, after);
+  if (layout === undefined) return withParents;
+  return [{ kind: "gap", parts: [layout, "", ""] }, ...withParents];
 }
 
 /** Names the YAML fields that enclose a line, such as `db: pool:`, for a difference that shows no context. */
@@ -88,12 +92,18 @@ function parentLine(lines: readonly string[], position: number, extent: Extent):
 
 /** Uses the best format that applies to both sides and in which they differ. */
 function comparableLines(before: Side, after: Side): [string[], string[], Format?] {
-  for (const format of formats.filter((each) => each !== "YAML")) {
+  const isShownAsStored = indentingHidesSpace([before, after].filter((side) => side !== undefined));
+  const candidates: readonly Format[] = isShownAsStored
+    ? ["Text", "Hex"]
+    : formats.filter((each) => each !== "YAML");
+  for (const format of candidates) {
     const [older, newer] = [before, after].map((side) =>
       side === undefined ? null : render(side, format),
     );
     if (older === undefined || newer === undefined || older === newer) continue;
     const lines: [string[], string[]] = [linesOf(older, newer), linesOf(newer, older)];
+    // A final line feed looks like a backslash and an n.
+    if (older !== null && newer !== null && lines[0].join("\n") === lines[1].join("\n")) continue;
     if (older === null || newer === null || !differOnlyInSpaces(older, newer))
       return [...lines, format];
     return [lines[0].map(withSpacesEscaped), lines[1].map(withSpacesEscaped), format];
@@ -110,10 +120,14 @@ export const differOnlyInSpaces = (one: string, other: string): boolean =>
 const withSpacesEscaped = (line: string): string =>
   line.replaceAll(unusualSpace, (space) => `\\u{${space.charCodeAt(0).toString(16)}}`);
 
-/** A final line feed ends the last line. It is written as an escape if only this side has one. */
+/**
+ * A final line feed is written as an escape if only this side has one. If there is no other side, it is
+ * written only after a single line, where it is easily an accident.
+ */
 function linesOf(text: string | null, other: string | null): string[] {
-  const end = other === null || other.endsWith("\n") ? "" : String.raw`\n`;
-  return text?.replace(/\n$/, end).split("\n") ?? [];
+  if (text === null) return [];
+  const isExpected = other === null ? text.slice(0, -1).includes("\n") : other.endsWith("\n");
+  return text.replace(/\n$/, isExpected ? "" : String.raw`\n`).split("\n");
 }
 
 const gap = (count: number, what: string): DiffLine[] =>

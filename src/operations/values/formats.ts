@@ -70,7 +70,8 @@ export function formatted(
   wanted?: Format,
 ): { formats: Format[]; format: Format; text: string } {
   const usable = formats.filter((format) => attempt(() => renderers[format](bytes)) !== undefined);
-  const format = usable.find((each) => each === wanted) ?? usable[0]!;
+  const best = indentingHidesSpace([bytes]) ? "Text" : usable[0]!;
+  const format = usable.find((each) => each === wanted) ?? best;
   return { formats: usable, format, text: render(bytes, format)! };
 }
 
@@ -98,6 +99,47 @@ export function indentJson(text: string): string {
     if (token === ",") return token + newLine(0);
     return token === ":" ? ": " : token.trim();
   });
+}
+
+/** Removes the white space between the tokens of JSON, and puts `space` after each comma and colon. */
+const onOneLine = (json: string, space: string): string =>
+  json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[,:]|\s+/g, (token) =>
+    token === "," || token === ":" ? token + space : token.trim(),
+  );
+
+/** The layouts in which programs write JSON. */
+const jsonLayouts: Readonly<Record<string, (json: string) => string>> = {
+  compact: (json) => onOneLine(json, ""),
+  "one line with spaces": (json) => onOneLine(json, " "),
+  indented: indentJson,
+};
+
+const layoutOf = (json: string): string | undefined =>
+  Object.keys(jsonLayouts).find((name) => jsonLayouts[name]!(json.trim()) === json.trim());
+
+/** Describes how the layout of a JSON value changes, which a comparison of its indented forms does not show. */
+export function layoutChange(before: Uint8Array, after: Uint8Array): string | undefined {
+  if (!isJson(before) || !isJson(after)) return undefined;
+  const [older, newer] = [before, after].map((bytes) => layoutOf(textOf(bytes)!));
+  return older === newer ? undefined : `the white space differs too: ${older} → ${newer}`;
+}
+
+/** The white space before and after a text. */
+const marginsOf = (text: string): string =>
+  `${text.slice(0, -text.trimStart().length)}|${text.slice(text.trimEnd().length)}`;
+
+/**
+ * Returns true if these versions of a value are JSON, and indenting them would hide white space that matters:
+ * any white space in a list, which makes it text for `render`, or a difference that `layoutChange` cannot name.
+ */
+export function indentingHidesSpace(versions: readonly Uint8Array[]): boolean {
+  if (!versions.every(isJson)) return false;
+  const texts = versions.map((bytes) => textOf(bytes)!);
+  if (texts.some((text) => text.trimStart().startsWith("[") && onOneLine(text, "") !== text))
+    return true;
+  if (texts.length < 2) return false;
+  if (new Set(texts.map(marginsOf)).size > 1) return true;
+  return texts.some((text) => layoutOf(text) === undefined);
 }
 
 function hexDump(bytes: Buffer): string {

@@ -52,6 +52,43 @@ test("a difference shows even where it is invisible", () => {
   assert.deepEqual(marks("same", "same"), []);
 });
 
+const shown = (before: string | undefined, after: string): string[] =>
+  difference(before === undefined ? undefined : bytes(before), bytes(after), "brief").map(
+    ({ parts }) => parts.join(""),
+  );
+
+test("JSON is shown as stored where indenting it would hide white space", () => {
+  for (const [before, after] of [
+    ['["a","b"]', '["a","b", "c"]'],
+    ['["a"]', '["a", "b"]'],
+    ['["a", "b"]', '["a", "c"]'],
+    ['{"a":1}', '{"a":1, "b":2}'],
+    ['{"a":1}', ' {"a":2}'],
+  ] as const)
+    assert.deepEqual(shown(before, after), [before, after]);
+  assert.deepEqual(shown('{"a":1}', '{"a":2}\n'), ['{"a":1}', String.raw`{"a":2}\n`]);
+  assert.deepEqual(shown(undefined, '["a", "b"]'), ['["a", "b"]']);
+  assert.deepEqual(shown(undefined, "false\n"), [String.raw`false\n`]);
+  assert.equal(shown(String.raw`a\n`, "a\n").length, 2);
+  assert.equal(formatted(bytes('["a", "b"]')).format, "Text");
+});
+
+test("a change from one usual layout of JSON to another is named", () => {
+  assert.deepEqual(shown('{"a":1,"b":1}', '{"a": 1, "b": 2}'), [
+    "the white space differs too: compact → one line with spaces",
+    '  "b": 1',
+    '  "b": 2',
+  ]);
+});
+
+test("JSON whose layout stays the same is compared field by field", () => {
+  for (const layout of ['{"a":"x, y","b":#}', '{"a": "x,y", "b": #}\n'])
+    assert.deepEqual(shown(layout.replace("#", "1"), layout.replace("#", "2")), [
+      '  "b": 1',
+      '  "b": 2',
+    ]);
+});
+
 test("a Kubernetes object is shown with the names of its fields", () => {
   const field = (number: number, ...parts: (string | Buffer)[]): Buffer => {
     const body = Buffer.concat(parts.map((part) => Buffer.from(part)));
@@ -131,8 +168,9 @@ test("what is readable in a value stays readable", () => {
   for (const text of ["👩\u200d💻", "می\u200cخواهم"])
     assert.equal(formatted(bytes(text)).text, text);
   assert.equal(escapeBytes(bytes("a\u200db")), String.raw`a\u{200d}b`);
-  assert.deepEqual(difference(undefined, bytes("a\n"), "brief"), [
+  assert.deepEqual(difference(undefined, bytes("a\nb\n"), "brief"), [
     { kind: "added", parts: ["a", "", ""] },
+    { kind: "added", parts: ["b", "", ""] },
   ]);
   assert.equal(difference(bytes("a"), bytes("a\n"), "brief")[1]?.parts.join(""), String.raw`a\n`);
 });
