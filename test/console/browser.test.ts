@@ -13,6 +13,7 @@ import { editorSteps } from "./editor.steps.ts";
 import { keySteps } from "./keys.steps.ts";
 import { operatorSteps } from "./operator.steps.ts";
 import { planSteps } from "./plans.steps.ts";
+import { tableSteps } from "./table.steps.ts";
 import {
   button,
   card,
@@ -82,6 +83,7 @@ for (const { kind, colorScheme, width } of runs) {
         ...keySteps,
         // The editor does not depend on the server.
         ...(kind === "quorate" && editorSteps),
+        ...tableSteps,
         ...planSteps,
         ...operatorSteps,
       });
@@ -149,6 +151,9 @@ test("a read-only console shows keys and their history, and no button that chang
       await page.getByRole("button", { name: /Edit|Delete|Undo|New key|Rename/ }).count(),
       0,
     );
+    await page.goto(`${testConsole.url}#keys`);
+    await link(page, "Open a").waitFor();
+    assert.equal(await page.getByRole("table").getByRole("button").count(), 0);
     await inspect(page);
   });
 });

@@ -34,6 +34,9 @@ const keyActions = {
     lease: "",
     modRevision,
   }),
+  saveRows: async (_office, modRevision) => ({
+    edits: ["prod/a", "prod/b"].map((key) => ({ key, text: "new", encoding: "text", modRevision })),
+  }),
   remove: async () => ({ selection }),
   copy: async () => ({ selection: { prefix: "staging/" }, target: "prod/" }),
   rename: async () => ({ selection, target: "staging/" }),

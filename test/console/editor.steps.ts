@@ -122,7 +122,30 @@ async function wholePreview({ page, etcd, go }: StepContext): Promise<void> {
   await confirm(page, "Delete");
 }
 
+async function types(context: StepContext): Promise<void> {
+  const { page, etcd } = context;
+  const key = "/billing/hosts";
+  await openEditor(context, key, '["a","b"]');
+  await retype(page, '["a","b", "c"]');
+  await page.keyboard.press("Control+Enter");
+  await sees(dialog(page), "will be text and not a list");
+  assert.equal(await dialog(page).locator(".added .space").count(), 1);
+  assert.equal((await etcd.get(key))!.version, 1);
+  await press(button(dialog(page), "Keep the type"));
+  await sees(field(page, "Value"), '["a","b","c"]');
+  await confirm(page, "Save");
+  assert.equal((await etcd.get(key))!.text, '["a","b","c"]');
+  await sees(page, "Version 2");
+  await press(button(page, "Edit"));
+  await retype(page, "[1, 2]");
+  await button(dialog(page), "Keep the type").waitFor();
+  await confirm(page, "Save anyway");
+  await sees(page, "this value is text and not a list");
+  assert.equal((await etcd.get(key))!.text, "[1, 2]");
+}
+
 export const editorSteps = {
+  "a space in a list is not saved before its warning is seen, and only the user removes it": types,
   "a reload asks before it drops a draft, and a conflict is merged": merge,
   "a preview opens to its last key and its last line": wholePreview,
   "JSON is formatted, checked and made compact again, and only the edit changes": json,

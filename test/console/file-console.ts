@@ -11,6 +11,7 @@ interface Preview {
   readonly prompt?: string;
   readonly edits: Edit[];
   readonly warnings: string[];
+  readonly typeWarnings?: { key: string; text: string; spelling?: string; isMinor: boolean }[];
   readonly options: { name: string; warning?: string }[];
   readonly leftOut?: string[];
   readonly conflict?: { message: string; theirs: Edit; merge?: { text: string } };

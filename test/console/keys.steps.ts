@@ -50,6 +50,7 @@ async function undo({ page, etcd, hasTimes, inspect }: StepContext): Promise<voi
   assert.deepEqual(await culprit.locator("mark").allTextContents(), ["prod", "staging"]);
   assert.equal(await culprit.locator("time").count(), hasTimes ? 1 : 0);
   if (hasTimes) await sees(page.getByRole("article").first(), "from 127.0.0.1");
+  await sees(page, hasTimes ? "because authentication is off" : "because only Quorate");
   await inspect("console-changes");
   await button(culprit, "Undo").click();
   await sees(dialog(page), "This will change 2 keys");

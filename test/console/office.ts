@@ -12,6 +12,7 @@ interface Preview {
   readonly outdated?: string;
   readonly isRefused: boolean;
   readonly warnings: string[];
+  readonly minorWarnings?: string[];
   readonly options: { warning: string }[];
 }
 

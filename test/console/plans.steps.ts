@@ -80,7 +80,8 @@ async function importAndRename({ page, etcd, go, inspect }: StepContext): Promis
     .locator("[type=file]")
     .setInputFiles({ name: "a", mimeType: "text/plain", buffer: Buffer.from("8\r\n") });
   await sees(dialog(page), "This value has CRLF line endings");
-  await confirm(page, "Save");
+  await sees(dialog(page), "will be text and not a number");
+  await confirm(page, "Save anyway");
   assert.deepEqual(
     (await etcd.list({ prefix: "/site/" }).all()).map(({ text }) => text),
     ["example.com", "80", "8\r\n"],

@@ -54,6 +54,7 @@ function actionArguments({ revision, lease, member }: Store): Record<ActionName,
   const file = { name: "a.env", base64: btoa("db=mine") };
   return {
     put: [{ key: closedKey, ...draft, lease: "", modRevision: 1, opened: { ...draft, lease: "" } }],
+    saveRows: [{ edits: [{ key: closedKey, ...draft, modRevision: 1 }] }],
     remove: withSelections({}),
     copy: [
       ...withSelections({ target: "dev/copy/" }),
@@ -98,6 +99,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
   return {
     accounts: [{}],
     authors: [{ revisions: [revision] }],
+    changeAuthors: [{ changes: [{ key: closedKey, revision }] }],
     changes: [...withSelections({}), ...withSelections({ onlyDeletions: true })],
     checkSyntax: [{ name: closedKey, text: "{}" }],
     cluster: [{}],
@@ -107,6 +109,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     delivery: withSelections({ revision }),
     environments: promotions.map((each) => ({ ...each, start: 0 })),
     exportKeys: withSelections({ format: "yaml" }),
+    folder: ["", "prod/"].map((prefix) => ({ prefix, revealed: [closedKey] })),
     identity: [{}],
     largest: [{}],
     layOut: [{ text: "{}", layout: "JSON" }],
@@ -116,6 +119,13 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     oldestVersion: [{ key: closedKey, compactedAt: revision + 1 }],
     preview: actions,
     previewMore: actions.map((each) => ({ ...each, start: 0, isWhole: true })),
+    renderedFile: [["prod/"], ["dev/", "prod/"]].map((prefixes) => ({
+      prefixes,
+      format: "json",
+      separator: "/",
+      showsSecrets: true,
+    })),
+    rowDraft: [{ key: closedKey }],
     search: ["key", "value", "prefix"].map((mode) => ({ text: "pr", mode })),
     services: ["", "prod/", "dev/"].map((prefix) => ({ prefix })),
     traffic: [{ by: "all" }],
@@ -156,7 +166,7 @@ async function shownBy(
 
 /** For root, these show the secret. That proves that their arguments reach it. */
 const revealing =
-  "accounts changes compare delivery environments exportKeys leases oldestVersion preview previewMore search services tree value valueAsFile watch whoMay".split(
+  "accounts changes compare delivery environments exportKeys folder leases oldestVersion preview previewMore renderedFile rowDraft search services tree value valueAsFile watch whoMay".split(
     " ",
   );
 

@@ -5,10 +5,13 @@ import { once } from "node:events";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Page } from "playwright-core";
-import type { Etcd } from "../../src/client/index.ts";
+import { connect, type Etcd } from "../../src/client/index.ts";
+import { readAuthors } from "../../src/operations/history/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { Workspace } from "../operations/render-workspace.ts";
 import { projectRoot } from "../project-root.ts";
-import { until } from "../until.ts";
+import { until, untilTrue } from "../until.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { addTeam, passwordOf } from "./team.ts";
 import {
   button,
@@ -23,9 +26,13 @@ import {
   sees,
 } from "./test-console.ts";
 
+const markup = "<img src=x onerror=alert(1)>";
+const reports = "_quorate/delivery/";
+
 const team = {
+  [markup]: { "staging/": "readwrite" },
   developer: { "staging/": "readwrite", "prod/": "read", "run/": "read" },
-  releaser: { "staging/": "readwrite", "prod/": "readwrite" },
+  releaser: { "staging/": "readwrite", "prod/": "readwrite", [reports]: "read" },
   tester: { "qa/banner/": "readwrite", "qa/menu/": "readwrite" },
   support: { "": "read" },
 } as const;
@@ -73,6 +80,95 @@ async function fill(root: Etcd): Promise<void> {
     await root.put(`${environment}/db/host`, `db.${environment}.internal`);
     await root.put(`${environment}/db/pool`, "10");
   }
+  for (const environment of ["staging", "prod"]) {
+    await root.put(`${environment}/db/password`, "same on both sides");
+    await root.put(`${environment}/origins`, '["shop.example.com"]');
+  }
+}
+
+/** The reload command of the third machine fails for a larger pool. */
+async function startRenderers(space: Workspace, root: Etcd): Promise<void> {
+  const render = `exec quorate render prod/ --watch --user "root:${passwordOf("root")}"`;
+  for (const name of ["web1", "web2"]) space.start(`${render} -o ${name}.env --report ${name}`);
+  space.start(`${render} -o web3.env --report web3 --reload 'grep -q POOL=10 web3.env'`);
+  await untilTrue("three reports", async () => (await root.count({ prefix: reports })) === 3);
+}
+
+const hasAuthors = async (root: Etcd): Promise<boolean> =>
+  (await readAuthors(root, [])).unavailable === undefined;
+
+async function editsInTable(page: Page, root: Etcd): Promise<void> {
+  for (const [key, text] of [
+    ["staging/db/pool", "20"],
+    ["staging/settings", settings("hi")],
+  ] as const) {
+    await press(button(page, `Change ${key}`));
+    await field(page, `Value of ${key}`).fill(text);
+  }
+  await sees(page, (await hasAuthors(root)) ? "by root" : "Changes have no author");
+  await inspect(page, "team-edit");
+  await press(button(page, "Review and save"));
+  await confirm(page, "Save");
+  if (await hasAuthors(root)) await sees(page.getByRole("table"), "by developer");
+  await press(button(page, "prod/ 5"));
+  await link(page, "Open prod/db/pool").waitFor();
+  assert.equal(await page.getByRole("button", { name: /^Change / }).count(), 0);
+  await page.close();
+}
+
+async function showsAuthors(page: Page, root: Etcd): Promise<void> {
+  const cardOf = async (key: string) =>
+    card(page, `Revision ${(await root.get(key))!.modRevision}`);
+  if (await hasAuthors(root)) {
+    await sees(await cardOf("prod/settings"), "by releaser");
+    await sees(await cardOf("staging/settings"), "by developer");
+  } else await sees(page, "Changes have no author");
+  await inspect(page, "team-authors");
+  await page.close();
+}
+
+async function releases(
+  open: (view: string) => Promise<Page>,
+  root: Etcd,
+  greets: (text: string) => Promise<void>,
+): Promise<void> {
+  const page = await open(environments);
+  await greets("hello");
+  for (const name of ["db/pool", "settings"])
+    await field(page, name).and(page.getByRole("checkbox")).press("Space");
+  await inspect(page, "team-environments");
+  await press(button(page, "Promote 2 keys"));
+  await confirm(page, "Promote");
+  await greets("hi");
+  assert.equal((await root.get("prod/db/host"))!.text, "db.prod.internal");
+  await sees(page, "2 of 3 machines have this change.");
+  await sees(page, "Its reload command fails");
+  await page.evaluate("scrollTo(0, 0)");
+  await inspect(page, "team-delivery");
+  await showsAuthors(await open("changes"), root);
+  await press(button(page, "Undo"));
+  await sees(dialog(page).locator(".added"), "hello");
+  await inspect(page, "team-rollback");
+  await confirm(page, "Undo");
+  await greets("hello");
+  await page.close();
+}
+
+async function namesStayText(page: Page, root: Etcd, endpoint: string): Promise<void> {
+  await using odd = connect({
+    endpoints: endpoint,
+    username: markup,
+    password: passwordOf(markup),
+  });
+  const lease = await root.lease({ ttlSeconds: 600 });
+  await odd.put("staging/banner", "on", { lease: lease.id, timeoutMs: waitMsMax });
+  await root.leases.revoke(lease.id);
+  if (await hasAuthors(root)) {
+    await sees(page.getByRole("article").first(), "lease expired or revoked");
+    await sees(page.getByRole("article").nth(1), `by "${markup}"`);
+  } else await sees(page, "Changes have no author");
+  assert.equal(await page.locator("main img").count(), 0);
+  await page.close();
 }
 
 async function onlyReads(page: Page, url: string): Promise<void> {
@@ -251,9 +347,9 @@ export async function teamSteps(t: TestContext, endpoint: string, url: string): 
     async () => {
       const page = await signIn("developer", "keys?key=staging/settings");
       await press(button(page, "Edit"));
-      await retype(page, settings("hi"));
-      await sees(dialog(page).locator(".added"), "hi");
-      await inspect(page, "team-edit");
+      await retype(page, settings("hey"));
+      await sees(dialog(page).locator(".added"), "hey");
+      await assertAccessible(page);
       await root.auth.changePassword("developer", "new");
       await sees(page, "Your session has expired");
       await field(page, "Password").fill("new");
@@ -265,26 +361,24 @@ export async function teamSteps(t: TestContext, endpoint: string, url: string): 
       await card(page, "settings").waitFor();
       assert.equal(await page.getByRole("checkbox").count(), 0);
       await page.close();
+      await root.auth.changePassword("developer", passwordOf("developer"));
     },
   );
 
-  await t.test(
-    "a releaser promotes one key and undoes that, and the application follows",
-    async () => {
-      const page = await signIn("releaser", environments);
-      await application.greets("hello");
-      await field(page, "settings").and(page.getByRole("checkbox")).press("Space");
-      await inspect(page, "team-environments");
-      await press(button(page, "Promote 1 key"));
-      await confirm(page, "Promote");
-      await application.greets("hi");
-      assert.equal((await root.get("prod/db/host"))!.text, "db.prod.internal");
-      await press(button(page, "Undo"));
-      await sees(dialog(page).locator(".added"), "hello");
-      await inspect(page, "team-rollback");
-      await confirm(page, "Undo");
-      await application.greets("hello");
-    },
+  await t.test("a developer saves two rows of staging, and only reads production", async () =>
+    editsInTable(await signIn("developer", "keys?prefix=staging/"), root),
+  );
+  await t.test("a releaser promotes, sees it arrive and who made it, and undoes it", async () => {
+    await using space = new Workspace(endpoint);
+    await startRenderers(space, root);
+    await releases(
+      (view) => signIn("releaser", view),
+      root,
+      (text) => application.greets(text),
+    );
+  });
+  await t.test("a key's history shows a name as text, and a lease's end as nobody's", async () =>
+    namesStayText(await signIn("releaser", "keys?key=staging/banner"), root, endpoint),
   );
 
   await colleagueSteps(t, root, signIn);

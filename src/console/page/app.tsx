@@ -102,7 +102,7 @@ function Frame() {
               The database is full and is rejecting writes. <a href="#cluster">Recover space</a>
             </p>
           )}
-        {readable !== "" && <p class="notice accent">Your roles let you read: {readable}</p>}
+        {readable !== "" && <p class="notice accent aside">Your roles let you read: {readable}</p>}
         {identity.data === undefined ? (
           <Pending {...identity} />
         ) : (

@@ -1,11 +1,16 @@
 // Asks before a value that was typed and not saved is thrown away.
 import { signal } from "@preact/signals";
+import { editedRows } from "./row-edits.ts";
 
+/** True while the open dialog has such a value. */
 export const hasDraft = signal(false);
 
-export const mayDiscardDraft = (): boolean =>
-  !hasDraft.peek() || confirm("Discard your unsaved changes?");
+const hasAnyDraft = (): boolean => hasDraft.peek() || editedRows.peek().length > 0;
+
+/** Closing a dialog keeps the edited rows of a table, so they count only with `includesRows`. */
+export const mayDiscardDraft = ({ includesRows = false } = {}): boolean =>
+  !(includesRows ? hasAnyDraft() : hasDraft.peek()) || confirm("Discard your unsaved changes?");
 
 addEventListener("beforeunload", (event) => {
-  if (hasDraft.peek()) event.preventDefault();
+  if (hasAnyDraft()) event.preventDefault();
 });

@@ -38,6 +38,7 @@ export function isOffered(action: ActionName, args: object, keys: readonly strin
 
 const keyActions: ReadonlySet<ActionName> = new Set([
   "put",
+  "saveRows",
   "remove",
   "rename",
   "importFile",

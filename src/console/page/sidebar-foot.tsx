@@ -3,6 +3,8 @@ import { useState } from "preact/hooks";
 import { call, login } from "./api.ts";
 import { Dialog } from "./components/basics.tsx";
 import { announceError } from "./components/toast.tsx";
+import { mayDiscardDraft } from "./draft.ts";
+import { closeAllRows } from "./row-edits.ts";
 
 const { dataset } = document.documentElement;
 dataset["theme"] = localStorage.getItem("theme") ?? "";
@@ -16,12 +18,18 @@ function switchTheme(): void {
 
 /** The tabs of a shared console have one login, so a sign-out clears them all. */
 const signOuts = new BroadcastChannel("sign-out");
-signOuts.addEventListener("message", () => location.reload());
+signOuts.addEventListener("message", reloadWithoutRows);
+
+function reloadWithoutRows(): void {
+  closeAllRows();
+  location.reload();
+}
 
 async function signOut(): Promise<void> {
+  if (!mayDiscardDraft({ includesRows: true })) return;
   await call("signOut", {});
   if (login.value?.token === "") signOuts.postMessage("");
-  location.reload();
+  reloadWithoutRows();
 }
 
 const shortcuts = {

@@ -4,6 +4,7 @@ import { errorText } from "../../base/index.ts";
 import { call, login, signInRequest } from "./api.ts";
 import { Dialog } from "./components/basics.tsx";
 import { hasDraft, mayDiscardDraft } from "./draft.ts";
+import { closeAllRows } from "./row-edits.ts";
 
 export function SignIn() {
   const [problem, setProblem] = useState<string>();
@@ -15,9 +16,10 @@ export function SignIn() {
     // A shared console's login has no token. Another person must neither see the open dialog, nor have its
     // waiting calls made in their name.
     const startsAnew = login.value?.token === "" && login.value.user !== name;
-    if (startsAnew && !mayDiscardDraft()) return;
+    if (startsAnew && !mayDiscardDraft({ includesRows: true })) return;
     try {
       const token = await call("signIn", { name, password });
+      if (login.value?.user !== name) closeAllRows();
       if (startsAnew) {
         hasDraft.value = false;
         return location.reload();

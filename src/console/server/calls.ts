@@ -8,13 +8,15 @@ import { compare } from "./reads/compare.ts";
 import { delivery } from "./reads/delivery.ts";
 import { draftCalls } from "./reads/edit.ts";
 import { environments } from "./reads/environments.ts";
+import { folder, rowDraft } from "./reads/folder.ts";
 import { exportKeys, search, value, valueAsFile } from "./reads/keys.ts";
 import { tree } from "./reads/key-tree.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
+import { renderedFile } from "./reads/rendered-file.ts";
 import { services } from "./reads/services.ts";
 import { moment } from "./reads/times.ts";
-import { authors } from "./authors.ts";
+import { authors, changeAuthors } from "./authors.ts";
 import { failureOf } from "./failure.ts";
 import { isBug } from "../../base/index.ts";
 
@@ -22,6 +24,7 @@ const calls = {
   ...draftCalls,
   accounts,
   authors,
+  changeAuthors,
   changes,
   cluster,
   compare,
@@ -29,6 +32,7 @@ const calls = {
   delivery,
   environments,
   exportKeys,
+  folder,
   identity,
   largest,
   leases,
@@ -37,6 +41,8 @@ const calls = {
   oldestVersion,
   preview,
   previewMore,
+  renderedFile,
+  rowDraft,
   run,
   search,
   services,

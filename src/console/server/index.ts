@@ -1,6 +1,7 @@
 // console/server: serves the console's page, on loopback or to a team, and answers its calls, as a client of any etcd.
 // It has no rights of its own: etcd checks each call as the user's. Pages of other origins get no answer.
 export { type ActionArguments, type ActionName, actionNames } from "./actions/index.ts";
+export type { RowEdit } from "./actions/save-rows.ts";
 export type { Author } from "./audit-search.ts";
 export { callNames, type Calls } from "./calls.ts";
 export type { Failure } from "./failure.ts";
@@ -12,6 +13,7 @@ export type { ChangeSet } from "./reads/changes.ts";
 export type { DeliveryRow, DeliverySummary } from "./reads/delivery.ts";
 export type { Edit } from "./reads/edit.ts";
 export type { Sample } from "./reads/metrics.ts";
+export type { FileFormat } from "./reads/rendered-file.ts";
 export type { RevisionTime } from "./reads/times.ts";
 export type { TreeEntry } from "./reads/key-tree.ts";
 export type { Layout, Syntax, SyntaxProblem } from "./syntax.ts";

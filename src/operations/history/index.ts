@@ -6,7 +6,7 @@ export { type Author, AuthorReader, describeAuthor, readAuthors } from "./author
 export { checkLimits } from "./limits.ts";
 export type { Change, KeyState, Plan, PlanOptions, Report, WantedKey } from "./plan.ts";
 export { contains, isOneKey, type KeyRange, rangeOf, scan, withPairs } from "./ranges.ts";
-export { batchesOf, isTooLarge } from "./batches.ts";
+export { batchesOf, changesMax, isTooLarge, isTooManyOperations } from "./batches.ts";
 export { covers, historyOf, intersect, listRanges, type RangeSet } from "./range-sets.ts";
 export {
   allKeys,
@@ -21,6 +21,7 @@ export {
 export { changesBetween, keysDifferentSince, keysWrittenSince, sideBySide } from "./differences.ts";
 export { localTimeZone, momentForms, parseMoment, timeText } from "./moment.ts";
 export {
+  hiddenHistory,
   keyCount,
   keyList,
   leaseNote,

@@ -6,4 +6,5 @@ export { bytesOfDraft, type Draft, draftOf, unescaped } from "./drafts.ts";
 export { escapeBytes, textOf } from "./escape.ts";
 export { type Format, formatted, indentJson, isJson, render } from "./formats.ts";
 export { isEncryptedByKubernetes, kubernetesMetadata } from "./kubernetes.ts";
+export { shortValue } from "./short-value.ts";
 export { summarizeValue, describeValue, furtherDifferences } from "./summary.ts";

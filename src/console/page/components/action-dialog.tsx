@@ -11,7 +11,7 @@ import { isOffered, mayWrite } from "../rights.ts";
 import { counted, Dialog, Pending } from "./basics.tsx";
 import { type Field, Fields, type Values } from "./fields.tsx";
 import { announce } from "./toast.tsx";
-import { PlanView } from "./action-preview.tsx";
+import { PlanView, type Respell } from "./action-preview.tsx";
 
 interface ActionRequest {
   readonly action: ActionName;
@@ -23,6 +23,10 @@ interface ActionRequest {
   /** The fields do not say what will change, so the preview must be there before the action can run. */
   readonly needsPreview?: boolean;
   readonly isDangerous?: boolean;
+  /** Set if the user types the values. They are then never saved before their types have been checked. */
+  readonly respell?: Respell;
+  /** Called when the user changes the arguments in the dialog. */
+  readonly onChange?: (values: Values) => void;
   readonly onDone?: (values: Values, last: Answer<"run">) => void;
 }
 
@@ -169,34 +173,73 @@ function useDraft(isEdited: boolean): void {
   }, [isEdited]);
 }
 
-function OpenDialog(props: ActionRequest) {
-  const { action, title, verb = title.split(" ")[0], fields = [], isDangerous = false } = props;
-  const [values, setValues] = useState(props.args as Values);
+/**
+ * Someone who confirms right after typing has not seen the preview of that text. So the action waits for the
+ * preview, and runs then unless the preview has a warning about a type.
+ */
+function useTypeCheck(preview: Loaded<Answer<"preview">>, isCurrent: boolean, run: () => void) {
+  const [isWaiting, setWaiting] = useState(false);
+  useLayoutEffect(() => {
+    if (!isWaiting || !isCurrent) return;
+    setWaiting(false);
+    const plan = preview.data;
+    if (plan === undefined || isBlocked(plan)) return;
+    if (losesType(plan)) reveal(document.querySelector("dialog .type-warning"));
+    else run();
+  }, [isWaiting, isCurrent]);
+  return { isWaiting, setWaiting };
+}
+
+const losesType = (plan: Answer<"preview"> | undefined): boolean =>
+  plan?.typeWarnings?.some(({ isMinor }) => !isMinor) === true;
+
+const isBlocked = (plan: Answer<"preview"> | undefined): boolean =>
+  plan?.isRefused === true || (plan?.conflict ?? whyForbidden(plan)) !== undefined;
+
+const StepResults = ({ results }: { results: readonly string[] }) => (
+  <ol class="steps done" aria-live="polite">
+    {results.map((result) => (
+      <li>{result}</li>
+    ))}
+  </ol>
+);
+
+/** The arguments as the user edits them, with their preview. */
+function usePreview({ action, args }: ActionRequest) {
+  const [values, setValues] = useState(args as Values);
   const settled = useSettled(values);
   const preview = useCall("preview", { action, args: { ...settled, password: undefined } });
-  const { stage, results, failure, report, doneCount, run, forgetFailure } = useRun(props);
-  const change = (changed: object): void => {
-    setValues((before) => ({ ...before, ...changed }));
-    forgetFailure();
-  };
-  const plan = preview.data;
   const isCurrent =
     !preview.isLoading && Object.keys(values).every((name) => values[name] === settled[name]);
+  return { values, setValues, settled, preview, isCurrent };
+}
+
+function OpenDialog(props: ActionRequest) {
+  const { action, title, verb = title.split(" ")[0], fields = [], isDangerous = false } = props;
+  const { values, setValues, settled, preview, isCurrent } = usePreview(props);
+  const { stage, results, failure, report, doneCount, run, forgetFailure } = useRun(props);
+  const plan = preview.data;
+  const start = (): void => void run({ ...values, at: plan?.at }, plan?.fingerprint);
+  const { isWaiting, setWaiting } = useTypeCheck(preview, isCurrent, start);
+  const change = (changed: object): void => {
+    setValues((before) => ({ ...before, ...changed }));
+    props.onChange?.({ ...values, ...changed });
+    setWaiting(false);
+    forgetFailure();
+  };
   const { needsPreview = fields.length === 0 } = props;
   const isSeen = !needsPreview || (plan !== undefined && isCurrent);
-  const isBlocked =
-    plan?.isRefused === true || (plan?.conflict ?? whyForbidden(plan)) !== undefined;
-  const canRun = stage === "ready" && isSeen && plan?.count !== 0 && !isBlocked;
+  const canRun = stage === "ready" && isSeen && plan?.count !== 0 && !isBlocked(plan);
+  const submit = (): void =>
+    isCurrent || props.respell === undefined ? start() : setWaiting(true);
+  // On a small screen, the button may be in view while the warning is not.
+  const label = props.respell && losesType(plan) ? `${verb} anyway` : verb;
   useDraft(values["text"] !== (props.args as Values)["text"]);
   const cancel = (): void => {
     if (stage !== "running" && mayDiscardDraft()) close();
   };
   return (
-    <Dialog
-      title={title}
-      onCancel={cancel}
-      onSubmit={() => run({ ...values, at: plan?.at }, plan?.fingerprint)}
-    >
+    <Dialog title={title} onCancel={cancel} onSubmit={submit}>
       <Fields fields={fields} values={values} onChange={change} />
       {report && <ReportView {...report} />}
       {stage === "ready" && (
@@ -214,15 +257,10 @@ function OpenDialog(props: ActionRequest) {
           isCurrent={isCurrent}
           values={values}
           onChange={change}
+          respell={props.respell}
         />
       )}
-      {results.length > 0 && (
-        <ol class="steps done" aria-live="polite">
-          {results.map((result) => (
-            <li>{result}</li>
-          ))}
-        </ol>
-      )}
+      {results.length > 0 && <StepResults results={results} />}
       <div class="buttons">
         {stage === "running" && doneCount !== undefined && (
           <progress aria-label="Keys changed" value={doneCount} max={plan?.count ?? doneCount} />
@@ -232,7 +270,7 @@ function OpenDialog(props: ActionRequest) {
         </button>
         {stage !== "done" && (
           <button class={isDangerous ? "primary danger" : "primary"} disabled={!canRun}>
-            {stage === "running" ? "Working…" : verb}
+            {stage === "running" || isWaiting ? "Working…" : label}
           </button>
         )}
       </div>

@@ -17,7 +17,11 @@ interface PlanProps {
   readonly isCurrent: boolean;
   readonly values: Values;
   readonly onChange: (changed: object) => void;
+  readonly respell: Respell | undefined;
 }
+
+/** Returns the changes to an action's arguments that give a key another value. */
+export type Respell = (values: Values, wanted: { key: string; spelling: string }) => object;
 
 interface Position {
   readonly request: Request;
@@ -68,7 +72,7 @@ function LaterEdits(props: Position & { count: number }) {
 
 function ConflictView({ plan: { conflict }, isCurrent, onChange }: PlanProps) {
   if (conflict === undefined) return null;
-  const { message, theirs, merge, override } = conflict;
+  const { message, theirs, merge, override, discard } = conflict;
   return (
     <>
       <p class="notice warn row" role="alert">
@@ -79,9 +83,14 @@ function ConflictView({ plan: { conflict }, isCurrent, onChange }: PlanProps) {
             Merge both changes
           </button>
         )}
-        <button type="button" onClick={() => onChange(override)}>
+        <button type="button" disabled={!isCurrent} onClick={() => onChange(override)}>
           Keep my version
         </button>
+        {discard && (
+          <button type="button" disabled={!isCurrent} onClick={() => onChange(discard)}>
+            Keep theirs
+          </button>
+        )}
       </p>
       <section class="edits theirs" aria-label="Their change">
         <h3>Their change {theirs.note && <small class="note">{theirs.note}</small>}</h3>
@@ -92,10 +101,47 @@ function ConflictView({ plan: { conflict }, isCurrent, onChange }: PlanProps) {
   );
 }
 
+const spellingCharactersMax = 200;
+
+function TypeWarnings({ plan, values, isCurrent, onChange, respell }: PlanProps) {
+  const { typeWarnings = [], typeWarningCount = 0 } = plan;
+  const unlistedCount = typeWarningCount - typeWarnings.length;
+  return (
+    <>
+      {typeWarnings.map(({ key, text, spelling, isMinor }) => (
+        <p key={key} class={isMinor ? "muted row" : "notice warn row type-warning"} role="status">
+          <span class="grow">
+            {text}
+            {spelling !== undefined && spelling.length <= spellingCharactersMax && (
+              <>
+                {" "}
+                To keep the type, write <code>{spelling}</code>
+              </>
+            )}
+          </span>
+          {spelling !== undefined && respell && (
+            // The spelling of an earlier draft would drop what was typed since.
+            <button
+              type="button"
+              disabled={!isCurrent}
+              onClick={() => onChange(respell(values, { key, spelling }))}
+            >
+              Keep the type
+            </button>
+          )}
+        </p>
+      ))}
+      {unlistedCount > 0 && (
+        <p class="notice warn">The same applies to {counted(unlistedCount, "more key")}.</p>
+      )}
+    </>
+  );
+}
+
 export function PlanView(props: PlanProps) {
   const { plan, request, values, onChange } = props;
   const { prompt, warnings = [], options = [], count, edits, leftOut, steps, commands } = plan;
-  const { deletedCount = 0 } = plan;
+  const { deletedCount = 0, minorWarnings = [] } = plan;
   const deletions = deletedCount > 0 ? `, including ${counted(deletedCount, "deletion")}` : "";
   return (
     <>
@@ -118,8 +164,9 @@ export function PlanView(props: PlanProps) {
         </div>
       ))}
       {warnings.map((warning) => (
-        <p class="notice warn">{warning}</p>
+        <p class={minorWarnings.includes(warning) ? "muted" : "notice warn"}>{warning}</p>
       ))}
+      <TypeWarnings {...props} />
       {leftOut && (
         <More label={`Show the ${counted(leftOut.length, "key")} left out`}>
           <pre class="value" tabIndex={0} role="group" aria-label="Keys left out">

@@ -29,6 +29,7 @@ const icons = {
   play: "M6 4l10 6-10 6z",
   pause: "M7 4v12M13 4v12",
   undo: "M7 4 3 8l4 4M3 8h9a4 4 0 0 1 0 8h-2",
+  edit: "M3 17l1-4L14 3l3 3L7 16zM12 5l3 3",
   chevron: "M8 5l5 5-5 5",
 };
 
@@ -42,7 +43,7 @@ export const Heading = ({ title, hint, children }: Parent & { title: string; hin
   <div class="heading row">
     <div class="grow">
       <h1>{title}</h1>
-      <p class="muted">{hint}</p>
+      <p class="muted hint">{hint}</p>
     </div>
     <div class="row">{children}</div>
   </div>

@@ -7,14 +7,45 @@ import { counted, KeyLink } from "./basics.tsx";
 const tones = { created: "good", changed: "accent", deleted: "bad" };
 const plannedWords = { created: "create", changed: "change", deleted: "delete" };
 
-function Line({ line }: { line: DiffLine | undefined }) {
+/** Draws a symbol on each space and tab. The text itself stays the same, so it can be copied. */
+const Spaces = ({ text }: { text: string }) => (
+  <>
+    {text.split(/( +|\t|[^\S\n])/).map((part, at) => {
+      if (at % 2 === 0) return part;
+      if (part.startsWith(" ")) return <span class="space">{part}</span>;
+      return <span class={part === "\t" ? "tab" : "unusual-space"}>{part}</span>;
+    })}
+  </>
+);
+
+/** A longer part would need too many elements, and differs in more than its white space. */
+const markedCharactersMax = 2000;
+
+/** Shows the white space at the end of a text, and with `showsStart` also at its beginning. */
+export function VisibleEnds({ text, showsStart }: { text: string; showsStart: boolean }) {
+  const end = text.trimEnd().length;
+  const start = showsStart ? Math.min(end, text.length - text.trimStart().length) : 0;
+  return (
+    <>
+      <Spaces text={text.slice(0, start)} />
+      {text.slice(start, end)}
+      <Spaces text={text.slice(end)} />
+    </>
+  );
+}
+
+function Line({ line, isAlone }: { line: DiffLine | undefined; isAlone: boolean }) {
   if (line === undefined) return <div class="line filler" />;
   const [lead, differing, tail] = line.parts;
   return (
     <div class={`line ${line.kind}`}>
-      {lead}
-      {differing && <mark>{differing}</mark>}
-      {tail}
+      {differing + tail === "" ? <VisibleEnds text={lead} showsStart={isAlone} /> : lead}
+      {differing && (
+        <mark>
+          {differing.length > markedCharactersMax ? differing : <Spaces text={differing} />}
+        </mark>
+      )}
+      <VisibleEnds text={tail} showsStart={false} />
     </div>
   );
 }
@@ -25,7 +56,7 @@ export const DiffLines = ({ lines }: { lines: readonly DiffLine[] }) =>
   ) : (
     <div class="diff">
       {lines.map((line) => (
-        <Line line={line} />
+        <Line line={line} isAlone={lines.length === 1} />
       ))}
       {lines.length === 0 && <div class="line gap">same value as before</div>}
     </div>
@@ -67,12 +98,17 @@ export const Edits = ({
   </div>
 );
 
-/** The added lines are on the right, unless `isMirrored`. */
+/**
+ * The added lines are on the right, unless `isMirrored`. On a narrow screen, the left half is above the right
+ * half, and `labels` name the two.
+ */
 export function SideBySide({
   lines,
+  labels,
   isMirrored = false,
 }: {
   lines: readonly DiffLine[];
+  labels: readonly [string, string];
   isMirrored?: boolean;
 }) {
   if (lines.length === 0) return <div class="diff line gap">same value on both sides</div>;
@@ -87,10 +123,13 @@ export function SideBySide({
   level();
   return (
     <div class="diff halves">
+      {labels.map((label) => (
+        <div class="side-label" data-label={label} />
+      ))}
       {Array.from(left, (line, at) => (
         <>
-          <Line line={isMirrored ? right[at] : line} />
-          <Line line={isMirrored ? line : right[at]} />
+          <Line line={isMirrored ? right[at] : line} isAlone={lines.length === 1} />
+          <Line line={isMirrored ? line : right[at]} isAlone={lines.length === 1} />
         </>
       ))}
     </div>

@@ -2,9 +2,10 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
-import type { Author, ChangeFilter, ChangeSet } from "../../server/index.ts";
+import type { ChangeFilter, ChangeSet } from "../../server/index.ts";
 import { type Answer, showsAuthors, stream } from "../api.ts";
 import { isVisible, refreshes, sleep, useCall, useTask } from "../loading.ts";
+import { ChangeAuthor, useAuthors } from "./authors.tsx";
 import { Icon, More, Pending } from "./basics.tsx";
 import { DeliveryLink } from "./delivery.tsx";
 import { Edits } from "./edits.tsx";
@@ -98,28 +99,6 @@ export function Feed(props: FeedProps) {
   );
 }
 
-function AuthorLine({ author }: { author: Author | undefined }) {
-  if (author === undefined)
-    return (
-      <small title="The audit logs on this machine have no record of this change.">
-        author unknown
-      </small>
-    );
-  const { method, user, from, member } = author;
-  if (method === "LeaseExpire") return <small class="author">lease expired</small>;
-  return (
-    <small class="author" title={`${method} from ${from} at member ${member}`}>
-      {method === "LeaseRevoke" && "lease revoked "}
-      {user !== undefined && (
-        <>
-          by <b>{user}</b>{" "}
-        </>
-      )}
-      {from && `from ${from.replace(/:\d+$/, "")}`}
-    </small>
-  );
-}
-
 /** One line for the two revisions of a lock, at the newer one. Undoing either would break the lock. */
 function LockLine({ change, all }: { change: ChangeSet; all: readonly ChangeSet[] }) {
   const { revision, time, lock, edits } = change;
@@ -140,22 +119,24 @@ function LockLine({ change, all }: { change: ChangeSet; all: readonly ChangeSet[
   );
 }
 
+/** All keys of a revision have the same author, so it is enough to ask about one. */
+const firstKeyOf = ({ revision, edits }: ChangeSet) => ({ key: edits[0]!.key, revision });
+
 function ChangeCards({
   items,
   feed,
   buttons,
 }: Pick<FeedProps, "feed" | "buttons"> & Pick<Page, "items">) {
-  const { data: authors, error } = useCall(
+  const { whyNone, authorOf } = useAuthors(items.map(firstKeyOf));
+  const { data: audited, error } = useCall(
     "authors",
     { revisions: items.map(({ revision }) => revision) },
     { isEnabled: showsAuthors.value, everyMs: 500, pollsWhile: ({ isPending }) => isPending },
   );
-  const isSettled = (revision: number): boolean =>
-    authors?.asked.includes(revision) === true &&
-    (revision in authors.byRevision || !authors.isPending);
   return (
     <>
-      {error && <p class="notice warn">Could not determine who made these changes: {error}</p>}
+      {error && <p class="notice warn">Could not search the audit log: {error}</p>}
+      {whyNone && items === feed.data?.items && <small class="aside">{whyNone}</small>}
       {items.map(({ revision, time, summary, lock }, at) =>
         lock !== undefined ? (
           <LockLine key={revision} change={items[at]!} all={items} />
@@ -164,7 +145,10 @@ function ChangeCards({
             <div class="when">
               <b>Rev {revision}</b>
               {time && <ChangeTime {...time} />}
-              {isSettled(revision) && <AuthorLine author={authors!.byRevision[revision]} />}
+              <ChangeAuthor
+                recorded={authorOf(firstKeyOf(items[at]!))}
+                audited={audited?.byRevision[revision]}
+              />
             </div>
             <Edits {...items[at]!}>
               {summary && (

@@ -17,6 +17,13 @@ export interface Field {
   readonly isOptional?: boolean;
 }
 
+/** Puts another spelling of the value into the editor. */
+export const respellInEditor = (values: Values, { spelling }: { spelling: string }): object => ({
+  encoding: "text",
+  text: spelling,
+  respellings: Number(values["respellings"] ?? 0) + 1,
+});
+
 /** The editor sets the arguments `text` and `encoding`; every other field sets its own. */
 export function Fields(props: {
   fields: readonly Field[];
@@ -29,8 +36,8 @@ export function Fields(props: {
       {fields.map((field, at) =>
         field.input === "editor" ? (
           <ValueEditor
-            // A merge replaces the text, and moves the draft to the newer revision.
-            key={values["modRevision"]}
+            // A merge and another spelling both replace the text from outside the editor.
+            key={JSON.stringify([values["modRevision"], values["respellings"]])}
             draft={{ text: values["text"], encoding: values["encoding"] } as Draft}
             name={values["key"] as string}
             takesFocus={at === 0}

@@ -33,15 +33,23 @@ export function DateAndTime({ ms, isExact = true }: { ms: number; isExact?: bool
   );
 }
 
-/** The clock time, and below it the age of a recent change or the date of an older one. */
-export function ChangeTime({ ms, isExact }: RevisionTime) {
+/** The clock time, and below it the age of a recent change or the date of an older one. `isBrief` omits the clock. */
+export function ChangeTime({ ms, isExact, isBrief = false }: RevisionTime & { isBrief?: boolean }) {
   const { date, clock } = partsOf(isExact ? ms : ms + 1000);
   const minutes = Math.floor((Date.now() - ms) / 60_000);
   const age = minutes < 1 ? "just now" : `${minutes} min ago`;
   const isRecent = isExact && minutes < 120 && date === partsOf(Date.now()).date;
+  const exact = { dateTime: new Date(ms).toISOString(), title: `${date} ${clock} (${timeZone})` };
+  if (isBrief)
+    return (
+      <time {...exact}>
+        {!isExact && "by "}
+        {isRecent ? age : date}
+      </time>
+    );
   return (
     <>
-      <time dateTime={new Date(ms).toISOString()} title={`${date} ${clock} (${timeZone})`}>
+      <time {...exact}>
         {!isExact && "before "}
         {clock}
       </time>

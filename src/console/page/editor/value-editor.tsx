@@ -19,7 +19,7 @@ interface EditorProps {
   readonly onChange: (draft: Draft) => void;
 }
 
-const hints = {
+export const encodingHints = {
   LF: "",
   CRLF: "This value has CRLF line endings. New lines will also use CRLF.",
   mixed: "Line endings are mixed. Carriage returns are shown and preserved.",
@@ -178,7 +178,9 @@ function EncodedEditor(props: EditorProps & { onSwitch: (draft: Draft) => void }
         <span role="status" class={problem !== undefined || isBad ? "verdict bad" : "verdict"}>
           {problem ?? verdict}
         </span>
-        <span class="muted">{hints[draft.encoding === "text" ? endings : draft.encoding]}</span>
+        <span class="muted">
+          {encodingHints[draft.encoding === "text" ? endings : draft.encoding]}
+        </span>
       </div>
     </div>
   );

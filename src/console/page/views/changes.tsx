@@ -18,7 +18,7 @@ const useFilter = () =>
   });
 
 const Filters = ({ children }: { children?: ComponentChildren }) => (
-  <div class="row">
+  <div class="row filters">
     <input
       class="grow"
       type="search"
@@ -73,7 +73,7 @@ function useJump() {
 }
 
 const Reach = ({ reach }: Pick<Answer<"changes">, "reach">) => (
-  <p class="muted">
+  <p class="muted aside">
     You can undo changes back to{" "}
     {reach === undefined ? (
       "the creation of this cluster"

@@ -118,7 +118,7 @@ const Differences = ({ page, selection }: PageProps) => (
             Revert this key
           </Action>
         </div>
-        <SideBySide lines={edit.lines} />
+        <SideBySide lines={edit.lines} labels={[`Revision ${page.from}`, `Revision ${page.to}`]} />
       </article>
     ))}
     {page.next !== undefined && (

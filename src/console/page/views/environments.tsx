@@ -121,7 +121,7 @@ function Comparison({ page }: { page: Page }) {
         )}
       </div>
       {items.length > 0 && (
-        <div class="halves sides">
+        <div class="halves sides wide-only">
           <h2>In {source}</h2>
           <h2>Now in {target}</h2>
         </div>
@@ -164,7 +164,11 @@ function Difference({ edit, page, chosen, onChoice }: ListProps & { edit: Item }
         </small>
         <a href={linkTo("keys", { key: existing })}>Open</a>
       </div>
-      <SideBySide lines={lines} isMirrored />
+      <SideBySide
+        lines={lines}
+        labels={[`In ${page.source}`, `Now in ${page.target}`]}
+        isMirrored
+      />
     </article>
   );
 }

@@ -5,11 +5,12 @@ import type { Format } from "../../../operations/values/index.ts";
 import { type Answer, call, download } from "../api.ts";
 import { useCall } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
+import { RecordedAuthor, useAuthors } from "../components/authors.tsx";
 import { Choice, CopyCommand, Icon, More, Pending } from "../components/basics.tsx";
 import { DeliveryLink } from "../components/delivery.tsx";
 import { DiffLines } from "../components/edits.tsx";
 import { Feed, PauseButton, useFeed } from "../components/feed.tsx";
-import type { Field } from "../components/fields.tsx";
+import { type Field, respellInEditor } from "../components/fields.tsx";
 import { ChangeTime } from "../components/time.tsx";
 import { announceError } from "../components/toast.tsx";
 import { isRoot, readsEverything } from "../rights.ts";
@@ -88,6 +89,8 @@ const RestoreButton = ({ name, revision }: { name: string; revision: number }) =
 
 function OldestVersion({ name, compactedAt }: { name: string; compactedAt: number }) {
   const loaded = useCall("oldestVersion", { key: name, compactedAt });
+  const changes = loaded.data ? [{ key: name, revision: loaded.data.revision }] : [];
+  const { whyNone, authorOf } = useAuthors(changes);
   if (!loaded.data) return <Pending {...loaded} />;
   const { revision, time, lines } = loaded.data;
   return (
@@ -95,6 +98,8 @@ function OldestVersion({ name, compactedAt }: { name: string; compactedAt: numbe
       <div class="when">
         <b>Rev {revision}</b>
         {time && <ChangeTime {...time} />}
+        <RecordedAuthor author={authorOf({ key: name, revision })} />
+        {whyNone && <small title={whyNone}>no author</small>}
       </div>
       <div class="edits">
         <p class="muted">Oldest available version</p>
@@ -122,6 +127,7 @@ const ValueButtons = ({ name: key, value: { draft, lease, modRevision } }: Value
       title={`Edit ${key}`}
       verb="Save"
       fields={[valueField, leaseField]}
+      respell={respellInEditor}
       aria-keyshortcuts="e"
     >
       Edit
@@ -167,11 +173,18 @@ const ValueView = ({
     >
       <LongText text={value.text} />
     </pre>
+    {value.typeNote && <small>{value.typeNote}</small>}
     <CopyCommand commands={value.commands} />
   </>
 );
 
-const LongText = ({ text, length = shownCharactersMax }: { text: string; length?: number }) => (
+export const LongText = ({
+  text,
+  length = shownCharactersMax,
+}: {
+  text: string;
+  length?: number;
+}) => (
   <>
     {text.slice(0, length)}
     {text.length > length && (

@@ -1,10 +1,13 @@
 // The key tree beside the selected key or folder.
 import { refresh, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
-import { Heading } from "../components/basics.tsx";
+import { Choice, Heading } from "../components/basics.tsx";
+import { respellInEditor } from "../components/fields.tsx";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
+import { FolderTable, UnsavedRows } from "./folder-table.tsx";
 import { KeyPanel, leaseField, valueField } from "./key-panel.tsx";
 import { KeyList } from "./key-tree.tsx";
+import { RenderedFile } from "./rendered-file.tsx";
 import { ExportButtons, ImportButton, MoveButtons } from "./transfer.tsx";
 
 export function Keys() {
@@ -15,29 +18,9 @@ export function Keys() {
       <Heading title="Keys" hint="Browse and edit keys, and view their earlier versions.">
         <button onClick={refresh}>Refresh</button>
         <ImportButton prefix={prefix} />
-        <Action
-          action="put"
-          args={{ key: prefix, text: "", encoding: "text", lease: "", ttl: "", modRevision: 0 }}
-          title="Create a key"
-          fields={[
-            { name: "key", label: "Key" },
-            valueField,
-            {
-              name: "ttl",
-              label: "Time to live",
-              placeholder: "no expiry, or 90, 10m, 2h",
-              isOptional: true,
-            },
-            leaseField,
-          ]}
-          onDone={(values) => changeSettings({ key: values["key"] as string, prefix: "" })}
-          class="primary"
-          aria-keyshortcuts="n"
-        >
-          New key
-        </Action>
+        <NewKeyButton prefix={prefix} />
       </Heading>
-      <div class="row">
+      <div class="row filters">
         <input
           class="grow"
           type="search"
@@ -68,11 +51,20 @@ export function Keys() {
             <KeyList key="search" source="search" args={search} />
           )}
         </nav>
-        {key === "" ? <FolderPanel prefix={prefix} /> : <KeyPanel key={key} name={key} />}
+        <div class="stack">
+          {key === "" ? (
+            <FolderPanel key={prefix} prefix={prefix} />
+          ) : (
+            <KeyPanel key={key} name={key} />
+          )}
+          <UnsavedRows />
+        </div>
       </div>
     </>
   );
 }
+
+const showsFile = (prefix: string): boolean => prefix !== "" && setting("as") === "file";
 
 const FolderPanel = ({ prefix }: { prefix: string }) => (
   <section class="card stack">
@@ -97,8 +89,43 @@ const FolderPanel = ({ prefix }: { prefix: string }) => (
       {prefix !== "" && (
         <a href={linkTo("environments", { source: prefix })}>Compare with another prefix</a>
       )}
+    </div>
+    <div class="row">
+      {prefix !== "" && (
+        <Choice
+          label="Show as"
+          options={["Table", "Rendered file"]}
+          chosen={showsFile(prefix) ? "Rendered file" : "Table"}
+          onChoice={(chosen) => changeSettings({ as: chosen === "Table" ? "" : "file" })}
+        />
+      )}
       <ExportButtons selection={{ prefix }} />
     </div>
-    <p class="empty">Select a key to see its value and its history.</p>
+    {showsFile(prefix) ? <RenderedFile prefix={prefix} /> : <FolderTable prefix={prefix} />}
   </section>
+);
+
+const NewKeyButton = ({ prefix }: { prefix: string }) => (
+  <Action
+    action="put"
+    args={{ key: prefix, text: "", encoding: "text", lease: "", ttl: "", modRevision: 0 }}
+    title="Create a key"
+    fields={[
+      { name: "key", label: "Key" },
+      valueField,
+      {
+        name: "ttl",
+        label: "Time to live",
+        placeholder: "no expiry, or 90, 10m, 2h",
+        isOptional: true,
+      },
+      leaseField,
+    ]}
+    respell={respellInEditor}
+    onDone={(values) => changeSettings({ key: values["key"] as string, prefix: "" })}
+    class="primary"
+    aria-keyshortcuts="n"
+  >
+    New key
+  </Action>
 );

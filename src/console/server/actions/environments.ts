@@ -10,7 +10,7 @@ import { unescaped } from "../../../operations/values/index.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { type Prefixes, readPrefixes } from "../reads/environments.ts";
-import { describeChanges, recipeOf } from "./key-changes.ts";
+import { describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
 import type { Plan } from "./plan.ts";
 
 export interface Promotion extends Prefixes {
@@ -33,6 +33,7 @@ async function promoteKeys(context: Context, args: Promotion): Promise<Plan> {
     changedKeys: () => keysWrittenSince(etcd, bothSides, options.revision),
     isRefused: tooLarge !== undefined,
     warnings: tooLarge === undefined ? [] : [`${tooLarge}.`],
+    typeWarnings: typeWarningsOf(changes),
     prompt: "All keys are changed in one transaction, so a single undo reverts them all.",
     recipe: tooLarge === undefined ? recipeOf(changes) : undefined,
     async *run() {

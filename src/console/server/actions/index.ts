@@ -11,10 +11,12 @@ import { keyActions } from "./keys.ts";
 import { leaseActions } from "./leases.ts";
 import type { Plan, Progress } from "./plan.ts";
 import { changedKeysError, checkFingerprint } from "./review.ts";
+import { rowActions } from "./save-rows.ts";
 import { transferActions } from "./transfer.ts";
 
 const actions = {
   ...keyActions,
+  ...rowActions,
   ...historyActions,
   ...transferActions,
   ...environmentActions,
@@ -30,6 +32,7 @@ export type ActionArguments<Name extends ActionName> =
 
 const firstPageKeys = 20;
 const laterPageKeys = 500;
+const typeWarningsMax = 128;
 
 interface Request {
   readonly action: ActionName;
@@ -68,6 +71,8 @@ export async function preview(context: Context, request: Request) {
       changed.length > 0
         ? `This comparison is out of date: ${keyList(changed)} changed after it was made.`
         : undefined,
+    typeWarnings: plan.typeWarnings?.slice(0, typeWarningsMax),
+    typeWarningCount: plan.typeWarnings?.length,
     commands: commandsFor(context, recipe),
     edits: await edits?.({ start: 0, end: firstPageKeys, size }),
   };

@@ -5,6 +5,7 @@ import {
   batchesOf,
   type Change,
   checkLimits,
+  hiddenHistory,
   keyCount,
   keyList,
   keysDifferentSince,
@@ -28,6 +29,7 @@ import { editOf } from "../reads/edit.ts";
 import { writesRecipe } from "../recipes.ts";
 import { type Plan, type PlanOption, type Progress } from "./plan.ts";
 import { fingerprintOf } from "./review.ts";
+import { type TypeWarning, typeWarningOf } from "./type-warnings.ts";
 
 export const plannedKeysMax = 100_000;
 export const plannedBytesMax = 256 * 1024 * 1024;
@@ -76,6 +78,22 @@ const editsOf =
 
 export const forbiddenText = (keys: readonly { readonly key: Uint8Array }[]): string | undefined =>
   keys.length === 0 ? undefined : `Your roles do not let you write ${keyList(keys)}.`;
+
+/** The warnings about the types of the values that these changes write. */
+export const typeWarningsOf = (changes: readonly Change[]): TypeWarning[] =>
+  changes.flatMap(
+    ({ key, current, wanted }) =>
+      (wanted && typeWarningOf(key, { current: current?.value, wanted: wanted.value })) ?? [],
+  );
+
+/** A plan that copies or restores values is only warned of those that it replaces with text. */
+const lostTypesOf = (changes: readonly Change[]): TypeWarning[] =>
+  typeWarningsOf(changes.filter(({ current }) => current !== undefined)).filter(
+    ({ isMinor }) => !isMinor,
+  );
+
+const hiddenKeysRemark =
+  "Your roles may hide keys. Hidden keys are not changed, and were not checked for related changes.";
 
 /** What a preview shows of a list of changes. */
 export const describeChanges = (
@@ -127,7 +145,9 @@ export async function actionPlanOf(
   { permissions, warnings = [], wholeLabel, expiredLabel, onConflict }: Extras,
 ): Promise<Plan> {
   await checkLimits(context.etcd, plan);
-  const notes = planNotes(plan);
+  const allNotes = planNotes(plan);
+  const notes = allNotes.filter(({ text }) => !text.endsWith(hiddenHistory));
+  const minorWarnings = notes.length < allNotes.length ? [hiddenKeysRemark] : [];
   const offers = [
     { kind: "otherKeys", name: "isWhole", label: wholeLabel },
     { kind: "leased", name: "includeLeased", label: "Include keys with leases" },
@@ -167,7 +187,10 @@ export async function actionPlanOf(
       ...refusal,
       ...warnings,
       ...notes.map(sentenceOf).filter((text) => !options.some(({ warning }) => warning === text)),
+      ...minorWarnings,
     ],
+    minorWarnings,
+    typeWarnings: lostTypesOf(changes),
     options,
     isRefused: split !== undefined,
     leftOut: leftOut.length > namedKeysMax ? leftOut.map(({ key }) => escapeBytes(key)) : undefined,

@@ -9,6 +9,7 @@ import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
 import { hasConflictMarkers } from "./merge.ts";
 import type { Plan } from "./plan.ts";
 import { remove } from "./remove.ts";
+import { typeWarningOf } from "./type-warnings.ts";
 
 export interface Put extends Draft {
   readonly key: string;
@@ -23,18 +24,14 @@ export interface Put extends Draft {
   readonly hadConflicts?: boolean;
 }
 
-/** The preview indents JSON, so it does not show a change of layout. */
-function jsonWarnings(current: Uint8Array, value: Uint8Array): string[] {
+/** A program that reads a JSON document may depend on its syntax, and on its being one line. */
+export function jsonWarnings(current: Uint8Array, value: Uint8Array, advice = ""): string[] {
   if (!isJson(current)) return [];
   if (!isJson(value)) return ["The current value is JSON, but yours is not valid JSON."];
   const [was, is] = [current, value].map(
     (bytes) => !String(Buffer.from(bytes)).trim().includes("\n"),
   );
-  return was && !is
-    ? [
-        "The current value is on one line, and yours is indented. Press Compact to keep it on one line.",
-      ]
-    : [];
+  return was && !is ? [`The current value is on one line, and yours is indented.${advice}`] : [];
 }
 
 function ttlSecondsOf(text: string): number | undefined {
@@ -85,9 +82,14 @@ async function put({ etcd }: Context, args: Put): Promise<Plan> {
   };
   if (key.length === 0) return { run };
   const now = await etcd.get(key);
-  const warnings = now === undefined ? [] : jsonWarnings(now.bytes, value);
+  const warnings =
+    now === undefined
+      ? []
+      : jsonWarnings(now.bytes, value, " Press Compact to keep it on one line.");
+  const typeWarning = typeWarningOf(key, { current: now?.bytes, wanted: value });
   return {
     warnings: isUnresolved ? [unresolvedText] : warnings,
+    typeWarnings: typeWarning && [typeWarning],
     isRefused: isUnresolved,
     conflict: conflictOf(key, args, now),
     edits({ size }) {

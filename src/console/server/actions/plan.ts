@@ -1,5 +1,6 @@
 import type { DiffSize, Recipe } from "../../../operations/values/index.ts";
 import type { Edit } from "../reads/edit.ts";
+import type { TypeWarning } from "./type-warnings.ts";
 
 /** A part of a plan's list of keys: from the position `start` up to, but without, `end`. */
 export interface EditPage {
@@ -28,6 +29,9 @@ export interface Plan {
   readonly leftOut?: readonly string[] | undefined;
   readonly steps?: readonly string[];
   readonly warnings?: readonly string[];
+  /** Those of the warnings that are routine for this user. The page shows them quietly. */
+  readonly minorWarnings?: readonly string[];
+  readonly typeWarnings?: readonly TypeWarning[] | undefined;
   /** Arguments that the user may switch on, each with the warning that is the reason to offer it. */
   readonly options?: readonly PlanOption[];
   /** The action cannot run until one of the options is switched on. */
@@ -39,13 +43,15 @@ export interface Plan {
   readonly run: () => Promise<unknown> | AsyncIterable<Progress>;
 }
 
-/** Blocks the action until the user chooses the arguments of `override` or of `merge`. */
+/** Blocks the action until the user chooses the arguments of `override`, `merge` or `discard`. */
 export interface Conflict {
   readonly message: string;
   /** What the other person changed. */
   readonly theirs: Edit;
   readonly override: object;
   readonly merge?: object | undefined;
+  /** The arguments without the user's change to this key, if the action has other keys too. */
+  readonly discard?: object;
 }
 
 export interface PlanOption {

@@ -10,6 +10,7 @@ import {
   escapeBytes,
   unescaped,
 } from "../../../operations/values/index.ts";
+import { typeNoteOf } from "../actions/type-warnings.ts";
 import { keyMentions, valueMentions } from "../change-filter.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
@@ -57,6 +58,7 @@ export async function value(
     lease: lease === 0n ? "" : id64Hex(lease),
     size: bytes.length,
     ...formatted(bytes, format),
+    typeNote: typeNoteOf(key, bytes),
     draft: draftOf(bytes),
     commands: commandsFor(context, getRecipe(pair.keyBytes)),
   };

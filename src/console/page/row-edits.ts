@@ -1,0 +1,24 @@
+// The values that were typed into a table and are not saved yet. They stay when another page or view is opened.
+import { computed, signal } from "@preact/signals";
+import type { RowEdit } from "../server/index.ts";
+
+/** The rows that are open for editing. */
+export const openRows = signal<readonly RowEdit[]>([]);
+
+export const isEdited = ({ text, encoding, opened }: RowEdit): boolean =>
+  text !== opened?.text || encoding !== opened.encoding;
+
+export const editedRows = computed(() => openRows.value.filter(isEdited));
+
+export function closeRow(key: string): void {
+  openRows.value = openRows.value.filter((row) => row.key !== key);
+}
+
+export function setRow(edit: RowEdit): void {
+  const others = openRows.value.filter((row) => row.key !== edit.key);
+  openRows.value = [...others, edit].sort((a, b) => (a.key < b.key ? -1 : 1));
+}
+
+export function closeAllRows(): void {
+  openRows.value = [];
+}

@@ -1,0 +1,140 @@
+// Saves the edited rows of a table in one transaction.
+import { equalBytes } from "../../../base/index.ts";
+import { type Etcd, op, type Pair, when } from "../../../client/index.ts";
+import { whyTooLarge } from "../../../operations/environments/index.ts";
+import {
+  type Change,
+  changesMax,
+  isTooLarge,
+  isTooManyOperations,
+  keyCount,
+  withPairs,
+} from "../../../operations/history/index.ts";
+import { bytesOfDraft, type Draft, unescaped } from "../../../operations/values/index.ts";
+import type { Context } from "../context.ts";
+import { permissionsOf } from "../permissions.ts";
+import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
+import { describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
+import { jsonWarnings } from "./keys.ts";
+import type { Conflict, Plan } from "./plan.ts";
+import { changedKeysError } from "./review.ts";
+
+export interface RowEdit extends Draft {
+  readonly key: string;
+  /** The revision of the version that was edited, or 0 to create a deleted key again. */
+  readonly modRevision: number;
+  /** That version. The page keeps it, because history may be compacted while somebody types. */
+  readonly opened?: OpenedVersion | undefined;
+}
+
+interface Row {
+  readonly edit: RowEdit;
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+  readonly now: Pair | undefined;
+}
+
+function valueOf(edit: RowEdit): Uint8Array {
+  try {
+    return bytesOfDraft(edit);
+  } catch (cause) {
+    throw new Error(`${edit.key}: ${(cause as Error).message}`, { cause });
+  }
+}
+
+async function readRows({ etcd, signal }: Context, edits: readonly RowEdit[]): Promise<Row[]> {
+  const wanted = edits.map((edit) => ({ edit, key: unescaped(edit.key), value: valueOf(edit) }));
+  const rows: Row[] = [];
+  for await (const [row, now] of withPairs(etcd, wanted, { signal })) rows.push({ ...row, now });
+  return rows;
+}
+
+const changeOf = ({ key, value, now }: Row): Change => ({
+  key,
+  current: now && { value: now.bytes, lease: now.lease, modRevision: now.modRevision },
+  wanted: { value, lease: now?.lease ?? 0n },
+});
+
+/** The user resolves one conflict at a time. Each choice replaces that row in the list of edits. */
+function conflictOfRow({ edit, key, now }: Row, edits: readonly RowEdit[]): Conflict | undefined {
+  const conflict = conflictOf(key, { ...edit, lease: edit.opened?.lease ?? "" }, now);
+  if (conflict === undefined) return undefined;
+  const withRow = (changed: object) => ({
+    edits: edits.map((each) => (each === edit ? { ...each, ...changed } : each)),
+  });
+  // The dialog has no editor, in which the markers of a failed merge could be removed.
+  const { merge } = conflict;
+  const isClean = merge !== undefined && !("hadConflicts" in merge && merge.hadConflicts === true);
+  const hadLease = now === undefined && (edit.opened?.lease ?? "") !== "";
+  const remark = hadLease ? " It had a lease. Your version would never expire." : "";
+  return {
+    message: `${edit.key}: ${conflict.message}${remark}`,
+    theirs: conflict.theirs,
+    override: withRow(conflict.override),
+    merge: isClean ? withRow(merge) : undefined,
+    discard: { edits: edits.filter((each) => each !== edit) },
+  };
+}
+
+/** Writes all rows or none, and returns the revision. */
+async function write(etcd: Etcd, rows: readonly Row[]): Promise<number> {
+  const response = await etcd
+    .txn()
+    .if(...rows.map(({ key, edit }) => when.modRevision(key, "=", edit.modRevision)))
+    // Naming the lease would require the permission to write all of its other keys.
+    .then(
+      ...rows.map(({ key, value, edit }) =>
+        op.put(key, value, { keepLease: edit.modRevision > 0 }),
+      ),
+    )
+    .else(...rows.map(({ key }) => op.list(key, { keysOnly: true })))
+    .commit()
+    .catch((cause: unknown) => {
+      if (!isTooManyOperations(cause) && !isTooLarge(cause)) throw cause;
+      throw new Error(
+        `Nothing was written, because the transaction exceeds the server's limits (${(cause as Error).message}). Save fewer or smaller values.`,
+        { cause },
+      );
+    });
+  if (response.succeeded) return response.revision;
+  throw changedKeysError(
+    rows.filter(
+      ({ edit }, at) => (response.results[at]?.[0]?.modRevision ?? 0) !== edit.modRevision,
+    ),
+  );
+}
+
+async function saveRows(context: Context, { edits }: { edits: readonly RowEdit[] }): Promise<Plan> {
+  if (edits.length > changesMax)
+    throw new Error(
+      `One transaction can change ${keyCount(changesMax)}, and you have edited ${edits.length}. Discard some of your edits.`,
+    );
+  const isUnchanged = ({ edit, value, now }: Row): boolean =>
+    now?.modRevision === edit.modRevision && equalBytes(now.bytes, value);
+  const rows = (await readRows(context, edits)).filter((row) => !isUnchanged(row));
+  const stale = rows.filter(({ edit, now }) => edit.modRevision !== (now?.modRevision ?? 0));
+  const changes = rows.map(changeOf);
+  const tooLarge = whyTooLarge(changes);
+  const refusal = tooLarge && `The console ${tooLarge}.`;
+  const warnings = rows.flatMap(({ edit, value, now }) =>
+    now === undefined ? [] : jsonWarnings(now.bytes, value).map((text) => `${edit.key}: ${text}`),
+  );
+  return {
+    ...describeChanges(changes, await permissionsOf(context)),
+    // Each row is guarded by its own revision, which gives a better message than a fingerprint.
+    fingerprint: "",
+    conflict: stale[0] && conflictOfRow(stale[0], edits),
+    isRefused: refusal !== undefined,
+    warnings: refusal === undefined ? warnings : [refusal],
+    typeWarnings: typeWarningsOf(changes),
+    prompt: "All values are saved in one transaction, so a single undo reverts them all.",
+    recipe: refusal === undefined && stale.length === 0 ? recipeOf(changes) : undefined,
+    async *run() {
+      if (refusal !== undefined) throw new Error(refusal);
+      if (stale.length > 0) throw changedKeysError(stale);
+      if (rows.length > 0) yield { revision: await write(context.etcd, rows) };
+    },
+  };
+}
+
+export const rowActions = { saveRows };

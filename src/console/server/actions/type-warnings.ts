@@ -1,0 +1,64 @@
+// Warns of a value that looks like a list, number or boolean, but that `render` would deliver as text.
+// The rules for types are those of `operations/settings`. This file only decides when to mention them.
+import { formatOfFile } from "../../../operations/render/index.ts";
+import { isTypedValue, whyText } from "../../../operations/settings/index.ts";
+import { escapeBytes, textOf } from "../../../operations/values/index.ts";
+
+export interface TypeWarning {
+  readonly key: string;
+  readonly text: string;
+  /** The value that would keep the type. It is written only if the user chooses it. */
+  readonly spelling?: string | undefined;
+  /** The stored value is text for the same reason, so this edit makes nothing worse. */
+  readonly isMinor: boolean;
+}
+
+const typeNames = { list: "a list", number: "a number", boolean: "a boolean" };
+
+function typeNameOf(typed: string): string {
+  const value: unknown = JSON.parse(typed);
+  if (Array.isArray(value)) return typeNames.list;
+  if (typeof value === "object") return "a map";
+  return typeof value === "number" ? typeNames.number : typeNames.boolean;
+}
+
+const withoutSpace = (text: string): string => text.replaceAll(/\s/g, "");
+
+/** A list that has several lines, or the name of a file, is a document that is stored as one value. */
+const isDocument = (key: string, text: string): boolean =>
+  whyText(text)?.resembles === "list" &&
+  (text.trim().includes("\n") || formatOfFile(key) !== undefined);
+
+/** `current` is the stored value that `wanted` replaces, if there is one. */
+export function typeWarningOf(
+  keyBytes: Uint8Array,
+  { current, wanted }: { readonly current: Uint8Array | undefined; readonly wanted: Uint8Array },
+): TypeWarning | undefined {
+  const key = escapeBytes(keyBytes);
+  const before = (current && textOf(current)) ?? "";
+  const after = textOf(wanted);
+  if (after === undefined || isTypedValue(after)) return undefined;
+  const why = whyText(after);
+  const warning = (typeName: string): TypeWarning => ({
+    key,
+    text: `In a rendered JSON or YAML file, ${key} will be text and not ${typeName}.`,
+    spelling: why?.spelling,
+    isMinor: false,
+  });
+  if (why === undefined) return isTypedValue(before) ? warning(typeNameOf(before)) : undefined;
+  const found = warning(typeNames[why.resembles]);
+  if (isTypedValue(before)) return found;
+  if (whyText(before)?.resembles !== why.resembles)
+    return why.resembles === "list" && formatOfFile(key) !== undefined ? undefined : found;
+  // The value was text before. That is intended for a version such as 1.10, but stray white space rarely is.
+  const isOnlySpace = withoutSpace(why.spelling ?? "") === withoutSpace(after);
+  return isOnlySpace && !isDocument(key, after) ? { ...found, isMinor: true } : undefined;
+}
+
+/** What the page of a key says about its stored value. */
+export function typeNoteOf(key: string, value: Uint8Array): string | undefined {
+  const text = textOf(value) ?? "";
+  const why = whyText(text);
+  if (why === undefined || isDocument(key, text)) return undefined;
+  return `In a rendered JSON or YAML file, this value is text and not ${typeNames[why.resembles]}.`;
+}

@@ -1,0 +1,83 @@
+// The keys of a folder with their values, as the rows of a table.
+import { id64Hex } from "../../../base/index.ts";
+import type { Pair } from "../../../client/index.ts";
+import {
+  draftOf,
+  escapeBytes,
+  render,
+  shortValue,
+  unescaped,
+} from "../../../operations/values/index.ts";
+import type { Context } from "../context.ts";
+import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
+import { looksSecret } from "../secrets.ts";
+import { withTimes } from "./times.ts";
+
+const rowsMax = 50;
+/** A folder with more keys or bytes than this is too expensive to read again every few seconds. */
+const polledKeysMax = 10_000;
+const polledBytesMax = 1024 * 1024;
+
+interface FolderPage {
+  readonly prefix: string;
+  /** The `next` of the page before. */
+  readonly cursor?: string | undefined;
+  /** The keys whose values the user has asked to see, although they look like secrets. */
+  readonly revealed?: readonly string[];
+}
+
+function rowOf(pair: Pair, { prefix, revealed = [] }: FolderPage) {
+  const key = escapeBytes(pair.keyBytes);
+  const isSecret = looksSecret(pair.keyBytes, pair.bytes);
+  return {
+    key,
+    name: escapeBytes(pair.keyBytes.subarray(unescaped(prefix).length)),
+    revision: pair.modRevision,
+    hasLease: pair.lease !== 0n,
+    isSecret,
+    value: isSecret && !revealed.includes(key) ? undefined : shortValue(pair.bytes),
+  };
+}
+
+/** Returns one page of the readable keys under the prefix, including those of its subfolders. */
+export async function folder(context: Context, asked: FolderPage) {
+  const { etcd, signal } = context;
+  const selection = { prefix: asked.prefix };
+  const ranges = await readableRanges(context, selection);
+  const pairs: Pair[] = [];
+  let restCount = 0;
+  let revision: number | undefined;
+  for (const range of fromCursor(ranges, asked.cursor)) {
+    // A full page still needs the count of each further range.
+    const limit = Math.max(1, rowsMax + 1 - pairs.length);
+    const page = await etcd.list(range, { limit, revision, signal }).first();
+    revision = page.revision;
+    restCount += page.count;
+    pairs.push(...page.pairs);
+  }
+  const bytes = pairs.reduce((sum, pair) => sum + pair.bytes.length, 0);
+  const rows = pairs.slice(0, rowsMax).map((pair) => rowOf(pair, asked));
+  const next = pairs[rowsMax];
+  return {
+    rows: await withTimes(context, rows),
+    next: next && escapeBytes(next.keyBytes),
+    /** The number of keys on this page and on all later pages. */
+    restCount,
+    isSmall: restCount < polledKeysMax && bytes < polledBytesMax,
+    warnings: hiddenKeyWarnings(selection, ranges),
+  };
+}
+
+/** Returns the whole value for editing in a row, or null if the key does not exist. */
+export async function rowDraft({ etcd, signal }: Context, { key }: { key: string }) {
+  const pair = await etcd.get(unescaped(key), { signal });
+  if (pair === undefined) return null;
+  const plain = draftOf(pair.bytes);
+  // A text field would drop carriage returns, and would not show control characters.
+  const needsEscapes = plain.encoding === "text" && render(pair.bytes, "Text") !== plain.text;
+  return {
+    ...(needsEscapes ? draftOf(pair.bytes, "escaped") : plain),
+    lease: pair.lease === 0n ? "" : id64Hex(pair.lease),
+    modRevision: pair.modRevision,
+  };
+}

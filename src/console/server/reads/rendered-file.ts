@@ -1,0 +1,116 @@
+// The file that `quorate render` would write, without the values that look like secrets.
+import { errorText } from "../../../base/index.ts";
+import { OperationError } from "../../../operations/connection/index.ts";
+import { readLayers, renderLayers, type RenderOptions } from "../../../operations/render/index.ts";
+import { escapeBytes, render, textOf, unescaped } from "../../../operations/values/index.ts";
+import type { Context } from "../context.ts";
+import { commandsFor } from "../recipes.ts";
+import { looksSecret } from "../secrets.ts";
+
+const fileFormats = ["yaml", "json", "properties", "env"] as const;
+export type FileFormat = (typeof fileFormats)[number];
+
+const shownCharactersMax = 1_000_000;
+const shownNotesMax = 100;
+const placeholder = Buffer.from("<hidden>");
+
+interface FileRequest {
+  /** A later prefix overrides an earlier one. */
+  readonly prefixes: readonly string[];
+  readonly format: FileFormat;
+  readonly separator: string;
+  readonly showsSecrets?: boolean;
+}
+
+type Layers = Parameters<typeof renderLayers>[0];
+
+interface Outcome {
+  /** Undefined if `render` would refuse. The only note is then its reason. */
+  readonly content: Uint8Array | undefined;
+  readonly notes: readonly string[];
+}
+
+function tryToRender(layers: Layers, options: RenderOptions): Outcome {
+  try {
+    return renderLayers(layers, options);
+  } catch (error) {
+    if (!(error instanceof OperationError)) throw error;
+    return { content: undefined, notes: [errorText(error)] };
+  }
+}
+
+/**
+ * Renders twice: with the real values, and with a placeholder for each secret. A note that both have cannot
+ * contain anything of a secret. Of any other note, only the keys are shown.
+ */
+function renderWithoutSecrets(layers: Layers, options: RenderOptions) {
+  const real = tryToRender(layers, options);
+  const hiddenKeys = new Set<string>();
+  const maskedLayers = layers.map((layer) =>
+    layer.map((stored) => {
+      if (!looksSecret(stored.key, stored.value)) return stored;
+      hiddenKeys.add(escapeBytes(stored.key));
+      return { ...stored, value: placeholder };
+    }),
+  );
+  if (hiddenKeys.size === 0) return { ...real, hiddenCount: 0 };
+  const masked = tryToRender(maskedLayers, options);
+  const harmless = new Set(masked.notes);
+  const withheld = (note: string): string => {
+    const key = [...hiddenKeys].find((each) => note.includes(`"${each}"`));
+    const subject = key === undefined ? "a hidden value" : `the hidden value of "${key}"`;
+    return `there is a message about ${subject}. Show the secrets to read it`;
+  };
+  return {
+    content: real.content && masked.content,
+    notes: real.notes.map((note, at) =>
+      harmless.has(note) ? note : withheld(at < shownNotesMax ? note : ""),
+    ),
+    hiddenCount: hiddenKeys.size,
+  };
+}
+
+function prefixText(escaped: string): string {
+  const prefix = textOf(unescaped(escaped));
+  if (prefix === undefined) throw new Error(`The prefix ${escaped} is not UTF-8 text.`);
+  // The command refuses these too, because "prod" would also match "prod2/".
+  if (/^$|[\p{L}\p{N}]$/u.test(prefix))
+    throw new Error(`End the prefix with a separator, as in ${escaped}/`);
+  return prefix;
+}
+
+export async function renderedFile(context: Context, asked: FileRequest) {
+  const { format, separator } = asked;
+  if (!fileFormats.includes(format)) throw new Error("Unknown format. Reload the page.");
+  if (separator === "") throw new Error("Enter a separator.");
+  const prefixes = asked.prefixes.map(prefixText);
+  const sources = prefixes.map((key) => ({ kind: "prefix", key, isOptional: false }) as const);
+  const { revision, layers } = await readLayers(context.etcd, sources, context.signal);
+  const options: RenderOptions = {
+    format,
+    separator,
+    isAllStrings: false,
+    envPrefix: "",
+    allowed: [],
+    keepsCase: false,
+  };
+  const { content, notes, hiddenCount } =
+    asked.showsSecrets === true
+      ? { ...tryToRender(layers, options), hiddenCount: 0 }
+      : renderWithoutSecrets(layers, options);
+  const text = content && render(content, "Text");
+  const flags = [`--format=${format}`, ...(separator === "/" ? [] : [`--separator=${separator}`])];
+  return {
+    revision,
+    /** Undefined if `render` would refuse to write the file. The note says why. */
+    text: text?.slice(0, shownCharactersMax),
+    isCut: (text?.length ?? 0) > shownCharactersMax,
+    notes: notes.slice(0, shownNotesMax),
+    noteCount: notes.length,
+    hiddenCount,
+    // A prefix that begins with a dash would be taken for a flag.
+    commands: prefixes.some((prefix) => prefix.startsWith("-"))
+      ? undefined
+      : commandsFor(context, { quorate: ["render", ...prefixes, ...flags] }),
+  };
+}
