@@ -7,26 +7,53 @@
 // is accepted, and writes continue. A new watcher from revision 7 is refused, as in etcd. But the
 // records are deleted only when the deferred watchers are past revision 8, or their clients have
 // stopped reading.
+//
+// A watcher also falls behind when a burst of large events fills its stream's buffer. etcd queues far more events, so its
+// watcher would survive a compaction right after the burst. We call such a watcher backlogged. Its client decides how
+// long it takes to catch up, so a compaction waits for it only for a limited time.
 import type { WatchSource } from "./source.ts";
 import type { WatchStream } from "./stream.ts";
 import { type Watcher, WatcherState } from "./watcher.ts";
 
+/**
+ * The longest time that backlogged watchers delay a compaction. It is below etcdctl's timeout of 5 s, because a physical
+ * compaction and a defragmentation wait too.
+ */
+export const backlogWaitMsMax = 3000;
+
+/** A compaction that may not delete yet. */
+interface HeldCompaction {
+  readonly revision: number;
+  readonly sinceMs: number;
+  readonly release: () => void;
+}
+
 export class DeferredWatchers {
   readonly #watchers = new Set<Watcher>();
+  /** The backlogged watchers, with the last time that each filled its stream's buffer. */
+  readonly #backlogged = new Map<Watcher, number>();
   readonly #progressWanted = new Set<WatchStream>();
-  /** The compactions that may not delete yet. */
-  readonly #held = new Set<{ readonly revision: number; readonly release: () => void }>();
+  readonly #held = new Set<HeldCompaction>();
+  #nowMs = 0;
 
   add(watchers: readonly Watcher[]): void {
     for (const watcher of watchers) this.#watchers.add(watcher);
   }
 
+  /** Call it before a watcher is parked. One that is replaying old history does not count as backlogged. */
+  beforePark(watcher: Watcher): void {
+    const wasSynced = watcher.state === WatcherState.synced;
+    if (wasSynced && watcher.stream.sink.awaitsTurn === true) this.#watchers.add(watcher);
+    if (wasSynced || this.has(watcher)) this.#backlogged.set(watcher, this.#nowMs);
+  }
+
   remove(watcher: Watcher): void {
     this.#watchers.delete(watcher);
+    this.#backlogged.delete(watcher);
   }
 
   has(watcher: Watcher): boolean {
-    return this.#watchers.has(watcher);
+    return this.#watchers.has(watcher) || this.#backlogged.has(watcher);
   }
 
   /**
@@ -35,8 +62,8 @@ export class DeferredWatchers {
    */
   keepHistory(source: WatchSource, revision: number): void {
     const isValid = revision > source.compactedRevision && revision <= source.currentRevision;
-    if (isValid && this.#need(revision))
-      this.#held.add({ revision, release: source.keepHistory() });
+    if (!isValid || !(this.#need(revision) || this.#backlogNeeds(revision))) return;
+    this.#held.add({ revision, sinceMs: this.#nowMs, release: source.keepHistory() });
   }
 
   /** Repeats a stream's progress request later, if deferred watchers may be why it is behind. */
@@ -48,7 +75,8 @@ export class DeferredWatchers {
    * Repeats the progress requests and releases the history that no longer have to wait. It must be
    * called in each turn.
    */
-  settle(): void {
+  settle(nowMs: number): void {
+    this.#nowMs = nowMs;
     const isAnyLeft = this.#watchers.size > 0 && this.#need(Infinity);
     for (const stream of this.#progressWanted) {
       if (isAnyLeft && stream.behindCount > 0) continue;
@@ -57,9 +85,24 @@ export class DeferredWatchers {
     }
     for (const held of this.#held) {
       if (this.#need(held.revision)) continue;
+      if (nowMs - held.sinceMs < backlogWaitMsMax && this.#backlogNeeds(held.revision)) continue;
       this.#held.delete(held);
       held.release();
     }
+  }
+
+  /**
+   * Returns true if a backlogged watcher has yet to read this revision or an older one. A watcher stops counting when it
+   * has caught up, or when its buffer has stayed full for the whole waiting time.
+   */
+  #backlogNeeds(revision: number): boolean {
+    for (const [watcher, parkedMs] of this.#backlogged) {
+      const isStalled = this.#nowMs - parkedMs >= backlogWaitMsMax;
+      const isPending = isReading(watcher) || (watcher.state === WatcherState.parked && !isStalled);
+      if (!isPending) this.#backlogged.delete(watcher);
+      else if (watcher.nextRevision <= revision) return true;
+    }
+    return false;
   }
 
   /**

@@ -165,7 +165,7 @@ export class WatchHub {
   /** Sends the progress notifications that are due. `nowMs` is any clock that never goes back. */
   tick(nowMs: number): void {
     this.#nowMs = nowMs;
-    this.deferred.settle();
+    this.deferred.settle(nowMs);
     if (nowMs < this.#progressDueMs) return;
     this.flush();
     const revision = this.#progressRevision();
@@ -236,8 +236,8 @@ export class WatchHub {
   }
 
   #dismiss(watcher: Watcher): void {
-    if (watcher.state === WatcherState.ended) return;
     this.deferred.remove(watcher);
+    if (watcher.state === WatcherState.ended) return;
     this.counts.watchers--;
     if (watcher.state !== WatcherState.synced) {
       watcher.stream.behindCount--;

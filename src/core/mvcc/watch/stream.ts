@@ -37,7 +37,7 @@ export interface StreamHost {
   /** The newest revision, if it is fully published; otherwise undefined. */
   progressRevision(): number | undefined;
   readonly deferred: {
-    add(watchers: readonly Watcher[]): void;
+    beforePark(watcher: Watcher): void;
     keepProgressRequest(stream: WatchStream): void;
   };
   /** Adds a new watcher as synced or unsynced, depending on its start revision. */
@@ -158,10 +158,10 @@ export class WatchStream {
 
   /** Keeps a watcher that is in no list, to resume at `nextRevision` when the sink drains. */
   park(watcher: Watcher, nextRevision: number): void {
+    this.#host.deferred.beforePark(watcher);
     if (watcher.state === WatcherState.synced) {
       this.behindCount++;
       this.#host.streamParked();
-      if (this.sink.awaitsTurn === true) this.#host.deferred.add([watcher]);
     }
     watcher.state = WatcherState.parked;
     watcher.nextRevision = nextRevision;
