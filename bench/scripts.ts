@@ -26,6 +26,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
     "the most Kubernetes nodes held, and the cost of a pod update",
   ],
   large: ["large/main.ts", "starts, cold reads and copies of a database of many gigabytes"],
+  logins: ["logins.ts", "CPU time of the first login, and of one after a quiet minute"],
   mvcc: ["parts/mvcc.ts", "the key-value store alone"],
   proto: ["parts/proto.ts", "the protobuf codec alone"],
   raft: ["parts/raft.ts", "raft alone"],

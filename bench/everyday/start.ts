@@ -8,7 +8,7 @@ import { workFolder } from "../results.ts";
 import type { Figures } from "../side-by-side.ts";
 
 /** Sums the threads. /proc/PID/stat counts in steps of 10 ms, which is too coarse here. */
-function cpuMsOf(pid: number): number {
+export function cpuMsOf(pid: number): number {
   const nanosecondsOf = (thread: string): number =>
     Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, "utf8"), 10);
   return readdirSync(`/proc/${pid}/task`).reduce((sum, one) => sum + nanosecondsOf(one), 0) / 1e6;

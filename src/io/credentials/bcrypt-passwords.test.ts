@@ -5,7 +5,7 @@ import { Worker } from "node:worker_threads";
 import { errors } from "../../core/errors/index.ts";
 import { encodeUtf8, latin1FromBytes } from "../../base/index.ts";
 import { BcryptPasswords } from "./index.ts";
-import { waitingPasswordsMax } from "./bcrypt-passwords.ts";
+import { idleMsMax, waitingPasswordsMax } from "./bcrypt-passwords.ts";
 import { decoyHash } from "./password-task.ts";
 import { rememberedMsMax } from "./recent-matches.ts";
 
@@ -126,6 +126,27 @@ test("a remembered password opens no other hash, and is forgotten after a minute
   const hashes = context.mock.method(Worker.prototype, "postMessage").mock;
   assert.equal(await verify(passwords, "secret", made), true);
   assert.equal(hashes.callCount(), 1);
+});
+
+test("one thread is ready while logins are expected, and none otherwise", async (context) => {
+  context.mock.timers.enable({ apis: ["setTimeout"] });
+  const starts = context.mock.method(Worker.prototype, "unref").mock;
+  const exits = context.mock.method(Worker.prototype, "terminate").mock;
+  const passwords = new BcryptPasswords({ cost: 4, threadsMax: 2 });
+  context.after(() => passwords.close());
+  let expectsLogins = false;
+  passwords.keepReady(() => expectsLogins);
+  assert.equal(starts.callCount(), 0);
+  expectsLogins = true;
+  passwords.keepReady(() => expectsLogins);
+  assert.equal(starts.callCount(), 1);
+  await Promise.all([hash(passwords, "a"), hash(passwords, "b")]);
+  for (let minute = 0; minute < 3; minute++) context.mock.timers.tick(idleMsMax);
+  assert.equal(await verify(passwords, "a", undefined), false);
+  assert.deepEqual([starts.callCount(), exits.callCount()], [2, 1]);
+  expectsLogins = false;
+  context.mock.timers.tick(idleMsMax);
+  assert.equal(exits.callCount(), 2);
 });
 
 test("closing fails the queued passwords", async () => {

@@ -11,8 +11,8 @@ type Done<Result> = (result: Result | Error) => void;
 
 /** Concurrent hashes. There is a thread for each core, and each takes about 10 MiB. */
 const threadsMax = 32;
-/** A thread without work for this long ends. */
-const idleMsMax = 60_000;
+/** A thread without work for this long exits, unless it is the last and `keepReady` keeps it. */
+export const idleMsMax = 60_000;
 /** Passwords that may wait for a thread. More are refused, and the client may retry. */
 export const waitingPasswordsMax = 64;
 /** The valid bcrypt costs. etcd uses the default if another is configured. */
@@ -29,7 +29,7 @@ interface Thread {
   cancelIdle: Cancel;
 }
 
-/** Threads start with the first password and do not keep the process alive. */
+/** Threads start when they are first needed, and do not keep the process alive. */
 export class BcryptPasswords {
   /** The most threads that run. */
   readonly threads: number;
@@ -38,10 +38,20 @@ export class BcryptPasswords {
   readonly #matches = new RecentMatches();
   #waiting: Waiting[] = [];
   #nextId = 0;
+  #expectsLogins = (): boolean => false;
 
   constructor(options: { readonly cost: number; readonly threadsMax?: number }) {
     this.#cost = options.cost;
     this.threads = options.threadsMax ?? Math.min(threadsMax, availableParallelism());
+  }
+
+  /**
+   * Starts a thread now if `expectsLogins` returns true, and keeps one thread for as long as it does. Starting a thread
+   * takes more CPU time than checking a password.
+   */
+  keepReady(expectsLogins: () => boolean): void {
+    this.#expectsLogins = expectsLogins;
+    if (this.#pool.length === 0 && expectsLogins()) this.#open();
   }
 
   hash(password: string, done: Done<Uint8Array>): void {
@@ -109,13 +119,9 @@ export class BcryptPasswords {
     worker.unref();
     const thread: Thread = { worker, current: undefined, cancelIdle: () => {} };
     this.#pool.push(thread);
-    const end = (): void => {
-      this.#lose(thread, errors.stopped());
-      void worker.terminate();
-    };
-    thread.cancelIdle = after(idleMsMax, end, { ref: false });
+    this.#exitWhenIdle(thread);
     worker.on("message", (answer: PasswordAnswer) => {
-      thread.cancelIdle = after(idleMsMax, end, { ref: false });
+      this.#exitWhenIdle(thread);
       const task = thread.current?.task;
       const isMatch = "matches" in answer && answer.matches;
       if (isMatch && task?.kind === "verify") this.#matches.add(task.password, task.hash!);
@@ -124,6 +130,15 @@ export class BcryptPasswords {
     worker.on("error", (error) => this.#lose(thread, asError(error)));
     worker.on("exit", () => this.#lose(thread, errors.stopped()));
     return thread;
+  }
+
+  #exitWhenIdle(thread: Thread): void {
+    const onIdle = (): void => {
+      if (this.#pool.length === 1 && this.#expectsLogins()) return this.#exitWhenIdle(thread);
+      this.#lose(thread, errors.stopped());
+      void thread.worker.terminate();
+    };
+    thread.cancelIdle = after(idleMsMax, onIdle, { ref: false });
   }
 
   #settle(thread: Thread, answer: PasswordAnswer | Error): void {

@@ -2,7 +2,12 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { parseDuration } from "../../../base/index.ts";
-import { noTokens, SimpleTokens, type TokenProvider } from "../../../core/auth/index.ts";
+import {
+  type AuthStore,
+  noTokens,
+  SimpleTokens,
+  type TokenProvider,
+} from "../../../core/auth/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import {
   bcryptCosts,
@@ -24,6 +29,8 @@ export type TokenClock = Pick<Clock, "nowMs" | "wallMs">;
 
 export interface OpenedCredentials {
   readonly credentials: Credentials;
+  /** Keeps a password thread ready while users of this store can log in with a password. */
+  expectLogins(auth: () => AuthStore): void;
   close(): Promise<void>;
 }
 
@@ -33,8 +40,15 @@ export function openCredentials(config: Config, clock: TokenClock, log: Log): Op
   const passwords = new BcryptPasswords({ cost: costOf(config.bcryptCost, log) });
   const fingerprint = (token: string): string =>
     createHash("sha256").update(token).digest("hex").slice(0, 12);
-  return { credentials: { tokens, passwords, fingerprint }, close: () => passwords.close() };
+  return {
+    credentials: { tokens, passwords, fingerprint },
+    expectLogins: (auth) => passwords.keepReady(() => acceptsPasswords(auth())),
+    close: () => passwords.close(),
+  };
 }
+
+const acceptsPasswords = (auth: AuthStore): boolean =>
+  auth.isEnabled && auth.userNames().some((name) => auth.passwordOf(name)?.isGiven === true);
 
 function costOf(given: number, log: Log): number {
   if (given >= bcryptCosts.min && given <= bcryptCosts.max) return given;

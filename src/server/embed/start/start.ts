@@ -158,6 +158,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   drain = new ClientDrain({ member, served, grpc: serving.grpc, clients, ...forClients });
   member.unreadyReason = undefined;
   clients.logReady();
+  login.expectLogins(() => member!.auth);
   warnOfOldMembers(member, link.ask);
   backup?.start(member, served.methods, metrics.registry);
   const opened = [peers, probes, login, times, history];
