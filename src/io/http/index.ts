@@ -4,7 +4,7 @@
 export type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 export { compressed, gunzip, wantsGzip } from "./gzip.ts";
 export { Mux, type MuxOptions } from "./mux.ts";
-export { PeerClient } from "./peer-client.ts";
+export { PeerClient, type PeerClientOptions } from "./peer-client.ts";
 export type {
   HeaderFields,
   PeerAnswerHead,

@@ -11,7 +11,16 @@ import { nodeHttps } from "./node-tls.ts";
 import { type ClientTls, defaultTls } from "./tls/client-tls.ts";
 
 /** etcd's time limit for the TLS handshake. */
-const handshakeTimeoutMs = 10_000;
+const handshakeTimeoutMsMax = 10_000;
+
+export interface DialSettings {
+  /** Time limit for connecting, excluding TLS. etcd uses 1 s plus the election timeout. */
+  readonly dialTimeoutMs: number;
+  /** Time limit for the TLS handshake. The default and the maximum are 10 s. */
+  readonly handshakeTimeoutMs?: number;
+  /** Called for every new connection, so that renewed certificates apply at once. */
+  readonly tls?: ClientTls;
+}
 
 type Connected = (error: Error | null, stream: Duplex) => void;
 type Connecting = Duplex | null | undefined;
@@ -20,6 +29,7 @@ type Connecting = Duplex | null | undefined;
 export class PeerAgents {
   readonly #options: AgentOptions;
   readonly #dialTimeoutMs: number;
+  readonly #handshakeTimeoutMs: number;
   readonly #tls: ClientTls | undefined;
   readonly #dialsByAddress = new Map<string, Dials>();
   /** Sockets that are still connecting. No agent owns them yet, so `close` must destroy them. */
@@ -27,9 +37,10 @@ export class PeerAgents {
   readonly #plain: PlainAgent;
   #secure: TlsAgent | undefined;
 
-  constructor(options: AgentOptions, dialTimeoutMs: number, tls: ClientTls | undefined) {
+  constructor(options: AgentOptions, { dialTimeoutMs, handshakeTimeoutMs, tls }: DialSettings) {
     this.#options = options;
     this.#dialTimeoutMs = dialTimeoutMs;
+    this.#handshakeTimeoutMs = Math.min(handshakeTimeoutMs ?? Infinity, handshakeTimeoutMsMax);
     this.#tls = tls;
     const connect = this.#connect.bind(this);
     this.#plain = new (class extends Agent {
@@ -115,7 +126,10 @@ export class PeerAgents {
     socket.once("connect", () => {
       if (!isTls) return end();
       clearTimeout(timer);
-      timer = setTimeout(tooLate("net/http: TLS handshake timeout"), handshakeTimeoutMs).unref();
+      timer = setTimeout(
+        tooLate("net/http: TLS handshake timeout"),
+        this.#handshakeTimeoutMs,
+      ).unref();
     });
     if (isTls) socket.once("secureConnect", () => socket.destroyed || end());
     socket.on("error", end);

@@ -68,6 +68,25 @@ const stop = (server: Server | TcpServer): Promise<void> =>
     if ("closeAllConnections" in server) server.closeAllConnections();
   });
 
+test("a TLS handshake without a response fails at its own timeout", async (context) => {
+  context.mock.timers.enable({ apis: ["setTimeout"] });
+  const server = createTcpServer((socket) => {
+    socket.once("data", () => context.mock.timers.tick(5_000));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/raft`;
+  const client = new PeerClient({ dialTimeoutMs: 60_000, handshakeTimeoutMs: 5_000 });
+  try {
+    for (const connection of ["own", "pooled"] as const) {
+      const { error } = await call(client, { method: "GET", url, headers: {}, connection });
+      assert.match(error, /TLS handshake timeout/);
+    }
+  } finally {
+    client.close();
+    await stop(server);
+  }
+});
+
 test("pooled calls share connections, and dedicated calls do not", async () => {
   const sockets = new Set<unknown>();
   const { server, url } = await serve((request, response) => {

@@ -7,7 +7,7 @@ import { ChunkReader } from "./chunk-reader.ts";
 import type { Caller, Dials } from "./dials.ts";
 import { request as httpRequest } from "./node-http.ts";
 import { nodeHttps } from "./node-tls.ts";
-import { PeerAgents } from "./peer-agents.ts";
+import { type DialSettings, PeerAgents } from "./peer-agents.ts";
 import type {
   PeerAnswerHead,
   PeerCall,
@@ -16,14 +16,9 @@ import type {
   PeerDialer,
 } from "./peer-exchange.ts";
 import { isRetryable } from "./retry.ts";
-import type { ClientTls } from "./tls/client-tls.ts";
 import { targetOf } from "./target.ts";
 
-export interface PeerClientOptions {
-  /** Time limit for connecting, excluding TLS. etcd uses 1 s plus the election timeout. */
-  readonly dialTimeoutMs: number;
-  /** Called for every new connection, so that renewed certificates apply at once. */
-  readonly tls?: ClientTls;
+export interface PeerClientOptions extends DialSettings {
   /** Called for each call over TLS that fails. */
   readonly onTlsError?: ((host: string, error: Error) => void) | undefined;
   /** The local address to dial from (feature gate SetMemberLocalAddr). */
@@ -37,7 +32,6 @@ export class PeerClient implements PeerDialer {
 
   constructor(options: PeerClientOptions) {
     this.#options = options;
-    const { dialTimeoutMs, tls } = options;
     const settings: AgentOptions & { noDelay: boolean } = {
       keepAlive: true,
       // An idle connection must close before the server closes it.
@@ -45,10 +39,10 @@ export class PeerClient implements PeerDialer {
       maxFreeSockets: 1_024,
       noDelay: true,
     };
-    this.#pooled = new PeerAgents(settings, dialTimeoutMs, tls);
+    this.#pooled = new PeerAgents(settings, options);
     // An agent without keep-alive: an old stream's connection must never serve the next stream.
     const once = { keepAlive: false, noDelay: true };
-    this.#own = new PeerAgents(once, dialTimeoutMs, tls);
+    this.#own = new PeerAgents(once, options);
   }
 
   open(request: PeerCallRequest, events: PeerCallEvents): PeerCall {

@@ -182,7 +182,8 @@ class Sending {
     const headers = postHeaders(this.#context, "application/octet-stream");
     this.#call = exchange(
       this.#context.options,
-      { method: "POST", url: this.#url, headers, connection: "pooled", body: this.size },
+      // A snapshot often follows an outage, after which an idle connection may be dead.
+      { method: "POST", url: this.#url, headers, connection: "own", body: this.size },
       // The transfer has no total timeout. Stalls are detected below.
       { timeoutMs: Infinity, answerBytesMax },
       (answer) => {

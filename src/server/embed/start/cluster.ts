@@ -3,7 +3,12 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Clock, Disk, Failpoint, Host, Log } from "../../../io/host/index.ts";
-import { type ClientTls, PeerClient, type PeerDialer } from "../../../io/http/index.ts";
+import {
+  type ClientTls,
+  PeerClient,
+  type PeerClientOptions,
+  type PeerDialer,
+} from "../../../io/http/index.ts";
 import {
   type AskPeer,
   peerAsker,
@@ -65,11 +70,14 @@ export function peerLink(
   const dialTimeoutMs = 1000 + config.electionMs;
   const options = { dialTimeoutMs, tls, onTlsError, ...(localAddress && { localAddress }) };
   // Separate connection pools keep raft's messages from waiting behind lease renewals.
-  const client = (): PeerDialer => {
-    const made = new PeerClient(options);
+  const client = (settings: PeerClientOptions): PeerDialer => {
+    const made = new PeerClient(settings);
     return between?.(made) ?? made;
   };
-  const [raft, questions] = [client(), client()];
+  // etcd's read timeout also ends a TLS handshake that gets no response. Until then, a stream or a snapshot
+  // that was started while a link was down cannot be retried, although the link may be up again.
+  const raft = client({ ...options, handshakeTimeoutMs: config.raftReadTimeoutMs });
+  const questions = client(options);
   const close = (): void => {
     raft.close();
     questions.close();
